@@ -2,6 +2,10 @@
  * `bokisim/histories`: consistency checkers for the client history of any system (docs/guides/histories.md).
  */
 
+import type { CheckerResult } from "../histories/checker.ts";
+import type { ModelOrChecker } from "../histories/recognise.ts";
+import { runChecker } from "../histories/run-checker.ts";
+
 export {
   type CheckOptions,
   type CheckResult,
@@ -14,7 +18,7 @@ export type {
   AnomalyCase,
   Checker,
   CheckerOption,
-  Judgement,
+  CheckerResult,
   Settings,
 } from "../histories/checker.ts";
 export {
@@ -26,11 +30,11 @@ export {
 export type { Meaning } from "../histories/format/meaning.ts";
 export { historyOf, parseHistory } from "../histories/format/read.ts";
 export type { Clock, Ending, Format, History, Operation } from "../histories/history.ts";
-export { judge } from "../histories/run-checker.ts";
 export type { Model, OperationProblem, Trace } from "../histories/model.ts";
 export { MODELS, type ModelName } from "../histories/models/models.ts";
 export { formatProblems, HistoryError, type HistoryProblem } from "../histories/problems.ts";
-export { isChecker, type Judge, recognise } from "../histories/recognise.ts";
+export { isChecker, type ModelOrChecker, recognise } from "../histories/recognise.ts";
+export { runChecker } from "../histories/run-checker.ts";
 export type { Sample } from "../histories/sample.ts";
 export type { SearchResult } from "../histories/search.ts";
 export {
@@ -52,3 +56,10 @@ export {
 export type { ConsistencyModel, Levels } from "../histories/transactions/consistency-models.ts";
 export type { MicroOperation, Transaction } from "../histories/transactions/transaction.ts";
 export type { VersionOrder } from "../histories/transactions/version-order.ts";
+
+/** @deprecated Use `runChecker`. */
+export const judge: typeof runChecker = runChecker;
+/** @deprecated Use `ModelOrChecker`. */
+export type Judge = ModelOrChecker;
+/** @deprecated Use `CheckerResult`. */
+export type Judgement = CheckerResult;

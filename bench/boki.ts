@@ -1,5 +1,6 @@
 /**
- * The Boki model: events and appends per second of CPU time at the published deployment, and what its checkers cost.
+ * Measures the Boki model in the paper's deployment: events and appends per CPU second, and the overhead of
+ * its invariant checks.
  */
 
 import {
@@ -35,7 +36,7 @@ export async function run(options: Options): Promise<Row[]> {
   return [...quickstart(options), ...checking(options)];
 }
 
-/** The published deployment with 128 producers, each appending 1 KiB every 6 ms. */
+/** The paper's deployment with 128 producers, each appending 1 KiB every 6 ms. */
 function quickstart(options: Options): Row[] {
   const lengthNanos = (options.quick ? 1 : 4) * SECOND;
   const rates: { events: number; appends: number }[] = [];
@@ -53,12 +54,12 @@ function quickstart(options: Options): Row[] {
     const cpuSeconds = cpuSecondsOf(() => simulation.run(START_UP_NANOS + lengthNanos));
     appended = appendsOf(deployment);
     expected = (128 * lengthNanos) / (6 * MILLISECOND);
-    // The first round is where the code is compiled.
+    // The first round warms up the JIT compiler.
     if (round > 0)
       rates.push({ events: (simulation.events - before) / cpuSeconds, appends: appended / cpuSeconds });
   }
   const measure = "Boki, 8 engines, 20 k appends/s";
-  const check = `${Math.abs(appended / expected - 1) < 0.02 ? "right" : "WRONG"}: ${appended} for ${expected.toFixed(0)} appends`;
+  const check = `${Math.abs(appended / expected - 1) < 0.02 ? "ok" : "WRONG"}: ${appended} appends, expected ${expected.toFixed(0)}`;
   return [
     {
       measure,
@@ -80,8 +81,8 @@ function quickstart(options: Options): Row[] {
 }
 
 /**
- * What checkers cost: the published deployment with 128 clients that append and read every 2 ms, unobserved, with the checks of
- * what functions see alone, and with all of them. The rounds of the three are interleaved.
+ * Measures the overhead of checking, with 128 clients that append or read every 2 ms. Compares no checks,
+ * only the session checks, and all checks, in interleaved rounds.
  */
 function checking(options: Options): Row[] {
   const lengthNanos = (options.quick ? 250 : 1_000) * MILLISECOND;
@@ -92,7 +93,7 @@ function checking(options: Options): Row[] {
   };
   const watchers = {
     "no checks": () => ({ observer: undefined, violations: () => 0 }),
-    "checks of what functions see": () => {
+    "session checks": () => {
       const violations = createViolations();
       const checks = createSessionChecks({ violations });
       const observer: Observer = (_at, observed, nowNanos) =>
@@ -122,7 +123,7 @@ function checking(options: Options): Row[] {
       simulation.run(START_UP_NANOS);
       const before = simulation.events;
       const cpuSeconds = cpuSecondsOf(() => simulation.run(START_UP_NANOS + lengthNanos));
-      // The first round is where the code is compiled.
+      // The first round warms up the JIT compiler.
       if (number > 0) round.seconds.push(cpuSeconds);
       round.events = simulation.events - before;
       round.broken += violations();
@@ -135,7 +136,7 @@ function checking(options: Options): Row[] {
     perSecond: events / median(seconds),
     unit: "events",
     compared: `${(median(seconds) / unchecked).toFixed(2)} x the time without checks`,
-    check: broken === 0 ? "right" : `WRONG: ${broken} violations`,
+    check: broken === 0 ? "ok" : `WRONG: ${broken} violations`,
   }));
 }
 

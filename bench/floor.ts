@@ -1,7 +1,8 @@
 /**
- * The performance floor: HOLD under delay laws that break queues which adapt to the spread of what is pending. The laws
- * are drawn beforehand, so that only the queue is measured. The last row tells the slowest law; below a fifth of the
- * exponential law something is wrong with the queue.
+ * The worst-case performance of the event queue: the HOLD benchmark with delay distributions that defeat
+ * adaptive queues such as calendar queues. Delays are sampled in advance, so that only the queue is measured.
+ * The last row names the slowest distribution. A rate below 20% of the exponential distribution's fails the
+ * benchmark.
  */
 
 import { EventQueue } from "../sim/events/event-queue.ts";
@@ -38,7 +39,8 @@ function floorAt(pending: number, options: Options): Row[] {
     for (const [i, of] of delays.entries()) {
       const queue = new EventQueue();
       for (let n = 0; n < pending; n++) queue.push(of[n]!, n, 0, 0, undefined);
-      // Two turns of the whole population before the measurement: a law shows its worst when it has settled.
+      // Replace all pending events twice before measuring, because the worst case appears only in steady
+      // state.
       hold(queue, of, 2 * pending);
       const cpuSeconds = cpuSecondsOf(() => hold(queue, of, events));
       if (round > 0) rates[i]!.push(events / cpuSeconds);

@@ -1,6 +1,6 @@
 /**
- * A campaign: runs per second of CPU time of the cases that `bokisim fuzz` draws, and of cases of 9 nodes with 200 operations, with all
- * checkers on. One thread; a campaign on all cores makes that many times more.
+ * Measures fuzzing throughput on one thread, in runs per CPU second with all checks enabled. It covers the
+ * default cases of `bokisim fuzz`, and cases fixed at 9 nodes and 200 operations.
  */
 
 import { runBatch } from "../experiments/fuzz/batch.ts";
@@ -19,15 +19,15 @@ const NINE_NODES: Campaign = { ...GENERAL, given: NINE_NODES_GIVEN };
 const CONTENDERS = [
   ["9 nodes, 200 operations, no faults", { ...NINE_NODES, calm: true }],
   ["9 nodes, 200 operations, faults", NINE_NODES],
-  ["as drawn, no faults", { ...GENERAL, calm: true }],
-  ["as drawn, faults", GENERAL],
+  ["default cases, no faults", { ...GENERAL, calm: true }],
+  ["default cases, faults", GENERAL],
 ] as const satisfies readonly (readonly [string, Campaign])[];
 
 export async function run(options: Options): Promise<Row[]> {
   const runs = options.quick ? 100 : 400;
   const rates: number[][] = CONTENDERS.map(() => []);
   const failed = CONTENDERS.map(() => 0);
-  // The first round is where the code is compiled.
+  // The first round warms up the JIT compiler.
   for (let round = 0; round <= roundsOf(options); round++) {
     for (const [i, [, campaign]] of CONTENDERS.entries()) {
       const cpuSeconds = cpuSecondsOf(() => {
@@ -41,7 +41,7 @@ export async function run(options: Options): Promise<Row[]> {
     program: "bokisim",
     perSecond: median(rates[i]!),
     unit: "runs",
-    compared: "every tenth run twice",
-    check: failed[i] === 0 ? "right: no run failed" : `WRONG: ${failed[i]} runs failed`,
+    compared: "every tenth run is repeated",
+    check: failed[i] === 0 ? "ok: no run failed" : `WRONG: ${failed[i]} runs failed`,
   }));
 }

@@ -1,6 +1,7 @@
 /**
- * Linearizable histories by length and concurrency: clients that each do one operation after the other, which takes effect at a
- * random moment between its invocation and its return. Half of the operations read, half write.
+ * Generates linearizable histories of a given length and concurrency. Each client runs operations
+ * sequentially, and each operation takes effect at a random time between its invocation and its return. About
+ * half of the operations are reads.
  */
 
 import type { Operation } from "../histories/history.ts";
@@ -8,9 +9,9 @@ import { type RandomStream, streamFor } from "../sim/random/streams.ts";
 
 export interface HistoryShape {
   readonly object: keyof typeof OBJECTS;
-  /** Operations. */
+  /** The number of operations. */
   readonly length: number;
-  /** Clients, which all have an operation open nearly always. */
+  /** The number of clients. Each has an operation in flight almost all the time. */
   readonly concurrency: number;
   readonly seed: number;
 }
@@ -21,11 +22,11 @@ interface Call {
   readonly input: unknown;
 }
 
-/** An object that answers calls one after the other. */
+/** A sequential object: `call` generates an operation, and `answer` executes it. */
 interface Live {
   call(random: RandomStream): Call;
   answer(call: Call): unknown;
-  /** Calls take effect within this part of their time, from its beginning; by default at any moment. */
+  /** The initial fraction of an operation's duration within which it takes effect. Default: 1. */
   readonly effectiveWithin?: number;
 }
 
@@ -71,7 +72,7 @@ export function generateHistory({ object, length, concurrency, seed }: HistorySh
 }
 
 const OBJECTS = {
-  /** Every write writes another value. */
+  /** Every write has a unique value. */
   register: (): Live => {
     let value: unknown = null;
     let written = 0;
@@ -86,7 +87,9 @@ const OBJECTS = {
     };
   },
 
-  /** Compare-and-sets among five values: the hardest, because a value says little about where it comes from. */
+  /**
+   * Compare-and-set over five values. This is the hardest case, because a value does not identify its writer.
+   */
   cas: (): Live => {
     let value: unknown = null;
     const draw = (random: RandomStream): number => Math.floor(random.uniform() * 5);
@@ -111,7 +114,7 @@ const OBJECTS = {
     };
   },
 
-  /** Ten keys; half of the writes append to what is there. */
+  /** Ten keys. Half of the writes are appends. */
   kv: (): Live => {
     const values = new Map<string, string>();
     let written = 0;
@@ -132,8 +135,8 @@ const OBJECTS = {
   },
 
   /**
-   * Ten keys as tests of replicated stores use them: values grow by appends and are seldom put anew, and the order is that in which requests
-   * reach the leader.
+   * Ten keys, as in tests of replicated stores: most writes are appends, and operations take effect in
+   * roughly the order in which they reach the leader.
    */
   "replicated kv": (): Live => {
     const values = new Map<string, string>();
@@ -155,7 +158,7 @@ const OBJECTS = {
     };
   },
 
-  /** Five tags; reads at the tail and up to a hundred seqnums before it. */
+  /** Five tags. Reads are at the tail or up to 100 seqnums before it. */
   log: (): Live => {
     const byTag = Array.from({ length: 5 }, () => [] as { seqnum: number; data: number }[]);
     let tail = 0;
@@ -166,7 +169,7 @@ const OBJECTS = {
         const kind = random.uniform();
         if (kind < 0.5) return { name: "append", input: { data: appended++, tags: [tag] } };
         if (kind < 0.75) return { name: "checkTail", input: { tag } };
-        // Where the tail will be when the call takes effect is not known yet; about one record comes with every other call.
+        // Estimate the tail, which is not known until the calls are executed. Each append advances it by 2.
         const seqnum = Math.max(0, 2 * appended - Math.floor(random.uniform() * 100));
         return { name: kind < 0.875 ? "readNext" : "readPrev", input: { seqnum, tag } };
       },
@@ -191,7 +194,7 @@ const OBJECTS = {
     };
   },
 
-  /** Every value goes in once. */
+  /** Every enqueued value is unique. */
   queue: (): Live => {
     const values: number[] = [];
     let first = 0;

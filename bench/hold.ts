@@ -1,4 +1,7 @@
-/** HOLD: a fixed number of pending events, each schedules one after an exponential delay. The queue and nothing else. */
+/**
+ * The HOLD benchmark, which measures only the event queue. A fixed number of events are pending, and each
+ * schedules another after an exponential delay.
+ */
 
 import { EventQueue } from "../sim/events/event-queue.ts";
 import { exponential } from "./generator.ts";
@@ -31,7 +34,7 @@ function bokisim(pending: number, events: number): Contender {
     round() {
       const queue = new EventQueue();
       const cpuSeconds = cpuSecondsOf(() => hold(queue, pending, events));
-      // Each event waits 1 on average, so by Little's law as many happen per unit of time as are pending.
+      // The mean delay is 1, so by Little's law the event rate equals the number of pending events.
       return { count: events, cpuSeconds, result: events / queue.now };
     },
   };

@@ -1,6 +1,6 @@
 /**
- * What functions cost that nobody calls: fifty busy ones alone, and among a thousand. Each starts a launcher and four workers on the node, and
- * may have up to 64.
+ * Measures the cost of idle functions by comparing 50 busy functions alone with the same 50 among 1,000. Each
+ * function starts a launcher and 4 workers, and may grow to 64 workers.
  */
 
 import { runReplication } from "../experiments/run/replication.ts";
@@ -14,7 +14,7 @@ const LONG_SECONDS = 9;
 export async function run(options: Options): Promise<Row[]> {
   const counts = [BUSY, 1_000];
   const spent = counts.map(() => ({ once: [] as number[], eachSecond: [] as number[] }));
-  // After a round that warms up.
+  // Round -1 is a warm-up.
   for (let round = -1; round < roundsOf(options); round++) {
     for (const [i, functions] of counts.entries()) {
       const [short, long] = [SHORT_SECONDS, LONG_SECONDS].map((seconds) => {
@@ -32,7 +32,7 @@ export async function run(options: Options): Promise<Row[]> {
     program: "bokisim",
     perSecond: 1 / median(eachSecond),
     unit: "simulated s",
-    compared: `${median(once).toFixed(2)} s once, ${median(eachSecond).toFixed(2)} s for each simulated second`,
+    compared: `${median(once).toFixed(2)} s to start, ${median(eachSecond).toFixed(2)} s per simulated second`,
     check: "",
   }));
 }

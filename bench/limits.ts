@@ -1,6 +1,7 @@
 /**
- * How fast runs could be at most on this kernel: each beside the same run, with the same digest, whose models are replaced by a tape (tape.ts).
- * Each is a process of its own, because what is compiled for one should not be for another.
+ * Measures the upper bound that the kernel puts on simulation speed. Each run is compared with a replay from
+ * a tape (tape.ts), which has the same digest but runs no model code. Each subject runs in a separate
+ * process, so that they do not share JIT state.
  */
 
 import { spawnSync } from "node:child_process";
@@ -16,7 +17,7 @@ import { deployClusters, WARM_NANOS } from "./nodes.ts";
 import { cpuSecondsOf, median, type Options, type Row } from "./suite.ts";
 import { Tape } from "./tape.ts";
 
-/** A simulation that has yet to start, and what of it is timed. */
+/** A simulation that has not started yet, and the interval to measure. */
 interface Subject {
   readonly simulation: Simulation;
   readonly fromNanos: Nanos;
@@ -47,7 +48,7 @@ function ofClusters(clusters: number, lengthNanos: Nanos): Subject {
   return { simulation, fromNanos: START_UP_NANOS + WARM_NANOS, lengthNanos };
 }
 
-/** Sixteen storage nodes with threads enough, and four logs. */
+/** 16 storage nodes with 8 threads each, and 4 physical logs. */
 function millionAppends(): Subject {
   const { simulation } = deploy(
     {
@@ -77,13 +78,13 @@ export async function run(options: Options): Promise<Row[]> {
       program: i === 0 ? "bokisim" : "without models",
       perSecond: events / cpuSeconds,
       unit: "events",
-      compared: `${((cpuSeconds * SECOND) / lengthNanos).toPrecision(3)} CPU s a simulated second`,
-      check: `${digest === both[0].digest ? "right" : "WRONG"}: digest ${digest}`,
+      compared: `${((cpuSeconds * SECOND) / lengthNanos).toPrecision(3)} CPU s per simulated second`,
+      check: `${digest === both[0].digest ? "ok" : "WRONG"}: digest ${digest}`,
     }));
   });
 }
 
-/** With its models and without, in turn; the first round is where the code is compiled. */
+/** Alternates runs with and without the models. The first pair is a warm-up. */
 function measureHere(build: () => Subject, rounds: number): Measured[] {
   const tape = new Tape();
   const timed = (prepare: (simulation: Simulation) => void): Measured => {
@@ -95,7 +96,8 @@ function measureHere(build: () => Subject, rounds: number): Measured[] {
     const cpuSeconds = cpuSecondsOf(() => simulation.run(fromNanos + lengthNanos));
     return { events: simulation.events - before, lengthNanos, cpuSeconds, digest: String(simulation.digest) };
   };
-  // Before the tape is made, so that the models are compiled for the kernel's own effects.
+  // Run once before recording, so that the JIT optimises the models for the kernel's effects and not for the
+  // tape's proxy.
   timed(() => {});
   timed((simulation) => tape.record(simulation));
   const pairs = Array.from({ length: rounds + 1 }, () => [

@@ -1,7 +1,7 @@
 /**
- * The linearizability checker by concurrency and length of the history, beside Porcupine's algorithm in C++ (bench/peers/wgl.cpp)
- * on the same histories of registers and of maps. A rate is operations of the history per second of CPU time, from the list of operations to
- * the verdict, and the median of the rounds.
+ * Measures the linearizability checker by history length and concurrency. For registers and key-value maps,
+ * it is compared with Porcupine's algorithm in C++ (bench/peers/wgl.cpp). Rates are operations checked per
+ * CPU second, excluding parsing, as the median of the rounds.
  */
 
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -17,19 +17,22 @@ import { type Contender, cpuSecondsOf, median, type Options, type Round, type Ro
 
 const CONCURRENCIES = [2, 5, 10, 20, 50];
 const LENGTHS = [1_000, 10_000, 100_000];
-/** Configurations after which a program gives up. The peer needs memory for a bit per operation and configuration. */
+/**
+ * The search limit in configurations. The peer's is lower for long histories, because it stores one bit per
+ * operation for each configuration.
+ */
 const VISITED_MAX = 3_000_000;
 const PEER_BITS_MAX = 8e9;
 const OPERATIONS_PER_ROUND = 20_000;
-/** Of the object with the hardest histories, lengths beyond this are left out: most of them end at the limit. */
+/** Longer compare-and-set histories are skipped, because most of them reach the limit. */
 const HARD_LENGTH_MAX = 10_000;
 
 interface Subject {
   readonly object: HistoryShape["object"];
   readonly model: Model<unknown>;
-  /** What the peer takes it for, if it knows the object. */
+  /** The peer's model for this object, if it has one. */
   readonly peer?: "register" | "kv";
-  /** One operation in so many that returned something never did. */
+  /** One in this many operations with an output gets an unknown outcome instead. */
   readonly lostOneIn?: number;
 }
 
@@ -43,7 +46,10 @@ const SUBJECTS: readonly Subject[] = [
   { object: "queue", model: MODELS.queue, lostOneIn: 1_000 },
 ];
 
-/** `Round.result`: 1 linearizable, 0 not, -1 given up. Every history here is linearizable. */
+/**
+ * `Round.result` is 1 for linearizable, 0 for not linearizable and -1 for the search limit. All these
+ * histories are linearizable.
+ */
 export async function run(options: Options): Promise<Row[]> {
   const directory = mkdtempSync(join(tmpdir(), "bokisim-bench-"));
   const file = join(directory, "history");
@@ -59,7 +65,7 @@ export async function run(options: Options): Promise<Row[]> {
           writeFileSync(file, linesOf(operations));
           contenders.push(wgl(peer, file, Math.min(VISITED_MAX, Math.floor(PEER_BITS_MAX / length))));
         }
-        const what = lostOneIn === undefined ? object : `${object}, one answer in ${lostOneIn} lost`;
+        const what = lostOneIn === undefined ? object : `${object}, 1 response in ${lostOneIn} lost`;
         const measure = `${what}, ${concurrency} clients, ${length.toLocaleString("en")} operations`;
         rows.push(...rowsOf(measure, contenders, options.quick ? 1 : 5));
       }
@@ -80,7 +86,7 @@ function withLost(operations: readonly Operation[], oneIn: number): Operation[] 
 
 function rowsOf(measure: string, contenders: readonly Contender[], rounds: number): Row[] {
   const warm = contenders.map(({ round }) => round());
-  // What gives up does so every time, and takes long.
+  // A search that reaches the limit is slow and would do so again, so it is not repeated.
   const results = warm.map((round): Round[] => (round !== undefined && round.result < 0 ? [round] : []));
   for (let n = 0; n < rounds; n++) {
     for (const [i, { round }] of contenders.entries()) {
@@ -107,9 +113,9 @@ function rowsOf(measure: string, contenders: readonly Contender[], rounds: numbe
         result === undefined
           ? "not installed"
           : result < 0
-            ? "gave up"
+            ? "reached the limit"
             : result === 1
-              ? "right: linearizable"
+              ? "ok: linearizable"
               : "WRONG: not linearizable",
     };
   });
@@ -124,7 +130,7 @@ function bokisim(operations: readonly Operation[], model: Model<unknown>): Conte
       let result = -1;
       let count = 0;
       const cpuSeconds = cpuSecondsOf(() => {
-        // A short history several times, as the clock is coarse.
+        // Repeat short histories, because the CPU clock is coarse.
         while (count < OPERATIONS_PER_ROUND) {
           const { verdict } = check({ operations, clock: "nanos" }, model, { visitedMax: VISITED_MAX });
           result = RESULTS[verdict];
@@ -137,7 +143,7 @@ function bokisim(operations: readonly Operation[], model: Model<unknown>): Conte
   };
 }
 
-/** A history as the peer reads it. */
+/** Formats a history as input for the peer. */
 function linesOf(operations: readonly Operation[]): string {
   const keys = new Map<string | undefined, number>();
   return operations

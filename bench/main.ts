@@ -1,9 +1,9 @@
 /**
- * `npm run bench`: measures the kernel beside its peers and prints one table.
+ * `npm run bench`: runs the benchmark suites and prints one table.
  *
  *     npm run bench -- [--quick] [--only NAME]... [--json FILE]
  *
- * A suite is a module that exports `run` (bench/suite.ts), listed below under its name.
+ * A suite is a module that exports `run` (bench/suite.ts) and is listed below.
  */
 
 import { writeFileSync } from "node:fs";
@@ -56,7 +56,7 @@ const { values } = parseArgs({
 
 const unknown = values.only.find((name) => !Object.hasOwn(suites, name));
 if (unknown !== undefined) {
-  console.error(`no suite ${unknown}; there are ${Object.keys(suites).join(", ")}`);
+  console.error(`Unknown suite ${unknown}. Choose from ${Object.keys(suites).join(", ")}.`);
   process.exit(2);
 }
 
@@ -69,7 +69,7 @@ for (const name of values.only) {
 const table = new Table({
   head: ["measure", "program", "million / CPU s", "compared", "check"],
   colAligns: ["left", "left", "right", "left", "left"],
-  // No colours: the table is as often read in a file.
+  // No colours, because the table is often redirected to a file.
   style: { head: [], border: [], compact: true },
 });
 for (const { measure, program, perSecond, unit, compared, check } of rows) {
@@ -78,14 +78,16 @@ for (const { measure, program, perSecond, unit, compared, check } of rows) {
 }
 console.log(table.toString());
 
-/** In millions, as the head of the column says; what is rare says by itself that it is not. */
+/**
+ * Formats a rate in millions, as the column header says. Low rates are printed in full with their own unit.
+ */
 function shownRate(perSecond: number, unit: string): string {
   return perSecond < 10_000
     ? `${perSecond.toFixed(0)} ${unit} / CPU s`
     : `${(perSecond / 1e6).toFixed(2)} ${unit}`;
 }
 
-// A wrong result or a law below the floor fails the run; a ratio never does, it depends on the machine.
+// Only an incorrect result or a missed limit fails the run. Ratios to peers depend on the machine.
 if (rows.some(({ check }) => /^(WRONG|BELOW|ABOVE)/.test(check))) process.exitCode = 1;
 
 if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(rows, undefined, 2)}\n`);

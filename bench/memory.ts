@@ -1,6 +1,7 @@
 /**
- * The memory that ten million appended records take at the published deployment, with the engines' record caches on.
- * Measured in a process of its own, whose heap is limited: what fits is what counts, not how lazily it is collected.
+ * Measures the memory needed for ten million records in the paper's deployment, with the engines' record
+ * caches enabled. It runs in a separate process with a limited heap, so that the result reflects live data
+ * and not lazy garbage collection.
  */
 
 import { spawnSync } from "node:child_process";
@@ -28,11 +29,11 @@ export async function run(options: Options): Promise<Row[]> {
     return [{ ...row, compared: "", check: `ABOVE: did not fit: ${stderr.slice(-200)}` }];
   }
   const gibibytes = residentBytes / 1024 ** 3;
-  const check = `${gibibytes < LIMIT_GIBIBYTES ? "right" : "ABOVE"}: ${appended} appended, limit ${LIMIT_GIBIBYTES} GiB`;
-  return [{ ...row, compared: `${gibibytes.toFixed(2)} GiB resident at the most`, check }];
+  const check = `${gibibytes < LIMIT_GIBIBYTES ? "ok" : "ABOVE"}: ${appended} appended, limit ${LIMIT_GIBIBYTES} GiB`;
+  return [{ ...row, compared: `${gibibytes.toFixed(2)} GiB peak resident`, check }];
 }
 
-/** Appends as fast as 256 clients can and prints how many records and the largest resident size in bytes. */
+/** Appends with 256 closed-loop clients. Prints the number of records and the peak resident size in bytes. */
 function measureHere(records: number): void {
   const workload: WorkloadConfig = {
     ...producers(256, MILLISECOND),

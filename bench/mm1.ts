@@ -1,4 +1,7 @@
-/** M/M/1 on the bare queue: two events a customer and never more than two pending. What an event costs, not the order. */
+/**
+ * An M/M/1 queue on the bare event queue. At most two events are pending, so this measures the overhead per
+ * event and not the cost of ordering.
+ */
 
 import { EventQueue } from "../sim/events/event-queue.ts";
 import { exponential } from "./generator.ts";
@@ -18,7 +21,7 @@ export async function run(options: Options): Promise<Row[]> {
       measure: "M/M/1, load 0.8",
       unit: "customers",
       expected: MEAN_WAIT,
-      // The waits of neighbours are alike: a hundred thousand customers of SimPy are off by 3 % in one run of ten.
+      // Waiting times are autocorrelated: one in ten SimPy runs of 100,000 customers is off by 3%.
       toleranceRatio: 0.1,
       contenders: [
         inTypeScript("bokisim", meanWait, customers),
@@ -53,7 +56,7 @@ function meanWait(customers: number): number {
   const waiting = new TimeQueue();
   let arrivalsLeft = customers;
   let busy = false;
-  // Sums of times in a typed array: a double in a closure would be allocated anew at every change.
+  // The sum is kept in a typed array, because V8 would allocate a captured double on every update.
   const sums = new Float64Array(1);
 
   const serve = (now: number, arrived: number) => {
@@ -85,7 +88,7 @@ function meanWait(customers: number): number {
   return sums[0]! / customers;
 }
 
-/** The limit: the same events and draws, with a variable for each of the two that can be pending. */
+/** The upper bound: the same events and random numbers, with two variables instead of an event queue. */
 function meanWaitWithoutQueue(customers: number): number {
   const waiting = new TimeQueue();
   let [arrival, departure, arrivalsLeft, sum] = [0, Infinity, customers, 0];
@@ -102,7 +105,7 @@ function meanWaitWithoutQueue(customers: number): number {
   return sum / customers;
 }
 
-/** First in, first out, of the times at which customers arrived. */
+/** A FIFO ring buffer of arrival times. */
 class TimeQueue {
   size = 0;
   private times = new Float64Array(64);

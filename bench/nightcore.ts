@@ -1,6 +1,6 @@
 /**
- * The Nightcore model: events and requests per second of CPU time on one worker server, of which each request makes seven calls
- * and six requests to stores: about what one of the published social network's does.
+ * Measures the Nightcore model on one worker node, in events and requests per CPU second. Each request makes
+ * seven function calls and six store requests, about as many as in the paper's SocialNetwork.
  */
 
 import type { Application } from "../models/applications/application.ts";
@@ -49,13 +49,13 @@ export async function run(options: Options): Promise<Row[]> {
     const before = simulation.events;
     const cpuSeconds = cpuSecondsOf(() => simulation.run(START_UP_NANOS + lengthNanos));
     completed = simulation.recorder.results().find(({ name }) => name === "request")!.count;
-    // The first round is where the code is compiled.
+    // The first round warms up the JIT compiler.
     if (round > 0)
       rates.push({ events: (simulation.events - before) / cpuSeconds, requests: completed / cpuSeconds });
   }
   const measure = "Nightcore, 1 node, 5,000 requests/s";
   const isRight = Math.abs(completed / expected - 1) < 0.05;
-  const check = `${isRight ? "right" : "WRONG"}: ${completed} for ${expected} requests`;
+  const check = `${isRight ? "ok" : "WRONG"}: ${completed} requests, expected ${expected}`;
   const row = { measure, program: "bokisim", compared: "", check };
   return [
     { ...row, perSecond: median(rates.map(({ events }) => events)), unit: "events" },
@@ -68,7 +68,9 @@ const work = { op: "work", work: "compute", amount: amount(60) } as const;
 const pool = { language: "cpp", minWorkers: 20, maxWorkers: 20 } as const;
 const services = Array.from({ length: SERVICES }, (_, i) => i + 1);
 
-/** A page behind a web server, which calls one service after the other, each of which asks a store. */
+/**
+ * A page function behind a web server. It calls the services sequentially, and each service queries a store.
+ */
 const APPLICATION: Application = {
   name: "page",
   functions: [

@@ -1,14 +1,13 @@
 /**
- * What an event costs in a simulation of 10 to 10,000 nodes.
+ * Measures the cost per event in simulations of 10 to 10,000 nodes, at a load that the clusters can sustain.
  *
- * Many clusters of ten nodes show what memory costs: an event does the same work however many clusters there are, only what it
- * touches is less and less often in the processor's caches. One cluster that grows shows what the protocol adds: an engine has a shard
- * in every physical log, so entries, reports and states grow with it. Both at a load that the clusters carry. One cluster of 10,000
- * nodes is none that could run: a cut costs its primary time for every shard of the view, 2 ms with 6,500 engines, and entries come
- * in faster than anybody applies them.
+ * Many ten-node clusters show the cost of memory: each event does the same work, but misses the CPU caches
+ * more often. A single growing cluster shows the cost of the protocol: every engine has a shard in every
+ * physical log, so metalog entries, progress reports and state grow with the cluster. A single cluster of
+ * 10,000 nodes is omitted because it could not keep up. A cut costs the primary sequencer time for every
+ * shard (2 ms with 6,500 engines), and entries would arrive faster than nodes can apply them.
  *
- * Each size is a process of its own, because what is compiled for one should not be for another, and because garbage of one is not to be
- * collected on the time of another.
+ * Each size runs in a separate process, so that sizes share neither JIT state nor garbage.
  */
 
 import { spawnSync } from "node:child_process";
@@ -29,7 +28,10 @@ interface Measured {
   readonly appends: number;
 }
 
-/** Until connections are made: a loop has appended eight times by then. And until the code is compiled. */
+/**
+ * The warm-up lasts until all connections are open (each client has appended eight times) and the JIT has
+ * compiled the code.
+ */
 export const WARM_NANOS = 40 * MILLISECOND;
 const WARM_EVENTS = 500_000;
 const SLICE_EVENTS = 400_000;
@@ -51,7 +53,7 @@ export async function run(options: Options): Promise<Row[]> {
     perSecond: 1e9 / nanosPerEvent,
     unit: "events",
     compared: `${(nanosPerEvent / smallest).toFixed(2)} x the cost of an event at 10 nodes`,
-    check: `${appends > 0 ? "right" : "WRONG"}: ${appends} appended`,
+    check: `${appends > 0 ? "ok" : "WRONG"}: ${appends} appended`,
   }));
 }
 
@@ -62,7 +64,10 @@ function measureIn({ clusters, nodesEach }: Size, slices: number): Measured {
   return JSON.parse(stdout) as Measured;
 }
 
-/** A tenth of the nodes are sequencers with a physical log each, a quarter are storage nodes. Each engine has two clients. */
+/**
+ * 10% of the nodes are sequencers with one physical log each, and 25% are storage nodes. Each engine has two
+ * clients.
+ */
 export function deployClusters({ clusters, nodesEach }: Size): Deployment {
   const sequencers = Math.max(3, nodesEach / 10);
   const storages = Math.max(3, nodesEach / 4);

@@ -1,6 +1,6 @@
 /**
- * The programs that bokisim is measured against, each a process of its own that times itself. A peer that is not there
- * is reported as not installed and never an error.
+ * The programs that bokisim is compared with. Each runs in a separate process and times itself. A missing
+ * peer is reported as not installed and does not fail the benchmark.
  */
 
 import { spawnSync } from "node:child_process";
@@ -13,7 +13,7 @@ const BUILD = join(import.meta.dirname, "build");
 
 type Mode = "hold" | "phold" | "mm1";
 
-/** C++ with std::priority_queue and no framework: what one writes when only speed counts. */
+/** Plain C++ with std::priority_queue and no framework, as a speed baseline. */
 export function cpp(mode: Mode, pending: number, count: number): Contender {
   return {
     program: "C++ priority_queue",
@@ -24,7 +24,10 @@ export function cpp(mode: Mode, pending: number, count: number): Contender {
   };
 }
 
-/** Porcupine's algorithm on a history of registers in a file; its result is 1, 0, or -1 when it gives up. */
+/**
+ * Runs Porcupine's algorithm on a history file. The result is 1 (linearizable), 0 (not linearizable) or -1
+ * (limit reached).
+ */
 export function wgl(object: "register" | "kv", file: string, configurationsMax: number): Contender {
   return {
     program: "Porcupine's algorithm, C++",
@@ -35,7 +38,9 @@ export function wgl(object: "register" | "kv", file: string, configurationsMax: 
   };
 }
 
-/** SimPy, version 2 as Debian 12 ships it (python3-simpy) or a later one, with a Python process per activity. */
+/**
+ * SimPy, version 2 as Debian 12 ships it (python3-simpy) or a later one, with a Python process per activity.
+ */
 export function simpy(mode: Mode, pending: number, count: number): Contender {
   return {
     program: "SimPy",
@@ -49,7 +54,7 @@ export function simpy(mode: Mode, pending: number, count: number): Contender {
   };
 }
 
-/** Every peer prints one line: how many it did, the CPU seconds it took, and the result to check. */
+/** Runs a peer, which prints one line: the count, the CPU seconds and the result to check. */
 function roundOf(program: string, parameters: string[]): Round {
   const { stdout, stderr, status } = spawnSync(program, parameters, { encoding: "utf8" });
   const [count, cpuSeconds, result] = stdout.split(" ").map(Number);
@@ -60,7 +65,9 @@ function roundOf(program: string, parameters: string[]): Round {
 
 const builtCpp = new Map<string, string | undefined>();
 
-/** Compiles a program when its source has changed since, with g++ or what CXX names. */
+/**
+ * Compiles a peer with `$CXX` or g++ if its source has changed. Returns undefined if there is no compiler.
+ */
 function cppProgram(name: string): string | undefined {
   if (builtCpp.has(name)) return builtCpp.get(name);
   const source = join(PEERS, `${name}.cpp`);
@@ -84,7 +91,7 @@ let foundPython: string | undefined | "untried" = "untried";
 
 function pythonWithSimpy(): string | undefined {
   if (foundPython === "untried") {
-    // The distribution's own Python comes first: it is the one that has the distribution's SimPy.
+    // Try the system Python first, because it sees the distribution's SimPy package.
     foundPython = ["/usr/bin/python3", "python3"].find(
       (python) =>
         spawnSync(python, ["-c", "try:\n import simpy\nexcept ImportError:\n import SimPy"]).status === 0,

@@ -1,4 +1,7 @@
-/** PHOLD on the bare queue: nodes with a handler each, which sends on to a random node after an exponential delay. */
+/**
+ * The PHOLD benchmark on the bare event queue: each node forwards an event to a random node after an
+ * exponential delay.
+ */
 
 import { EventQueue } from "../sim/events/event-queue.ts";
 import { exponential, uniform } from "./generator.ts";

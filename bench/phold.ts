@@ -1,6 +1,6 @@
 /**
- * PHOLD through the whole machine contract in fast mode: machines with a state each, which send a message on to a random
- * machine over a link with an exponential delay. Every event passes the crash check, the message count by kind and
+ * The PHOLD benchmark on the full kernel in fast mode. Each state machine forwards a message to a random one
+ * over a link with an exponential delay. Every event goes through the crash check, the message counters and
  * the digest.
  */
 
@@ -36,7 +36,7 @@ const node: Machine<{ readonly nodes: number }, Node, Job> = {
   timeout() {},
 };
 
-/** With a thousand machines, and beside these with so few and so many that they fit into the caches and do not. */
+/** Measures 1,000 machines, then 10 (which fit in the CPU caches) and 10,000 (which do not). */
 export async function run(options: Options): Promise<Row[]> {
   return [1_000, 10, 10_000].flatMap((nodes) => measure(nodes, options));
 }

@@ -1,6 +1,7 @@
 /**
- * The published social network under its mix of requests at 5,000 a second: how much faster than real time it is simulated. On a thread of
- * its own, as `bokisim run` does it: compiled code is faster where no type stripper runs beside it (experiments/runner/start-thread.ts).
+ * Measures how much faster than real time the paper's SocialNetwork is simulated, with the mixed workload at
+ * 5,000 req/s. Like `bokisim run`, it uses a worker thread, because compiled code is faster on a thread that
+ * does not run the type stripper (experiments/runner/start-thread.ts).
  */
 
 import { load } from "../experiments/run/library.ts";
@@ -15,7 +16,7 @@ const REQUESTS_PER_SECOND = 5_000;
 interface Measured {
   readonly events: number;
   readonly requests: number;
-  /** Of the thread; what V8 compiles and collects on others runs beside it. */
+  /** CPU time of the simulating thread only, without V8's background compilation and garbage collection. */
   readonly cpuSeconds: number;
 }
 
@@ -32,12 +33,12 @@ export async function run(options: Options): Promise<Row[]> {
       perSecond: events / cpuSeconds,
       unit: "events",
       compared: `${(seconds / cpuSeconds).toFixed(1)} x real time`,
-      check: `${Math.abs(requests / expected - 1) < 0.05 ? "right" : "WRONG"}: ${requests} for ${expected} requests`,
+      check: `${Math.abs(requests / expected - 1) < 0.05 ? "ok" : "WRONG"}: ${requests} requests, expected ${expected}`,
     },
   ];
 }
 
-/** From the end of the warm-up on: by then the code is compiled. */
+/** Measures from the end of the warm-up, by which time the JIT has compiled the code. */
 export default function measureHere(seconds: number): Measured {
   const variants = variantsOf(load("published-socialnetwork-mixed"));
   const { scenario } = variants.find(({ name }) => name === "5,000/s")!;

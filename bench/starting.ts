@@ -1,6 +1,6 @@
 /**
- * What somebody waits for at a prompt: the command as it is installed from the package, beside the checkout, which strips the types of what it
- * loads. Over all threads and processes of a command; other suites count the CPU time of one.
+ * Measures the time of whole commands, including start-up. It compares the installed package with a checkout,
+ * which must strip types as it loads. CPU time is summed over all threads and child processes.
  */
 
 import { spawnSync } from "node:child_process";
@@ -31,7 +31,7 @@ export async function run(options: Options): Promise<Row[]> {
   const rows: Row[] = [];
   for (const { args, status } of COMMANDS) {
     const spent = programs.map((): Spent[] => []);
-    // After a round that fills the caches of compiled code.
+    // Round -1 fills the compile caches.
     for (let round = -1; round < roundsOf(options); round++) {
       for (const [i, { file }] of programs.entries()) {
         const each = spentBy([file, ...args], installed.directory, status);
@@ -46,8 +46,8 @@ export async function run(options: Options): Promise<Row[]> {
         program,
         perSecond: 1 / cpuSeconds,
         unit: "times",
-        compared: `${cpuSeconds.toFixed(2)} s of CPU time, ${wallSeconds.toFixed(2)} s on the clock`,
-        check: `right: status ${status}`,
+        compared: `${cpuSeconds.toFixed(2)} s CPU time, ${wallSeconds.toFixed(2)} s wall time`,
+        check: `ok: status ${status}`,
       });
     }
   }
@@ -55,7 +55,7 @@ export async function run(options: Options): Promise<Row[]> {
   return rows;
 }
 
-/** Measured by bash, which counts the threads and processes of a command too. */
+/** Uses bash's `time`, which includes all threads and child processes. */
 function spentBy(args: readonly string[], cwd: string, expected: number): Spent {
   const script = "TIMEFORMAT='%3R %3U %3S'; time \"$@\" > /dev/null 2> /dev/null";
   const { status, stderr } = spawnSync("bash", ["-c", script, "bash", process.execPath, ...args], {

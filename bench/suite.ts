@@ -1,38 +1,40 @@
 /**
- * What every suite of the benchmark shares: rounds of all contenders in turn, so that a machine that is busy with
- * something else slows all of them alike; the median of the rounds; and a check of each program's result, because a
- * program that computes the wrong thing is not fast.
+ * The benchmark harness. Contenders run in interleaved rounds, so that background load affects all of them
+ * equally, and the median round is reported. Each program's result is also checked for correctness.
  *
- * Rates are per second of CPU time. On a shared machine trust ratios within one run, and only differences above a fifth.
+ * Rates are per second of CPU time. On a shared machine, trust only ratios within one run, and only
+ * differences above 20%.
  */
 
 export interface Options {
-  /** Fewer and shorter rounds: for a look, not for a number to quote. */
+  /** Runs fewer and shorter rounds. The results are too noisy to quote. */
   readonly quick: boolean;
 }
 
 export interface Row {
-  /** What is measured: "HOLD, 1,000 pending". */
+  /** The name of the measurement, such as "HOLD, 1,000 pending". */
   readonly measure: string;
   readonly program: string;
   /** Undefined when the program is not installed. */
   readonly perSecond: number | undefined;
-  /** What is counted: "events", "customers". */
+  /** The unit counted, such as "events" or "customers". */
   readonly unit: string;
-  /** How the rate compares to what the suite compares it to: "1.8 x". */
+  /** The rate relative to the suite's baseline, such as "1.8 x". */
   readonly compared: string;
-  /** Whether the program's result is what theory says. */
+  /**
+   * Whether the program's result is correct. A text starting with WRONG, BELOW or ABOVE fails the benchmark.
+   */
   readonly check: string;
 }
 
-/** What a module of the benchmark exports as `run`. */
+/** The `run` export of a benchmark module. */
 export type Suite = (options: Options) => Promise<Row[]>;
 
-/** What one round of one program did. */
+/** The measurement of one round of one program. */
 export interface Round {
   readonly count: number;
   readonly cpuSeconds: number;
-  /** The measured quantity that is checked: a mean population, a mean wait. */
+  /** The quantity that is checked for correctness, such as a mean population or a mean waiting time. */
   readonly result: number;
 }
 
@@ -45,10 +47,10 @@ export interface Contender {
 export interface Comparison {
   readonly measure: string;
   readonly unit: string;
-  /** What `Round.result` should be, and by how much of it a round may be off. */
+  /** The expected `Round.result`. `toleranceRatio` is the relative error allowed. */
   readonly expected: number;
   readonly toleranceRatio: number;
-  /** The first one is what the others are compared to. */
+  /** The first contender is the baseline. */
   readonly contenders: readonly Contender[];
 }
 
@@ -56,7 +58,7 @@ export function roundsOf(options: Options): number {
   return options.quick ? 3 : 7;
 }
 
-/** Runs all contenders in interleaved rounds, after one round each that does not count. */
+/** Runs all contenders in interleaved rounds, after one warm-up round each. */
 export function compare(comparison: Comparison, rounds: number): Row[] {
   const { measure, unit, contenders, expected, toleranceRatio } = comparison;
   const installed = contenders.map(({ round }) => round() !== undefined);
@@ -82,7 +84,7 @@ export function compare(comparison: Comparison, rounds: number): Row[] {
       perSecond,
       unit,
       compared: i === 0 ? "" : `${contenders[0]!.program} is ${(rates[0]! / perSecond).toFixed(2)} x`,
-      check: `${right ? "right" : "WRONG"}: ${result.toPrecision(4)} for ${expected.toPrecision(4)}`,
+      check: `${right ? "ok" : "WRONG"}: ${result.toPrecision(4)}, expected ${expected.toPrecision(4)}`,
     };
   });
 }

@@ -1,13 +1,16 @@
 /**
- * A run without its models: what each step has asked of the kernel is written down once, and machines that only read it out then make the same run,
- * with the same digest. What that takes is left when models, programs and checkers cost nothing.
+ * Records the effects that each step of a run requests from the kernel, and replays them without the models.
+ * The replay has the same digest, and its time is the cost of the kernel alone.
  */
 
 import type { Address, Effects, Outcome, Tagged, TimerName } from "../sim/machine.ts";
 import type { BoundMachine } from "../sim/processes/interpreter.ts";
 import type { Simulation } from "../sim/simulation.ts";
 
-/** Effects by which the course of a run changes. On the tape each is its place here, then three arguments. */
+/**
+ * The effects that influence a run. The tape stores each as its index in this list, followed by three
+ * arguments.
+ */
 const CALLS = [
   "send",
   "setTimer",
@@ -29,11 +32,11 @@ const NONE = Number.NEGATIVE_INFINITY;
 
 export class Tape {
   private readonly numbers: number[] = [];
-  /** Names and messages, each once; the tape has their places. */
+  /** The distinct names and messages. The tape stores their indices. */
   private readonly things: unknown[] = [];
   private readonly places = new Map<unknown, number>();
 
-  /** Writes down the steps of a simulation that has yet to start. */
+  /** Records the steps of a simulation. Call it before the simulation starts. */
   record(simulation: Simulation): void {
     replaceMachines(simulation, (bound) => ({
       receive: (cell, from, message, out) => {
@@ -47,7 +50,7 @@ export class Tape {
     }));
   }
 
-  /** Has another one that is built alike take its steps from the tape. */
+  /** Makes an identically configured simulation replay its steps from the tape. */
   play(simulation: Simulation): void {
     const { numbers, things } = this;
     let at = 0;
@@ -107,7 +110,10 @@ export class Tape {
   }
 }
 
-/** All that the kernel asks of a message. One stands for all that are alike in this, so that none has to be made. */
+/**
+ * Returns a key made of everything that the kernel reads from a message. Messages with the same key share one
+ * object, so the replay allocates none.
+ */
 function costsOf({ processes }: Simulation, from: Address, to: Address, message: Tagged): string {
   const sender = processes[from]!.costs;
   const receiver = processes[to]!.costs;
@@ -125,7 +131,10 @@ function costsOf({ processes }: Simulation, from: Address, to: Address, message:
   ]);
 }
 
-/** `what`: a place in `CALLS`. Numbers, because to compare names would be a tenth of the time. */
+/**
+ * Performs the effect with index `what` in `CALLS`. Comparing names instead would take 10% of the replay's
+ * time.
+ */
 function call(out: Effects, what: number, a: number, b: number, c: number, things: readonly unknown[]): void {
   if (what === 0) out.send(a, things[b] as Tagged, c === NONE ? undefined : c);
   else if (what === 1) out.setTimer(things[a] as TimerName, b);
@@ -142,7 +151,7 @@ function call(out: Effects, what: number, a: number, b: number, c: number, thing
   else out.setParallelism(a, b);
 }
 
-/** Of all processes, also of those that start late. */
+/** Wraps the state machine of every process, including processes that start later. */
 function replaceMachines(simulation: Simulation, by: (bound: BoundMachine) => BoundMachine): void {
   for (const process of simulation.processes) if (!process.asleep) process.bound = by(process.bound);
   const prepare = simulation.prepare.bind(simulation);

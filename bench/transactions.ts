@@ -1,6 +1,6 @@
 /**
- * Which isolation level a history of transactions has: histories as Jepsen's generators make them, from a database that runs one transaction after
- * the other. A rate is transactions per second of CPU time, from the text of Jepsen's history.edn to the verdict.
+ * Measures the isolation checker on Jepsen-style histories from a serial database. Rates are transactions per
+ * CPU second, including the parsing of history.edn.
  */
 
 import { readText } from "../histories/format/read.ts";
@@ -11,7 +11,9 @@ import { cpuSecondsOf, median, type Options, type Row } from "./suite.ts";
 
 const CLIENTS = 20;
 const STEPS_MAX = 4;
-/** Ten keys are in use; one that was written often enough gives way to a new one, so that lists stay short. */
+/**
+ * Ten keys are active at a time. A key is replaced after `WRITES_PER_KEY` writes, so that lists stay short.
+ */
 const KEYS = 10;
 const WRITES_PER_KEY = 32;
 
@@ -38,14 +40,14 @@ export async function run(options: Options): Promise<Row[]> {
       perSecond: count / median(seconds),
       unit: "transactions",
       compared: "",
-      check: verdict === "valid" ? "right: valid" : `WRONG: ${verdict}`,
+      check: verdict === "valid" ? "ok: valid" : `WRONG: ${verdict}`,
     };
   });
 }
 
 const LINES_PER_PART = 200_000;
 
-/** Jepsen's history.edn, in parts. */
+/** Formats the transactions as Jepsen's history.edn, split into parts. */
 function textsOf(transactions: readonly Transaction[]): string[] {
   const events = transactions.flatMap(({ process, invoked, returned, operations }) => {
     const asked = operations.map(([kind, key, value]) => [kind, key, kind === "r" ? null : value] as const);
@@ -67,14 +69,18 @@ function textsOf(transactions: readonly Transaction[]): string[] {
 const ednOf = (steps: readonly MicroOperation[]): string =>
   `[${steps.map(([kind, key, value]) => `[:${kind} ${key} ${Array.isArray(value) ? `[${value.join(" ")}]` : (value ?? "nil")}]`).join(" ")}]`;
 
-/** Strict-serializable: each takes effect at one moment between its invocation and its return. */
+/**
+ * Generates a strict-serializable history: each transaction takes effect atomically between its invocation
+ * and its return.
+ */
 function generateTransactions(write: "w" | "append", count: number, seed: number): Transaction[] {
   const random = streamFor(seed, `transactions ${write}`);
   let names = 0;
   const keyOf = (): Key => ({ name: names++, written: 0, value: write === "w" ? null : [] });
   const keys = Array.from({ length: KEYS }, keyOf);
   const transactions = Array.from({ length: count }, (_, moment): Transaction => {
-    // Each client has its turn, and time around it that reaches half-way to the next.
+    // Clients take effect round-robin. Each interval reaches at most halfway to the client's neighbouring
+    // transactions.
     const process = moment % CLIENTS;
     const invoked = moment - (random.uniform() * CLIENTS) / 2;
     const returned = moment + (random.uniform() * CLIENTS) / 2;

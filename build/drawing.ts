@@ -1,4 +1,6 @@
-/** Makes the package render charts with the Vega bundles that it already ships for browsers, to save space. */
+/**
+ * Makes the package render charts with the Vega bundles that it already ships for browsers, to save space.
+ */
 
 import type { Plugin } from "rolldown";
 

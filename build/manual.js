@@ -1,7 +1,7 @@
 // @ts-check
 /**
- * Adapts the manual to the package, which contains no source files. A link to a file outside the package becomes
- * plain text with the file's path. Charts lose their embedded font, which is most of their size.
+ * Adapts the manual to the package, which contains no source files. A link to a file outside the package
+ * becomes plain text with the file's path. Charts lose their embedded font, which is most of their size.
  */
 
 import { existsSync, readdirSync, readFileSync } from "node:fs";

@@ -5,8 +5,8 @@
  * The package needs another manifest than a clone, which resolves `bokisim` to TypeScript source, and another
  * form of the manual (manual.js) and of the schemas. Those files are replaced while npm packs, then restored.
  *
- * For a git URL, npm packs in a temporary clone and runs no `prepack`. A `prepare` script would run there, but npm
- * warns everyone who installs a package that has one, so `postprepare` does the work.
+ * For a git URL, npm packs in a temporary clone and runs no `prepack`. A `prepare` script would run there,
+ * but npm warns everyone who installs a package that has one, so `postprepare` does the work.
  */
 
 import { execFileSync, spawn } from "node:child_process";
@@ -95,7 +95,9 @@ function replaceAtomically(file, text) {
   renameSync(`${file}.new`, file);
 }
 
-/** npm skips `postpack` if it is interrupted or fails, so a detached process restores the files in that case. */
+/**
+ * npm skips `postpack` if it is interrupted or fails, so a detached process restores the files in that case.
+ */
 function startGuard() {
   const env = { ...process.env, npm_lifecycle_event: GUARD };
   // The shell expands $PPID to npm's process ID. The Windows shell does not, so Windows has no guard.

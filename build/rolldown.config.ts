@@ -1,4 +1,6 @@
-/** Builds the package: bundled JavaScript and type declarations. npm.js calls this; a clone needs no build. */
+/**
+ * Builds the package: bundled JavaScript and type declarations. npm.js calls this; a clone needs no build.
+ */
 
 import type { RolldownOptions } from "rolldown";
 import { codeHash } from "../experiments/run/code-version.ts";

@@ -1,4 +1,6 @@
-/** Shrinks sucrase, which strips types from programs on old versions of Node: drops unused parts and minifies. */
+/**
+ * Shrinks sucrase, which strips types from programs on old versions of Node: drops unused parts and minifies.
+ */
 
 import type { Plugin } from "rolldown";
 import { minifySync } from "rolldown/utils";

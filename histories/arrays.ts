@@ -18,7 +18,7 @@ let used = 0;
  * Reserves `bytes` in the shared buffer and returns their offset. Starts a new buffer if the current one is
  * full.
  */
-function placeFor(bytes: number): number {
+function reserve(bytes: number): number {
   if (used + bytes > PIECE_BYTES) {
     piece = new ArrayBuffer(PIECE_BYTES);
     used = 0;
@@ -30,18 +30,18 @@ function placeFor(bytes: number): number {
 
 export function int32Array(length: number): Int32Array {
   if (4 * length > SHARED_BYTES_MAX) return new Int32Array(length);
-  const place = placeFor(4 * length);
+  const place = reserve(4 * length);
   return new Int32Array(piece, place, length);
 }
 
 export function uint8Array(length: number): Uint8Array {
   if (length > SHARED_BYTES_MAX) return new Uint8Array(length);
-  const place = placeFor(length);
+  const place = reserve(length);
   return new Uint8Array(piece, place, length);
 }
 
 export function float64Array(length: number): Float64Array {
   if (8 * length > SHARED_BYTES_MAX) return new Float64Array(length);
-  const place = placeFor(8 * length);
+  const place = reserve(8 * length);
   return new Float64Array(piece, place, length);
 }

@@ -35,7 +35,7 @@ export interface Checker {
   /** The checker's options. Each becomes a command-line flag. */
   readonly options?: readonly CheckerOption[];
   /** Checks the history. `settings` holds the values of the `options` that the user set. */
-  check(history: History, settings: Settings): Judgement;
+  check(history: History, settings: Settings): CheckerResult;
   /** Creates a `Packer`, which stores histories of millions of operations in less memory. */
   packer?(): Packer;
 }
@@ -48,7 +48,7 @@ export interface Packer {
   /** Stores an operation. Its times are still event positions at this point. */
   pack(operation: Operation): void;
   /** Like `Checker.check`, but the history's operations have no `input`, `output` or `told`. */
-  check(history: History, settings: Settings): Judgement;
+  check(history: History, settings: Settings): CheckerResult;
 }
 
 /** The values of a checker's options, by option name. */
@@ -69,7 +69,7 @@ export interface CheckerOption {
 }
 
 /** The verdict of a checker and the anomalies that it found. */
-export interface Judgement {
+export interface CheckerResult {
   readonly verdict: "valid" | "invalid" | "unknown";
   /** The anomalies found, most severe first. */
   readonly anomalies: readonly Anomaly[];

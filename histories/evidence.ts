@@ -5,7 +5,7 @@
 
 import { canonical } from "./canonical.ts";
 import type { Operation } from "./history.ts";
-import { isChecker, JUDGES, type Judge } from "./recognise.ts";
+import { BUILT_IN_MODELS_AND_CHECKERS, isChecker, type ModelOrChecker } from "./recognise.ts";
 import { kindOf } from "./transactions/table.ts";
 
 /** The kind of operation that never succeeded. */
@@ -33,7 +33,7 @@ const EMPTY = new Set(["null", "[]", "{}", '""', "0"]);
  * Accumulates operations one at a time, because the values of a long history are discarded while it is read.
  */
 export class Evidence {
-  private readonly judge: Judge;
+  private readonly model: ModelOrChecker;
   private readonly isBuiltIn: boolean;
   /** The initial value, as canonical JSON. */
   private unchanged: string | undefined;
@@ -46,34 +46,34 @@ export class Evidence {
   private hasSeenChange = false;
 
   /** `initial`: the initial state, if the user gave one. */
-  constructor(judge: Judge, initial: unknown) {
-    this.judge = judge;
-    this.isBuiltIn = JUDGES.includes(judge);
+  constructor(model: ModelOrChecker, initial: unknown) {
+    this.model = model;
+    this.isBuiltIn = BUILT_IN_MODELS_AND_CHECKERS.includes(model);
     this.unchanged = initial === undefined ? undefined : canonical(initial);
   }
 
   add(operation: Operation): void {
     if (this.hasRead && this.hasWrite) return;
-    const { judge } = this;
+    const { model } = this;
     const { name, input, output, outcome } = operation;
     this.hasSuccess ||= outcome === "ok";
     if (!this.isBuiltIn) {
       // Any output of a user's model may be an observation, and a user's checker declares nothing.
-      const isKnown = !isChecker(judge) && judge.isReadOnly !== undefined;
-      const isRead = isKnown && judge.isReadOnly!(operation);
+      const isKnown = !isChecker(model) && model.isReadOnly !== undefined;
+      const isRead = isKnown && model.isReadOnly!(operation);
       if (!isRead) this.addWrite(operation);
       if (!isKnown || isRead || output !== undefined) this.addRead(operation, output);
-    } else if (WITH_STEPS.has(judge.name)) {
+    } else if (WITH_STEPS.has(model.name)) {
       const steps = Array.isArray(output) ? output : Array.isArray(input) ? input : [];
       for (const step of steps.filter(Array.isArray)) {
         const kind = kindOf(step[0]) as string;
         if (WRITES.has(kind)) this.addWrite(operation);
         else if (READS.has(kind)) this.addRead(operation, step.length > 1 ? step.at(-1) : null);
       }
-    } else if (judge.operations?.includes(name) ?? true) {
+    } else if (model.operations?.includes(name) ?? true) {
       if (!READS.has(name) && !(name === "cas" && output === false)) this.addWrite(operation);
       // An append to a log returns its position, which the model checks.
-      if (!WRITES.has(name) || (judge.name === "log" && name === "append")) this.addRead(operation, output);
+      if (!WRITES.has(name) || (model.name === "log" && name === "append")) this.addRead(operation, output);
     }
   }
 
@@ -86,7 +86,9 @@ export class Evidence {
     return this.hasAttemptedRead && !this.hasRead ? "read" : undefined;
   }
 
-  /** Returns the kind of operation that the workload never attempted. That weakens a pass, but is no outage. */
+  /**
+   * Returns the kind of operation that the workload never attempted. That weakens a pass, but is no outage.
+   */
   absent(): "write" | "read" | undefined {
     if (!this.isBuiltIn) return undefined;
     return this.hasAttemptedWrite ? (this.hasAttemptedRead ? undefined : "read") : "write";
@@ -105,7 +107,7 @@ export class Evidence {
     if (this.hasSeenChange) return;
     const text = canonical(value);
     // Accounts start with money in them.
-    if (this.judge.name === "bank") this.unchanged ??= text;
+    if (this.model.name === "bank") this.unchanged ??= text;
     this.hasSeenChange = text !== this.unchanged && !EMPTY.has(text);
   }
 }

@@ -51,7 +51,9 @@ export interface Model<State> {
    * in the output or be inferred by `initial`.
    */
   step(state: State, operation: Operation): State | undefined;
-  /** Whether the operation, given its output, leaves every state unchanged. This makes the search much faster. */
+  /**
+   * Whether the operation, given its output, leaves every state unchanged. This makes the search much faster.
+   */
   isReadOnly?(operation: Operation): boolean;
   /** Returns a value that is equal exactly for equal states. */
   identify(state: State): string | number;

@@ -77,7 +77,7 @@ export class Progress {
   }
 
   /** Appends the operation to the linearization. */
-  take(operation: number): void {
+  linearize(operation: number): void {
     const { next, previous, done, row, timeline } = this;
     const before = previous[operation]!;
     const after = next[operation]!;
@@ -102,7 +102,7 @@ export class Progress {
   }
 
   /** Removes the last operation from the linearization and returns it. */
-  takeBack(): number {
+  undo(): number {
     const { next, previous, row, timeline } = this;
     const operation = this.trail[--this.trailLength]!;
     const rank = this.rankBefore[this.trailLength]!;

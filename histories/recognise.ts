@@ -8,13 +8,16 @@ import { MODELS } from "./models/models.ts";
 import { hasOnly, sampleOf } from "./sample.ts";
 
 /** Anything that a history can be checked against: a linearizability model or a checker. */
-export type Judge = Model<unknown> | Checker;
+export type ModelOrChecker = Model<unknown> | Checker;
 
 /** Distinguishes a checker, which is passed to `runChecker`, from a model, which is passed to `check`. */
-export const isChecker = (judge: Judge): judge is Checker => "check" in judge;
+export const isChecker = (model: ModelOrChecker): model is Checker => "check" in model;
 
 /** All built-in models and checkers. */
-export const JUDGES: readonly Judge[] = [...Object.values(MODELS), ...CHECKERS];
+export const BUILT_IN_MODELS_AND_CHECKERS: readonly ModelOrChecker[] = [
+  ...Object.values(MODELS),
+  ...CHECKERS,
+];
 
 /** The names that Knossos and Maelstrom use for the built-in models. */
 export const ALIASES: Readonly<Record<string, string>> = {
@@ -30,13 +33,13 @@ export const ALIASES: Readonly<Record<string, string>> = {
  *     const found = recognise(history);
  *     if (found !== undefined) console.log(isChecker(found) ? runChecker(history, found) : check(history, found));
  */
-export function recognise(history: History, own: readonly Judge[] = []): Judge | undefined {
+export function recognise(history: History, own: readonly ModelOrChecker[] = []): ModelOrChecker | undefined {
   const sample = sampleOf(history);
   if (sample.names.size === 0) return undefined;
   // Checkers come before models, because their criteria are more specific.
-  return [...own, ...CHECKERS, ...Object.values(MODELS)].find((judge) =>
-    isChecker(judge) || judge.recognises !== undefined
-      ? judge.recognises!(sample)
-      : hasOnly(sample, judge.operations),
+  return [...own, ...CHECKERS, ...Object.values(MODELS)].find((model) =>
+    isChecker(model) || model.recognises !== undefined
+      ? model.recognises!(sample)
+      : hasOnly(sample, model.operations),
   );
 }

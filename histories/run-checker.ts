@@ -1,6 +1,6 @@
 /** Runs a checker on each key of a history and merges the results. */
 
-import type { Anomaly, AnomalyCase, Checker, Judgement, Settings } from "./checker.ts";
+import type { Anomaly, AnomalyCase, Checker, CheckerResult, Settings } from "./checker.ts";
 import { CHECKERS } from "./checkers.ts";
 import type { History, Operation } from "./history.ts";
 import { totalIgnored } from "./ignored.ts";
@@ -11,7 +11,7 @@ import { totalIgnored } from "./ignored.ts";
  *
  *     const { verdict, anomalies } = runChecker(parseHistory(text), "bank", { totalAmount: 100 });
  */
-export function judge(history: History, by: Checker | string, settings: Settings = {}): Judgement {
+export function runChecker(history: History, by: Checker | string, settings: Settings = {}): CheckerResult {
   const checker = typeof by === "string" ? checkerNamed(by) : by;
   const objects = new Map<string | undefined, Operation[]>();
   for (const operation of history.operations) {
@@ -20,28 +20,29 @@ export function judge(history: History, by: Checker | string, settings: Settings
     else of.push(operation);
   }
   if (objects.size <= 1) return checker.check(history, settings);
-  const judged = [...objects].map(
+  const results = [...objects].map(
     ([key, operations]) => [key, checker.check({ ...history, operations }, settings)] as const,
   );
   const anomalies = new Map<string, Anomaly>();
   const notes = new Set<string>();
-  for (const [key, judgement] of judged) {
-    for (const anomaly of judgement.anomalies) {
+  for (const [key, result] of results) {
+    for (const anomaly of result.anomalies) {
       const before = anomalies.get(anomaly.name);
-      anomalies.set(anomaly.name, together(before, anomaly, key));
+      anomalies.set(anomaly.name, mergeAnomaly(before, anomaly, key));
     }
-    for (const note of judgement.notes ?? []) notes.add(`Key ${key}: ${note}`);
+    for (const note of result.notes ?? []) notes.add(`Key ${key}: ${note}`);
   }
-  const has = (verdict: Judgement["verdict"]): boolean => judged.some(([, each]) => each.verdict === verdict);
-  const { guarantee } = judged[0]![1];
+  const has = (verdict: CheckerResult["verdict"]): boolean =>
+    results.some(([, each]) => each.verdict === verdict);
+  const { guarantee } = results[0]![1];
   return {
     ...(guarantee !== undefined && { guarantee }),
-    isIncomplete: judged.some(([, each]) => each.isIncomplete),
-    ignored: judged.reduce((total, [, each]) => totalIgnored(total, each.ignored), {}),
+    isIncomplete: results.some(([, each]) => each.isIncomplete),
+    ignored: results.reduce((total, [, each]) => totalIgnored(total, each.ignored), {}),
     verdict: has("invalid") ? "invalid" : has("unknown") ? "unknown" : "valid",
     anomalies: [...anomalies.values()],
     notes: [...notes].slice(0, NOTES_MAX),
-    details: { objects: judged.map(([key, { verdict, details }]) => ({ key, verdict, ...details })) },
+    details: { objects: results.map(([key, { verdict, details }]) => ({ key, verdict, ...details })) },
   };
 }
 
@@ -54,7 +55,7 @@ function checkerNamed(name: string): Checker {
 const CASES_MAX = 10;
 const NOTES_MAX = 10;
 
-function together(before: Anomaly | undefined, anomaly: Anomaly, key: string | undefined): Anomaly {
+function mergeAnomaly(before: Anomaly | undefined, anomaly: Anomaly, key: string | undefined): Anomaly {
   const cases = anomaly.cases.map(
     (each): AnomalyCase => ({ ...each, message: `Key ${key}: ${each.message}` }),
   );

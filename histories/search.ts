@@ -55,7 +55,7 @@ export function search(timeline: Timeline, specification: Specification, limit: 
   return new Search(timeline, specification).run(limit);
 }
 const NOTHING = int32Array(0);
-const UNREAD_STATE = -2;
+const DEAD_STATE = -2;
 const USELESS_PASSES_MAX = 8;
 
 /** The stack of choice points for backtracking. */
@@ -64,7 +64,7 @@ class Choices {
   private numbers = int32Array(this.capacity * CHOICE_WIDTH);
   length = 0;
 
-  push(operation: number, stateBefore: number, trailLength: number, unread: boolean): void {
+  push(operation: number, stateBefore: number, trailLength: number, wasDead: boolean): void {
     if (this.length === this.capacity) {
       this.capacity *= 2;
       const old = this.numbers;
@@ -75,7 +75,7 @@ class Choices {
     this.numbers[at] = operation;
     this.numbers[at + 1] = stateBefore;
     this.numbers[at + 2] = trailLength;
-    this.numbers[at + 3] = unread ? 1 : 0;
+    this.numbers[at + 3] = wasDead ? 1 : 0;
   }
 
   operation(choice: number): number {
@@ -88,7 +88,7 @@ class Choices {
     return this.numbers[choice * CHOICE_WIDTH + 2]!;
   }
   /** Whether the state before the choice was dead. */
-  unread(choice: number): boolean {
+  wasDead(choice: number): boolean {
     return this.numbers[choice * CHOICE_WIDTH + 3] === 1;
   }
 }
@@ -115,7 +115,7 @@ export class Search {
   private readonly waiting: Int32Array;
   private readonly making: Int32Array;
   /** Shortcuts 5 to 7 apply. */
-  private readonly forgets: boolean;
+  private readonly prunesDeadValues: boolean;
 
   constructor(timeline: Timeline, specification: Specification) {
     this.timeline = timeline;
@@ -128,7 +128,7 @@ export class Search {
     this.needing = int32Array(values?.count ?? 0);
     this.waiting = int32Array(values?.count ?? 0);
     this.making = int32Array(values?.count ?? 0);
-    this.forgets = values !== undefined && !values.excluding;
+    this.prunesDeadValues = values !== undefined && !values.excluding;
     const skipped = this.uselessOperations();
     this.progress = new Progress(timeline, skipped);
     this.visited = new Configurations(this.progress.row.length);
@@ -156,10 +156,10 @@ export class Search {
     if (this.isBegun) this.commit();
     else {
       this.isBegun = true;
-      if (this.isDoomed()) return "violated";
+      if (this.hasImpossibleRead()) return "violated";
       this.settle();
       if (progress.complete) return "linearizable";
-      this.remember();
+      this.markVisited();
     }
     let cursor = next[progress.headOfReturned]!;
     for (;;) {
@@ -167,25 +167,25 @@ export class Search {
       if (cursor < timeline.count && invokedAt[cursor]! <= progress.limit) {
         if (eager[cursor] === 0 && this.choose(cursor)) {
           if (progress.complete) return "linearizable";
-          if (this.remember()) {
+          if (this.markVisited()) {
             if (visited.size >= limit) return "unknown";
             this.commit();
             cursor = next[progress.headOfReturned]!;
             continue;
           }
-          cursor = this.takeBackChoice();
+          cursor = this.backtrack();
         }
         cursor = next[cursor]!;
-      } else if (cursor !== headOfNever && this.isOfReturned(cursor)) {
+      } else if (cursor !== headOfNever && this.isInReturnedList(cursor)) {
         cursor = next[headOfNever]!;
       } else {
         if (choices.length === 0) return "violated";
-        cursor = next[this.takeBackChoice()]!;
+        cursor = next[this.backtrack()]!;
       }
     }
   }
 
-  private isOfReturned(cursor: number): boolean {
+  private isInReturnedList(cursor: number): boolean {
     return cursor === this.progress.headOfReturned || this.returned(cursor);
   }
 
@@ -199,14 +199,14 @@ export class Search {
     if (after === IMPOSSIBLE) return false;
     if (!this.returned(operation)) {
       if (after === state || this.hasEarlierTwin(operation)) return false;
-      if (this.forgets && this.needing[this.makes![operation]!] === 0) return false;
+      if (this.prunesDeadValues && this.needing[this.makes![operation]!] === 0) return false;
     }
     if (this.needs !== undefined && after !== state && making[state] === 0) {
       const itself = this.needs[operation] === state && this.returned(operation) ? 1 : 0;
       if (waiting[state]! > itself) return false;
     }
-    this.choices.push(operation, state, progress.trailLength, this.isUnread(state));
-    this.take(operation, after);
+    this.choices.push(operation, state, progress.trailLength, this.isDead(state));
+    this.linearize(operation, after);
     this.settle();
     return true;
   }
@@ -220,25 +220,34 @@ export class Search {
     return twin !== NO_TWIN && this.progress.done[twin] === 0;
   }
 
-  private take(operation: number, after: number): void {
+  private linearize(operation: number, after: number): void {
     this.state = after;
-    this.progress.take(operation);
+    this.progress.linearize(operation);
     this.count(operation, -1);
   }
 
   /** Backtracks to before the last choice, and returns the operation that was chosen. */
-  private takeBackChoice(): number {
+  private backtrack(): number {
     const { progress, choices } = this;
     const choice = --choices.length;
     const trailLength = choices.trailLength(choice);
-    while (progress.trailLength > trailLength) this.count(progress.takeBack(), 1);
+    while (progress.trailLength > trailLength) this.count(progress.undo(), 1);
     this.state = choices.stateBefore(choice);
     return choices.operation(choice);
   }
 
   /** Linearizes all operations that need no choice (shortcuts 1 and 5). */
   private settle(): void {
-    const { progress, timeline, specification, eager, forgets, needs, makes, needing } = this;
+    const {
+      progress,
+      timeline,
+      specification,
+      eager,
+      prunesDeadValues: forgets,
+      needs,
+      makes,
+      needing,
+    } = this;
     const { invokedAt } = timeline;
     const { next } = progress;
     let passedUnreadWrite = false;
@@ -248,7 +257,7 @@ export class Search {
       if (cursor === progress.headOfReturned || invokedAt[cursor]! > progress.limit) {
         // Scan again if the state changed, or if it became dead after the scan had passed a write of a dead
         // value.
-        if (!changed && !(passedUnreadWrite && this.isUnread(this.state))) return;
+        if (!changed && !(passedUnreadWrite && this.isDead(this.state))) return;
         passedUnreadWrite = changed = false;
         cursor = next[progress.headOfReturned]!;
         continue;
@@ -259,36 +268,36 @@ export class Search {
         const after = specification.step(this.state, operation);
         if (after === IMPOSSIBLE) continue;
         if (after !== this.state) changed = true;
-        this.take(operation, after);
+        this.linearize(operation, after);
       } else if (forgets && needs![operation] === ANY && needing[makes![operation]!] === 0) {
-        if (needing[this.state] === 0) this.take(operation, makes![operation]!);
+        if (needing[this.state] === 0) this.linearize(operation, makes![operation]!);
         else passedUnreadWrite = true;
       }
     }
   }
 
   /** Marks the current configuration as visited (shortcut 6). Returns false if it had been visited before. */
-  private remember(): boolean {
+  private markVisited(): boolean {
     const { row } = this.progress;
-    row[ROW_STATE] = this.isUnread(this.state) ? UNREAD_STATE : this.state;
+    row[ROW_STATE] = this.isDead(this.state) ? DEAD_STATE : this.state;
     return this.visited.add(row);
   }
 
   /** Shortcut 7: discards the choice points since the last dead state. */
   private commit(): void {
-    if (!this.isUnread(this.state)) return;
+    if (!this.isDead(this.state)) return;
     const { choices, makes, needing } = this;
     for (let choice = choices.length - 1; choice >= 0; choice--) {
       if (needing[makes![choices.operation(choice)]!] !== 0) return;
-      if (choices.unread(choice)) {
+      if (choices.wasDead(choice)) {
         choices.length = choice;
         return;
       }
     }
   }
 
-  private isUnread(state: number): boolean {
-    return this.forgets && this.needing[state] === 0;
+  private isDead(state: number): boolean {
+    return this.prunesDeadValues && this.needing[state] === 0;
   }
 
   /** Marks the operations that never returned and whose effect no other operation could observe. */
@@ -296,7 +305,7 @@ export class Search {
     const { timeline, specification, needs, makes, needing } = this;
     const useless = uint8Array(timeline.count);
     for (const operation of timeline.neverReturned) useless[operation] = specification.readOnly[operation]!;
-    if (!this.forgets || timeline.neverReturned.length === 0) return useless;
+    if (!this.prunesDeadValues || timeline.neverReturned.length === 0) return useless;
     for (let operation = 0; operation < timeline.count; operation++) {
       if (useless[operation] === 0 && needs![operation] !== ANY) needing[needs![operation]!]!++;
     }
@@ -320,7 +329,7 @@ export class Search {
    * Whether a completed operation read a value that is neither the initial value nor written by any
    * operation.
    */
-  private isDoomed(): boolean {
+  private hasImpossibleRead(): boolean {
     const { waiting, making } = this;
     for (let value = 0; value < waiting.length; value++) {
       if (waiting[value]! > 0 && making[value] === 0 && value !== this.state) return true;

@@ -18,7 +18,7 @@ export function shrink<State>(
   given: unknown,
   isViolated: (operations: readonly Operation[]) => boolean,
 ): readonly Operation[] {
-  const ties = new Ties(operations, tracesOf(operations, model, given));
+  const ties = new Dependencies(operations, tracesOf(operations, model, given));
   let left = operations.map((_, number) => number);
   const keptNumber = operations.indexOf(kept);
   for (let size = left.length >> 1; size >= 1; size >>= 1) {
@@ -55,7 +55,7 @@ function tracesOf<State>(
 }
 
 /** Tracks which operations must be removed together. */
-class Ties {
+class Dependencies {
   private readonly traces: readonly Trace[];
   private readonly readers = new Map<string, number[]>();
 

@@ -1,6 +1,6 @@
 /**
- * Runs every calibration and validation point, and regenerates the tables of docs/results/validation.md and its
- * chart.
+ * Runs every calibration and validation point, and regenerates the tables of docs/results/validation.md and
+ * its chart.
  *
  *     npm run validate                  simulate everything
  *     npm run validate -- --jobs 1      on one core

@@ -6,7 +6,9 @@ import { isClose } from "../../reports/documents/measurements.ts";
 import { MILLISECOND } from "../../sim/units.ts";
 import { formatError, GROUPS, isAccurate, METRICS, type Point, type PointSet, SETS } from "./points.ts";
 
-/** Replaces the text between each `<!-- generated: NAME -->` and the next `<!-- end -->` with the table NAME. */
+/**
+ * Replaces the text between each `<!-- generated: NAME -->` and the next `<!-- end -->` with the table NAME.
+ */
 export function updatePage(page: string, points: readonly Point[]): string {
   const tables: Readonly<Record<string, () => string>> = {
     summary: () => summaryTable(points),

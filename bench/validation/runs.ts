@@ -9,8 +9,8 @@ import { writeWhole } from "../../scenarios/format/files/atomic-write.ts";
 import { SETS, setOf } from "./points.ts";
 
 /**
- * `published-queue` repeats measurements of `queues-compared` without the function runtime, so it would count them
- * twice. `logs-published` covers the uncalibrated logs, which docs/results/studies.md reports.
+ * `published-queue` repeats measurements of `queues-compared` without the function runtime, so it would count
+ * them twice. `logs-published` covers the uncalibrated logs, which docs/results/studies.md reports.
  */
 const EXCLUDED = ["published-queue", "logs-published"];
 
@@ -25,7 +25,10 @@ export function measuredScenarios(): string[] {
 export interface RunOptions {
   /** Each result is written here as soon as its scenario has finished. */
   readonly directory: string;
-  /** Reads a result that is already in `directory` instead of simulating. Nothing checks that it is up to date. */
+  /**
+   * Reads a result that is already in `directory` instead of simulating. Nothing checks that it is up to
+   * date.
+   */
   readonly reuse: boolean;
   readonly jobs: number;
 }

@@ -1,4 +1,6 @@
-/** Generates docs/reference/costs.md from the provenance tags of the constants (models/system/provenance.ts). */
+/**
+ * Generates docs/reference/costs.md from the provenance tags of the constants (models/system/provenance.ts).
+ */
 
 import { COST_SETTINGS as APPLICATION_COSTS } from "../../models/applications/cost-table.ts";
 import { GARBAGE_CONSTANTS } from "../../models/applications/garbage.ts";
@@ -28,7 +30,9 @@ import { nameInFile, writtenAs } from "../../scenarios/format/setting-fields.ts"
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { code, type GeneratedFile, page, table } from "./markdown.ts";
 
-/** Tables of constants, each with the prefix of its scenario fields. Constants without a field have no prefix. */
+/**
+ * Tables of constants, each with the prefix of its scenario fields. Constants without a field have no prefix.
+ */
 type Tables = readonly (readonly [prefix: string, settings: Settings])[];
 
 const SECTIONS: Readonly<Record<string, Tables>> = {

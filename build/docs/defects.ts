@@ -1,4 +1,6 @@
-/** The page that lists where the released code of Boki, its libraries and Nightcore departs from the design. */
+/**
+ * The page that lists where the released code of Boki, its libraries and Nightcore departs from the design.
+ */
 
 import { WORKFLOW_SETTINGS, WORKFLOWS_RELEASED } from "../../models/libraries/workflows/settings.ts";
 import { NIGHTCORE_SETTINGS, RELEASED, RELEASED_WITH_BOKI } from "../../models/nightcore/protocol/config.ts";

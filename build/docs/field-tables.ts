@@ -1,20 +1,23 @@
-/** Tables of the fields of a file format, for the reference pages. */
+/** Generates the reference tables of a file format's fields. */
 
 import type { FieldSchema, Format } from "../../scenarios/format/json-schema.ts";
 import { anchorOf } from "./markdown.ts";
 
-/** What may stand in place of a name that the user gives. */
+/** The placeholder for a name that the user chooses. */
 const NAME = "<name>";
 
 export interface TablesOptions {
-  /** Title of the first table, of the whole file, and what is said above it. */
+  /** The title of the table of top-level fields. `text` is printed above that table. */
   readonly title: string;
   readonly text?: string;
   /** Fields that are described elsewhere. */
   readonly leaveOut?: readonly string[];
-  /** Title of the section of a field whose fields make a table of their own. */
+  /** Returns the section title for a field that has a table of nested fields. */
   readonly sectionOf?: (name: string) => string;
-  /** Another format, whose tables stand above these: fields that both have alike are described there. */
+  /**
+   * A format documented earlier on the page. Fields that are identical in both formats are linked instead of
+   * repeated.
+   */
   readonly above?: Format;
 }
 
@@ -26,7 +29,7 @@ interface Row {
   readonly source: string;
 }
 
-/** The table of a whole file, and a section for each part of it. */
+/** Returns the table of top-level fields, followed by a section for each field with nested fields. */
 export function tablesOf(format: Format, options: TablesOptions): string[] {
   const { title, text, leaveOut = [], sectionOf = quoted, above } = options;
   const whole = format.described();
@@ -61,7 +64,7 @@ export function tablesOf(format: Format, options: TablesOptions): string[] {
 
 const quoted = (name: string): string => `\`${name}\``;
 
-/** The rows of a field's own table; none where the format has no such field. */
+/** Returns the rows of a field's nested table, or no rows if the format lacks the field. */
 function rowsOfPart(format: Format | undefined, name: string): readonly Row[] {
   if (format === undefined) return [];
   const field = format.described().properties![name];
@@ -69,7 +72,10 @@ function rowsOfPart(format: Format | undefined, name: string): readonly Row[] {
   return table === undefined ? [] : new Rows(format).of(table, "");
 }
 
-/** Without the fields that are the same in a table above, with all that is in them, and what those are called. */
+/**
+ * Removes the fields whose rows, including nested ones, are identical in `above`. Returns their names as
+ * `known`.
+ */
 function withoutKnown(
   rows: readonly Row[],
   above: readonly Row[],
@@ -81,10 +87,12 @@ function withoutKnown(
   return { rows: rows.filter(({ name }) => !known.includes(fieldOf(name))), known };
 }
 
-/** `zones` of the row of `zones.apart`. */
+/** Returns the first segment of a row's path: `zones` for `zones.apart`. */
 const fieldOf = (name: string): string => name.slice(1, -1).split(".")[0]!;
 
-/** The table of a definition that fields refer to, but for the fields that `besides`, another one, has as well. */
+/**
+ * Returns the table of a shared definition, without the fields that the definition named `besides` also has.
+ */
 export function definitionTable(
   format: Format,
   name: string,
@@ -102,7 +110,10 @@ export function definitionTable(
   return section(title, text, new Rows(format).of({ properties: Object.fromEntries(fields) }, ""));
 }
 
-/** The mapping whose fields make a section; a list's is that of its entries, and a mapping by name has one for each. */
+/**
+ * Returns the schema whose properties form a field's section: the field itself, or the entry type of a list
+ * or of a mapping by name.
+ */
 function tableOf(field: FieldSchema): FieldSchema | undefined {
   const [first = field] = field.anyOf ?? [];
   if (typeof first.items === "object" && first.items.properties !== undefined) return first.items;
@@ -111,7 +122,7 @@ function tableOf(field: FieldSchema): FieldSchema | undefined {
   return entry?.properties === undefined ? undefined : { properties: { [NAME]: entry } };
 }
 
-/** What a mapping by name holds under each name. */
+/** Returns the entry type of a mapping with user-chosen names. */
 const entryOf = ({ additionalProperties }: FieldSchema): FieldSchema | undefined =>
   typeof additionalProperties === "object" ? additionalProperties : undefined;
 
@@ -124,11 +135,11 @@ class Rows {
     this.format = format;
   }
 
-  /** Fields of a mapping, those of mappings inside it by their paths. */
+  /** Returns a row for each field of a mapping. Nested fields get dotted paths. */
   of(schema: FieldSchema, prefix: string): Row[] {
     return Object.entries(schema.properties ?? {}).flatMap(([name, field]) => {
       const path = `${prefix}${name}`;
-      // A name itself is no field.
+      // The name placeholder is not a field.
       const itself = name === NAME ? [] : [this.row(path, field, isRequired(schema, name))];
       return [...itself, ...this.inside(path, field)];
     });
@@ -137,7 +148,7 @@ class Rows {
   private inside(path: string, field: FieldSchema): Row[] {
     if (field.$ref !== undefined) return [];
     if (typeof field.items === "object" && field.items.properties !== undefined) {
-      // A mixture's parts have the kinds that stand above it.
+      // The parts of a mixture are distributions, whose fields are already listed above.
       const weight = field.items.properties.weight;
       return weight === undefined ? [] : [this.row(`${path}[].weight`, weight, true)];
     }
@@ -173,7 +184,7 @@ class Rows {
     return field.type === "array" ? "list" : "mapping";
   }
 
-  /** A distribution, or something that has a section of its own. */
+  /** Describes a reference to a distribution or to a definition with a separate section. */
   private typeOfReference(field: FieldSchema): string {
     const name = field.$ref!.slice("#/$defs/".length);
     const [value] = this.format.resolved(field).anyOf ?? [];
@@ -199,7 +210,7 @@ function defaultOf({ default: value, otherwise }: FieldSchema, required: boolean
   return `\`${inline(value)}\``;
 }
 
-/** A value as YAML on one line. */
+/** Formats a value as single-line YAML. */
 function inline(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(inline).join(", ")}]`;
   if (typeof value !== "object" || value === null) return String(value);

@@ -1,4 +1,6 @@
-/** The reference pages that list the fields of scenarios and applications, and the settings of each system. */
+/**
+ * The reference pages that list the fields of scenarios and applications, and the settings of each system.
+ */
 
 import { COMMANDS, WORKS } from "../../models/applications/costs.ts";
 import { allSystems } from "../../models/registry.ts";

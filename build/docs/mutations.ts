@@ -1,6 +1,6 @@
 /**
- * The page of mutation results. The fuzzing takes far too long for `npm run docs`, so run-mutations.ts stores its
- * results, and this file joins them with the descriptions in the code.
+ * The page of mutation results. The fuzzing takes far too long for `npm run docs`, so run-mutations.ts stores
+ * its results, and this file joins them with the descriptions in the code.
  */
 
 import { fuzzTargetNames, fuzzTargetOf } from "../../models/registry.ts";

@@ -1,11 +1,11 @@
 /**
- * Fuzzes each system once for each of its mutations and defects, stores the results in mutation-results.json, and
- * regenerates docs/reference/mutations.md from them.
+ * Fuzzes each system once for each of its mutations and defects, stores the results in mutation-results.json,
+ * and regenerates docs/reference/mutations.md from them.
  *
  *     npm run mutations -- [--runs 1000] [--jobs J] [--seed 1] [--system NAME] [--only NAME]...
  *
- * `--system` updates only that system's results. `--only` prints results without storing them. The exit status is 1
- * if a bug was not found, or if a harmless change was reported as a violation.
+ * `--system` updates only that system's results. `--only` prints results without storing them. The exit
+ * status is 1 if a bug was not found, or if a harmless change was reported as a violation.
  */
 
 import { writeFileSync } from "node:fs";

@@ -1,5 +1,6 @@
 /**
- * Runs the commands of a tutorial page and fills in their output. Comments in the Markdown mark the code blocks:
+ * Runs the commands of a tutorial page and fills in their output. Comments in the Markdown mark the code
+ * blocks:
  *
  *     <!-- file: first.yaml -->    the next block is saved under this name
  *     <!-- append: first.yaml -->  the next block is added to the end of that file

@@ -1,6 +1,6 @@
 /**
- * The JSON Schemas of the input files, from their formats, and of the result files, from their TypeScript types.
- * The doc comments of those types become the descriptions.
+ * The JSON Schemas of the input files, from their formats, and of the result files, from their TypeScript
+ * types. The doc comments of those types become the descriptions.
  */
 
 import { join } from "node:path";
@@ -9,7 +9,7 @@ import { RESULT_SCHEMAS, type ResultSchema } from "../../reports/export/result-s
 import { applicationJsonSchema, scenarioJsonSchema } from "../../scenarios/systems/formats.ts";
 import { type GeneratedFile, ROOT } from "./markdown.ts";
 
-/** The types of the files, and where they are. */
+/** The TypeScript type of each result file, and the module that declares it. */
 const TYPES: Readonly<Record<ResultSchema, { readonly path: string; readonly type: string }>> = {
   result: { path: "experiments/run/result.ts", type: "ScenarioResult" },
   comparison: { path: "experiments/compare/comparison.ts", type: "ComparisonResult" },

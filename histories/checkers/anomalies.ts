@@ -5,14 +5,14 @@ import type { Operation } from "../history.ts";
 
 /** The maximum number of examples reported per anomaly. */
 export const CASES_MAX = 10;
-const MEANWHILE_MAX = 5;
+const CONCURRENT_MAX = 5;
 
 /** Returns a read and the last few updates that were concurrent with it, in invocation order. */
-export const withChanges = (read: Operation, changes: readonly Operation[]): readonly Operation[] =>
+export const withConcurrentUpdates = (read: Operation, changes: readonly Operation[]): readonly Operation[] =>
   [
     ...changes
       .filter(({ invoked, returned }) => invoked <= read.returned && returned >= read.invoked)
-      .slice(-MEANWHILE_MAX),
+      .slice(-CONCURRENT_MAX),
     read,
   ].sort((a, b) => a.invoked - b.invoked);
 

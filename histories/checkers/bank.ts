@@ -8,7 +8,7 @@ import { canonical } from "../canonical.ts";
 import type { AnomalyCase, Checker } from "../checker.ts";
 import type { Operation } from "../history.ts";
 import { hasOnly, isMap, returnedBy } from "../sample.ts";
-import { anomaly, CASES_MAX, withChanges } from "./anomalies.ts";
+import { anomaly, CASES_MAX, withConcurrentUpdates } from "./anomalies.ts";
 import { unusableReads } from "./reads.ts";
 
 /** In order of precedence: a read is reported under the first kind that applies. */
@@ -60,7 +60,7 @@ export const bank: Checker = {
       const wrong = problemOf(read, expected);
       if (wrong === undefined) continue;
       const cases = found.get(wrong.kind)!;
-      const told = cases.length < CASES_MAX ? withChanges(read, transfers) : [read];
+      const told = cases.length < CASES_MAX ? withConcurrentUpdates(read, transfers) : [read];
       cases.push({ message: wrong.message, operations: told });
     }
     const anomalies = KINDS.flatMap((kind) => anomaly(kind, found.get(kind)!));

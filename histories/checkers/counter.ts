@@ -8,10 +8,10 @@
  * unknown outcome.
  */
 
-import type { AnomalyCase, Checker, Judgement } from "../checker.ts";
+import type { AnomalyCase, Checker, CheckerResult } from "../checker.ts";
 import type { Operation } from "../history.ts";
 import { hasOnly, returnedBy } from "../sample.ts";
-import { anomaly, CASES_MAX, withChanges } from "./anomalies.ts";
+import { anomaly, CASES_MAX, withConcurrentUpdates } from "./anomalies.ts";
 import { isFinal, lacksFinalRead, NO_FINAL_READ, unusableReads } from "./reads.ts";
 
 const OPERATIONS = ["add", "read"];
@@ -39,9 +39,9 @@ export const counter: Checker = {
       return { verdict: "unknown", anomalies: [], notes: [NO_FINAL_READ] };
     const ignored = unusableReads(operations, reads);
     const last = reads.filter(isFinal);
-    if (last.length === 0) return { ...judgeAll(reads, adds), ignored };
+    if (last.length === 0) return { ...checkAllReads(reads, adds), ignored };
     return {
-      ...judgeLast(last, adds),
+      ...checkFinalReads(last, adds),
       ignored: { ...ignored, "non-final read(s)": reads.length - last.length },
     };
   },
@@ -49,13 +49,13 @@ export const counter: Checker = {
 
 const amountOf = ({ input }: Operation): number => input as number;
 
-const judgement = (errors: readonly AnomalyCase[], notes: readonly string[] = []): Judgement => ({
+const resultOf = (errors: readonly AnomalyCase[], notes: readonly string[] = []): CheckerResult => ({
   verdict: errors.length > 0 ? "invalid" : "valid",
   anomalies: anomaly("errors", errors),
   notes,
 });
 
-function judgeAll(reads: readonly Operation[], adds: readonly Operation[]): Judgement {
+function checkAllReads(reads: readonly Operation[], adds: readonly Operation[]): CheckerResult {
   const began = sums(adds, ({ invoked }) => invoked);
   const ended = sums(
     adds.filter(({ outcome }) => outcome === "ok"),
@@ -72,10 +72,10 @@ function judgeAll(reads: readonly Operation[], adds: readonly Operation[]): Judg
     if (value >= lower && value <= upper) return [];
     const allowed = lower === upper ? `${lower}` : `${lower} to ${upper}`;
     const message = `A read returned ${value}, but the adds up to then allow only ${allowed}.`;
-    const operations = found++ < CASES_MAX ? withChanges(read, adds) : [read];
+    const operations = found++ < CASES_MAX ? withConcurrentUpdates(read, adds) : [read];
     return [{ message, operations, value: [lower, value, upper] }];
   });
-  return judgement(errors);
+  return resultOf(errors);
 }
 
 interface Sums {
@@ -112,7 +112,7 @@ function sums(
 /** Limits the set of possible sums. Only many indeterminate adds of large, distinct amounts reach it. */
 const SUMS_MAX = 1_000_000;
 
-function judgeLast(reads: readonly Operation[], adds: readonly Operation[]): Judgement {
+function checkFinalReads(reads: readonly Operation[], adds: readonly Operation[]): CheckerResult {
   const certain = adds.filter(({ outcome }) => outcome === "ok").reduce((sum, add) => sum + amountOf(add), 0);
   let possible = new Set([certain]);
   for (const add of adds) {
@@ -129,5 +129,5 @@ function judgeLast(reads: readonly Operation[], adds: readonly Operation[]): Jud
     const message = `A final read returned ${value}; the sum of all adds is ${certain}${others}.`;
     return [{ message, operations: [read], value }];
   });
-  return judgement(errors, ["Only reads marked as final were checked."]);
+  return resultOf(errors, ["Only reads marked as final were checked."]);
 }

@@ -150,7 +150,7 @@ function findAbsent(reads: readonly Operation[], elements: readonly Element[]): 
 /**
  * Returns the evidence for an element: its add, the operation that confirmed it and the read that missed it.
  */
-const storyOf = ({ add, known, absent }: Element): readonly Operation[] =>
+const evidenceOf = ({ add, known, absent }: Element): readonly Operation[] =>
   [...new Set([add, known!, absent!])].sort((a, b) => a.invoked - b.invoked);
 
 function lostCase(element: Element): AnomalyCase {
@@ -159,7 +159,7 @@ function lostCase(element: Element): AnomalyCase {
   const how = known === add ? "was added" : "had been read";
   return {
     message: `${text} ${how}, but is missing from the last reads.`,
-    operations: storyOf(element),
+    operations: evidenceOf(element),
     value,
   };
 }
@@ -169,7 +169,7 @@ function staleCase(element: Element): AnomalyCase {
   const how = known === add ? "was added" : "had been read";
   return {
     message: `${canonical(value)} ${how}, but is missing from a later read.`,
-    operations: storyOf(element),
+    operations: evidenceOf(element),
     value,
   };
 }

@@ -1,7 +1,8 @@
 /**
- * Histories as text in columns: Jepsen's `history.txt` and its logs. An event has a process, a type, the name of
- * the operation, a value and perhaps an error. In a log, these follow a date and a logger. Errors are not quoted
- * and may span lines, and logs hold other messages too, so lines that are not events are skipped and counted.
+ * Histories as text in columns: Jepsen's `history.txt` and its logs. An event has a process, a type, the name
+ * of the operation, a value and perhaps an error. In a log, these follow a date and a logger. Errors are not
+ * quoted and may span lines, and logs hold other messages too, so lines that are not events are skipped and
+ * counted.
  */
 
 import { HistoryError } from "../problems.ts";

@@ -1,7 +1,7 @@
 /**
- * Reads EDN, the notation of Jepsen's histories, and Clojure's notation for objects that it cannot print as EDN.
- * Maps become objects. Vectors, lists and sets become arrays. Keywords become strings (keywords.ts). Tags are
- * ignored.
+ * Reads EDN, the notation of Jepsen's histories, and Clojure's notation for objects that it cannot print as
+ * EDN. Maps become objects. Vectors, lists and sets become arrays. Keywords become strings (keywords.ts).
+ * Tags are ignored.
  *
  * Hot code, guarded by bench/histories.ts: files have millions of lines.
  */
@@ -86,7 +86,9 @@ export class EdnReader {
   private readonly tokens: string[] = new Array(TOKENS_MASK + 1).fill("");
   private readonly text: string;
   private readonly keywords: Keywords;
-  /** Whether the reader is inside a value of the system under test, where keywords and strings must differ. */
+  /**
+   * Whether the reader is inside a value of the system under test, where keywords and strings must differ.
+   */
   private isInData = false;
 
   constructor(text: string, at = 0, keywords = new Keywords()) {

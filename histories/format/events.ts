@@ -6,8 +6,8 @@
 import type { Packer } from "../checker.ts";
 import type { Clock, Ending, Operation } from "../history.ts";
 import type { Ignored } from "../ignored.ts";
-import { Complaints, type Item, isIdentity, isTime, shown, timeIn } from "./items.ts";
-import { Places } from "./source-locations.ts";
+import { type Item, isIdentity, isTime, shown, timeIn, ValidationErrors } from "./items.ts";
+import { SourceLocations } from "./source-locations.ts";
 
 const FIELDS = [
   "process",
@@ -46,7 +46,7 @@ const withoutColon = (name: unknown): string => String(name).replace(/^:/, "");
 const NEMESIS = "nemesis";
 
 /** An invocation event and its position in the history. */
-interface Begun {
+interface Invocation {
   readonly item: Item;
   readonly place: number;
 }
@@ -70,12 +70,12 @@ export type PackerFor = (operations: readonly Operation[]) => Packer | undefined
 const SAMPLE_LENGTH = 1_000;
 
 export class EventReader {
-  readonly places = new Places("event");
-  private readonly complaints = new Complaints();
+  readonly places = new SourceLocations("event");
+  private readonly complaints = new ValidationErrors();
   private readonly operations: Draft[] = [];
   /** Pending invocations, indexed by operation number or by process. */
-  private readonly openByNumber = new Map<number, Begun>();
-  private readonly openByProcess = new Map<string | number, Begun>();
+  private readonly openByNumber = new Map<number, Invocation>();
+  private readonly openByProcess = new Map<string | number, Invocation>();
   /** The timestamp of each event, by position. NaN for a client event without a timestamp. */
   private readonly times: number[] = [];
   /** The order of the events in the file is the real-time order, and overrides their timestamps. */
@@ -136,7 +136,7 @@ export class EventReader {
   private pair(item: Item, place: number, ending: Ending | "invoke"): void {
     const { process, type, operation } = item.fields;
     const isNumbered = typeof operation === "number";
-    const open: Map<unknown, Begun> = isNumbered ? this.openByNumber : this.openByProcess;
+    const open: Map<unknown, Invocation> = isNumbered ? this.openByNumber : this.openByProcess;
     const identity = isNumbered ? operation : process;
     const begun = open.get(identity);
     if (ending === "invoke") {
@@ -157,7 +157,12 @@ export class EventReader {
       }
       this.add(begun, ending, item, place);
     } else if (ending !== "unknown") {
-      this.wrong(item, place, "process", `this process has no pending operation for the ${type} event to complete`);
+      this.wrong(
+        item,
+        place,
+        "process",
+        `this process has no pending operation for the ${type} event to complete`,
+      );
     } else {
       this.skipped.unpaired++;
       return;
@@ -183,7 +188,7 @@ export class EventReader {
     return { operations: this.operations.sort((a, b) => a.index - b.index), clock };
   }
 
-  private add(begun: Begun, outcome: Ending, end: Item | undefined, endedAt: number | undefined): void {
+  private add(begun: Invocation, outcome: Ending, end: Item | undefined, endedAt: number | undefined): void {
     const { fields } = begun.item;
     const last = end?.fields;
     const key = fields.key ?? last?.key;
@@ -204,7 +209,7 @@ export class EventReader {
       told,
       endedAt,
       ended: outcome === "failed" ? endedAt : undefined,
-      fields: furtherFields(fields, last),
+      fields: extraFields(fields, last),
     };
     this.operations.push(operation);
     if (this.packer !== undefined) this.pack(operation);
@@ -250,7 +255,10 @@ export class EventReader {
     return "nanos";
   }
 
-  /** The order of the list applies. Times that contradict it are counted in Jepsen's files, and errors elsewhere. */
+  /**
+   * The order of the list applies. Times that contradict it are counted in Jepsen's files, and errors
+   * elsewhere.
+   */
   private checkListOrder(): void {
     let last = Number.NEGATIVE_INFINITY;
     this.times.forEach((time, place) => {
@@ -301,7 +309,7 @@ function justAfter(time: number): number {
 }
 
 /** Collects the fields of both events that the format does not define. */
-function furtherFields(begun: Item["fields"], end: Item["fields"] | undefined): Item["fields"] | undefined {
+function extraFields(begun: Item["fields"], end: Item["fields"] | undefined): Item["fields"] | undefined {
   let found: Record<string, unknown> | undefined;
   for (const name in begun) if (!OWN_FIELDS.has(name)) (found ??= {})[name] = begun[name];
   for (const name in end) if (!OWN_FIELDS.has(name)) (found ??= {})[name] = end[name];

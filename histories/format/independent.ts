@@ -1,6 +1,7 @@
 /**
  * `jepsen.independent` tests many objects at once by making each value a tuple of a key and the value itself:
- * `[7 nil]` is a read of key 7. A printed tuple looks like any other vector, so all invocations together decide.
+ * `[7 nil]` is a read of key 7. A printed tuple looks like any other vector, so all invocations together
+ * decide.
  */
 
 import type { Operation } from "../history.ts";

@@ -15,7 +15,7 @@ export interface Item {
 export type Vocabulary = Pick<Model<never>, "name" | "operations" | "problem">;
 
 /** Collects validation errors, so that all of them can be reported together. */
-export class Complaints {
+export class ValidationErrors {
   readonly problems: HistoryProblem[] = [];
   /** Maps each field name seen so far to the known field that it may be a misspelling of. */
   private readonly meant = new Map<string, string>();
@@ -28,13 +28,15 @@ export class Complaints {
   checkNames(item: Item, operation: number, known: readonly string[]): void {
     for (const name in item.fields) {
       let meant = this.meant.get(name);
-      if (meant === undefined) this.meant.set(name, (meant = meantBy(name, known)));
+      if (meant === undefined) this.meant.set(name, (meant = misspellingOf(name, known)));
       if (meant === NOTHING || meant in item.fields) continue;
       this.add(item, operation, name, `is not a known field; did you mean "${meant}"?`);
     }
   }
 
-  /** Rejects an operation that counts as successful although a field that is not part of the format disagrees. */
+  /**
+   * Rejects an operation that counts as successful although a field that is not part of the format disagrees.
+   */
   checkSuccess(item: Item, operation: number, remedy: string): void {
     for (const name in item.fields) {
       if (!FAILURE_SIGNS.get(name)?.(item.fields[name])) continue;
@@ -89,7 +91,7 @@ const FAILURE_SIGNS = new Map<string, (value: unknown) => boolean>([
   ["timeout", (value) => value === true],
 ]);
 
-function meantBy(name: string, known: readonly string[]): string {
+function misspellingOf(name: string, known: readonly string[]): string {
   if (known.includes(name) || FOREIGN.includes(name)) return NOTHING;
   // Almost any short name is two edits away from "f" or "key", so only swapped letters count.
   const letters = (word: string): string => [...word].sort().join("");

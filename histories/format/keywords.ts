@@ -1,7 +1,7 @@
 /**
  * In EDN, the keyword `:a`, the symbol `a`, the character `\a` and the string `"a"` are different values.
- * Models, options and JSON output all expect plain strings, so each is read as `a` unless that would confuse it
- * with a string of the same file. It then keeps its prefix: `:a`, `'a` or `\a`.
+ * Models, options and JSON output all expect plain strings, so each is read as `a` unless that would confuse
+ * it with a string of the same file. It then keeps its prefix: `:a`, `'a` or `\a`.
  */
 
 /** Matches at every quote, so it finds every string without having to know where strings begin. */

@@ -20,7 +20,10 @@ export interface Meaning {
 
 const isJepsen = ({ format }: History): boolean => format === "jepsen" || format === "jepsen-log";
 
-/** Splits tuples into keys and values, and fills in values from completions. Returns `history` if nothing changes. */
+/**
+ * Splits tuples into keys and values, and fills in values from completions. Returns `history` if nothing
+ * changes.
+ */
 export function normalized(history: History, { independent }: Meaning): History {
   const { format } = history;
   const mayBeSplit = format !== "operations" && format !== "porcupine-kv";
@@ -36,7 +39,9 @@ export function normalized(history: History, { independent }: Meaning): History 
 
 const WRITES = new Set(["write", "cas", "put", "add", "enqueue"]);
 
-/** Whether the completion holds the value that was written, and not the same value or a mere acknowledgement. */
+/**
+ * Whether the completion holds the value that was written, and not the same value or a mere acknowledgement.
+ */
 function takesCompletion({ name, input, output }: Operation, isKnossos: boolean): boolean {
   if (output === undefined || output === null || output === input || !WRITES.has(name)) return false;
   const isRegister = name === "write" || name === "cas";
@@ -64,10 +69,10 @@ function isMismatch({ name, outcome, told, fields }: Operation): boolean {
 }
 
 /**
- * Interprets a history for the model with the given name. `excused` counts the reads of nil that prove nothing,
- * and `mismatched` the failed compare-and-sets that are taken to have found a different value.
+ * Interprets a history for the model with the given name. `excused` counts the reads of nil that prove
+ * nothing, and `mismatched` the failed compare-and-sets that are taken to have found a different value.
  */
-export function meant(
+export function interpret(
   history: History,
   model: string,
   meaning: Meaning,

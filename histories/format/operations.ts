@@ -2,8 +2,8 @@
 
 import type { Clock, Ending, Operation } from "../history.ts";
 import type { Ignored } from "../ignored.ts";
-import { Complaints, type Item, isIdentity, isTime, shown, timeIn } from "./items.ts";
-import { Places } from "./source-locations.ts";
+import { type Item, isIdentity, isTime, shown, timeIn, ValidationErrors } from "./items.ts";
+import { SourceLocations } from "./source-locations.ts";
 
 const OUTCOMES: readonly string[] = ["ok", "failed", "unknown"] satisfies Ending[];
 const FIELDS = [
@@ -19,8 +19,8 @@ const FIELDS = [
 ];
 
 export class OperationReader {
-  readonly places = new Places("operation");
-  private readonly complaints = new Complaints();
+  readonly places = new SourceLocations("operation");
+  private readonly complaints = new ValidationErrors();
   private readonly operations: Operation[] = [];
 
   read(item: Item): void {

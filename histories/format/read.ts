@@ -6,18 +6,18 @@ import { HistoryError } from "../problems.ts";
 import { hasColumns, isEtcdLog, isLog, parseColumns } from "./columns.ts";
 import { parseEdn } from "./edn.ts";
 import { EventReader, type PackerFor } from "./events.ts";
-import { Complaints, DEPTH_MAX, type Item, isTooDeep, shown, type Vocabulary } from "./items.ts";
+import { DEPTH_MAX, type Item, isTooDeep, shown, ValidationErrors, type Vocabulary } from "./items.ts";
 import { parseJson } from "./json.ts";
 import { Keywords } from "./keywords.ts";
-import { type Meaning, meant, normalized } from "./meaning.ts";
+import { interpret, type Meaning, normalized } from "./meaning.ts";
 import { OperationReader } from "./operations.ts";
-import type { Places } from "./source-locations.ts";
 import { isPorcupineLog, parsePorcupineLog } from "./porcupine.ts";
+import type { SourceLocations } from "./source-locations.ts";
 
 /**
- * Reads a history in any format that `bokisim check` accepts. `text` is the whole file, or its parts in order,
- * each starting with a record. If `model` is given, the operations must be that model's. Throws a `HistoryError`
- * that lists all problems.
+ * Reads a history in any format that `bokisim check` accepts. `text` is the whole file, or its parts in
+ * order, each starting with a record. If `model` is given, the operations must be that model's. Throws a
+ * `HistoryError` that lists all problems.
  */
 export function parseHistory(
   text: string | Iterable<string>,
@@ -28,8 +28,8 @@ export function parseHistory(
 }
 
 /**
- * Builds a history from objects with the fields of operations or events, such as `simulation.recorder.history`.
- * Throws a `HistoryError` that lists all problems.
+ * Builds a history from objects with the fields of operations or events, such as
+ * `simulation.recorder.history`. Throws a `HistoryError` that lists all problems.
  *
  *     const history = historyOf(
  *       [
@@ -50,7 +50,7 @@ export function historyOf(values: readonly object[], model?: Vocabulary): Histor
 /** A history before normalisation, with the source locations of its operations. */
 export interface Recording {
   readonly history: History;
-  readonly places: Places;
+  readonly places: SourceLocations;
   readonly ignored: Ignored;
 }
 
@@ -58,12 +58,12 @@ function forModel({ history, places }: Recording, model: Vocabulary | undefined,
   const whole = normalized(history, meaning);
   if (model === undefined) return whole;
   checkOperations({ history: whole, places }, model);
-  return meant(whole, model.name, meaning).history;
+  return interpret(whole, model.name, meaning).history;
 }
 
 /** Throws a `HistoryError` if the model does not know an operation, or rejects its input or output. */
 export function checkOperations({ history, places }: Omit<Recording, "ignored">, model: Vocabulary): void {
-  const complaints = new Complaints();
+  const complaints = new ValidationErrors();
   places.check(history.operations, model, complaints);
   complaints.throwIfAny();
 }
@@ -153,9 +153,10 @@ const COLOUR = /\x1b\[[\d;]*[mK]/g;
 function itemsOf(given: string, reader: RecordReader, before: number): Iterable<Item> {
   // Node keeps the byte-order mark of a file that a program reads as UTF-8.
   const plain = (given.includes("\x1b") ? given.replaceAll(COLOUR, "") : given).replace(/^\ufeff/, "");
-  // A lone carriage return ends a line too. Reading such a file as one line would drop all events but the first.
+  // A lone carriage return ends a line too. Reading such a file as one line would drop all events but the
+  // first.
   const whole = plain.includes("\n") ? plain : plain.replaceAll("\r", "\n");
-  const text = whole.slice(0, endOfWhole(whole));
+  const text = whole.slice(0, endOfCompleteRecords(whole));
   if (text.length < whole.length) reader.skipped.isCut = true;
   reader.keywords.enter(text);
   const start = text.trimStart();
@@ -194,7 +195,7 @@ function itemsOf(given: string, reader: RecordReader, before: number): Iterable<
  * Returns the length of the text without a truncated last record, which a killed test may leave in a file
  * with one record per line.
  */
-function endOfWhole(text: string): number {
+function endOfCompleteRecords(text: string): number {
   const start = text.lastIndexOf("\n") + 1;
   const last = text.slice(start);
   const isCut = start > 0 && /^[{#]/.test(last) && !/\}[\s,]*(?:;.*)?$/.test(last);

@@ -4,11 +4,11 @@
  */
 
 import type { Operation } from "../history.ts";
-import type { Complaints, Item, Vocabulary } from "./items.ts";
+import type { Item, ValidationErrors, Vocabulary } from "./items.ts";
 
 const NAME_FIELDS = ["f", "name", "operation"];
 
-export class Places {
+export class SourceLocations {
   /** The line of each event or operation, by its position in the history. */
   private readonly lines: (number | undefined)[] = [];
   private readonly of: "event" | "operation";
@@ -32,7 +32,7 @@ export class Places {
   }
 
   /** Validates the operations against a model, and adds the errors to `complaints`. */
-  check(operations: readonly Operation[], model: Vocabulary, complaints: Complaints): void {
+  check(operations: readonly Operation[], model: Vocabulary, complaints: ValidationErrors): void {
     const names = new Set(model.operations);
     for (const operation of operations) {
       const { index, endedAt, name } = operation;

@@ -3,7 +3,7 @@
  * Each message must keep its offset, no message may be lost, and each client must see messages in log order.
  */
 
-import type { Checker, Judgement, Settings } from "../checker.ts";
+import type { Checker, CheckerResult, Settings } from "../checker.ts";
 import type { History } from "../history.ts";
 import { checkCycles } from "./cycles.ts";
 import { type ErrorName, Errors } from "./errors.ts";
@@ -25,7 +25,7 @@ export const kafka: Checker = {
   check,
 };
 
-function check({ operations }: History, { wwDeps = false }: Settings): Judgement {
+function check({ operations }: History, { wwDeps = false }: Settings): CheckerResult {
   const { logs, exchanges } = readLogs(operations);
   const errors = new Errors();
   checkLogs(logs, exchanges, errors);

@@ -45,7 +45,7 @@ class Numbers {
 }
 
 /** Returns the specification of a cell without appends. */
-export function wholeCell(timeline: Timeline, given: unknown, kindOf: KindOf): Specification {
+export function cellWithoutAppends(timeline: Timeline, given: unknown, kindOf: KindOf): Specification {
   const numbers = new Numbers(timeline.count);
   const values = new Map<unknown, number>();
   const numberOf = (value: unknown): number => {
@@ -129,7 +129,7 @@ export function decomposed(
       } else written.push(kind === "delete" ? null : operation.input);
     }
   }
-  const chains = Chains.of(written, appended) ?? Chains.of(written, toldApart(appended, seen));
+  const chains = Chains.of(written, appended) ?? Chains.of(written, withUniquePlaceholders(appended, seen));
   return chains && { chains, appends, writes, reads, seen, compareAndSets };
 }
 
@@ -137,7 +137,7 @@ export function decomposed(
  * Replaces duplicate appends that were never read with unique placeholders. No read can distinguish them, so
  * the verdict is unchanged.
  */
-function toldApart(appended: readonly unknown[], seen: readonly unknown[]): readonly unknown[] {
+function withUniquePlaceholders(appended: readonly unknown[], seen: readonly unknown[]): readonly unknown[] {
   const isUnseen = new Map<unknown, boolean>();
   const isAgain = new Set<unknown>();
   for (const text of appended) {
@@ -156,7 +156,11 @@ function toldApart(appended: readonly unknown[], seen: readonly unknown[]): read
  * becomes a write of a value that is never read. A history with a mismatched or pending compare-and-set falls
  * back to the generic search.
  */
-export function appendedCell(timeline: Timeline, given: unknown, kindOf: KindOf): Specification | undefined {
+export function cellWithAppends(
+  timeline: Timeline,
+  given: unknown,
+  kindOf: KindOf,
+): Specification | undefined {
   const { operations, count, returnedAt } = timeline;
   const found = decomposed(operations, given, kindOf);
   if (found === undefined) return undefined;

@@ -7,7 +7,7 @@ import { canonical } from "../canonical.ts";
 import type { Operation } from "../history.ts";
 import type { Model, OperationProblem, Trace } from "../model.ts";
 import { UNWRITTEN } from "./append-chains.ts";
-import { appendedCell, decomposed, wholeCell } from "./cell-numbers.ts";
+import { cellWithAppends, cellWithoutAppends, decomposed } from "./cell-numbers.ts";
 import { type CellOperation, expectationOf, isReadOnly, matched } from "./cell-operations.ts";
 
 /** Creates a cell model. `names` maps the model's operation names to cell operations. */
@@ -29,8 +29,8 @@ export function cellModel(name: string, names: Readonly<Record<string, CellOpera
     traces: (operations, given) => tracesOf(operations, given ?? null, kindOf),
     specify: (timeline, given) =>
       timeline.operations.some((operation) => kindOf(operation) === "append")
-        ? appendedCell(timeline, given ?? null, kindOf)
-        : wholeCell(timeline, given ?? null, kindOf),
+        ? cellWithAppends(timeline, given ?? null, kindOf)
+        : cellWithoutAppends(timeline, given ?? null, kindOf),
   };
 }
 

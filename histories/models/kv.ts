@@ -1,4 +1,7 @@
-/** A map from keys to values: `get`, `put`, `append`, `delete`, `cas`. A key that was never put has the value `null`. */
+/**
+ * A map from keys to values: `get`, `put`, `append`, `delete`, `cas`. A key that was never put has the value
+ * `null`.
+ */
 
 import type { Model } from "../model.ts";
 import { hasOnly } from "../sample.ts";

@@ -90,7 +90,7 @@ export function bookOf(operations: readonly Operation[], given: unknown): Book {
     if (!entries.has(seqnum)) entries.set(seqnum, entryOf(seqnum, operation));
   }
   for (const entry of attributed(operations, entries)) entries.set(entry.seqnum, entry);
-  return bound([...entries.values()].sort(bySeqnum), initial.length);
+  return indexEntries([...entries.values()].sort(bySeqnum), initial.length);
 }
 
 const bySeqnum = (a: { seqnum: Position }, b: { seqnum: Position }): number => (a.seqnum < b.seqnum ? -1 : 1);
@@ -100,7 +100,7 @@ function entryOf(seqnum: Position, append: Operation): Entry {
   return { seqnum, data, tags: tagsOf(tags)!, append };
 }
 
-function bound(entries: readonly Entry[], given: number): Book {
+function indexEntries(entries: readonly Entry[], given: number): Book {
   const seqnums = entries.map(({ seqnum }) => seqnum);
   const data = entries.map((entry) => entry.data);
   const rankOf = new Map<Operation, number>();

@@ -188,7 +188,7 @@ class QueueOrder {
       if (this.left < this.enteredCount) {
         const dequeue = this.dequeueOf(this.entered[this.left]!, this.openTaken);
         if (dequeue === NO_OPERATION || timeline.invokedAt[dequeue]! > progress.limit) return;
-        progress.take(dequeue);
+        progress.linearize(dequeue);
         if (this.missing.has(this.entered[this.left]!)) this.openTaken++;
         this.left++;
         continue;
@@ -198,7 +198,7 @@ class QueueOrder {
       for (let number = progress.next[head]!; number !== head; number = progress.next[number]!) {
         if (timeline.invokedAt[number]! > progress.limit) break;
         if (values.valueBy[number] !== NO_VALUE) continue;
-        progress.take(number);
+        progress.linearize(number);
         took = true;
       }
       if (!took) return;
@@ -226,7 +226,7 @@ class QueueOrder {
     if (enqueue === NO_OPERATION || timeline.invokedAt[enqueue]! > progress.limit) {
       return dequeue === NO_OPERATION ? value : NO_VALUE;
     }
-    progress.take(enqueue);
+    progress.linearize(enqueue);
     if (this.missing.has(next)) this.missingEntered++;
     this.entered[this.enteredCount++] = next;
     return NOTHING;

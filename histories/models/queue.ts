@@ -1,4 +1,7 @@
-/** A first-in, first-out queue: `enqueue` of a value, `dequeue` returns the oldest or `null` when there is none. */
+/**
+ * A first-in, first-out queue: `enqueue` of a value, `dequeue` returns the oldest or `null` when there is
+ * none.
+ */
 
 import { canonical } from "../canonical.ts";
 import { hasReturned, type Operation } from "../history.ts";
@@ -27,7 +30,8 @@ export const queue: Model<QueueState> = {
     if (outcome !== "ok" || output !== undefined) return undefined;
     return {
       field: "output",
-      message: "is missing; a successful dequeue needs the value that it returned, or null if the queue was empty",
+      message:
+        "is missing; a successful dequeue needs the value that it returned, or null if the queue was empty",
     };
   },
   initialProblem: (given) =>

@@ -45,7 +45,10 @@ export const unorderedQueue: Model<Bag> = {
     const { name, output, outcome } = operation;
     if (name !== "drain") return queue.problem!(operation);
     if (outcome !== "ok" || Array.isArray(output)) return undefined;
-    return { field: "output", message: `is ${canonical(output)}; a drain returns the list of values that it removed` };
+    return {
+      field: "output",
+      message: `is ${canonical(output)}; a drain returns the list of values that it removed`,
+    };
   },
   initialProblem: (given) => queue.initialProblem!(given),
   initial: (_operations, given) => joined(EMPTY, ((given ?? []) as readonly unknown[]).map(canonical)),

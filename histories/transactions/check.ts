@@ -83,7 +83,7 @@ export function checkTransactions(
 ): TransactionResult {
   const table = new TransactionTable(writeOf(transactions));
   for (const transaction of transactions) table.add(transaction);
-  return judgeTable(table, options, (transaction) => transactions[transaction]!);
+  return checkTable(table, options, (transaction) => transactions[transaction]!);
 }
 
 function writeOf(transactions: readonly Transaction[]): "w" | "append" {
@@ -101,7 +101,7 @@ function writeOf(transactions: readonly Transaction[]): "w" | "append" {
  * Like `checkTransactions`, for a table. `shown` converts a transaction number to the value that represents
  * it in the result.
  */
-export function judgeTable<Shown>(
+export function checkTable<Shown>(
   table: TransactionTable,
   options: TransactionOptions,
   shown: (transaction: number) => Shown,
@@ -114,10 +114,10 @@ export function judgeTable<Shown>(
   const places = table.write === "append" ? addListOrder(keyed, edges, findings) : undefined;
   const assumed = (options.versionOrders ?? []).map(versionOrderOf);
   const initialValues = places === undefined ? addRegisterOrder(keyed, edges, findings, assumed) : new Map();
-  const readsSay = edges.length > 0;
+  const hasDataDependencies = edges.length > 0;
   const hasSessions = forEachSessionEdge(table, (before, after) => edges.add(before, after, PROCESS));
-  const timeSays = addRealtimeOrder(table, edges);
-  const saysNothing = !readsSay && !(timeSays && models.some(needsTime));
+  const hasRealtimeOrder = addRealtimeOrder(table, edges);
+  const isUnconstrained = !hasDataDependencies && !(hasRealtimeOrder && models.some(needsTime));
   const reasons = reasonsOf(table, places);
   findCycles(edges.graph(), (cycle) =>
     findings.add(`${cycle.base}${cycle.time}`, () => explainCycle(cycle, reasons)),
@@ -143,11 +143,11 @@ export function judgeTable<Shown>(
   const isSatisfied = (model: ConsistencyModel): boolean =>
     !isAmbiguous && !isBroken(model) && proven.some((each) => implies(each, model));
   return {
-    verdict: isInvalid ? "invalid" : saysNothing || isAmbiguous ? "unknown" : "valid",
+    verdict: isInvalid ? "invalid" : isUnconstrained || isAmbiguous ? "unknown" : "valid",
     anomalies,
     notes: [
       ...(isAmbiguous ? [ambiguousText(keyed)] : []),
-      ...(saysNothing && !isInvalid && !isAmbiguous ? ["No transaction depends on another one."] : []),
+      ...(isUnconstrained && !isInvalid && !isAmbiguous ? ["No transaction depends on another one."] : []),
       ...(initialValues.size > 0 ? [initialText(table, initialValues)] : []),
     ],
     ...levelsWith(anomalies.map(({ name }) => name)),

@@ -1,10 +1,10 @@
 /** The checkers for Elle's list-append and rw-register workloads. */
 
-import type { Checker, CheckerOption, Judgement, Packer, Sample, Settings } from "../checker.ts";
+import type { Checker, CheckerOption, CheckerResult, Packer, Sample, Settings } from "../checker.ts";
 import { shown } from "../format/items.ts";
 import type { History, Operation } from "../history.ts";
 import { HistoryError } from "../problems.ts";
-import { judgeTable, type TransactionOptions } from "./check.ts";
+import { checkTable, type TransactionOptions } from "./check.ts";
 import { consistencyModelOf, implies, levelsText } from "./consistency-models.ts";
 import { kindOf, TransactionTable } from "./table.ts";
 import type { MicroOperation } from "./transaction.ts";
@@ -54,7 +54,7 @@ function hasSteps({ operations }: Sample, write: "w" | "append"): boolean {
   );
 }
 
-function check(history: History, write: "w" | "append", settings: Settings): Judgement {
+function check(history: History, write: "w" | "append", settings: Settings): CheckerResult {
   const packer = new TransactionPacker(write);
   for (const operation of history.operations) packer.pack(operation);
   return packer.check(history, settings);
@@ -81,14 +81,14 @@ class TransactionPacker implements Packer {
     this.hasResultsInInput ||= reads.some(([, , value]) => (value ?? null) !== null);
   }
 
-  check({ operations }: History, settings: Settings): Judgement {
+  check({ operations }: History, settings: Settings): CheckerResult {
     if (this.withoutOutput !== undefined && !this.hasResultsInInput) {
       reject(
         this.withoutOutput,
         "committed, but its result does not list its steps with the values that it read",
       );
     }
-    const { verdict, anomalies, notes, ...levels } = judgeTable(
+    const { verdict, anomalies, notes, ...levels } = checkTable(
       this.table,
       settings as TransactionOptions,
       (transaction) => this.unpacked(operations, transaction),

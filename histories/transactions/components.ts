@@ -18,7 +18,7 @@ export function componentsOf(graph: Graph, kinds: number): Components {
   const numbers = new Int32Array(vertices).fill(-1);
   let count = 0;
   /** Tarjan's lowlink of each vertex. `reached` holds its discovery index, counted from 1. */
-  const earliest = new Int32Array(vertices);
+  const lowlink = new Int32Array(vertices);
   const reached = new Int32Array(vertices);
   const nextEdge = starts.slice(0, vertices);
   const path = new Int32Array(vertices);
@@ -29,31 +29,31 @@ export function componentsOf(graph: Graph, kinds: number): Components {
 
   for (let root = 0; root < vertices; root++) {
     if (reached[root] !== 0) continue;
-    reached[root] = earliest[root] = ++clock;
+    reached[root] = lowlink[root] = ++clock;
     path[pathLength++] = open[openLength++] = root;
     while (pathLength > 0) {
       const vertex = path[pathLength - 1]!;
       const end = starts[vertex + 1]!;
-      let low = earliest[vertex]!;
+      let low = lowlink[vertex]!;
       let edge = nextEdge[vertex]!;
       let deeper = -1;
       for (; edge < end && deeper === -1; edge++) {
         if ((kindOf[edge]! & kinds) === 0) continue;
         const target = targets[edge]!;
         if (reached[target] === 0) deeper = target;
-        else if (numbers[target] === -1 && earliest[target]! < low) low = earliest[target]!;
+        else if (numbers[target] === -1 && lowlink[target]! < low) low = lowlink[target]!;
       }
       nextEdge[vertex] = edge;
-      earliest[vertex] = low;
+      lowlink[vertex] = low;
       if (deeper !== -1) {
-        reached[deeper] = earliest[deeper] = ++clock;
+        reached[deeper] = lowlink[deeper] = ++clock;
         path[pathLength++] = open[openLength++] = deeper;
         continue;
       }
       pathLength--;
       if (pathLength > 0) {
         const parent = path[pathLength - 1]!;
-        if (low < earliest[parent]!) earliest[parent] = low;
+        if (low < lowlink[parent]!) lowlink[parent] = low;
       }
       if (low !== reached[vertex]) continue;
       do numbers[open[--openLength]!] = count;

@@ -10,10 +10,10 @@
 
 import type { CycleName } from "./anomalies.ts";
 import { componentsOf, membersOf } from "./components.ts";
-import { type Graph, PROCESS, partOf, REALTIME, RW, vertexCount, WR, WW } from "./graph.ts";
-import { cycleOfWalk, withoutPairs } from "./g-nonadjacent.ts";
+import { cycleOfWalk, doubledGraph } from "./g-nonadjacent.ts";
+import { findGSingle } from "./g-single.ts";
+import { type Graph, PROCESS, REALTIME, RW, subgraphOf, vertexCount, WR, WW } from "./graph.ts";
 import { PathFinder } from "./paths.ts";
-import { singleWay } from "./g-single.ts";
 
 /** A dependency cycle: each transaction precedes the next, and the last precedes the first. */
 export interface Cycle {
@@ -33,7 +33,7 @@ const ALL = WW | WR | RW | PROCESS | REALTIME;
 const TIMES = [0, PROCESS, PROCESS | REALTIME];
 
 /** The maximum number of edges to visit while looking for a shorter cycle than the first one found. */
-const LOOKED_MAX = 2_000_000;
+const EDGES_VISITED_MAX = 2_000_000;
 
 export function findCycles(graph: Graph, found: (cycle: Cycle) => void): void {
   const components = componentsOf(graph, ALL);
@@ -43,7 +43,7 @@ export function findCycles(graph: Graph, found: (cycle: Cycle) => void): void {
   for (let component = 0; component < components.count; component++) {
     const vertices = members.subarray(starts[component], starts[component + 1]);
     if (vertices.length === 1) continue;
-    for (const { transactions, ...cycle } of cyclesIn(partOf(graph, vertices, numbers))) {
+    for (const { transactions, ...cycle } of cyclesIn(subgraphOf(graph, vertices, numbers))) {
       found({ ...cycle, transactions: transactions.map((transaction) => vertices[transaction]!) });
     }
   }
@@ -79,7 +79,7 @@ function addFirst(
   found: Cycle[],
 ): readonly CycleName[] {
   for (const name of names) {
-    const way = WAYS[name](part, time);
+    const way = CYCLE_FINDERS[name](part, time);
     // A G0 cycle must not be renamed after a parallel wr edge: read uncommitted forbids only G0.
     const cycle = way && cycleOf(part, (name === "G0" ? WW : WW | WR | RW) | time, way);
     if (cycle === undefined || !names.includes(cycle.base)) continue;
@@ -89,31 +89,31 @@ function addFirst(
   return names;
 }
 
-type Way = readonly number[] | undefined;
+type Path = readonly number[] | undefined;
 
-const WAYS: Readonly<Record<CycleName, (part: Graph, time: number) => Way>> = {
+const CYCLE_FINDERS: Readonly<Record<CycleName, (part: Graph, time: number) => Path>> = {
   G0: (part, time) => shortestThrough(part, WW | time, WW),
   G1c: (part, time) => shortestThrough(part, WW | WR | time, WR),
-  "G-single-item": (part, time) => singleWay(part, WW | WR | time),
+  "G-single-item": (part, time) => findGSingle(part, WW | WR | time),
   "G-nonadjacent-item"(part, time) {
-    const way = shortestThrough(withoutPairs(part, WW | WR | time), ALL, RW);
+    const way = shortestThrough(doubledGraph(part, WW | WR | time), ALL, RW);
     return way && cycleOfWalk(way);
   },
   "G2-item": (part, time) => shortestThrough(part, WW | WR | RW | time, RW),
 };
 
 /** Returns a short cycle that uses only edges in `kinds` and has at least one edge of kind `wanted`. */
-function shortestThrough(graph: Graph, kinds: number, wanted: number): Way {
+function shortestThrough(graph: Graph, kinds: number, wanted: number): Path {
   const { numbers, count } = componentsOf(graph, kinds);
   if (count === vertexCount(graph)) return undefined;
   const paths = new PathFinder(graph, kinds);
-  let best: Way;
+  let best: Path;
   for (let from = 0; from < graph.transactions; from++) {
     for (let edge = graph.starts[from]!; edge < graph.starts[from + 1]!; edge++) {
       const to = graph.targets[edge]!;
       if (graph.kinds[edge] !== wanted || numbers[from] !== numbers[to]) continue;
       best = paths.shortest(to, from, best?.length) ?? best;
-      if (best !== undefined && (best.length === 2 || paths.looked > LOOKED_MAX)) return best;
+      if (best !== undefined && (best.length === 2 || paths.edgesVisited > EDGES_VISITED_MAX)) return best;
     }
   }
   return best;

@@ -9,7 +9,7 @@ import { Edges, type Graph, RW, vertexCount } from "./graph.ts";
 const doubled = (vertex: number, afterRw: boolean): number => 2 * vertex + Number(afterRw);
 
 /** Builds the doubled graph from the rw edges and the edges in `kinds`. */
-export function withoutPairs(graph: Graph, kinds: number): Graph {
+export function doubledGraph(graph: Graph, kinds: number): Graph {
   const edges = new Edges(2 * graph.transactions, 2 * graph.targets.length);
   edges.vertices = 2 * vertexCount(graph);
   for (let from = 0; from < vertexCount(graph); from++) {

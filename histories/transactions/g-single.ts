@@ -13,10 +13,10 @@ const BITS = 32;
  * The maximum number of edges to visit. Beyond it, the cycle may be reported as one with several rw edges,
  * which is a weaker anomaly.
  */
-const LOOKED_MAX = 1_000_000_000;
+const EDGES_VISITED_MAX = 1_000_000_000;
 
 /** Returns the transactions of a short cycle with one rw edge whose other edges are in `kinds`. */
-export function singleWay(graph: Graph, kinds: number): readonly number[] | undefined {
+export function findGSingle(graph: Graph, kinds: number): readonly number[] | undefined {
   const components = componentsOf(graph, kinds);
   const { numbers } = components;
   const candidates: (readonly [from: number, to: number])[] = [];
@@ -32,7 +32,7 @@ export function singleWay(graph: Graph, kinds: number): readonly number[] | unde
   const { starts, members } = membersOf(components);
   const reached = new Int32Array(components.count);
   let looked = 0;
-  for (let first = 0; first < candidates.length && looked < LOOKED_MAX; first += BITS) {
+  for (let first = 0; first < candidates.length && looked < EDGES_VISITED_MAX; first += BITS) {
     const group = candidates.slice(first, first + BITS);
     const highest = numbers[group[0]![1]]!;
     const lowest = Math.min(...group.map(([from]) => numbers[from]!));

@@ -50,7 +50,7 @@ export class Edges {
   }
 
   /** Creates an auxiliary vertex. */
-  between(): number {
+  addAuxiliaryVertex(): number {
     return this.vertices++;
   }
 
@@ -80,8 +80,8 @@ export class Edges {
       return;
     }
     const places = new Map(targets.map((target, place) => [target, place]));
-    const ups = targets.map(() => this.between());
-    const downs = targets.map(() => this.between());
+    const ups = targets.map(() => this.addAuxiliaryVertex());
+    const downs = targets.map(() => this.addAuxiliaryVertex());
     targets.forEach((target, place) => {
       this.add(ups[place]!, target, VERSION);
       this.add(downs[place]!, target, VERSION);
@@ -120,7 +120,7 @@ export class Edges {
  * auxiliary vertices reaches all its later transactions in one step. Otherwise the shortest cycle would list
  * every transaction in between.
  */
-export function partOf(graph: Graph, vertices: Int32Array, numbers: Int32Array): Graph {
+export function subgraphOf(graph: Graph, vertices: Int32Array, numbers: Int32Array): Graph {
   vertices.forEach((vertex, number) => {
     numbers[vertex] = number;
   });

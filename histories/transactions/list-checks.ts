@@ -112,7 +112,7 @@ export class ListChecks {
       known >= 0 &&
       length === known + appended.length &&
       appended.every((element, i) => elements[known + i] === element) &&
-      (before < 0 || sameBeginning(key.listOf(steps[before]!).elements, elements, known));
+      (before < 0 || haveSamePrefix(key.listOf(steps[before]!).elements, elements, known));
     if (isRight) return;
     this.find("internal", [owner], () => {
       const first = before < 0 ? [] : [`read ${key.name} as ${this.shownRead(steps[before]!)}`];
@@ -189,7 +189,7 @@ export class ListChecks {
   }
 }
 
-function sameBeginning(a: readonly unknown[], b: readonly unknown[], length: number): boolean {
+function haveSamePrefix(a: readonly unknown[], b: readonly unknown[], length: number): boolean {
   if (a === b) return true;
   for (let i = 0; i < length; i++) if (a[i] !== b[i]) return false;
   return true;

@@ -47,7 +47,7 @@ export class ListKey {
     const read = numbers.map((number) => table.readLists[number]!.elements);
     this.longest = read.reduce((longest, list) => (list.length > longest.length ? list : longest), []);
     read.forEach((elements, i) => {
-      this.lists.set(numbers[i]!, this.looked(elements));
+      this.lists.set(numbers[i]!, this.analyse(elements));
     });
     this.appenders = new Int32Array(this.longest.length).fill(-1);
     if (this.isAmbiguous) return;
@@ -77,7 +77,7 @@ export class ListKey {
     return this.keyed.owners[this.appends.get(element)!]!;
   }
 
-  private looked(elements: readonly unknown[]): ReadList {
+  private analyse(elements: readonly unknown[]): ReadList {
     const { length } = elements;
     const list = { elements, agreed: length, failed: length, repeated: length, unwritten: length };
     if (elements !== this.longest) list.agreed = commonLength(elements, this.longest);

@@ -1,7 +1,7 @@
 /**
  * Translates transactions and an isolation level into events and the constraints between them, for
- * order-search.ts. Reads of transactions outside the given list are dropped. That only removes constraints, so
- * a part of a history that has no valid order proves that the whole history has none.
+ * order-search.ts. Reads of transactions outside the given list are dropped. That only removes constraints,
+ * so a part of a history that has no valid order proves that the whole history has none.
  */
 
 import type { TimeSuffix } from "./anomalies.ts";
@@ -213,7 +213,9 @@ class Builder implements Constraints {
     }
   }
 
-  /** An event can only obstruct other writers of its keys: by a lock, or by a version that must be read first. */
+  /**
+   * An event can only obstruct other writers of its keys: by a lock, or by a version that must be read first.
+   */
   private isEager({ position, writes, locks, commits }: Event): boolean {
     const footprint = this.footprints[position]!;
     const read = new Set(this.events[this.starts[position]!]!.reads);

@@ -7,7 +7,7 @@ import { type Graph, vertexCount } from "./graph.ts";
 
 export class PathFinder {
   /** The number of edges visited so far, so that callers can enforce a budget. */
-  looked = 0;
+  edgesVisited = 0;
   private readonly graph: Graph;
   private readonly kinds: number;
   /**
@@ -39,7 +39,7 @@ export class PathFinder {
       const next: number[] = [];
       // Auxiliary vertices are appended to the current layer, because they add no length.
       for (let at = 0; at < layer.length; at++) {
-        if (this.expand(layer[at]!, to, layer, next)) return this.wayTo(to);
+        if (this.expand(layer[at]!, to, layer, next)) return this.pathTo(to);
       }
       layer = next;
     }
@@ -49,7 +49,7 @@ export class PathFinder {
   private expand(vertex: number, to: number, layer: number[], next: number[]): boolean {
     const { starts, targets, kinds, transactions } = this.graph;
     const end = starts[vertex + 1]!;
-    this.looked += end - starts[vertex]!;
+    this.edgesVisited += end - starts[vertex]!;
     for (let edge = starts[vertex]!; edge < end; edge++) {
       const target = targets[edge]!;
       if ((kinds[edge]! & this.kinds) === 0 || this.reachedIn[target] === this.search) continue;
@@ -61,7 +61,7 @@ export class PathFinder {
     return false;
   }
 
-  private wayTo(to: number): number[] {
+  private pathTo(to: number): number[] {
     const way: number[] = [];
     for (let vertex = to; vertex !== -1; vertex = this.cameFrom[vertex]!) {
       if (vertex < this.graph.transactions) way.push(vertex);

@@ -62,7 +62,7 @@ export class RegisterChecks {
     ]);
   }
 
-  findCircle(order: VersionOrder, versions: readonly number[]): void {
+  reportCyclicVersions(order: VersionOrder, versions: readonly number[]): void {
     const { owners, table } = this.keyed;
     const written = versions.filter((version) => version >= 0);
     this.find("cyclic-versions", [...new Set(written.map((version) => owners[version]!))], () => [

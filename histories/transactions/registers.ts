@@ -32,7 +32,7 @@ export function addRegisterOrder(
     const readers = addReads(keyed, key, writers, initial, edges);
     const all = accesses.filter(({ write }) => write !== undefined).map(({ transaction }) => transaction);
     if (all.length > 0) addVersion([], readers.get(INITIAL) ?? [], all, edges);
-    const ordered = successions(accesses, table, assumed, checks.findCircle.bind(checks));
+    const ordered = successions(accesses, table, assumed, checks.reportCyclicVersions.bind(checks));
     // Without an assumption there are no ww edges, since read uncommitted allows any order of the writes.
     const isAssumed = ordered.length > 0;
     const following = new Map<number, Set<number>>();

@@ -1,4 +1,7 @@
-/** Runs the order search for the isolation levels that the dependency graph leaves open, and explains failures. */
+/**
+ * Runs the order search for the isolation levels that the dependency graph leaves open, and explains
+ * failures.
+ */
 
 import { type AnomalyName, MEANINGS, type SearchName, TIME_MEANINGS } from "./anomalies.ts";
 import { type ConsistencyModel, implies, isForbidden } from "./consistency-models.ts";
@@ -65,7 +68,8 @@ export function searchLevels(
   for (const level of [...COMMON_LEVELS, ...OTHER_LEVELS]) {
     if (isBroken(level.model) || isProven(level.model)) continue;
     const isCommon = COMMON_LEVELS.includes(level);
-    // Real-time order keeps the search narrow, so a stronger level is often the easiest proof of a weaker one.
+    // Real-time order keeps the search narrow, so a stronger level is often the easiest proof of a weaker
+    // one.
     const matters = (model: ConsistencyModel): boolean =>
       !isProven(model) && (isForbidden(anomalyOf(level), model) || (isCommon && implies(level.model, model)));
     const isNeeded = !expected.some(isBroken) && expected.some(matters);

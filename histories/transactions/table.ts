@@ -22,14 +22,14 @@ export const OUTCOMES = { ok: OK, unknown: UNKNOWN, failed: FAILED } as const;
 const LISTS_COMPARED_MAX = 8;
 
 /** The initial capacity, in transactions and in steps. */
-const ROOM = 1024;
+const INITIAL_CAPACITY = 1024;
 
 /** Values of `lists` for a step that is not a list read, and for a read of an empty list. */
 const NO_LIST = -1;
 const EMPTY_LIST = -2;
 
 /** A stored list, shared by all reads that returned a prefix of it. */
-interface ReadList {
+interface StoredList {
   elements: readonly unknown[];
 }
 
@@ -45,28 +45,28 @@ export class TransactionTable implements Spans {
   /** The kind of write in this history: "w" for registers or "append" for lists. */
   readonly write: "w" | "append";
   count = 0;
-  indices = new Int32Array(ROOM);
+  indices = new Int32Array(INITIAL_CAPACITY);
   readonly processes: (string | number)[] = [];
-  outcomes = new Uint8Array(ROOM);
-  invoked = new Float64Array(ROOM);
-  returned = new Float64Array(ROOM);
+  outcomes = new Uint8Array(INITIAL_CAPACITY);
+  invoked = new Float64Array(INITIAL_CAPACITY);
+  returned = new Float64Array(INITIAL_CAPACITY);
   /** The index of each transaction's first step, followed by the total number of steps. */
-  starts = new Int32Array(ROOM + 1);
+  starts = new Int32Array(INITIAL_CAPACITY + 1);
 
   stepCount = 0;
   /** 1 for each step that writes. `keys` and `values` are also indexed by step. */
-  writes = new Uint8Array(ROOM);
-  keys = new Int32Array(ROOM);
+  writes = new Uint8Array(INITIAL_CAPACITY);
+  keys = new Int32Array(INITIAL_CAPACITY);
   /**
    * The value written, or read from a register. For a list read it is the length, and `lists` identifies a
    * stored list with that prefix.
    */
   readonly values: unknown[] = [];
-  lists = new Int32Array(ROOM);
+  lists = new Int32Array(INITIAL_CAPACITY);
 
   readonly keyNames: unknown[] = [];
   private readonly keyNumbers = new Map<unknown, number>();
-  readonly readLists: ReadList[] = [];
+  readonly readLists: StoredList[] = [];
   /** For each key, the indices of its lists in `readLists`. */
   readonly listsOfKeys: number[][] = [];
 
@@ -76,7 +76,7 @@ export class TransactionTable implements Spans {
 
   add({ index, process, outcome, invoked, returned, operations }: Transaction): void {
     const { count } = this;
-    if (count === this.indices.length) this.makeRoom(2 * count);
+    if (count === this.indices.length) this.resize(2 * count);
     this.indices[count] = index ?? count;
     this.processes.push(process);
     this.outcomes[count] = OUTCOMES[outcome];
@@ -88,11 +88,11 @@ export class TransactionTable implements Spans {
 
   /** Trims the arrays to their used length. Call it after the last `add`. */
   finish(): void {
-    this.makeRoom(this.count);
-    this.makeRoomForSteps(this.stepCount);
+    this.resize(this.count);
+    this.resizeSteps(this.stepCount);
   }
 
-  private makeRoom(length: number): void {
+  private resize(length: number): void {
     this.indices = resized(this.indices, new Int32Array(length));
     this.outcomes = resized(this.outcomes, new Uint8Array(length));
     this.invoked = resized(this.invoked, new Float64Array(length));
@@ -100,7 +100,7 @@ export class TransactionTable implements Spans {
     this.starts = resized(this.starts, new Int32Array(length + 1));
   }
 
-  private makeRoomForSteps(length: number): void {
+  private resizeSteps(length: number): void {
     this.writes = resized(this.writes, new Uint8Array(length));
     this.keys = resized(this.keys, new Int32Array(length));
     this.lists = resized(this.lists, new Int32Array(length));
@@ -127,9 +127,9 @@ export class TransactionTable implements Spans {
   private addStep([given, name, value]: MicroOperation, isOk: boolean): void {
     const kind = kindOf(given);
     if (kind !== "r" && kind !== this.write)
-      this.refuse(`is ${canonical(kind)}; expected "r" or "${this.write}"`);
+      this.reject(`is ${canonical(kind)}; expected "r" or "${this.write}"`);
     if (kind === "r" && !isOk) return; // The result of the read is unknown.
-    if (this.stepCount === this.writes.length) this.makeRoomForSteps(2 * this.stepCount);
+    if (this.stepCount === this.writes.length) this.resizeSteps(2 * this.stepCount);
     const step = this.stepCount++;
     const key = this.keyNumber(name);
     this.writes[step] = kind === "r" ? 0 : 1;
@@ -141,13 +141,13 @@ export class TransactionTable implements Spans {
     }
     const elements = value ?? [];
     if (!Array.isArray(elements)) {
-      this.refuse(`read ${canonical(value)}; expected a list`);
+      this.reject(`read ${canonical(value)}; expected a list`);
     }
     this.values.push(elements.length);
     this.lists[step] = elements.length === 0 ? EMPTY_LIST : this.listNumber(key, elements);
   }
 
-  private refuse(message: string): never {
+  private reject(message: string): never {
     throw new HistoryError([{ operation: this.indices[this.count]!, field: "value", message }]);
   }
 

@@ -53,7 +53,7 @@ export function addRealtimeOrder({ count, outcomes, invoked, returned }: Spans, 
   const moments = returned.filter((_, transaction) => outcomes[transaction] === OK).sort();
   const first = edges.vertices;
   moments.forEach((_, place) => {
-    const moment = edges.between();
+    const moment = edges.addAuxiliaryVertex();
     if (place > 0) edges.add(moment - 1, moment, REALTIME);
   });
   let hasOrder = false;

@@ -63,7 +63,7 @@ export function successions(
   let all: readonly Succession[] = [];
   for (const order of assumed) {
     const more = [...all, ...SUCCESSIONS[order](accesses, table)];
-    const circle = circleIn(more);
+    const circle = cycleIn(more);
     if (circle === undefined) all = more;
     else circular(order, circle);
   }
@@ -136,7 +136,7 @@ function byTime(
  * Returns versions that form a cycle, if there are any. A version that precedes the initial one counts as a
  * cycle.
  */
-function circleIn(all: readonly Succession[]): readonly number[] | undefined {
+function cycleIn(all: readonly Succession[]): readonly number[] | undefined {
   const backToInitial = all.find(([, after]) => after === INITIAL);
   if (backToInitial !== undefined) return backToInitial;
   const versions = [...new Set(all.flat())];

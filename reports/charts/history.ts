@@ -3,7 +3,7 @@
  */
 
 import type { Clock, Operation } from "../../histories/history.ts";
-import type { Story } from "../histories/counterexample.ts";
+import type { Counterexample } from "../histories/counterexample.ts";
 import { callText, timeFormat } from "../histories/text.ts";
 import { textWidthPixels } from "../render/font.ts";
 import type { Chart, Row } from "./common/chart.ts";
@@ -23,15 +23,15 @@ const EDGE_COLOUR = "#9a6ee8";
 
 interface Bar {
   readonly operation: Operation;
-  /** The index in the story's operations, or -1 for a surrounding operation. */
+  /** The index in the counterexample's operations, or -1 for a surrounding operation. */
   readonly place: number;
   readonly lane: number;
   readonly start: number;
   readonly end: number;
 }
 
-export function historyChart(story: Story, clock: Clock, name = "check"): Chart {
-  const { operations, around, culprit, labels, texts, edges } = story;
+export function historyChart(counterexample: Counterexample, clock: Clock, name = "check"): Chart {
+  const { operations, around, culprit, labels, texts, edges } = counterexample;
   const all = [...operations, ...around];
   const timeOf = timeFormat(all, clock);
   const columns = columnsOf(all, new Set(operations));
@@ -94,7 +94,7 @@ export function historyChart(story: Story, clock: Clock, name = "check"): Chart 
   }));
   return {
     name,
-    title: story.message,
+    title: counterexample.message,
     description: `Each client has one lane. Events are in time order from left to right, but not to scale. A triangle marks an operation that never returned.`,
     columns: [
       { field: "index", title: "operation" },
@@ -199,7 +199,7 @@ function fitting(text: string, pixels: number): string {
 
 type Axis = (field: string) => Readonly<Record<string, unknown>>;
 
-function edgeLayers(edges: Story["edges"], bars: readonly Bar[], x: Axis, y: Axis) {
+function edgeLayers(edges: Counterexample["edges"], bars: readonly Bar[], x: Axis, y: Axis) {
   if (edges.length === 0) return [];
   const middle = ({ start, end }: Bar): number => (start + end) / 2;
   const values = edges.map(({ from, to, name }, number) => {

@@ -8,7 +8,7 @@ import type { Explanation } from "../../histories/explain.ts";
 import type { History, Operation } from "../../histories/history.ts";
 import { callText } from "./text.ts";
 
-export interface Story {
+export interface Counterexample {
   /** For example `lost` or `not linearizable`. */
   readonly title: string;
   readonly message: string;
@@ -26,7 +26,10 @@ export interface Story {
 
 const STATES_MAX = 5;
 
-export function violationStory(history: History, { operation, part, states }: Explanation): Story {
+export function violationCounterexample(
+  history: History,
+  { operation, part, states }: Explanation,
+): Counterexample {
   const expected = [...new Set(states?.flatMap((state) => (state.possible ? [] : (state.expected ?? []))))];
   const more = expected.length > STATES_MAX ? ", ..." : "";
   const right =
@@ -43,7 +46,10 @@ export function violationStory(history: History, { operation, part, states }: Ex
 }
 
 /** Returns the first case of an anomaly, or undefined if it has no case with operations. */
-export function anomalyStory(history: History, { name, count, cases }: Anomaly): Story | undefined {
+export function anomalyCounterexample(
+  history: History,
+  { name, count, cases }: Anomaly,
+): Counterexample | undefined {
   const [first] = cases;
   if (first === undefined || first.operations.length === 0) return undefined;
   const { message, operations, labels, texts, proof = [], edges = [] } = first;
@@ -65,7 +71,7 @@ export function anomalyStory(history: History, { name, count, cases }: Anomaly):
 }
 
 /** Returns a whole valid history for display, or undefined if it is empty or too long to draw. */
-export function wholeStory({ operations }: History, title: string): Story | undefined {
+export function wholeHistory({ operations }: History, title: string): Counterexample | undefined {
   const shown = operations.filter(({ outcome }) => outcome !== "failed");
   if (shown.length === 0 || shown.length > SHOWN_MAX) return undefined;
   return { title, message: "All operations.", operations: shown, proof: [], edges: [], around: [] };
@@ -79,12 +85,12 @@ const SHOWN_MAX = 40;
  */
 function aroundOf(
   { operations }: History,
-  told: readonly Operation[],
+  shown: readonly Operation[],
   last: Operation,
 ): readonly Operation[] {
-  const indices = new Set(told.map(({ index }) => index));
-  const start = Math.min(...told.map(({ invoked }) => invoked));
-  const end = Math.max(...told.map(endOf));
+  const indices = new Set(shown.map(({ index }) => index));
+  const start = Math.min(...shown.map(({ invoked }) => invoked));
+  const end = Math.max(...shown.map(endOf));
   const among = operations.filter(
     (operation) =>
       !indices.has(operation.index) &&
@@ -94,7 +100,7 @@ function aroundOf(
       operation.returned >= start,
   );
   const distance = ({ invoked }: Operation): number => Math.abs(invoked - last.invoked);
-  return among.sort((a, b) => distance(a) - distance(b)).slice(0, Math.max(0, SHOWN_MAX - told.length));
+  return among.sort((a, b) => distance(a) - distance(b)).slice(0, Math.max(0, SHOWN_MAX - shown.length));
 }
 
 const endOf = ({ invoked, returned }: Operation): number => (Number.isFinite(returned) ? returned : invoked);

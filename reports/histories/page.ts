@@ -8,7 +8,7 @@ import { historyChart } from "../charts/history.ts";
 import { escaped } from "../render/html-text.ts";
 import { figures, renderPage } from "../render/page.ts";
 import { type PictureOptions, picture, removePicture } from "../render/pictures.ts";
-import type { Story } from "./counterexample.ts";
+import type { Counterexample } from "./counterexample.ts";
 import { operationsTable } from "./text.ts";
 
 export interface HistoryReport {
@@ -17,7 +17,7 @@ export interface HistoryReport {
   readonly verdict: string;
   readonly clock: Clock;
   /** The violations, most severe first. For a short valid history, the whole history. */
-  readonly stories: readonly Story[];
+  readonly counterexamples: readonly Counterexample[];
   readonly notes: readonly string[];
   /** The content of `check.json`. */
   readonly json: string;
@@ -34,7 +34,7 @@ export async function writeHistoryReport(
 ): Promise<string> {
   await makeDirectory(directory);
   const name = join(directory, "check");
-  const [first] = report.stories;
+  const [first] = report.counterexamples;
   async function* files(): AsyncGenerator<[path: string, Content]> {
     yield [`${name}.json`, report.json];
     yield [`${name}.html`, historyHtml(report)];
@@ -45,14 +45,15 @@ export async function writeHistoryReport(
   return `${name}.html`;
 }
 
-function historyHtml({ file, verdict, clock, stories, notes }: HistoryReport): string {
+function historyHtml({ file, verdict, clock, counterexamples, notes }: HistoryReport): string {
   const charts: Chart[] = [];
-  const told = stories.map((story, number) => {
-    const table = operationsTable(story.operations, clock, story).join("\n");
-    const lines = story.proof.length === 0 ? table : `${table}\n\n${story.proof.join("\n")}`;
+  const sections = counterexamples.map((counterexample, number) => {
+    const table = operationsTable(counterexample.operations, clock, counterexample).join("\n");
+    const lines =
+      counterexample.proof.length === 0 ? table : `${table}\n\n${counterexample.proof.join("\n")}`;
     return `<section>
-<h2>${escaped(story.title)}</h2>
-${figures([historyChart(story, clock, `check-${number + 1}`)], charts)}
+<h2>${escaped(counterexample.title)}</h2>
+${figures([historyChart(counterexample, clock, `check-${number + 1}`)], charts)}
 <pre>${escaped(lines)}</pre>
 </section>`;
   });
@@ -61,7 +62,7 @@ ${figures([historyChart(story, clock, `check-${number + 1}`)], charts)}
 <p class="lead">${escaped(verdict)}</p>
 </header>
 <main>
-${told.join("\n")}
+${sections.join("\n")}
 </main>
 <footer>
 ${notes.map((note) => `<p class="quiet">${escaped(note)}</p>`).join("\n")}

@@ -90,7 +90,7 @@ export function callText({ name, input, output, outcome }: Operation): string {
   const steps = outcome === "ok" && isSteps(output) ? output : input;
   if (isSteps(steps)) return steps.map((step) => step.map(wordOf).join(" ")).join(", ");
   const call = input === undefined || input === null ? name : `${name} ${canonical(input)}`;
-  return tells({ name, input, output, outcome }) ? `${call} -> ${canonical(output)}` : call;
+  return hasOutput({ name, input, output, outcome }) ? `${call} -> ${canonical(output)}` : call;
 }
 
 /**
@@ -99,7 +99,7 @@ export function callText({ name, input, output, outcome }: Operation): string {
 const READING = /^(read|get|check|dequeue|drain|poll|generate)/;
 
 /** Whether the operation has an output worth showing. Some clients only echo the input. */
-export function tells({
+export function hasOutput({
   name,
   input,
   output,

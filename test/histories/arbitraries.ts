@@ -1,6 +1,6 @@
 /**
- * Histories for properties. Most come from an execution: operations take effect at a moment of their own on a naive object and
- * return what it says, so they are linearizable; then something may be changed, so that many are not.
+ * Generates histories for property tests. Most come from executing operations atomically on a naive object,
+ * so they are linearizable. A random corruption then makes many of them non-linearizable.
  */
 
 import fc from "fast-check";
@@ -12,11 +12,11 @@ interface Planned {
   readonly input: unknown;
 }
 
-/** An object that answers by itself; a state and what an operation returns. */
+/** A naive sequential object that computes each operation's next state and output. */
 export interface Executable<State> {
   readonly initial: State;
   readonly plan: fc.Arbitrary<Planned>;
-  /** Outputs to put in the place of right ones. */
+  /** Outputs with which to replace correct ones. */
   readonly wrong: fc.Arbitrary<unknown>;
   execute(state: State, planned: Planned): { state: State; output: unknown };
 }
@@ -75,7 +75,10 @@ export const appendingExecution = {
 } satisfies Executable<unknown>;
 
 const letter = fc.constantFrom(..."abcdefghijklmnop");
-/** Texts are seldom the same, so that values tell which appends made them; at times they are, or one is the end of another. */
+/**
+ * Most texts are unique, so that values identify their appends. Some are equal, or one is a suffix of
+ * another.
+ */
 export const tellingExecution = {
   ...cell(["get", "append", "put", "delete"], "get", "append"),
   plan: fc.oneof(
@@ -90,7 +93,7 @@ export const tellingExecution = {
 } satisfies Executable<unknown>;
 
 const endedText = letter.map((each) => `${each},`);
-/** Every text ends with the same letter, which is nowhere else in it. */
+/** Every text ends with the same character, which occurs nowhere else in it. */
 export const endedExecution = {
   ...tellingExecution,
   plan: fc.oneof(
@@ -115,7 +118,7 @@ const queueOf = (value: fc.Arbitrary<number>): Executable<readonly unknown[]> =>
   },
 });
 export const queueExecution = queueOf(small);
-/** Values are seldom the same. */
+/** Values rarely repeat. */
 export const uniqueQueueExecution = queueOf(fc.integer({ min: 0, max: 40 }));
 
 const logPlan = (trims: boolean): fc.Arbitrary<Planned> => {
@@ -142,7 +145,7 @@ const logExecutionOf = (trims: boolean): Executable<NaiveLog> => ({
   wrong: fc.option(fc.record({ seqnum: fc.integer({ min: 0, max: 16 }), data: small })),
   execute(state, planned) {
     if (planned.name === "append") {
-      // Gaps of two, so that a wrong seqnum may fall between.
+      // Seqnums increase by 2, so that an invalid seqnum can fall into a gap.
       const output = { seqnum: (state.records.at(-1)?.seqnum ?? 0) + 2 };
       return { state: naiveLog.next(state, asOperation(planned, output), [])[0]!, output };
     }
@@ -158,7 +161,10 @@ export const trimmedLogExecution = logExecutionOf(true);
 
 const moment = fc.integer({ min: 0, max: 20 });
 
-/** Linearizable: each operation took effect at the second of its three moments, those of the same moment in order of the list. */
+/**
+ * Generates linearizable histories. Each operation takes effect at the second of its three times, with ties
+ * in list order.
+ */
 export function executed<State>(object: Executable<State>, maxLength: number): fc.Arbitrary<Operation[]> {
   const one = fc.record({
     planned: object.plan,
@@ -186,7 +192,10 @@ export function executed<State>(object: Executable<State>, maxLength: number): f
   });
 }
 
-/** Executed, and then perhaps spoilt: an output changed, an operation moved in time or taken out. */
+/**
+ * Generates executed histories that may be corrupted by changing an output, or by moving or removing an
+ * operation.
+ */
 export function perhapsWrong<State>(object: Executable<State>, maxLength: number): fc.Arbitrary<Operation[]> {
   const spoilt = fc.record({
     at: fc.nat(),
@@ -216,7 +225,7 @@ export function perhapsWrong<State>(object: Executable<State>, maxLength: number
     });
 }
 
-/** Whether an operation can return such a thing at all. */
+/** Whether the output has a valid type for the operation. */
 function fits({ name, output }: Operation, other: unknown): boolean {
   if (output === undefined) return false;
   if (name === "append") return typeof other === "object" && other !== null;

@@ -17,7 +17,7 @@ describe.each(SUBJECTS)("$name:", ({ model, execution, naive }) => {
   const verdictOf = (history: readonly Operation[]) =>
     check({ operations: history, clock: "nanos" }, model).verdict;
 
-  test("what executed one operation after the other is linearizable, and the order found is a linearization", () => {
+  test("a history of atomic operations is linearizable, and the order found is a valid linearization", () => {
     fc.assert(
       fc.property(executed(execution, 16), (history) => {
         const operations = history.filter(({ outcome }) => outcome !== "failed");
@@ -36,7 +36,7 @@ describe.each(SUBJECTS)("$name:", ({ model, execution, naive }) => {
     );
   });
 
-  test("the verdict is that of trying all orders", () => {
+  test("the verdict agrees with brute-force enumeration", () => {
     const verdicts = { linearizable: 0, violated: 0 };
     fc.assert(
       fc.property(perhapsWrong(execution, LENGTH_MAX), (history) => {
@@ -46,7 +46,7 @@ describe.each(SUBJECTS)("$name:", ({ model, execution, naive }) => {
       }),
       MANY,
     );
-    // Both kinds are among them, or the property says little.
+    // The property is weak unless both verdicts occur.
     expect(Math.min(verdicts.linearizable, verdicts.violated)).toBeGreaterThan(100);
   });
 
@@ -63,7 +63,7 @@ describe.each(SUBJECTS)("$name:", ({ model, execution, naive }) => {
   });
 });
 
-test("texts that all end with the same letter come apart behind it, and the verdict is that of trying all orders", () => {
+test("appends with a common terminator are split at it, and the verdict agrees with brute-force enumeration", () => {
   const verdicts = new Set<string>();
   fc.assert(
     fc.property(perhapsWrong(endedExecution, LENGTH_MAX), (history) => {

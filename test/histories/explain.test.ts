@@ -8,13 +8,13 @@ import { perhapsWrong } from "./arbitraries.ts";
 import { isLinearizable, isLinearization } from "./oracle.ts";
 import { SUBJECTS } from "./subjects.ts";
 
-describe.each(SUBJECTS)("of a violation, $name:", ({ model, execution, naive }) => {
+describe.each(SUBJECTS)("the explanation of a violation, $name:", ({ model, execution, naive }) => {
   const violated = perhapsWrong(execution, 7)
     .map((history) => history.filter(({ outcome }) => outcome !== "failed"))
     .filter((history) => check({ operations: history, clock: "nanos" }, model).verdict === "violated");
   const some = { numRuns: 150, seed: 7 };
 
-  test("the part shown is not linearizable, and comes from the history", () => {
+  test("the counterexample is a non-linearizable subset of the history", () => {
     fc.assert(
       fc.property(violated, (history) => {
         const { part, operation } = explain(history, model);
@@ -26,7 +26,7 @@ describe.each(SUBJECTS)("of a violation, $name:", ({ model, execution, naive }) 
     );
   });
 
-  test("all that returned before the operation named is linearizable, and in the order given", () => {
+  test("the prefix before the violating operation is linearizable in the reported order", () => {
     fc.assert(
       fc.property(violated, (history) => {
         const { operation, linearization, returnedBefore } = explain(history, model);
@@ -46,13 +46,14 @@ describe.each(SUBJECTS)("of a violation, $name:", ({ model, execution, naive }) 
     );
   });
 
-  test("none of the states listed lets everything fit", () => {
+  test("none of the listed states makes the history linearizable", () => {
     fc.assert(
       fc.property(violated, (history) => {
         const { operation, part, states } = explain(history, model);
         for (const { possible, expected } of states!) {
           if (!possible && operation.output !== undefined) expect(expected).toBeDefined();
-          // A read that is possible somewhere would change nothing there, so all would fit.
+          // A read changes nothing, so if it were legal in any listed state, the history would be
+          // linearizable.
           if (possible) expect(model.isReadOnly(operation)).toBe(false);
         }
         expect(part.length).toBeGreaterThan(0);
@@ -62,7 +63,7 @@ describe.each(SUBJECTS)("of a violation, $name:", ({ model, execution, naive }) 
   });
 });
 
-test("a stale read among many operations is shown by two writes and that read", () => {
+test("a stale read among many operations shrinks to two writes and that read", () => {
   const operations: Operation[] = [];
   const add = (name: string, value: number, invoked: number): void => {
     const index = operations.length;

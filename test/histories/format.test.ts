@@ -44,17 +44,17 @@ describe("operations", () => {
     ["a value", JSON.stringify([write]).replace("1", "[".repeat(50_000) + "]".repeat(50_000))],
     ["EDN", `[{:process 0 :value ${"[".repeat(50_000)}`],
     ["tags of EDN", `[{:process 0 :value ${"#a ".repeat(50_000)}`],
-  ])("are refused where they nest without end, as %s", (_what, text) => {
+  ])("are rejected if they are nested too deeply, as %s", (_what, text) => {
     expect(() => parse(text)).toThrow(/nested more than 500 deep/);
   });
 
-  test("may stand behind a byte-order mark", () => {
+  test("may follow a byte-order mark", () => {
     const text =
       '[{ "process": 1, "operation": "write", "input": 1, "invokedNanos": 0, "returnedNanos": 1 }]';
     expect(parse(`\ufeff${text}`)).toEqual(parse(text));
   });
 
-  test("keep integers apart that a double does not, and take times that it does not hold", () => {
+  test("keep integers beyond double precision distinct, and accept such times", () => {
     const json = [
       '{"process": 1, "operation": "write", "input": 9007199254740993, "invokedNanos": 1700000000000000000, "returnedNanos": 1700000000000001000}',
       '{"process": 1, "operation": "read", "output": 9007199254740992, "invokedNanos": 1700000000000002000, "returnedNanos": 1700000000000003000}',
@@ -75,12 +75,12 @@ describe("operations", () => {
     expect(parse(JSON.stringify([{ f, ...rest }])).operations).toMatchObject([parsedWrite]);
   });
 
-  test("may have null for what they do not have", () => {
+  test("may have null for absent fields", () => {
     const { operations } = parse(JSON.stringify([{ ...read, key: null, returnedNanos: null }]));
     expect(operations).toMatchObject([{ key: undefined, outcome: "unknown" }]);
   });
 
-  test("without a return have an unknown outcome, and no output counts", () => {
+  test("without a return have an unknown outcome, and their output is ignored", () => {
     const { returnedNanos, ...open } = read;
     expect(returnedNanos).toBe(30);
     const [operation] = parse(JSON.stringify([open])).operations;
@@ -91,12 +91,12 @@ describe("operations", () => {
     });
   });
 
-  test("with an unknown outcome may take effect after the client was told so", () => {
+  test("with an unknown outcome may take effect after they timed out", () => {
     const [operation] = parse(JSON.stringify([{ ...write, outcome: "unknown" }])).operations;
     expect(operation).toMatchObject({ outcome: "unknown", returned: Number.POSITIVE_INFINITY });
   });
 
-  test("may have a number as key, which is the same as its text", () => {
+  test("may have a numeric key, which equals its string form", () => {
     const { operations } = parse(
       JSON.stringify([
         { ...write, key: 7 },
@@ -161,7 +161,7 @@ describe("events", () => {
     expect(parse(edn.trimStart().replaceAll("\n", "\r\n"))).toEqual(parse(edn));
   });
 
-  test("may be the ends of transactions alone, each begun when the one before it of its process had ended", () => {
+  test("may be only the completions of transactions, each starting when its process's previous one ended", () => {
     const ends = [
       "{:type :ok, :value [[:append :x 1]]}",
       "{:type :ok, :process 7, :value [[:r :x [1]]]}",
@@ -177,7 +177,7 @@ describe("events", () => {
     );
   });
 
-  test("may carry the number of their operation, so that a process can have several open", () => {
+  test("may have an operation number, so that a process can have several pending operations", () => {
     const history = parse(
       JSON.stringify([
         { type: "invoke", operation: 0, name: "write", process: 5, timeNanos: 0, value: 1 },
@@ -193,7 +193,7 @@ describe("events", () => {
   });
 });
 
-describe("what is wrong is named with its place, what was found and what is allowed:", () => {
+describe("an error gives its location, what was found and what is allowed:", () => {
   const without = (from: object, field: string) =>
     Object.fromEntries(Object.entries(from).filter(([name]) => name !== field));
   const invoke = { process: 0, type: "invoke", f: "write", value: 1 };
@@ -352,7 +352,7 @@ describe("what is wrong is named with its place, what was found and what is allo
     expect(messageOf(edn)).toContain('h.json:3  operation 1, type: is "okay"');
   });
 
-  test("but not the part of a record that a killed test leaves in the last line", () => {
+  test("except for a truncated record in the last line", () => {
     const whole = "{:process 0, :type :invoke, :f :write, :value {:a 1}}\n{:process 0, :type :ok, :f :write}";
     for (let end = whole.indexOf("\n") + 2; end < whole.length; end++) {
       expect(parseHistory(whole.slice(0, end), MODELS.register)).toMatchObject({
@@ -365,7 +365,7 @@ describe("what is wrong is named with its place, what was found and what is allo
     }
   });
 
-  test("all at once, and no more than a screen can hold", () => {
+  test("all errors are reported together, up to a limit", () => {
     const wrong = Array.from({ length: 30 }, () => ({ ...write, process: null }));
     const lines = messageOf(JSON.stringify(wrong)).split("\n");
     expect(lines).toHaveLength(21);

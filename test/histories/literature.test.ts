@@ -1,4 +1,4 @@
-/** Histories that others have published, with the verdicts they gave. */
+/** Histories from the literature, with their published verdicts. */
 
 import { describe, expect, test } from "vitest";
 import { check } from "../../histories/check.ts";
@@ -29,7 +29,7 @@ describe("Herlihy and Wing 1990, histories of a queue", () => {
   });
 });
 
-/** One operation of a line of numbers: process, call, invocation, result, return. */
+/** One operation in compact form: process, call, invocation time, result and return time. */
 type Line = readonly [process: number, call: string, invoked: number, result: unknown, returned: number];
 const operations = (lines: readonly Line[]) =>
   lines.map(([process, call, invokedNanos, output, returnedNanos]) => {
@@ -91,18 +91,19 @@ describe("the examples of Porcupine", () => {
   });
 });
 
-describe("Gibbons and Korach 1997: with what is written once, zones decide", () => {
+describe("Gibbons and Korach 1997: zones decide histories with unique writes", () => {
   const zones = (second: number) => [
     { process: 0, operation: "write", input: 1, invokedNanos: 0, returnedNanos: 10 },
     { process: 0, operation: "write", input: 2, invokedNanos: 12, returnedNanos: 20 },
     { process: 1, operation: "read", output: 2, invokedNanos: 14, returnedNanos: 24 },
-    // The zone of 1 reaches from 10 to its last read; that of 2 from 20 to 14, backward, within it or not.
+    // The forward zone of 1 runs from 10 to its last read. The backward zone of 2 runs from 20 to 14, and may
+    // lie within it.
     { process: 2, operation: "read", output: 1, invokedNanos: second, returnedNanos: second + 20 },
   ];
-  test("a backward zone beside a forward zone fits", () => {
+  test("a backward zone outside a forward zone is linearizable", () => {
     expect(verdictOf("register", zones(13))).toBe("linearizable");
   });
-  test("a backward zone within a forward zone does not", () => {
+  test("a backward zone within a forward zone is not linearizable", () => {
     expect(verdictOf("register", zones(22))).toBe("violated");
   });
 });
@@ -118,13 +119,13 @@ describe("Jepsen: a crashed write", () => {
       { process: 0, type: "ok", f: "read", value },
     ]),
   ];
-  test("may take effect long after", () => {
+  test("may take effect much later", () => {
     expect(verdictOf("register", events([1, 1, 1, 2, 2]))).toBe("linearizable");
   });
-  test("or never", () => {
+  test("may never take effect", () => {
     expect(verdictOf("register", events([1, 1, 1]))).toBe("linearizable");
   });
-  test("but only once", () => {
+  test("takes effect at most once", () => {
     expect(verdictOf("register", events([1, 2, 1]))).toBe("violated");
   });
 });

@@ -1,4 +1,7 @@
-/** Long histories: no recursion, memory and time in proportion to the length. What is too slow here runs into the limit of a test. */
+/**
+ * Long histories need no recursion, and linear time and memory. A superlinear check would exceed the test
+ * timeout.
+ */
 
 import { describe, expect, test } from "vitest";
 import { generateHistory, type HistoryShape } from "../../bench/histories.ts";
@@ -30,13 +33,13 @@ describe.each(OBJECTS)("%s:", (object, name) => {
     expect(result.visited).toBeLessThan(4 * LENGTH);
   });
 
-  test("a wrong result near the end is found", () => {
+  test("an incorrect result near the end is found", () => {
     const operations = generateHistory(shape(object, 10));
     expect(check({ operations: spoilt(operations), clock: "nanos" }, model).verdict).toBe("violated");
   });
 });
 
-test("a queue of which some dequeues were never answered is decided at once", () => {
+test("a queue with dequeues that never returned is decided without a search", () => {
   const operations = generateHistory(shape("queue", 10)).map((operation): Operation => {
     const isLost = operation.name === "dequeue" && operation.index % 10_000 > 9_990;
     return isLost
@@ -48,7 +51,7 @@ test("a queue of which some dequeues were never answered is decided at once", ()
   expect(visited).toBeLessThan(LENGTH + 1);
 });
 
-/** The last operation but a hundred that returned something says what an operation long before it was told. */
+/** Replaces the output of an operation about 100 from the end with a much earlier output. */
 function spoilt(operations: readonly Operation[]): Operation[] {
   const result = [...operations];
   const told = ({ output, name }: Operation) => output !== undefined && output !== null && name !== "append";
@@ -60,7 +63,7 @@ function spoilt(operations: readonly Operation[]): Operation[] {
   return result;
 }
 
-test("at its limit the verdict is unknown, and the same history without one has a verdict", () => {
+test("the verdict is unknown at the search limit, and definite without a limit", () => {
   const operations = generateHistory(shape("register", 10));
   const history = { operations, clock: "nanos" } as const;
   expect(check(history, MODELS.register, { visitedMax: 100 })).toMatchObject({

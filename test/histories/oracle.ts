@@ -1,11 +1,14 @@
 /**
- * The definition of linearizability, written down as directly as possible, to hold the checker against: try every order that
- * respects real time on objects that are written without any regard to speed, and share no code with the models.
+ * A brute-force reference for linearizability. It tries every order that respects real time, on naive objects
+ * that share no code with the models.
  */
 
 import { hasReturned, type Operation } from "../../histories/history.ts";
 
-/** All states an operation can lead to with the output it had; several where the system is free to choose. */
+/**
+ * Returns all states that an operation with this output can lead to. There are several if the system has a
+ * choice.
+ */
 export interface NaiveObject<State> {
   readonly initial: State;
   next(state: State, operation: Operation, all: readonly Operation[]): State[];
@@ -27,7 +30,7 @@ export function isLinearizable<State>(history: readonly Operation[], object: Nai
   return extend(all, object.initial);
 }
 
-/** Whether this very order is a linearization. */
+/** Whether the given order is a valid linearization. */
 export function isLinearization<State>(
   order: readonly Operation[],
   all: readonly Operation[],
@@ -93,7 +96,7 @@ export const naiveLog: NaiveObject<NaiveLog> = {
     if (name === "trim") return [{ ...log, trims: [...log.trims, input] }];
     if (name === "append") {
       const last = Math.max(-1, ...log.records.map(({ seqnum }) => seqnum));
-      // The log may choose any seqnum; only those that somebody read make a difference.
+      // The log may choose any seqnum, but only those that were read matter.
       const choices = outcome === "ok" ? [(output as NaiveRecord).seqnum] : seqnumsIn(all);
       return choices
         .filter((seqnum) => seqnum > last)

@@ -1,4 +1,4 @@
-/** The model in the comment of histories/model.ts, and what the checker does with models that say no more than they must. */
+/** Tests the example model in histories/model.ts, which has few optional members. */
 
 import { expect, test } from "vitest";
 import { check } from "../../histories/check.ts";
@@ -31,13 +31,13 @@ const history = (last: number) =>
     counter,
   );
 
-test("a model of one's own is checked like the others", () => {
+test("a custom model is checked like a built-in one", () => {
   expect(check(history(5), counter).verdict).toBe("linearizable");
   expect(check(history(15), counter).verdict).toBe("linearizable");
   expect(check(history(2), counter).verdict).toBe("violated");
 });
 
-test("a violation of it is explained, with the states as data and without what is read-only and beside the point", () => {
+test("its violations are explained with the states as JSON and without irrelevant reads", () => {
   const { operation, part, states } = explain(history(2).operations, counter);
   expect(operation.index).toBe(4);
   expect(part.map(({ index }) => index)).toEqual([0, 1, 3, 4]);
@@ -47,7 +47,7 @@ test("a violation of it is explained, with the states as data and without what i
   ]);
 });
 
-test("the comment of the interface has this very model", async () => {
+test("the doc comment of Model contains this model", async () => {
   const { readFileSync } = await import("node:fs");
   const comment = readFileSync("histories/model.ts", "utf8");
   const test = readFileSync("test/histories/own-model.test.ts", "utf8");
@@ -59,7 +59,7 @@ test.each<[written: unknown, other: unknown]>([
   [new Set([1, 2]), new Set([1, 3])],
   [new Map([["a", 1]]), new Map([["a", 2]])],
   [new Date(1), new Date(2)],
-])("values of programs are told apart by what is in them: %o", (written, other) => {
+])("values built by programs are compared by content: %o", (written, other) => {
   const start = process.hrtime.bigint();
   const verdictOf = (output: unknown) => {
     const values = [

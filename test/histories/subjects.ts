@@ -1,4 +1,4 @@
-/** The models, each with an execution to take histories from and a naive object to hold the verdicts against. */
+/** The models under test, each with a history generator and a naive reference object. */
 
 import type { Model } from "../../histories/model.ts";
 import { kv } from "../../histories/models/kv.ts";
@@ -25,7 +25,7 @@ interface Subject {
   readonly naive: NaiveObject<unknown>;
 }
 
-/** The types of states differ from row to row and matter to none of the tests. */
+/** The state type differs between models and is irrelevant to the tests. */
 const subject = <A, B, C>(
   name: string,
   model: Model<A>,

@@ -1,6 +1,6 @@
 /**
- * The built command, for tests that start it often: it starts three times faster than the TypeScript source, and
- * start-up dominates a small run. The first test that needs it builds it.
+ * The built command, for tests that start it often: it starts three times faster than the TypeScript source,
+ * and start-up dominates a small run. The first test that needs it builds it.
  */
 
 import { execFileSync } from "node:child_process";

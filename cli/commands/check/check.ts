@@ -3,13 +3,18 @@
 import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import { parseJson } from "../../../histories/format/json.ts";
 import type { Meaning } from "../../../histories/format/meaning.ts";
-import { ALIASES, isChecker, JUDGES, type Judge } from "../../../histories/recognise.ts";
+import {
+  ALIASES,
+  BUILT_IN_MODELS_AND_CHECKERS,
+  isChecker,
+  type ModelOrChecker,
+} from "../../../histories/recognise.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import { EXIT_FAILED, EXIT_INVALID_INPUT, EXIT_OK, EXIT_UNDECIDED, EXIT_UNTESTED } from "../../exit-codes.ts";
 import { checkPictures, prepareDirectory, print, printJson, printToStderr } from "../../output.ts";
 import type { Services } from "../../services.ts";
 import { parseDirectory } from "../../values.ts";
-import { type Checked, type CheckSettings, checkFile, isJudged } from "./file.ts";
+import { type Checked, type CheckSettings, checkFile, isCheckerOutcome } from "./file.ts";
 import { checkJson } from "./json.ts";
 import { loadModels } from "./load-models.ts";
 import { checkerOptions, settingsOf } from "./options.ts";
@@ -32,7 +37,7 @@ A folder stands for the history in it, and "-" for standard input. The model is 
 See docs/guides/histories.md and docs/reference/history-formats.md.
 
 Models:
-${JUDGES.map(modelLine).join("\n")}
+${BUILT_IN_MODELS_AND_CHECKERS.map(modelLine).join("\n")}
 
 The first line gives the verdict and counts any input that was ignored. For a single history, a violation is
 explained with a small set of operations that proves it.
@@ -56,9 +61,9 @@ Exit status (for several histories, the first of these that applies to one of th
 const LIMIT_HELP =
   "stop after this many configurations per object (default: a million, plus ten per operation)";
 
-function modelLine(judge: Judge): string {
-  const what = isChecker(judge) ? judge.summary : `linearizable: ${judge.operations.join(", ")}`;
-  return `  ${judge.name.padEnd(18)}${what}`;
+function modelLine(model: ModelOrChecker): string {
+  const what = isChecker(model) ? model.summary : `linearizable: ${model.operations.join(", ")}`;
+  return `  ${model.name.padEnd(18)}${what}`;
 }
 
 export function addCheck(program: Command, _: Services, finish: (status: number) => void): void {
@@ -100,18 +105,21 @@ export function addCheck(program: Command, _: Services, finish: (status: number)
 
 async function checkFiles(files: readonly string[], options: Options): Promise<number> {
   const loaded = await loadModels(options.load ?? []);
-  const named = options.model === undefined ? undefined : judgeNamed(options.model, [...loaded, ...JUDGES]);
+  const named =
+    options.model === undefined
+      ? undefined
+      : modelNamed(options.model, [...loaded, ...BUILT_IN_MODELS_AND_CHECKERS]);
   // A single loaded model needs no --model.
-  const judge = named ?? (loaded.length === 1 ? loaded[0] : undefined);
-  if (options.initial !== undefined && judge !== undefined) checkInitial(judge, options.initial);
+  const model = named ?? (loaded.length === 1 ? loaded[0] : undefined);
+  if (options.initial !== undefined && model !== undefined) checkInitial(model, options.initial);
   const { initial, limit } = options;
   const settings = {
-    judge,
+    model,
     own: loaded,
     meaning: options,
     initial,
     limit,
-    settings: settingsOf(options, judge),
+    settings: settingsOf(options, model),
   };
   const [file] = files;
   if (files.length > 1) {
@@ -149,10 +157,10 @@ async function checkMany(
     }
     counts.set(status, (counts.get(status) ?? 0) + 1);
   }
-  const said = OUTCOMES.filter(([status]) => counts.has(status));
-  const each = said.map(([status, words]) => `${counts.get(status)} ${words}`).join(", ");
+  const outcomes = OUTCOMES.filter(([status]) => counts.has(status));
+  const each = outcomes.map(([status, words]) => `${counts.get(status)} ${words}`).join(", ");
   if (!json) await print(`\n${files.length} histories: ${each}.\n`);
-  return said[0]![0];
+  return outcomes[0]![0];
 }
 
 /** In order of precedence for the exit status. */
@@ -174,20 +182,20 @@ const STATUS = {
 
 function statusOf({ missing, found }: Checked): number {
   return missing === undefined
-    ? STATUS[isJudged(found) ? found.judgement.verdict : found.result.verdict]
+    ? STATUS[isCheckerOutcome(found) ? found.checkerResult.verdict : found.result.verdict]
     : EXIT_UNTESTED;
 }
 
-function judgeNamed(name: string, judges: readonly Judge[]): Judge {
-  const found = judges.find((judge) => judge.name === (ALIASES[name] ?? name));
+function modelNamed(name: string, models: readonly ModelOrChecker[]): ModelOrChecker {
+  const found = models.find((model) => model.name === (ALIASES[name] ?? name));
   if (found !== undefined) return found;
-  const names = judges.map((judge) => judge.name).join(", ");
+  const names = models.map((model) => model.name).join(", ");
   throw new InputError(`--model: unknown model "${name}". Allowed choices are ${names}.`);
 }
 
-function checkInitial(judge: Judge, initial: unknown): void {
-  if (isChecker(judge)) throw new InputError(`--initial: ${judge.name} does not take an initial value`);
-  const problem = judge.initialProblem?.(initial);
+function checkInitial(model: ModelOrChecker, initial: unknown): void {
+  if (isChecker(model)) throw new InputError(`--initial: ${model.name} does not take an initial value`);
+  const problem = model.initialProblem?.(initial);
   if (problem !== undefined) throw new InputError(`--initial: ${problem}`);
 }
 

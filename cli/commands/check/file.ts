@@ -1,29 +1,29 @@
 /** Reads one history, chooses its model and checks it. */
 
 import { type CheckResult, check, objectsOf } from "../../../histories/check.ts";
-import type { Checker, Judgement, Packer, Settings } from "../../../histories/checker.ts";
+import type { Checker, CheckerResult, Packer, Settings } from "../../../histories/checker.ts";
 import { Evidence, type Missing } from "../../../histories/evidence.ts";
 import { type Explanation, explain } from "../../../histories/explain.ts";
-import { type Meaning, meant, normalized } from "../../../histories/format/meaning.ts";
+import { interpret, type Meaning, normalized } from "../../../histories/format/meaning.ts";
 import { checkOperations, type Recording, readText } from "../../../histories/format/read.ts";
 import type { History, Operation } from "../../../histories/history.ts";
 import { type Ignored, totalIgnored } from "../../../histories/ignored.ts";
 import { initialValueHint } from "../../../histories/initial-value-hint.ts";
-import { judge } from "../../../histories/run-checker.ts";
 import type { Model } from "../../../histories/model.ts";
 import { formatProblems, HistoryError } from "../../../histories/problems.ts";
-import { isChecker, type Judge, recognise } from "../../../histories/recognise.ts";
+import { isChecker, type ModelOrChecker, recognise } from "../../../histories/recognise.ts";
+import { runChecker } from "../../../histories/run-checker.ts";
 import { hasOnly, isStructuredRead, sampleOf } from "../../../histories/sample.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
-import { readHistory } from "./history-parts.ts";
 import { historyIn, isInMaelstromRun } from "./find-history.ts";
+import { readHistory } from "./history-parts.ts";
 import { flagOf } from "./options.ts";
 
 export interface CheckSettings {
   /** If undefined, the model is recognised from the history. */
-  readonly judge: Judge | undefined;
+  readonly model: ModelOrChecker | undefined;
   /** The user's models, which take part in recognition. */
-  readonly own: readonly Judge[];
+  readonly own: readonly ModelOrChecker[];
   readonly meaning: Meaning;
   readonly initial?: unknown;
   readonly limit?: number | undefined;
@@ -44,22 +44,23 @@ export interface Checked {
   readonly ignored: Ignored;
   /** Assumptions and advice, as sentences. */
   readonly notes: readonly string[];
-  readonly found: Decided | Judged;
+  readonly found: LinearizabilityOutcome | CheckerOutcome;
 }
 
 /** The result of a linearizability check. */
-export interface Decided {
+export interface LinearizabilityOutcome {
   readonly result: CheckResult;
   /** The first object that is not linearizable, and why. */
   readonly violation: { readonly key: string | undefined; readonly explanation: Explanation } | undefined;
 }
 
 /** The result of a checker. */
-export interface Judged {
-  readonly judgement: Judgement;
+export interface CheckerOutcome {
+  readonly checkerResult: CheckerResult;
 }
 
-export const isJudged = (found: Decided | Judged): found is Judged => "judgement" in found;
+export const isCheckerOutcome = (found: LinearizabilityOutcome | CheckerOutcome): found is CheckerOutcome =>
+  "checkerResult" in found;
 
 /** `isExplained`: also shrink and explain a violation, which takes longer. */
 export async function checkFile(
@@ -76,7 +77,7 @@ export async function checkFile(
     const { packed } = packing;
     const history =
       packed === undefined ? normalized(recording.history, settings.meaning) : recording.history;
-    const chosen = packed?.checker ?? settings.judge ?? recognise(history, settings.own);
+    const chosen = packed?.checker ?? settings.model ?? recognise(history, settings.own);
     if (chosen === undefined) throw new InputError(`${file}: ${unknownKind(history)}`);
     const result = isChecker(chosen)
       ? applyChecker(file, history, chosen, settings.settings, isMaelstrom, packed?.packer)
@@ -84,7 +85,7 @@ export async function checkFile(
     const evidence =
       packed?.evidence ?? new Evidence(chosen, isChecker(chosen) ? undefined : settings.initial);
     if (packed === undefined) for (const operation of result.history.operations) evidence.add(operation);
-    const { verdict } = isJudged(result.found) ? result.found.judgement : result.found.result;
+    const { verdict } = isCheckerOutcome(result.found) ? result.found.checkerResult : result.found.result;
     const missing = verdict === "invalid" || verdict === "violated" ? undefined : evidence.missing();
     // A checker's notes describe a verdict that is not reported if nothing was tested.
     const notes = missing !== undefined && isChecker(chosen) ? [] : result.notes;
@@ -92,7 +93,7 @@ export async function checkFile(
       ...result,
       file,
       model: chosen.name,
-      isRecognised: settings.judge === undefined,
+      isRecognised: settings.model === undefined,
       missing,
       absent: evidence.absent(),
       ignored: totalIgnored(recording.ignored, result.ignored, unusedOptions(chosen, settings)),
@@ -110,8 +111,11 @@ interface Packed {
   readonly evidence: Evidence;
 }
 
-/** Chooses the checker from the first operations, while the file is read. `packed` stays undefined if it cannot. */
-function packingFor({ judge: chosen, own, meaning }: CheckSettings) {
+/**
+ * Chooses the checker from the first operations, while the file is read. `packed` stays undefined if it
+ * cannot.
+ */
+function packingFor({ model: chosen, own, meaning }: CheckSettings) {
   const packing = {
     packed: undefined as Packed | undefined,
     packerFor(operations: readonly Operation[]): Packer | undefined {
@@ -146,17 +150,17 @@ function applyChecker(
   isMaelstrom: boolean,
   packer: Packer | undefined,
 ): Result {
-  refuseForeign(file, history, checker);
+  rejectUnknownWrites(file, history, checker);
   const assumesOrder = isMaelstrom && checker.name === "rw-register" && given.versionOrders === undefined;
   const settings = assumesOrder ? { ...given, versionOrders: ["wfr-keys"] } : given;
-  const judgement = packer?.check(history, settings) ?? judge(history, checker, settings);
+  const checkerResult = packer?.check(history, settings) ?? runChecker(history, checker, settings);
   const foreign = history.operations.filter(({ name }) => checker.operations?.includes(name) === false);
   const names = namesText(new Set(foreign.map(({ name }) => name)));
   return {
     history,
-    found: { judgement },
-    notes: [...(assumesOrder ? [MAELSTROM_NOTE] : []), ...(judgement.notes ?? [])],
-    ignored: totalIgnored({ [`unknown operation(s) [${names}]`]: foreign.length }, judgement.ignored),
+    found: { checkerResult },
+    notes: [...(assumesOrder ? [MAELSTROM_NOTE] : []), ...(checkerResult.notes ?? [])],
+    ignored: totalIgnored({ [`unknown operation(s) [${names}]`]: foreign.length }, checkerResult.ignored),
   };
 }
 
@@ -168,8 +172,8 @@ function applyModel(
   isExplained: boolean,
 ): Result {
   checkOperations(recording, model);
-  if (settings.judge !== undefined) refuseOther(file, recording.history, settings);
-  const { history, excused, mismatched } = meant(recording.history, model.name, settings.meaning);
+  if (settings.model !== undefined) rejectReadOnlyMismatch(file, recording.history, settings);
+  const { history, excused, mismatched } = interpret(recording.history, model.name, settings.meaning);
   const found = decide(history, model, settings, isExplained);
   const notes = [
     ...(excused === 0 ? [] : [NIL_NOTE]),
@@ -181,8 +185,10 @@ function applyModel(
   return { history, found, notes, ignored: { "read(s) of nil": excused } };
 }
 
-/** One command may check histories of several models, so an option that a recognised model lacks is no error. */
-function unusedOptions(chosen: Judge, { settings, initial }: CheckSettings): Ignored {
+/**
+ * One command may check histories of several models, so an option that a recognised model lacks is no error.
+ */
+function unusedOptions(chosen: ModelOrChecker, { settings, initial }: CheckSettings): Ignored {
   const declared = isChecker(chosen) ? (chosen.options ?? []).map(({ name }) => name) : ["initial"];
   const given = [...Object.keys(settings), ...(initial === undefined ? [] : ["initial"])];
   const unused = given.filter((name) => !declared.includes(name)).map(flagOf);
@@ -194,7 +200,7 @@ function decide(
   model: Model<unknown>,
   { initial, limit }: CheckSettings,
   isExplained: boolean,
-): Decided {
+): LinearizabilityOutcome {
   const start = initial === undefined && history.format === "porcupine-kv" ? "" : initial;
   const settings = { initial: start, visitedMax: limit ?? defaultLimit(history) };
   const result = check(history, model, settings);
@@ -222,7 +228,7 @@ const MAELSTROM_NOTE =
 /**
  * Rejects a read-only history that looks like a checker's. It fits any model, so the verdict would mislead.
  */
-function refuseOther(file: string, history: History, { own, initial }: CheckSettings): void {
+function rejectReadOnlyMismatch(file: string, history: History, { own, initial }: CheckSettings): void {
   if (initial !== undefined || !hasOnly(sampleOf(history), ["read"])) return;
   const other = recognise(history, own);
   if (other === undefined || !isChecker(other)) return;
@@ -235,7 +241,7 @@ function refuseOther(file: string, history: History, { own, initial }: CheckSett
  * Rejects a history whose writes the checker does not know. If it skipped them, every read would look
  * invalid.
  */
-function refuseForeign(file: string, history: History, { name, operations }: Checker): void {
+function rejectUnknownWrites(file: string, history: History, { name, operations }: Checker): void {
   const { names } = sampleOf(history);
   if (operations === undefined || [...names].every((each) => operations.includes(each))) return;
   if (operations.some((each) => each !== "read" && names.has(each))) return;

@@ -27,7 +27,7 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /** The files that `bokisim run` writes to its report directory. */
-const OF_REPORT = /^(result\.json|report\.html|operations\.(csv|parquet)|trace\.\w+\.json)$/;
+const REPORT_FILE = /^(result\.json|report\.html|operations\.(csv|parquet)|trace\.\w+\.json)$/;
 const PICTURE = /\.(svg|png)$/;
 
 /** The run's other input and output files. The history must not overwrite them, or be overwritten by them. */
@@ -52,9 +52,10 @@ export async function openHistory(
   };
   if (scenario !== undefined && (await overwritesAny([scenario], target))) refuseOther("the scenario itself");
   if (await overwritesAny(reads, target)) refuseOther("a file that the scenario loads");
-  if (report !== undefined && target.isReplaced && (await isOfReport(target.file, report)))
+  if (report !== undefined && target.isReplaced && (await isReportFile(target.file, report)))
     refuseOther("part of the run's report");
-  if (target.isReplaced && (await isOtherData(target.file))) refuseOther("the output of another bokisim command");
+  if (target.isReplaced && (await isOtherData(target.file)))
+    refuseOther("the output of another bokisim command");
   if (target.isReplaced) await tryWriting(dirname(target.file)).catch(refuse);
   let taken: readonly string[] | undefined;
   return {
@@ -83,11 +84,11 @@ async function isOtherData(file: string): Promise<boolean> {
 }
 const BEGINNING_BYTES = 100;
 
-async function isOfReport(file: string, report: string): Promise<boolean> {
+async function isReportFile(file: string, report: string): Promise<boolean> {
   const place = await realpath(dirname(file));
   const placeOf = (directory: string) => realpath(directory).catch(() => undefined);
   return place === (await placeOf(report))
-    ? OF_REPORT.test(basename(file))
+    ? REPORT_FILE.test(basename(file))
     : place === (await placeOf(join(report, "charts"))) && PICTURE.test(file);
 }
 

@@ -75,7 +75,7 @@ async function blocksOfStream(input: Readable, blockBytes: number, file: string)
     length += chunk.length;
     if (length < blockBytes) continue;
     const block = Buffer.concat(chunks);
-    isInLines ||= cutterFor(firstLetter(blocks[0] ?? block))(block) > 0;
+    isInLines ||= cutterFor(firstCharacter(blocks[0] ?? block))(block) > 0;
     blocks.push(block);
     // Fail before memory runs out, because the stream may be endless.
     if (!isInLines && blocks.length * blockBytes > TEXT_BYTES_MAX) throw notInLines(file);
@@ -105,7 +105,7 @@ function* partsOf(fill: Source, partBytes: number, file: string): Generator<stri
   for (let length = fill(buffer); length > 0; length = fill(buffer.subarray(filled))) {
     filled += length;
     if (filled < buffer.length) continue;
-    cutOf ??= cutterFor(firstLetter(buffer));
+    cutOf ??= cutterFor(firstCharacter(buffer));
     const cut = cutOf(buffer);
     if (cut > 0) {
       yield decodeText(buffer.subarray(0, cut), file);
@@ -117,7 +117,7 @@ function* partsOf(fill: Source, partBytes: number, file: string): Generator<stri
   if (filled > 0) yield lastText(buffer.subarray(0, filled), file);
 }
 
-const firstLetter = (bytes: Buffer): number | undefined =>
+const firstCharacter = (bytes: Buffer): number | undefined =>
   bytes.subarray(0, 1_000).find((byte) => byte > SPACE && byte < 0x80);
 
 /**
@@ -139,12 +139,12 @@ function lastRecord(bytes: Buffer): number {
     end = bytes.lastIndexOf(LINE_END, end - 1);
     if (end < 0) return -1;
     const first = bytes[end + 1];
-    if ((first === OPEN_BRACE || first === HASH) && lastLetter(bytes, end) === CLOSE_BRACE) return end + 1;
+    if ((first === OPEN_BRACE || first === HASH) && lastCharacter(bytes, end) === CLOSE_BRACE) return end + 1;
   }
   return -1;
 }
 
-function lastLetter(bytes: Buffer, before: number): number | undefined {
+function lastCharacter(bytes: Buffer, before: number): number | undefined {
   let at = before - 1;
   while (at >= 0 && bytes[at]! <= SPACE) at--;
   return bytes[at];

@@ -1,8 +1,8 @@
 /** The result of `bokisim check` as data (docs/reference/history-formats.md, "JSON output"). */
 
-import type { AnomalyCase, Judgement } from "../../../histories/checker.ts";
+import type { AnomalyCase, CheckerResult } from "../../../histories/checker.ts";
 import type { Operation } from "../../../histories/history.ts";
-import { type Checked, type Decided, isJudged } from "./file.ts";
+import { type Checked, isCheckerOutcome, type LinearizabilityOutcome } from "./file.ts";
 
 /** Maps each verdict to Jepsen's `:valid?`. */
 const VALID = {
@@ -17,9 +17,9 @@ const VALID = {
 export function checkJson(checked: Checked, isLine = false): string {
   const { file, model, history, missing, ignored, notes, found } = checked;
   const { clock, format } = history;
-  const judged = isJudged(found) ? found.judgement : found.result;
+  const outcome = isCheckerOutcome(found) ? found.checkerResult : found.result;
   const isTested = missing === undefined;
-  const verdict = isTested ? judged.verdict : "unknown";
+  const verdict = isTested ? outcome.verdict : "unknown";
   const result = {
     format: "bokisim-check-1",
     file,
@@ -32,12 +32,12 @@ export function checkJson(checked: Checked, isLine = false): string {
     operations: history.operations.length,
     ignored: Object.entries(ignored).map(([kind, count]) => ({ what: kind.replace("(s)", "s"), count })),
     notes,
-    ...(isJudged(found) ? judgementJson(found.judgement) : decidedJson(found)),
+    ...(isCheckerOutcome(found) ? checkerJson(found.checkerResult) : linearizabilityJson(found)),
   };
   return `${JSON.stringify(result, undefined, isLine ? undefined : 2)}\n`;
 }
 
-function decidedJson({ result: { visited, objects }, violation }: Decided) {
+function linearizabilityJson({ result: { visited, objects }, violation }: LinearizabilityOutcome) {
   return {
     visited,
     objects: objects.map(({ key = null, ...rest }) => ({ key, ...rest })),
@@ -54,7 +54,7 @@ function decidedJson({ result: { visited, objects }, violation }: Decided) {
   };
 }
 
-function judgementJson({ anomalies, isIncomplete = false, details }: Judgement) {
+function checkerJson({ anomalies, isIncomplete = false, details }: CheckerResult) {
   return {
     incomplete: isIncomplete,
     anomalies: anomalies.map(({ name, count, harmless = false, cases }) => ({

@@ -4,21 +4,21 @@
 
 import type { Checker } from "../../../histories/checker.ts";
 import type { Model } from "../../../histories/model.ts";
-import type { Judge } from "../../../histories/recognise.ts";
+import type { ModelOrChecker } from "../../../histories/recognise.ts";
 import { ProgramError } from "../../../scenarios/programs/program-error.ts";
 import { defaultExport } from "../../../scenarios/programs/programs.ts";
 
 const FORM = '"export default" of a Model or a Checker, or of a list of them';
 
-export async function loadModels(files: readonly string[]): Promise<readonly Judge[]> {
-  const loaded: Judge[] = [];
+export async function loadModels(files: readonly string[]): Promise<readonly ModelOrChecker[]> {
+  const loaded: ModelOrChecker[] = [];
   for (const path of files) {
     const given = await defaultExport(path, FORM);
-    const judges = (Array.isArray(given) ? given : [given]) as readonly unknown[];
-    for (const each of judges) {
+    const models = (Array.isArray(given) ? given : [given]) as readonly unknown[];
+    for (const each of models) {
       const problem = problemOf(each);
       if (problem !== undefined) throw new ProgramError(`${path}: ${problem}`);
-      loaded.push(each as Judge);
+      loaded.push(each as ModelOrChecker);
     }
   }
   return loaded;

@@ -3,7 +3,7 @@
 import { InvalidArgumentError, Option } from "@commander-js/extra-typings";
 import type { CheckerOption, Settings } from "../../../histories/checker.ts";
 import { CHECKERS } from "../../../histories/checkers.ts";
-import type { Judge } from "../../../histories/recognise.ts";
+import type { ModelOrChecker } from "../../../histories/recognise.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 
 /** Several checkers may declare the same option. */
@@ -31,12 +31,12 @@ function parsed(parse: (text: string) => unknown, text: string): unknown {
 }
 
 /** Returns the checker options that were given. Rejects one that the chosen model does not have. */
-export function settingsOf(options: object, judge: Judge | undefined): Settings {
+export function settingsOf(options: object, model: ModelOrChecker | undefined): Settings {
   const given = Object.entries(options).filter(([name, value]) => value !== undefined && byName().has(name));
   const [stray] =
-    judge === undefined
+    model === undefined
       ? []
-      : given.filter(([name]) => !("options" in judge && judge.options?.some((each) => each.name === name)));
-  if (stray !== undefined) throw new InputError(`${flagOf(stray[0])}: ${judge!.name} has no such option`);
+      : given.filter(([name]) => !("options" in model && model.options?.some((each) => each.name === name)));
+  if (stray !== undefined) throw new InputError(`${flagOf(stray[0])}: ${model!.name} has no such option`);
   return Object.fromEntries(given);
 }

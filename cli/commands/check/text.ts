@@ -6,16 +6,16 @@ import type { Clock, Format, History, Operation } from "../../../histories/histo
 import {
   callText,
   counted,
+  hasOutput,
   LINES_MAX,
   more,
   oneLine,
   operationsTable,
-  tells,
   timeFormat,
 } from "../../../reports/histories/text.ts";
 import { formatCount } from "../../../reports/render/format.ts";
-import { type Checked, type Decided, isJudged, type Judged } from "./file.ts";
-import { judgementText } from "./verdict.ts";
+import { type Checked, type CheckerOutcome, isCheckerOutcome, type LinearizabilityOutcome } from "./file.ts";
+import { anomaliesText } from "./verdict.ts";
 
 const VERDICTS = {
   linearizable: "linearizable",
@@ -39,9 +39,9 @@ export function verdictText(checked: Checked): string {
   const facts = [
     isRecognised && history.format !== undefined ? FORMATS[history.format] : undefined,
     model,
-    isJudged(found) ? found.judgement.guarantee : undefined,
+    isCheckerOutcome(found) ? found.checkerResult.guarantee : undefined,
     sizeText(history, found),
-    isJudged(found) || missing !== undefined
+    isCheckerOutcome(found) || missing !== undefined
       ? undefined
       : `${counted(found.result.visited, "configuration")} visited`,
   ];
@@ -62,18 +62,18 @@ function outcomeText({ missing, absent, ignored, found }: Checked): string {
     return `nothing was tested, because ${reason}`;
   }
   const caveat = absent === undefined ? "" : `, but the history has no ${absent}s`;
-  if (!isJudged(found)) {
+  if (!isCheckerOutcome(found)) {
     const { verdict } = found.result;
     return `${VERDICTS[verdict]}${verdict === "linearizable" ? caveat : ""}`;
   }
-  const { verdict, anomalies, isIncomplete } = found.judgement;
+  const { verdict, anomalies, isIncomplete } = found.checkerResult;
   if (verdict === "valid") return `${isIncomplete ? "no anomaly found" : verdict}${caveat}`;
   const names = anomalies.filter(({ harmless }) => !harmless).map(({ name }) => name);
   return names.length === 0 ? verdict : `${verdict}: ${names.join(", ")}`;
 }
 
-function sizeText({ operations }: History, found: Decided | Judged): string {
-  const keys = isJudged(found)
+function sizeText({ operations }: History, found: LinearizabilityOutcome | CheckerOutcome): string {
+  const keys = isCheckerOutcome(found)
     ? new Set(operations.map(({ key }) => key))
     : new Set(found.result.objects.map(({ key }) => key));
   const size = counted(operations.length, "operation");
@@ -82,15 +82,15 @@ function sizeText({ operations }: History, found: Decided | Judged): string {
     : size;
 }
 
-/** Returns the full report for one history: verdict, explanation and notes. */
+/** Returns the full checkerResult for one history: verdict, explanation and notes. */
 export function checkText(checked: Checked): string {
   const { missing, isRecognised, model, notes, found } = checked;
   const summary = `${summaryLine(checked)}\n`;
   const why =
     missing !== undefined
       ? ""
-      : isJudged(found)
-        ? judgementText(found.judgement, checked.history.clock)
+      : isCheckerOutcome(found)
+        ? anomaliesText(found.checkerResult, checked.history.clock)
         : violationText(checked, found);
   const hint = isRecognised ? [`Recognised as ${model}; --model chooses another.`] : [];
   const remarks = [...notes, ...hint].map((note) => `${oneLine(note)}\n`).join("");
@@ -100,7 +100,7 @@ export function checkText(checked: Checked): string {
 const ADVICE =
   "Raise --limit to search longer. A history is easier to check if it writes each value once, has few clients per key and has few timeouts.";
 
-function violationText({ model, history }: Checked, { result, violation }: Decided): string {
+function violationText({ model, history }: Checked, { result, violation }: LinearizabilityOutcome): string {
   const { objects } = result;
   const isKeyed = objects.some(({ key }) => key !== undefined);
   const undecided = objects.filter((object) => object.verdict === "unknown");
@@ -159,7 +159,7 @@ function whyText(
   states: readonly PossibleState[] | undefined,
   isAlone: boolean,
 ): string[] {
-  const returned = tells(operation) ? `It returned ${canonical(operation.output)}. ` : "";
+  const returned = hasOutput(operation) ? `It returned ${canonical(operation.output)}. ` : "";
   if (states === undefined)
     return [
       isAlone

@@ -1,11 +1,11 @@
 /** Prints the anomalies that a checker found (histories/checker.ts). */
 
-import type { Anomaly, Judgement } from "../../../histories/checker.ts";
+import type { Anomaly, CheckerResult } from "../../../histories/checker.ts";
 import type { Clock } from "../../../histories/history.ts";
 import { oneLine, operationsTable } from "../../../reports/histories/text.ts";
 import { formatCount } from "../../../reports/render/format.ts";
 
-export const judgementText = ({ anomalies }: Judgement, clock: Clock): string =>
+export const anomaliesText = ({ anomalies }: CheckerResult, clock: Clock): string =>
   anomalies.map((anomaly) => `\n${anomalyLines(anomaly, clock).map(oneLine).join("\n")}\n`).join("");
 
 function anomalyLines({ name, count, harmless, cases }: Anomaly, clock: Clock): string[] {

@@ -1,11 +1,11 @@
-/** Histories for tests of checkers, written as briefly as their events allow. */
+/** Helpers for writing short histories in checker tests. */
 
 import type { Checker, Settings } from "../../../histories/checker.ts";
 import { historyOf } from "../../../histories/format/read.ts";
-import { judge } from "../../../histories/run-checker.ts";
+import { runChecker } from "../../../histories/run-checker.ts";
 
 export type Ended = "ok" | "fail" | "info";
-/** One operation after the other, by as many processes: name, input, how it ended, output. */
+/** One sequential operation, run by a separate process: name, input, outcome and output. */
 export type Line = readonly [name: string, input: unknown, ended?: Ended, output?: unknown];
 
 export const eventsOf = (lines: readonly Line[]): object[] =>
@@ -14,9 +14,9 @@ export const eventsOf = (lines: readonly Line[]): object[] =>
     { process, type, f, value: output },
   ]);
 
-/** The verdict, and of each anomaly its name, its count and what it is about. */
-export function judged(checker: Checker, events: readonly object[], settings: Settings = {}) {
-  const { verdict, anomalies, notes } = judge(historyOf(events), checker, settings);
+/** Runs a checker and returns the verdict with the values of each anomaly. */
+export function checkedBy(checker: Checker, events: readonly object[], settings: Settings = {}) {
+  const { verdict, anomalies, notes } = runChecker(historyOf(events), checker, settings);
   const found = Object.fromEntries(
     anomalies.map(({ name, cases }) => [name, cases.map(({ value }) => value)]),
   );

@@ -3,65 +3,68 @@ import { describe, expect, test } from "vitest";
 import { set } from "../../../histories/checkers/set.ts";
 import { setFull } from "../../../histories/checkers/set-full.ts";
 import type { Operation } from "../../../histories/history.ts";
-import { eventsOf, judged } from "./events.ts";
+import { checkedBy, eventsOf } from "./events.ts";
 
-describe("set, by its last read:", () => {
-  test("what was added and is not there is lost, what nobody added is unexpected", () => {
+describe("set checks the last read:", () => {
+  test("a missing element is lost, and an element that was never added is unexpected", () => {
     const events = eventsOf([
       ["add", 1],
       ["add", 2],
       ["read", null, "ok", [1, 2]],
       ["read", null, "ok", [1, 9]],
     ]);
-    expect(judged(set, events)).toMatchObject({ verdict: "invalid", found: { lost: [2], unexpected: [9] } });
+    expect(checkedBy(set, events)).toMatchObject({
+      verdict: "invalid",
+      found: { lost: [2], unexpected: [9] },
+    });
   });
 
-  test("adds that were not ok may be there or not", () => {
+  test("elements of unsuccessful adds may be present or absent", () => {
     const events = eventsOf([
       ["add", "a", "info"],
       ["add", "b", "fail"],
       ["add", "c", "info"],
       ["read", null, "ok", ["a", "b"]],
     ]);
-    expect(judged(set, events)).toMatchObject({ verdict: "valid", found: { recovered: ["a", "b"] } });
+    expect(checkedBy(set, events)).toMatchObject({ verdict: "valid", found: { recovered: ["a", "b"] } });
   });
 
-  test("without a read nobody knows", () => {
-    expect(judged(set, eventsOf([["add", 1]])).verdict).toBe("unknown");
+  test("without a read the verdict is unknown", () => {
+    expect(checkedBy(set, eventsOf([["add", 1]])).verdict).toBe("unknown");
   });
 });
 
-describe("set-full, by all reads:", () => {
-  test("an element that a read had and the last one lacks is lost, whatever became of its add", () => {
+describe("set-full checks all reads:", () => {
+  test("an element that was read but is missing from the last read is lost, whatever the outcome of its add", () => {
     const events = eventsOf([
       ["add", 1, "info"],
       ["read", null, "ok", [1]],
       ["read", null, "ok", []],
     ]);
-    expect(judged(setFull, events)).toMatchObject({ verdict: "invalid", found: { lost: [1] } });
+    expect(checkedBy(setFull, events)).toMatchObject({ verdict: "invalid", found: { lost: [1] } });
   });
 
-  test("one that is missing for a while is stale, which only counts where that is forbidden", () => {
+  test("an element that is temporarily missing is stale, which is an error only with the linearizable option", () => {
     const events = eventsOf([
       ["broadcast", 1],
       ["read", null, "ok", []],
       ["read", null, "ok", [1, 1]],
     ]);
-    expect(judged(setFull, events)).toMatchObject({
+    expect(checkedBy(setFull, events)).toMatchObject({
       verdict: "valid",
       found: { stale: [1], duplicated: [1] },
     });
-    expect(judged(setFull, events, { linearizable: true }).verdict).toBe("invalid");
+    expect(checkedBy(setFull, events, { linearizable: true }).verdict).toBe("invalid");
   });
 
-  test("reads that began before the add prove nothing, nor do elements that nobody added", () => {
+  test("reads invoked before an add, and elements that were never added, are ignored", () => {
     const events = [
       { process: 0, type: "invoke", f: "read" },
       { process: 1, type: "invoke", f: "add", value: 1 },
       { process: 1, type: "ok", f: "add", value: 1 },
       { process: 0, type: "ok", f: "read", value: [5] },
     ];
-    expect(judged(setFull, events)).toMatchObject({ verdict: "unknown", found: {} });
+    expect(checkedBy(setFull, events)).toMatchObject({ verdict: "unknown", found: {} });
   });
 
   const moment = fc.integer({ min: 0, max: 12 });
@@ -92,7 +95,7 @@ describe("set-full, by all reads:", () => {
         .map((operation, index) => ({ ...operation, index }) as Operation);
     });
 
-  test("lost is what the definition says, which looks at all reads of each element", () => {
+  test("the lost elements agree with a definition that examines every read", () => {
     let lost = 0;
     fc.assert(
       fc.property(history, (operations) => {

@@ -14,20 +14,20 @@ const generated = (ids: readonly unknown[]): Operation[] =>
     invoked: 2 * index,
     returned: output === undefined ? Number.POSITIVE_INFINITY : 2 * index + 1,
   }));
-const judge = (ids: readonly unknown[]) =>
+const resultOf = (ids: readonly unknown[]) =>
   uniqueIds.check({ operations: generated(ids), clock: "events" }, {});
 
-test("ids that are all different are right", () => {
-  expect(judge([1, "1", [1, 2], [2, 1]]).verdict).toBe("valid");
+test("distinct ids are valid", () => {
+  expect(resultOf([1, "1", [1, 2], [2, 1]]).verdict).toBe("valid");
 });
 
-test("an id that was given twice is named, with the operations that got it", () => {
-  const { verdict, anomalies } = judge([7, 8, 9, 8]);
+test("a duplicate id is reported with the operations that returned it", () => {
+  const { verdict, anomalies } = resultOf([7, 8, 9, 8]);
   expect(verdict).toBe("invalid");
   expect(anomalies).toMatchObject([{ name: "duplicated", count: 1, cases: [{ value: 8 }] }]);
   expect(anomalies[0]!.cases[0]!.operations.map(({ index }) => index)).toEqual([1, 3]);
 });
 
-test("without an id there is nothing to judge", () => {
-  expect(judge([undefined]).verdict).toBe("unknown");
+test("without any id the verdict is unknown", () => {
+  expect(resultOf([undefined]).verdict).toBe("unknown");
 });

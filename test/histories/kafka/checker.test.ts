@@ -1,10 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Judgement } from "../../../histories/checker.ts";
+import type { CheckerResult } from "../../../histories/checker.ts";
 import { historyOf } from "../../../histories/format/read.ts";
 import { kafka } from "../../../histories/kafka/checker.ts";
 
-/** One operation after the other: process, name, outcome and what it was told. */
+/** One sequential operation: process, name, outcome and completion value. */
 type Step = readonly [
   process: number,
   f: string,
@@ -13,7 +13,7 @@ type Step = readonly [
   more?: object,
 ];
 
-const judge = (steps: readonly Step[], settings = {}): Judgement =>
+const resultOf = (steps: readonly Step[], settings = {}): CheckerResult =>
   kafka.check(
     historyOf(
       steps.flatMap(([process, f, type, value, more]) => [
@@ -24,7 +24,7 @@ const judge = (steps: readonly Step[], settings = {}): Judgement =>
     settings,
   );
 const namesIn = (steps: readonly Step[], settings = {}): string[] =>
-  judge(steps, settings).anomalies.map(({ name }) => name);
+  resultOf(steps, settings).anomalies.map(({ name }) => name);
 
 type Message = readonly [offset: number | null, value: string];
 const sent = (process: number, ...messages: readonly Message[]): Step => [
@@ -47,7 +47,7 @@ const c = [2, "c"] as const;
 const abc = [sent(0, a), sent(0, b), sent(0, c)];
 const all = [...abc, polled(9, a, b, c)];
 
-describe("each error has its name:", () => {
+describe("each anomaly is reported under its name:", () => {
   const histories: Readonly<Record<string, readonly Step[]>> = {
     "lost-write": [...abc, polled(1, a), polled(2, c)],
     unseen: [...abc, polled(1, a, b)],
@@ -75,7 +75,7 @@ describe("each error has its name:", () => {
     "G1c-realtime": [polled(1, a), sent(0, a)],
   };
   test.each(Object.entries(histories))("%s", (name, steps) => {
-    const { verdict, anomalies } = judge(steps);
+    const { verdict, anomalies } = resultOf(steps);
     const harmless = name === "int-send-skip";
     expect(anomalies.map((each) => each.name)).toContain(name);
     expect(verdict).toBe(harmless ? "valid" : "invalid");
@@ -86,14 +86,14 @@ describe("each error has its name:", () => {
   });
 });
 
-test("a process that was assigned other keys begins anew", () => {
+test("assigning other keys resets a process's positions", () => {
   expect(namesIn([...all, polled(1, a), assign(1, "other"), assign(1, "k"), polled(1, c)])).toEqual([]);
   expect(namesIn([...all, polled(1, a), assign(1, "other", "k"), polled(1, c)])).toEqual(["poll-skip"]);
 });
 
-test("who subscribes may go on elsewhere, and a rebalance excuses what happens during it", () => {
+test("a subscriber may resume at another offset, and a rebalance excuses jumps during it", () => {
   const skips = [...all, [1, "subscribe", "ok", ["k"]] as const, polled(1, a), polled(1, c)];
-  expect(judge(skips)).toMatchObject({
+  expect(resultOf(skips)).toMatchObject({
     verdict: "valid",
     anomalies: [{ name: "poll-skip", harmless: true }],
   });
@@ -101,16 +101,16 @@ test("who subscribes may go on elsewhere, and a rebalance excuses what happens d
   expect(namesIn([...all, [process, f, type, value, { "rebalance-log": [{ keys: ["k"] }] }]])).toEqual([]);
 });
 
-test("transactions whose messages interleave contradict each other only if their order counts", () => {
+test("transactions with interleaved messages form a cycle only with wwDeps", () => {
   const interleaved = [sent(0, a, c), sent(1, b), polled(9, a, b, c)];
   expect(namesIn(interleaved)).toEqual(["int-send-skip"]);
-  expect(judge(interleaved, { wwDeps: true })).toMatchObject({
+  expect(resultOf(interleaved, { wwDeps: true })).toMatchObject({
     verdict: "valid",
     anomalies: [{ name: "int-send-skip" }, { name: "G0", harmless: true }],
   });
 });
 
-test("a log that keeps its messages in order is never accused", () => {
+test("a correct log is never reported as invalid", () => {
   const step = fc.record({
     process: fc.integer({ min: 0, max: 3 }),
     key: fc.constantFrom("x", "y"),
@@ -133,7 +133,7 @@ test("a log that keeps its messages in order is never accused", () => {
           positions.set(`${process} ${key}`, from + messages.length);
           return [process, "poll", "ok", [["poll", { [key]: messages }]]];
         }
-        // Transactions leave marks, so offsets have gaps.
+        // Transaction markers take up offsets, so offsets have gaps.
         const messages = Array.from(
           { length: count },
           (_, i): Message => [3 * log.length + i, `${place}.${i}`],

@@ -1,4 +1,7 @@
-/** Models whose operations a naive object cannot always do: histories are drawn, and their verdicts held against trying all orders. */
+/**
+ * Tests models whose operations are not always enabled, by comparing verdicts on random histories with
+ * brute-force enumeration.
+ */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -43,7 +46,7 @@ const naiveBag: NaiveObject<readonly unknown[]> = {
   next(items, { name, input, output, outcome }) {
     if (name === "enqueue") return [[...items, input]];
     const without = (place: number) => items.filter((_, each) => each !== place);
-    // Whoever was not told may have taken any.
+    // A dequeue with an unknown outcome may have removed any value.
     if (outcome === "unknown") return items.length === 0 ? [items] : items.map((_, place) => without(place));
     if (output === null) return items.length === 0 ? [items] : [];
     const place = items.indexOf(output);
@@ -89,7 +92,7 @@ describe.each([
   subject(multiRegister, naiveRegisters, transaction),
   subject(unorderedQueue, naiveBag, queueing),
 ])("$name:", ({ model, naive, call }) => {
-  test("the verdict is that of trying all orders, the order found is one, and what is explained is wrong", () => {
+  test("the verdict agrees with brute-force enumeration, and the linearization or counterexample is correct", () => {
     const verdicts = { linearizable: 0, violated: 0, unknown: 0 };
     fc.assert(
       fc.property(historyOf(call), (operations) => {
@@ -108,7 +111,7 @@ describe.each([
   });
 });
 
-test("registers that no transaction connects are decided apart", () => {
+test("registers that share no transaction are checked separately", () => {
   const operations = ["x", "y", "x"].map(
     (register, index): Operation => ({
       index,

@@ -14,11 +14,11 @@ const r = (key: string, value: unknown): Step => ["r", key, value];
 const w = (key: string, value: unknown): Step => ["w", key, value];
 const append = (key: string, value: unknown): Step => ["append", key, value];
 
-/** Transactions that all overlap, each of a process of its own. */
+/** Builds concurrent transactions, each run by a separate process. */
 const together = (...all: readonly (readonly Step[])[]): Transaction[] =>
   all.map((operations, process) => ({ process, outcome: "ok", invoked: 0, returned: 1, operations }));
 
-/** One after the other, each of a process of its own. */
+/** Builds sequential transactions, each run by a separate process. */
 const inTurn = (...all: readonly (readonly Step[])[]): Transaction[] =>
   together(...all).map((each, at) => ({ ...each, invoked: 2 * at, returned: 2 * at + 1 }));
 
@@ -30,7 +30,7 @@ const ended = (outcome: "failed" | "unknown", transaction: Transaction): Transac
 const namesIn = (transactions: readonly Transaction[], options?: TransactionOptions): string[] =>
   checkTransactions(transactions, options).anomalies.map(({ name }) => name);
 
-describe("each anomaly has its name:", () => {
+describe("each anomaly is reported under its name:", () => {
   const [failed, ...others] = together([append("x", 1)], [append("x", 2)], [r("x", [1, 2])]);
   const lists: Readonly<Record<string, readonly Transaction[]>> = {
     G0: together(
@@ -69,14 +69,14 @@ describe("each anomaly has its name:", () => {
 });
 
 describe("registers", () => {
-  test("may begin with a value that nobody wrote, but not with two", () => {
+  test("may have one unwritten initial value, but not two", () => {
     const both = together([r("x", 0), w("x", 1)], [r("x", 0), w("x", 2)]);
     expect(namesIn(both)).toEqual(["lost-update", "G2-item"]);
     expect(namesIn(together([r("x", 0)], [w("x", 1)]))).toEqual([]);
     expect(namesIn(together([r("x", 0)], [r("x", null)], [w("x", 1)]))).toEqual(["garbage-read"]);
   });
 
-  test("two transactions that read the same version and wrote lose an update", () => {
+  test("two transactions that read the same version and then write it are a lost update", () => {
     const transactions = together([w("x", 1)], [r("x", 1), w("x", 2)], [r("x", 1), w("x", 3)]);
     expect(namesIn(transactions)).toEqual(["lost-update", "G2-item"]);
   });
@@ -88,19 +88,19 @@ describe("registers", () => {
     expect(namesIn(transactions, { versionOrders: ["linearizable-keys"] })).toEqual(["G-single-item"]);
   });
 
-  test("versions that would each come before the other are told, and nothing is concluded from them", () => {
+  test("a cyclic version order is reported, and no dependencies are inferred from it", () => {
     const transactions = inTurn([w("x", 1)], [w("x", 2)], [r("x", 1)]);
     expect(namesIn(transactions, { versionOrders: ["linearizable-keys"] })).toEqual(["cyclic-versions"]);
   });
 });
 
-test("the page names every anomaly and every level that one breaks", () => {
+test("the reference names every anomaly and every level that one violates", () => {
   const page = readFileSync("docs/reference/history-formats.md", "utf8");
   for (const name of Object.keys(MEANINGS)) expect(page).toContain(`| ${name} |`);
   for (const name of SEVERITY) for (const model of levelsWith([name]).not) expect(page).toContain(model);
 });
 
-test("the verdict is that for what the system promises", () => {
+test("the verdict depends on the expected isolation level", () => {
   const skew = together([r("x", []), append("y", 1)], [r("y", []), append("x", 1)]);
   expect(checkTransactions(skew).verdict).toBe("invalid");
   expect(checkTransactions(skew, { consistencyModels: ["snapshot-isolation"] }).verdict).toBe("valid");
@@ -240,13 +240,13 @@ describe("a repeated value", () => {
   });
 });
 
-test("a value that a key is given twice leaves it undecided", () => {
+test("writing a value to a key twice makes the verdict unknown", () => {
   const { verdict, notes } = checkTransactions(together([append("x", 1)], [append("x", 1)]));
   expect(verdict).toBe("unknown");
   expect(notes[0]).toMatch("1 was written to x more than once");
 });
 
-test("a cycle is told in few steps, however much a process did in between", () => {
+test("a cycle omits the transactions that a process ran in between", () => {
   const between = Array.from({ length: 50 }, (_, key) => [append(`k${key}`, 1)]);
   const transactions = inTurn([append("x", 1)], ...between, [r("x", [])]).map((each) => ({
     ...each,

@@ -1,12 +1,12 @@
 /**
- * Databases in memory, each with an isolation level of its own, and what clients see of them. Transactions overlap: a schedule says when each begins and
- * when it commits.
+ * In-memory databases with different isolation levels, which produce histories. A schedule specifies when
+ * each transaction begins and commits.
  */
 
 import fc from "fast-check";
 import type { MicroOperation, Transaction } from "../../../api/histories.ts";
 
-/** A step before it is done: a key, and whether it is read. */
+/** A planned step: a key, and whether the step is a read. */
 interface Planned {
   readonly key: "x" | "y";
   readonly reads: boolean;
@@ -15,9 +15,9 @@ interface Planned {
 export interface Plan {
   readonly write: "w" | "append";
   readonly transactions: readonly (readonly Planned[])[];
-  /** Each number twice: where transaction n begins, and where it commits. */
+  /** Contains each transaction number twice: once for its start and once for its commit. */
   readonly schedule: readonly number[];
-  /** What is known of the outcome of a transaction that committed. */
+  /** The outcome that the client sees for a committed transaction. */
   readonly told: readonly boolean[];
 }
 
@@ -52,7 +52,7 @@ export function run({ write, transactions, schedule, told }: Plan, level: Level)
   let value = 0;
   const snapshots = new Map<number, State>();
   const begun = new Map<number, number>();
-  /** When a key was committed last. */
+  /** The time of each key's last commit. */
   const changed = new Map<string, number>();
   const done: Transaction[] = [];
   const initial = write === "append" ? [] : null;
@@ -66,7 +66,7 @@ export function run({ write, transactions, schedule, told }: Plan, level: Level)
     const snapshot = level === "strict-serializable" ? committed : snapshots.get(place)!;
     let own: State = {};
     const operations = transactions[place]!.map(({ key, reads }, step): MicroOperation => {
-      // What is committed meanwhile is seen from the second step on.
+      // Concurrent commits become visible from the second step on.
       const seen = level === "read-committed" && step > 0 ? committed : snapshot;
       const current = key in own ? own[key] : (seen[key] ?? initial);
       if (reads) return ["r", key, current];
@@ -75,7 +75,7 @@ export function run({ write, transactions, schedule, told }: Plan, level: Level)
       return [write, key, value];
     });
     const keys = Object.keys(own);
-    // The first to commit wins: of a key that changed since the transaction began it has an old version.
+    // First committer wins: abort if a key has changed since the transaction began.
     const collides =
       level !== "strict-serializable" && keys.some((key) => (changed.get(key) ?? -1) > invoked);
     const outcome = collides ? "failed" : told[place] ? "ok" : "unknown";

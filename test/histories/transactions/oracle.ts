@@ -82,7 +82,9 @@ function executionOf(order: readonly Transaction[]): Execution | undefined {
   return { order, reads };
 }
 
-/** Read uncommitted only requires one order of the writes: the committed appends in each read agree with it. */
+/**
+ * Read uncommitted only requires one order of the writes: the committed appends in each read agree with it.
+ */
 function hasWriteOrder(order: readonly Transaction[], all: readonly Transaction[]): boolean {
   return all.flatMap(observedReads).every(([, [, key, value]]) => {
     if (!Array.isArray(value)) return true;
@@ -94,7 +96,9 @@ function hasWriteOrder(order: readonly Transaction[], all: readonly Transaction[
   });
 }
 
-/** Cerone's INT: a read returns the transaction's previous read of the key, changed by its writes since then. */
+/**
+ * Cerone's INT: a read returns the transaction's previous read of the key, changed by its writes since then.
+ */
 const isInternallyConsistent = ({ order }: Execution): boolean =>
   order.every((transaction) =>
     observedReads(transaction).every(([step, [, key, value]]) => {

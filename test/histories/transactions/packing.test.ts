@@ -3,7 +3,10 @@ import type { Packer } from "../../../histories/checker.ts";
 import { parseHistory, readText } from "../../../histories/format/read.ts";
 import { listAppend } from "../../../histories/transactions/checkers.ts";
 
-/** Each appends to a key of its own and reads it; then two miss each other's appends, and one is never heard of again. */
+/**
+ * Each transaction appends to a separate key and reads it. Then two miss each other's appends, and one never
+ * returns.
+ */
 function longHistory(): string {
   const line = (process: number, type: string, value: string): string =>
     `{:process ${process}, :type :${type}, :f :txn, :value [${value}]}\n`;
@@ -21,7 +24,7 @@ function longHistory(): string {
   return [...before.flat(), ...skewed].join("");
 }
 
-test("a long history whose values are packed while it is read gets the same judgement", () => {
+test("packing a long history while it is read does not change the result", () => {
   const text = longHistory();
   let packer: Packer | undefined;
   const { history } = readText(text, () => (packer = listAppend.packer!()));

@@ -8,9 +8,9 @@ const MANY = { numRuns: 400, seed: 20_267 };
 const isInvalid = (transactions: readonly Transaction[], model: string): boolean =>
   checkTransactions(transactions, { consistencyModels: [model] }).verdict === "invalid";
 
-describe.each(["append", "w"] as const)("what a database did with %s", (write) => {
+describe.each(["append", "w"] as const)("histories of a database with %s", (write) => {
   test.each<Level>(["strict-serializable", "strong-snapshot-isolation", "read-committed"])(
-    "is not accused of less than %s, which it keeps",
+    "never violate %s, which the database guarantees",
     (level) => {
       fc.assert(
         fc.property(plans(write, 12), (plan) => {
@@ -21,7 +21,7 @@ describe.each(["append", "w"] as const)("what a database did with %s", (write) =
     },
   );
 
-  test("is accused of what a level below allows", () => {
+  test("show the anomalies that a weaker level allows", () => {
     const names = new Set<string>();
     fc.assert(
       fc.property(plans(write, 12), (plan) => {
@@ -34,7 +34,7 @@ describe.each(["append", "w"] as const)("what a database did with %s", (write) =
   });
 });
 
-test("what is assumed of the versions of registers accuses no database that keeps it", () => {
+test("an assumed version order causes no false positive for a database that guarantees it", () => {
   fc.assert(
     fc.property(plans("w", 10), (plan) => {
       for (const order of ["wfr-keys", "sequential-keys", "linearizable-keys"] as const) {

@@ -1,4 +1,6 @@
-/** Compares the checker with the brute-force reference on small random histories, at every isolation level. */
+/**
+ * Compares the checker with the brute-force reference on small random histories, at every isolation level.
+ */
 
 import fc from "fast-check";
 import { expect, test } from "vitest";

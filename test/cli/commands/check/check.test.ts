@@ -1,4 +1,4 @@
-/** `bokisim check` as a program: what it prints, how it ends, and that the page about it says the same. */
+/** Tests the output and exit status of `bokisim check`, and that the documentation agrees with them. */
 
 import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -8,9 +8,9 @@ import { afterAll, describe, expect, test } from "vitest";
 import { check } from "../../../../histories/check.ts";
 import { CHECKERS } from "../../../../histories/checkers.ts";
 import { parseHistory } from "../../../../histories/format/read.ts";
-import { judge as judgeHistory } from "../../../../histories/run-checker.ts";
 import { MODELS } from "../../../../histories/models/models.ts";
-import { isChecker, JUDGES, recognise } from "../../../../histories/recognise.ts";
+import { BUILT_IN_MODELS_AND_CHECKERS, isChecker, recognise } from "../../../../histories/recognise.ts";
+import { runChecker } from "../../../../histories/run-checker.ts";
 import { builtCommand } from "../../../package/built.ts";
 
 const PROGRAM = builtCommand();
@@ -36,7 +36,7 @@ describe("bokisim check", () => {
   const shown = [...PAGE.matchAll(/<!-- output of: (.*) -->\n```\n([\s\S]*?)```/g)];
 
   test.each(shown.map(([, args, block]) => ({ args: args!, block: block! })))(
-    "prints what the page shows, and ends with 1 for a history that is wrong: $args",
+    "prints the documented output and exits with 1 for a violation: $args",
     async ({ args, block }) => {
       const { status, out, err } = await bokisim(args.split(" "));
       expect({ status, err }).toEqual({ status: 1, err: "" });
@@ -44,7 +44,7 @@ describe("bokisim check", () => {
     },
   );
 
-  test("ends with 0 for one that is, and reads standard input", async () => {
+  test("exits with 0 for a linearizable history, and reads standard input", async () => {
     const text = readFileSync("docs/histories/register-crash.edn", "utf8");
     const { status, out } = await bokisim(["check", "-", "--model", "register"], text);
     expect({ status, out }).toEqual({
@@ -53,8 +53,8 @@ describe("bokisim check", () => {
     });
   });
 
-  test("ends with 3 when the limit is reached, and says so", async () => {
-    // Concurrent writes of the same values, of which a read at the end does not tell which is which.
+  test("exits with 3 and reports it when the search limit is reached", async () => {
+    // Concurrent writes repeat values, so the final read does not identify its writer.
     const writes = [..."ababab"].map((input, process) => ({
       process,
       operation: process === 0 ? "cas" : "append",
@@ -86,7 +86,7 @@ describe("bokisim check", () => {
     });
   });
 
-  test("gives a violation as data, and its part is a history that is not linearizable either", async () => {
+  test("reports a violation as JSON, with a counterexample that is itself not linearizable", async () => {
     const { status, out } = await bokisim([
       "check",
       "docs/histories/register-stale-read.json",
@@ -112,7 +112,7 @@ describe("bokisim check", () => {
     expect((await bokisim(["check", file, "--model", "register"])).status).toBe(1);
   });
 
-  test("takes the initial value of every object", async () => {
+  test("accepts an initial value for every object", async () => {
     const text = JSON.stringify([
       { process: 0, operation: "read", output: 0, invokedNanos: 0, returnedNanos: 1 },
     ]);
@@ -131,7 +131,7 @@ describe("bokisim check", () => {
       ["check", "docs/histories/log-gap.jsonl", "--model", "register"],
       'log-gap.jsonl:1  operation 0, operation: is "append"; ',
     ],
-  ])("%j ends with 2 and says what is wrong", async (args, message) => {
+  ])("%j exits with 2 and an error message", async (args, message) => {
     const { status, out, err } = await bokisim(args, "[]");
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toContain(message);
@@ -139,27 +139,29 @@ describe("bokisim check", () => {
   });
 });
 
-describe("the page about histories", () => {
+describe("the documentation of histories", () => {
   const rows = [...PAGE.matchAll(/^\| \[.*\]\(\.\.\/(histories\/.*)\) \| ([\w-]+) \| (.*) \|$/gm)];
   const examples = rows.map(([, file, model, verdict]) => ({
     file: file!,
     model: model!,
     verdict: verdict!,
   }));
-  /** Its histories look like those of set-full. */
+  /** The `set` checker has no example, because its histories are recognised as set-full. */
   const elsewhere = ["set"];
 
   test("has examples of every model", () => {
-    const models = JUDGES.map(({ name }) => name).filter((name) => !elsewhere.includes(name));
+    const models = BUILT_IN_MODELS_AND_CHECKERS.map(({ name }) => name).filter(
+      (name) => !elsewhere.includes(name),
+    );
     expect(new Set(examples.map(({ model }) => model))).toEqual(new Set(models));
   });
 
-  test.each(examples)("says of $file what it is and its verdict", ({ file, model, verdict }) => {
+  test.each(examples)("gives the correct model and verdict for $file", ({ file, model, verdict }) => {
     const history = parseHistory(readFileSync(join("docs", file), "utf8"));
-    // Nothing tells a queue without an order from one that has lost it.
-    const judge = model === "unordered-queue" ? MODELS[model] : recognise(history)!;
-    expect(judge.name).toBe(model);
-    const found = isChecker(judge) ? judgeHistory(history, judge).verdict : check(history, judge).verdict;
+    // An unordered queue cannot be distinguished from a FIFO queue that reorders.
+    const chosen = model === "unordered-queue" ? MODELS[model] : recognise(history)!;
+    expect(chosen.name).toBe(model);
+    const found = isChecker(chosen) ? runChecker(history, chosen).verdict : check(history, chosen).verdict;
     expect(found).toBe(verdict === "not linearizable" ? "violated" : verdict);
   });
 
@@ -179,7 +181,7 @@ describe("the page about histories", () => {
     );
   });
 
-  test("names every model with rules of its own", () => {
+  test("names every checker", () => {
     const section = PAGE.slice(PAGE.indexOf("\n## Other models"), PAGE.indexOf("\n## Transactions"));
     const names = [...section.matchAll(/^\| ([\w-]+(?:, [\w-]+)*) \| /gm)].flatMap(([, each]) =>
       each!.split(", "),

@@ -1,4 +1,4 @@
-/** `bokisim check` with the files that people have: what they are is found out, and said. */
+/** Tests how `bokisim check` recognises and reports the formats of real history files. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -16,7 +16,7 @@ function put(name: string, lines: readonly string[]): string {
 }
 const check = (...args: string[]) => command(directory, ["check", ...args]);
 
-/** EDN of operations one after the other: what is invoked, what comes back. */
+/** Builds an EDN history of sequential operations from their invocation and completion values. */
 const edn = (
   ...calls: readonly (readonly [f: string, asked: string, told: string, type?: string])[]
 ): string[] =>
@@ -34,7 +34,7 @@ const columns = (lines: readonly string[]): string[] =>
 
 const stale = edn(["write", "1", "1"], ["write", "2", "2"], ["read", "nil", "1"]);
 
-describe("one history in every form of Jepsen's is the same:", () => {
+describe("a history has the same result in each of Jepsen's formats:", () => {
   const withTimes = stale.map((line, place) => line.replace("}", `, :time ${100 - place}, :index ${place}}`));
   test.each<[what: string, lines: readonly string[]]>([
     ["EDN", stale],
@@ -57,7 +57,7 @@ describe("one history in every form of Jepsen's is the same:", () => {
   });
 });
 
-test("each of several histories gets a line, and the worst of them the exit status", async () => {
+test("several histories get one line each, and the worst determines the exit status", async () => {
   const files = [
     put("fine.edn", edn(["write", "1", "1"], ["cas", "[1 2]", "[1 2]"], ["read", "nil", "2"])),
     put(
@@ -93,7 +93,7 @@ test("each of several histories gets a line, and the worst of them the exit stat
   expect(json.status).toBe(4);
 });
 
-test("a folder of a run stands for its history, and so does the one above", async () => {
+test("the history is found from a run's folder or from its parent folder", async () => {
   put("store/my-test/latest/history.edn", stale);
   for (const folder of ["store/my-test/latest", "store/my-test"]) {
     expect((await check(folder)).out).toMatch(/^store\/my-test\/latest\/history\.edn: not linearizable/);
@@ -105,7 +105,7 @@ test("a folder of a run stands for its history, and so does the one above", asyn
   });
 });
 
-test("what a nil that was read and a failed compare-and-set say can be chosen", async () => {
+test("options choose the meaning of nil reads and of failed compare-and-sets", async () => {
   const nil = put("nil.edn", edn(["write", "1", "1"], ["read", "nil", "1"], ["read", "nil", "nil"]));
   expect(await check(nil)).toMatchObject({
     status: 0,
@@ -125,7 +125,7 @@ test("what a nil that was read and a failed compare-and-set say can be chosen", 
   expect((await check(late, "--failed-cas", "mismatch")).status).toBe(0);
 });
 
-test("a compare-and-set may name what was there and what is", async () => {
+test("a compare-and-set may name its old and new values", async () => {
   const cas = "{:old 1, :new 2}";
   const file = (read: string) =>
     put(`named-${read}.edn`, edn(["write", "1", "1"], ["cas", cas, cas], ["read", "nil", read]));
@@ -133,12 +133,12 @@ test("a compare-and-set may name what was there and what is", async () => {
   expect((await check(file("1"))).status).toBe(1);
 });
 
-test("a set that was read is the one that was written, whatever their orders", async () => {
+test("sets are equal regardless of the order of their elements", async () => {
   const file = put("sets.edn", edn(["write", '#{2 :a "b" 10}', "nil"], ["read", "nil", '#{10 "b" 2 :a}']));
   expect((await check(file)).status).toBe(0);
 });
 
-test("a value that nobody wrote may be what was there before, and the answer says how to tell", async () => {
+test("a read of an unwritten value suggests --initial", async () => {
   const file = put("before.edn", edn(["read", "nil", "0"], ["write", "1", "1"]));
   expect(await check(file)).toMatchObject({ status: 1, out: expect.stringContaining("--initial 0") });
   expect((await check(file, "--initial", "0")).status).toBe(0);
@@ -153,7 +153,7 @@ test("a value that nobody wrote may be what was there before, and the answer say
   expect((await check(several, "--initial", '{"x":7}')).status).toBe(0);
 });
 
-test("in Porcupine's logs a key begins as an empty text, and texts are not escaped", async () => {
+test("in Porcupine's logs, a key starts as the empty string and strings are not escaped", async () => {
   const event = (type: string, f: string, value: string) =>
     `{:process 0, :type :${type}, :f :${f}, :key "k", :value ${value}}`;
   const file = put("kv.txt", [
@@ -171,13 +171,13 @@ test("in Porcupine's logs a key begins as an empty text, and texts are not escap
   });
 });
 
-test("reads alone are not taken for those of another model", async () => {
+test("a read-only history is not checked against the wrong model", async () => {
   const file = put("balances.edn", edn(["read", "nil", '{"a" 1, "b" 2}']));
   const { status, err } = await check(file, "--model", "register");
   expect({ status, err }).toMatchObject({ status: 2, err: expect.stringContaining("--model bank") });
 });
 
-test("a model and a checker of one's own come from a program", async () => {
+test("custom models and checkers are loaded from a module", async () => {
   put("own.mjs", [
     "const toggle = { name: 'toggle', operations: ['flip'], initial: () => false, isReadOnly: () => false,",
     "  identify: String, step: (on, { output }) => (output === !on ? !on : undefined) };",
@@ -194,7 +194,7 @@ test("a model and a checker of one's own come from a program", async () => {
   expect({ status, err }).toMatchObject({ status: 2, err: expect.stringContaining("initial and identify") });
 });
 
-test("the diagram and the page show the operations that prove the error, and what would have been right", async () => {
+test("the diagram and the page show the counterexample and the expected output", async () => {
   const { out } = await check(put("drawn.edn", stale), "--out", "drawn");
   expect(out).toContain("Page: drawn/check.html");
   const svg = readFileSync(join(directory, "drawn/check.svg"), "utf8");
@@ -204,7 +204,7 @@ test("the diagram and the page show the operations that prove the error, and wha
   expect(JSON.parse(readFileSync(join(directory, "drawn/check.json"), "utf8")).verdict).toBe("violated");
 });
 
-test("processes and keys that are bytes are drawn as what can be shown", async () => {
+test("process names and keys with unprintable bytes can be drawn", async () => {
   const write = {
     process: "\u0000\u001b",
     operation: "write",
@@ -218,7 +218,7 @@ test("processes and keys that are bytes are drawn as what can be shown", async (
     expect(readFileSync(join(directory, file), "utf8")).not.toMatch(/(?![\t\n\r])\p{Cc}/u);
 });
 
-test("a read of very many values is drawn as soon as one of few", async () => {
+test("a read with very many values can be drawn", async () => {
   const values = Array.from({ length: 200_000 }, (_, i) => i + 2).join(" ");
   const { out } = await check(
     put("many.edn", edn(["add", "1", "1"], ["read", "nil", `[${values}]`])),
@@ -234,12 +234,12 @@ test.each([
   ["Dear diary", "is not in a known history format"],
   ['[{"process": 1', "is not valid JSON"],
   ["{:process 1, :type :invoke", "is not valid EDN"],
-])("%j is refused, and what is wanted is said", async (text, message) => {
+])("%j is rejected with a message that says what is expected", async (text, message) => {
   const { status, err } = await check(put("odd.txt", [text]));
   expect({ status, err }).toMatchObject({ status: 2, err: expect.stringContaining(message) });
 });
 
-test("rules for other operations are not held against what is left of a history", async () => {
+test("a checker rejects a history whose writes it does not know", async () => {
   const file = put("clicks.edn", edn(["increment", "1", "1"], ["read", "nil", "1"]));
   const { status, err } = await check(file, "--model", "counter");
   expect(err).toContain("--model counter checks add, read, but the history has increment, read");
@@ -254,7 +254,7 @@ test.each([
   [["--model", "set-full", "--initial", "1"], "--initial: set-full does not take"],
   [["--total-amount", "much"], "Expected a number."],
   [["--out", "drawn", "other.edn"], "--out needs a single history"],
-])("%j ends with 2 and says what is wrong", async (args, message) => {
+])("%j exits with 2 and an error message", async (args, message) => {
   const { status, out, err } = await check(put("any.edn", stale), ...args);
   expect({ status, out }).toEqual({ status: 2, out: "" });
   expect(err).toContain(message);
@@ -264,7 +264,7 @@ test.each([
   [1, "1: it should return 1"],
   [40, "It returned 99. Nothing that the other operations did accounts for that."],
 ])(
-  "a read of what nobody has written, after %i writes, is not told to return nothing",
+  "the explanation of a read of an unwritten value after %i writes does not expect null",
   async (count, words) => {
     const writes = Array.from({ length: count }, (_, i) => ["write", `${i + 1}`, `${i + 1}`] as const);
     const { out } = await check(put("invented.edn", edn(...writes, ["read", "nil", "99"])));

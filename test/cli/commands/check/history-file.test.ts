@@ -23,8 +23,8 @@ beforeEach(() => {
 });
 afterEach(() => rmSync(folder, { recursive: true }));
 
-describe("the file of a history", () => {
-  test("keeps what an earlier run left until there is something in its place", async () => {
+describe("the --history file", () => {
+  test("keeps an earlier run's content until the new history is written", async () => {
     writeFileSync(file, "earlier\n");
     const history = await openHistory(file);
     expect(readFileSync(file, "utf8")).toBe("earlier\n");
@@ -35,7 +35,7 @@ describe("the file of a history", () => {
     expect(readdirSync(folder)).toEqual(["seen.jsonl"]);
   });
 
-  test("is not the scenario, whatever name that is given by", async () => {
+  test("cannot be the scenario file, under any path", async () => {
     const scenario = join(folder, "mine.yaml");
     writeFileSync(scenario, "name: mine\n");
     symlinkSync(scenario, file);
@@ -46,7 +46,7 @@ describe("the file of a history", () => {
     await expect(openHistory(join(folder, "other.jsonl"), { scenario })).resolves.toBeDefined();
   });
 
-  test("is neither made nor changed by a run that came to no end", async () => {
+  test("is neither created nor changed by a run that did not finish", async () => {
     await (await openHistory(file)).close();
     expect(readdirSync(folder)).toEqual([]);
     writeFileSync(file, "earlier\n");
@@ -54,7 +54,7 @@ describe("the file of a history", () => {
     expect(readFileSync(file, "utf8")).toBe("earlier\n");
   });
 
-  test("is written whole, however many lines there are", async () => {
+  test("is written completely, however many lines it has", async () => {
     const lines = Array.from({ length: 25_000 }, (_, i) => String(i));
     const history = await openHistory(file);
     history.take(lines);
@@ -62,7 +62,7 @@ describe("the file of a history", () => {
     expect(readFileSync(file, "utf8")).toBe(`${lines.join("\n")}\n`);
   });
 
-  test("stays the link that it is, and as private as it was", async () => {
+  test("preserves a symbolic link and the file's permissions", async () => {
     const linked = join(folder, "linked.jsonl");
     writeFileSync(linked, "earlier\n");
     chmodSync(linked, 0o600);
@@ -75,7 +75,7 @@ describe("the file of a history", () => {
     expect(statSync(linked).mode & 0o777).toBe(0o600);
   });
 
-  test("may have a name as long as names can be", async () => {
+  test("may have a name of the maximum length", async () => {
     const long = join(folder, "x".repeat(255));
     const history = await openHistory(long);
     history.take(["a"]);
@@ -90,7 +90,7 @@ describe("the file of a history", () => {
     expect(statSync("/dev/null").isFile()).toBe(false);
   });
 
-  test("is refused before the run where it cannot be written", async () => {
+  test("is rejected before the run if it cannot be written", async () => {
     mkdirSync(file);
     await expect(openHistory(file)).rejects.toThrow(`--history: cannot write ${file}: it is a directory`);
     for (const nowhere of [join(folder, "nowhere/seen.jsonl"), ""])

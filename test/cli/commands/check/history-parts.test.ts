@@ -1,4 +1,4 @@
-/** Histories that are read in parts say the same as in one. */
+/** Reading a history in parts gives the same result as reading it at once. */
 
 import { createReadStream, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -56,7 +56,7 @@ test.each(Object.entries(FILES))("%s", async (name, text) => {
   }
 });
 
-test("a gzip'd history is unpacked, in a file and from standard input", async () => {
+test("a gzip history is decompressed, from a file and from standard input", async () => {
   const file = join(directory, "lines.jsonl.gz");
   writeFileSync(file, gzipSync(FILES["lines.jsonl"]));
   const whole = parseHistory(FILES["lines.jsonl"], MODELS.register);
@@ -67,7 +67,7 @@ test("a gzip'd history is unpacked, in a file and from standard input", async ()
   }
 });
 
-test("what was written is read where the writer was killed, gzip'd or in the middle of a letter", async () => {
+test("a file truncated within a gzip stream or a UTF-8 character is read up to that point", async () => {
   const file = join(directory, "cut.jsonl");
   const text = Buffer.from(FILES["lines.jsonl"]);
   const packed = gzipSync(text);
@@ -82,7 +82,7 @@ test("what was written is read where the writer was killed, gzip'd or in the mid
   expect(parseHistory(await readHistory(file), MODELS.register)).toMatchObject({ isCut: true });
 });
 
-test("a mistake is shown at its line in the file", async () => {
+test("an error is reported with its line in the whole file", async () => {
   const file = join(directory, "wrong.jsonl");
   const lines = FILES["lines.jsonl"].split("\n");
   lines[150] = lines[150]!.replace('"write"', '"wirte"');
@@ -91,7 +91,7 @@ test("a mistake is shown at its line in the file", async () => {
   expect(() => parseHistory(parts, MODELS.register)).toThrow(/151.*wirte/s);
 });
 
-test("a stream without lines is refused at the limit of one document", async () => {
+test("a stream without line breaks is rejected at the size limit of one document", async () => {
   const zeros = Buffer.alloc(2 ** 20);
   let read = 0;
   const endless = new Readable({
