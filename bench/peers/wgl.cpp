@@ -1,4 +1,4 @@
-// The algorithm of Porcupine (Wing and Gong, Lowe), for registers with read, write, compare-and-set and append, each by itself: a
+// The algorithm of Porcupine (Wing and Gong, Lowe), for registers with read, write, compare-and-set and append, checked per key: a
 // doubly linked list of calls and returns, a bit for every operation on the register, and a cache of (bits, state) by a hash of the
 // bits. Written after the published description to measure against; the original is in Go.
 //
@@ -6,8 +6,9 @@
 //     wgl kv FILE MAX            kind 0 read of a, 1 write of a, 2 compare-and-set from a to b that matched, 3 one that did not,
 //                                4 append of a. Keys are numbers from 0 on. Values are numbers, and for kv texts, "-" for none.
 //
-// Checks the history until that was OPERATIONS_MIN operations, as a short one takes less than the clock can tell. Prints how many
-// that were, the CPU seconds, and 1 if linearizable, 0 if not, -1 if it gave up: at MAX configurations of one register, or after 3 s.
+// Repeats the check until OPERATIONS_MIN operations are done, because the clock is too coarse for a short history.
+// Prints the number of operations, the CPU seconds and the result: 1 if linearizable, 0 if not, and -1 if the search
+// stopped at MAX configurations of one register or after 3 s.
 
 #include <algorithm>
 #include <cstdint>

@@ -36,13 +36,13 @@ test("the history file must not be another input or output", async () => {
   const written = readdirSync(report, { recursive: true, encoding: "utf8" });
   for (const name of written.filter((each) => each !== "charts"))
     await expect(openHistory(join(report, name), { report }), name).rejects.toThrow(
-      "is a file of the report",
+      "is part of the run's report",
     );
   await expect(openHistory(join(report, "seen.jsonl"), { report })).resolves.toBeDefined();
   // Files of another run and of a sweep.
   writeFileSync(inside("journal.jsonl"), '{"format":"bokisim-sweep-journal-1","bokisimVersion":"0.1.0"}\n');
   for (const file of [join(report, "result.json"), inside("journal.jsonl")])
-    await expect(openHistory(file)).rejects.toThrow("is what another command has written");
+    await expect(openHistory(file)).rejects.toThrow("another bokisim command");
   writeFileSync(
     inside("one.app.yaml"),
     "name: one\nfunctions: { F: { language: cpp, methods: { Do: { steps: [{ log: { operation: append } }] } } } }\nrequests: { do: { call: F.Do } }\nmixes: { all: { do: 100% } }\n",
@@ -53,7 +53,7 @@ test("the history file must not be another input or output", async () => {
     `${scenario}workload: [{ name: all, arrival: { poisson: { rate: 1/s } }, mix: all }]\n`,
   );
   const { status, err } = await run("one.yaml", "--history", "one.app.yaml");
-  expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("is what the scenario runs") });
+  expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("the scenario loads") });
 });
 
 test("a report does not overwrite its own scenario", async () => {

@@ -125,8 +125,8 @@ describe("bokisim check", () => {
     [["check", "-", "--model", "stack"], "Allowed choices are register, kv, log, queue"],
     [["check", "-", "--model", "kv", "--initial", "{"], "Expected JSON"],
     [["check", "-", "--model", "kv", "--limit", "0"], "Expected a positive integer."],
-    [["check", "-", "--model", "queue", "--initial", "3"], "--initial: a list of values is wanted"],
-    [["check", "-", "--model", "log", "--initial", '[{"seqnum": 2}]'], "--initial: a list of {"],
+    [["check", "-", "--model", "queue", "--initial", "3"], "--initial: expected a list"],
+    [["check", "-", "--model", "log", "--initial", '[{"seqnum": 2}]'], "--initial: expected a list of {"],
     [
       ["check", "docs/histories/log-gap.jsonl", "--model", "register"],
       'log-gap.jsonl:1  operation 0, operation: is "append"; ',

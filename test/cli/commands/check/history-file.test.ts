@@ -40,9 +40,7 @@ describe("the --history file", () => {
     writeFileSync(scenario, "name: mine\n");
     symlinkSync(scenario, file);
     for (const name of [scenario, file])
-      await expect(openHistory(name, { scenario })).rejects.toThrow(
-        "is the scenario itself; name another file",
-      );
+      await expect(openHistory(name, { scenario })).rejects.toThrow("is the scenario itself");
     await expect(openHistory(join(folder, "other.jsonl"), { scenario })).resolves.toBeDefined();
   });
 

@@ -100,6 +100,6 @@ test("a stream without line breaks is rejected at the size limit of one document
       this.push(zeros);
     },
   });
-  await expect(readHistory("-", 2 ** 26, endless)).rejects.toThrow(/one long document/);
+  await expect(readHistory("-", 2 ** 26, endless)).rejects.toThrow(/JSON Lines/);
   expect(read).toBeLessThan(600);
 });
