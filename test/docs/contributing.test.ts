@@ -1,4 +1,7 @@
-/** The system, workload, chart and command of docs/contributing.md work in a copy of the repository to which they are added as it says. */
+/**
+ * Adds the system, workload, chart and command of docs/contributing.md to a copy of the repository, and
+ * checks that they work.
+ */
 
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
@@ -9,7 +12,7 @@ import { chartSvg } from "../../reports/render/svg.ts";
 import { quickstartResult } from "../reports/fixture.ts";
 
 const page = readFileSync("docs/contributing.md", "utf8");
-/** Whole files, and hunks for files that are there. */
+/** The page's new files, and its patches to existing files. */
 const CODE = /<!-- (new|in): (\S+) -->\n```\w+\n(.*?)^```\n/gms;
 const changes = [...page.matchAll(CODE)].map(([, kind, file, text]) => ({ kind, file: file!, text: text! }));
 
@@ -34,7 +37,7 @@ for (const { kind, file, text } of changes) {
   writeFileSync(path, kind === "new" ? text : patched(readFileSync(path, "utf8"), text));
 }
 
-/** Hunks have `@@` between them, and lines that begin with a space or a plus. */
+/** Hunks are separated by `@@`. Each line begins with a space or a plus sign. */
 function patched(text: string, hunks: string): string {
   return hunks.split("@@\n").reduce((before, hunk) => {
     const kept = hunk.replaceAll(/^\+.*\n/gm, "").replaceAll(/^ /gm, "");
@@ -46,7 +49,7 @@ function patched(text: string, hunks: string): string {
 const node = (...args: readonly string[]): string =>
   execFileSync(process.execPath, args, { cwd: copy, encoding: "utf8" });
 
-test("the code compiles as the rest does", () => {
+test("the code type-checks", () => {
   const files = changes.map(({ file }) => file).filter((file) => file.endsWith(".ts"));
   writeFileSync(
     join(copy, "added.json"),
@@ -55,7 +58,7 @@ test("the code compiles as the rest does", () => {
   expect(node("node_modules/typescript/bin/tsc", "-p", "added.json")).toBe("");
 });
 
-test("the command is there, and knows the scenario", () => {
+test("the command exists and finds the scenario", () => {
   expect(node("cli/bokisim.ts", "length", "pictures", "--set", "warmup=500ms")).toBe("2.5 s\n");
 });
 
@@ -63,7 +66,7 @@ test("the workload runs, and the chart shows it", async () => {
   node("cli/bokisim.ts", "run", "pictures", "--set", "duration=200ms", "--quiet", "--out", "out");
   expect(readFileSync(join(copy, "out/charts/load.svg"), "utf8")).toContain(">request upload<");
   expect(readFileSync(join(copy, "out/report.html"), "utf8")).toContain("Operations by name");
-  // Of what is only warned about in a run, a test makes errors.
+  // Treat anything that a run only warns about as an error.
   const { load } = await import(join(copy, "reports/charts/load.ts"));
   expect(await chartSvg(load(quickstartResult().variants[0]))).toContain(">append<");
 });

@@ -1,4 +1,4 @@
-/** The program of docs/guides/experiments.md, "From TypeScript": it runs, and finds what it looks for. */
+/** Runs the program of docs/guides/experiments.md, "From TypeScript", and checks its results. */
 
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -37,7 +37,7 @@ test("the program of the page runs, compares and reports", async () => {
   expect(variants[1]!.compared[0]!.difference!.high).toBeLessThan(0);
 });
 
-test("programs sweep, search and look as the commands do, with their defaults", async () => {
+test("sweeps, capacity searches and inspection work from a program, with the commands' defaults", async () => {
   const directory = mkdtempSync(join(tmpdir(), "bokisim-example-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const one = { text: text.replace(/variants:[\s\S]*$/, ""), file: "one.yaml" };
@@ -53,7 +53,7 @@ test("programs sweep, search and look as the commands do, with their defaults", 
   expect(diagram.messages.length).toBeGreaterThan(5);
 });
 
-test("a scenario is named as on the command line, or given as text", () => {
+test("a scenario can be given by name, as on the command line, or as text", () => {
   expect(load("quickstart", { set: ["replications=1"] }).replications).toBe(1);
   expect(load("scenarios/trim.yaml").name).toBe("trim");
   expect(() => load("quikstart")).toThrow('did you mean "quickstart"');

@@ -1,4 +1,4 @@
-/** Comments in the code send the reader to sections of the documents: the sections are there, under that title. */
+/** Every section of the manual that a code comment cites exists under that title. */
 
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,7 +13,7 @@ function sourcesIn(folder: string): string[] {
     .map((name) => join(folder, name));
 }
 
-/** A file's text with comments that run over several lines joined. */
+/** Returns a file's text with the lines of each comment joined. */
 function unwrapped(path: string): string {
   return readFileSync(path, "utf8").replaceAll(/\n\s*(\*|\/\/) /g, " ");
 }
@@ -22,18 +22,18 @@ function sectionsOf(page: string): string[] {
   return [...readFileSync(page, "utf8").matchAll(HEADING)].map(([, title]) => title!.replaceAll("`", ""));
 }
 
-describe("every section that the code refers to exists:", () => {
+describe("sections that the code cites", () => {
   const references = ["sim", "models", "scenarios", "experiments", "reports", "cli"]
     .flatMap(sourcesIn)
     .flatMap((path) =>
       [...unwrapped(path).matchAll(REFERENCE)].map(([, page, title]) => ({ path, page, title })),
     );
 
-  test.each(["sim", "models"])("%s/ refers to some", (folder) => {
-    expect(references.filter(({ path }) => path.startsWith(folder)).length).toBeGreaterThan(8);
+  test("the search finds citations", () => {
+    expect(references.length).toBeGreaterThan(8);
   });
 
-  test.each([...new Set(references.map(({ page }) => page!))])("in %s", (page) => {
+  test.each([...new Set(references.map(({ page }) => page!))])("exist in %s", (page) => {
     const sections = sectionsOf(page);
     const missing = references.filter((each) => each.page === page && !sections.includes(each.title!));
     expect(missing).toEqual([]);

@@ -1,4 +1,4 @@
-/** The state machine of docs/guides/state-machines.md runs as the page has it, and keeps its promises. */
+/** The example of docs/guides/state-machines.md runs unchanged and violates no invariant. */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -17,7 +17,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 mkdirSync(join(folder, "node_modules"));
 symlinkSync(resolve("."), join(folder, "node_modules", "bokisim"));
 
-test("a state machine of one's own is at most 40 lines, runs, and survives a campaign", async () => {
+test("the example state machine has at most 40 lines, runs, and passes a fuzzing campaign", async () => {
   const program = blockOf("ts");
   expect(program.split("\n").length).toBeLessThanOrEqual(40);
   writeFileSync(join(folder, "flights.mts"), program);

@@ -206,7 +206,7 @@ describe("a custom system", { timeout: 300_000 }, () => {
     run(typeof node === "number" ? nodeOf(node) : process.execPath, args, { cwd: own() });
   const launcher = "../node_modules/bokisim/cli/launch.cjs";
 
-  test.each(nodes)("runs on Node %s, whatever its program is written in", async (node) => {
+  test.each(nodes)("runs on Node %s, from TypeScript or JavaScript", async (node) => {
     const command = ["run", "my.yaml", "--json", "--quiet", "--load"];
     const expected = await digestsOfCheckout([...command, "my-log.ts"], own());
     const files = ["./my-log.ts", "my-log.js", "my-log.mjs", "two.mts"];
@@ -226,10 +226,10 @@ describe("a custom system", { timeout: 300_000 }, () => {
   });
 
   test.each(nodes)("has its syntax errors located on Node %s", async (node) => {
-    write("slip.ts", "const a: number = 1;\nlet b: = 2;\nexport default a;\n");
-    const { status, err } = await runOn(node, [launcher, "validate", "my.yaml", "--load", "slip.ts"]);
+    write("typo.ts", "const a: number = 1;\nlet b: = 2;\nexport default a;\n");
+    const { status, err } = await runOn(node, [launcher, "validate", "my.yaml", "--load", "typo.ts"]);
     expect(status).toBe(2);
-    expect(err).toMatch(/^slip\.ts:2:8 {2}Unexpected token.*\n {2}2 \| let b: = 2;\n/);
+    expect(err).toMatch(/^typo\.ts:2:8 {2}Unexpected token.*\n {2}2 \| let b: = 2;\n/);
   });
 });
 

@@ -79,7 +79,7 @@ const COMMAND_LINES = [
     --json --quiet`,
 ].map((line) => line.split(/\s+/));
 
-describe("a command line is understood", () => {
+describe("a released command line is accepted", () => {
   test.each(COMMAND_LINES)("%s %s", async (...args) => {
     const { status, out, err } = await bokisim(args, { cwd: directory });
     expect(status).toBe(2);
@@ -94,9 +94,9 @@ describe("a command line is understood", () => {
   );
 });
 
-/** Status 70, a defect, has a test with a defect of its own: test/cli/cli.test.ts. */
+/** test/cli/cli.test.ts covers status 70, an internal error, by injecting one. */
 describe("exit status", () => {
-  test("0: everything held, also in a checkout", async () => {
+  test("0: success, also in a checkout", async () => {
     for (const command of [bokisim, bokisimOfCheckout]) {
       const { status, out } = await command(["run", TINY, "--json", "--quiet"]);
       expect(status).toBe(0);
@@ -109,7 +109,7 @@ describe("exit status", () => {
     expect((await bokisim(["run", TINY, ...set, "--json", "--quiet"])).status).toBe(1);
   });
 
-  test("2: the scenario is wrong", async () => {
+  test("2: the scenario is invalid", async () => {
     expect((await bokisim(["run", TINY, "--set", "boki.globalCutt=1ms"])).status).toBe(2);
   });
 
@@ -119,7 +119,7 @@ describe("exit status", () => {
     expect((await bokisim(["check", history, ...options])).status).toBe(3);
   });
 
-  test("130: it was interrupted", async () => {
+  test("130: the command was interrupted", async () => {
     const long = ["--min-replications", "1000", "--max-replications", "1000", "--jobs", "1", "--json"];
     expect((await bokisim(["compare", TINY, TINY, ...long], { interrupted: true })).status).toBe(130);
   });

@@ -20,7 +20,7 @@ const yamlFiles = (folder: string): string[] =>
 const scenarios = yamlFiles("scenarios");
 const cases = yamlFiles("cases");
 
-/** The digests of all runs of a scenario or a case, by its file. */
+/** The digests of all runs of each scenario or case, by file. */
 const runs = new Map<string, string>();
 
 test("every scenario, application and case is valid", async () => {
@@ -28,7 +28,7 @@ test("every scenario, application and case is valid", async () => {
   expect(await bokisim(["validate", ...files], { cwd: STORED })).toMatchObject({ status: 0, err: "" });
 });
 
-test("every scenario runs, and something happens in each of its variants", async () => {
+test("every scenario runs, and completes operations in each variant", async () => {
   const { status, out, err } = await node([SIMULATE, ...scenarios], { cwd: STORED });
   expect({ status, err }).toEqual({ status: 0, err: "" });
   for (const line of out.trim().split("\n")) {
@@ -62,10 +62,10 @@ describe("the result of a run", () => {
     ["explanation", ["explain", "../results/accounts", "--op", "request"]],
     ["space-time", ["spacetime", "../results/paused", "--window", "6ms..6.2ms"]],
     ["states", ["replay", "../results/tiny/result.json", "--at", "7ms", "--node", "storage-1"]],
-  ])("is opened for its %s, by bokisim %j", async (kind, args) => {
+  ])("can be opened for its %s by bokisim %j", async (kind, args) => {
     const { status, out, err } = await bokisim([...args, "--json", "--quiet"], { cwd });
     expect(status).toBe(0);
-    // This version may simulate it differently, and then says so.
+    // This version may simulate the run differently, and then prints a notice.
     expect(err).toMatch(/^(\S+ was produced by bokisim 0\.1\.0\. .*\n)?$/);
     expect(broken("0.1.0", kind, JSON.parse(out))).toEqual([]);
   });

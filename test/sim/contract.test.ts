@@ -6,7 +6,7 @@ import { add, constant, costs, kindsOf, link, logging, logOf, type Note, note, s
 const silent = logging({});
 
 describe("a step without costs", () => {
-  test("has its messages on the wire in the order it sent them", () => {
+  test("sends its messages in order", () => {
     const simulation = simulate({ link: link(100) });
     const sink = add(simulation, "sink", silent);
     add(
@@ -33,7 +33,7 @@ describe("a step without costs", () => {
     expect(simulation.lostMessages).toBe(0);
   });
 
-  test("may send to itself: the message goes round", () => {
+  test("may send a message to its own process", () => {
     const simulation = simulate({ link: link(5) });
     const only = add(
       simulation,
@@ -56,7 +56,7 @@ describe("a step without costs", () => {
   });
 
   test.each([{}, { datagrams: link(0) }])(
-    "that sends to an address nobody has is a bug with a name",
+    "throws a descriptive error if it sends to an unknown address",
     (more) => {
       const simulation = simulate();
       add(simulation, "lost", logging({ start: (out) => out.send(7, note("x")) }), more);
@@ -73,7 +73,7 @@ describe("a step with costs", () => {
     timerNanos: () => 7,
   });
 
-  test("takes effect when it has paid for its input, its work and what it sends", () => {
+  test("takes effect after the CPU time of its input, its work and its sends", () => {
     const simulation = simulate();
     const sink = add(simulation, "sink", silent);
     const worker = add(
@@ -103,7 +103,7 @@ describe("a step with costs", () => {
     ]);
   });
 
-  test("makes what comes meanwhile wait for the thread, in order", () => {
+  test("makes later inputs wait for the thread, in order", () => {
     const simulation = simulate();
     const worker = add(simulation, "worker", silent, { costs: model });
     add(
@@ -120,7 +120,7 @@ describe("a step with costs", () => {
     ]);
   });
 
-  test("begins and completes operations when it has taken its input in", () => {
+  test("begins and completes operations once the receive cost is paid", () => {
     const simulation = simulate({ history: true });
     const sink = add(simulation, "sink", silent);
     const worker = add(
@@ -146,7 +146,7 @@ describe("a step with costs", () => {
     ]);
   });
 
-  test("is on whole nanoseconds, whatever the costs and the speed of the machine", () => {
+  test("lasts an integer number of nanoseconds, for any costs and CPU speed", () => {
     const simulation = simulate({ link: link(0.4) });
     const times: number[] = [];
     const worker = add(
@@ -171,7 +171,7 @@ describe("a step with costs", () => {
     expect(times.filter((time) => !Number.isInteger(time))).toEqual([]);
   });
 
-  test("runs slower on a slow machine", () => {
+  test("takes longer on a slow CPU", () => {
     const simulation = simulate();
     const worker = add(simulation, "worker", silent, { costs: model });
     add(simulation, "source", logging({ start: (out) => [1, 2].map(() => out.send(worker, note("go"))) }));
@@ -209,7 +209,7 @@ describe("a step with costs", () => {
     );
     simulation.start();
     simulation.run(10_000);
-    // 10 of CPU, then the transfer of 500 bytes and the latency.
+    // 10 ns of CPU time, then the transfer of 500 bytes and the disk's latency.
     expect(logOf(simulation, reader)).toEqual([
       [0, "go"],
       [10 + 1_500, "go"],
@@ -220,7 +220,7 @@ describe("a step with costs", () => {
 });
 
 describe("random choices", () => {
-  test("are the process's own, and the same in every run", () => {
+  test("are independent per process, and the same in every run", () => {
     const draws = (extra: boolean) => {
       const simulation = simulate();
       const drawn: number[] = [];
@@ -245,10 +245,10 @@ describe("random choices", () => {
   });
 });
 
-describe("what is recorded", () => {
+describe("a run records", () => {
   const client = (steps: (out: Effects<Note>) => void) => logging({ start: steps });
 
-  test("an operation that was late counts from when it was due", () => {
+  test("the latency of a late operation from the time when it was due", () => {
     const simulation = simulate();
     let operation = -1;
     add(
@@ -274,7 +274,7 @@ describe("what is recorded", () => {
     });
   });
 
-  test("operations by outcome; those that never end are pending", () => {
+  test("operations by outcome, and unfinished ones as pending", () => {
     const simulation = simulate();
     add(
       simulation,
@@ -291,7 +291,7 @@ describe("what is recorded", () => {
     expect(simulation.recorder.pending()).toMatchObject([{ name: "write", startNanos: 0 }]);
   });
 
-  test("an operation that ends twice is a bug", () => {
+  test("no second completion of an operation, but throws", () => {
     const simulation = simulate();
     add(
       simulation,
@@ -341,7 +341,7 @@ describe("what is recorded", () => {
     ]);
   });
 
-  test("nothing of the warm-up but the series", () => {
+  test("only the time series during the warm-up", () => {
     const simulation = simulate({ warmupNanos: 1_000, seriesIntervalNanos: 500 });
     const sink = add(simulation, "sink", silent);
     add(
@@ -364,7 +364,7 @@ describe("what is recorded", () => {
     expect(simulation.messageCounts()[0]!.count).toBe(10);
   });
 
-  test("what machines observe, with who and when; nothing is built when nobody looks", () => {
+  test("observations with their process and time, and builds none without an observer", () => {
     const seen: unknown[] = [];
     let built = 0;
     const machine = logging({
@@ -385,14 +385,14 @@ describe("what is recorded", () => {
 });
 
 describe("building", () => {
-  test("names are given once, as random streams go by them", () => {
+  test("names must be unique, because they seed the random streams", () => {
     const simulation = simulate();
     add(simulation, "twin", silent);
     expect(() => add(simulation, "twin", silent)).toThrow("two processes are named twin");
     expect(() => simulation.addHost({ name: "twin", cores: 1 })).toThrow("two hosts are named twin");
   });
 
-  test("addresses are dense and found by name", () => {
+  test("addresses are consecutive and can be looked up by name", () => {
     const simulation = simulate();
     expect(["a", "b", "c"].map((name) => add(simulation, name, silent))).toEqual([0, 1, 2]);
     expect(simulation.addressOf("b")).toBe(1);
@@ -420,7 +420,7 @@ describe("the clock", () => {
     },
   };
 
-  test("stands where a run was told to end, with that moment's events done", () => {
+  test("stops at the requested end of a run, after the events of that moment", () => {
     const simulation = simulate();
     add(simulation, "clock", ticking);
     simulation.start();
@@ -430,7 +430,7 @@ describe("the clock", () => {
     expect([simulation.nowNanos, simulation.events]).toEqual([25, 2]);
   });
 
-  test("is the same run in one piece or in many", () => {
+  test("gives the same run whether it advances in one call or many", () => {
     const run = (pieces: number) => {
       const simulation = simulate();
       add(simulation, "clock", ticking);
@@ -443,7 +443,7 @@ describe("the clock", () => {
     expect(run(1)[2]).toBe(100);
   });
 
-  test("controls happen at their moment, by name", () => {
+  test("runs named control events at their scheduled time", () => {
     const simulation = simulate();
     const seen: unknown[] = [];
     simulation.registerControl("probe", ({ nowNanos }, argument) => void seen.push([nowNanos, argument]));

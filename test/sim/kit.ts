@@ -1,4 +1,4 @@
-/** What the tests of the kernel build their small systems from. */
+/** Helpers that build small systems for the tests of the simulation kernel. */
 
 import type { Address, CostModel, Effects, Machine, TimerName } from "../../sim/machine.ts";
 import type { LinkProfile } from "../../sim/network/network.ts";
@@ -11,7 +11,7 @@ export function constant(value: number): Distribution {
   return { kind: "constant", value };
 }
 
-/** A link with a constant delay, or a drawn one. */
+/** Returns a link with a constant or random delay. */
 export function link(latency: Distribution | number, more: Partial<LinkProfile> = {}): LinkProfile {
   return {
     name: "link",
@@ -26,7 +26,7 @@ export function simulate(options: Partial<SimulationOptions> & { link?: LinkProf
   return new Simulation({ seed: 1, mode: "fast", routing: () => profile, ...rest });
 }
 
-/** A message of the tests: anything, tagged. */
+/** A generic test message: a tag and any value. */
 export interface Note {
   readonly kind: string;
   readonly value?: unknown;
@@ -36,14 +36,14 @@ export function note(kind: string, value?: unknown): Note {
   return value === undefined ? { kind } : { kind, value };
 }
 
-/** A machine's state that is just what happened to it, with the times. */
+/** The state of a logging machine: its inputs, with their times. */
 export interface Log {
   log: [timeNanos: number, what: string][];
 }
 
 type Out = Effects<Note>;
 
-/** A machine that logs every input and then does what the test says. */
+/** Returns a machine that logs every input and then calls the test's handler. */
 export function logging(steps: {
   start?: (out: Out) => void;
   receive?: (note: Note, out: Out, from: Address, state: Log) => void;
@@ -73,7 +73,7 @@ export function kindsOf(simulation: Simulation, address: Address): string[] {
   return logOf(simulation, address).map(([, what]) => what);
 }
 
-/** Costs that are nothing but what the test says. */
+/** Returns a cost model in which every cost is zero unless the test overrides it. */
 export function costs(model: Partial<CostModel> = {}): CostModel {
   const free = () => 0;
   return {
@@ -86,7 +86,7 @@ export function costs(model: Partial<CostModel> = {}): CostModel {
   };
 }
 
-/** Adds a process with no configuration, named and grouped by its name. */
+/** Adds a process without a configuration, with its name as its role. */
 export function add(
   simulation: Simulation,
   name: string,
@@ -96,7 +96,7 @@ export function add(
   return simulation.addProcess({ name, role: name, machine, config: undefined, ...more });
 }
 
-/** Sends a burst of jobs at these times, as many as given. */
+/** Sends the given number of jobs at each of the given times. */
 export function bursts(to: number, times: Readonly<Record<number, number>>) {
   return logging({
     start: (out) => {
@@ -108,7 +108,7 @@ export function bursts(to: number, times: Readonly<Record<number, number>>) {
   });
 }
 
-/** Runs a simulation from its start to long after all is done, with a pause of one process. */
+/** Runs a simulation to completion, pausing one process on the way. */
 export function runWithPause(
   simulation: Simulation,
   paused: Address,

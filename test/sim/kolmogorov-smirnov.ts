@@ -1,4 +1,7 @@
-/** The largest distance between the empirical distribution of draws and a continuous distribution function. */
+/**
+ * Returns the Kolmogorov-Smirnov statistic: the largest distance between the empirical distribution of the
+ * samples and a continuous CDF.
+ */
 export function kolmogorovSmirnov(draws: readonly number[], cumulative: (x: number) => number): number {
   const sorted = Float64Array.from(draws).sort();
   let distance = 0;
@@ -9,7 +12,7 @@ export function kolmogorovSmirnov(draws: readonly number[], cumulative: (x: numb
   return distance;
 }
 
-/** Exceeded with probability 0.001 by draws that do follow the distribution. */
+/** The critical value, which samples from the right distribution exceed with probability 0.001. */
 export function kolmogorovSmirnovLimit(draws: number): number {
   return 1.95 / Math.sqrt(draws);
 }

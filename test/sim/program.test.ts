@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import type { ProgramCache } from "../../sim/machine.ts";
 import { type Program, type ProgramRun, resumeProgram, startProgram } from "../../sim/program.ts";
 
-/** Sums what it is given until the sum passes a limit; then it asks once more, and ends. */
+/** Sums its results until the sum exceeds a limit, then makes one more request and returns. */
 const summing: Program<{ limit: number }, string, number, { last: number; sum: number }> = function* ({
   limit,
 }) {
@@ -28,7 +28,7 @@ function cache(): ProgramCache & { size: number } {
 const nothing: ProgramCache = { get: () => undefined, set: () => {}, delete: () => {} };
 
 describe("a program", () => {
-  test("asks, is resumed with results and ends with an answer", () => {
+  test("yields requests, is resumed with their results and returns an answer", () => {
     const live = cache();
     const run: ProgramRun<{ limit: number }, number> = { id: 1, args: { limit: 5 }, results: [] };
     expect(startProgram(summing, run, live)).toEqual({ done: false, request: "sum is 0" });
@@ -40,7 +40,7 @@ describe("a program", () => {
     expect(live.size).toBe(0);
   });
 
-  test("that asks nothing ends at once", () => {
+  test("without requests returns immediately", () => {
     const silent: Program<number, string, number, number> = function* (args) {
       if (args < 0) yield "never asked";
       return args * 2;
@@ -51,7 +51,7 @@ describe("a program", () => {
     });
   });
 
-  test("is the same resumed where it stands, rebuilt from its results at every step, or rebuilt at some", () => {
+  test("behaves the same whether its generator is cached, rebuilt at every step or rebuilt at some", () => {
     fc.assert(
       fc.property(
         fc.nat(50),
@@ -68,7 +68,7 @@ describe("a program", () => {
             startProgram(summing, mixed, partly),
           ];
           for (let i = 0; i < results.length && !step[0]!.done; i++) {
-            // As after a restore: the list of results is all there is.
+            // As after a restore, only the list of results remains.
             if (forget[i]) partly = cache();
             step = [
               resumeProgram(summing, resumed, results[i]!, live),

@@ -12,8 +12,8 @@ function expectSame(a: ReturnType<typeof everythingOf>, b: ReturnType<typeof eve
   expect({ ...a, states: [] }).toEqual({ ...b, states: [] });
 }
 
-describe("a run that is cut, saved and restored into a simulation built anew", () => {
-  test("goes on as the uninterrupted one, in either mode, as often as one likes", () => {
+describe("a run that is saved and restored into a new simulation", () => {
+  test("continues like the uninterrupted run, in either mode, any number of times", () => {
     fc.assert(
       fc.property(toySystems, fc.nat(TOY_NANOS), modes, modes, (system, cut, saved, restored) => {
         const whole = build(system, "fast");
@@ -25,7 +25,7 @@ describe("a run that is cut, saved and restored into a simulation built anew", (
         original.start();
         original.run(cut);
         const snapshot = saveSimulation(original);
-        // The original goes on, which must not change what was saved.
+        // Continuing the original must not change the snapshot.
         original.run(TOY_NANOS);
         expectSame(everythingOf(original), expected);
         for (let again = 0; again < 2; again++) {
@@ -39,7 +39,7 @@ describe("a run that is cut, saved and restored into a simulation built anew", (
     );
   });
 
-  test("may be saved before it has started, and saved again after it was restored", () => {
+  test("can be saved before it has started, and again after it was restored", () => {
     fc.assert(
       fc.property(toySystems, fc.array(fc.nat(TOY_NANOS), { maxLength: 4 }), (system, cuts) => {
         const whole = build(system, "fast");
@@ -62,7 +62,7 @@ describe("a run that is cut, saved and restored into a simulation built anew", (
 });
 
 describe("a snapshot", () => {
-  test("is refused by a simulation that was built otherwise", () => {
+  test("is rejected by a simulation that was built differently", () => {
     const simulation = simulate();
     add(simulation, "one", logging({}));
     const other = simulate();
@@ -71,7 +71,7 @@ describe("a snapshot", () => {
     );
   });
 
-  test("restored in checked mode is as frozen as a run from the beginning", () => {
+  test("that is restored in checked mode is frozen like an uninterrupted run", () => {
     const make = () => {
       const simulation = simulate({ mode: "checked", link: link(10) });
       const sink = add(
@@ -90,7 +90,10 @@ describe("a snapshot", () => {
     expect(() => copy.run(20)).toThrow(TypeError);
   });
 
-  /** Builds, runs to `cut`, saves, and lets a copy and the original go on; both must end alike. */
+  /**
+   * Runs to `cut` and saves. Then continues both the original and a restored copy, which must end
+   * identically.
+   */
   function goOn(make: () => ReturnType<typeof simulate>, cut: number) {
     const original = make();
     original.start();
@@ -103,7 +106,7 @@ describe("a snapshot", () => {
     return logOf(copy, 0);
   }
 
-  test("knows a timer by its event, not by how the payload looks", () => {
+  test("identifies a timer by its event, not by the shape of its payload", () => {
     const looksLikeATimer = { kind: "message", name: "t", live: true, waits: false, atNanos: 0, ticket: 7 };
     const log = goOn(() => {
       const simulation = simulate({ link: link(10) });
@@ -119,8 +122,8 @@ describe("a snapshot", () => {
     expect(log[1]![1]).toBe(JSON.stringify(looksLikeATimer));
   });
 
-  test("does not mistake the timer of another queue for one of its own", () => {
-    // At 20, timer x waits for its thread. Its event had the number that the event of y is given in the copy's queue.
+  test("does not confuse event numbers of the original queue with those of the copy", () => {
+    // At 20, timer x waits for its thread. Its event had the number that y's event gets in the copy's queue.
     const log = goOn(() => {
       const simulation = simulate({ link: link(5) });
       const worker = add(

@@ -1,6 +1,6 @@
 /**
- * Toy systems that use everything the kernel has, in ways drawn from a seed: for the properties that must hold whatever
- * machines do (both modes give the same run, a restored run goes on as the original).
+ * Random toy systems that use every feature of the kernel. They test properties that must hold for any
+ * machine: both modes give the same run, and a restored run continues like the original.
  */
 
 import fc from "fast-check";
@@ -37,9 +37,9 @@ interface ToyState {
   readonly config: ToyConfig;
   seen: number;
   latest: unknown;
-  /** Messages by sender: a Map of objects that change. */
+  /** Messages by sender. This exercises a Map of mutable objects. */
   tally: Map<Address, { count: number; trails: (readonly number[])[] }>;
-  /** What expired, a list that grows. */
+  /** The timers that have expired. This exercises a growing list. */
   expired: List<{ readonly timer: TimerName; readonly atNanos: number }>;
   open: number[];
   nextRun: number;
@@ -54,7 +54,7 @@ interface ToyArgs {
 type ToyRequest = { readonly to: number };
 type ToyAnswer = { readonly sum: number } | { readonly again: ToyArgs };
 
-/** Asks three times, in the last round for the sum; else it begins anew with a round less. */
+/** Makes three requests. Returns the sum in the last round, and otherwise restarts with one round fewer. */
 const asking: Program<ToyArgs, ToyRequest, number, ToyAnswer> = function* ({ rounds }) {
   let sum = 0;
   for (let i = 0; i < 3; i++) sum += yield { to: (sum + i) % 7 };
@@ -96,7 +96,7 @@ const toy: Machine<ToyConfig, ToyState, ToyMessage> = {
         }
         act(state, out);
         const { hops, trail } = message;
-        // Part of it is part of the message received, or of the state.
+        // This value shares parts with the received message or with the state.
         const next = out.choose(2) === 0 ? [...trail.slice(-3), out.self] : (known?.trails[0] ?? trail);
         out.send(out.choose(state.config.peers), { kind: "token", hops: hops + 1, trail: next });
         return;
@@ -151,7 +151,7 @@ function act(state: ToyState, out: Effects<ToyMessage>): void {
     case 6: {
       const operation = state.open.shift();
       const outcome = (["ok", "ok", "ok", "failed", "unknown"] as const)[out.choose(5)]!;
-      // A copy: what is handed out must not change any more, and this entry will.
+      // Copy the entry, because it will change and a value that leaves the step must not.
       if (operation !== undefined) out.complete(operation, outcome, { ...state.tally.get(out.self) });
       return;
     }
@@ -252,7 +252,7 @@ export const toySystems: fc.Arbitrary<ToySystem> = fc.record({
   shuffleTies: fc.boolean(),
 });
 
-/** What happened in a toy's run that the simulation does not hold. */
+/** The events of a toy's run that the simulation itself does not record. */
 const periodsOf = new WeakMap<Simulation, readonly FaultPeriod[]>();
 
 const LATENCY: Distribution = { kind: "exponential", mean: 800, floor: 100 };
@@ -265,8 +265,8 @@ const LINKS: readonly LinkProfile[] = [
 ];
 
 /**
- * Builds a toy system; everything that happens to it from outside is scheduled. `quiet`: every third process does nothing before it is sent
- * something, and when it starts.
+ * Builds a toy system and schedules all its external events. With `quiet`, every third process does nothing
+ * when it starts and stays idle until its first message.
  */
 export function build(
   system: ToySystem,
@@ -311,7 +311,7 @@ export function build(
     pool: (_message, timer) => (timer === "synced" ? 1 : 0),
   });
   for (const [i, { kind, threads, jitter, wakes, idles }] of system.processes.entries()) {
-    // Every other process shares a host; the others have one each, without a disk.
+    // Every second process shares a host. The others each have their own host, without a disk.
     const host = i % 2 === 0 ? shared : undefined;
     simulation.addProcess({
       name: `toy-${i}`,
@@ -365,7 +365,7 @@ export function build(
   return simulation;
 }
 
-/** All there is to know of a run, to compare it with another. */
+/** Returns everything observable about a run, for comparison with another run. */
 export function everythingOf(simulation: Simulation) {
   const { recorder } = simulation;
   return {

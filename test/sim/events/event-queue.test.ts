@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { EventQueue } from "../../../sim/events/event-queue.ts";
 import { FOREVER } from "../../../sim/units.ts";
 
-/** A small generator of its own, so that the tests repeat exactly. */
+/** A small seeded generator, so that the tests are repeatable. */
 function uniformFrom(seed: number): () => number {
   let state = (seed ^ 0x9e3779b9) | 1;
   return () => {
@@ -19,7 +19,7 @@ interface Pending {
   readonly order: number;
 }
 
-/** What the queue must do, in the plainest way: a binary heap by time, then by order of insertion. */
+/** The reference model: a binary heap ordered by time, then by insertion order. */
 class Reference {
   private readonly heap: Pending[] = [];
 
@@ -56,7 +56,7 @@ function earlier(a: Pending, b: Pending): boolean {
   return a.time < b.time || (a.time === b.time && a.order < b.order);
 }
 
-/** Draws a delay; `pushes` counts the calls. */
+/** Samples a delay. `pushes` counts the calls. */
 type Law = (uniform: () => number, pushes: number) => number;
 
 const exponential: Law = (uniform) => -Math.log(1 - uniform());
@@ -83,7 +83,10 @@ const laws: Record<string, Law> = {
 
 const sizes = [1, 2, 17, 32, 33, 65, 130, 1_000, 6_000];
 
-/** Holds `size` events pending for a while, growing and draining in between, and compares every pop. */
+/**
+ * Keeps about `size` events pending, with phases of growth and draining, and compares every pop with the
+ * reference model.
+ */
 function compareUnder(law: Law, size: number, start: number): void {
   const uniform = uniformFrom(size);
   const queue = new EventQueue();
@@ -93,7 +96,7 @@ function compareUnder(law: Law, size: number, start: number): void {
   const push = () => {
     const time = queue.now + law(uniform, pushes);
     const slot = queue.push(time, pushes, 0, 0, undefined);
-    // An expectation for each takes longer than the queue itself.
+    // An `expect` for each event would take longer than the queue itself.
     if (slot < 0) expect(slot).toBeGreaterThanOrEqual(0);
     reference.push({ time, order: pushes++ });
   };
@@ -122,19 +125,19 @@ function compareUnder(law: Law, size: number, start: number): void {
 
 describe("the order of events", () => {
   for (const [name, law] of Object.entries(laws)) {
-    it(`is by time, then first in, first out, under the delay law "${name}"`, () => {
+    it(`is by time, then FIFO, with the delay distribution "${name}"`, () => {
       for (const size of sizes) compareUnder(law, size, 0);
     });
   }
 
-  it("is exact for integer times close to the end of the clock", () => {
+  it("is exact for integer times close to the maximum", () => {
     const law: Law = (uniform) => Math.floor(uniform() * 4);
     for (const size of sizes) compareUnder(law, size, 2 ** 52);
     compareUnder((uniform) => Math.floor(uniform() * 2 ** 30), 5_000, 2 ** 52);
     compareUnder((uniform) => (uniform() < 0.5 ? 1 : 2 ** 51), 5_000, 2 ** 52);
   });
 
-  it("holds when times that never come are pending", () => {
+  it("holds while events at infinity are pending", () => {
     const queue = new EventQueue();
     for (let i = 0; i < 300; i++)
       queue.push(i % 3 === 0 ? Number.POSITIVE_INFINITY : i % 3 === 1 ? FOREVER : i, i, 0, 0, undefined);
@@ -186,11 +189,11 @@ describe("the order of events", () => {
         for (const { kind, amount, count } of commands) {
           for (let i = 0; i < count; i++) {
             if (kind === "push") {
-              // Some at the same time, some spread out.
+              // Some events are simultaneous, and others are spread out.
               const time = queue.now + (i % 2 === 0 ? amount : amount * (i / 8));
               const slot = queue.push(time, order, 0, 0, undefined);
               list.push({ time, order: order++, ticket: queue.ticket(slot) });
-              // Swapping with larger successors only keeps equal times first in, first out.
+              // Swapping only with strictly larger successors keeps simultaneous events in FIFO order.
               for (let j = list.length - 1; j > 0 && list[j - 1]!.time > time; j--) {
                 [list[j - 1], list[j]] = [list[j]!, list[j - 1]!];
               }
@@ -245,7 +248,7 @@ describe("pop", () => {
     expect(queue.now).toBe(20);
   });
 
-  it("leaves room before the next event when the limit held it back, however many are pending", () => {
+  it("allows a push before the next event after the limit has stopped a pop, at any queue size", () => {
     for (const size of sizes) {
       const queue = new EventQueue();
       for (let i = 0; i < size; i++) queue.push(1_000_000 + (i % 100), i, 0, 0, undefined);
@@ -292,7 +295,7 @@ describe("pop", () => {
 });
 
 describe("push", () => {
-  it("refuses a time before the last event popped, and what is no time", () => {
+  it("rejects a time before the last popped event, and an invalid time", () => {
     const queue = new EventQueue();
     queue.push(10, 0, 0, 0, undefined);
     queue.pop(10);
@@ -302,7 +305,7 @@ describe("push", () => {
 });
 
 describe("times", () => {
-  it("too close to tell apart are an error and not an endless search", () => {
+  it("that are too close to distinguish throw instead of looping forever", () => {
     const queue = new EventQueue();
     expect(() => {
       for (let i = 0; i < 100; i++) queue.push(i * Number.MIN_VALUE, i, 0, 0, undefined);
@@ -311,7 +314,7 @@ describe("times", () => {
 });
 
 describe("payloads", () => {
-  it("are let go once they were popped or cancelled", () => {
+  it("are released once their event is popped or cancelled", () => {
     const queue = new EventQueue();
     const tickets: number[] = [];
     for (let i = 0; i < 500; i++) {
@@ -324,7 +327,7 @@ describe("payloads", () => {
     expect(queue.payloads.filter((payload) => payload !== undefined)).toEqual([]);
   });
 
-  it("of an earlier event do not show up in one without", () => {
+  it("of an earlier event do not leak into an event without one", () => {
     const queue = new EventQueue();
     queue.push(1, 0, 0, 0, "old");
     queue.pop(FOREVER);
@@ -334,7 +337,7 @@ describe("payloads", () => {
 });
 
 describe("cancel", () => {
-  it("is false for an event that has fired, even when its slot is in use again", () => {
+  it("returns false for an event that has fired, even if its slot has been reused", () => {
     const queue = new EventQueue();
     const ticket = queue.ticket(queue.push(1, 0, 0, 0, undefined));
     queue.pop(FOREVER);
@@ -347,7 +350,7 @@ describe("cancel", () => {
     expect(queue.pop(FOREVER)).toBe(-1);
   });
 
-  it("is false for what never was a ticket and for tickets from before a reset", () => {
+  it("returns false for an invalid ticket and for tickets from before a reset", () => {
     const queue = new EventQueue();
     expect(queue.cancel(0)).toBe(false);
     expect(queue.cancel(-1)).toBe(false);
@@ -359,7 +362,7 @@ describe("cancel", () => {
     expect(queue.size).toBe(1);
   });
 
-  it("gives the slots of cancelled events back, so that timers reset for ever need no more room", () => {
+  it("frees the slots of cancelled events, so that resetting timers does not grow the queue", () => {
     const queue = new EventQueue();
     for (let i = 0; i < 100; i++) queue.push(1e9 + i, i, 0, 0, undefined);
     for (let i = 0; i < 100_000; i++) {
@@ -370,7 +373,7 @@ describe("cancel", () => {
     expect(drain(queue).length).toBe(100);
   });
 
-  it("does not move the clock to events that were cancelled", () => {
+  it("does not advance the clock to cancelled events", () => {
     const queue = new EventQueue();
     const tickets = Array.from({ length: 200 }, () => queue.ticket(queue.push(50, 0, 0, 0, undefined)));
     queue.push(90, 1, 0, 0, undefined);
@@ -384,7 +387,7 @@ describe("cancel", () => {
   });
 
   for (const [name, law] of Object.entries(laws)) {
-    it(`never lets a cancelled event out nor loses another, under the delay law "${name}"`, () => {
+    it(`never pops a cancelled event or loses another, with the delay distribution "${name}"`, () => {
       for (const [size, share] of [
         [50, 0.5],
         [400, 0.2],
@@ -395,7 +398,10 @@ describe("cancel", () => {
   }
 });
 
-/** Every event is followed by a ticket; after each pop an arbitrary pending one is cancelled with probability `share`. */
+/**
+ * Keeps a ticket for every event. After each pop, cancels an arbitrary pending event with probability
+ * `share`.
+ */
 function cancelUnder(law: Law, size: number, share: number): void {
   const uniform = uniformFrom(size + 7);
   const queue = new EventQueue();
@@ -430,8 +436,8 @@ function cancelUnder(law: Law, size: number, share: number): void {
   expect(tickets.size).toBe(0);
 }
 
-describe("a copy by forEachInOrder", () => {
-  it("holds as many events as there are", () => {
+describe("a copy made with forEachInOrder", () => {
+  it("has as many events as the original", () => {
     const queue = new EventQueue();
     for (let i = 0; i < 300_000; i++) queue.push(1 + (i % 2), i, 0, 0, undefined);
     let visited = 0;
@@ -444,7 +450,7 @@ describe("a copy by forEachInOrder", () => {
   });
 
   for (const [name, law] of Object.entries(laws)) {
-    it(`goes on exactly like the original, under the delay law "${name}"`, () => {
+    it(`continues exactly like the original, with the delay distribution "${name}"`, () => {
       for (const size of [3, 64, 500, 2_000]) {
         const uniform = uniformFrom(size + 99);
         const original = new EventQueue();
@@ -462,7 +468,7 @@ describe("a copy by forEachInOrder", () => {
           copy.push(original.times[slot]!, original.targets[slot]!, 0, 0, undefined);
         });
         expect(copy.size).toBe(original.size);
-        // Both get the same later events, among them some at the current time.
+        // Both queues get the same further events, some of them at the current time.
         for (let i = 0; i < size; i++) {
           const time = original.now + (i % 4 === 0 ? 0 : law(uniform, pushes));
           for (const queue of [original, copy]) queue.push(time, pushes, 0, 0, undefined);

@@ -9,8 +9,8 @@ import { MILLISECOND } from "../../../sim/units.ts";
 import { costs, link } from "../kit.ts";
 import { build, everythingOf, TOY_NANOS, toySystems } from "../toy.ts";
 
-describe("the events that come next", () => {
-  test("are those that a queue lists, where it lists fewer than asked for", () => {
+describe("the upcoming events that a queue lists", () => {
+  test("are the ones that it pops next", () => {
     let listed = 0;
     fc.assert(
       fc.property(
@@ -32,20 +32,20 @@ describe("the events that come next", () => {
     expect(listed).toBeGreaterThan(1_000);
   });
 
-  test("are no more than asked for", () => {
+  test("are no more than requested", () => {
     const queue = new EventQueue();
     for (let i = 0; i < 1_000; i++) queue.push(7 * i, 0, 0, 0, undefined);
     queue.pop(Number.POSITIVE_INFINITY);
     expect(queue.upcoming(new Int32Array(8))).toBe(8);
   });
 
-  test("are none where none is pending", () => {
+  test("are empty if no event is pending", () => {
     expect(new EventQueue().upcoming(new Int32Array(8))).toBe(0);
   });
 });
 
-describe("looking ahead", () => {
-  test("changes nothing, at whatever moment and whatever is pending", () => {
+describe("prefetching", () => {
+  test("does not change the queue, at any time and with any pending events", () => {
     fc.assert(
       fc.property(toySystems, fc.nat(TOY_NANOS), (system, cut) => {
         const simulation = build(system, "fast");
@@ -63,7 +63,7 @@ describe("looking ahead", () => {
     );
   });
 
-  test("does not change what a large simulation does from what its parts do in small ones", () => {
+  test("gives each part of a large simulation the behaviour that it has in a small one", () => {
     const rings = Math.ceil(PROCESSES_MIN / RING);
     const large = simulateRings(Array.from({ length: rings }, (_, i) => i));
     for (const ring of [0, 1, rings - 1]) {
@@ -82,7 +82,7 @@ interface Visits {
   lastNanos: number;
 }
 
-/** Passes a token on to the next of its ring, after a while of its own choice. */
+/** Passes a token to the next process of its ring after a random delay. */
 const node: Machine<{ next: number; begins: boolean }, Visits & { next: number }, { kind: "token" }> = {
   start({ next, begins }, out) {
     if (begins) out.setTimer("pass", 1_000);
@@ -98,7 +98,10 @@ const node: Machine<{ next: number; begins: boolean }, Visits & { next: number }
   },
 };
 
-/** Rings of processes on hosts; a ring's names, and so its random streams, do not depend on which others there are. */
+/**
+ * Builds rings of processes on hosts. A ring's names, and therefore its random streams, do not depend on the
+ * other rings.
+ */
 function simulateRings(rings: readonly number[]): Simulation {
   const simulation = new Simulation({ seed: 1, mode: "fast", routing: () => LINK });
   rings.forEach((ring, place) => {

@@ -28,11 +28,11 @@ function orderOf(seed: number, shuffleTies: boolean): string[] {
 describe("simultaneous events", () => {
   const scheduled = Array.from({ length: 30 }, (_, i) => `${Math.floor(i / 3)} ${i % 3}`);
 
-  test("are executed as they were scheduled", () => {
+  test("run in the order in which they were scheduled", () => {
     expect(orderOf(1, false)).toEqual(scheduled);
   });
 
-  test("may be shuffled, by the seed; what one process sends to another keeps its order", () => {
+  test("can be shuffled by the seed, but messages between two processes keep their order", () => {
     const orders = [1, 2, 3].map((seed) => orderOf(seed, true));
     expect(new Set(orders.map(String)).size).toBe(3);
     for (const order of orders) {
@@ -45,7 +45,7 @@ describe("simultaneous events", () => {
     expect(orderOf(1, true)).toEqual(orders[0]);
   });
 
-  test("come in every order", () => {
+  test("occur in every order when shuffled", () => {
     const orders = new Set<string>();
     for (let seed = 0; seed < 100; seed++) {
       const simulation = simulate({ seed, shuffleTies: true });
@@ -61,7 +61,7 @@ describe("simultaneous events", () => {
     expect(orders.size).toBe(6);
   });
 
-  test("respect that one of them cancels another, or sets it again", () => {
+  test("can cancel or reset each other", () => {
     for (let seed = 0; seed < 50; seed++) {
       const simulation = simulate({ seed, shuffleTies: true });
       const only = add(
@@ -86,7 +86,7 @@ describe("simultaneous events", () => {
     }
   });
 
-  test("take in what they cause at the same moment, and count as many", () => {
+  test("include the events that they cause at the same moment, and shuffling does not change the counts", () => {
     const [shuffled, scheduled] = [true, false].map((shuffleTies) => {
       const simulation = simulate({ shuffleTies });
       const chain = logging({
@@ -103,7 +103,7 @@ describe("simultaneous events", () => {
     expect(shuffled![0]).toBe(21);
   });
 
-  test("go on in the order that an uninterrupted run has", () => {
+  test("keep the order of an uninterrupted run when a snapshot is restored", () => {
     const whole = crowd(7, true);
     whole.simulation.start();
     whole.simulation.run(100);

@@ -4,7 +4,7 @@ import { add, costs, kindsOf, logging, logOf, type Note, note, simulate } from "
 
 type Out = Effects<Note>;
 
-/** One process that does this at the start, and that at each timer; returns what happened to it. */
+/** Runs one process with the given start and timer handlers, and returns its log. */
 function run(start: (out: Out) => void, timeout: (timer: TimerName, out: Out) => void = () => {}) {
   const simulation = simulate();
   const only = add(simulation, "only", logging({ start, timeout }));
@@ -18,7 +18,7 @@ describe("a timer", () => {
     expect(run((out) => out.setTimer("t", 10))).toEqual([[10, "timer t"]]);
   });
 
-  test("set again expires at the new time only, earlier or later", () => {
+  test("that is reset expires only at the new time, whether earlier or later", () => {
     expect(
       run((out) => {
         out.setTimer("later", 10);
@@ -32,7 +32,7 @@ describe("a timer", () => {
     ]);
   });
 
-  test("that was cancelled does not expire; cancelling what is not set does nothing", () => {
+  test("that was cancelled does not expire, and cancelling an unset timer does nothing", () => {
     expect(
       run((out) => {
         out.setTimer("t", 10);
@@ -42,7 +42,7 @@ describe("a timer", () => {
     ).toEqual([]);
   });
 
-  test("may be cancelled by one that expires at the same moment", () => {
+  test("can be cancelled by another that expires at the same moment", () => {
     const log = run(
       (out) => {
         out.setTimer("first", 10);
@@ -55,14 +55,14 @@ describe("a timer", () => {
     expect(log).toEqual([[10, "timer first"]]);
   });
 
-  test("that are due together expire in the order they were set", () => {
+  test("expires after simultaneous timers that were set before it", () => {
     const log = run((out) => {
       for (const name of ["c", "a", "b"]) out.setTimer(name, 10);
     });
     expect(log.map(([, what]) => what)).toEqual(["timer c", "timer a", "timer b"]);
   });
 
-  test("of no delay expires after what is already due", () => {
+  test("with zero delay expires after the events that are already due", () => {
     const log = run(
       (out) => {
         out.setTimer("a", 10);
@@ -99,7 +99,7 @@ describe("a timer at a tick", () => {
     expect(run((out) => out.setTimerAtTick("tick", 100, 750))).toEqual([[750, "timer tick"]]);
   });
 
-  test("takes the place of a timer of that name, earlier or later", () => {
+  test("replaces an earlier or later timer of the same name", () => {
     expect(
       run((out) => {
         out.setTimer("was earlier", 5);
@@ -114,7 +114,10 @@ describe("a timer at a tick", () => {
   });
 });
 
-/** A busy process: a note `busy` keeps its only thread for 100; then `script` runs in the step of that note. */
+/**
+ * Builds a busy process. The note `busy` occupies its only thread for 100 ns, and `script` runs in that
+ * note's step.
+ */
 function busy(
   script: (out: Out) => void,
   timeout: (timer: TimerName, out: Out) => void,
@@ -134,7 +137,7 @@ function busy(
     logging({
       start: (out) => {
         out.send(worker, note("busy"));
-        // Queued ahead of whatever expires while the thread is busy.
+        // This is queued ahead of any timer that expires while the thread is busy.
         out.send(worker, note("script"));
       },
     }),
@@ -145,7 +148,7 @@ function busy(
 }
 
 describe("a timer that expires while its thread is busy", () => {
-  test("runs when the thread is free, behind what came before", () => {
+  test("runs when the thread is free, after earlier inputs", () => {
     const simulation = busy(
       () => {},
       () => {},
@@ -165,13 +168,13 @@ describe("a timer that expires while its thread is busy", () => {
       (out) => out.setTimer("t", 20),
     );
     expect(kindsOf(simulation, 0)).toEqual(["busy", "script"]);
-    // It waited, and left the queue without being served.
+    // The timer waited, and left the queue without being served.
     const [row] = simulation.stations();
     expect(row!.counts.jobs).toBe(2);
     expect(row!.counts.waitNanos).toBe(row!.counts.queueAreaNanos);
   });
 
-  test("can still be set again, and then expires once", () => {
+  test("can still be reset, and then expires once", () => {
     const simulation = busy(
       (out) => out.setTimer("t", 50),
       () => {},
@@ -184,10 +187,10 @@ describe("a timer that expires while its thread is busy", () => {
     ]);
   });
 
-  test("stands for the ticks that pass meanwhile", () => {
+  test("fires once for all ticks that pass in the meantime", () => {
     const tick = (out: Out) => out.setTimerAtTick("t", 30, 0);
     const simulation = busy(tick, (_, out) => out.now < 200 && tick(out), tick);
-    // Ticks at 30, 60 and 90 are one; the step that arms it while it waits changes nothing.
+    // The ticks at 30, 60 and 90 are coalesced. Setting the timer again while it waits has no effect.
     expect(logOf(simulation, 0)).toEqual([
       [0, "busy"],
       [100, "script"],
@@ -200,7 +203,7 @@ describe("a timer that expires while its thread is busy", () => {
   });
 });
 
-describe("a timer whose thread is free but waits for a core", () => {
+describe("a timer that has its thread but waits for a core", () => {
   function crowded(script: (out: Out) => void) {
     const simulation = simulate();
     const host = simulation.addHost({ name: "host", cores: 1 });
@@ -232,7 +235,7 @@ describe("a timer whose thread is free but waits for a core", () => {
     return { simulation, worker };
   }
 
-  test("runs when it gets one", () => {
+  test("runs when it gets a core", () => {
     const { simulation, worker } = crowded(() => {});
     expect(logOf(simulation, worker)).toEqual([
       [100, "script"],
@@ -240,7 +243,7 @@ describe("a timer whose thread is free but waits for a core", () => {
     ]);
   });
 
-  test("can still be cancelled, or set again", () => {
+  test("can still be cancelled or reset", () => {
     const cancelled = crowded((out) => out.cancelTimer("t"));
     expect(kindsOf(cancelled.simulation, cancelled.worker)).toEqual(["script"]);
     const again = crowded((out) => out.setTimer("t", 10));
@@ -251,7 +254,7 @@ describe("a timer whose thread is free but waits for a core", () => {
   });
 });
 
-describe("of several calls about one timer in one step, the last holds", () => {
+describe("if a step sets or cancels a timer several times, the last call wins", () => {
   const DISK = {
     readLatency: { kind: "constant", value: 0 },
     syncLatency: { kind: "constant", value: 77 },

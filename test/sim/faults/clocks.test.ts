@@ -11,7 +11,7 @@ const clock = (wrong: { offsetNanos?: number; driftPpm?: number }): Fault => ({
   ...wrong,
 });
 
-/** What the victim's clock shows at some moments. */
+/** Returns the readings of the victim's clock at the given moments. */
 function readings(moments: readonly number[], faults: Parameters<typeof suffer>[1]) {
   const simulation = simulate();
   const shown: number[] = [];
@@ -29,8 +29,8 @@ function readings(moments: readonly number[], faults: Parameters<typeof suffer>[
   return shown;
 }
 
-describe("a wrong clock", () => {
-  test("stands off the true time, runs faster or slower, and is set right at the end", () => {
+describe("a skewed clock", () => {
+  test("has an offset and a drift, and is corrected when the fault ends", () => {
     expect(readings([10, 50, 150], [timed(20, 100, clock({ offsetNanos: 1_000 }))])).toEqual([
       10, 1_050, 150,
     ]);
@@ -42,7 +42,7 @@ describe("a wrong clock", () => {
     ]);
   });
 
-  test("adds up what several faults do to it", () => {
+  test("sums the effects of several faults", () => {
     const faults = [
       timed(1_000, 5_000, clock({ driftPpm: 100_000, offsetNanos: 7 })),
       timed(2_000, 2_000, clock({ driftPpm: -50_000 })),
@@ -50,7 +50,7 @@ describe("a wrong clock", () => {
     expect(readings([3_000, 5_000], faults)).toEqual([3_000 + 200 + 7 - 50, 5_000 + 400 + 7]);
   });
 
-  test("that is fast shortens the timers that are set by it, and those only", () => {
+  test("that is fast shortens only the timers that are set during the fault", () => {
     const simulation = simulate();
     const fired: [unknown, number][] = [];
     const victim = add(
@@ -73,7 +73,7 @@ describe("a wrong clock", () => {
     ]);
   });
 
-  test("takes time to go on, however fast it is: who waits for the rest of a time does not wait for ever", () => {
+  test("never shortens a timer to zero, so a loop that waits for a deadline terminates", () => {
     const simulation = simulate({ eventsMax: 100 });
     let done = 0;
     add(
@@ -91,7 +91,7 @@ describe("a wrong clock", () => {
     expect(done).toBeGreaterThanOrEqual(5_003);
   });
 
-  test("moves ticks, none of which is missed or comes twice", () => {
+  test("shifts ticks without skipping or repeating any", () => {
     fc.assert(
       fc.property(fc.integer({ min: -900_000, max: 900_000 }), fc.nat(1_000), (driftPpm, offsetNanos) => {
         const simulation = simulate();
@@ -115,7 +115,7 @@ describe("a wrong clock", () => {
     );
   });
 
-  test("does not change when operations are recorded, nor how late they were", () => {
+  test("does not change the recorded times of operations, or how late they were", () => {
     const simulation = simulate({ history: true });
     const victim = add(
       simulation,
@@ -136,7 +136,7 @@ describe("a wrong clock", () => {
   });
 });
 
-test("the moment at which a clock shows a reading is the first one that shows it", () => {
+test("converts a reading to the earliest true time at which it shows that reading", () => {
   const faults = fc.array(
     fc.record({
       offsetNanos: fc.integer({ min: -1e9, max: 1e9 }),

@@ -16,8 +16,8 @@ const CRASH = { kind: "crash", of: {}, wholeHost: true } as const;
 const KEYS = 400;
 
 /**
- * Writes all keys at 500, while the rule is in force from 100 to 1,000, and syncs if it is told to; later the host may lose
- * power. Returns what the writes said, and what is read at 5,000.
+ * Writes all keys at 500, while the rule is active from 100 to 1,000. Optionally syncs, and optionally cuts
+ * the host's power later. Returns the results of the writes and the values read at 5,000.
  */
 function written(
   rule: DiskRule,
@@ -66,8 +66,8 @@ function written(
 const about = (share: number) => (count: number) =>
   Math.abs(count - share * KEYS) < 4 * Math.sqrt(share * (1 - share) * KEYS) + 1e-9;
 
-describe("a disk under no fault", () => {
-  test("keeps what was written, and after a loss of power what was synced", () => {
+describe("a disk without faults", () => {
+  test("keeps all writes, and the synced ones after a power loss", () => {
     expect(written({})).toMatchObject({ accepted: KEYS, whole: KEYS });
     expect(written({}, { crash: true }).whole).toBe(0);
     expect(written({}, { crash: true, sync: true }).whole).toBe(KEYS);
@@ -75,19 +75,19 @@ describe("a disk under no fault", () => {
 });
 
 describe("a disk", () => {
-  test("that is full says so and keeps what it had", () => {
+  test("that is full rejects writes and keeps the old values", () => {
     const { accepted, read } = written({ full: true }, { before: true });
     expect(accepted).toBe(0);
     expect(read[7]).toBe("before 7");
   });
 
-  test("with write errors refuses a share of the writes, and keeps the others", () => {
+  test("with write errors rejects a fraction of the writes and keeps the others", () => {
     const { accepted, whole } = written({ writeErrorShare: 0.3 });
     expect(accepted).toSatisfy(about(0.7));
     expect(whole).toBe(accepted);
   });
 
-  test("may lose at the next loss of power what it said was synced, and nothing as long as there is none", () => {
+  test("can lose synced writes, but only at the next power loss", () => {
     expect(written({ unsyncedLossShare: 0.3 }, { sync: true }).whole).toBe(KEYS);
     const { accepted, whole, read } = written(
       { unsyncedLossShare: 0.3 },
@@ -95,11 +95,11 @@ describe("a disk", () => {
     );
     expect(accepted).toBe(KEYS);
     expect(whole).toSatisfy(about(0.7));
-    // What was synced before comes back.
+    // The value that was synced before the fault reappears.
     for (const [key, value] of read.entries()) expect(value).toBeOneOf([`key ${key}`, `before ${key}`]);
   });
 
-  test("may lose several writes to one key, one on top of the other, and then has what was there before all of them", () => {
+  test("can lose several successive writes to one key, and then has the value from before the first", () => {
     const simulation = simulate();
     const host = simulation.addHost({ name: "host", cores: 1, disk: profile });
     const found: unknown[] = [];
@@ -121,20 +121,20 @@ describe("a disk", () => {
     expect(found).toEqual([undefined, "at 0"]);
   });
 
-  test("may tear at a loss of power writes that were not synced, never one that was", () => {
+  test("can tear unsynced writes at a power loss, but never synced ones", () => {
     const { whole, damaged, read } = written({ tornShare: 0.3 }, { crash: true, until: 4_000 });
     expect(whole).toBe(0);
     expect(damaged("torn")).toSatisfy(about(0.3));
     expect(read.filter((value) => value === undefined)).toHaveLength(KEYS - damaged("torn"));
     expect(written({ tornShare: 1 }, { crash: true, sync: true, until: 4_000 }).whole).toBe(KEYS);
-    // Tearing happens at the crash: a fault that is over then does nothing.
+    // Writes tear at the crash, so a fault that has ended by then has no effect.
     expect(written({ tornShare: 1 }, { crash: true }).damaged("torn")).toBe(0);
   });
 
-  test("may put a share of the writes in the place of other keys", () => {
+  test("can misdirect a fraction of the writes to other keys", () => {
     const { accepted, read, whole } = written({ misdirectedShare: 0.1 }, { before: true });
     expect(accepted).toBe(KEYS);
-    // A key is wrong if its own write went elsewhere or another's landed on it later.
+    // A key has a wrong value if its own write was misdirected, or another write overwrote it later.
     expect(whole).toBeLessThan(KEYS * 0.95);
     expect(whole).toBeGreaterThan(KEYS * 0.75);
     const elsewhere = read.filter((value, key) => value !== `key ${key}` && value !== `before ${key}`);
@@ -142,14 +142,14 @@ describe("a disk", () => {
     expect(elsewhere.length).toBeGreaterThan(KEYS * 0.02);
   });
 
-  test("may alter a share of the writes, which read as corrupt, also later", () => {
+  test("can permanently corrupt a fraction of the writes", () => {
     const { whole, damaged, accepted } = written({ corruptShare: 0.3 });
     expect(accepted).toBe(KEYS);
     expect(damaged("corrupt")).toSatisfy(about(0.3));
     expect(whole).toBe(KEYS - damaged("corrupt"));
   });
 
-  test("may fail to read what is not in memory, for as long as the fault lasts", () => {
+  test("can fail to read values that are not in memory while the fault lasts", () => {
     const failing = { readErrorShare: 0.3 };
     expect(written(failing, { until: 9_000 }).whole).toBe(KEYS);
     const { whole, damaged } = written(failing, { until: 9_000, sync: true });
@@ -159,7 +159,9 @@ describe("a disk", () => {
   });
 });
 
-/** Syncs 100 bytes at 0 and at 2,000 and reads 100 at 0 and 2,000: when each is done, under faults. */
+/**
+ * Syncs and reads 100 bytes at 0 and at 2,000, under the given faults. Returns when each operation completes.
+ */
 function times(rules: readonly [from: number, length: number, DiskRule][], heal = FOREVER) {
   const simulation = simulate();
   const host = simulation.addHost({ name: "host", cores: 4, disk: profile });
@@ -193,12 +195,12 @@ function times(rules: readonly [from: number, length: number, DiskRule][], heal 
   return { syncs: timesOf("synced"), reads: timesOf("read") };
 }
 
-describe("the time a disk takes", () => {
-  test("is its profile's when nothing is wrong", () => {
+describe("the duration of a disk operation", () => {
+  test("follows the disk's profile without faults", () => {
     expect(times([])).toEqual({ syncs: [1_100, 3_100], reads: [600, 2_600] });
   });
 
-  test("is multiplied by all that make it slow: latencies and transfers", () => {
+  test("is multiplied by every slowdown, for both latency and transfer", () => {
     expect(times([[1_500, 9_000, { slowdown: 3 }]])).toEqual({ syncs: [1_100, 5_300], reads: [600, 3_800] });
     const twice = times([
       [1_500, 9_000, { slowdown: 3 }],
@@ -207,12 +209,13 @@ describe("the time a disk takes", () => {
     expect(twice).toEqual({ syncs: [1_100, 8_600], reads: [600, 5_600] });
   });
 
-  test("is to the end of a stall and beyond, for syncs and reads", () => {
-    // The first sync is under way for another 600; the second and the read find the disk stalled. A read begun is a step begun.
+  test("includes a stall, for syncs and reads", () => {
+    // The first sync is in progress and takes 600 longer. The second sync and read find the disk stalled. The
+    // first read is unaffected, because its step has begun.
     expect(times([[500, 4_500, { stalled: true }]])).toEqual({ syncs: [5_600, 6_700], reads: [600, 5_600] });
   });
 
-  test("is to the end of the second stall if two overlap", () => {
+  test("includes the second stall if two overlap", () => {
     const overlapping = times([
       [500, 2_000, { stalled: true }],
       [1_000, 4_000, { stalled: true }],
@@ -220,19 +223,19 @@ describe("the time a disk takes", () => {
     expect(overlapping.syncs).toEqual([5_600, 6_700]);
   });
 
-  test("is to the moment at which everything is healed", () => {
+  test("includes a stall until the plan heals", () => {
     expect(times([[500, FOREVER, { stalled: true }]], 5_000).syncs).toEqual([5_600, 6_700]);
   });
 
-  test("is over for a sync that is done when the stall begins", () => {
+  test("is unaffected by a stall that begins after the sync has completed", () => {
     expect(times([[1_100, 4_000, { stalled: true }]]).syncs).toEqual([1_100, 6_200]);
   });
 
-  test("never ends if the stall does not", () => {
+  test("is infinite if the stall never ends", () => {
     expect(times([[500, FOREVER, { stalled: true }]])).toEqual({ syncs: [], reads: [600] });
   });
 
-  test("includes what it writes back by itself", () => {
+  test("includes a stall for background write-back too", () => {
     const survivors = [0, 1].map((stalled) => {
       const simulation = simulate();
       const host = simulation.addHost({ name: "host", cores: 1, disk: profile });

@@ -20,11 +20,11 @@ function group(seed = 1) {
 
 const pause = (of: Fault["of"]): Fault => ({ kind: "pause", of });
 
-describe("whom a fault strikes", () => {
+describe("the targets of a fault", () => {
   const struck = (of: Fault["of"], options = {}) =>
     suffer(group(), [timed(10, 10, pause(of))], RUN, options).periods[0]?.struck;
 
-  test("is everyone, unless something narrows it", () => {
+  test("are all processes, unless the selector narrows them", () => {
     expect(struck({})).toEqual(NAMES);
     expect(struck({ names: ["e", "b"] })).toEqual(["b", "e"]);
     expect(struck({ role: "late" })).toEqual(["d", "e", "f"]);
@@ -32,7 +32,7 @@ describe("whom a fault strikes", () => {
     expect(struck({}, { mayStrike: (address: number) => address > 3 })).toEqual(["e", "f"]);
   });
 
-  test("may be some of them, drawn anew each time", () => {
+  test("can be a random subset, sampled again for each occurrence", () => {
     const draws = new Set<string>();
     for (let seed = 0; seed < 200; seed++) {
       const { periods } = suffer(group(seed), [timed(10, 10, pause({ count: 2 }))], RUN);
@@ -43,7 +43,7 @@ describe("whom a fault strikes", () => {
     expect(struck({ role: "early", count: 9 })).toEqual(["a", "b", "c"]);
   });
 
-  test("may be who plays a part at that moment", () => {
+  test("can be the processes that play a part at that moment", () => {
     const plan = [timed(10, 10, pause({ part: "primary" })), timed(50, 10, pause({ part: "primary" }))];
     const { periods } = suffer(group(), plan, RUN, {
       resolve: (_, simulation) => [simulation.nowNanos < 30 ? 1 : 4],
@@ -51,20 +51,20 @@ describe("whom a fault strikes", () => {
     expect(periods.map((period) => period.struck)).toEqual([["b"], ["e"]]);
   });
 
-  test("may be nobody: then nothing has happened", () => {
+  test("can be empty, and then the fault does not occur", () => {
     expect(struck({ role: "none" })).toBeUndefined();
     expect(
       suffer(group(), [timed(10, 10, { kind: "disk", of: {}, rule: { full: true } })], RUN).periods,
     ).toEqual([]);
   });
 
-  test("cannot be who is not there", () => {
+  test("must exist", () => {
     expect(() => struck({ names: ["x"] })).toThrow("no process is named x");
     expect(() => struck({ part: "primary" })).toThrow("the part primary");
     expect(() => struck({}, { resolve: () => [] })).not.toThrow();
   });
 
-  test("does not narrow who is at the other end of a link", () => {
+  test("are limited by `mayStrike`, but the other end of a link is not", () => {
     const simulation = simulate();
     const clients = [0, 1].map((i) => add(simulation, `client-${i}`, logging({})));
     add(simulation, "server", sender(clients, every10(50)));
@@ -94,7 +94,7 @@ describe("a repeated fault", () => {
   const spans = (plan: FaultPlan, seed = 1) =>
     suffer(group(seed), plan, 320).periods.map(({ fromNanos, untilNanos }) => [fromNanos, untilNanos]);
 
-  test("comes again and again, for the first time after one gap", () => {
+  test("recurs, and first occurs after one interval", () => {
     expect(spans(repeated())).toEqual([
       [150, 170],
       [200, 220],
@@ -103,7 +103,7 @@ describe("a repeated fault", () => {
     ]);
   });
 
-  test("comes no more when its time is over, or everything is healed", () => {
+  test("stops at its end time, or when the plan heals", () => {
     expect(spans(repeated({ untilNanos: 250 }))).toEqual([
       [150, 170],
       [200, 220],
@@ -114,7 +114,7 @@ describe("a repeated fault", () => {
     ]);
   });
 
-  test("may overlap itself, and draws its times", () => {
+  test("can overlap itself, and samples its times", () => {
     expect(spans(repeated({ lengthNanos: constant(70), untilNanos: 250 }))).toEqual([
       [150, 220],
       [200, 270],
@@ -126,7 +126,7 @@ describe("a repeated fault", () => {
 });
 
 describe("healing", () => {
-  test("ends everything, boots who is down, and cancels what is yet to come", () => {
+  test("ends all faults, boots crashed processes and cancels future faults", () => {
     const simulation = group();
     const { periods } = suffer(
       simulation,
@@ -157,10 +157,10 @@ describe("healing", () => {
 });
 
 describe("a plan", () => {
-  test("from which a fault is removed draws for the others what it drew", () => {
+  test("keeps the random choices of the other faults when one is removed", () => {
     fc.assert(
       fc.property(faultPlans(RUN), fc.nat(), fc.nat(), (drawn, seed, which) => {
-        // Healing and the faults themselves have no bearing on when and whom others strike.
+        // Neither healing nor a fault affects the times and targets of other faults.
         const plan = numbered(drawn);
         const all = [...plan.timed, ...(plan.repeated ?? [])];
         fc.pre(all.length > 1);
@@ -186,14 +186,14 @@ describe("a plan", () => {
     );
   });
 
-  test("has a number once", () => {
+  test("rejects duplicate fault numbers", () => {
     const fault = { number: 1, atNanos: 0, fault: pause({}) };
     expect(() => installFaults(group(), { timed: [fault, fault] })).toThrow(
       "two faults of the plan have the number 1",
     );
   });
 
-  test("does not shift what the run draws otherwise", () => {
+  test("does not shift the run's other random streams", () => {
     fc.assert(
       fc.property(toySystems, faultPlans(TOY_NANOS), (system, { timed: faults }) => {
         const run = (plan: FaultPlan) => {

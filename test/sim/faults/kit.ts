@@ -1,4 +1,4 @@
-/** What the tests of faults build on: senders, plans of one fault, and what came of it. */
+/** Helpers for the tests of faults: senders, single-fault plans and their results. */
 
 import type { Fault, FaultPlan, TimedFault } from "../../../sim/faults/fault.ts";
 import { type FaultOptions, installFaults } from "../../../sim/faults/injector.ts";
@@ -6,7 +6,7 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { logging, note } from "../kit.ts";
 
-/** Sends a note to each of these at each of these times. */
+/** Sends a note to each target at each of the given times. */
 export function sender(to: readonly number[], times: readonly number[]) {
   return logging({
     start: (out) => {
@@ -22,7 +22,7 @@ export function timed(atNanos: Nanos, forNanos: Nanos | undefined, fault: Fault)
   return forNanos === undefined ? { atNanos, fault } : { atNanos, forNanos, fault };
 }
 
-/** Starts the processes, makes these faults happen and runs so long. */
+/** Installs the faults, starts the processes and runs for the given time. */
 export function suffer(
   simulation: Simulation,
   plan: readonly TimedFault[] | FaultPlan,

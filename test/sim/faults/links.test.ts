@@ -8,7 +8,7 @@ import { every10, sender, suffer, timed } from "./kit.ts";
 const silent = logging({});
 const of = (...names: string[]) => ({ names });
 
-/** Which links carry a note that is sent while the fault lasts: a row per sender. */
+/** Returns which links deliver a note that is sent during the fault, with one row per sender. */
 function cutBy(fault: Fault, names = ["a", "b", "c", "d", "e"]) {
   const simulation = simulate({ link: link(1) });
   const machine = logging({
@@ -28,32 +28,32 @@ function cutBy(fault: Fault, names = ["a", "b", "c", "d", "e"]) {
 }
 
 describe("a partition", () => {
-  test("may be symmetric: both sides are whole", () => {
+  test("can be symmetric, with each side connected internally", () => {
     const cut = cutBy({ kind: "partition", shape: "symmetric", of: of("a", "b") });
     expect(cut).toEqual(["++...", "++...", "..+++", "..+++", "..+++"]);
   });
 
-  test("may be of a few from a few: the others see everyone", () => {
+  test("can separate two groups, while other processes reach both", () => {
     const cut = cutBy({ kind: "partition", shape: "symmetric", of: of("a"), from: of("b", "e") });
     expect(cut).toEqual(["+.++.", ".++++", "+++++", "+++++", ".++++"]);
   });
 
-  test("may be one way", () => {
+  test("can be one-way", () => {
     const cut = cutBy({ kind: "partition", shape: "oneWay", of: of("a", "b") });
     expect(cut).toEqual(["++...", "++...", "+++++", "+++++", "+++++"]);
   });
 
-  test("may be a ring, in which each reaches its neighbours", () => {
+  test("can be a ring, in which each process reaches its neighbours", () => {
     const cut = cutBy({ kind: "partition", shape: "ring", of: {} });
     expect(cut).toEqual(["++..+", "+++..", ".+++.", "..+++", "+..++"]);
   });
 
-  test("may be a ring of some, who all reach the others", () => {
+  test("can be a ring of some processes, which still reach the rest", () => {
     const cut = cutBy({ kind: "partition", shape: "ring", of: of("a", "b", "c", "d") });
     expect(cut).toEqual(["++.++", "+++.+", ".++++", "+.+++", "+++++"]);
   });
 
-  test("may be partial: about half of the links, each in both directions", () => {
+  test("can be partial, cutting about half of the links in both directions", () => {
     const names = Array.from({ length: 12 }, (_, i) => `p${i}`);
     const cut = cutBy({ kind: "partition", shape: "partial", of: {} }, names);
     const gone = cut.join("").split(".").length - 1;
@@ -67,7 +67,7 @@ describe("a partition", () => {
     });
   });
 
-  test("leaves alone what was sent before, and pipes", () => {
+  test("affects neither messages that were sent earlier nor pipes", () => {
     const pipe = link(20, { local: true, pinned: true });
     const simulation = simulate({
       routing: (from, to) => (from.name === "piper" || to.name === "piper" ? pipe : link(20)),
@@ -79,7 +79,7 @@ describe("a partition", () => {
     expect(kindsOf(simulation, sink)).toEqual(["at 5", "at 6", "at 16"]);
   });
 
-  test("that overlaps another leaves it when it ends", () => {
+  test("does not lift an overlapping partition when it ends", () => {
     const simulation = simulate();
     const sink = add(simulation, "sink", silent);
     add(simulation, "source", sender([sink], every10(60)));
@@ -89,7 +89,10 @@ describe("a partition", () => {
   });
 });
 
-/** 1,000 notes, one a nanosecond; a rule lasts from 250 to 750. What arrives, as number and time. */
+/**
+ * Sends 1,000 notes, one per nanosecond, with a rule active from 250 to 750. Returns the number and arrival
+ * time of each delivered note.
+ */
 function through(
   rules: readonly LinkRule[],
   corrupt?: (message: Tagged, below: (n: number) => number) => Note,
@@ -119,8 +122,8 @@ function through(
   return { simulation, arrivals, during, outside: arrivals.filter((each) => !during.includes(each)) };
 }
 
-describe("a bad link", () => {
-  test("loses, duplicates, delays and disorders messages while it lasts", () => {
+describe("a faulty link", () => {
+  test("loses, duplicates, delays and reorders messages while the fault lasts", () => {
     expect(through([{ blocked: true }]).during).toHaveLength(0);
     expect(through([{ lossShare: 1 }]).outside.length).toBeGreaterThan(490);
     const lossy = through([{ lossShare: 0.3 }]).during.length;
@@ -137,7 +140,7 @@ describe("a bad link", () => {
     expect(numbers.some((number, i) => i > 0 && number < numbers[i - 1]!)).toBe(true);
   });
 
-  test("in both directions suffers once, also between two who are on both sides", () => {
+  test("in both directions affects a message once, even between processes that are on both sides", () => {
     const fault: Fault = {
       kind: "link",
       of: of("source", "sink"),
@@ -153,7 +156,7 @@ describe("a bad link", () => {
     expect(arrivals).toEqual([22, 32]);
   });
 
-  test("under two rules suffers from both", () => {
+  test("with two rules applies both", () => {
     const late = through([{ extraLatency: constant(77) }, { extraLatency: constant(100) }]).during;
     for (const { value, at } of late) expect(at).toBe((value as number) + 187);
     const lossy = through([{ lossShare: 0.5 }, { lossShare: 0.5 }]).during.length;
@@ -161,7 +164,7 @@ describe("a bad link", () => {
     expect(lossy).toBeLessThan(165);
   });
 
-  test("alters messages as the model says, and loses them where it says nothing", () => {
+  test("corrupts messages with the model's function, and drops those that it does not handle", () => {
     const flip = (_: Tagged, below: (n: number) => number) => note("altered", 300 + below(100));
     const { during } = through([{ corruptShare: 0.5 }], flip);
     const altered = during.filter(({ kind }) => kind === "altered");
@@ -173,10 +176,10 @@ describe("a bad link", () => {
     expect(lost.during.length).toBeLessThan(300);
   });
 
-  test("draws for each message the same, whatever other rules there are", () => {
+  test("makes the same random choices for each message, regardless of other rules", () => {
     const alone = through([{ duplicateShare: 0.3 }]).during.map(({ value }) => value);
     const twice = new Set(alone.filter((value, i) => alone.indexOf(value) !== i));
-    // The rule under test stays in the same place of the plan and so keeps its stream.
+    // The rule under test keeps its position in the plan, and therefore its random stream.
     const both = through([{ duplicateShare: 0.3 }, { lossShare: 0.5, extraLatency: constant(5) }]).during;
     const counts = new Map<unknown, number>();
     for (const { value } of both) counts.set(value, (counts.get(value) ?? 0) + 1);
@@ -185,10 +188,10 @@ describe("a bad link", () => {
   });
 });
 
-describe("a reset of connections", () => {
+describe("a connection reset", () => {
   const reset = (...names: string[]) => ({ kind: "reset", of: of(...names) }) as const;
 
-  test("loses what is under way on them, in both directions, and nothing else", () => {
+  test("loses only the messages in flight on those connections, in both directions", () => {
     const simulation = simulate({ link: link(20) });
     const names = ["a", "b", "c"];
     for (const name of names) add(simulation, name, sender([0, 1, 2], [5, 15, 25]));
@@ -206,7 +209,7 @@ describe("a reset of connections", () => {
     expect(periods.map(({ fromNanos, untilNanos }) => [fromNanos, untilNanos])).toEqual([[30, 30]]);
   });
 
-  test("opens new connections: what follows owes no order to what went before", () => {
+  test("opens new connections, so later messages can overtake earlier ones", () => {
     const simulation = simulate({ link: link(1) });
     const sink = add(simulation, "sink", silent);
     add(simulation, "source", sender([sink], [5, 20]));
@@ -215,7 +218,7 @@ describe("a reset of connections", () => {
     expect(logOf(simulation, sink)).toEqual([[21, "at 20"]]);
   });
 
-  test("leaves datagrams and pipes alone", () => {
+  test("does not affect datagrams and pipes", () => {
     for (const profile of [link(20, { connections: 0 }), link(20, { local: true })]) {
       const simulation = simulate({ link: profile });
       const sink = add(simulation, "sink", silent);
@@ -225,7 +228,7 @@ describe("a reset of connections", () => {
     }
   });
 
-  test("leaves what has arrived and waits for a thread", () => {
+  test("keeps messages that have arrived and wait for a thread", () => {
     const simulation = simulate();
     const sink = add(simulation, "sink", silent, { costs: costs({ receiveNanos: () => 100 }) });
     add(simulation, "source", sender([sink], [5, 6]));
@@ -236,7 +239,7 @@ describe("a reset of connections", () => {
   test.each([
     ["on its way to the thread that owns the connection", 15],
     ["waiting for it", 40],
-  ])("loses what is %s", (_, resetNanos) => {
+  ])("loses a message that is %s", (_, resetNanos) => {
     const simulation = simulate({ link: link(1, { pinned: true }) });
     const sink = add(simulation, "sink", silent);
     const busy = add(
@@ -259,17 +262,17 @@ describe("a reset of connections", () => {
         ],
       },
     );
-    // From 0 to 100 and from then to 200 the thread that owns the connection is busy.
+    // The thread that owns the connection is busy from 0 to 100 and from 100 to 200.
     add(simulation, "source", sender([busy], [0, 5]));
     add(simulation, "later", sender([busy], [250]));
     suffer(simulation, [timed(resetNanos, undefined, { ...reset("busy"), and: of("sink") })], 1_000);
     expect(kindsOf(simulation, sink)).toEqual([]);
     expect(simulation.lostMessages).toBe(1);
-    // The thread is not held by what came to nothing.
+    // The lost message does not occupy the thread.
     expect(logOf(simulation, busy).at(-1)).toEqual([251, "at 250"]);
   });
 
-  test("loses what was sent before and would arrive after, whenever it comes", () => {
+  test("at any time loses the messages that were sent before it and would arrive after it", () => {
     fc.assert(
       fc.property(fc.nat(100), (at) => {
         const simulation = simulate({ link: link(20) });
@@ -277,7 +280,7 @@ describe("a reset of connections", () => {
         add(simulation, "source", sender([sink], every10(100)));
         suffer(simulation, [timed(at, undefined, reset("sink"))], 1_000);
         const sent = every10(100);
-        // Sent before the reset and not there yet; what leaves or arrives in that very moment may be on either side.
+        // A message that leaves or arrives at the very moment of the reset may be either lost or delivered.
         const under = sent.filter((time) => time < at && time + 20 > at).length;
         const edge = sent.filter((time) => time === at || time + 20 === at).length;
         expect(simulation.lostMessages).toBeGreaterThanOrEqual(under);

@@ -1,4 +1,4 @@
-/** Generated fault plans: every kind of fault, aimed at the processes of a toy system, overlapping in any way. */
+/** Arbitrary fault plans for a toy system, with every kind of fault and any overlap. */
 
 import fc from "fast-check";
 import type { DiskRule, Fault, FaultPlan, LinkRule, Selector } from "../../../sim/faults/fault.ts";
@@ -6,7 +6,7 @@ import type { Distribution } from "../../../sim/random/distribution.ts";
 
 const flag = fc.boolean();
 const share = fc.constantFrom(0.1, 0.5, 1);
-/** Some of these fields. */
+/** An arbitrary subset of these fields. */
 const some = { requiredKeys: [] as [] };
 
 const selectors: fc.Arbitrary<Selector> = fc.oneof(
@@ -79,7 +79,7 @@ const faults: fc.Arbitrary<Fault> = fc.oneof(
   }),
 );
 
-/** Plans for a run of so many nanoseconds. */
+/** Arbitrary plans for a run of the given duration. */
 export function faultPlans(runNanos: number): fc.Arbitrary<FaultPlan> {
   const moments = fc.nat(runNanos);
   return fc

@@ -28,7 +28,7 @@ describe("a run with faults", () => {
     );
   });
 
-  test("goes on from a snapshot as the uninterrupted one", () => {
+  test("continues from a snapshot like the uninterrupted run", () => {
     fc.assert(
       fc.property(systems, fc.nat(TOY_NANOS), (system, cut) => {
         const whole = build(system, "fast");
@@ -81,8 +81,9 @@ describe("a run with faults", () => {
     ["a wrong clock", { kind: "clock", of: {}, driftPpm: 200_000, offsetNanos: -999 }],
   ];
 
-  // Each fault comes twice and a loss of power between: what outlasts a fault is there at some of the cuts.
-  test.each(kinds)("under %s goes on from any snapshot as the uninterrupted one", (_, fault) => {
+  // Each fault occurs twice, with a power loss in between, so that some snapshots contain damage that
+  // outlasts the fault.
+  test.each(kinds)("under %s continues from any snapshot like the uninterrupted run", (_, fault) => {
     for (const seed of [1, 2, 3]) {
       const plan = {
         timed: [
@@ -107,7 +108,7 @@ describe("a run with faults", () => {
     }
   });
 
-  test("goes on with jobs that have their thread and wait for a core until the pause is over", () => {
+  test("restores paused jobs that have their thread and wait for a core", () => {
     const make = () => {
       const simulation = simulate();
       const host = simulation.addHost({ name: "host", cores: 1 });
@@ -130,7 +131,7 @@ describe("a run with faults", () => {
     }
   });
 
-  test("cannot be restored where no faults were installed", () => {
+  test("cannot be restored into a simulation without a fault plan", () => {
     const simulation = simulate();
     suffer(simulation, [], 10);
     expect(() => restoreSimulation(simulate(), saveSimulation(simulation))).toThrow("has state for [faults]");

@@ -5,7 +5,7 @@ import { constant } from "../kit.ts";
 
 const MEBIBYTE = 1_048_576;
 
-/** 1 byte a nanosecond, so that bytes are transfer times. */
+/** Transfers 1 byte per nanosecond, so that sizes equal transfer times. */
 function disk(): Disk {
   return new Disk(
     { readLatency: constant(500), syncLatency: constant(2_000), bytesPerSecond: 1e9, writeBackNanos: 1e6 },
@@ -15,7 +15,7 @@ function disk(): Disk {
 }
 
 describe("a disk", () => {
-  test("reads what was written, at once", () => {
+  test("reads a value immediately after it was written", () => {
     const it = disk();
     it.put("a", 5_000, "x", 1, 0);
     it.put("b", 5_000, "y", 1, 0);
@@ -27,11 +27,11 @@ describe("a disk", () => {
     ]).toEqual(["x", "y", undefined, undefined]);
   });
 
-  test.each([-1, 0.5, Number.NaN])("has no key %s", (key) => {
+  test.each([-1, 0.5, Number.NaN])("rejects the key %s", (key) => {
     expect(() => disk().put("a", key, "x", 1, 0)).toThrow("non-negative integers");
   });
 
-  test("syncs what is unsynced, one sync after the other", () => {
+  test("syncs unsynced writes, one sync at a time", () => {
     const it = disk();
     it.put("a", 0, "x", 1_000, 0);
     expect(it.syncDoneNanos(0, 0)).toBe(3_000);
@@ -40,14 +40,14 @@ describe("a disk", () => {
     expect(it.syncDoneNanos(10, 10)).toBe(5_200 + 2_000);
   });
 
-  test("serves reads in parallel but for their transfers", () => {
+  test("serves reads in parallel, except for their transfers", () => {
     const it = disk();
     expect(it.readNanos(0, 0, 100)).toBe(600);
     expect(it.readNanos(0, 0, 100)).toBe(700);
     expect(it.readNanos(150, 150, 100)).toBe(50 + 100 + 500);
   });
 
-  test("is as busy as what it transfers, and never for what lies ahead", () => {
+  test("counts as busy for past transfers, but not for scheduled ones", () => {
     const it = disk();
     it.readNanos(0, 1_000, 400);
     expect([0, 1_000, 1_100, 1_400, 9_000].map((now) => it.busyNanos(now))).toEqual([0, 0, 100, 400, 400]);
@@ -62,7 +62,7 @@ describe("a disk", () => {
     expect([it.busyNanos(100), it.busyNanos(400)]).toEqual([0, 300]);
   });
 
-  test("writes back what is old, once, and does not transfer it again at a sync", () => {
+  test("writes old data back once, and does not transfer it again at a sync", () => {
     const it = disk();
     it.put("a", 0, "x", MEBIBYTE, 0);
     it.put("a", 1, "y", 300, 500_000);
@@ -71,14 +71,14 @@ describe("a disk", () => {
     expect(it.syncDoneNanos(3_000_000, 3_000_000)).toBe(3_002_000);
   });
 
-  test("does not write back what a sync has transferred", () => {
+  test("does not write back data that a sync has transferred", () => {
     const it = disk();
     it.put("a", 0, "x", 1_000, 0);
     it.syncDoneNanos(0, 0);
     expect(it.busyNanos(3_000_000)).toBe(3_000);
   });
 
-  test("forgets its work when it loses power", () => {
+  test("drops its pending work when it loses power", () => {
     const it = disk();
     it.put("a", 0, "x", 10_000, 0);
     it.syncDoneNanos(0, 0);
@@ -88,7 +88,7 @@ describe("a disk", () => {
     expect(it.syncDoneNanos(1_000_000, 1_000_000)).toBe(1_002_000);
   });
 
-  test("undoes writes to one key in reverse", () => {
+  test("undoes writes to one key in reverse order", () => {
     const it = disk();
     it.put("a", 0, "first", 1, 0);
     it.syncDoneNanos(0, 0);
@@ -98,7 +98,7 @@ describe("a disk", () => {
     expect(it.get("a", 0, 4_000_000)).toBe("first");
   });
 
-  test("goes on after a restore as if nothing had been", () => {
+  test("continues unchanged after a restore", () => {
     const it = disk();
     for (let i = 0; i < 3_000; i++) it.put("a", i, i, 100, i * 1_000);
     it.syncDoneNanos(3_000_000, 3_000_000);

@@ -24,7 +24,10 @@ const WRITE = 10;
 const WAKE = 7;
 const [SERVER, A, B] = [0, 1, 2];
 
-/** A server that passes each job on to two peers; jobs come at these times, as many as given. */
+/**
+ * Builds a server that forwards each job to two peers. The argument gives the number of jobs that arrive at
+ * each time.
+ */
 function relay(
   times: Readonly<Record<number, number>>,
   model: Partial<CostModel> = {},
@@ -59,16 +62,16 @@ function arrivals(simulation: ReturnType<typeof relay>): number[][] {
 }
 
 const STEP = TAKE_IN + 2 * COPY;
-/** The first of four jobs finds the thread idle; the others wait for it, and are one turn. */
+/** The first of four jobs finds the thread idle. The other three wait, and form one turn of the loop. */
 const FIRST_ENDS = STEP + 2 * WRITE;
 const TURN_ENDS = FIRST_ENDS + 3 * STEP;
 
 describe("an event loop", () => {
-  test("writes to one peer after the other", () => {
+  test("writes to its peers sequentially", () => {
     expect(arrivals(relay({ 0: 1 }))).toEqual([[STEP + WRITE], [STEP + 2 * WRITE]]);
   });
 
-  test("does what waits first, and then writes once to each peer", () => {
+  test("handles the waiting jobs first, and then writes once to each peer", () => {
     const simulation = relay({ 0: 4 });
     const [toA, toB] = [TURN_ENDS + WRITE, TURN_ENDS + 2 * WRITE];
     expect(arrivals(simulation)).toEqual([
@@ -88,12 +91,12 @@ describe("an event loop", () => {
     expect(used.map((each) => (each - used[0] + 8) % 8)).toEqual([0, 1, 1, 1, 2]);
   });
 
-  test("ends its turn although more jobs come", () => {
+  test("ends its turn even if more jobs arrive", () => {
     const [toA] = arrivals(relay({ 0: 4, [FIRST_ENDS + 1]: 50 }));
     expect(toA![1]).toBe(TURN_ENDS + WRITE);
   });
 
-  test("does not put its writes off for as long as a backlog lasts", () => {
+  test("does not postpone its writes for the whole of a backlog", () => {
     const simulation = relay({ 0: 3 * OUTBOX_MAX });
     const [toA] = arrivals(simulation);
     expect(toA![1]).toBe(FIRST_ENDS + (OUTBOX_MAX / 2) * STEP + WRITE);
@@ -101,14 +104,14 @@ describe("an event loop", () => {
     expect(toA).toHaveLength(3 * OUTBOX_MAX);
   });
 
-  test("sends with their step the messages that need no write, and those of pinned connections", () => {
+  test("sends a message with its step if it has no write cost or its connection is pinned", () => {
     const each = TAKE_IN + 2 * (COPY + WRITE);
     const atOnce = [1, 2, 3].map((steps) => steps * each);
     expect(arrivals(relay({ 0: 3 }, { writeNanos: () => 0 }))).toEqual([atOnce, atOnce]);
     expect(arrivals(relay({ 0: 3 }, {}, {}, { link: link(0, { pinned: true }) }))).toEqual([atOnce, atOnce]);
   });
 
-  test("loses nothing and keeps the order of a connection, whatever is paused or happens at the same moment", () => {
+  test("loses no message and keeps each connection's order, under any pauses and simultaneous events", () => {
     const jobs = fc.uniqueArray(fc.nat(600), { minLength: 1, maxLength: 6 });
     fc.assert(
       fc.property(jobs, fc.nat(800), fc.nat(400), fc.boolean(), (times, from, length, shuffleTies) => {
@@ -125,7 +128,7 @@ describe("an event loop", () => {
     );
   });
 
-  test("loses with a crash what it has not written", () => {
+  test("loses its unwritten messages in a crash", () => {
     const simulation = relay({ 0: 4, 1000: 1 });
     simulation.start();
     simulation.run(FIRST_ENDS + 2 * STEP - 1);
@@ -135,7 +138,7 @@ describe("an event loop", () => {
     expect(kindsOf(simulation, A)).toEqual(["job 0.0", "job 1000.0"]);
   });
 
-  test("goes on from a snapshot with what it has not written", () => {
+  test("keeps its unwritten messages in a snapshot", () => {
     const [one, other] = [relay({ 0: 4 }), relay({ 0: 4 })];
     one.start();
     one.run(FIRST_ENDS + 2 * STEP - 1);
@@ -145,7 +148,7 @@ describe("an event loop", () => {
     expect(other.digest.toString()).toBe(one.digest.toString());
   });
 
-  test("shows a tracer how long a message waited for its write, and which step had sent it", () => {
+  test("records in a trace how long a message waited for its write, and which step sent it", () => {
     const simulation = relay({ 0: 4 });
     const tracer = simulation.trace();
     arrivals(simulation);
@@ -158,13 +161,13 @@ describe("an event loop", () => {
     expect(tracer.input(wait.cause)).toMatchObject({ kind: "message", name: "job 0.1", process: SERVER });
   });
 
-  test("cannot be a pool of shared threads", () => {
+  test("cannot be a shared pool", () => {
     const pools = [{ name: "io", threads: 2, shared: true }];
     expect(() => relay({}, {}, { pools })).toThrow(/cannot be event loops/);
   });
 });
 
-describe("a message that a worker of the kernel writes", () => {
+describe("a message that a Linux kernel thread writes", () => {
   const WRITER = 3;
   const ends = 50 + WAKE + TAKE_IN + 2 * (COPY + WRITE);
   const toPipes = (writerNanos: number) =>
@@ -175,12 +178,12 @@ describe("a message that a worker of the kernel writes", () => {
       { link: link(0, { pinned: true }) },
     );
 
-  test("is later by a wake-up and that worker's time", () => {
+  test("is delayed by a wake-up and that thread's CPU time", () => {
     expect(arrivals(toPipes(WRITER))[0]).toEqual([ends + WAKE + WRITER]);
     expect(arrivals(toPipes(0))[0]).toEqual([ends]);
   });
 
-  test("is so also on a link with a fault", () => {
+  test("has the same delay on a faulty link", () => {
     const simulation = toPipes(WRITER);
     simulation.network.setFault(simulation.processes[SERVER]!, simulation.processes[B]!, { blocked: true });
     expect(arrivals(simulation)).toEqual([[ends + WAKE + WRITER], []]);

@@ -9,7 +9,7 @@ import { add, costs, link, logging, logOf, type Note, note, simulate } from "../
 interface PlannedJob {
   readonly atNanos: number;
   readonly lengthNanos: number;
-  /** Which of the threads, each of a process of its own. */
+  /** The index of the thread. Each thread belongs to a separate process. */
   readonly thread: number;
 }
 
@@ -21,7 +21,7 @@ const job = (atNanos: number, lengthNanos: number, thread = 0): PlannedJob => ({
   thread,
 });
 
-/** Jobs come to threads that share a host; `ends` is when each was done. */
+/** Sends jobs to threads that share a host. `ends` has the completion time of each job. */
 function build(jobs: readonly PlannedJob[], host: Partial<HostOptions>, idle?: IdleCosts) {
   const simulation = simulate({ link: link(0, { connections: 0 }) });
   const shared = simulation.addHost({ name: "host", cores: 1, ...host });
@@ -58,15 +58,15 @@ function run(jobs: readonly PlannedJob[], host: Partial<HostOptions>, idle?: Idl
 }
 
 describe("a thread that runs out of work", () => {
-  test("keeps its core for a while, and has to be woken afterwards", () => {
+  test("spins on its core for a while, and then needs a wake-up", () => {
     expect(run([job(1_000, 10), job(2_000, 10)], {}, IDLE)).toEqual({
       ends: [1_060, 2_060],
       busyNanos: 2 * (50 + 10 + 100),
     });
   });
 
-  test("takes at once what comes in this while, on the core that it has, and looks as long again", () => {
-    // The other core would be free for it as well; it is not taken.
+  test("immediately takes a job that arrives while it spins, on the same core, and then spins again", () => {
+    // The other core is idle too, but stays unused.
     const jobs = [job(1_000, 10), job(1_100, 10), job(1_200, 10)];
     expect(run(jobs, { cores: 2, runQueues: true }, IDLE)).toEqual({
       ends: [1_060, 1_110, 1_210],
@@ -74,18 +74,18 @@ describe("a thread that runs out of work", () => {
     });
   });
 
-  test("lets others wait for its core meanwhile, also when it works on", () => {
-    // Thread 1 could have had the core at 1160. Thread 0 has it until 1250, and looks for work until 1350.
+  test("makes other threads wait for its core while it spins or continues to work", () => {
+    // Thread 1 could have had the core at 1160, but thread 0 works until 1250 and spins until 1350.
     const jobs = [job(1_000, 10), job(1_100, 10, 1), job(1_150, 100)];
     expect(run(jobs, {}, IDLE).ends).toEqual([1_060, 1_350 + 50 + 10, 1_250]);
   });
 
-  test("has to be woken after a wait for a core too", () => {
-    // Both slept when their work came. The first has the core from 1000 to 1160.
+  test("needs a wake-up after waiting for a core too", () => {
+    // Both threads were asleep when their jobs arrived. The first has the core from 1000 to 1160.
     expect(run([job(1_000, 10), job(1_010, 10, 1)], {}, IDLE).ends).toEqual([1_060, 1_160 + 50 + 10]);
   });
 
-  test("goes on from a snapshot that was taken while it left its core as it would have", () => {
+  test("continues unchanged from a snapshot taken while it spins", () => {
     const jobs = [job(1_000, 10), job(1_090, 10, 1), job(1_120, 10), job(3_000, 10)];
     fc.assert(
       fc.property(fc.integer({ min: 1_060, max: 1_400 }), (cut) => {
@@ -104,10 +104,10 @@ describe("a thread that runs out of work", () => {
   });
 });
 
-describe("a thread of a runtime that processes share", () => {
+describe("a thread of a runtime that several processes share", () => {
   const SHARED: IdleCosts = { ...IDLE, shared: true };
 
-  test("takes the work of another of them while it looks for some, and nobody is woken", () => {
+  test("takes another process's job while it spins, without a wake-up", () => {
     const jobs = [job(1_000, 10), job(1_100, 10, 1)];
     const host = { cores: 2, runQueues: true, coldCachesNanos: 40 };
     const { ends, busyNanos } = run(jobs, host, SHARED);
@@ -116,12 +116,12 @@ describe("a thread of a runtime that processes share", () => {
     expect(run(jobs, host, IDLE).ends[1]).toBeGreaterThanOrEqual(1_100 + 50 + 10);
   });
 
-  test("takes none while it works, and none when it has left", () => {
+  test("takes no such job while it works or sleeps", () => {
     expect(run([job(1_000, 10), job(1_059, 10, 1)], { cores: 2 }, SHARED).ends).toEqual([1_060, 1_119]);
     expect(run([job(1_000, 10), job(1_160, 10, 1)], { cores: 2 }, SHARED).ends).toEqual([1_060, 1_220]);
   });
 
-  test("is still found after a snapshot", () => {
+  test("still takes such a job after a snapshot is restored", () => {
     const jobs = [job(1_000, 10), job(1_100, 10, 1)];
     const original = build(jobs, {}, SHARED);
     original.simulation.start();
@@ -136,28 +136,29 @@ describe("a thread of a runtime that processes share", () => {
 describe("cold caches", () => {
   const host = { cores: 2, coldCachesNanos: 40 };
 
-  test("cost a thread nothing on a machine that does nothing else", () => {
+  test("cost nothing on an otherwise idle host", () => {
     expect(run([job(1_000, 10), job(9_000, 10)], host).ends).toEqual([1_010, 9_010]);
   });
 
-  test("cost a thread an eighth of what others have worked on its core since, up to a limit", () => {
+  test("cost 1/8 of the time that other threads have since used the core, up to the limit", () => {
     const jobs = [job(1_000, 2_000, 1), job(1_100, 10), job(1_130, 10), job(2_000, 10)];
-    // It is idle for long enough twice. In between it comes from its last job, as that took until 1150.
+    // The thread is idle long enough twice. The job in between follows the previous one, which lasts until
+    // 1150.
     expect(run(jobs, host).ends.slice(1)).toEqual([1_150, 1_160, 2_050]);
-    // Idle for 160, while others work on one of two cores.
+    // The thread is idle for 160 ns, while other threads use one of the two cores.
     expect(run([job(1_000, 2_000, 1), job(1_100, 10), job(1_310, 10)], host).ends[2]).toBe(1_310 + 10 + 10);
   });
 
-  test("cost a thread that goes on with another core the limit", () => {
-    // Thread 0 was on core 0 until 1010; at 1030 thread 1 has that.
+  test("cost the limit if the thread moves to another core", () => {
+    // Thread 0 ran on core 0 until 1010. At 1030, thread 1 occupies that core.
     const jobs = [job(1_000, 10), job(1_020, 500, 1), job(1_030, 10)];
     const onEither = { ...host, runQueues: true };
     expect(run(jobs, onEither).ends).toEqual([1_010, expect.any(Number), 1_030 + 40 + 10]);
   });
 
-  test("cost it after a wait for a core too", () => {
+  test("cost the limit after a wait for a core too", () => {
     const jobs = [job(1_000, 500, 1), job(1_000, 700, 2), job(1_200, 10)];
-    // Thread 1 leaves it a core at 1500.
+    // Thread 1 frees a core at 1500.
     expect(run(jobs, host).ends[2]).toBe(1_500 + 40 + 10);
   });
 });
@@ -181,7 +182,7 @@ const plans = fc.record({
   ),
 });
 
-test("cores are never busier than they can be, whenever one looks, and do no more than their threads' costs", () => {
+test("the busy time of cores never exceeds their capacity or their threads' costs", () => {
   fc.assert(
     fc.property(
       plans,

@@ -13,8 +13,8 @@ const factorsOf = (sigma: number, everyNanos: number, count: number): number[] =
 const mean = (numbers: readonly number[]): number =>
   numbers.reduce((sum, each) => sum + each, 0) / numbers.length;
 
-describe("the factor of neighbours", () => {
-  test("has a mean of 1, and its sigma", () => {
+describe("the noise factor of neighbours", () => {
+  test("has a mean of 1 and the configured sigma", () => {
     const factors = factorsOf(0.3, 5 * SPELL_NANOS, 20_000);
     expect(mean(factors)).toBeCloseTo(1, 2);
     const logs = factors.map(Math.log);
@@ -22,12 +22,12 @@ describe("the factor of neighbours", () => {
     expect(Math.sqrt(mean(logs.map((each) => (each - centre) ** 2)))).toBeCloseTo(0.3, 2);
   });
 
-  test("holds for a spell on average", () => {
+  test("changes at the specified mean interval", () => {
     const spells = new Set(factorsOf(0.3, SPELL_NANOS / 100, 400_000)).size;
     expect(spells / 4_000).toBeCloseTo(1, 1);
   });
 
-  test("is the same at a moment, however seldom the host has worked before", () => {
+  test("at a given moment does not depend on how often the host has worked before", () => {
     const often = factorsOf(0.3, MILLISECOND, 1_001);
     expect(factorsOf(0.3, 250 * MILLISECOND, 5)).toEqual(often.filter((_, i) => i % 250 === 0));
   });
@@ -36,7 +36,7 @@ describe("the factor of neighbours", () => {
 const STEP_NANOS = 100_000;
 const EVERY_NANOS = 10 * MILLISECOND;
 
-/** Three processes take a step of the same cost every 10 ms: two on one host, and one on another. */
+/** Three processes run a step of equal cost every 10 ms. Two share a host, and the third has its own. */
 function build(neighbourNoise: number) {
   const simulation = simulate({ link: link(0, { connections: 0 }) });
   const [one, other] = ["one", "other"].map((name) => simulation.addHost({ name, cores: 2, neighbourNoise }));
@@ -68,18 +68,18 @@ function run(neighbourNoise: number) {
 }
 
 describe("neighbours", () => {
-  test("slow all processes of a host alike, and each host by itself", () => {
+  test("slow all processes of a host equally, and different hosts independently", () => {
     const took = run(0.3);
     expect(new Set(took(0)).size).toBeGreaterThan(20);
     expect(took(1)).toEqual(took(0));
     expect(took(2)).not.toEqual(took(0));
   });
 
-  test("without noise leave steps as long as they are", () => {
+  test("without noise do not change the duration of steps", () => {
     expect(new Set(run(0)(0))).toEqual(new Set([STEP_NANOS]));
   });
 
-  test("go on from a snapshot as they would have", () => {
+  test("continue unchanged from a snapshot", () => {
     const original = build(0.3);
     original.simulation.start();
     original.simulation.run(SECOND / 2);

@@ -25,7 +25,7 @@ function shared(threads: number, parallelism: Readonly<Record<string, number>> =
   return { simulation, pool };
 }
 
-/** A job that takes so long, or the parallelism from now on. */
+/** Either a job of the given duration or a new parallelism. */
 interface Arrival {
   readonly atNanos: number;
   readonly kind: "job" | "parallelism";
@@ -40,7 +40,7 @@ function burst(atNanos: number, count: number, lengthNanos: number): Arrival[] {
   return new Array<Arrival>(count).fill({ atNanos, kind: "job", value: lengthNanos });
 }
 
-/** A shared pool that another thread of its process tells how many may work. */
+/** Builds a shared pool whose parallelism is set by another thread of its process. */
 function governed(mode: "fast" | "checked", threads: number, atFirst: number) {
   const simulation = simulate({ link: link(0, { connections: 0 }), mode });
   const machine = logging({
@@ -75,7 +75,10 @@ function arrivals(to: number, inputs: readonly Arrival[]) {
   });
 }
 
-/** When each job starts: no sooner than the one before it, and when fewer run than may. Inputs in the order of time. */
+/**
+ * The reference model: a job starts no earlier than its predecessor, and only while fewer jobs run than the
+ * parallelism allows. The inputs must be sorted by time.
+ */
 function startsByDefinition(inputs: readonly Arrival[], atFirst: number): number[] {
   const changes = inputs.filter(({ kind }) => kind === "parallelism");
   const mayWork = (time: number) => changes.findLast(({ atNanos }) => atNanos <= time)?.value ?? atFirst;
@@ -97,7 +100,7 @@ function startsByDefinition(inputs: readonly Arrival[], atFirst: number): number
 const startsOf = (log: readonly [number, string][]) => log.map(([time]) => time);
 
 describe("a shared pool", () => {
-  test("gives the next job to whichever thread is idle", () => {
+  test("gives the next job to any idle thread", () => {
     const { simulation, pool } = shared(3);
     add(simulation, "source", bursts(pool, { 0: 5, 40: 1 }));
     simulation.start();
@@ -108,17 +111,18 @@ describe("a shared pool", () => {
     expect(counts).toMatchObject({ jobs: 6, busyNanos: 600, waitNanos: 100 + 100 + 60, queueLengthMax: 3 });
   });
 
-  test("works on as many jobs at a time as it is told, from the moment it is told", () => {
+  test("applies a new parallelism immediately", () => {
     const { simulation, pool } = shared(4, { "job 0.0": 1, "job 0.3": 3 });
     add(simulation, "source", bursts(pool, { 0: 8 }));
     simulation.start();
     simulation.run(2_000);
-    // The first says one at a time; the fourth says three, so two that wait start beside it at once.
+    // The first input sets the parallelism to 1. The fourth raises it to 3, so two waiting jobs start
+    // immediately.
     expect(startsOf(logOf(simulation, pool))).toEqual([0, 100, 200, 300, 300, 300, 400, 400]);
     expect(simulation.stations().find(({ station }) => station === "pool/handlers")!.servers).toBe(3);
   });
 
-  test("lets jobs that wait start at once when it may work on more, whoever says so", () => {
+  test("starts waiting jobs as soon as any thread raises the parallelism", () => {
     const { simulation, pool } = governed("fast", 4, 2);
     add(simulation, "source", arrivals(pool, [...burst(0, 6, STEP), parallelism(10, 4)]));
     simulation.start();
@@ -128,21 +132,21 @@ describe("a shared pool", () => {
     );
   });
 
-  test("lets what runs go on when it may work on less, and starts nothing until enough has ended", () => {
+  test("lets running jobs finish when the parallelism is lowered, and starts none until it is met", () => {
     const { simulation, pool } = governed("fast", 4, 4);
     const lengths = [100, 200, 300, 400, 100, 100];
     const jobs = lengths.map((nanos): Arrival => ({ atNanos: 0, kind: "job", value: nanos }));
     add(simulation, "source", arrivals(pool, [...jobs, parallelism(50, 2)]));
     simulation.start();
     simulation.run(1_000);
-    // Two of the first four are left from 200 on, one from 300 on.
+    // Two of the first four jobs are still running at 200, and one at 300.
     expect(logOf(simulation, pool).filter(([, what]) => what === "job")).toEqual(
       [0, 0, 0, 0, 300, 400].map((time) => [time, "job"]),
     );
   });
 
-  test("starts jobs in order, as soon as its parallelism at the time allows and no sooner; in both modes and from a snapshot", () => {
-    // Ends of jobs, arrivals and changes never fall together: the n-th change has a remainder of its own.
+  test("starts jobs in order, exactly when the parallelism allows, in both modes and from a snapshot", () => {
+    // Each change has a unique remainder, so job ends, arrivals and changes never coincide.
     const grid = 64;
     const plans = fc.record({
       threads: fc.integer({ min: 1, max: 5 }),
@@ -183,7 +187,7 @@ describe("a shared pool", () => {
     );
   });
 
-  test("is as busy as what could have worked at the time, over a run and in its intervals", () => {
+  test("reports utilisation relative to the current parallelism, over a run and per interval", () => {
     const simulation = simulate({
       link: link(0, { connections: 0 }),
       warmupNanos: 150,
@@ -205,7 +209,7 @@ describe("a shared pool", () => {
     simulation.start();
     simulation.run(500);
     const row = simulation.stations().find(({ station }) => station === "pool/handlers")!;
-    // One may work until 200, three until 350, then one again.
+    // The parallelism is 1 until 200, then 3 until 350, then 1 again.
     expect(row).toMatchObject({ servers: 1, capacityNanos: 50 + 3 * 150 + 150, counts: { busyNanos: 400 } });
     expect(stationMeans(row.counts, row.capacityNanos, 350).utilisation).toBe(400 / 650);
     expect(simulation.stationSeries.find(({ station }) => station === "pool/handlers")!.busyShare).toEqual([
@@ -217,7 +221,7 @@ describe("a shared pool", () => {
     ]);
   });
 
-  test("takes longer over each job on a slow CPU, with as many of them at a time", () => {
+  test("takes longer per job on a slow CPU, with the same parallelism", () => {
     const { simulation, pool } = shared(2);
     add(simulation, "source", bursts(pool, { 0: 4 }));
     installFaults(simulation, {
@@ -230,7 +234,7 @@ describe("a shared pool", () => {
     expect(counts.busyNanos).toBe(2 * 100 + 2 * 300);
   });
 
-  test("owns its connections as a whole: whatever thread of the process runs a step writes them", () => {
+  test("owns its connections as a whole, so any thread of the process can write to them", () => {
     const simulation = simulate({ link: link(10, { pinned: true }) });
     const host = simulation.addHost({ name: "host", cores: 4 });
     const sink = add(simulation, "sink", logging({}));
@@ -249,7 +253,7 @@ describe("a shared pool", () => {
     expect(logOf(simulation, sink)).toEqual([[10 + 100 + 1_000 + 10, "x"]]);
   });
 
-  test("refuses a parallelism that it cannot have", () => {
+  test("rejects an invalid parallelism", () => {
     const refusing = (threads: number) => {
       const { simulation, pool } = shared(2, { "job 0.0": threads });
       add(simulation, "source", bursts(pool, { 0: 1 }));
@@ -260,7 +264,7 @@ describe("a shared pool", () => {
     for (const threads of [0, 1.5, Number.NaN]) expect(refusing(threads)).toThrow(RangeError);
   });
 
-  test("has all of its threads again after a crash", () => {
+  test("has its full parallelism again after a crash", () => {
     const { simulation, pool } = shared(4, { "job 0.0": 1 });
     add(simulation, "source", bursts(pool, { 0: 3, 500: 4 }));
     simulation.start();
@@ -271,7 +275,7 @@ describe("a shared pool", () => {
     expect(startsOf(logOf(simulation, pool))).toEqual([500, 500, 500, 500]);
   });
 
-  test("waits for cores with the jobs that have a thread, also over a pause", () => {
+  test("keeps jobs that have a thread waiting for a core, also across a pause", () => {
     const simulation = simulate({ link: link(0, { connections: 0 }) });
     const host = simulation.addHost({ name: "host", cores: 2 });
     const pool = add(simulation, "pool", logging({}), {
@@ -289,7 +293,7 @@ describe("a shared pool", () => {
     expect(startsOf(logOf(simulation, pool))).toEqual([0, 0, 1_000, 1_000, 1_100, 1_100]);
   });
 
-  test("goes on from a snapshot as it was", () => {
+  test("continues unchanged from a snapshot", () => {
     const build = () => {
       const { simulation, pool } = shared(4, { "job 0.0": 2 });
       add(simulation, "source", bursts(pool, { 0: 9 }));

@@ -1,7 +1,7 @@
 /**
- * The kernel against queueing theory: systems with known closed forms, built from machines, threads and cores, measured
- * over long runs. Means of 32 slices of a run give 99 % confidence intervals; each must contain the closed form and be
- * narrow. Seeds are fixed, so a test that passes always passes.
+ * Checks the kernel against queueing theory. Each test builds a system with a known closed form and measures
+ * it over a long run. The means of 32 batches give a 99% confidence interval, which must be narrow and
+ * contain the closed form. Seeds are fixed, so the tests are not flaky.
  */
 
 import { describe, expect, test } from "vitest";
@@ -21,7 +21,7 @@ const WARMUP = 2_000 * SERVICE;
 const TO_99_PERCENT = 2.744 / 2.04;
 
 const EXPONENTIAL: Distribution = { kind: "exponential", mean: 1 };
-/** Mean 1. */
+/** Each distribution has a mean of 1. */
 const LOGNORMAL: Distribution = { kind: "lognormal", median: Math.exp(-0.32), sigma: 0.8 };
 const HYPEREXPONENTIAL: Distribution = {
   kind: "mixture",
@@ -34,7 +34,10 @@ const HYPEREXPONENTIAL: Distribution = {
 
 type Source = Machine<undefined, { readonly gap: Distribution; stopped: boolean }, Note>;
 
-/** Poisson arrivals: a job every 1 / load of the service time in the mean. Jobs come back when they are done. */
+/**
+ * A source of Poisson arrivals, with a mean interval of the service time divided by the load. Finished jobs
+ * return to it.
+ */
 function poisson(to: Address, perService: number): Source {
   return {
     start(_config, out) {
@@ -54,7 +57,7 @@ function poisson(to: Address, perService: number): Source {
   };
 }
 
-/** Passes a job on when it has been served; `home`: back to where it came from. */
+/** Forwards each job after serving it. With `home`, the job returns to its origin. */
 function server(next: Address | "home"): Machine<undefined, object, Note> {
   return {
     start: () => ({}),
@@ -63,7 +66,7 @@ function server(next: Address | "home"): Machine<undefined, object, Note> {
   };
 }
 
-/** A process whose steps take a service time of this distribution, of mean `mean`. */
+/** Adds a process whose service time follows this distribution, scaled to `mean`. */
 function service(distribution: Distribution | undefined, mean = 1): Partial<ProcessOptions> {
   return {
     costs: costs({ receiveNanos: () => mean * SERVICE }),
@@ -74,11 +77,13 @@ function service(distribution: Distribution | undefined, mean = 1): Partial<Proc
 interface Means {
   readonly utilisation: number;
   readonly queueLength: number;
-  /** In service times. */
+  /** In units of the mean service time. */
   readonly wait: number;
 }
 
-/** Runs for so many service times and holds a station against its closed form, and against Little's law. */
+/**
+ * Runs for the given number of service times, and checks a station against its closed form and Little's law.
+ */
 function expectMeans(simulation: Simulation, station: string, length: number, expected: Means): void {
   const slice = Math.floor((length / SLICES) * SERVICE);
   const means = {
@@ -127,7 +132,10 @@ function expectMeans(simulation: Simulation, station: string, length: number, ex
   expect(queueLength / (arrivals * wait), `${station}: Little's law`).toBeCloseTo(1, 2);
 }
 
-/** Ends the arrivals and lets everything drain: then what jobs waited is exactly the area of the queue. */
+/**
+ * Stops the arrivals and drains the system. The total wait of all jobs then equals the integral of the queue
+ * length.
+ */
 function expectDrained(simulation: Simulation, source: Address): void {
   simulation.registerControl("stop", () => {
     (simulation.stateOf(source) as { stopped: boolean }).stopped = true;
@@ -137,7 +145,10 @@ function expectDrained(simulation: Simulation, source: Address): void {
   expect(simulation.recorder.pending()).toEqual([]);
 }
 
-/** One queue, Poisson arrivals. `servers`: cores of the host, each job on a thread of its own. */
+/**
+ * Builds one queue with Poisson arrivals. `servers` is the number of cores, and each job runs on a separate
+ * thread.
+ */
 function openQueue(load: number, servers: number, distribution: Distribution | undefined) {
   const threads = servers === 1 ? 1 : 256;
   const simulation = simulate({ seed: "queueing", link: link(0, { connections: threads }) });
@@ -153,7 +164,10 @@ function openQueue(load: number, servers: number, distribution: Distribution | u
   return { simulation, source, station: servers === 1 ? "server/main" : "host/cores" };
 }
 
-/** The mean wait in a queue with one server, by Pollaczek and Khinchine; `variability`: squared, of the service time. */
+/**
+ * The Pollaczek-Khinchine formula for the mean wait in an M/G/1 queue. `variability` is the squared
+ * coefficient of variation of the service time.
+ */
 function pollaczekKhinchine(load: number, variability: number): Means {
   const wait = (load * (1 + variability)) / (2 * (1 - load));
   return { utilisation: load, queueLength: load * wait, wait };
@@ -174,7 +188,7 @@ function erlang(load: number, servers: number): Means {
 }
 
 describe("an open queue agrees with its closed form", () => {
-  test("M/M/1, also in what clients see", () => {
+  test("M/M/1, including the latency that clients see", () => {
     const load = 0.6;
     const { simulation, source, station } = openQueue(load, 1, EXPONENTIAL);
     expectMeans(simulation, station, 800_000, erlang(load, 1));
@@ -190,7 +204,7 @@ describe("an open queue agrees with its closed form", () => {
       const ratio = latency.getValueAtPercentile(percent) / SERVICE / quantile;
       expect(Math.abs(ratio - 1), `p${percent}`).toBeLessThan(0.03);
     }
-    // Little's law for the table of operations: what clients have open is what queues and is served.
+    // Little's law for operations: those in flight are exactly the jobs that are queued or in service.
     const inSystem = (counts.queueAreaNanos + counts.busyNanos) / sumNanos;
     expect(inSystem).toBeCloseTo(1, 9);
   });
@@ -203,7 +217,7 @@ describe("an open queue agrees with its closed form", () => {
     expect(counts.waitNanos).toBe(counts.queueAreaNanos);
   });
 
-  test("M/M/4 as a shared pool, of which no more work at a time", () => {
+  test("M/M/4 as a shared pool with a parallelism of 4", () => {
     const simulation = simulate({ seed: "shared", link: link(0, { pinned: true }) });
     const pool = server("home");
     const worker = add(
@@ -246,7 +260,7 @@ describe("an open queue agrees with its closed form", () => {
   });
 });
 
-test("a tandem of two stations: each is an M/M/1 of its own", () => {
+test("two stations in tandem each behave as M/M/1", () => {
   const simulation = simulate({
     seed: "tandem",
     link: link({ kind: "uniform", low: 0, high: 1e7 }, { connections: 0 }),
@@ -256,7 +270,7 @@ test("a tandem of two stations: each is an M/M/1 of its own", () => {
   add(simulation, "source", poisson(first, 0.5));
   simulation.start();
   simulation.run(WARMUP);
-  // One after the other, over different parts of the run.
+  // The stations are checked one after the other, over different parts of the run.
   expectMeans(simulation, "first/main", 700_000, erlang(0.5, 1));
   const { utilisation, queueLength, wait } = erlang(0.5 * 1.25, 1);
   expectMeans(simulation, "second/main", 1_000_000, { utilisation, queueLength, wait: wait * 1.25 });
@@ -279,7 +293,7 @@ describe("a closed network agrees with its product form", () => {
     };
   }
 
-  /** Of the weights of 0, 1, ... customers at a station with one server. */
+  /** The weights are those of 0, 1, ... customers at a single-server station. */
   function meansOf(weights: readonly number[]): Means {
     const sum = weights.reduce((a, b) => a + b);
     const utilisation = 1 - weights[0]! / sum;
@@ -303,7 +317,7 @@ describe("a closed network agrees with its product form", () => {
   test("two stations in a cycle, 5 customers", () => {
     const [count, first, second] = [5, 1, 0.8];
     const simulation = simulate({ seed: "cycle" });
-    // Addresses are dense, in this order.
+    // Addresses are consecutive, in this order.
     add(simulation, "first", server(1), service(EXPONENTIAL, first));
     add(simulation, "second", server(0), service(EXPONENTIAL, second));
     add(simulation, "seed", {

@@ -20,7 +20,7 @@ const READ = 30;
 const TAKE_IN = 100;
 const WAKE = 7;
 
-/** A server whose messages others read for it, with one thread to take them in. */
+/** Builds a server with reader threads and one thread that handles the messages. */
 function server(more: Partial<ProcessOptions> = {}, options: Partial<SimulationOptions> = {}, cores = 4) {
   const simulation = simulate({ link: link(0, { connections: 1 }), ...options });
   const address = add(simulation, "server", logging({}), {
@@ -35,8 +35,8 @@ function server(more: Partial<ProcessOptions> = {}, options: Partial<SimulationO
   return { simulation, address };
 }
 
-describe("a process with readers", () => {
-  test("has a message read on a core of its own, and wakes two threads for it", () => {
+describe("a process with reader threads", () => {
+  test("reads a message on a separate core, and wakes two threads for it", () => {
     const { simulation, address } = server({ wakeLatency: constant(WAKE) });
     add(simulation, "source", bursts(address, { 50: 1 }));
     simulation.start();
@@ -46,7 +46,7 @@ describe("a process with readers", () => {
     expect(busy).toMatchObject({ "server/io": TAKE_IN, "server/kernel": READ, "host/cores": TAKE_IN + READ });
   });
 
-  test("takes messages in no faster than its thread can, and reads meanwhile", () => {
+  test("handles messages no faster than its main thread can, and keeps reading meanwhile", () => {
     const { simulation, address } = server();
     for (const name of ["a", "b", "c"]) add(simulation, name, bursts(address, { 0: 1 }));
     simulation.start();
@@ -55,16 +55,16 @@ describe("a process with readers", () => {
     expect(times).toEqual([READ, READ + TAKE_IN, READ + 2 * TAKE_IN]);
   });
 
-  test("reads on the core that there is when its thread is not on it", () => {
+  test("on a single core reads only while its main thread is not running", () => {
     const { simulation, address } = server({}, {}, 1);
     add(simulation, "source", bursts(address, { 0: 1, 50: 1 }));
     simulation.start();
     simulation.run(1_000);
-    // The second comes while the first is taken in; it is read behind that.
+    // The second message arrives while the first is being handled, and is read afterwards.
     expect(logOf(simulation, address).map(([time]) => time)).toEqual([READ, 2 * READ + TAKE_IN]);
   });
 
-  test("keeps the order of each connection, whatever is paused or happens at the same moment", () => {
+  test("keeps each connection's order, under any pauses and simultaneous events", () => {
     const moments = fc.uniqueArray(fc.nat(600), { minLength: 1, maxLength: 6 });
     fc.assert(
       fc.property(moments, fc.nat(400), fc.nat(400), fc.boolean(), (times, from, length, shuffleTies) => {
@@ -84,7 +84,8 @@ describe("a process with readers", () => {
           .sort((a, b) => a - b)
           .flatMap((time) => [`job ${time}.0`, `job ${time}.1`]);
         expect(kinds).toHaveLength(sources.length * expected.length);
-        // Each source sends the same: a message comes for the n-th time only behind the n-th of the one before it.
+        // Every source sends the same sequence, so the n-th copy of a message must follow the n-th copy of
+        // its predecessor.
         expected.slice(1).forEach((kind, i) => {
           const places = (of: string) => kinds.flatMap((each, place) => (each === of ? [place] : []));
           const before = places(expected[i]!);
@@ -95,7 +96,7 @@ describe("a process with readers", () => {
     );
   });
 
-  test("loses with a crash what was being read", () => {
+  test("loses messages that are being read in a crash", () => {
     const { simulation, address } = server();
     add(simulation, "source", bursts(address, { 0: 1, 200: 1 }));
     simulation.start();
@@ -107,7 +108,7 @@ describe("a process with readers", () => {
     expect(simulation.lostMessages).toBe(1);
   });
 
-  test("goes on from a snapshot with what was being read", () => {
+  test("keeps messages that are being read in a snapshot", () => {
     const create = () => {
       const made = server();
       add(made.simulation, "source", bursts(made.address, { 0: 3 }));
@@ -124,7 +125,7 @@ describe("a process with readers", () => {
     expect(other.simulation.digest.toString()).toBe(one.simulation.digest.toString());
   });
 
-  test("shows a tracer from when until when each message was read", () => {
+  test("records in a trace when the read of each message began and ended", () => {
     const { simulation, address } = server({ wakeLatency: constant(WAKE) });
     add(simulation, "source", bursts(address, { 50: 1 }));
     const tracer = simulation.trace();
@@ -141,7 +142,7 @@ describe("a process with readers", () => {
     });
   });
 
-  test("leaves messages for other threads to those", () => {
+  test("does not use them for messages to other pools", () => {
     const { simulation, address } = server({
       costs: costs({ receiveNanos: () => TAKE_IN, readNanos: () => READ, pool: () => 2 }),
       pools: [
@@ -156,7 +157,7 @@ describe("a process with readers", () => {
     expect(logOf(simulation, address)).toEqual([[0, "job 0.0"]]);
   });
 
-  test("lets a message pass that its costs say is not read for it", () => {
+  test("bypasses them for a message if `skipsReader` is true", () => {
     const skipsReader = ({ kind }: { kind: string }) => kind === "job 0.1";
     const { simulation, address } = server({
       costs: costs({ receiveNanos: () => 0, readNanos: () => READ, skipsReader }),
@@ -170,7 +171,7 @@ describe("a process with readers", () => {
     ]);
   });
 
-  test("that has none after all has its threads read for themselves", () => {
+  test("pays for reads on the main thread if the readers are removed", () => {
     const { simulation, address } = server({ pools: [{ name: "io", threads: 1 }] });
     add(simulation, "source", bursts(address, { 0: 2 }));
     simulation.start();
@@ -178,7 +179,7 @@ describe("a process with readers", () => {
     expect(logOf(simulation, address).map(([time]) => time)).toEqual([0, READ + TAKE_IN]);
   });
 
-  test("needs other threads to read for", () => {
+  test("needs another pool besides the readers", () => {
     expect(() => server({ pools: [{ name: "io", threads: 1, reads: true }] })).toThrow(
       "cannot be a pool of readers",
     );

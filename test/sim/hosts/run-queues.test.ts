@@ -6,11 +6,11 @@ import { add, costs, link, logging, logOf, type Note, note, simulate } from "../
 interface PlannedJob {
   readonly atNanos: number;
   readonly lengthNanos: number;
-  /** Which of the threads, each of a process of its own. */
+  /** The index of the thread. Each thread belongs to a separate process. */
   readonly thread: number;
 }
 
-/** Jobs come to the threads of processes `thread 0` and so on, which share a host. */
+/** Sends jobs to the processes `thread 0`, `thread 1` and so on, which share a host. */
 function build(
   jobs: readonly PlannedJob[],
   threads: number,
@@ -52,18 +52,18 @@ const job = (atNanos: number, thread: number, lengthNanos: number): PlannedJob =
   lengthNanos,
 });
 
-describe("a queue for each core", () => {
-  test("keeps a thread waiting for the core that it last ran on, also when another is idle sooner", () => {
-    // Thread 0 begins at core 0 and thread 1 at core 1. Thread 3 would begin at core 0.
+describe("a run queue per core", () => {
+  test("keeps a thread waiting for the core that it last ran on, even if another becomes idle first", () => {
+    // Thread 0 starts on core 0 and thread 1 on core 1. Thread 3 would start on core 0.
     const { simulation, starts } = startsOf([job(0, 0, 1_000), job(10, 1, 100), job(20, 3, 50)], 4, 2);
     expect(starts).toEqual([[[0, "job 0"]], [[10, "job 1"]], [], [[1_000, "job 2"]]]);
     const { counts } = simulation.stations().find(({ station }) => station === "host/cores")!;
     expect(counts).toMatchObject({ jobs: 3, busyNanos: 1_150, waitNanos: 980, queueAreaNanos: 980 });
   });
 
-  test("lets a thread go to any core that is idle when it is to run, and stay there", () => {
+  test("lets a runnable thread move to any idle core and stay there", () => {
     const jobs = [job(0, 0, 1_000), job(10, 2, 100), job(200, 1, 500), job(300, 2, 50)];
-    // Thread 2 goes to core 1, which is its own from then on: when it comes again, thread 1 is there.
+    // Thread 2 moves to core 1 and prefers it from then on. At its next job, thread 1 occupies that core.
     expect(startsOf(jobs, 3, 2).starts).toEqual([
       [[0, "job 0"]],
       [[200, "job 2"]],
@@ -74,7 +74,7 @@ describe("a queue for each core", () => {
     ]);
   });
 
-  test("does as its definition, whatever comes when; in both modes and from a snapshot", () => {
+  test("matches the reference model for any arrivals, in both modes and from a snapshot", () => {
     const THREADS = 6;
     const plans = fc.record({
       cores: fc.integer({ min: 2, max: 4 }),
@@ -95,7 +95,7 @@ describe("a queue for each core", () => {
           .map(({ at, ...rest }) => ({ ...rest, atNanos: at }))
           .sort((a, b) => a.atNanos - b.atNanos);
         const defined = startsByRunQueues(jobs, THREADS, cores);
-        // What happens at the same moment may go in any order.
+        // Simultaneous events may run in any order.
         fc.pre(defined !== undefined);
         compared++;
         const fast = startsOf(jobs, THREADS, cores);
@@ -117,7 +117,7 @@ describe("a queue for each core", () => {
 });
 
 describe("hyperthreads", () => {
-  test("slow each other down where two share a core: those beyond one for each, and whom they share with", () => {
+  test("slow each other down only when two threads share a physical core", () => {
     const simulation = simulate({ link: link(0, { connections: 0 }) });
     const host = simulation.addHost({ name: "host", cores: 4, siblingSlowdown: 1.6 });
     const machine = logging({ receive: (_, out) => out.setTimer("end", 0) });
@@ -135,12 +135,13 @@ describe("hyperthreads", () => {
     simulation.start();
     simulation.run(1e6);
     const ends = threads.map((thread) => logOf(simulation, thread)[1]![0]);
-    // Two of three threads share a core, and all of four: the mean over those that are at work when a step begins.
+    // With three busy threads, two share a core, and with four all do. The factor is the mean over the
+    // threads that are busy when a step begins.
     expect(ends).toEqual([3_000, 3_010, 20 + 3_000 * (1 + (0.6 * 2) / 3), 30 + 3_000 * 1.6]);
   });
 });
 
-test("a machine of one processor shares no core with itself", () => {
+test("a host with one vCPU has no hyperthread slowdown", () => {
   const simulation = simulate({ link: link(0, { connections: 0 }) });
   const host = simulation.addHost({ name: "host", cores: 1, siblingSlowdown: 1.6 });
   const machine = logging({
@@ -153,12 +154,12 @@ test("a machine of one processor shares no core with itself", () => {
   expect(logOf(simulation, thread).at(-1)![0]).toBe(3_000);
 });
 
-/** When each thread starts which jobs, step by step; undefined where two things happen at the same moment. */
+/** The reference model: returns when each thread starts each job, or undefined if two events coincide. */
 function startsByRunQueues(jobs: readonly PlannedJob[], threads: number, cores: number) {
   const starts: [number, string][][] = Array.from({ length: threads }, () => []);
   const inbox: number[][] = Array.from({ length: threads }, () => []);
   const idle = new Array<boolean>(threads).fill(true);
-  // One beside the other, and each block of as many as there are cores begins one further.
+  // Threads start on consecutive cores. Each time the assignment wraps around, it shifts by one core.
   const last = Array.from({ length: threads }, (_, thread) => (thread + Math.floor(thread / cores)) % cores);
   const running: ({ thread: number; endNanos: number } | undefined)[] = new Array(cores).fill(undefined);
   const queues: { thread: number; job: number }[][] = Array.from({ length: cores }, () => []);

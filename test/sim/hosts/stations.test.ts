@@ -21,7 +21,7 @@ function rowOf(simulation: Simulation, station: string) {
 const hundred = costs({ receiveNanos: () => 100 });
 
 describe("a message", () => {
-  // Every job is sent by a timer, so it is two events of which one is the message itself.
+  // A timer sends each job, so a job takes two events: the timer and the message.
   const eventsOf = (times: readonly number[]) => {
     const simulation = simulate();
     const worker = add(simulation, "worker", logging({}), { costs: hundred });
@@ -57,7 +57,7 @@ describe("a step's clock", () => {
       },
     });
 
-  test("goes on with the wake-up, the input and the work reported, each as long as it takes, and not with what is sent", () => {
+  test("advances with the wake-up, the receive cost and reported work, but not with sends", () => {
     const spent: number[] = [];
     const simulation = simulate();
     const worker = add(simulation, "worker", looking(spent), {
@@ -76,7 +76,7 @@ describe("a step's clock", () => {
     expect(logOf(simulation, source).at(-1)).toEqual([500 + 1_300 + 140, "answer"]);
   });
 
-  test("stands without a cost model", () => {
+  test("does not advance without a cost model", () => {
     const spent: number[] = [];
     const simulation = simulate();
     const worker = add(simulation, "worker", looking(spent));
@@ -87,8 +87,8 @@ describe("a step's clock", () => {
   });
 });
 
-describe("a pool of threads", () => {
-  test("serves as many at a time as it has threads", () => {
+describe("a thread pool", () => {
+  test("serves as many jobs concurrently as it has threads", () => {
     const simulation = simulate({ link: link(0, { connections: 2 }) });
     const host = simulation.addHost({ name: "host", cores: 4 });
     const worker = add(simulation, "worker", logging({}), {
@@ -124,7 +124,7 @@ describe("a pool of threads", () => {
     ]);
   });
 
-  test("in the background does not keep the first pool waiting", () => {
+  test("for background work does not delay the first pool", () => {
     const simulation = simulate();
     const host = simulation.addHost({ name: "host", cores: 4 });
     const worker = add(simulation, "worker", logging({}), {
@@ -173,8 +173,8 @@ describe("cores", () => {
   });
 });
 
-describe("a thread that slept", () => {
-  test("wakes up before it works, taken but not busy; one that comes from a job does not", () => {
+describe("a sleeping thread", () => {
+  test("is occupied but not busy while it wakes up, and needs no wake-up between consecutive jobs", () => {
     const simulation = simulate();
     const worker = add(simulation, "worker", logging({}), { costs: hundred, wakeLatency: constant(1_000) });
     add(simulation, "source", sender(worker, [10, 11, 5_000]));
@@ -190,8 +190,8 @@ describe("a thread that slept", () => {
   });
 });
 
-describe("counters and series of a station", () => {
-  test("begin anew in the middle of a job: its rest still counts", () => {
+describe("the statistics of a station", () => {
+  test("count the remainder of a job if they are reset in the middle of it", () => {
     const simulation = simulate({ warmupNanos: 130, seriesIntervalNanos: 100 });
     const worker = add(simulation, "worker", logging({}), { costs: hundred });
     add(simulation, "source", sender(worker, [50, 60, 270]));
@@ -209,7 +209,7 @@ describe("counters and series of a station", () => {
   });
 });
 
-describe("in any load", () => {
+describe("under any load", () => {
   const loads = fc.record({
     cores: fc.integer({ min: 1, max: 3 }),
     jitter: fc.boolean(),
@@ -224,7 +224,7 @@ describe("in any load", () => {
     ),
   });
 
-  test("no station is busier than it can be, and waits sum up to the area of the queue", () => {
+  test("no station exceeds its capacity, and the waits sum to the integral of the queue length", () => {
     fc.assert(
       fc.property(loads, fc.nat(1_500), ({ cores, jitter, wake, processes }, cut) => {
         const simulation = simulate({ link: link(0, { connections: 3 }) });

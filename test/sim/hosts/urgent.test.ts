@@ -7,7 +7,7 @@ const STEP = 100;
 const working = costs({ receiveNanos: () => STEP });
 
 describe("an urgent process", () => {
-  test("goes first where others wait for a core, and interrupts nobody", () => {
+  test("goes first among the jobs that wait for a core, but preempts none", () => {
     const simulation = simulate({ link: link(0, { connections: 0 }) });
     const host = simulation.addHost({ name: "host", cores: 1 });
     const order: string[] = [];
@@ -40,8 +40,9 @@ describe("an urgent process", () => {
     expect(counts.waitNanos).toBe(counts.queueAreaNanos);
   });
 
-  test("never waits behind others, only for what runs, whatever comes when; in both modes and from a snapshot", () => {
-    // Arrivals never fall together with the end of a job: each has a remainder of its own, which what follows it keeps.
+  test("waits only for running jobs, for any arrivals, in both modes and from a snapshot", () => {
+    // Each arrival has a unique remainder, which the events that it causes keep, so no arrival coincides with
+    // the end of a job.
     const grid = 64;
     const plans = fc.record({
       cores: fc.integer({ min: 1, max: 3 }),
@@ -106,7 +107,7 @@ describe("an urgent process", () => {
     );
   });
 
-  test("that is paused lets others pass, and goes first again afterwards; a crash takes its jobs from the queue", () => {
+  test("lets others pass while it is paused, regains priority afterwards, and leaves the queue when it crashes", () => {
     const order = (crash: boolean) => {
       const simulation = simulate({ link: link(0, { connections: 0 }) });
       const host = simulation.addHost({ name: "host", cores: 1 });
@@ -144,7 +145,10 @@ interface PlannedJob {
   readonly urgent: boolean;
 }
 
-/** When each job starts, and which: one core after the other takes the first that is urgent, or else the first. */
+/**
+ * The reference model: returns when each job starts. A free core takes the first urgent job, or else the
+ * first job.
+ */
 function startsByPriority(jobs: readonly PlannedJob[], cores: number): [number, string][] {
   const starts: [number, string][] = [];
   const freeAt: number[] = new Array(cores).fill(0);

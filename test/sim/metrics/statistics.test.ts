@@ -12,7 +12,7 @@ import { exponential, normal } from "../../../sim/random/ziggurat.ts";
 
 describe("estimate", () => {
   test("agrees with the tables of Student's t", () => {
-    // Two values -1 and 1: standard error 1, so the bounds are the quantile itself.
+    // The values -1 and 1 have a standard error of 1, so the bounds equal the quantile.
     expect(estimate([-1, 1]).high).toBeCloseTo(12.7062, 4);
     // t(4) = 2.776445; mean 3, variance 2.5.
     const { mean, low, high } = estimate([1, 2, 3, 4, 5]);
@@ -21,7 +21,7 @@ describe("estimate", () => {
     expect(low).toBeCloseTo(3 - 2.776445 * Math.sqrt(0.5), 5);
   });
 
-  test("says nothing it cannot know", () => {
+  test("claims no precision with too few values", () => {
     expect(() => estimate([])).toThrow("an estimate needs at least one value");
     expect(estimate([7])).toEqual({ mean: 7, low: null, high: null });
     expect(estimate([7, 7, 7])).toEqual({ mean: 7, low: 7, high: 7 });
@@ -39,14 +39,14 @@ describe("estimate", () => {
 });
 
 describe("relativeDifference", () => {
-  test("is that of the means, and certain where pairs differ by the same share", () => {
+  test("compares the means, and has no uncertainty if all pairs differ by the same fraction", () => {
     expect(relativeDifference([3, 1], [2, 2])).toMatchObject({ mean: 0 });
     expect(relativeDifference([3], [2])).toEqual({ mean: 0.5, low: null, high: null });
     const { mean, low, high } = relativeDifference([2, 4, 20], [1, 2, 10]);
     expect([mean, low, high]).toEqual([1, 1, 1]);
   });
 
-  test("finds none between equals that vary, in about 95 of 100 experiments", () => {
+  test("finds no difference between equal distributions in about 95 of 100 experiments", () => {
     const stream = streamFor(1, "equals");
     const tail = (): number[] => Array.from({ length: 30 }, () => Math.exp(0.5 * normal(stream)));
     let covered = 0;
@@ -62,7 +62,7 @@ describe("relativeDifference", () => {
 });
 
 describe("batchMeans", () => {
-  test("leaves out at the beginning what does not fill the batches", () => {
+  test("drops the first values if they do not fill a batch", () => {
     expect(batchMeans([100, 1, 3, 5, 7], 2)).toEqual([2, 6]);
     expect(batchMeans([1, 2, 3], 3)).toEqual([1, 2, 3]);
   });
@@ -83,14 +83,14 @@ describe("batchMeans", () => {
     );
   });
 
-  test("refuses batches that cannot be", () => {
+  test("rejects an invalid number of batches", () => {
     expect(() => batchMeans([1], 2)).toThrow("too few for 2 batches");
     expect(() => batchMeans([1], 0)).toThrow("batches must be a positive integer; found 0");
   });
 });
 
 describe("TimeAverage", () => {
-  test("weighs values by how long they lasted", () => {
+  test("weights values by their duration", () => {
     const queue = new TimeAverage(100);
     queue.change(200, 4);
     queue.change(300, 1);
@@ -98,7 +98,7 @@ describe("TimeAverage", () => {
     expect(queue.average(500)).toBe((0 * 100 + 4 * 100 + 1 * 200) / 400);
   });
 
-  test("is the value itself while no time has passed, and time does not go back", () => {
+  test("is the current value if no time has passed, and rejects a time in the past", () => {
     expect(new TimeAverage(5, 3).average(5)).toBe(3);
     expect(() => new TimeAverage(5).change(4, 1)).toThrow("time went back from 5 to 4");
   });
@@ -115,7 +115,7 @@ describe("warmupEnd", () => {
     expect(warmupEnd(new Array<number>(100).fill(3))).toBe(0);
   });
 
-  test("leaves out a start that is far from the rest", () => {
+  test("drops an initial transient", () => {
     for (let seed = 1; seed <= 20; seed++) {
       const series = noise(1_000, seed).map((x, i) => x + 20 * Math.exp(-i / 30));
       const end = warmupEnd(series)!;
@@ -126,7 +126,7 @@ describe("warmupEnd", () => {
     expect(warmupEnd([...new Array<number>(30).fill(9), ...new Array<number>(100).fill(1)])).toBe(30);
   });
 
-  test("leaves out no more than the half, and nothing is told from a few values", () => {
+  test("drops at most half of a series, and draws no conclusion from a few values", () => {
     expect(warmupEnd(noise(1_000, 3).map((x, i) => x + i / 50))).toBe(500);
     expect(warmupEnd(noise(24, 1))).toBeNull();
   });

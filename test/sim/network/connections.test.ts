@@ -5,13 +5,13 @@ import { add, costs, kindsOf, link, logging, logOf, type Note, note, simulate } 
 
 const PINNED = link(10, { pinned: true, connections: 6 });
 
-/** Threads on which steps ran, with what came. */
+/** The thread and the input of each step. */
 function recording(threads: [string, number][]) {
   return logging({ receive: ({ kind }, out) => void threads.push([kind, out.thread]) });
 }
 
 describe("several pinned connections", () => {
-  test("belong to the threads at either end in turn", () => {
+  test("are assigned round-robin to the threads at both ends", () => {
     const simulation = simulate({ link: PINNED });
     const host = simulation.addHost({ name: "host", cores: 8 });
     const threads: [string, number][] = [];
@@ -31,7 +31,7 @@ describe("several pinned connections", () => {
     expect(threads).toEqual([0, 1, 2, 3, 4, 5].map((i) => [`on ${i}`, i % 4]));
   });
 
-  test("are written to by their own threads: another hands the message over", () => {
+  test("are written only by their owning threads, to which other threads hand messages off", () => {
     const simulation = simulate({ link: PINNED });
     const host = simulation.addHost({ name: "host", cores: 8 });
     const threads: [string, number][] = [];
@@ -58,14 +58,14 @@ describe("several pinned connections", () => {
     simulation.start();
     simulation.run(100_000);
     expect(threads).toEqual([["x", 0]]);
-    // Thread 0 sends its own when its step is over; thread 1 pays for its own from the hand-over on.
+    // Thread 0 sends its message when its step ends. Thread 1 pays for the other message after the hand-off.
     expect(logOf(simulation, sink)).toEqual([
       [10 + 100 + 1_000 + 7 + 10, "x to 0"],
       [10 + 100 + 1_000 + 7 + 1_000 + 10, "x to 3"],
     ]);
   });
 
-  test("are dealt to threads from another one on, at both ends, where the link says so", () => {
+  test("are assigned from a later thread at both ends if the link has a shift", () => {
     const shifted = { ...PINNED, shift: 3 };
     const simulation = simulate({ link: shifted });
     const host = simulation.addHost({ name: "host", cores: 8 });
@@ -73,7 +73,7 @@ describe("several pinned connections", () => {
     const answers = logging({
       receive: ({ kind }, out) => {
         threads.push([kind, out.thread]);
-        // Over the connection that it came by: nothing is handed over.
+        // The reply uses the connection of the request, so there is no hand-off.
         if (kind.startsWith("on")) out.send(0, note(`back ${kind}`), Number(kind.slice(3)));
       },
     });
@@ -99,7 +99,7 @@ describe("several pinned connections", () => {
     expect(logOf(simulation, sender)).toHaveLength(6);
   });
 
-  test("whose writes are shared are written by whatever thread runs the step", () => {
+  test("with shared writes are written by the thread that runs the step", () => {
     const simulation = simulate({ link: { ...PINNED, sharedWrites: true } });
     const host = simulation.addHost({ name: "host", cores: 8 });
     const sink = add(simulation, "sink", logging({}));
@@ -115,7 +115,7 @@ describe("several pinned connections", () => {
     expect(logOf(simulation, sink)).toEqual([[10 + 100 + 1_000 + 10, "x"]]);
   });
 
-  test("are no thread's own when a process starts, whatever ran before", () => {
+  test("do not affect the start step, which reports thread 0 whatever ran before", () => {
     const simulation = simulate({ link: PINNED });
     const host = simulation.addHost({ name: "host", cores: 8 });
     const threads: [string, number][] = [];
@@ -137,13 +137,13 @@ describe("several pinned connections", () => {
     ]);
   });
 
-  test("agree on their threads and lose nothing, however many there are, whoever names which; in both modes", () => {
+  test("have consistent owners and lose no message, for any number and choice of connections, in both modes", () => {
     const plans = fc.record({
       connections: fc.integer({ min: 2, max: 12 }),
       shift: fc.integer({ min: 0, max: 5 }),
       senderThreads: fc.integer({ min: 1, max: 5 }),
       receiverThreads: fc.integer({ min: 1, max: 5 }),
-      // Which connection brings the relay a message, and which one it passes it on by.
+      // The connection on which the relay receives a message, and the one on which it forwards it.
       sends: fc.array(fc.tuple(fc.nat({ max: 11 }), fc.nat({ max: 11 })), { minLength: 1, maxLength: 30 }),
     });
     fc.assert(
@@ -205,7 +205,7 @@ describe("several pinned connections", () => {
     );
   });
 
-  test("keep order each for itself", () => {
+  test("each keep their own order", () => {
     const simulation = simulate({
       link: link({ kind: "uniform", low: 0, high: 1e6 }, { pinned: true, connections: 3 }),
     });
@@ -233,12 +233,12 @@ describe("several pinned connections", () => {
       expect(rounds).toEqual(rounds.toSorted((a, b) => a - b));
       expect(rounds).toHaveLength(50);
     }
-    // Together they do not.
+    // There is no order across connections.
     const all = came.map((kind) => Number(kind.split(" ")[1]));
     expect(all).not.toEqual(all.toSorted((a, b) => a - b));
   });
 
-  test("take no room unless they are used", () => {
+  test("use no memory until they are used", () => {
     const simulation = simulate({
       link: link({ kind: "uniform", low: 0, high: 1e6 }, { pinned: true, connections: 1_000_000 }),
     });
@@ -265,7 +265,7 @@ describe("several pinned connections", () => {
     expect(simulation.processes[source]!.links.get(sink)!.lanes.length).toBeLessThan(10);
   });
 
-  test.each(["upwards", "downwards"])("cost each the same, however many are taken, %s", (way) => {
+  test.each(["upwards", "downwards"])("need one slot of memory each when many are used %s", (way) => {
     const connections = 200_000;
     const simulation = simulate({ link: link(10, { pinned: true, connections }) });
     let came = 0;
@@ -281,7 +281,7 @@ describe("several pinned connections", () => {
     expect(simulation.processes[source]!.links.get(sink)!.lanes.length).toBeLessThan(connections + 10);
   });
 
-  test("must be there", () => {
+  test("must exist to be selected", () => {
     const naming = (connection: number, profile = PINNED) => {
       const simulation = simulate({ link: profile });
       const sink = add(simulation, "sink", logging({}));

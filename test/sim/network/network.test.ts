@@ -6,7 +6,7 @@ import { add, constant, costs, kindsOf, link, logging, logOf, note, simulate } f
 
 const JITTERY = { kind: "exponential", mean: 1_000 } as const;
 
-/** Sends `count` numbered notes a tick, every 10 ns, and returns what arrives: numbers in order of arrival. */
+/** Sends `count` numbered notes every 10 ns, and returns their numbers in order of arrival. */
 function stream(
   profile: LinkProfile,
   options: { ticks?: number; perTick?: number; fault?: LinkRule; datagrams?: boolean } = {},
@@ -45,13 +45,13 @@ function isAscending(numbers: readonly number[]): boolean {
 }
 
 describe("a link", () => {
-  test("of one connection keeps the order", () => {
+  test("with one connection keeps messages in order", () => {
     const { numbers } = stream(link(JITTERY));
     expect(numbers).toHaveLength(500);
     expect(isAscending(numbers)).toBe(true);
   });
 
-  test("of several connections keeps the order within what one step sends, and only there", () => {
+  test("with several connections keeps order only among the messages of one step", () => {
     const { numbers } = stream(link(JITTERY, { connections: 8 }), { perTick: 3 });
     expect(numbers).toHaveLength(1_500);
     expect(isAscending(numbers)).toBe(false);
@@ -61,7 +61,7 @@ describe("a link", () => {
     }
   });
 
-  test("uses its connections in turn: a step waits only for those that used the same one", () => {
+  test("uses its connections round-robin, so a message waits only for earlier ones on the same connection", () => {
     const { numbers } = stream(link(JITTERY, { connections: 4 }));
     for (let lane = 0; lane < 4; lane++) {
       expect(isAscending(numbers.filter((number) => number % 4 === lane))).toBe(true);
@@ -79,7 +79,7 @@ describe("a link", () => {
     expect(swapped.filter(Boolean).length).toBeGreaterThan(150);
   });
 
-  test("draws its delays from a stream of its own: other traffic does not shift them", () => {
+  test("samples its delays from a separate stream, which other traffic does not shift", () => {
     const delays = (others: boolean) => {
       const simulation = simulate({ link: link(JITTERY, { connections: 0 }) });
       const sink = add(simulation, "sink", logging({}));
@@ -101,7 +101,7 @@ describe("threads", () => {
     pools: [{ name: "io", threads }],
   });
 
-  test("take the connections from other processes in turn", () => {
+  test("are assigned incoming connections round-robin", () => {
     const simulation = simulate({ link: link(0, { connections: 4 }) });
     const host = simulation.addHost({ name: "host", cores: 8 });
     const sink = add(simulation, "sink", logging({}), { host, ...io(4) });
@@ -123,7 +123,7 @@ describe("threads", () => {
     expect(logOf(simulation, sink).map(([at]) => at)).toEqual([0, 0, 0, 0]);
   });
 
-  test("of every pool have connections of their own", () => {
+  test("of every pool have separate connections", () => {
     const simulation = simulate({ link: link(JITTERY, { connections: 2 }) });
     const host = simulation.addHost({ name: "host", cores: 8 });
     const numbers: number[] = [];
@@ -169,13 +169,15 @@ describe("threads", () => {
     const model = costs({ receiveNanos: () => 100, sendNanos: () => 30 });
     const forward = logging({ receive: (message, out) => out.send(sink, message) });
     const worker = add(simulation, "worker", forward, { host, ...io(2), costs: model, handOffNanos: 7 });
-    // Addresses 2 and 3: with two threads, one has its connection on the thread that also owns the sink's, one has not.
+    // The senders have addresses 2 and 3. With two threads, only one of their connections is on the thread
+    // that owns the sink's connection.
     for (const name of ["even", "odd"]) {
       add(simulation, name, logging({ start: (out) => out.send(worker, note(name)) }));
     }
     simulation.start();
     simulation.run(1_000);
-    // Thread 0 receives even, sends it, and is then free for odd's, which thread 1 has handed over at 107.
+    // Thread 0 receives and forwards even's message. It is then free for odd's, which thread 1 handed off at
+    // 107.
     expect(logOf(simulation, sink)).toEqual([
       [130, "even"],
       [160, "odd"],
@@ -207,7 +209,7 @@ test("a distance between processes adds to the delay of their link, but not to a
 });
 
 describe("a network interface", () => {
-  /** Two hosts with a line each; a source that sends a burst of notes of a million bytes. */
+  /** Builds two hosts with a network interface each, and a source that sends a burst of 1 MB notes. */
   function burst(messages: number, senders: number, more: { local?: boolean; receiver?: number } = {}) {
     const simulation = simulate({ link: link(50, { connections: 0, local: more.local ?? false }) });
     const bitsPerSecond = 8e9;
@@ -239,7 +241,7 @@ describe("a network interface", () => {
     expect(burst(1, 1).times).toEqual([MILLISECOND + 50]);
   });
 
-  test("limits what a host sends", () => {
+  test("limits a host's outgoing bandwidth", () => {
     const { simulation, times } = burst(5, 1);
     expect(times).toEqual([1, 2, 3, 4, 5].map((n) => n * MILLISECOND + 50));
     const { out } = simulation.hosts[1]!.nic;
@@ -250,13 +252,13 @@ describe("a network interface", () => {
     ]);
   });
 
-  test("limits what a host receives", () => {
+  test("limits a host's incoming bandwidth", () => {
     const { simulation, times } = burst(1, 5);
     expect(times).toEqual([1, 2, 3, 4, 5].map((n) => n * MILLISECOND + 50));
     expect(simulation.hosts[0]!.nic.in.busyNanos(SECOND)).toBe(5 * MILLISECOND);
   });
 
-  test("is not passed by local messages, and may be unlimited", () => {
+  test("is bypassed by local messages, and can be unlimited", () => {
     expect(burst(2, 2, { local: true }).times).toEqual([50, 50, 50, 50]);
     expect(burst(2, 2, { receiver: 0 }).times).toEqual([1, 1, 2, 2].map((n) => n * MILLISECOND + 50));
   });
@@ -269,13 +271,13 @@ describe("a fault on one direction of a link", () => {
     expect(simulation.lostMessages).toBe(sent);
   });
 
-  test.each([false, true])("loses a share of the messages (datagrams: %s)", (datagrams) => {
+  test.each([false, true])("loses a fraction of the messages (datagrams: %s)", (datagrams) => {
     const { sent, numbers } = stream(link(5), { ticks: 4_000, fault: { lossShare: 0.25 }, datagrams });
     expect(numbers.length / sent).toBeGreaterThan(0.72);
     expect(numbers.length / sent).toBeLessThan(0.78);
   });
 
-  test("delivers a share of them twice, the second time later", () => {
+  test("duplicates a fraction of the messages, and delivers the duplicate later", () => {
     const { sent, numbers } = stream(link(JITTERY), { ticks: 4_000, fault: { duplicateShare: 0.25 } });
     expect(new Set(numbers).size).toBe(sent);
     expect(numbers.length / sent).toBeGreaterThan(1.22);
@@ -289,13 +291,13 @@ describe("a fault on one direction of a link", () => {
     expect(arrivals.map(({ timeNanos }) => timeNanos)).toEqual([1_015, 1_025, 1_035]);
   });
 
-  test("may break the order within a connection", () => {
+  test("can reorder messages within a connection", () => {
     const { numbers } = stream(link(JITTERY), { fault: { reorder: true } });
     expect(numbers).toHaveLength(500);
     expect(isAscending(numbers)).toBe(false);
   });
 
-  test("slows the line down", () => {
+  test("reduces the bandwidth", () => {
     const simulation = simulate({ link: link(0) });
     const sink = add(simulation, "sink", logging({}));
     const host = simulation.addHost({ name: "host", cores: 1, bitsPerSecond: 8e9 });
@@ -310,7 +312,7 @@ describe("a fault on one direction of a link", () => {
     expect(logOf(simulation, sink)).toEqual([[10_000, "big"]]);
   });
 
-  test("leaves the other direction, other pairs and later messages alone", () => {
+  test("does not affect the other direction, other pairs or later messages", () => {
     const simulation = simulate({ link: link(JITTERY, { connections: 0 }) });
     const echo = logging({
       receive: (message, out, from) => message.kind === "ping" && out.send(from, note("pong")),
@@ -321,13 +323,13 @@ describe("a fault on one direction of a link", () => {
     const [first, second] = [simulation.processes[3]!, simulation.processes[a]!];
     simulation.network.setFault(first, second, { blocked: true });
     simulation.run(SECOND);
-    // What was sent before the fault arrives; the answers travel the other way.
+    // Messages sent before the fault arrive, and the replies travel in the other direction.
     expect(kindsOf(simulation, 3)).toEqual(["pong", "pong", "pong"]);
     simulation.network.setFault(first, second, undefined);
     expect(simulation.lostMessages).toBe(0);
   });
 
-  test("does not shift the delays of what gets through, nor of what follows when it is lifted", () => {
+  test("does not shift the delays of delivered messages, during the fault or afterwards", () => {
     const healthy = stream(link(JITTERY, { connections: 0 }));
     const lossy = stream(link(JITTERY, { connections: 0 }), { fault: { lossShare: 0.5 } });
     const timesOf = new Map(healthy.arrivals.map(({ number, timeNanos }) => [number, timeNanos]));
@@ -335,7 +337,7 @@ describe("a fault on one direction of a link", () => {
     for (const { number, timeNanos } of lossy.arrivals) expect(timeNanos).toBe(timesOf.get(number));
   });
 
-  test("that comes back does not repeat its draws", () => {
+  test("does not repeat its random choices when it recurs", () => {
     const simulation = simulate({ link: link(0) });
     const sink = add(simulation, "sink", logging({}));
     const source = add(

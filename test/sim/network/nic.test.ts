@@ -2,26 +2,26 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Line } from "../../../sim/network/nic.ts";
 
-/** A byte a nanosecond. */
+/** One byte per nanosecond. */
 const BITS_PER_SECOND = 8e9;
 
 describe("a line", () => {
-  test("sends one message after the other", () => {
+  test("transmits one message at a time", () => {
     const line = new Line(BITS_PER_SECOND);
     expect([line.book(0, 0, 100), line.book(0, 0, 50), line.book(20, 30, 10)]).toEqual([100, 150, 160]);
     expect(line.waitNanos).toBe(0 + 100 + 120);
   });
 
-  test("does not make a message wait for one that is ready later, but for what that had to wait", () => {
+  test("does not delay a message for one that becomes ready later, but keeps that one's reservation", () => {
     const line = new Line(BITS_PER_SECOND);
     expect(line.book(0, 1_000, 100)).toBe(1_100);
-    // Before it, into the gap up to it, and around it.
+    // The next messages fit before the reservation, end exactly at it, and straddle it.
     expect(line.book(0, 0, 100)).toBe(100);
     expect(line.book(0, 900, 100)).toBe(1_000);
     expect(line.book(0, 50, 850)).toBe(1_150);
   });
 
-  test("was busy for what has passed, not for what is booked", () => {
+  test("counts as busy for past transmissions, but not for scheduled ones", () => {
     const line = new Line(BITS_PER_SECOND);
     line.book(0, 100, 50);
     expect([0, 100, 120, 150, 900].map((now) => line.busyNanos(now))).toEqual([0, 0, 20, 50, 50]);
@@ -30,13 +30,13 @@ describe("a line", () => {
     expect([140, 150, 250, 300].map((now) => line.busyNanos(now))).toEqual([0, 10, 60, 110]);
   });
 
-  // What a line must be: all of its capacity, given once. Checked against slots of one nanosecond.
+  // A line must allocate all of its capacity exactly once. The reference model has one slot per nanosecond.
   const bookings = fc.array(
     fc.record({ pause: fc.nat(30), ahead: fc.nat(120), length: fc.integer({ min: 1, max: 40 }) }),
     { maxLength: 80 },
   );
 
-  test("gives each nanosecond once, the first free ones to each message", () => {
+  test("allocates each nanosecond once, and gives each message the earliest free ones", () => {
     fc.assert(
       fc.property(bookings, fc.nat(80), (list, cut) => {
         let line = new Line(BITS_PER_SECOND);

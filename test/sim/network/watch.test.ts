@@ -5,7 +5,7 @@ import { type Address, CLOSED } from "../../../sim/machine.ts";
 import { restoreSimulation, saveSimulation } from "../../../sim/snapshot.ts";
 import { add, costs, kindsOf, link, logging, logOf, note, simulate } from "../kit.ts";
 
-/** Watches a peer, again each time it hears that it is gone if `again` says so. */
+/** Watches a peer. With `again`, renews the watch after each notification. */
 function watching(peer: Address, again = false) {
   return logging({
     start: (out) => out.watch(peer),
@@ -16,8 +16,8 @@ function watching(peer: Address, again = false) {
   });
 }
 
-describe("whoever watches a peer", () => {
-  test("hears of its end, behind what it had sent", () => {
+describe("a process that watches a peer", () => {
+  test("is notified of a crash after the peer's earlier messages", () => {
     const simulation = simulate({ link: link({ kind: "uniform", low: 0, high: 500 }) });
     const peer = add(
       simulation,
@@ -39,7 +39,7 @@ describe("whoever watches a peer", () => {
     expect(kinds.at(-1)).toBe("closed");
   });
 
-  test("hears of its end behind what it had sent on any connection, by any thread", () => {
+  test("is notified after the peer's earlier messages on every connection and from every thread", () => {
     const latency = { kind: "uniform", low: 0, high: 500 } as const;
     for (const pinned of [true, false]) {
       const simulation = simulate({ link: link(latency, { pinned, connections: 3 }) });
@@ -70,7 +70,7 @@ describe("whoever watches a peer", () => {
     }
   });
 
-  test("hears of its end ahead of what its next life sends, however soon that is", () => {
+  test("is notified before any message of the restarted peer, however soon it restarts", () => {
     const orders = new Set<string>();
     for (let seed = 0; seed < 40; seed++) {
       const simulation = simulate({ seed, link: link({ kind: "uniform", low: 0, high: 500 }) });
@@ -87,7 +87,7 @@ describe("whoever watches a peer", () => {
     expect([...orders]).toEqual(["first words, closed, first words"]);
   });
 
-  test("that is down when it begins to hears of that ahead of what its next life sends", () => {
+  test("that is already down is notified before any message of the restarted peer", () => {
     for (let seed = 0; seed < 40; seed++) {
       const simulation = simulate({ seed, link: link({ kind: "uniform", low: 0, high: 500 }) });
       const peer = add(simulation, "peer", logging({ start: (out) => out.send(1, note("words")) }));
@@ -106,7 +106,7 @@ describe("whoever watches a peer", () => {
     }
   });
 
-  test("hears of its end although a reset strikes what is under way", () => {
+  test("is notified of a crash even if a reset loses the messages in flight", () => {
     const simulation = simulate({ link: link(10) });
     const peer = add(simulation, "peer", logging({}));
     const watcher = add(simulation, "watcher", watching(peer));
@@ -119,7 +119,7 @@ describe("whoever watches a peer", () => {
     expect(logOf(simulation, watcher)).toEqual([[60, "closed"]]);
   });
 
-  test("hears at once of a peer that is down, and no second time", () => {
+  test("is notified immediately, and only once, if the peer is down", () => {
     const simulation = simulate({ link: link(10) });
     const peer = add(simulation, "peer", logging({}));
     const watcher = add(simulation, "watcher", watching(peer, true));
@@ -139,7 +139,7 @@ describe("whoever watches a peer", () => {
     expect(kindsOf(simulation, watcher).slice(3)).toEqual(["timer watch again", "closed"]);
   });
 
-  test("on another host learns of a loss of power only when its keep-alive fails", () => {
+  test("on another host detects a power loss only when its keep-alive fails", () => {
     const crashed = (keepAliveNanos: number | undefined) => {
       const profile = keepAliveNanos === undefined ? link(10) : link(10, { keepAliveNanos });
       const simulation = simulate({ link: profile });
@@ -156,7 +156,7 @@ describe("whoever watches a peer", () => {
     expect(crashed(undefined)).toEqual([]);
   });
 
-  test("hears of a reset, at either end", () => {
+  test("is notified of a reset, at either end", () => {
     const simulation = simulate({ link: link(10) });
     const one = add(simulation, "one", watching(1));
     const other = add(
@@ -177,7 +177,7 @@ describe("whoever watches a peer", () => {
     expect(kindsOf(simulation, other)).toEqual(["closed"]);
   });
 
-  test("hears of a reset also if nothing has been sent, and a later one only if it watches again", () => {
+  test("is notified of a reset on an unused connection, and of a later one only if it renews the watch", () => {
     const simulation = simulate({ link: link(10) });
     const one = add(simulation, "one", watching(1));
     const other = add(simulation, "other", watching(0, true));
@@ -196,7 +196,7 @@ describe("whoever watches a peer", () => {
     ]);
   });
 
-  test("over a pipe hears of no reset: there is nothing that could break", () => {
+  test("over a pipe is not notified of a reset, because a pipe has no connection", () => {
     const simulation = simulate({ link: link(10, { pinned: true, local: true }) });
     const peer = add(simulation, "peer", logging({}));
     const watcher = add(simulation, "watcher", watching(peer));
@@ -210,12 +210,12 @@ describe("whoever watches a peer", () => {
     expect(logOf(simulation, watcher)).toEqual([[110, "closed"]]);
   });
 
-  test("receives what nobody can alter", () => {
+  test("receives a notification that cannot be corrupted", () => {
     expect(Object.isFrozen(CLOSED)).toBe(true);
     expect(CLOSED).toEqual({ kind: "closed" });
   });
 
-  test("may not hear of it: the notice goes the way of any message", () => {
+  test("can miss the notification, which can be lost like any message", () => {
     const simulation = simulate({ link: link(10) });
     const peer = add(simulation, "peer", logging({}));
     const watcher = add(simulation, "watcher", watching(peer));
@@ -235,7 +235,7 @@ describe("whoever watches a peer", () => {
     expect(simulation.isUp(peer)).toBe(true);
   });
 
-  test("hears once of every end of a peer that it watches anew, whatever crashes when; in both modes and from a snapshot", () => {
+  test("is notified once per crash if it renews the watch, for any crashes, in both modes and from a snapshot", () => {
     fc.assert(
       fc.property(
         fc.array(
@@ -263,7 +263,7 @@ describe("whoever watches a peer", () => {
           simulation.start();
           simulation.run(20_000);
           const log = logOf(simulation, watcher);
-          // Each notice is followed by one new watch; an end between the two is noticed by the watch.
+          // Each notification is followed by one new watch, which also detects a crash between the two.
           const closed = log.filter(([, what]) => what === "closed").length;
           const watches = 1 + log.filter(([, what]) => what.startsWith("timer")).length;
           expect([watches, watches - 1]).toContain(closed);
@@ -285,8 +285,8 @@ describe("whoever watches a peer", () => {
   });
 });
 
-describe("a process that ends by itself", () => {
-  test("is started again by its supervisor, and what it sent in its last step arrives", () => {
+describe("a process that crashes itself", () => {
+  test("is restarted by its supervisor, and the messages of its last step arrive", () => {
     const simulation = simulate({ link: link(10) });
     const sink = add(simulation, "sink", logging({}));
     const fragile = add(
@@ -312,7 +312,7 @@ describe("a process that ends by itself", () => {
     expect(kindsOf(simulation, watcher)).toEqual(["closed"]);
   });
 
-  test("stays as it is if a fault has ended and started it meanwhile", () => {
+  test("is not restarted again if a fault has crashed and restarted it in the meantime", () => {
     const simulation = simulate({ link: link(10) });
     const fragile = add(simulation, "fragile", logging({ receive: (_note, out) => out.crash(200) }));
     add(simulation, "source", logging({ start: (out) => out.send(fragile, note("poison")) }));

@@ -23,7 +23,7 @@ function at(simulation: Simulation, timeNanos: number, what: () => void): void {
 }
 
 describe("a crash", () => {
-  test("loses what is under way to the process, also what arrives while it is down or after it is back", () => {
+  test("loses messages in flight to the process, whether they arrive before or after it restarts", () => {
     const simulation = simulate({ link: link(10) });
     const victim = add(simulation, "victim", silent);
     add(simulation, "source", sender(victim, [5, 15, 25, 35, 45]));
@@ -31,12 +31,13 @@ describe("a crash", () => {
     at(simulation, 40, () => simulation.boot(victim));
     simulation.start();
     simulation.run(100);
-    // 15 was under way; 25 arrives while it is down; 35 was sent while it was down and arrives after the boot.
+    // 15 was in flight, 25 arrives while the process is down, and 35 was sent while it was down and arrives
+    // after the boot.
     expect(logOf(simulation, victim)).toEqual([[55, "at 45"]]);
     expect(simulation.lostMessages).toBe(3);
   });
 
-  test("does not lose what the process has sent", () => {
+  test("does not lose messages that the process has sent", () => {
     const simulation = simulate({ link: link(10) });
     const sink = add(simulation, "sink", silent);
     const victim = add(simulation, "victim", sender(sink, [5]));
@@ -46,7 +47,7 @@ describe("a crash", () => {
     expect(kindsOf(simulation, sink)).toEqual(["at 5"]);
   });
 
-  test("ends its timers", () => {
+  test("cancels the process's timers", () => {
     const simulation = simulate();
     const victim = add(simulation, "victim", logging({ start: (out) => out.setTimer("t", 50) }));
     at(simulation, 20, () => simulation.crash(victim));
@@ -56,7 +57,7 @@ describe("a crash", () => {
     expect(logOf(simulation, victim)).toEqual([[80, "timer t"]]);
   });
 
-  test("of a process that is down changes nothing, and so does none that is up", () => {
+  test("of a process that is down has no effect, and booting one that is up throws", () => {
     const simulation = simulate();
     const victim = add(simulation, "victim", silent);
     simulation.start();
@@ -72,7 +73,7 @@ describe("a crash", () => {
     add(simulation, "source", sender(victim, [1, 2]));
     simulation.start();
     simulation.run(1);
-    // The note sent at 1 is for an incarnation whose number comes back after 1,023 boots, but not before.
+    // The note sent at 1 is addressed to an incarnation number that is reused only after 1,023 boots.
     for (let i = 0; i < 1_022; i++) {
       simulation.crash(victim);
       simulation.boot(victim);
@@ -91,7 +92,7 @@ describe("a crash", () => {
 });
 
 describe("a crash of a busy process", () => {
-  test("loses what waits for its thread, and frees the thread", () => {
+  test("loses the jobs that wait for its thread, and frees the thread", () => {
     const simulation = simulate();
     const victim = add(simulation, "victim", silent, {
       costs: slow,
@@ -104,7 +105,8 @@ describe("a crash of a busy process", () => {
     });
     simulation.start();
     simulation.run(1_000);
-    // The wake-up that was due at 100 is the old thread's: the new one goes on at 120 and 220, with no event in between.
+    // The wake-up at 100 belonged to the old thread. The new thread continues at 120 and 220, with no event
+    // in between.
     expect(logOf(simulation, victim)).toEqual([
       [20, "at 20"],
       [120, "at 21"],
@@ -115,7 +117,7 @@ describe("a crash of a busy process", () => {
     expect(counts.busyNanos).toBe(10 + 300);
   });
 
-  test("loses what waits for a core, but not what others wait for", () => {
+  test("loses its jobs that wait for a core, but not those of other processes", () => {
     const simulation = simulate();
     const host = simulation.addHost({ name: "host", cores: 1 });
     const hog = add(simulation, "hog", silent, { host, costs: slow });
@@ -146,11 +148,11 @@ describe("a crash of a busy process", () => {
     at(simulation, 10, () => simulation.crash(victim));
     simulation.start();
     simulation.run(1_000);
-    // A step is atomic: the core finishes the one it had begun.
+    // A step is atomic, so the core finishes the step that it has begun.
     expect(logOf(simulation, other)).toEqual([[100, "at 30"]]);
   });
 
-  test("loses what was on its way to the thread that owns the connection", () => {
+  test("loses messages that were being handed off to the thread that owns the connection", () => {
     for (const crash of [false, true]) {
       const simulation = simulate({ link: link(1, { pinned: true }) });
       const sink = add(simulation, "sink", silent);
@@ -178,7 +180,7 @@ describe("a crash of a busy process", () => {
     }
   });
 
-  test("opens new connections: what follows owes no order to what went before", () => {
+  test("opens new connections, so later messages can overtake earlier ones", () => {
     // The first note takes 1,000, the others 1.
     const latency = { kind: "mixture", weights: [1], parts: [constant(1)] } as const;
     const simulation = simulate({ link: link(latency) });
@@ -243,18 +245,18 @@ describe("a machine that boots after a crash", () => {
   }
   const after = "written after the sync began";
 
-  test("finds what was synced, and nothing else", () => {
-    // The sync transfers 100 bytes and takes 1,000: over at 1,100.
+  test("finds only the writes that were synced", () => {
+    // The sync transfers 100 bytes and has a latency of 1,000, so it completes at 1,100.
     expect(bootAgainAt([1_099])).toEqual([[0, [after, undefined, undefined]]]);
     expect(bootAgainAt([1_100])).toEqual([[1, [undefined, after, undefined]]]);
   });
 
-  test("finds what the cache wrote back by itself", () => {
+  test("finds the writes that the cache wrote back", () => {
     expect(bootAgainAt([999_999])).toEqual([[1, [undefined, after, undefined]]]);
     expect(bootAgainAt([1_000_000])).toEqual([[1, [after, after, undefined]]]);
   });
 
-  test("finds what was there before when an overwrite is lost", () => {
+  test("finds the previous value if an overwrite was lost", () => {
     expect(bootAgainAt([1_100, 1_200, 2_400])).toEqual([
       [1, [undefined, after, undefined]],
       [1, [undefined, after, undefined]],

@@ -42,7 +42,7 @@ describe("checked mode", () => {
   const receiver = (receive: (values: number[]) => void) =>
     holder({ receive: (_state, _from, { value }) => receive((value as { values: number[] }).values) });
 
-  /** Runs a sender of `inner` and what its receiver does with it. */
+  /** Runs a sender of `inner` and a receiver with the given handler. */
   function exchange(mode: "fast" | "checked", steps: Steps, receive: (values: number[]) => void) {
     const simulation = simulate({ mode, link: link(10) });
     add(simulation, "sink", receiver(receive));
@@ -56,12 +56,12 @@ describe("checked mode", () => {
   }
   const sends: Steps = { receive: (state, _from, _message, out) => out.send(0, note("box", state.inner)) };
 
-  test("throws at the place where a message that was received is changed", () => {
+  test("throws when a received message is changed", () => {
     expect(exchange("checked", sends, (values) => values.push(2))).toThrow(TypeError);
     expect(exchange("fast", sends, (values) => values.push(2))).not.toThrow();
   });
 
-  test("throws where a message is changed after it was sent", () => {
+  test("throws when a message is changed after it was sent", () => {
     const steps: Steps = {
       receive(_state, _from, _message, out) {
         const values = [1];
@@ -72,7 +72,7 @@ describe("checked mode", () => {
     expect(exchange("checked", steps, () => {})).toThrow(TypeError);
   });
 
-  test("sends the state as it was at that moment, not as the step leaves it", () => {
+  test("sends part of the state as it was at the send, not as it is at the end of the step", () => {
     let received: number[] = [];
     const steps: Steps = {
       receive(state, _from, _message, out) {
@@ -104,7 +104,7 @@ describe("checked mode", () => {
     expect(() => run().inner.values.push(2)).toThrow(TypeError);
   });
 
-  test.each(["put", "begin", "complete"] as const)("throws when what was given to %s is changed", (call) => {
+  test.each(["put", "begin", "complete"] as const)("throws when the argument of %s is changed", (call) => {
     const steps: Steps = {
       receive(_state, _from, _message, out) {
         const value = { values: [1] };
@@ -129,7 +129,7 @@ describe("checked mode", () => {
 });
 
 describe("determinism", () => {
-  test("same seed, same run; another seed, another run", () => {
+  test("the same seed gives the same run, and another seed a different one", () => {
     fc.assert(
       fc.property(toySystems, (system) => {
         const run = (seed: number) => {
@@ -145,7 +145,7 @@ describe("determinism", () => {
     );
   });
 
-  test("a seed is the same as a number and as its digits", () => {
+  test("a numeric seed is equivalent to its string form", () => {
     const digest = (seed: number | string) => {
       const simulation = simulate({ seed, link: link({ kind: "exponential", mean: 100 }) });
       add(
@@ -160,12 +160,12 @@ describe("determinism", () => {
     expect(digest(7)).toBe(digest("7"));
   });
 
-  test("the digest tells apart when, where, from whom and of what kind", () => {
+  test("the digest depends on each event's time, target, source and kind", () => {
     const digest = (time: number, to: number, from: number, kind: string) => {
       const simulation = simulate({ link: link(time) });
       add(simulation, "a", logging({}));
       add(simulation, "b", logging({}));
-      // Many kinds: their numbers go beyond the low bits.
+      // With many kinds, their numbers use more than the low bits.
       for (let i = 0; i < 900; i++) simulation.transport.kindOf(`kind-${i}`);
       for (const name of ["c", "d"]) {
         add(

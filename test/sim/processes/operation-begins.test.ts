@@ -5,7 +5,7 @@ import { MILLISECOND } from "../../../sim/units.ts";
 
 type Asked = { readonly kind: "asked" };
 
-/** Computes for two milliseconds, and only then begins something that takes one. */
+/** Computes for 2 ms, and then begins an operation that takes 1 ms. */
 const worker: Machine<undefined, { operation: number }, Asked> = {
   start(_, out) {
     out.setTimer("begin", 0);
@@ -23,7 +23,7 @@ const worker: Machine<undefined, { operation: number }, Asked> = {
   },
 };
 
-test("what a step has computed before it begins an operation is no part of that", () => {
+test("an operation's latency excludes the CPU time that its step used before the operation began", () => {
   const simulation = new Simulation({
     seed: 1,
     mode: "fast",

@@ -7,7 +7,7 @@ import { build, everythingOf, TOY_NANOS, type ToySystem, toySystems } from "../t
 
 const modes = fc.constantFrom("fast" as const, "checked" as const);
 
-/** The second still sleeps at the end of the warm-up, from which on its threads are counted. */
+/** The second process has not started by the end of the warm-up, when the statistics of its threads begin. */
 const SLEEPS_LONG: ToySystem = {
   seed: 11,
   cores: 1,
@@ -21,7 +21,7 @@ const SLEEPS_LONG: ToySystem = {
   crashes: [{ who: 0, atNanos: 0, downNanos: 1, keepDisk: false }],
 };
 
-/** What has never started has no state. */
+/** A process that never started has no state. */
 function expectSame(late: ReturnType<typeof everythingOf>, soon: ReturnType<typeof everythingOf>): void {
   const started = soon.states.map((state, i) => (late.states[i] === undefined ? undefined : state));
   expect(stateDifference(late.states, started)).toBeUndefined();
@@ -35,8 +35,8 @@ function runOf(system: ToySystem, quiet: "late" | "with the others") {
   return everythingOf(simulation);
 }
 
-describe("a process that starts late", () => {
-  test("changes nothing of a run, whatever goes wrong, if it would do nothing before", () => {
+describe("a lazy process", () => {
+  test("gives the same run under any faults, if it does nothing before its first message", () => {
     fc.assert(
       fc.property(toySystems, modes, (system, mode) => {
         const late = build(system, mode, undefined, "late");
@@ -48,7 +48,7 @@ describe("a process that starts late", () => {
     );
   });
 
-  test("is saved and restored asleep or awake", () => {
+  test("can be saved and restored before or after it has started", () => {
     fc.assert(
       fc.property(toySystems, fc.nat(TOY_NANOS), (system, cut) => {
         const original = build(system, "fast", undefined, "late");
@@ -63,7 +63,7 @@ describe("a process that starts late", () => {
     );
   });
 
-  test("starts when it is first sent something, and can be watched before", () => {
+  test("starts at its first message, and can be watched before", () => {
     const simulation = simulate({ link: link({ kind: "constant", value: 10 }) });
     const starts: number[] = [];
     const late = ["one", "two"].map((name) =>
@@ -96,7 +96,7 @@ describe("a process that starts late", () => {
     expect(kindsOf(simulation, watcher)).toEqual(["timer write", "closed"]);
   });
 
-  test("sleeps through the crash of its host, and is up again with the others", () => {
+  test("stays unstarted through a crash of its host, and is available again with the other processes", () => {
     const simulation = simulate({ link: link({ kind: "constant", value: 10 }) });
     const host = simulation.addHost({ name: "host", cores: 1 });
     const starts: number[] = [];
@@ -123,7 +123,7 @@ describe("a process that starts late", () => {
   });
 });
 
-describe("a row of processes that start late", () => {
+describe("a range of lazy processes", () => {
   const each = () => 100;
   const costs = { receiveNanos: each, sendNanos: each, timerNanos: each, workNanos: each, sizeBytes: each };
 
@@ -139,7 +139,7 @@ describe("a row of processes that start late", () => {
     return simulation;
   }
 
-  test("is what as many single ones are", () => {
+  test("behaves like the same number of individual lazy processes", () => {
     const [row, single] = [withRow(true), withRow(false)];
     expect(row.processes.map(({ name }) => name)).toEqual(single.processes.map(({ name }) => name));
     expect([row.stations(), String(row.digest)]).toEqual([single.stations(), String(single.digest)]);
@@ -148,7 +148,7 @@ describe("a row of processes that start late", () => {
       expect(() => row.addressOf(name)).toThrow(`no process is named ${name}`);
   });
 
-  test("is reported in as many parts as it has been woken into, to who adds it up anyway", () => {
+  test("is reported as one row per started process or unstarted range, if the caller aggregates rows", () => {
     const rows = [...withRow(true).stationReport.rows(1_000, () => true)];
     expect(rows.map(([{ station }, count]) => [station, count])).toEqual([
       ["late.1/main", 4],
@@ -158,7 +158,7 @@ describe("a row of processes that start late", () => {
     ]);
   });
 
-  test("shares no name with another process", () => {
+  test("cannot share a name with another process", () => {
     const simulation = withRow(true);
     const options = { role: "late", machine: logging({}), config: undefined, host: simulation.hosts[0]! };
     expect(() => add(simulation, "late.12", logging({}))).toThrow("two processes are named late.12");

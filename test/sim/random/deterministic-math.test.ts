@@ -24,7 +24,7 @@ describe("log", () => {
     for (let k = 1; k <= 52; k++) expectClose(log(1 + 2 ** -k), Math.log(1 + 2 ** -k));
   });
 
-  test("answers the borders of its domain", () => {
+  test("handles the edges of its domain", () => {
     expect([log(0), log(-1), log(NaN), log(Infinity), log(1)]).toEqual([-Infinity, NaN, NaN, Infinity, 0]);
   });
 });
@@ -39,7 +39,7 @@ describe("exp", () => {
     );
   });
 
-  test("goes to zero through the subnormal numbers and to infinity at the end of the range", () => {
+  test("underflows through the subnormal numbers to zero, and overflows to infinity", () => {
     for (let x = -745; x < -708; x += 0.37)
       expect(Math.abs(exp(x) - Math.exp(x))).toBeLessThanOrEqual(Number.MIN_VALUE);
     expect([exp(-746), exp(-Infinity), exp(710), exp(Infinity), exp(0), exp(NaN)]).toEqual([
@@ -70,12 +70,12 @@ describe("pow", () => {
     );
   });
 
-  test("answers zero to any power", () => {
+  test("handles a base of zero with any exponent", () => {
     expect([pow(0, 0), pow(0, 2), pow(0, -1), pow(3, 0)]).toEqual([1, 0, Infinity, 1]);
   });
 });
 
-test("the bits never change", () => {
+test("the results are stable to the last bit", () => {
   expect([log(10), log(0.3), exp(1), exp(-20.5), pow(1234.5, -0.99)]).toMatchInlineSnapshot(`
     [
       2.302585092994046,

@@ -29,18 +29,13 @@ function draw(distribution: Distribution, count: number, seed = "s"): number[] {
 }
 
 describe("compile", () => {
-  test.each(Object.entries(examples))(
-    "%s has the mean and the minimum that are stated",
-    (_, distribution) => {
-      const draws = draw(distribution, 200_000);
-      const mean = draws.reduce((sum, x) => sum + x, 0) / draws.length;
-      const variance = draws.reduce((sum, x) => sum + (x - mean) ** 2, 0) / draws.length;
-      expect(Math.abs(mean - meanOf(distribution))).toBeLessThanOrEqual(
-        4 * Math.sqrt(variance / draws.length),
-      );
-      for (const x of draws) if (x < minOf(distribution)) throw new Error(`${x} is below the minimum`);
-    },
-  );
+  test.each(Object.entries(examples))("%s has the stated mean and minimum", (_, distribution) => {
+    const draws = draw(distribution, 200_000);
+    const mean = draws.reduce((sum, x) => sum + x, 0) / draws.length;
+    const variance = draws.reduce((sum, x) => sum + (x - mean) ** 2, 0) / draws.length;
+    expect(Math.abs(mean - meanOf(distribution))).toBeLessThanOrEqual(4 * Math.sqrt(variance / draws.length));
+    for (const x of draws) if (x < minOf(distribution)) throw new Error(`${x} is below the minimum`);
+  });
 
   test.each(Object.entries(examples))("%s gives the same first draws forever", (_, distribution) => {
     expect(draw(distribution, 3)).toMatchSnapshot();
@@ -68,7 +63,7 @@ describe("compile", () => {
       kolmogorovSmirnov(draw(examples.exponential!, count), (x) => 1 - Math.exp(-(x - 20_000) / 8_000)),
     ).toBeLessThan(limit);
     const lognormal = draw(examples.lognormal!, count).sort((a, b) => a - b);
-    // Quantiles at the normal's -1.2816, 0 and 2.3263.
+    // These probabilities correspond to -1.2816, 0 and 2.3263 of the standard normal distribution.
     for (const [probability, z] of [
       [0.1, -1.281552],
       [0.5, 0],
@@ -79,13 +74,13 @@ describe("compile", () => {
     }
   });
 
-  test("gives quantiles their atoms and never a value between equal probabilities", () => {
+  test("samples the point masses of a quantile distribution, and no value between equal probabilities", () => {
     const draws = draw(examples.quantiles!, 100_000);
     expect(draws.filter((x) => x === 40).length / draws.length).toBeCloseTo(0.4, 2);
     expect(draws.some((x) => x > 20 && x < 40)).toBe(false);
   });
 
-  test("draws the parts of a mixture by weight, never one of weight 0", () => {
+  test("selects the parts of a mixture by weight, and never one of weight 0", () => {
     const draws = draw(examples.mixture!, 100_000);
     expect(draws.filter((x) => x >= 1_000_000).length / draws.length).toBeCloseTo(0.01, 2);
     expect(draws.includes(-1)).toBe(false);
@@ -111,7 +106,7 @@ describe("compile", () => {
     { kind: "quantiles", probabilities: [0, 0.9], values: [1, 2] },
     { kind: "quantiles", probabilities: [0, 1], values: [1] },
     { kind: "mixture", weights: [0], parts: [{ kind: "constant", value: 1 }] },
-  ])("refuses $kind with impossible parameters", (distribution) => {
+  ])("rejects $kind with invalid parameters", (distribution) => {
     expect(() => compile(distribution)).toThrow(
       /^distribution (constant|uniform|exponential|lognormal|quantiles|mixture): .*; found /,
     );
@@ -140,7 +135,7 @@ describe("quantileFunction", () => {
       values: pairs.map(([, v]) => v).sort((a, b) => a - b),
     }));
 
-  test("is monotone, within its values, and meets every point", () => {
+  test("is monotone, stays within its values and passes through every point", () => {
     fc.assert(
       fc.property(
         points,

@@ -3,7 +3,7 @@ import alea from "seedrandom/lib/alea.js";
 import { describe, expect, test } from "vitest";
 import { RandomStream, streamFor } from "../../../sim/random/streams.ts";
 
-/** Pearson's statistic of counts that should all be equal. */
+/** Returns Pearson's chi-squared statistic for counts that should all be equal. */
 function chiSquared(counts: readonly number[]): number {
   const expected = counts.reduce((sum, count) => sum + count, 0) / counts.length;
   return counts.reduce((sum, count) => sum + (count - expected) ** 2 / expected, 0);
@@ -29,11 +29,11 @@ describe("streamFor", () => {
     `);
   });
 
-  test("takes a number and its digits for the same seed", () => {
+  test("treats a numeric seed and its string form alike", () => {
     expect(streamFor(7, "a").save()).toEqual(streamFor("7", "a").save());
   });
 
-  test("keeps seed and name apart", () => {
+  test("does not confuse the boundary between seed and name", () => {
     fc.assert(
       fc.property(fc.string(), fc.string(), fc.string(), fc.string(), (seed, name, otherSeed, otherName) => {
         fc.pre(seed !== otherSeed || name !== otherName);
@@ -118,7 +118,7 @@ describe("RandomStream", () => {
     expect(other.save()).toEqual(saved);
   });
 
-  test("draws what the package draws from the same state, bit for bit", () => {
+  test("matches the library's generator bit for bit from the same state", () => {
     fc.assert(
       fc.property(fc.string(), fc.array(fc.constantFrom("uniform", "uniform53", "next32")), (seed, draws) => {
         const stream = new RandomStream(seed);

@@ -14,7 +14,10 @@ function moment(values: readonly number[], power: number): number {
   return values.reduce((sum, value) => sum + value ** power, 0) / values.length;
 }
 
-/** The normal distribution function by its continued fraction and series (Abramowitz and Stegun 26.2.10, 26.2.14). */
+/**
+ * The normal distribution function by its continued fraction and series (Abramowitz and Stegun 26.2.10,
+ * 26.2.14).
+ */
 function normalCumulative(x: number): number {
   const z = Math.abs(x);
   const density = Math.exp((-z * z) / 2) / Math.sqrt(2 * Math.PI);

@@ -52,7 +52,7 @@ describe.each([
 });
 
 describe("zipf", () => {
-  test("has the popular head expected of a billion things", () => {
+  test("has the expected weight on the most popular of a billion items", () => {
     const sampler = zipf(1_000_000_000, 0.99);
     const stream = streamFor(9, "zipf");
     let first = 0;
@@ -73,7 +73,7 @@ describe("zipf", () => {
     expect(zipf(ALIAS_TABLE_COUNT_MAX + 1, 1)(stream)).toBeLessThan(ALIAS_TABLE_COUNT_MAX + 1);
   });
 
-  test("refuses counts and exponents that make no sense", () => {
+  test("rejects invalid counts and exponents", () => {
     expect(() => zipf(0, 1)).toThrow("count must be a positive integer; found 0");
     expect(() => zipf(10, -1)).toThrow("exponent must be finite, not negative; found -1");
   });

@@ -16,7 +16,7 @@ const leaf = fc.oneof(
   fc.array(fc.nat(), { maxLength: 4 }).map((values) => Uint32Array.from(values)),
 );
 
-/** States of every kind that is allowed. */
+/** Arbitrary states with every permitted kind of value. */
 const { state } = fc.letrec<{ state: unknown }>((tie) => ({
   state: fc.oneof(
     { depthSize: "small" },
@@ -47,7 +47,7 @@ describe("cloneState", () => {
     );
   });
 
-  test("shares nothing that can change, and keeps what is shared within", () => {
+  test("shares nothing mutable with the original, and preserves sharing within the state", () => {
     const shared = { n: 1 };
     const original = {
       a: shared,
@@ -72,7 +72,7 @@ describe("cloneState", () => {
     });
   });
 
-  test("makes a frozen state changeable", () => {
+  test("returns a mutable copy of a frozen state", () => {
     const frozen = freeze({ list: intList([1]), map: new Map([["a", { n: 1 }]]) }, true);
     const copy = cloneState(frozen);
     append(copy.list, 2);
@@ -81,7 +81,7 @@ describe("cloneState", () => {
     expect([frozen.list.length, frozen.map.get("a"), frozen.map.size]).toEqual([1, { n: 1 }, 1]);
   });
 
-  test("lets lists of original and copy grow apart", () => {
+  test("lets the lists of the original and the copy diverge", () => {
     const original = { ints: intList([1]), entries: lists.list(["a"]) };
     const copy = cloneState(original);
     append(original.ints, 2);
@@ -90,7 +90,7 @@ describe("cloneState", () => {
     expect([at(original.ints, 1), at(copy.ints, 1), original.entries.length]).toEqual([2, 3, 1]);
   });
 
-  test("refuses what is not plain data, by name", () => {
+  test("rejects a value that is not plain data, and names it", () => {
     expect(() => cloneState({ at: new Date(0) })).toThrow("found an instance of Date");
     expect(() => cloneState([() => 1])).toThrow("found a function");
     expect(() => stateDigest(new Date(0))).toThrow("found an instance of Date");
@@ -139,7 +139,7 @@ describe("stateDifference", () => {
     expect(stateEquals(b, a)).toBe(false);
   });
 
-  test("sees of a list what its handle shows", () => {
+  test("compares only the elements that a list's handle includes", () => {
     const longer = intList([1, 2, 3]);
     const shorter = { length: 2, store: longer.store };
     expect(stateEquals(shorter, intList([1, 2]))).toBe(true);
@@ -147,7 +147,7 @@ describe("stateDifference", () => {
     expect(stateEquals(shorter, longer)).toBe(false);
   });
 
-  test("takes NaN for equal to itself, 0 for -0, and fields in any order", () => {
+  test("treats NaN as equal to itself and 0 as equal to -0, and ignores the order of fields", () => {
     const [a, b] = [
       { x: NaN, y: 0 },
       { y: -0, x: NaN },
@@ -167,18 +167,18 @@ describe("stateDigest", () => {
     );
   });
 
-  test("confuses no two of many small states, and not the same two under another seed", () => {
+  test("has almost no collisions among many small states, and different ones under another seed", () => {
     const states: unknown[] = [];
     for (let i = 0; i < 200; i++)
       for (let j = 0; j < 100; j++) states.push({ position: i, peers: [j, { mode: "normal" }] });
     const first = new Set(states.map((each) => stateDigest(each)));
     const both = new Set(states.map((each) => `${stateDigest(each)} ${stateDigest(each, 1)}`));
-    // Of 20,000 random hashes of 32 bits, 0.05 pairs agree.
+    // Among 20,000 random 32-bit hashes, 0.05 pairs are expected to collide.
     expect(first.size).toBeGreaterThanOrEqual(states.length - 2);
     expect(both.size).toBe(states.length);
   });
 
-  test("never changes", () => {
+  test("is stable across versions", () => {
     expect(
       stateDigest({
         a: [1, 2.5, "x", null, true, undefined],

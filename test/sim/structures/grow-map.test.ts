@@ -17,7 +17,7 @@ const operation: fc.Arbitrary<Operation> = fc.record({
   value: fc.nat(),
 });
 
-/** Applies to a GrowMap what `applyToModel` applies to a Map. */
+/** The GrowMap counterpart of `applyToModel`. */
 function apply(map: GrowMap<number | string, { n: number }>, { kind, key, value }: Operation): unknown {
   if (kind === "set") return set(map, key, { n: value });
   if (kind === "remove") return remove(map, key);
@@ -37,7 +37,7 @@ const sorted = (pairs: Iterable<[number | string, unknown]>) =>
   [...pairs].sort(([a], [b]) => (`${typeof a}${a}` < `${typeof b}${b}` ? -1 : 1));
 
 describe("GrowMap", () => {
-  test("does what a Map does, in both modes, and older versions never change", () => {
+  test("behaves like a Map in both modes, and older versions never change", () => {
     fc.assert(
       fc.property(
         fc.nat(1_500),
@@ -92,8 +92,8 @@ describe("GrowMap", () => {
     }
   });
 
-  test("keeps keys apart whose hashes agree", () => {
-    // Fractions have the hash of their integer part: one leaf takes them all.
+  test("distinguishes keys whose hashes collide", () => {
+    // A fraction has the hash of its integer part, so all of these keys land in one leaf.
     const map = growMap(Array.from({ length: 1_000 }, (_, i) => [i / 1_000, i]));
     expect(map.size).toBe(1_000);
     for (let i = 0; i < 1_000; i++) expect(get(map, i / 1_000)).toBe(i);

@@ -11,8 +11,8 @@ import {
   removeAll,
 } from "../../../sim/structures/in-flight.ts";
 
-test("does what a map does, whatever numbers come and go in whatever order", () => {
-  // A few numbers that want the same places, beside those that count up.
+test("behaves like a Map for any order of additions and removals", () => {
+  // Mix consecutive numbers with a few that collide on the same slots.
   const number = fc.oneof(
     fc.nat({ max: 40 }),
     fc.nat({ max: 10 }).map((high) => high * 2 ** 32 + 7),
@@ -47,7 +47,7 @@ test("does what a map does, whatever numbers come and go in whatever order", () 
   );
 });
 
-test("one that never ends takes no more than its place", () => {
+test("an entry that is never removed occupies only its own slot", () => {
   const inFlight = createInFlight<string>();
   add(inFlight, 0, "first");
   for (let number = 1; number < 10_000; number++) {
@@ -58,7 +58,7 @@ test("one that never ends takes no more than its place", () => {
   expect(inFlight.numbers).toHaveLength(8);
 });
 
-test("many are taken out in the order in which they came, while others come", () => {
+test("removes many entries in insertion order while others are added", () => {
   const inFlight = createInFlight<number>();
   for (let number = 0; number < 30_000; number++) {
     add(inFlight, number, -number);

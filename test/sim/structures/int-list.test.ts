@@ -15,7 +15,7 @@ import {
 import { TwoModes } from "./two-modes.ts";
 
 const uint32 = fc.integer({ min: 0, max: 0xffff_ffff });
-/** Around the lengths at which the representation changes: 64 and 128, the doublings, one chunk. */
+/** Lengths near those at which the representation changes: 64, 128, each doubling and one chunk. */
 const lengths = fc.oneof(
   fc.nat(140),
   fc.constantFrom(63, 64, 65, 127, 128, 129, 4095, 4096, 4097, 8192, 9000),
@@ -24,7 +24,7 @@ const lengths = fc.oneof(
 const upTo = (length: number, factor = 1) => Array.from({ length }, (_, i) => i * factor);
 
 describe("IntList", () => {
-  test("gives back what was appended, in both modes, and older versions never change", () => {
+  test("returns the appended values in both modes, and older versions never change", () => {
     fc.assert(
       fc.property(fc.array(fc.array(uint32, { maxLength: 60 }), { maxLength: 12 }), (steps) => {
         const modes = new TwoModes(() => ({ list: intList() }));
@@ -61,13 +61,13 @@ describe("IntList", () => {
     );
   });
 
-  test("keeps sharing its store when a step is done again", () => {
+  test("keeps sharing its store when a step is repeated", () => {
     const before = produce({ list: intList(upTo(10)) }, () => {});
     const again = () => produce(before, ({ list }) => append(list, 99));
     expect(again().list.store).toBe(again().list.store);
   });
 
-  test("copies in constant time, and the copies grow apart", () => {
+  test("copies in constant time, and the copies can diverge", () => {
     const list = intList(upTo(5_000));
     const other = copy(list);
     expect(other.store).toBe(list.store);
@@ -85,7 +85,7 @@ describe("IntList", () => {
         fc.nat(30_000),
         (length, cut, factor, value) => {
           const whole = intList(upTo(length, factor));
-          // Behind an older, shorter version lie elements that it must not find.
+          // The search must not find the elements beyond the end of an older, shorter version.
           const list: IntList = { length: Math.min(cut, length), store: whole.store };
           const expected = Math.min(list.length, Math.ceil(value / factor));
           expect(lowerBound(list, value)).toBe(expected);
@@ -99,7 +99,7 @@ describe("IntList", () => {
     expect(lowerBound(intList([0xffff_fffe, 0xffff_ffff]), 0xffff_ffff)).toBe(1);
   });
 
-  test("refuses an index outside the list and a value that is no 32-bit integer", () => {
+  test("rejects an index outside the list and a value that is not an unsigned 32-bit integer", () => {
     const list = intList([1, 2, 3]);
     const older: IntList = { length: 2, store: list.store };
     expect(() => at(older, 2)).toThrow("index 2 of a list of 2");
@@ -108,7 +108,7 @@ describe("IntList", () => {
     expect(list.length).toBe(3);
   });
 
-  test("refuses to append to a frozen list, and leaves it alone", () => {
+  test("rejects an append to a frozen list, and leaves the list unchanged", () => {
     const { list } = produce({ list: intList([1]) }, () => {});
     expect(() => append(list, 2)).toThrow(TypeError);
     expect([list.length, list.store.length]).toEqual([1, 1]);

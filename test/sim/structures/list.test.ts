@@ -22,7 +22,7 @@ interface Entry {
 const entry = fc.record({ name: fc.string({ maxLength: 3 }), numbers: fc.array(fc.nat(), { maxLength: 3 }) });
 
 describe("List", () => {
-  test("gives back what was appended, in both modes, and older versions never change", () => {
+  test("returns the appended values in both modes, and older versions never change", () => {
     fc.assert(
       fc.property(fc.array(fc.array(entry, { maxLength: 40 }), { maxLength: 12 }), (steps) => {
         const modes = new TwoModes(() => ({ list: list<Entry>() }));
@@ -59,7 +59,7 @@ describe("List", () => {
     }
   });
 
-  test("keeps no drafts, wherever they hide in what is appended", () => {
+  test("stores no Immer drafts, however deeply they are nested in an element", () => {
     interface State {
       pending: Entry;
       log: List<unknown>;
@@ -77,7 +77,8 @@ describe("List", () => {
       });
       state.fresh = list();
       append(state.fresh, state.pending);
-      // What follows is another value; the list keeps the one it was given. Fast mode shares it, so assign, not mutate.
+      // The list must keep the value that it was given. Fast mode shares that value, so assign a new one
+      // instead of mutating it.
       state.pending = { name: "q", numbers: [] };
     });
     const pending = { name: "p", numbers: [1, 2] };
@@ -100,7 +101,7 @@ describe("List", () => {
     ).toThrow(TypeError);
   });
 
-  test("copies in constant time, and the copies grow apart", () => {
+  test("copies in constant time, and the copies can diverge", () => {
     const original = list(["a", "b"]);
     const other = copy(original);
     append(original, "c");
@@ -111,7 +112,7 @@ describe("List", () => {
     ]);
   });
 
-  test("gives up its end and goes on from there, and older versions never change", () => {
+  test("can be truncated and then appended to, and older versions never change", () => {
     const step = fc.record({ keep: fc.nat(1_100), added: fc.nat(700) });
     fc.assert(
       fc.property(fc.array(step, { maxLength: 8 }), (steps) => {
@@ -134,7 +135,7 @@ describe("List", () => {
     expect(() => shorten(list([1]), 2)).toThrow("2 of 1 elements");
   });
 
-  test("refuses an index outside the list", () => {
+  test("rejects an index outside the list", () => {
     expect(() => at(list([1]), 1)).toThrow("index 1 of a list of 1");
     expect(last(list())).toBeUndefined();
   });

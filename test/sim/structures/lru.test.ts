@@ -5,7 +5,7 @@ import { TwoModes } from "./two-modes.ts";
 
 type Operation = { kind: "get" | "peek" | "put" | "remove"; key: number; sizeBytes: number };
 
-/** The cache in its plainest form: an array from the oldest to the newest. */
+/** The reference model: an array ordered from least to most recently used. */
 class Model {
   held: { key: number; value: string; sizeBytes: number }[] = [];
   readonly capacityBytes: number;
@@ -41,7 +41,7 @@ class Model {
 }
 
 describe("Lru", () => {
-  test("does what an ordered array does, in both modes", () => {
+  test("behaves like an ordered array, in both modes", () => {
     const operation: fc.Arbitrary<Operation> = fc.record({
       kind: fc.constantFrom("get", "get", "peek", "put", "put", "put", "remove"),
       key: fc.nat(40),
@@ -77,7 +77,7 @@ describe("Lru", () => {
     );
   });
 
-  test("keeps what is used and gives up what is not, with text for keys", () => {
+  test("keeps used entries and evicts unused ones, with string keys", () => {
     const cache = lru<string, number>(3);
     for (const [i, key] of ["a", "b", "c"].entries()) lruPut(cache, key, i, 1);
     expect(lruGet(cache, "a")).toBe(0);
@@ -86,7 +86,7 @@ describe("Lru", () => {
     expect(["a", "b", "c", "d"].map((key) => lruPeek(cache, key))).toEqual([0, undefined, 2, 3]);
   });
 
-  test("refuses a negative size, and to hold nothing at all", () => {
+  test("rejects a negative size and a capacity of zero", () => {
     expect(() => lru(1, 0)).toThrow("at least one entry");
     expect(() => lruPut(lru(1), 1, 1, -1)).toThrow("must not be negative; found -1");
   });

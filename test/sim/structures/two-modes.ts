@@ -3,7 +3,7 @@ import { stateDifference } from "../../../sim/structures/clone.ts";
 
 enableMapSet();
 
-/** Does what the kernel does in its two modes, and keeps every version of the checked state. */
+/** Applies steps to a state in both fast and checked mode, and keeps every version of the checked state. */
 export class TwoModes<State extends object> {
   readonly fast: State;
   readonly versions: State[];
@@ -17,7 +17,7 @@ export class TwoModes<State extends object> {
     return this.versions.at(-1)!;
   }
 
-  /** One step, in both modes; their results must be the same. */
+  /** Runs one step in both modes, which must return the same result. */
   step<Result>(recipe: (state: State) => Result): Result {
     const inFast = recipe(this.fast);
     let inChecked: Result | undefined;

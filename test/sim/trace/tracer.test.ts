@@ -1,4 +1,4 @@
-/** The tracer: what causes what, where the time of a step goes, and that nothing in a run depends on it. */
+/** Tests the tracer's causes and timestamps, and that tracing does not affect a run. */
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
@@ -26,10 +26,10 @@ const free: CostModel = {
   timerNanos: () => 0,
 };
 
-/** A client that asks a server twice at once; the server answers after it has worked. */
+/** Builds a client that sends two concurrent requests, and a server that works before it replies. */
 function askTwice(
   options: { shuffleTies?: boolean } = {},
-  /** Done to the server between two moments. */
+  /** A fault of the server between two moments. */
   meanwhile?: (simulation: Simulation) => void,
 ) {
   const operations: TracedOperation[] = [];
@@ -113,11 +113,11 @@ describe("a record of an input", () => {
         lineLeft: sent,
         propagated: sent + 100_000,
         delayed: sent + 100_000,
-        // Behind the first on the line,
+        // The second request waits for the first on the line,
         received: sent + 110_000,
         arrived: sent + 110_000,
         reached: sent + 110_000,
-        // and then on the thread.
+        // and then for the thread.
         onThread: sent + 135_000,
         onCore: sent + 135_000,
         started: sent + 135_000,
@@ -142,7 +142,7 @@ describe("a record of an input", () => {
     expect(operation!.begunBy).toBe(tracer.causeOf(tracer.causeOf(operation!.completedBy)));
   });
 
-  test("has moments that never go back, whatever the load", () => {
+  test("has non-decreasing timestamps under any load", () => {
     const { tracer } = askTwice();
     for (const input of tracer.inputs()) {
       const moments = momentsOf(input);
@@ -150,15 +150,15 @@ describe("a record of an input", () => {
     }
   });
 
-  test("keeps its cause where simultaneous events are shuffled", () => {
+  test("keeps its cause when simultaneous events are shuffled", () => {
     const { tracer } = askTwice({ shuffleTies: true });
     const answers = [...tracer.inputs()].filter(({ name }) => name === "answer");
     expect(answers.map(({ cause }) => tracer.nameOf(cause))).toEqual(["question", "question"]);
   });
 });
 
-describe("the path of an operation", () => {
-  test("says what it waited for at every moment", () => {
+describe("the critical path of an operation", () => {
+  test("accounts for every moment of its latency", () => {
     const { tracer, operations } = askTwice();
     const parts = operations.map((operation) =>
       followPath(tracer, operation, () => undefined).pieces.map(
@@ -180,7 +180,7 @@ describe("the path of an operation", () => {
   });
 });
 
-test("what comes for a process that is paused waits for the end of the pause, and then for its turn", () => {
+test("an input of a paused process waits for the end of the pause, and then for its thread", () => {
   const pauses = (simulation: Simulation) => simulation.pause(0);
   const { tracer, operations } = askTwice({}, pauses);
   const [first, second] = operations.map((operation) => {
@@ -191,8 +191,11 @@ test("what comes for a process that is paused waits for the end of the pause, an
   expect(second!.slice(0, 4)).toEqual(["propagation 100", "receiverQueue 10", "paused 890", "thread 35"]);
 });
 
-describe("a timer that gathers", () => {
-  /** Two clients ask a server, which answers everything at its next tick; the first question sets the timer. */
+describe("a batching timer", () => {
+  /**
+   * Two clients send requests to a server, which replies to all of them at its next tick. The first request
+   * sets the timer.
+   */
   function gathering() {
     const operations: TracedOperation[] = [];
     const simulation = new Simulation({ seed: 1, mode: "fast", routing: () => link(100 * MICROSECOND) });
@@ -235,7 +238,7 @@ describe("a timer that gathers", () => {
   const text = ({ pieces }: ReturnType<typeof followPath>): string[] =>
     pieces.map(({ part, fromNanos, toNanos }) => `${part} ${(toNanos - fromNanos) / 1_000}`);
 
-  test("was set by somebody else, whose way the path would be if it followed causes alone", () => {
+  test("leads the path into another operation if the path follows only causes", () => {
     const { tracer, operations } = gathering();
     const second = operations[1]!;
     const alone = followPath(tracer, second, () => undefined);
@@ -243,7 +246,7 @@ describe("a timer that gathers", () => {
     expect(text(alone)).toEqual(["timer 600", "propagation 100"]);
   });
 
-  test("was waited for with what the operation had brought there, where the model says so", () => {
+  test("leads the path to the operation's own request if the model declares the dependency", () => {
     const { tracer, operations } = gathering();
     const tick = { of: new Set(["question"]) };
     for (const [i, waitMicros] of [800, 500].entries()) {
@@ -255,7 +258,7 @@ describe("a timer that gathers", () => {
     }
   });
 
-  test("was waited for with an operation's own question, not with the next one of the same client", () => {
+  test("leads the path to the operation's own request, not to the same client's next one", () => {
     const completed: TracedOperation[] = [];
     const simulation = new Simulation({ seed: 1, mode: "fast", routing: () => link(100 * MICROSECOND) });
     let waiting = 0;
@@ -302,7 +305,7 @@ describe("a timer that gathers", () => {
     ]);
   });
 
-  test("may take up what the step that began the operation had taken in", () => {
+  test("can depend on the step that began the operation", () => {
     const completed: TracedOperation[] = [];
     const simulation = new Simulation({ seed: 1, mode: "fast", routing: () => link(0) });
     let operation = 0;
@@ -331,7 +334,10 @@ describe("a timer that gathers", () => {
 });
 
 describe("disks, and threads that do not own a connection", () => {
-  /** A server with a disk that answers reads when it has read, writes when they are durable, from one of two threads. */
+  /**
+   * Builds a server with a disk and two threads. It replies to a read after the disk read, and to a write
+   * once it is durable.
+   */
   function asked(kind: "read" | "write") {
     const operations: TracedOperation[] = [];
     const simulation = new Simulation({
@@ -397,34 +403,34 @@ describe("disks, and threads that do not own a connection", () => {
     );
   }
 
-  test("a read is waited for at the end of its step", () => {
+  test("a disk read appears at the end of its step", () => {
     expect(asked("read")).toEqual([
       "message propagation 100",
       "message cpu 10",
       "message cpu 5",
-      // 1,000 bytes at 1 GB/s besides.
+      // Add the transfer of 1,000 bytes at 1 GB/s.
       "message diskRead 301",
       "message propagation 100",
     ]);
   });
 
-  test("a sync is waited for, and what answers then is handed to the thread of the connection", () => {
+  test("a sync appears in the path, followed by the reply's hand-off to the connection's thread", () => {
     expect(asked("write")).toEqual([
       "message propagation 100",
       "message cpu 10",
       "sync sync 701",
-      // It hands the answer over,
+      // The thread hands the reply off,
       "sync cpu 2",
       "sync cpu 3",
-      // and the owner sends it.
+      // and the connection's owner sends it.
       "handOff cpu 5",
       "message propagation 100",
     ]);
   });
 });
 
-describe("the ring", () => {
-  test("keeps the newest records, and what came before them is unknown", () => {
+describe("the ring buffer", () => {
+  test("keeps the newest records, and treats older causes as unknown", () => {
     const simulation = new Simulation({ seed: 1, mode: "fast", routing: () => link(0) });
     let operation = 0;
     simulation.addProcess({
@@ -455,7 +461,7 @@ describe("the ring", () => {
     expect(pieces.map(({ part }) => part)).toEqual(["unknown"]);
   });
 
-  test("records a window only", () => {
+  test("can be limited to a time window", () => {
     const simulation = new Simulation({ seed: 1, mode: "fast", routing: () => link(0) });
     simulation.addProcess({
       name: "clock",
@@ -477,7 +483,7 @@ describe("the ring", () => {
 });
 
 describe("a traced run", () => {
-  test("has the digest of one that is not", () => {
+  test("has the same digest as an untraced run", () => {
     fc.assert(
       fc.property(
         fc.integer(),
@@ -498,7 +504,7 @@ describe("a traced run", () => {
     );
   });
 
-  test("cannot be saved, but can go on from a snapshot of one that was not traced", () => {
+  test("cannot be saved, but can continue from a snapshot of an untraced run", () => {
     const [whole, saved, restored] = [ring(1, false), ring(1, false), ring(1, false)];
     for (const each of [whole, saved]) each.start();
     whole.run(4 * MILLISECOND);
@@ -512,7 +518,7 @@ describe("a traced run", () => {
   });
 });
 
-/** Processes with costs that pass notes around, in threads that are too few. */
+/** Builds processes with costs that pass notes around, on too few threads. */
 function ring(seed: number, shuffleTies: boolean): Simulation {
   const simulation = new Simulation({
     seed,

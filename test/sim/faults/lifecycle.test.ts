@@ -12,7 +12,7 @@ const disk = {
 };
 
 describe("a crash fault", () => {
-  test("takes the process down and boots it when it is over", () => {
+  test("takes the process down, and boots it when the fault ends", () => {
     const simulation = simulate({ link: link(1) });
     const victim = add(simulation, "victim", silent);
     add(simulation, "source", sender([victim], every10(60)));
@@ -32,7 +32,7 @@ describe("a crash fault", () => {
     ]);
   });
 
-  test("lasts to the end of the run if nothing ends it", () => {
+  test("without a duration lasts until the end of the run", () => {
     const simulation = simulate();
     const victim = add(simulation, "victim", silent);
     const { periods } = suffer(
@@ -55,7 +55,7 @@ describe("a crash fault", () => {
     expect(simulation.processes[victim]!.boots).toBe(2);
   });
 
-  /** Two processes on one host write, one of them syncs; then a crash strikes the first. */
+  /** Two processes on one host write, and one of them syncs. Then the first process crashes. */
   function writers(fault: { wholeHost?: boolean; disk?: "lost" }) {
     const simulation = simulate();
     const host = simulation.addHost({ name: "host", cores: 1, disk });
@@ -75,25 +75,25 @@ describe("a crash fault", () => {
     return found.slice(2);
   }
 
-  test("of a process leaves its writes to the operating system", () => {
+  test("of a process keeps its unsynced writes", () => {
     expect(writers({})).toEqual([[5_100, 1, "written"]]);
   });
 
-  test("of a whole host takes all its processes and what was not durable", () => {
+  test("of a host takes down all its processes and loses unsynced writes", () => {
     expect(writers({ wholeHost: true })).toEqual([
       [5_100, 0, "written"],
       [5_100, 1, undefined],
     ]);
   });
 
-  test("may take the disk of the host as well", () => {
+  test("can also destroy the host's disk", () => {
     expect(writers({ disk: "lost" })).toEqual([
       [5_100, 0, undefined],
       [5_100, 1, undefined],
     ]);
   });
 
-  test("of a host lets its processes find each other when they boot", () => {
+  test("of a host boots its processes together, so that they can reach each other", () => {
     const simulation = simulate();
     const host = simulation.addHost({ name: "host", cores: 1 });
     const greeting = (to: number) => logging({ start: (out) => out.send(to, note(`from ${out.self}`)) });
@@ -103,7 +103,7 @@ describe("a crash fault", () => {
     expect([kindsOf(simulation, 0), kindsOf(simulation, 1)]).toEqual([["from 1"], ["from 0"]]);
   });
 
-  test("spares a host on which something runs that must not be struck", () => {
+  test("skips a host that runs a process which is excluded from faults", () => {
     const simulation = simulate();
     const host = simulation.addHost({ name: "host", cores: 1 });
     add(simulation, "a", silent, { host });
@@ -122,7 +122,7 @@ describe("a crash fault", () => {
 describe("a pause", () => {
   const pause = { kind: "pause", of: of("victim") } as const;
 
-  test("holds messages and timers, in order, and loses nothing", () => {
+  test("delays messages and timers, keeps their order and loses none", () => {
     const simulation = simulate({ link: link(1) });
     const victim = add(simulation, "victim", logging({ start: (out) => out.setTimer("t", 29) }));
     add(simulation, "source", sender([victim], every10(60)));
@@ -139,10 +139,10 @@ describe("a pause", () => {
     expect(simulation.lostMessages).toBe(0);
   });
 
-  test("lets what has come for the process be handled before what comes at the very end", () => {
+  test("delivers held inputs before one that arrives exactly when the pause ends", () => {
     const simulation = simulate({ link: link(5) });
     const victim = add(simulation, "victim", silent);
-    // The last note arrives at 40, by an event that was scheduled before the end of the pause was.
+    // The last note arrives at 40. Its event was scheduled before the event that ends the pause.
     add(simulation, "source", sender([victim], [25, 35]));
     suffer(simulation, [timed(20, 20, pause)], 100);
     expect(logOf(simulation, victim)).toEqual([
@@ -151,7 +151,7 @@ describe("a pause", () => {
     ]);
   });
 
-  test("lets a held step cancel a timer that is held behind it", () => {
+  test("lets a held input cancel a timer that is queued after it", () => {
     const simulation = simulate({ link: link(1) });
     const victim = add(
       simulation,
@@ -163,7 +163,7 @@ describe("a pause", () => {
     expect(kindsOf(simulation, victim)).toEqual(["at 25"]);
   });
 
-  test("that overlaps another ends with the last", () => {
+  test("that overlaps another lasts until both have ended", () => {
     const simulation = simulate();
     const victim = add(simulation, "victim", silent);
     add(simulation, "source", sender([victim], [15]));
@@ -171,7 +171,7 @@ describe("a pause", () => {
     expect(logOf(simulation, victim)).toEqual([[50, "at 15"]]);
   });
 
-  test("ends with a crash: the process that boots is another one", () => {
+  test("ends with a crash, so the restarted process is not paused", () => {
     const simulation = simulate();
     const victim = add(simulation, "victim", silent);
     add(simulation, "source", sender([victim], [15, 35]));
@@ -182,27 +182,25 @@ describe("a pause", () => {
 
   const slow = costs({ receiveNanos: () => 100 });
 
-  test.each([1, 2])(
-    "that comes after a crash knows nothing of what an earlier one held (cores: %i)",
-    (cores) => {
-      const simulation = simulate();
-      const host = simulation.addHost({ name: "host", cores });
-      const hog = add(simulation, "hog", silent, { host, costs: slow });
-      const victim = add(simulation, "victim", silent, { host, costs: slow });
-      // With one core the first note waits for it when the pause comes, with two it has begun.
-      add(simulation, "source", sender([hog, victim], [0]));
-      add(simulation, "later", sender([victim], [20, 310]));
-      const plan = [
-        timed(10, 500, pause),
-        timed(200, 10, { kind: "crash", of: of("victim") }),
-        timed(300, 400, pause),
-      ];
-      suffer(simulation, plan, 10_000);
-      expect(logOf(simulation, victim)).toEqual([[700, "at 310"]]);
-    },
-  );
+  test.each([1, 2])("after a crash does not deliver inputs held by an earlier pause (cores: %i)", (cores) => {
+    const simulation = simulate();
+    const host = simulation.addHost({ name: "host", cores });
+    const hog = add(simulation, "hog", silent, { host, costs: slow });
+    const victim = add(simulation, "victim", silent, { host, costs: slow });
+    // With one core, the first note is waiting for the core when the pause begins. With two, its step has
+    // begun.
+    add(simulation, "source", sender([hog, victim], [0]));
+    add(simulation, "later", sender([victim], [20, 310]));
+    const plan = [
+      timed(10, 500, pause),
+      timed(200, 10, { kind: "crash", of: of("victim") }),
+      timed(300, 400, pause),
+    ];
+    suffer(simulation, plan, 10_000);
+    expect(logOf(simulation, victim)).toEqual([[700, "at 310"]]);
+  });
 
-  test("lets a step that has begun end, and holds what waits for the thread and what comes", () => {
+  test("lets a running step finish, and holds both queued and new inputs", () => {
     const simulation = simulate();
     const victim = add(simulation, "victim", logging({ receive: (_, out) => out.send(1, note("done")) }), {
       costs: slow,
@@ -218,7 +216,7 @@ describe("a pause", () => {
     expect(logOf(simulation, sink).map(([at]) => at)).toEqual([105, 400, 500]);
   });
 
-  test("leaves the core to others, also one that a job of the process waits for", () => {
+  test("leaves a core to other processes, even if a job of the paused process was waiting for it", () => {
     const simulation = simulate();
     const host = simulation.addHost({ name: "host", cores: 1 });
     const hog = add(simulation, "hog", silent, { host, costs: slow });
@@ -238,7 +236,7 @@ describe("a pause", () => {
     expect(cores.waitNanos).toBe(cores.queueAreaNanos);
   });
 
-  test("that ends before the thread is free changes nothing", () => {
+  test("has no effect if it ends before the thread is free", () => {
     const run = (forNanos: number) => {
       const simulation = simulate();
       const victim = add(simulation, "victim", silent, { costs: slow });
@@ -262,7 +260,7 @@ describe("a pause", () => {
 describe("a slow CPU", () => {
   const slow = (factor: number) => ({ kind: "slowCpu", of: of("victim"), factor }) as const;
 
-  test("makes steps take so many times as long, but not the one that has begun; factors multiply", () => {
+  test("multiplies the duration of steps that begin during the fault, and overlapping factors multiply", () => {
     const simulation = simulate();
     const sink = add(simulation, "sink", silent);
     const victim = add(simulation, "victim", logging({ receive: (_, out) => out.send(sink, note("done")) }), {

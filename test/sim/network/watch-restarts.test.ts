@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { restoreSimulation, saveSimulation } from "../../../sim/snapshot.ts";
 import { add, link, logging, simulate } from "../kit.ts";
 
-/** What befalls a peer and its watcher, who is on a host of its own. */
+/** The faults of a peer and of its watcher, which runs on a separate host. */
 const BEFALLS = ["crash", "lose power", "boot", "reset", "crash watcher", "boot watcher"] as const;
 interface Befalling {
   readonly atNanos: number;
@@ -16,9 +16,9 @@ const PATIENCE = 2_000;
 const UNTIL = 100_000;
 
 describe("a watch", () => {
-  test("fires once for the first end that it sees in the watcher's life, and never else, whatever befalls the two; in both modes and from a snapshot", () => {
+  test("fires exactly once, for the first failure during the watcher's incarnation, under any faults, in both modes and from a snapshot", () => {
     const plans = fc.record({
-      // Nothing falls together: each has a remainder of its own, which all that follows it keeps.
+      // Each fault has a unique remainder, which the events that it causes keep, so no events coincide.
       befallings: fc
         .array(fc.tuple(fc.integer({ min: 0, max: 60 }), fc.constantFrom(...BEFALLS)), { maxLength: 16 })
         .map((drawn) =>
@@ -49,7 +49,9 @@ describe("a watch", () => {
   });
 });
 
-/** A watcher that watches again a while after each notice, and the moments at which it hears. */
+/**
+ * Builds a watcher that renews its watch some time after each notification, and records when it is notified.
+ */
 function befallen(mode: "fast" | "checked", befallings: readonly Befalling[]) {
   const simulation = simulate({ link: link(LATENCY, { keepAliveNanos: KEEP_ALIVE }), mode });
   const heard: number[] = [];
@@ -79,7 +81,10 @@ function befallen(mode: "fast" | "checked", befallings: readonly Befalling[]) {
   return { simulation, heard };
 }
 
-/** When the watcher hears; of what is pending, watches and notices belong to one of its lives. */
+/**
+ * The reference model: returns when the watcher is notified. Pending watches and notifications belong to one
+ * incarnation of the watcher.
+ */
 function heardByDefinition(befallings: readonly Befalling[]): number[] {
   const heard: number[] = [];
   const agenda: { readonly atNanos: number; readonly what: string; readonly life?: number }[] = [
