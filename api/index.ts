@@ -1,6 +1,6 @@
 /**
  * `bokisim`: runs, compares, sweeps and explains scenarios, and writes reports (docs/guides/experiments.md).
- * For property tests it generates, runs and shrinks fuzz cases (docs/guides/property-tests.md).
+ * For property tests it generates, runs and shrinks fuzz cases (docs/guides/fuzzing.md).
  */
 
 import type { SweepResult as InternalSweepResult } from "../experiments/sweep/sweep.ts";

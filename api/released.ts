@@ -9,7 +9,7 @@ import type { AnyScenario, Loaded } from "../scenarios/format/scenario.ts";
 import { type Case, simulateCase, type Verdict } from "../scenarios/systems/boki/released-cases.ts";
 import type { RuntimeScenario } from "../scenarios/systems/runtime/scenario.ts";
 
-/** Runs a fuzz case under every checker and returns its verdict (docs/guides/property-tests.md). */
+/** Runs a fuzz case under every checker and returns its verdict (docs/guides/fuzzing.md). */
 export function simulate(subject: Case): Verdict;
 /** Runs every variant and replication of a scenario. */
 export function simulate(

@@ -15,7 +15,12 @@ import { SCHEMAS } from "./schemas.ts";
 import { VALIDATION_EXAMPLES } from "./validation-examples.ts";
 
 /** Pages whose commands are run, and whose sample output is filled in. */
-const TUTORIALS = ["README.md", "docs/getting-started.md", "docs/guides/metalog-cut.md"];
+const TUTORIALS = [
+  "README.md",
+  "docs/getting-started.md",
+  "docs/guides/metalog-cut.md",
+  "docs/guides/fuzzing.md",
+];
 
 export const GENERATED_FILES: readonly GeneratedFile[] = [
   CLI_PAGE,

@@ -1,6 +1,7 @@
 /**
  * Executes simultaneous events in random order instead of the order in which they were scheduled
- * (docs/guides/kernel.md). Messages from one process to another keep their order, and so do control events.
+ * (docs/reference/kernel.md). Messages from one process to another keep their order, and so do control
+ * events.
  *
  * The events of the current time are moved from the queue into FIFO lanes, and the next event comes from a
  * random lane. That event is pushed to the queue and popped again, so that the simulation loop finds it in a

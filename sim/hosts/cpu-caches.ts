@@ -1,6 +1,6 @@
 /**
  * CPU caches: a thread spends extra CPU time refilling its core's caches after it has moved to another core,
- * or after other threads have evicted its data (docs/guides/kernel.md, "Hosts").
+ * or after other threads have evicted its data (docs/reference/kernel.md).
  *
  * Hot code, guarded by `npm run bench -- --only boki`.
  */

@@ -1,5 +1,5 @@
 /**
- * A host's disk: tables of values in a write-back cache over a device (docs/guides/kernel.md).
+ * A host's disk: tables of values in a write-back cache over a device (docs/reference/kernel.md).
  *
  * A write is readable immediately. It becomes durable with the next sync, or when the cache writes it back
  * because of its age. Either way, the transfer occupies the device. A power loss undoes the writes that are

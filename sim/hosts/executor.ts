@@ -1,6 +1,6 @@
 /**
  * Executes the steps of processes that have a cost model. A job acquires its thread, then a core of the host,
- * and then runs (docs/guides/kernel.md). The host model's effects on CPU time are in hyperthreads.ts,
+ * and then runs (docs/reference/kernel.md). The host model's effects on CPU time are in hyperthreads.ts,
  * cpu-caches.ts, wake-ups.ts and neighbours.ts.
  *
  * A step is atomic: a crash happens before or after it. Its messages leave when its CPU time ends, even if

@@ -1,6 +1,6 @@
 /**
  * Hyperthreads: two of a host's cores share a physical core, so a step is slower if its sibling is busy when
- * the step begins (docs/guides/kernel.md, "Hosts"). A step that is already running keeps its end time.
+ * the step begins (docs/reference/kernel.md). A step that is already running keeps its end time.
  *
  * Hot code, guarded by `npm run bench -- --only boki`.
  */

@@ -1,6 +1,6 @@
 /**
  * Noisy neighbours: other virtual machines share the host's last-level cache, memory bandwidth and clock
- * rate, so all of its steps are slower or faster for a while (docs/guides/kernel.md). Per-step jitter
+ * rate, so all of its steps are slower or faster for a while (docs/reference/kernel.md). Per-step jitter
  * averages out over the hundred steps of a request, but this correlated noise does not.
  *
  * Hot code: one comparison per step.

@@ -1,6 +1,6 @@
 /**
- * The messages that an event loop sends at the end of its turn (docs/guides/kernel.md). Steps add messages,
- * and the loop flushes them with one write per peer.
+ * The messages that an event loop sends at the end of its turn (docs/reference/kernel.md). Steps add
+ * messages, and the loop flushes them with one write per peer.
  *
  * Hot code, guarded by `npm run bench -- --only boki`. Entries are reused, so adding a message allocates
  * nothing.

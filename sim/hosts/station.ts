@@ -1,6 +1,6 @@
 /**
  * Stations: queueing servers, such as a thread (one server) or the cores of a host (several). See
- * docs/guides/kernel.md.
+ * docs/reference/kernel.md.
  *
  * Hot code, guarded by `npm run bench -- --only boki`. A job that finds its server free starts immediately
  * and needs no event, because the server just records when it becomes free. Only a queued job costs a wake-up

@@ -1,5 +1,5 @@
 /**
- * Wake-ups: the costs of a thread that runs out of work (docs/guides/kernel.md, "Hosts").
+ * Wake-ups: the costs of a thread that runs out of work (docs/reference/kernel.md).
  *
  * Under a language runtime (`IdleCosts`), the thread first spins on its core for `leaveNanos` and takes new
  * work immediately. Then it sleeps. Waking it costs the runtime's CPU time and the operating system's wake-up

@@ -1,6 +1,6 @@
 /**
  * Records the clients' view of a run: latency histograms and time series per operation, named counters, and
- * optionally the history of invocations and completions for the checkers (docs/guides/kernel.md).
+ * optionally the history of invocations and completions for the checkers (docs/reference/kernel.md).
  */
 
 import { build, type Histogram, type JsHistogram } from "hdr-histogram-js";

@@ -1,6 +1,6 @@
 /**
  * The network model: the path of a message from the end of the sending step to its arrival
- * (docs/guides/kernel.md).
+ * (docs/reference/kernel.md).
  *
  * Only messages on the same connection keep their order. A pair of processes has several connections, and
  * consecutive steps of a thread use them round-robin, like an event loop that writes each iteration's output

@@ -1,7 +1,7 @@
 /**
  * Named random streams. A stream depends only on the run's seed and its own name. Adding a stream therefore
  * never shifts another, and two variants of a scenario use common random numbers on every link that they
- * share (docs/guides/kernel.md).
+ * share (docs/reference/kernel.md).
  *
  * The generator is seedrandom's Alea, a multiply-with-carry generator over 96 bits with a period of about
  * 2^116. It is the only fast algorithm of that package that is not linear over bits. xor128 and xorshift7

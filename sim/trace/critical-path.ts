@@ -1,6 +1,6 @@
 /**
  * The critical path of an operation: what it was waiting for at every moment. The path is found by following
- * causes backwards from the step that completed the operation (docs/guides/kernel.md). Its pieces are
+ * causes backwards from the step that completed the operation (docs/reference/kernel.md). Its pieces are
  * contiguous and sum to the latency exactly.
  *
  * Direct causes mislead where a process batches operations. A batching timer was set by the first operation

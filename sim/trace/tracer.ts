@@ -1,5 +1,5 @@
 /**
- * The tracer records the cause and the timing of every step (docs/guides/kernel.md).
+ * The tracer records the cause and the timing of every step (docs/reference/kernel.md).
  *
  * An *input* is what a step handles: a message, a timer, a completed sync, a hand-off between threads, or a
  * start. It is recorded when it is sent or set, together with the step that caused it, and its timestamps are

@@ -1,30 +1,38 @@
-/** What the package exports: an editor says of each what it is, and the guides name nothing else. */
+/** Every export of the package is documented, and the tables of the guides name only real exports. */
 
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { exportsOf } from "../../build/docs/exports.ts";
 
 describe.each(["api/index.ts", "api/kernel.ts", "api/histories.ts", "api/system.ts", "api/functions.ts"])(
-  "of %s",
+  "%s",
   (entry) => {
     const all = exportsOf(entry);
 
-    test("every export has a comment that says what it is", () => {
+    test("every export has a doc comment", () => {
       expect(all.length).toBeGreaterThan(20);
       expect(all.filter(({ comment }) => comment.trim().length < 10).map(({ name }) => name)).toEqual([]);
     });
   },
 );
 
-test.each([
-  ["docs/guides/property-tests.md", "api/index.ts"],
-  ["docs/guides/kernel.md", "api/kernel.ts"],
-])("what the tables of %s call exports are exports of %s", (page, entry) => {
-  const text = readFileSync(page, "utf8");
+test("the table of exports in docs/guides/fuzzing.md names only exports of the package", () => {
+  const text = readFileSync("docs/guides/fuzzing.md", "utf8");
   const table = /^\| export \|.*\n\| ?-.*\n((?:\|.*\n)+)/m.exec(text)?.[1] ?? "";
   const cells = table.split("\n").map((row) => row.split("|")[1] ?? "");
-  const named = cells.flatMap((cell) => [...cell.matchAll(/`(\w+)/g)].map(([, name]) => name!));
+  expectExports("api/index.ts", cells.join(" "));
+});
+
+test("the table of collections in docs/guides/kernel.md names only exports of the kernel", () => {
+  const text = readFileSync("docs/guides/kernel.md", "utf8");
+  const table = /^\| constructor \|.*\n\| ?-.*\n((?:\|.*\n)+)/m.exec(text)?.[1] ?? "";
+  expectExports("api/kernel.ts", table.replace("`Map`", ""));
+});
+
+/** Asserts that `entry` exports every name that `markdown` quotes as code. */
+function expectExports(entry: string, markdown: string): void {
+  const named = [...markdown.matchAll(/`(\w+)[^`]*`/g)].map(([, name]) => name!);
   expect(named.length).toBeGreaterThan(10);
   const names = exportsOf(entry).map(({ name }) => name);
   expect(named.filter((name) => !names.includes(name))).toEqual([]);
-});
+}

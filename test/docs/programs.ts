@@ -1,22 +1,22 @@
 /**
- * The programs that the guides show, as files. Above the code block of each stands `<!-- program: NAME -->`; below it, where the page shows what it
- * prints, `<!-- prints -->` and another block.
+ * Extracts the example programs from the guides. `<!-- program: NAME -->` precedes each code block. If the
+ * page shows the program's output, `<!-- prints -->` and another block follow.
  */
 
 import { readFileSync } from "node:fs";
 
 interface Program {
-  /** A name for the file: `counter.ts`, or `log.test.ts` for a test file that Vitest runs. */
+  /** The file name, such as `counter.mts`, or `log.test.mts` for a test that Vitest runs. */
   readonly file: string;
   readonly text: string;
-  /** What it prints, where the page says so. */
+  /** The expected output, if the page shows it. */
   readonly prints: string | undefined;
 }
 
 const PAGES = [
   "docs/guides/kernel.md",
   "docs/guides/histories.md",
-  "docs/guides/property-tests.md",
+  "docs/guides/fuzzing.md",
   "docs/guides/experiments.md",
   "docs/guides/custom-protocol.md",
   "docs/guides/functions.md",
@@ -26,7 +26,7 @@ const PAGES = [
 ];
 const PROGRAM = /<!-- program: (\S+) -->\n```ts\n(.*?)^```\n(?:\n<!-- prints -->\n```\w*\n(.*?)^```\n)?/gms;
 
-/** The programs of each page, in the order of the page. Each runs by itself where the package is installed. */
+/** Returns the programs of each page, in order. Each runs on its own wherever the package is installed. */
 export function programsOfPages(): readonly {
   readonly page: string;
   readonly programs: readonly Program[];

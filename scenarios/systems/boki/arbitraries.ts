@@ -1,5 +1,5 @@
 /**
- * fast-check arbitraries for users' property tests of Boki (docs/guides/property-tests.md): clusters,
+ * fast-check arbitraries for users' property tests of Boki (docs/guides/fuzzing.md): clusters,
  * workloads, networks, fault schedules and complete cases. They shrink towards few nodes, few operations, no
  * faults and short times. fast-check can shrink only the choices that it makes itself, so these are separate
  * from the generators of `bokisim fuzz`.

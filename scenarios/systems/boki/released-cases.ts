@@ -1,5 +1,5 @@
 /**
- * The public API for Boki's fuzz cases (docs/guides/property-tests.md). It uses the first case layout, and
+ * The public API for Boki's fuzz cases (docs/guides/fuzzing.md). It uses the first case layout, and
  * identifies mutations by number.
  */
 

@@ -1,4 +1,6 @@
-/** The system that docs/guides/custom-protocol.md begins with breaks as it says, its mended form does not, and the scenario runs. */
+/**
+ * Follows the tutorial in docs/guides/custom-protocol.md: finds the bug, runs the scenario, applies the fix.
+ */
 
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,44 +22,44 @@ const block = (before: string): string =>
     .split(before)[1]!
     .split("```")[1]!
     .replace(/^\w+\n/, "");
-const program = block("<!-- program: copies.mts -->");
-const READ = "const version = yield* newest(topology);\n";
+const program = block("<!-- program: register.mts -->");
+const END_OF_READ = "        return ok(version.value);\n";
 
 const folder = mkdtempSync(join(tmpdir(), "bokisim-own-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 mkdirSync(join(folder, "node_modules"));
 symlinkSync(resolve("."), join(folder, "node_modules", "bokisim"));
 
-/** As a system of this thread, in the place of the one before. */
+/** Registers the program as a system, replacing the previous version. */
 async function use(file: string, text: string): Promise<void> {
   writeFileSync(join(folder, file), text);
   useSystem((await import(join(folder, file))).default);
 }
 
-const campaign: Campaign = { system: "register", seed: 1, mutation: "none", calm: false, given: {} };
+const campaign: Campaign = { system: "register", seed: 5, mutation: "none", calm: false, given: {} };
 
-describe("a system of one's own", () => {
-  test("is broken by a run of the campaign, which three operations show", async () => {
-    await use("copies.mts", program);
+describe("the ABD register of the tutorial", () => {
+  test("is not linearizable, and the shrunk case has the timeline on the page", async () => {
+    await use("register.mts", program);
     const [failed] = runBatch(campaign, 0, 2_000, true).failed;
-    expect(failed!.first.name).toBe("atomic");
+    expect(failed!.first.name).toBe("linearizable");
     const system = fuzzTargetOf(campaign);
     const drawn = drawCase(system, campaign, failed!.run);
-    const { case: smallest } = shrinkCase(system, drawn, "atomic", { attempts: 2_000 });
+    const { case: smallest } = shrinkCase(system, drawn, "linearizable", { attempts: 4_000 });
     const { timeline } = tellCase(system, smallest);
-    expect(timeline.slice(-3).map(({ what }) => what.split(" ")[0])).toEqual(["write", "read", "read"]);
+    expect(timeline.map(({ what }) => what.split(" ")[0])).toEqual(["write", "read", "read"]);
     expect(page).toContain(renderTimeline(timeline));
   });
 
-  test("runs and is measured", async () => {
-    const scenario = loadAny(block("## Measure it"), "three-copies.yaml");
+  test("runs the scenario on the page", async () => {
+    const scenario = loadAny(block("## Measure it"), "three-replicas.yaml");
     const { operations } = runReplication({ scenario, seed: 1, replication: 0, mode: "fast" });
     expect(operations.map(({ operation }) => operation).sort()).toEqual(["read", "write"]);
   });
 
-  test("is broken no more once it is mended as the page says", async () => {
-    const at = program.lastIndexOf(READ) + READ.length;
-    await use("mended.mts", program.slice(0, at) + block("<!-- mended -->") + program.slice(at));
+  test("passes the same campaign with read write-back", async () => {
+    const at = program.indexOf(END_OF_READ);
+    await use("fixed.mts", program.slice(0, at) + block("<!-- fix -->") + program.slice(at));
     expect(runBatch(campaign, 0, 2_000).failed).toEqual([]);
   });
 });
