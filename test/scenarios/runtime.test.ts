@@ -374,7 +374,7 @@ test.each([
   expect(runtimePool(station, role)).toBe(pool);
 });
 
-test("the catalogue's small application behaves as its file describes", () => {
+test("nightcore-quickstart has the expected median latencies for reads and writes", () => {
   const text = readFileSync(join(import.meta.dirname, "../../scenarios/nightcore-quickstart.yaml"), "utf8");
   const { operations } = run(load(text, ["duration=700ms", "warmup=500ms"]));
   const median = (name: string) =>
