@@ -55,7 +55,7 @@ export function addCompare(program: Command, services: Services, finish: (status
       "Compare the variants of a scenario, or several scenarios, with a confidence interval for each difference.",
     )
     .argument("<files...>", "one scenario with variants, or several scenarios (files or built-in names)")
-    .option("--metric <metric>", "primary metric, such as append.p99 (default: p99 of requests or appends)")
+    .option("--metric <metric>", "primary metric, such as append.p99 (default: p99 of the main operation)")
     .option(
       "--precision <fraction>",
       "target half-width of the confidence interval, such as 2%",

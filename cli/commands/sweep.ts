@@ -91,7 +91,7 @@ export function addSweep(program: Command, services: Services, finish: (status: 
     )
     .option(
       "--metric <metric>",
-      "metric for tables and charts, such as append.p99 (default: p99 of requests or appends)",
+      "metric for tables and charts, such as append.p99 (default: p99 of the main operation)",
     )
     .option("--seed <number>", "first seed (default: the scenario's)", parseInteger(0))
     .option("--set <path=value>", "override a scenario field in all runs; can be repeated", collectSetting)

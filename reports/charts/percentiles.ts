@@ -6,7 +6,7 @@ import type { Estimate, ScenarioResult, VariantResult } from "../../experiments/
 import { distinctOperations } from "../documents/variant.ts";
 import { estimateNanos, formatNanos, onOneLine } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
-import { compact, latencyEncoding } from "./common/parts.ts";
+import { compact, intervalsText, latencyEncoding } from "./common/parts.ts";
 
 const PERCENTILES = [
   ["p50", "p50Nanos"],
@@ -109,7 +109,7 @@ function pointChart(name: string, title: string, rowTitle: string, rows: readonl
   return {
     name,
     title,
-    description: `Means over replications with 95% confidence intervals, on a logarithmic axis. Intervals that extend below zero are omitted.${withMeasured ? " Diamonds are measurements of the real system." : ""}`,
+    description: `Latency percentiles on a logarithmic axis.${intervalsText(rows, "lowNanos", " Points are means over replications, and lines are 95% confidence intervals. Intervals that extend below zero are omitted.")}${withMeasured ? " Diamonds are measurements of the real system." : ""}`,
     columns: [
       { field: "row", title: rowTitle },
       { field: "percentile", title: "percentile" },

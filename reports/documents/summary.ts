@@ -99,7 +99,7 @@ function accuracyCaveat({ variants }: ScenarioResult): string[] {
   const where = variants.length === 1 ? "" : ` in ${namesOf(loaded)}`;
   const limit = `${Math.round(100 * VALIDATED_UTILIZATION_MAX)}%`;
   return [
-    `Latencies${where} are a rough estimate: the bottleneck's utilization exceeds ${limit}, the highest at which bokisim has been validated.`,
+    `Latencies${where} are a rough estimate: the bottleneck's utilisation exceeds ${limit}, the highest at which bokisim has been validated.`,
   ];
 }
 

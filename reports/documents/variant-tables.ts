@@ -54,7 +54,7 @@ export function stationsTable({ stations }: VariantResult, limit = BUSIEST_STATI
         tone: utilisation.mean >= 0.9 ? "bad" : utilisation.mean >= 0.7 ? "warning" : undefined,
         bar: utilisation.mean,
       })),
-      numberColumn("queue", ({ queueLength }) => estimateCell(estimateNumber(queueLength))),
+      numberColumn("mean queue", ({ queueLength }) => estimateCell(estimateNumber(queueLength))),
       numberColumn("max queue", ({ queueLengthMax }) => formatCount(queueLengthMax)),
       numberColumn("mean wait", ({ waitMeanNanos }) => estimateCell(estimateNanos(waitMeanNanos)), {
         interval: "omitted",

@@ -179,8 +179,8 @@ describe("run", () => {
   });
 
   test.each([
-    ["interrupted, even if npm or `timeout` tells it twice", "SIGINT"],
-    ["ended by a time limit, which tells it twice", "SIGTERM"],
+    ["interrupted, even if npm or `timeout` sends SIGINT twice", "SIGINT"],
+    ["terminated, even if SIGTERM arrives twice", "SIGTERM"],
   ] as const)("keeps its partial results when it is %s", async (_, signal) => {
     const place = `kept-${signal}`;
     const { status, out } = await bokisim(["run", "stopped.yaml", "--out", place], (kill) => {

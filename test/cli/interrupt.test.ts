@@ -32,9 +32,9 @@ test("results are written completely, even if the signal arrives during writing"
 });
 
 test.each([
-  ["ends what was begun there", true, undefined, true],
-  ["ends nothing that has no terminal, as below `nohup`", false, undefined, false],
-  ["ends nothing that `nohup` of macOS has begun", true, "/usr/bin/nohup", false],
+  ["stops a command that was started in it", true, undefined, true],
+  ["does not stop a detached command, as under `nohup`", false, undefined, false],
+  ["does not stop a command started by `nohup` on macOS", true, "/usr/bin/nohup", false],
 ])("closing the terminal %s", (_, hasTerminal, begun, isEnded) => {
   vi.stubEnv("_", begun);
   vi.spyOn(tty, "isatty").mockReturnValue(hasTerminal);

@@ -27,13 +27,13 @@ const edited = (from: string, to: string): string => {
 
 write("my.yaml", SCENARIO);
 write("my-log.ts", PROGRAM);
-write("slip.js", "let a = 1;\nlet b = = 2;\n");
+write("typo.js", "let a = 1;\nlet b = = 2;\n");
 
 describe("an unusable module causes status 2 and a message that names it", () => {
   test.each<[what: string, file: string, text: string | undefined, description: string]>([
-    ["is not there", "./none.ts", undefined, "./none.ts: no such file\n"],
+    ["does not exist", "./none.ts", undefined, "./none.ts: no such file\n"],
     [
-      "is no program",
+      "is not a module",
       "my.yaml",
       undefined,
       "my.yaml is not a program; the file name must end in .ts, .mts, .js or .mjs\n",
@@ -57,7 +57,7 @@ describe("an unusable module causes status 2 and a message that names it", () =>
       "throws.ts throws when it is loaded: no luck (throws.ts:2)\n",
     ],
     [
-      "imports what is not there",
+      "imports a missing module",
       "far.ts",
       'import "./my-log.js";\nexport default 1;\n',
       "far.ts cannot be loaded: Cannot find module 'my-log.js' imported from far.ts; imports must use the full file name, with .ts at its end\n",
@@ -69,7 +69,7 @@ describe("an unusable module causes status 2 and a message that names it", () =>
       "taken.ts: the name boki belongs to a built-in system; choose another\n",
     ],
     [
-      "has two systems of a name",
+      "has two systems with the same name",
       "both.ts",
       edited("export default register;", "export default [register, register];"),
       "both.ts defines the system register twice; rename one\n",
@@ -81,22 +81,22 @@ describe("an unusable module causes status 2 and a message that names it", () =>
       "idle.ts: pay needs a generator method *run() with its code\n",
     ],
     [
-      "has a function whose argument is a text",
+      "has a function whose argument is a string",
       "text.ts",
       "export default { functions: { pay: { description: 'Pays.', arguments: { who: 'me' }, *run() {} } } };\n",
       "text.ts: pay: the argument who needs a number as its default, not me\n",
     ],
     [
-      "has a slip in its types",
+      "has a syntax error in its types",
       "types.ts",
       "const a = 1;\nlet b: = 2;\nexport default a;\n",
       "types.ts:2:8  Unexpected token",
     ],
     [
-      "imports a file with a slip",
+      "imports a file with a syntax error",
       "outer.ts",
-      'import "./slip.js";\nexport default 1;\n',
-      "slip.js:2:9  Unexpected token '='\n  2 | let b = = 2;\n    |         ^\n",
+      'import "./typo.js";\nexport default 1;\n',
+      "typo.js:2:9  Unexpected token '='\n  2 | let b = = 2;\n    |         ^\n",
     ],
   ])("%s", async (_, file, text, description) => {
     if (text !== undefined) write(file, text);
@@ -114,23 +114,23 @@ describe("an unusable module causes status 2 and a message that names it", () =>
     });
   });
 
-  test.each<[slip: string, description: RegExp]>([
+  test.each<[statement: string, description: RegExp]>([
     ["throw new Error('late')", /^bokisim: .*late\.ts:\d+ .*\nError: late\n/],
     ["throw 'late'", /^bokisim: late\.ts threw "late"/],
     ["process.exit()", /^bokisim: .*late\.ts:\d+ .*\nError: it calls process\.exit\(\)/],
-  ])("does this during a run: %s", async (slip, description) => {
-    write("late.ts", edited("receive(state, from, message, out) {", `receive() { ${slip};`));
+  ])("does this during a run: %s", async (statement, description) => {
+    write("late.ts", edited("receive(state, from, message, out) {", `receive() { ${statement};`));
     const { status, err } = await bokisim("run", "my.yaml", "--load", "late.ts", "--quiet");
     expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(description) });
   });
 
-  test.each<[slip: string, description: RegExp]>([
+  test.each<[statement: string, description: RegExp]>([
     ["process.exit();", /^late\.ts throws when it is loaded: it calls process\.exit\(\).* \(late\.ts:1\)\n/],
     ["setTimeout(() => { throw new Error('later') });", /^bokisim: late\.ts:1 throws/],
     ["Promise.reject('later');", /^bokisim: late\.ts .*rejection: "later"\n$/],
     ["await new Promise(() => {});", /^late\.ts .*never settle/],
-  ])("does this while loading: %s", async (slip, description) => {
-    write("late.ts", `${slip} ${PROGRAM}`);
+  ])("does this while loading: %s", async (statement, description) => {
+    write("late.ts", `${statement} ${PROGRAM}`);
     const { status, err } = await bokisim("run", "my.yaml", "--load", "late.ts", "--quiet");
     expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(description) });
   });

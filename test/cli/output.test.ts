@@ -183,8 +183,8 @@ describe("if files cannot be written", () => {
   }
 
   test.each([
-    ["a history of which the disk takes a part only is none", 130, "1s"],
-    ["a disk without room for a history is found before anything is simulated", 1, "1000s"],
+    ["a partially written history is removed", 130, "1s"],
+    ["a full disk is detected before a history is recorded", 1, "1000s"],
   ])("%s", async (_, blocks, duration) => {
     // A file size limit also simulates a full disk, because both accept the first bytes of a write.
     const limited = `ulimit -f ${blocks}; $bokisim run fails.yaml --set duration=${duration} --quiet --json --history seen.jsonl >/dev/null`;

@@ -47,7 +47,7 @@ describe("the report of a capacity search", () => {
   };
 
   test.each([
-    ["the load generator, which is no limit of the system", limit, "is the load generator"],
+    ["a saturated load generator", limit, "is the load generator"],
     ["unanswered calls", limit, "At 2.100 k/s, only 90.0% of the calls"],
     [
       "a condition, by its operation",
@@ -68,7 +68,7 @@ describe("the report of a capacity search", () => {
       },
       "and cache/nic-out is 99% busy too.",
     ],
-    ["workers where no station is full", { ...limit, full: null }, "Function workers limit the load."],
+    ["workers if no station is saturated", { ...limit, full: null }, "Function workers limit the load."],
   ])("names %s", (_, found, words) => {
     expect(limitSentences(found).join(" ")).toContain(words);
   });

@@ -253,7 +253,7 @@ describe("charts", () => {
     const tails = chart.rows.filter(({ measure }) => measure === "p99");
     expect(tails.map(({ times }) => times)).toEqual(["1x", "100x", "0.5x"]);
     expect(chart.description).toContain("in flight");
-    expect((await chartSvg(chart)).match(/>\d+ x</g)?.at(-1)).toBe(">100 x<");
+    expect((await chartSvg(chart)).match(/>\d+x</g)?.at(-1)).toBe(">100x<");
     expect(impactTable({ ...faults, periods }).rows[0]!.slice(-3)).toEqual(tails.map(({ text }) => text));
   });
 
