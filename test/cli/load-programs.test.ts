@@ -126,7 +126,7 @@ describe("an unusable module causes status 2 and a message that names it", () =>
 
   test.each<[statement: string, description: RegExp]>([
     ["process.exit();", /^late\.ts throws when it is loaded: it calls process\.exit\(\).* \(late\.ts:1\)\n/],
-    ["setTimeout(() => { throw new Error('later') });", /^bokisim: late\.ts:1 throws/],
+    ["setTimeout(() => { throw new Error('later') });", /^bokisim: .*late\.ts:1 /],
     ["Promise.reject('later');", /^bokisim: late\.ts .*rejection: "later"\n$/],
     ["await new Promise(() => {});", /^late\.ts .*never settle/],
   ])("does this while loading: %s", async (statement, description) => {

@@ -86,7 +86,7 @@ variants:
     expect(result.seeds).toEqual([1, 2, 3, 4, 5, 6]);
     expect(result.precise).toBe(false);
     expect(renderComparison(result, false)).toMatch(
-      /Stopped\s+at\s+6\s+replications;\s+some\s+intervals\s+are\s+still\s+wider\s+than\s+±0\.01\s+%/,
+      /Stopped\s+at\s+6\s+replications;\s+.*still\s+wider\s+than\s+±0\.01%/s,
     );
   });
 

@@ -37,7 +37,7 @@ test("the text has the summary, the phases and the sample sizes", () => {
   const text = renderExplanation(EXPLANATION, SHORT);
   expect(text).toContain("quickstart: p99 append vs. median");
   expect(text).toContain("Compares 123 operations near p99");
-  expect(text).toMatch(/digest\s+00ff00ff00ff00ff\s+\(matches\s+the\s+result\./);
+  expect(text).toMatch(/digest\s+00ff00ff00ff00ff\s+\(matches\s+the\s+result\)/);
   expect(text).toMatch(/wait for the local cut +400\.0 us +500\.0 us +−100\.0 us +−5\.6%/);
   expect(text).not.toMatch(/^ +place /m);
   const all = renderExplanation(EXPLANATION, { ...SHORT, details: true });

@@ -44,7 +44,7 @@ describe("the report of a sweep", () => {
     );
     expect(text).toMatch(/cluster\.engines: [^:]* \(not significant\)\./);
     const svg = await chartSvg(sweepHeatMap(result, QUESTION)!);
-    expect(svg).toContain("append p99 over boki.globalCut and cluster.storages");
+    expect(svg).toContain("append p99 by boki.globalCut and cluster.storages");
     expect(svg).toContain(">4.5 ms<");
     expect(await chartSvg(sweepLines(result, QUESTION)!)).toContain(">globalCut 1ms, storages 3<");
   });
