@@ -84,7 +84,7 @@ interface QuantityRange {
 
 /** A quantity with its unit. */
 export function quantity(kind: QuantityKind, doc: FieldDoc, range: QuantityRange = {}) {
-  const { positive, max: most, min: least, word, example = kind.example } = range;
+  const { positive, max, min, word, example = kind.example } = range;
   const pattern = quantityPattern(kind, word?.[0]);
   const json = {
     ...doc,
@@ -101,8 +101,8 @@ export function quantity(kind: QuantityKind, doc: FieldDoc, range: QuantityRange
         ? parsed
         : wrong(`${parsed.reason}; or ${word[0]}`);
     if (positive && parsed.value === 0) return wrong("must be more than 0");
-    if (least !== undefined && parsed.value < least[0]) return wrong(`must be at least ${least[1]}`);
-    if (most !== undefined && parsed.value > most[0]) return wrong(`must be at most ${most[1]}`);
+    if (min !== undefined && parsed.value < min[0]) return wrong(`must be at least ${min[1]}`);
+    if (max !== undefined && parsed.value > max[0]) return wrong(`must be at most ${max[1]}`);
     return parsed;
   });
 }
@@ -133,26 +133,26 @@ export function quantityPattern(kind: QuantityKind, word?: string): string {
 export const asText = (found: unknown): string => (typeof found === "string" ? found : "");
 
 /** An integer within a range. */
-export function count(doc: FieldDoc, least: number, most: number = Number.MAX_SAFE_INTEGER) {
-  const json = { ...doc, kind: "integer", type: "integer", minimum: least, maximum: most };
-  return scalar(json, Math.max(1, least), (found) => {
+export function count(doc: FieldDoc, min: number, max: number = Number.MAX_SAFE_INTEGER) {
+  const json = { ...doc, kind: "integer", type: "integer", minimum: min, maximum: max };
+  return scalar(json, Math.max(1, min), (found) => {
     if (typeof found !== "number" || !Number.isInteger(found)) return wrong("is not an integer");
-    if (found < least) return wrong(`must be at least ${least}`);
-    if (found > most) return wrong(`must be at most ${most}`);
+    if (found < min) return wrong(`must be at least ${min}`);
+    if (found > max) return wrong(`must be at most ${max}`);
     return { ok: true, value: found };
   });
 }
 
 /** A unitless number. By default it must not be negative. */
-export function decimal(doc: FieldDoc, most = Number.MAX_VALUE, least = 0) {
+export function decimal(doc: FieldDoc, max = Number.MAX_VALUE, min = 0) {
   const range = {
-    ...(least === -Number.MAX_VALUE ? {} : { minimum: least }),
-    ...(most === Number.MAX_VALUE ? {} : { maximum: most }),
+    ...(min === -Number.MAX_VALUE ? {} : { minimum: min }),
+    ...(max === Number.MAX_VALUE ? {} : { maximum: max }),
   };
   return scalar({ ...doc, kind: "number", type: "number", ...range }, 0.5, (found) => {
     if (typeof found !== "number" || !Number.isFinite(found)) return wrong("is not a number");
-    if (found > most) return wrong(`must be at most ${most}`);
-    if (found < least) return wrong(least === 0 ? "must not be negative" : `must be at least ${least}`);
+    if (found > max) return wrong(`must be at most ${max}`);
+    if (found < min) return wrong(min === 0 ? "must not be negative" : `must be at least ${min}`);
     return { ok: true, value: found };
   });
 }

@@ -174,8 +174,8 @@ export function parseQuantity(kind: QuantityKind, text: string): Parsed<number> 
   if (kind.max !== undefined && exact > kind.max)
     return wrong(`is too large; the maximum is ${formatQuantity(kind, kind.max)}`);
   if (kind.integer && !isWhole) {
-    const least = kind.units === TIME.units ? "nanoseconds" : units[0];
-    return wrong(least === "" ? "must be an integer" : `must be a whole number of ${least}`);
+    const unit = kind.units === TIME.units ? "nanoseconds" : units[0];
+    return wrong(unit === "" ? "must be an integer" : `must be a whole number of ${unit}`);
   }
   // Adding 0 turns a negative zero into zero.
   return { ok: true, value: (isWhole ? rounded : exact) + 0 };

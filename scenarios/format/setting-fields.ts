@@ -49,7 +49,7 @@ export function sectionOf<
   Open extends keyof S = never,
   // biome-ignore lint/complexity/noBannedTypes: no fields.
   Extra extends z.ZodRawShape = {},
->(settings: S, description: string, { open, extra: beside }: SectionOptions<Open, Extra> = {}) {
+>(settings: S, description: string, { open, extra }: SectionOptions<Open, Extra> = {}) {
   const otherwise: Readonly<Record<string, string>> = open ?? {};
   const names = new Map(Object.keys(settings).map((name) => [nameInFile(name), name]));
   const fields = [...names].map(([written, name]) => [
@@ -57,7 +57,7 @@ export function sectionOf<
     settingField(settings[name]!, otherwise[name]),
   ]);
   return z
-    .strictObject({ ...beside, ...(Object.fromEntries(fields) as Record<string, z.ZodType>) })
+    .strictObject({ ...extra, ...(Object.fromEntries(fields) as Record<string, z.ZodType>) })
     .meta({ description })
     .transform((values) => {
       const given = Object.entries(values).filter(([, value]) => value !== undefined);
@@ -124,14 +124,13 @@ interface Kind {
 const itself = (value: unknown): unknown => value;
 
 const KINDS: Readonly<Record<Setting["kind"], Kind>> = {
-  count: { field: (doc, { min: least = 0, max: most }) => count(doc, least, most), written: itself },
+  count: { field: (doc, { min = 0, max }) => count(doc, min, max), written: itself },
   counts: {
-    field: (doc, { min: least = 0, max: most }) =>
-      z.record(z.string(), count(doc, least, most)).meta({ ...doc }),
+    field: (doc, { min = 0, max }) => z.record(z.string(), count(doc, min, max)).meta({ ...doc }),
     written: itself,
   },
   number: {
-    field: (doc, { min: least = -Number.MAX_VALUE, max: most }) => decimal(doc, most, least),
+    field: (doc, { min = -Number.MAX_VALUE, max }) => decimal(doc, max, min),
     written: itself,
   },
   factor: amount(FACTOR),
@@ -150,14 +149,14 @@ const KINDS: Readonly<Record<Setting["kind"], Kind>> = {
 function amount(of: QuantityKind, instead?: readonly [string, number]): Kind {
   const text = (value: number): string => (value === instead?.[1] ? instead[0] : formatQuantity(of, value));
   return {
-    field: (doc, { min: least, max: most }) =>
+    field: (doc, { min, max }) =>
       quantity(of, doc, {
         // For an integer quantity, a minimum of 1 means "positive". If a keyword stands for 0, a literal 0 is
         // rejected.
-        ...(instead !== undefined || (least === 1 && of.integer)
+        ...(instead !== undefined || (min === 1 && of.integer)
           ? { positive: true }
-          : least !== undefined && { min: [least, text(least)] }),
-        ...(most !== undefined && { max: [most, text(most)] }),
+          : min !== undefined && { min: [min, text(min)] }),
+        ...(max !== undefined && { max: [max, text(max)] }),
         ...(instead !== undefined && { word: instead }),
       }),
     written: (value) => (isUnitless(of) ? value : text(value as number)),

@@ -43,12 +43,12 @@ export function standardCaseSyntax(system: System): CaseSyntax {
 function settingOf({
   kind,
   byDefault,
-  min: least = 0,
-  max: most = Number.MAX_SAFE_INTEGER,
+  min = 0,
+  max = Number.MAX_SAFE_INTEGER,
   words = [],
-  fuzzValues: drawn = [],
+  fuzzValues = [],
 }: Setting) {
-  const [from, to] = kind === "share" ? [0, 1] : [least, most];
+  const [from, to] = kind === "share" ? [0, 1] : [min, max];
   const isNumber = (value: unknown): boolean =>
     typeof value === "number" &&
     (kind !== "count" || Number.isInteger(value)) &&
@@ -61,7 +61,7 @@ function settingOf({
         ? words.join(" or ")
         : `${kind === "count" ? "an integer" : "a number"} from ${from} to ${to}`;
   const isValid = (value: unknown): boolean => {
-    if (value === byDefault || drawn.includes(value)) return true;
+    if (value === byDefault || fuzzValues.includes(value)) return true;
     if (kind === "onOff") return typeof value === "boolean";
     return kind === "word" ? words.includes(value as string) : isNumber(value);
   };

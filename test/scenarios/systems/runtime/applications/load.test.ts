@@ -174,7 +174,7 @@ describe("an application file", () => {
     ["a list without a time", "[2, x]", "found a list with no time; a product is written as [2ms, pages]"],
     ["a list of two times", "[2ms, 3ms]", "found a list with several times"],
     ["a product with no variable of that name", "[2ms, y]", 'there is no variable "y"'],
-    ["a slip in a distribution", "{ uniform: { low: 1ms } }", "high: is missing"],
+    ["an invalid distribution", "{ uniform: { low: 1ms } }", "high: is missing"],
   ])("reports the position of a time that is %s", (_what, time, message) => {
     for (const step of ["cpu", "sleep"])
       expect(problemsOf(small(`[{ ${step}: ${time} }]`, "variables: { x: 1 }")).join()).toContain(message);
