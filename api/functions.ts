@@ -11,7 +11,7 @@ import * as queue from "../models/libraries/queue/queue.ts";
 import * as shards from "../models/libraries/queue/shards.ts";
 import * as vacuuming from "../models/libraries/queue/vacuum.ts";
 import * as mongodb from "../models/stores/mongodb-client.ts";
-import { starred } from "../models/system/missing-yield.ts";
+import { withYieldCheck } from "../models/system/missing-yield.ts";
 
 export { LogError, RequestError } from "../models/boki/client/log-api.ts";
 export type { CallOf } from "../models/functions/call.ts";
@@ -49,11 +49,11 @@ export const {
   sleep,
   trim,
   work,
-} = starred(log);
-export const { all, ask, call, callAsync, cpu, publish, store } = starred(requests);
-export const { openObjects } = starred(objects);
-export const { pop, popWaiting, push } = starred(queue);
-export const { confirm, takeLeased, vacuumLeased } = starred(leases);
-export const { openQueue, popFrom, pushTo } = starred(shards);
-export const { trimBook, vacuum } = starred(vacuuming);
-export const { mongodbTransaction, openMongodb } = starred(mongodb);
+} = withYieldCheck(log);
+export const { all, ask, call, callAsync, cpu, publish, store } = withYieldCheck(requests);
+export const { openObjects } = withYieldCheck(objects);
+export const { pop, popWaiting, push } = withYieldCheck(queue);
+export const { confirm, takeLeased, vacuumLeased } = withYieldCheck(leases);
+export const { openQueue, popFrom, pushTo } = withYieldCheck(shards);
+export const { trimBook, vacuum } = withYieldCheck(vacuuming);
+export const { mongodbTransaction, openMongodb } = withYieldCheck(mongodb);

@@ -4,7 +4,7 @@
 
 import { fraction, oneOf, type ProcessSpec } from "../models/deprecated.ts";
 import type { InputContext } from "../models/system/definition.ts";
-import { starred } from "../models/system/missing-yield.ts";
+import { withYieldCheck } from "../models/system/missing-yield.ts";
 import * as requests from "../models/system/requests.ts";
 import type { Tagged } from "../sim/machine.ts";
 
@@ -44,7 +44,7 @@ export {
 } from "../models/system/requests.ts";
 
 /** The requests of an operation. Call each with `yield*`. */
-export const { ask, askAll, choose, now, recall, remember, sample, sleep } = starred(requests);
+export const { ask, askAll, choose, now, recall, remember, sample, sleep } = withYieldCheck(requests);
 
 /** @deprecated Use `now`. */
 export const clock: typeof now = () => now();

@@ -1,7 +1,7 @@
 /** The `--load` option, and error messages that point to the loaded modules. */
 
 import type { Command } from "@commander-js/extra-typings";
-import { wordsOf } from "../scenarios/cases/describe-error.ts";
+import { messageOfThrown } from "../scenarios/cases/describe-error.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { guardAgainstPrograms, placeInProgram } from "../scenarios/programs/program-guards.ts";
 
@@ -53,7 +53,7 @@ export function describeProgramError(error: unknown): string | undefined {
   if (given.length === 0) return undefined;
   const names = given.join(" or ");
   if (!(error instanceof Error))
-    return `${names} threw ${wordsOf(error)}. Throw an Error instead to get a stack trace.`;
+    return `${names} threw ${messageOfThrown(error)}. Throw an Error instead to get a stack trace.`;
   const place = placeInProgram(error);
   if (place !== undefined) return `uncaught error in ${place} or in code that it calls:\n${error.stack}`;
   if ("code" in error && error.code === "ERR_UNHANDLED_REJECTION") {

@@ -97,20 +97,20 @@ export function warnOfVersion(
 }
 
 /**
- * Warns if the `--load` modules have changed since the result was produced. `isStillSo` repeats the run and
+ * Warns if the `--load` modules have changed since the result was produced. `reproducesDigest` repeats the run and
  * compares digests, which detects changes in data that the modules read. It is skipped for results from
  * another version, whose digests differ anyway.
  */
 export async function warnOfChangedModules(
   name: string,
   { result }: OpenedRun,
-  isStillSo: (result: StoredResult) => Promise<boolean>,
+  reproducesDigest: (result: StoredResult) => Promise<boolean>,
 ): Promise<void> {
   const { programsHash } = await import("../scenarios/programs/programs.ts");
   if (result?.source.programs === undefined) return;
   const { programs, code = codeVersion() } = result.source;
   const isOfVersion = result.bokisimVersion === BOKISIM_VERSION && code === codeVersion();
-  if (programs === programsHash() && (!isOfVersion || (await isStillSo(result)))) return;
+  if (programs === programsHash() && (!isOfVersion || (await reproducesDigest(result)))) return;
   printToStderr(
     `A module used by ${name}, or data that it reads, has changed. The output below uses the current module.\n`,
   );

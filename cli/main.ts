@@ -1,7 +1,7 @@
 /** Builds the command-line program and maps errors to messages and exit statuses. */
 
 import { Command, CommanderError } from "@commander-js/extra-typings";
-import { SLIP } from "../models/system/user-code-error.ts";
+import { USER_CODE_ERROR } from "../models/system/user-code-error.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { placeInProgram } from "../scenarios/programs/program-guards.ts";
 import { BOKISIM_VERSION } from "../scenarios/version.ts";
@@ -110,7 +110,7 @@ function statusOf(error: unknown, argv: readonly string[]): number {
     );
     return EXIT_INVALID_INPUT;
   }
-  if (error instanceof Error && error.message.startsWith(SLIP)) {
+  if (error instanceof Error && error.message.startsWith(USER_CODE_ERROR)) {
     const place = placeInProgram(error);
     printToStderr(`${error.message}${place === undefined ? "" : ` (${place})`}\n`);
     return EXIT_INVALID_INPUT;

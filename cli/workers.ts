@@ -1,7 +1,7 @@
 /** `--jobs` and `--on`: where a command executes its runs, and how many run concurrently. */
 
 import { availableParallelism } from "node:os";
-import type { Hands } from "../experiments/runner/queue/queue.ts";
+import type { WorkerPool } from "../experiments/runner/queue/queue.ts";
 import { maxThreads } from "../experiments/runner/thread-limit.ts";
 import { QUEUED } from "../scenarios/format/defaults.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
@@ -21,7 +21,7 @@ export interface WorkersChoice {
 /** Calls `work` with local threads, or with remote workers if `--on` was given. */
 export async function withWorkers<T>(
   { jobs, on, quiet }: WorkersChoice,
-  work: (hands: Hands) => Promise<T>,
+  work: (hands: WorkerPool) => Promise<T>,
 ): Promise<T> {
   if (on === undefined) {
     const threads = threadsFor(jobs);

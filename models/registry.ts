@@ -6,7 +6,7 @@
 import { BUILT_IN } from "./built-in.ts";
 import { fromDefinition } from "./system/defined/system.ts";
 import type { AnyDefinition } from "./system/definition.ts";
-import { expectStars } from "./system/missing-yield.ts";
+import { checkYields } from "./system/missing-yield.ts";
 import type { FuzzTarget, System } from "./system/system.ts";
 
 const NAME = /^[a-z][a-z0-9-]*$/;
@@ -47,7 +47,7 @@ export function useSystem(definition: AnyDefinition, programHash?: () => string 
   if (error !== undefined) throw new TypeError(error);
   const operations = Object.entries(definition.operations).map(([name, operation]) => [
     name,
-    { ...operation, run: (args: never) => expectStars(`the operation ${name}`, () => operation.run(args)) },
+    { ...operation, run: (args: never) => checkYields(`the operation ${name}`, () => operation.run(args)) },
   ]);
   const system = fromDefinition({ ...definition, operations: Object.fromEntries(operations) });
   systems.set(system.name, { ...system, ...(programHash && { programHash }) });

@@ -51,7 +51,7 @@ import {
 } from "./processes/process.ts";
 import { type RandomState, streamFor } from "./random/streams.ts";
 import type { SimulationOptions } from "./simulation-options.ts";
-import { settled } from "./structures/settled.ts";
+import { frozenValue } from "./structures/settled.ts";
 import type { TraceOptions } from "./trace/records.ts";
 import { Tracer } from "./trace/tracer.ts";
 import type { Nanos } from "./units.ts";
@@ -602,5 +602,5 @@ export class Simulation {
 /** In checked mode, a corrupted message is frozen like any other. */
 function corruptOf({ corrupt, mode }: SimulationOptions): Corrupt {
   if (corrupt === undefined) return () => undefined;
-  return mode === "checked" ? (message, below) => settled(corrupt(message, below)) : corrupt;
+  return mode === "checked" ? (message, below) => frozenValue(corrupt(message, below)) : corrupt;
 }

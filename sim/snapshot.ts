@@ -16,7 +16,7 @@ import type { SavedStation } from "./hosts/station.ts";
 import type { HeldInput, Process } from "./processes/process.ts";
 import type { Simulation } from "./simulation.ts";
 import { cloneState } from "./structures/clone.ts";
-import { settled } from "./structures/settled.ts";
+import { frozenValue } from "./structures/settled.ts";
 import type { Nanos } from "./units.ts";
 
 /**
@@ -179,11 +179,11 @@ function restoreProcess(process: Process, saved: SavedProcess): void {
 function freezeValues(content: Content): void {
   const timers = new Set<unknown>(content.processes.flatMap(({ timers }) => timers));
   const freeze = (payload: unknown) => {
-    if (!timers.has(payload)) settled(payload);
+    if (!timers.has(payload)) frozenValue(payload);
   };
   for (const { payload } of content.events) freeze(payload);
   for (const { state, threads, held, suspended, unwritten } of content.processes) {
-    settled(state);
+    frozenValue(state);
     for (const { payload } of [...held, ...suspended]) freeze(payload);
     for (const { message } of unwritten.flat()) freeze(message);
     for (const thread of threads) freezeWaiting(thread, freeze);
@@ -191,7 +191,7 @@ function freezeValues(content: Content): void {
   for (const { cores, disk } of content.hosts) {
     freezeWaiting(cores, freeze);
     const tables = (disk as { tables: [string, [number, unknown[]][]][] } | undefined)?.tables ?? [];
-    for (const [, chunks] of tables) for (const [, chunk] of chunks) chunk.forEach(settled);
+    for (const [, chunks] of tables) for (const [, chunk] of chunks) chunk.forEach(frozenValue);
   }
 }
 

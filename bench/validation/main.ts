@@ -14,7 +14,7 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT, read } from "../../build/docs/markdown.ts";
 import { chartSvg } from "../../reports/render/svg.ts";
-import { writeWhole } from "../../scenarios/format/files/atomic-write.ts";
+import { writeAtomically } from "../../scenarios/format/files/atomic-write.ts";
 import { errorChart } from "./chart.ts";
 import { summaryTable, updatePage } from "./page.ts";
 import { type Point, pointsOf } from "./points.ts";
@@ -38,6 +38,6 @@ for (const [index, scenario] of scenarios.entries()) {
   points.push(...pointsOf(await resultOf(scenario, options)));
 }
 
-await writeWhole(join(ROOT, PAGE), updatePage(read(PAGE), points));
-await writeWhole(join(ROOT, CHART), await chartSvg(errorChart(points)));
+await writeAtomically(join(ROOT, PAGE), updatePage(read(PAGE), points));
+await writeAtomically(join(ROOT, CHART), await chartSvg(errorChart(points)));
 console.log(`${summaryTable(points)}\n\nWrote ${PAGE} and ${CHART}.`);

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { simulate } from "../../experiments/run/library.ts";
 import type { ScenarioResult } from "../../experiments/run/result.ts";
 import { catalogue } from "../../scenarios/format/catalogue.ts";
-import { writeWhole } from "../../scenarios/format/files/atomic-write.ts";
+import { writeAtomically } from "../../scenarios/format/files/atomic-write.ts";
 import { SETS, setOf } from "./points.ts";
 
 /**
@@ -41,6 +41,6 @@ export async function resultOf(
   if (reuse && existsSync(file)) return JSON.parse(readFileSync(file, "utf8")) as ScenarioResult;
   const result = await simulate(scenario, { jobs });
   mkdirSync(directory, { recursive: true });
-  await writeWhole(file, JSON.stringify(result));
+  await writeAtomically(file, JSON.stringify(result));
   return result;
 }

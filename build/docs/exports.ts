@@ -12,7 +12,7 @@ interface Export {
 
 const LIST = /^export (?:type )?\{([^}]+)\} from "(.+)";$/gm;
 /** Generator functions that an entry point wraps before it exports them under their own names. */
-const STARRED = /^export const \{([^}]+)\} = starred\((\w+)\);$/gm;
+const WRAPPED = /^export const \{([^}]+)\} = withYieldCheck\((\w+)\);$/gm;
 const OWN = /^export (?:const|type) (\w+)/gm;
 
 /** `entry` is a path such as `api/index.ts`. */
@@ -20,9 +20,9 @@ export function exportsOf(entry: string): Export[] {
   const text = read(entry);
   const fileOf = (module: string): string =>
     new RegExp(`^import \\* as ${module} from "(.+)";$`, "m").exec(text)![1]!;
-  const starred = [...text.matchAll(STARRED)].map(([, names, module]) => [names!, fileOf(module!)]);
+  const wrapped = [...text.matchAll(WRAPPED)].map(([, names, module]) => [names!, fileOf(module!)]);
   const lists = [...text.matchAll(LIST)].map(([, names, file]) => [names!, file!]);
-  const listed = [...lists, ...starred].flatMap(([names, file]) =>
+  const listed = [...lists, ...wrapped].flatMap(([names, file]) =>
     names!
       .split(",")
       .map((each) => each.trim().replace(/^type /, ""))

@@ -13,7 +13,7 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { CAMPAIGN } from "../../experiments/fuzz/campaign-work.ts";
-import type { Quarry } from "../../experiments/fuzz/hunt.ts";
+import type { HuntResult } from "../../experiments/fuzz/hunt.ts";
 import { eachOf } from "../../experiments/runner/each-of.ts";
 import { threads } from "../../experiments/runner/threads.ts";
 import { fuzzTargetNames } from "../../models/registry.ts";
@@ -59,7 +59,7 @@ for (const system of fuzzTargetNames()) {
       : { mutation: bug.name, given: {} };
     const campaign = { system, seed, calm: false, ...injected };
     const task = { kind: "hunt", campaign, runs, shrinkAttempts: Number(values.shrink) } as const;
-    const result = resultOf((await threads.perform(CAMPAIGN, task)) as Quarry);
+    const result = resultOf((await threads.perform(CAMPAIGN, task)) as HuntResult);
     console.log(
       `${system} ${bug.id} ${bug.name}: ${result.violated.join(" ") || "nothing"} violated in ${result.runs} runs`,
     );
@@ -79,7 +79,7 @@ else {
   process.exitCode = 1;
 }
 
-function resultOf({ runs, found }: Quarry): MutationResult {
+function resultOf({ runs, found }: HuntResult): MutationResult {
   if (found === undefined) return { runs, violated: [] };
   return { runs, violated: [...new Set([found.first, ...found.names])], shrunk: describeSize(found.shrunk) };
 }

@@ -69,7 +69,7 @@ async function replayStates(services: Services, name: string, options: Options):
     throw new InputError("--step needs --until, which sets the time of the last step");
   }
   const opened = await openRun(services, name, options);
-  const [{ isStillSo, runStates }, { ExplanationError }] = await Promise.all([
+  const [{ reproducesDigest, runStates }, { ExplanationError }] = await Promise.all([
     import("../../experiments/explain/run-explain.ts"),
     import("../../scenarios/tracing/explanation.ts"),
   ]);
@@ -84,7 +84,7 @@ async function replayStates(services: Services, name: string, options: Options):
         runOptions,
       );
       await warnOfChangedModules(name, opened, (result) =>
-        isStillSo(scenario, { variant, replication }, result, { signal }),
+        reproducesDigest(scenario, { variant, replication }, result, { signal }),
       );
       return found;
     } finally {

@@ -31,7 +31,7 @@ export interface ReplayOptions {
 export async function replay(text: string, file: string, options: ReplayOptions): Promise<number> {
   const { json } = options;
   const request = options.trace?.request;
-  const [{ openCase }, { tellCase }, { traceCase }, { renderTimeline }] = await Promise.all([
+  const [{ openCase }, { runWithTimeline }, { traceCase }, { renderTimeline }] = await Promise.all([
     import("../../scenarios/systems/open-case.ts"),
     import("../../scenarios/cases/timeline.ts"),
     import("../../scenarios/cases/trace.ts"),
@@ -41,7 +41,7 @@ export async function replay(text: string, file: string, options: ReplayOptions)
   if (expected?.program !== undefined && expected.program !== system.programHash?.())
     printToStderr(`The module that defines ${subject.system} has changed since ${file} was written.\n`);
   const tracing = request && traceCase(system, subject, nameOf(file), request);
-  const { verdict, timeline } = tellCase(system, subject, tracing ?? {});
+  const { verdict, timeline } = runWithTimeline(system, subject, tracing ?? {});
   if (request?.window !== undefined && request.window.fromNanos >= verdict.simulatedNanos) {
     const length = formatDuration(verdict.simulatedNanos);
     throw new InputError(`--trace-window starts after the end of the case, which lasts ${length}`);

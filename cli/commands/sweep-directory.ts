@@ -7,7 +7,7 @@
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type JournalHead, readHead } from "../../experiments/sweep/journal-lines.ts";
-import { wholeLines } from "../../experiments/sweep/journal-text.ts";
+import { completeLines } from "../../experiments/sweep/journal-text.ts";
 import { isJournalOf } from "../../experiments/sweep/subject.ts";
 import { type SubjectOptions, subjectOf } from "../../experiments/sweep/sweep.ts";
 import { defaultDirectory, distinctDirectory } from "../output.ts";
@@ -37,7 +37,7 @@ export async function sweepDirectory(
 
 /** Returns the journal's header, or undefined if it is unreadable. */
 async function headOf(journal: string): Promise<JournalHead | undefined> {
-  for await (const [line = ""] of wholeLines(journal)) {
+  for await (const [line = ""] of completeLines(journal)) {
     const head = readHead(line);
     return head.ok ? head.content : undefined;
   }

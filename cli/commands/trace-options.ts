@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { InvalidArgumentError } from "@commander-js/extra-typings";
-import { makeDirectory, writeWhole } from "../../scenarios/format/files/atomic-write.ts";
+import { makeDirectory, writeAtomically } from "../../scenarios/format/files/atomic-write.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { parseQuantity, parseShare, TIME } from "../../scenarios/format/quantity.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
@@ -61,7 +61,7 @@ export async function writeTrace(
   await makeDirectory(directory);
   const { perfettoJson, otlpJson, formatCount, formatDuration } = await loadTraceWriters();
   const jsonOf = format === "perfetto" ? perfettoJson : otlpJson;
-  await writeWhole(file, jsonOf(trace, digest, bokisimVersion));
+  await writeAtomically(file, jsonOf(trace, digest, bokisimVersion));
   const operations = `${formatCount(trace.operations.length)} operations`;
   const until = formatDuration(Math.round(trace.untilNanos / 1e3) * 1e3);
   const note =

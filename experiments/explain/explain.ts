@@ -10,7 +10,7 @@ import {
   ExplanationError,
   type OperationGroup,
 } from "../../scenarios/tracing/explanation.ts";
-import { type KeptPath, PathCollector } from "../../scenarios/tracing/paths.ts";
+import { type CollectedPath, PathCollector } from "../../scenarios/tracing/paths.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import type { Traceable } from "../run/replication.ts";
 import { type ReplicationProgress, type ReplicationSpec, runReplication } from "../run/replication.ts";
@@ -108,7 +108,7 @@ function noSamplesMessage(
  * Returns the operations ranked near a percentile. The window narrows near 0 and 100, and widens if it has
  * fewer than `OPERATIONS_MIN` operations.
  */
-function groupAround(sorted: readonly KeptPath[], percentile: number): readonly KeptPath[] {
+function groupAround(sorted: readonly CollectedPath[], percentile: number): readonly CollectedPath[] {
   const count = sorted.length;
   const half = Math.min(HALF_WIDTH_PERCENT, (100 - percentile) / 2, percentile / 2);
   let from = Math.round(((percentile - half) / 100) * count);
@@ -119,7 +119,7 @@ function groupAround(sorted: readonly KeptPath[], percentile: number): readonly 
   return sorted.slice(from, Math.max(to, from + OPERATIONS_MIN));
 }
 
-function meansByName(group: readonly KeptPath[], count: number): number[] {
+function meansByName(group: readonly CollectedPath[], count: number): number[] {
   const sums = new Array<number>(count).fill(0);
   for (const { names, nanos } of group) {
     names.forEach((name, i) => {
@@ -130,8 +130,8 @@ function meansByName(group: readonly KeptPath[], count: number): number[] {
 }
 
 function summary(
-  sorted: readonly KeptPath[],
-  group: readonly KeptPath[],
+  sorted: readonly CollectedPath[],
+  group: readonly CollectedPath[],
   percentile: number,
 ): OperationGroup {
   const first = sorted.indexOf(group[0]!);

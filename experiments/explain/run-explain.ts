@@ -190,7 +190,7 @@ export async function runStates(
  * which can read inputs that bokisim does not track.
  * @internal
  */
-export async function isStillSo(
+export async function reproducesDigest(
   scenario: AnyScenario,
   { variant: wanted, replication }: Pick<StatesRequest, "variant" | "replication">,
   { variants }: EarlierRuns,

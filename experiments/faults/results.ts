@@ -118,7 +118,7 @@ export function disturbedBy(
  * Returns a warning for each fault that had no target, such as `any running worker` while all workers were
  * idle. Without the warning, the result would suggest that the system tolerated the fault.
  */
-export function missedFaults(
+export function targetlessFaultWarnings(
   { faults: { plan, labels } }: AnyScenario,
   replications: readonly { readonly faults?: ReplicationFaults | undefined }[],
 ): string[] {

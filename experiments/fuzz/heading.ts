@@ -7,7 +7,7 @@ import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
 import type { Finding } from "./campaign.ts";
 
 /** Returns the comment's lines. `command` is the command line that found the case. */
-export function headingOf(
+export function caseHeading(
   campaign: Campaign,
   { name, original, run, verdict, ...finding }: Finding,
   command: string,

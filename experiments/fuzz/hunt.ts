@@ -17,7 +17,7 @@ export interface Hunt {
 }
 
 /** The outcome of a search for one bug: the run that exposed it and the size of the shrunk case. */
-export interface Quarry {
+export interface HuntResult {
   /** The number of runs up to and including the failing one, or all runs if none failed. */
   readonly runs: number;
   readonly found:
@@ -31,7 +31,7 @@ export interface Quarry {
   readonly millis: number;
 }
 
-export function hunt({ campaign, runs, shrinkAttempts }: Hunt): Quarry {
+export function hunt({ campaign, runs, shrinkAttempts }: Hunt): HuntResult {
   const system = fuzzTargetOf(campaign);
   const startedMillis = performance.now();
   const { failed, runs: made } = runBatch(campaign, 0, runs, true);

@@ -1,8 +1,8 @@
 /** Runs one replication: a scenario with one seed. The result is plain data, so that it can cross threads. */
 
 import { systemOf } from "../../models/registry.ts";
-import { wasStruck } from "../../models/system/fuzz/settling.ts";
-import type { PlaceTraits } from "../../models/system/resource-pools.ts";
+import { hasCrashedSince } from "../../models/system/fuzz/settling.ts";
+import type { PoolTraits } from "../../models/system/resource-pools.ts";
 import type { Running } from "../../models/system/run/running.ts";
 import type { System } from "../../models/system/system.ts";
 import { installZones } from "../../scenarios/format/faults/zones.ts";
@@ -42,7 +42,7 @@ export interface ReplicationProgress {
 export interface PlacesSeries {
   readonly intervalNanos: Nanos;
   /** Pools that others depend on come first. */
-  readonly places: (PlaceTraits & {
+  readonly places: (PoolTraits & {
     readonly count: number[];
     readonly busy: number[];
     readonly waiting: number[];
@@ -167,7 +167,7 @@ export function buildReplication(spec: ReplicationSpec): Replication {
   running.simulation.seriesSteps = Math.max(1, intervalNanos / STEP_NANOS_MAX);
   const plan = installZones(running.simulation, scenario.zones, scenario.faults.plan);
   const { periods } = installFaults(running.simulation, shiftPlan(plan, running.startUpNanos), {
-    resolve: (part) => running.playersOf(part),
+    resolve: (part) => running.holdersOf(part),
   });
   return { running, periods, intervalNanos };
 }
@@ -278,7 +278,7 @@ function watchPools({ sections: { pools } = {} }: Running, intervalNanos: Nanos)
 }
 
 /** Returns a sampler for all resource pools in which calls can wait. */
-function watchPlaces({ places }: Running, intervalNanos: Nanos) {
+function watchPlaces({ resourcePools: places }: Running, intervalNanos: Nanos) {
   const seen = new Map<string, PlacesSeries["places"][number]>();
   const series: PlacesSeries = { intervalNanos, places: [] };
   const look = (): void => {
@@ -417,7 +417,7 @@ function killedIn({ simulation, hasForgotten }: Running, periods: readonly Fault
     .pending()
     .filter(
       ({ process, stepNanos, operation }) =>
-        wasStruck(periods, simulation.processes[process]!.name, stepNanos) ||
+        hasCrashedSince(periods, simulation.processes[process]!.name, stepNanos) ||
         hasForgotten?.(process, operation),
     );
   return new Set(killed.map(({ operation }) => operation));

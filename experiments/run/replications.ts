@@ -9,7 +9,7 @@ import { eachOf } from "../runner/each-of.ts";
 import { startAhead, threads } from "../runner/threads.ts";
 import { type Work, type Workers, WorkLost } from "../runner/workers.ts";
 import type { ReplicationProgress, ReplicationResult, ReplicationSpec } from "./replication.ts";
-import { measuredHandlers, whatRuns } from "./run-inputs.ts";
+import { measuredHandlers, runInputs } from "./run-inputs.ts";
 
 export interface Progress {
   readonly variant: string;
@@ -43,7 +43,7 @@ export interface ThreadOptions {
 export const REPLICATION: Work<ReplicationSpec, ReplicationResult, ReplicationProgress> = {
   name: "replication",
   module: new URL("./replication-worker.ts", import.meta.url),
-  dependsOn: ({ scenario, ...spec }) => [spec, whatRuns(scenario), measuredHandlers(scenario)],
+  dependsOn: ({ scenario, ...spec }) => [spec, runInputs(scenario), measuredHandlers(scenario)],
 };
 
 /** Starts a thread in advance for the next runs. @internal */

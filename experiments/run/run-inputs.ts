@@ -9,11 +9,11 @@ const NOT_RUN_INPUTS = new Set<string>([
   "replications",
 ] satisfies (keyof AnyScenario)[]);
 
-export function whatRuns({ variants, ...scenario }: AnyScenario): unknown {
+export function runInputs({ variants, ...scenario }: AnyScenario): unknown {
   const rest = Object.entries(scenario).filter(([name]) => !NOT_RUN_INPUTS.has(name));
   return {
     ...Object.fromEntries(rest),
-    variants: variants.map((each) => ({ name: each.name, runs: whatRuns(each.scenario) })),
+    variants: variants.map((each) => ({ name: each.name, runs: runInputs(each.scenario) })),
   };
 }
 

@@ -7,7 +7,7 @@ import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import { describeBottleneck } from "../bottlenecks/bottleneck.ts";
 import { shortfall } from "../bottlenecks/demand.ts";
-import { disturbedBy, missedFaults } from "../faults/results.ts";
+import { disturbedBy, targetlessFaultWarnings } from "../faults/results.ts";
 import {
   anatomyResults,
   cacheResults,
@@ -155,7 +155,7 @@ function variantResult(
       ...(scenario.remarks ?? []).map(({ path, message }) => `${path} ${message}`),
       ...ignored.map((given) => `${given} has no effect here: the variant sets this field itself.`),
       ...unsteadyWarnings(variant, scenario, found ?? []),
-      ...missedFaults(scenario, replications),
+      ...targetlessFaultWarnings(scenario, replications),
       ...warningsOf(scenario, replications),
     ],
   };

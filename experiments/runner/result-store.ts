@@ -8,7 +8,7 @@
 
 import { readdir, readFile, rm, rmdir, stat } from "node:fs/promises";
 import { join } from "node:path";
-import { makeDirectory, writeWhole } from "../../scenarios/format/files/atomic-write.ts";
+import { makeDirectory, writeAtomically } from "../../scenarios/format/files/atomic-write.ts";
 import { pack, unpack } from "./queue/serialize.ts";
 
 /** Keys are 32 hexadecimal digits. Values are JSON data. */
@@ -38,7 +38,7 @@ export function resultStore(directory: string): ResultStore {
   const names = (): Promise<string[]> => readdir(directory).catch(() => []);
   const write = async (key: string, value: unknown): Promise<void> => {
     await makeDirectory(directory);
-    await writeWhole(fileOf(key), pack(value));
+    await writeAtomically(fileOf(key), pack(value));
   };
   return {
     directory,
@@ -68,7 +68,7 @@ export function resultStore(directory: string): ResultStore {
       try {
         return await work();
       } catch (error) {
-        for (const [file, bytes] of saved) await writeWhole(file, bytes).catch(() => {});
+        for (const [file, bytes] of saved) await writeAtomically(file, bytes).catch(() => {});
         throw error;
       }
     },

@@ -7,7 +7,7 @@
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { formatQuantity, formatShare, TIME } from "../../scenarios/format/quantity.ts";
 import { variantsOf, whichVariant } from "../../scenarios/format/variants.ts";
-import { constantsOf, timesAsMuch } from "../../scenarios/systems/constants.ts";
+import { constantsOf, scaledBy } from "../../scenarios/systems/constants.ts";
 import { hasFaults } from "../run/system-queries.ts";
 import { loadPoints } from "./load-points.ts";
 import { loadPoint, type Plan, type Point } from "./plan.ts";
@@ -45,7 +45,7 @@ export function sensitivitySpec(subject: Subject, share: number): SensitivitySpe
   )!.scenario;
   const constants = constantsOf(scenario).flatMap((constant): Varied[] => {
     const values = [1 - share, 1, 1 + share, PROBE_FACTOR].map((factor) => {
-      const value = factor === 1 ? constant.written : timesAsMuch(constant, factor);
+      const value = factor === 1 ? constant.written : scaledBy(constant, factor);
       return typeof value === "string" ? value : JSON.stringify(value);
     });
     const [less, usual, more, probed] = values;

@@ -13,7 +13,10 @@ const BLOCK_BYTES = 16 * 2 ** 20;
  * Yields the complete lines in batches. A last line truncated by a power failure is dropped, even if it ends
  * within a multi-byte character. A line that cannot be decoded is returned as "".
  */
-export async function* wholeLines(file: string, blockBytes = BLOCK_BYTES): AsyncGenerator<readonly string[]> {
+export async function* completeLines(
+  file: string,
+  blockBytes = BLOCK_BYTES,
+): AsyncGenerator<readonly string[]> {
   let rest: Buffer = Buffer.alloc(0);
   let isFirst = true;
   for await (const block of blocksOf(file, blockBytes)) {

@@ -12,7 +12,7 @@ import { existsSync } from "node:fs";
 import { copyFile, rename } from "node:fs/promises";
 import { dirname, join, parse } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { makeDirectory, writeWhole } from "../../scenarios/format/files/atomic-write.ts";
+import { makeDirectory, writeAtomically } from "../../scenarios/format/files/atomic-write.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { type ResultStore, resultStore } from "../runner/result-store.ts";
 import {
@@ -26,7 +26,7 @@ import {
   readLine,
   runLine,
 } from "./journal-lines.ts";
-import { wholeLines } from "./journal-text.ts";
+import { completeLines } from "./journal-text.ts";
 
 /** A run that a version repeated before it added to the runs of other versions. */
 export interface RepeatedRun extends Omit<RunKey, "applications"> {
@@ -85,7 +85,7 @@ export async function readJournal(file: string): Promise<JournalContents | undef
   const checking = new Set<string>();
   const damaged: number[] = [];
   let number = 0;
-  for await (const lines of wholeLines(file)) {
+  for await (const lines of completeLines(file)) {
     for (const line of lines) {
       number++;
       if (head === undefined || latest === undefined) {
@@ -266,7 +266,7 @@ const runsOf = ({ byVersion }: JournalContents): FinishedRun[] =>
 async function writeJournal(file: string, head: JournalHead, runs: readonly FinishedRun[]): Promise<void> {
   const distinct = new Map(runs.map((each) => [`${each.run.bokisimVersion} ${keyOf(each)}`, each]));
   await makeDirectory(dirname(file));
-  await writeWhole(file, [headLine(head), ...[...distinct.values()].map(runLine)]);
+  await writeAtomically(file, [headLine(head), ...[...distinct.values()].map(runLine)]);
 }
 
 /**

@@ -8,7 +8,7 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
 import { runScenario } from "../run/run.ts";
-import { measuredHandlers, whatRuns } from "../run/run-inputs.ts";
+import { measuredHandlers, runInputs } from "../run/run-inputs.ts";
 import { runsUserCode } from "../run/system-queries.ts";
 import { violatedIn } from "../run/violated.ts";
 import type { FinishedRun, JournalHead, RunKey } from "./journal-lines.ts";
@@ -32,7 +32,7 @@ export function isJournalOf({ text, set }: JournalHead, subject: Subject): boole
     const before = loadAny(text, subject.file, { set });
     const measured = measuredHandlers(before);
     return (
-      isDeepStrictEqual(whatRuns(before), whatRuns(subject.scenario)) &&
+      isDeepStrictEqual(runInputs(before), runInputs(subject.scenario)) &&
       measuredHandlers(subject.scenario).every((each) => measured.includes(each))
     );
   } catch (error) {

@@ -1,7 +1,7 @@
 /** The network between a deployment's hosts, and their scheduling delays (docs/models/nightcore.md). */
 
 import type { LinkProfile } from "../../sim/network/network.ts";
-import { later } from "../../sim/random/distribution.ts";
+import { shifted } from "../../sim/random/distribution.ts";
 import { MICROSECOND, SECOND } from "../../sim/units.ts";
 import { MACHINES } from "../system/hardware.ts";
 import { assumed, fitted } from "../system/provenance.ts";
@@ -64,7 +64,7 @@ export function createTcpRouting(network: NetworkConfig): Routing {
   const tcp = { pinned: true, keepAliveNanos: network.keepAliveNanos };
   const loopback = { ...tcp, name: "loopback", latency: network.loopbackLatency, local: true };
   const remote = { ...tcp, name: "network", latency: network.latency };
-  const ingress = { ...remote, name: "ingress", latency: later(network.latency, network.ingressNanos) };
+  const ingress = { ...remote, name: "ingress", latency: shifted(network.latency, network.ingressNanos) };
   return (from, to) => {
     const isClient = from.role === "client" || to.role === "client";
     const profile = from.host === to.host ? loopback : isClient ? ingress : remote;

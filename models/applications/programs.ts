@@ -8,10 +8,10 @@ import type { Effects } from "../../sim/machine.ts";
 import { type Program, type Progress, resumeProgram, startProgram } from "../../sim/program.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { type Reply, RequestError, type RequestResult } from "../boki/client/log-api.ts";
-import { answerAtOnce } from "../boki/client/log-client.ts";
+import { handleLocally } from "../boki/client/log-client.ts";
 import { Again, type RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
-import { expectNumbers, SLIP, userCodeError } from "../system/user-code-error.ts";
+import { expectNumbers, USER_CODE_ERROR, userCodeError } from "../system/user-code-error.ts";
 import { COMMANDS, CPU_TIME, WORKS } from "./costs.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import type { RunningProgram } from "./tasks.ts";
@@ -143,7 +143,7 @@ function runUntilBlocked<Context>(
       result = performRequest(place, progress.request);
     } catch (error) {
       // Throwing the error into the generator lets it point at the line that made the request.
-      if ((error as Error).message.startsWith(SLIP)) out.programs.get(run.id)?.throw(error);
+      if ((error as Error).message.startsWith(USER_CODE_ERROR)) out.programs.get(run.id)?.throw(error);
       throw error;
     }
     if (result === undefined) return "waiting";
@@ -253,7 +253,7 @@ function issueRequest<Context>(
     case "place":
     case "choose":
     case "sample":
-      return answerAtOnce(request, host.place(context), out);
+      return handleLocally(request, host.place(context), out);
     default:
       throw userCodeError(
         `${program} yielded a value that is not a request; did you mean "yield* call(...)", with a star?`,

@@ -2,7 +2,7 @@
 
 import type { Simulation } from "../../sim/simulation.ts";
 import { overdueRequests } from "../system/arrival-scheduler.ts";
-import type { Places } from "../system/resource-pools.ts";
+import type { ResourcePool } from "../system/resource-pools.ts";
 import type { Application, Code } from "./application.ts";
 import type { ClientState } from "./client.ts";
 import { fifoLength } from "./fifo.ts";
@@ -14,7 +14,7 @@ type SimulationView = Pick<Simulation, "processes" | "stateOf" | "nowNanos">;
 export function applicationResourcePools(
   simulation: SimulationView,
   application: Application,
-): () => Places[] {
+): () => ResourcePool[] {
   const connections = connectionsOf(simulation);
   const consumers = consumersOf(simulation, application);
   return () => [...connections(), ...consumers()];
@@ -24,11 +24,11 @@ export function applicationResourcePools(
  * Samples consumer threads from the queue's state. A message that waits for a thread is either still in the
  * queue or has been prefetched by the consumer.
  */
-function consumersOf(simulation: SimulationView, application: Application): () => Places[] {
+function consumersOf(simulation: SimulationView, application: Application): () => ResourcePool[] {
   const queues = simulation.processes.filter(({ role }) => role === "queue");
   const calls = application.queues.map(({ consumer }) => functionsCalled(consumer.code, application));
   return () =>
-    application.queues.map(({ consumer: { name, threads } }, i): Places => {
+    application.queues.map(({ consumer: { name, threads } }, i): ResourcePool => {
       const queue = simulation.stateOf(queues[i]!.address) as QueueState | undefined;
       const given = queue?.consumers[0]?.unacknowledged.size ?? 0;
       // Threads beyond the prefetch limit can never be busy.
@@ -61,10 +61,10 @@ export function functionsCalled(code: Code, { functions, methods }: Application)
 }
 
 /** Samples the connections of clients whose load has a fixed number of them. Closed loops are skipped. */
-function connectionsOf(simulation: SimulationView): () => Places[] {
+function connectionsOf(simulation: SimulationView): () => ResourcePool[] {
   const clients = simulation.processes.filter(({ role }) => role === "client");
   return () =>
-    clients.flatMap(({ name, address }): Places[] => {
+    clients.flatMap(({ name, address }): ResourcePool[] => {
       const client = simulation.stateOf(address) as ClientState | undefined;
       if (client === undefined || client.config.load.kind === "closedLoop") return [];
       const { connections, waiting, schedule } = client;

@@ -51,7 +51,7 @@ function baseline(
         ...runningApplication(simulation, scenario.application),
         // The servers are up from the start.
         startUpNanos: 0,
-        playersOf: () => selectBaselineProcesses(simulation, name),
+        holdersOf: () => selectBaselineProcesses(simulation, name),
       };
     },
     scenarioFaults: (scenario) => [

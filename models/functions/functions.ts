@@ -62,9 +62,9 @@ export interface RunArguments extends Pick<CallOf, "value" | "request" | "variab
 }
 
 /** The part of `CallOf` that is the same for all programs of an application. */
-export type Surroundings = Pick<CallOf, "workflows" | "store">;
+export type ProgramEnvironment = Pick<CallOf, "workflows" | "store">;
 
-const ALONE: Surroundings = { workflows: WORKFLOW_DEFAULTS, store: undefined };
+const ALONE: ProgramEnvironment = { workflows: WORKFLOW_DEFAULTS, store: undefined };
 
 /** Converts function code to the `Programs` table that the kernel's processes take. */
 export const programsOf = (functions: Functions, surroundings = ALONE): Programs =>

@@ -5,8 +5,8 @@
 
 import type { Programs } from "../../sim/machine.ts";
 import type { Application } from "../applications/application.ts";
-import { expectStars } from "../system/missing-yield.ts";
-import type { Functions, Surroundings } from "./functions.ts";
+import { checkYields } from "../system/missing-yield.ts";
+import type { Functions, ProgramEnvironment } from "./functions.ts";
 import { programsOf } from "./functions.ts";
 import { LIBRARY } from "./library.ts";
 
@@ -17,7 +17,8 @@ let known: Functions = LIBRARY;
 export const knownFunctions = (): Functions => known;
 
 /** Returns all registered programs as the table that the kernel's processes take. */
-export const functionPrograms = (surroundings: Surroundings): Programs => programsOf(known, surroundings);
+export const functionPrograms = (surroundings: ProgramEnvironment): Programs =>
+  programsOf(known, surroundings);
 
 export const hasWorkflows = ({ methods }: Application): boolean =>
   methods.some(({ code }) => code.some((step) => step.op === "program" && known[step.program]?.isWorkflow));
@@ -37,7 +38,7 @@ export function useFunctions(functions: Functions): void {
   }
   const watched = Object.entries(functions).map(([name, each]) => [
     name,
-    { ...each, run: (...given: Parameters<typeof each.run>) => expectStars(name, () => each.run(...given)) },
+    { ...each, run: (...given: Parameters<typeof each.run>) => checkYields(name, () => each.run(...given)) },
   ]);
   known = { ...known, ...Object.fromEntries(watched) };
 }

@@ -69,7 +69,7 @@ export interface NightcoreBokiConfig extends Omit<NightcoreDeploymentConfig, "sh
   readonly reconfigurations?: readonly Reconfiguration[];
 }
 
-export interface StackDeployment extends NightcoreDeployment {
+export interface NightcoreBokiDeployment extends NightcoreDeployment {
   readonly zooKeeper: Address;
   readonly engines: readonly Address[];
   readonly storages: readonly Address[];
@@ -88,7 +88,7 @@ const LOG_ROLES: ReadonlySet<string> = new Set([
   "storage",
 ]);
 
-export function createStack(config: NightcoreBokiConfig): StackDeployment {
+export function createNightcoreBoki(config: NightcoreBokiConfig): NightcoreBokiDeployment {
   const { boki, logCluster, network, zookeeperDelay } = config;
   const { storages, sequencers, spareStorages, spareSequencers } = logCluster;
   const costs: Costs = { ...COSTS, ...(config.costs as Partial<Costs>) };

@@ -8,13 +8,13 @@
 
 import type { Address, Machine } from "../../sim/machine.ts";
 import { onlineOf } from "../boki/control/membership.ts";
-import { birthAt } from "../boki/protocol/incarnations.ts";
+import { incarnationAt } from "../boki/protocol/incarnations.ts";
 import { isMember, type View } from "../boki/protocol/view.ts";
 import {
+  handleZooKeeper,
   openSession,
   PING,
   ping,
-  takeZooKeeper,
   type ZooKeeperEffects,
   type ZooKeeperSession,
 } from "../boki/protocol/zookeeper-session.ts";
@@ -64,7 +64,7 @@ export const combinedGateway: Machine<CombinedGatewayConfig, CombinedGatewayStat
       case "zkEvents":
       case "zkCreated":
       case "zkExpired":
-        takeZooKeeper(
+        handleZooKeeper(
           state.session,
           message,
           (event) => {
@@ -89,6 +89,8 @@ export const combinedGateway: Machine<CombinedGatewayConfig, CombinedGatewayStat
 function enginesOf({ session, view }: CombinedGatewayState): ReadonlySet<Address> {
   const { engine: engines = [], births = [] } = session.directory ?? {};
   const online = onlineOf(engines);
-  const members = online.filter((id) => view && isMember(view, "engines", id, birthAt(births, engines[id]!)));
+  const members = online.filter(
+    (id) => view && isMember(view, "engines", id, incarnationAt(births, engines[id]!)),
+  );
   return new Set((members.length > 0 ? members : online).map((id) => engines[id]!));
 }

@@ -10,12 +10,12 @@ import type { Inspected } from "../boki/invariants/context.ts";
 import type { DeploymentView } from "../nightcore/deployment/role-selectors.ts";
 import type { Observation as RuntimeObservation } from "../nightcore/protocol/observations.ts";
 import type { WorkerState as RuntimeWorkerState } from "../nightcore/worker/state.ts";
-import type { StackDeployment } from "./cluster.ts";
+import type { NightcoreBokiDeployment } from "./cluster.ts";
 import type { CombinedEngineState } from "./engine.ts";
 import type { CombinedGatewayState } from "./gateway.ts";
 
 /** Returns the view for Boki's checkers. */
-export function logPart({ simulation, engines, storages }: StackDeployment): Inspected {
+export function logPart({ simulation, engines, storages }: NightcoreBokiDeployment): Inspected {
   const { processes, recorder } = simulation;
   const stateOf = (address: Address): unknown => {
     const state = simulation.stateOf(address);
@@ -38,7 +38,7 @@ export function logPart({ simulation, engines, storages }: StackDeployment): Ins
  * engine does.
  */
 export function hasForgotten(
-  { simulation }: StackDeployment,
+  { simulation }: NightcoreBokiDeployment,
   process: Address,
   operation: OperationId,
 ): boolean {
@@ -51,7 +51,7 @@ export function hasForgotten(
 type OpenOperation = Pick<LogWorkerState["open"] extends InFlight<infer Each> ? Each : never, "measured">;
 
 /** Returns the view for Nightcore's faults and reports. */
-export function runtimePart({ simulation, gateway, nodes }: StackDeployment): DeploymentView {
+export function runtimePart({ simulation, gateway, nodes }: NightcoreBokiDeployment): DeploymentView {
   const stateOf = (address: Address): unknown => {
     const state = simulation.stateOf(address);
     const { role } = simulation.processes[address]!;
@@ -102,7 +102,11 @@ const RUNTIME_KINDS: { readonly [Kind in RuntimeObservation["kind"]]: true } = {
 };
 
 /** Whether an observation comes from the log rather than the runtime. */
-export function isOfLog({ simulation }: StackDeployment, at: Address, observed: Observed): boolean {
+export function isLogObservation(
+  { simulation }: NightcoreBokiDeployment,
+  at: Address,
+  observed: Observed,
+): boolean {
   const { kind } = observed as { readonly kind: string };
   if (BY_ROLE.has(kind)) return simulation.processes[at]!.role === "engine";
   return !Object.hasOwn(RUNTIME_KINDS, kind);

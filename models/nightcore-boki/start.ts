@@ -1,7 +1,7 @@
 /** Builds the deployment for one run of an application on Nightcore with Boki's log. */
 
 import { deploymentOf, runningApplication } from "../applications/hosting/start.ts";
-import { playersOf as logPlayersOf, readPart as readLogPart } from "../boki/deployment/role-selectors.ts";
+import { holdersOf as logHoldersOf, readPart as readLogPart } from "../boki/deployment/role-selectors.ts";
 import { createViewChanges } from "../boki/deployment/view-changes.ts";
 import { createLogChecker } from "../boki/invariants/invariants.ts";
 import { INVARIANTS } from "../boki/invariants/violations.ts";
@@ -21,11 +21,11 @@ import { type Checker, monitorInvariants, observerOf, type Reporter } from "../s
 import type { Running, RunOptions } from "../system/run/running.ts";
 import { injectsFaults } from "../system/scenario.ts";
 import type { NightcoreBokiConfig } from "./cluster.ts";
-import { combinedStartUpOf, createStack, type StackDeployment } from "./cluster.ts";
-import { hasForgotten, isOfLog, logPart, runtimePart } from "./inspect.ts";
+import { combinedStartUpOf, createNightcoreBoki, type NightcoreBokiDeployment } from "./cluster.ts";
+import { hasForgotten, isLogObservation, logPart, runtimePart } from "./inspect.ts";
 
 /** The configuration of the shared log. Its engines run on the worker nodes. */
-export interface LogBesideScenario {
+export interface SharedLogScenario {
   readonly cluster: NightcoreBokiConfig["logCluster"];
   readonly boki: BokiConfig;
   readonly disk: DiskConfig;
@@ -34,8 +34,8 @@ export interface LogBesideScenario {
   readonly defects: readonly DefectId[];
 }
 
-export interface StackScenario extends NightcoreScenario {
-  readonly log: LogBesideScenario;
+export interface NightcoreBokiScenario extends NightcoreScenario {
+  readonly log: SharedLogScenario;
 }
 
 /** Both models have an I1 and an I2, so the log's invariants get a prefix. */
@@ -46,7 +46,7 @@ export const COMBINED_INVARIANTS: Readonly<Record<string, string>> = {
   ...Object.fromEntries(Object.entries(INVARIANTS).map(([name, rule]) => [ofLog(name), rule])),
 };
 
-export function startNightcoreBoki(scenario: StackScenario, options: RunOptions): Running {
+export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: RunOptions): Running {
   const { application, nightcore, mutation, log } = scenario;
   const functions = application.functions.map(({ name }) => name);
   const startUpNanos = combinedStartUpOf(scenario);
@@ -55,7 +55,7 @@ export function startNightcoreBoki(scenario: StackScenario, options: RunOptions)
   const byModel =
     (forLog: Observer | undefined, forRuntime: Observer | undefined): Observer =>
     (at, observed, nowNanos) =>
-      (isOfLog(deployment, at, observed) ? forLog : forRuntime)?.(at, observed, nowNanos);
+      (isLogObservation(deployment, at, observed) ? forLog : forRuntime)?.(at, observed, nowNanos);
   const createChecker = (violations: Reporter): Checker => {
     const runtimeChecker = createRuntimeChecker(violations, {
       settings: nightcore,
@@ -81,7 +81,7 @@ export function startNightcoreBoki(scenario: StackScenario, options: RunOptions)
   const invariants = scenario.check ? monitorInvariants(COMBINED_INVARIANTS, createChecker) : undefined;
   const viewChanges = injectsFaults(scenario) ? createViewChanges() : undefined;
   const handlers = measureHandlers(scenario, () => deployment.simulation);
-  const deployment: StackDeployment = createStack({
+  const deployment: NightcoreBokiDeployment = createNightcoreBoki({
     ...deploymentOf(scenario, options),
     nightcore,
     mutation,
@@ -99,9 +99,9 @@ export function startNightcoreBoki(scenario: StackScenario, options: RunOptions)
       resourcePoolsOf(runtimePart(deployment), application),
     ),
     startUpNanos,
-    playersOf: (part) =>
+    holdersOf: (part) =>
       readLogPart(part) !== undefined && part !== "processes"
-        ? logPlayersOf(part, deployment)
+        ? logHoldersOf(part, deployment)
         : selectProcesses(part, runtimePart(deployment), functions),
     loopingSince: (nanos) => loopingSince(deployment, nanos),
     hasForgotten: (process, operation) => hasForgotten(deployment, process, operation),

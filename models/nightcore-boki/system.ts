@@ -13,12 +13,12 @@ import { BUGS } from "../nightcore/protocol/mutations.ts";
 import { engineAborts, NIGHTCORE_SCALING, TRANSIENT_FAULTS } from "../nightcore/system.ts";
 import type { System } from "../system/system.ts";
 import { COMBINED_PHASES } from "./phases.ts";
-import { COMBINED_INVARIANTS, type StackScenario, startNightcoreBoki } from "./start.ts";
+import { COMBINED_INVARIANTS, type NightcoreBokiScenario, startNightcoreBoki } from "./start.ts";
 
 const hosting = hostsApplications({ costs: RUNTIME_COSTS, hasLog: true, observesHandlers: true });
 const { threads, cores, nic } = NIGHTCORE_SCALING.stations;
 
-export const nightcoreBoki: System<StackScenario> = {
+export const nightcoreBoki: System<NightcoreBokiScenario> = {
   ...hosting,
   name: "nightcore-boki",
   summary: "Nightcore with Boki's shared log",

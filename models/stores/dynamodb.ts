@@ -10,7 +10,14 @@ import type { Effects, Machine } from "../../sim/machine.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 import type { StoreSpec } from "../applications/application.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";
-import { answerOfTables, type Command, itemsOf, type Questions, type Tables, tablesWith } from "./items.ts";
+import {
+  type Command,
+  type CommandArguments,
+  executeOnTables,
+  itemsOf,
+  type Tables,
+  tablesWith,
+} from "./items.ts";
 import { TIMINGS } from "./timings.ts";
 
 /**
@@ -46,10 +53,11 @@ export const dynamodb: Machine<Pick<StoreSpec, "items">, DynamodbState, Applicat
     const number = state.next++;
     state.waiting.set(number, { from, message });
     if (message.question !== undefined && READS.has(command))
-      state.read.add((message.question as Questions["scan"]).table);
+      state.read.add((message.question as CommandArguments["scan"]).table);
     const items =
       command === "scan" && message.question !== undefined
-        ? itemsOf(state.tables, message.question as Questions["scan"]).length * TIMINGS.dynamodbScanItem
+        ? itemsOf(state.tables, message.question as CommandArguments["scan"]).length *
+          TIMINGS.dynamodbScanItem
         : 0;
     out.setTimer(number, Math.round(out.sample(TIMES[command]) + items));
   },
@@ -62,7 +70,7 @@ export const dynamodb: Machine<Pick<StoreSpec, "items">, DynamodbState, Applicat
     reply(
       from,
       message,
-      question === undefined ? undefined : answerOfTables(state.tables, command as Command, question),
+      question === undefined ? undefined : executeOnTables(state.tables, command as Command, question),
       out,
     );
   },

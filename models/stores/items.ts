@@ -37,7 +37,7 @@ export interface Update extends ItemKey {
  * The arguments of each command. `get` returns an item or undefined, `query` and `scan` return a list of
  * items, and `update` returns whether its conditions held.
  */
-export interface Questions {
+export interface CommandArguments {
   readonly get: ItemKey;
   /** Returns all items of a partition. */
   readonly query: Omit<ItemKey, "sort">;
@@ -46,7 +46,7 @@ export interface Questions {
   readonly update: Update;
   readonly delete: ItemKey;
 }
-export type Command = keyof Questions;
+export type Command = keyof CommandArguments;
 
 /** Items by table, partition and sort key. */
 export type Tables = Map<string, Map<string, Map<string, Item>>>;
@@ -64,16 +64,16 @@ export function tablesWith(items: Readonly<Record<string, number>>): Tables {
 }
 
 /** Executes a command and returns its result. */
-export function answerOfTables(tables: Tables, command: Command, question: unknown): unknown {
+export function executeOnTables(tables: Tables, command: Command, question: unknown): unknown {
   switch (command) {
     case "get":
       return find(tables, question as ItemKey);
     case "query": {
-      const { table, key } = question as Questions["query"];
+      const { table, key } = question as CommandArguments["query"];
       return [...(tables.get(table)?.get(key)?.values() ?? [])];
     }
     case "scan":
-      return itemsOf(tables, question as Questions["scan"]);
+      return itemsOf(tables, question as CommandArguments["scan"]);
     case "update":
       return update(tables, question as Update);
     case "delete": {
@@ -83,7 +83,7 @@ export function answerOfTables(tables: Tables, command: Command, question: unkno
   }
 }
 
-export function itemsOf(tables: Tables, { table }: Questions["scan"]): Item[] {
+export function itemsOf(tables: Tables, { table }: CommandArguments["scan"]): Item[] {
   return [...(tables.get(table)?.values() ?? [])].flatMap((partition) => [...partition.values()]);
 }
 

@@ -21,7 +21,7 @@ let unstarted: Map<Steps, string> | undefined;
 let callSites: Map<Steps, Error> | undefined;
 
 /** Wraps API functions so that the generators they return are tracked. */
-export function starred<Functions extends object>(functions: Functions, prefix = ""): Functions {
+export function withYieldCheck<Functions extends object>(functions: Functions, prefix = ""): Functions {
   const watched = Object.entries(functions).map(([name, each]) => [
     name,
     typeof each === "function"
@@ -35,7 +35,7 @@ export function starred<Functions extends object>(functions: Functions, prefix =
  * Runs a program and throws if it leaves a generator unstarted. An error that is thrown into the program gets
  * the stack trace of the request that caused it. `who` names the program in messages.
  */
-export function* expectStars<Request, Value, Result>(
+export function* checkYields<Request, Value, Result>(
   who: string,
   program: () => Generator<Request, Value, Result>,
 ): Generator<Request, Value, Result> {
@@ -96,7 +96,7 @@ function callSiteOf<Result>(
 }
 
 function watch(steps: unknown, name: string): unknown {
-  if (!isSteps(steps)) return isInterface(steps) ? starred(steps) : steps;
+  if (!isSteps(steps)) return isInterface(steps) ? withYieldCheck(steps) : steps;
   const own = unstarted;
   if (own === undefined) return steps;
   own.set(steps, name);
@@ -105,7 +105,9 @@ function watch(steps: unknown, name: string): unknown {
   steps.next = (...result) => {
     own.delete(steps);
     const step = next.apply(steps, result);
-    return step.done === true && isInterface(step.value) ? { done: true, value: starred(step.value) } : step;
+    return step.done === true && isInterface(step.value)
+      ? { done: true, value: withYieldCheck(step.value) }
+      : step;
   };
   return steps;
 }

@@ -44,7 +44,7 @@ export interface Phases {
    * Returns the name of a segment. For a wait, `waits` is the earlier message or timer that is being held.
    */
   phaseOf(role: string, kind: InputKind, name: TimerName, part: Part, waits?: TimerName): string;
-  takenUpBy(role: string, kind: InputKind, name: TimerName): CausalDependency | undefined;
+  dependencyOf(role: string, kind: InputKind, name: TimerName): CausalDependency | undefined;
 }
 
 /** The segments that belong to the step itself, and those that are waits. All others count as transit. */
@@ -73,7 +73,7 @@ export function createPhases(table: PhaseTable, keyOf: Phases["keyOf"]): Phases 
       if (OF_WAIT.has(part)) return row.waitingWith?.[waits] ?? row.waiting ?? row.way;
       return OF_STEP.has(part) ? (row.step ?? row.way) : row.way;
     },
-    takenUpBy(role, kind, name) {
+    dependencyOf(role, kind, name) {
       const row = rowOf(role, kind, name);
       if (row?.takesUp === undefined) return undefined;
       let takesUp = known.get(row);

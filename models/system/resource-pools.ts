@@ -4,7 +4,7 @@
  */
 
 /** The properties of a pool that stay fixed during a run. */
-export interface PlaceTraits {
+export interface PoolTraits {
   /** A display name, such as `function workers` or `connections of visitors`. */
   readonly name: string;
   readonly kind: "workers" | "connections" | "calls" | "consumers";
@@ -19,7 +19,7 @@ export interface PlaceTraits {
 }
 
 /** A snapshot of a pool. Taking one does not change the run or its digest. */
-export interface Places extends PlaceTraits {
+export interface ResourcePool extends PoolTraits {
   readonly count: number;
   readonly busy: number;
   /** The number of calls, requests or messages that wait for a slot. */

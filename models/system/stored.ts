@@ -12,7 +12,7 @@ const DEPTH_MAX = 50;
 /** Throws unless `key` is a finite number or a plausible string. `who` names the API call in the message. */
 export function expectKey(key: unknown, who: string): void {
   if (typeof key === "string" ? !MISSING.test(key) : Number.isFinite(key)) return;
-  const found = typeof key === "string" ? `"${oneLine(key)}"` : wordOf(key);
+  const found = typeof key === "string" ? `"${oneLine(key)}"` : describeValue(key);
   throw userCodeError(`${who} needs a number or a string as its key, but got ${found}`);
 }
 
@@ -36,7 +36,9 @@ export function expectStored(value: unknown, who: string, isAny = false, path = 
   if (typeof (value as Partial<Generator>).next === "function")
     throw userCodeError(`${who} got a generator${where}; add the missing "yield*"`);
   if (typeof value !== "object" || !(isAny || isPlain(value)))
-    throw userCodeError(`${who} got ${wordOf(value)}${where}, which a store cannot hold; use plain data`);
+    throw userCodeError(
+      `${who} got ${describeValue(value)}${where}, which a store cannot hold; use plain data`,
+    );
   for (const name in value)
     expectStored((value as Record<string, unknown>)[name], who, isAny, `${path}.${name}`, depth + 1);
 }
@@ -44,7 +46,7 @@ export function expectStored(value: unknown, who: string, isAny = false, path = 
 const isPlain = (value: object): boolean =>
   Array.isArray(value) || [Object.prototype, null].includes(Object.getPrototypeOf(value) as null);
 
-export function wordOf(value: unknown): string {
+export function describeValue(value: unknown): string {
   if (typeof value === "function") return "a function";
   if (typeof value === "bigint") return "a BigInt";
   if (typeof value !== "object" || value === null) return oneLine(value);

@@ -6,9 +6,9 @@
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { compile } from "../../sim/random/sampling.ts";
 
-export const SLIP = "Error in user code: ";
+export const USER_CODE_ERROR = "Error in user code: ";
 
-export const userCodeError = (message: string): Error => new Error(`${SLIP}${message}`);
+export const userCodeError = (message: string): Error => new Error(`${USER_CODE_ERROR}${message}`);
 
 /** Gives `error` the stack frames of `place`, so that it points at the user's code. */
 export function errorAt(error: Error, place: Error | undefined): Error {

@@ -36,7 +36,7 @@ export interface ClientConfig {
   /** When the cluster is up: the origin of the workload's times. */
   readonly readyNanos: Nanos;
   /** The timeout of a single-operation call, if there is one. */
-  readonly giveUpNanos: Nanos | undefined;
+  readonly timeoutNanos: Nanos | undefined;
   /** Name of the program that carries out one operation, and of the one that loops. */
   readonly programs: { readonly once: string; readonly loop: string };
 }
@@ -176,10 +176,10 @@ function outcomeOf(output: unknown): Outcome {
 
 /** Times out overdue requests, and checks again later if any request is still in flight. */
 function expireRequests(state: ClientState, out: Effects<BokiMessage>): void {
-  const { giveUpNanos } = state.config;
+  const { timeoutNanos } = state.config;
   state.timeoutArmed = false;
   for (const [number, open] of [...state.open]) {
-    if (out.now - open.sentNanos < giveUpNanos!) break;
+    if (out.now - open.sentNanos < timeoutNanos!) break;
     if (open.operation === undefined) continue;
     state.open.delete(number);
     out.count("client.callGivenUp");
@@ -190,10 +190,10 @@ function expireRequests(state: ClientState, out: Effects<BokiMessage>): void {
 }
 
 function armTimeout(state: ClientState, out: Effects<BokiMessage>): void {
-  const { giveUpNanos } = state.config;
-  if (state.timeoutArmed || giveUpNanos === undefined) return;
+  const { timeoutNanos } = state.config;
+  if (state.timeoutArmed || timeoutNanos === undefined) return;
   state.timeoutArmed = true;
-  out.setTimer(TIMEOUT, Math.ceil(giveUpNanos / CHECKS_PER_TIMEOUT));
+  out.setTimer(TIMEOUT, Math.ceil(timeoutNanos / CHECKS_PER_TIMEOUT));
 }
 
 /** Issues one function call. A single-operation call is measured from `due`, or else from now. */

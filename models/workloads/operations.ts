@@ -53,7 +53,7 @@ export interface OperationSettings {
 }
 
 /** The state that a looping client keeps between rounds. */
-export interface Knowledge {
+export interface LoopState {
   /** The client's index within its workload. */
   readonly index?: number;
   /** The newest record that the client has seen. */
@@ -84,7 +84,7 @@ export interface Operation {
   readonly description: string;
   readonly uses?: readonly OperationField[];
   /** Performs the operation and returns the client's new state. Omitted fields keep their values. */
-  readonly steps: (plan: OperationPlan, known: Knowledge) => Steps<Knowledge>;
+  readonly steps: (plan: OperationPlan, known: LoopState) => Steps<LoopState>;
 }
 
 export const OPERATIONS = {
@@ -199,7 +199,7 @@ function* tagOf({ config, tag }: OperationPlan): Steps<number> {
 }
 
 /** Returns the seqnum at which a read starts. A client that has not seen a record yet starts at `end`. */
-function* positionFor({ config }: OperationPlan, known: Knowledge, end: Seqnum): Steps<Seqnum> {
+function* positionFor({ config }: OperationPlan, known: LoopState, end: Seqnum): Steps<Seqnum> {
   const { readPosition } = config;
   const { newest, cursor } = known;
   if (readPosition.kind === "next") return cursor === undefined ? 0 : cursor + 1;
@@ -212,7 +212,7 @@ function* positionFor({ config }: OperationPlan, known: Knowledge, end: Seqnum):
 }
 
 /** Returns the client's state after a read. */
-export function learn(known: Knowledge, entry: LogEntry | undefined): Knowledge {
+export function learn(known: LoopState, entry: LogEntry | undefined): LoopState {
   if (entry === undefined) return known;
   const newest = Math.max(known.newest ?? 0, entry.seqnum);
   return { newest, cursor: entry.seqnum };

@@ -23,7 +23,7 @@ import {
 import { TAG_ALL } from "../boki/protocol/identifiers.ts";
 import type { WorkloadConfig } from "./config.ts";
 import {
-  type Knowledge,
+  type LoopState,
   learn,
   OPERATION_NAMES,
   OPERATIONS,
@@ -34,7 +34,7 @@ import {
 import { firstDueNanos, nextDueNanos, type Pace } from "./pace.ts";
 
 /** The state that a looping client keeps between rounds. */
-export interface ClientArgs extends Knowledge {
+export interface ClientArgs extends LoopState {
   readonly workload: string;
   readonly stopNanos: Nanos;
   readonly index: number;
@@ -160,7 +160,7 @@ function* round(plan: Plan, args: ClientArgs): Steps<ProgramEnd> {
 }
 
 /** Performs the operation of a round. After a failure the client pauses and keeps its previous state. */
-function* operateInLoop(plan: Plan, known: Knowledge, asksTail: boolean): Steps<Knowledge> {
+function* operateInLoop(plan: Plan, known: LoopState, asksTail: boolean): Steps<LoopState> {
   try {
     const learned = asksTail ? learn(known, yield* checkTail(TAG_ALL)) : known;
     return yield* operateOrNest(plan, learned);
@@ -172,11 +172,11 @@ function* operateInLoop(plan: Plan, known: Knowledge, asksTail: boolean): Steps<
 }
 
 /** Performs one operation, directly or in a nested call. */
-function operateOrNest(plan: Plan, known: Knowledge): Steps<Knowledge> {
+function operateOrNest(plan: Plan, known: LoopState): Steps<LoopState> {
   return plan.config.nestedShare > 0 ? operateOrDrawNested(plan, known) : operate(plan, known);
 }
 
-function* operateOrDrawNested(plan: Plan, known: Knowledge): Steps<Knowledge> {
+function* operateOrDrawNested(plan: Plan, known: LoopState): Steps<LoopState> {
   const { config, unit } = plan;
   if ((yield* sample(unit)) >= config.nestedShare) return yield* operate(plan, known);
   yield* invoke({ program: PROGRAM_NESTED, args: { workload: config.name } });
@@ -184,11 +184,11 @@ function* operateOrDrawNested(plan: Plan, known: Knowledge): Steps<Knowledge> {
 }
 
 /** Performs one operation, sampled from the mix. */
-function operate(plan: Plan, known: Knowledge): Steps<Knowledge> {
+function operate(plan: Plan, known: LoopState): Steps<LoopState> {
   return plan.operations.length > 1 ? operateDrawn(plan, known) : plan.operations[0]!.steps(plan, known);
 }
 
-function* operateDrawn(plan: Plan, known: Knowledge): Steps<Knowledge> {
+function* operateDrawn(plan: Plan, known: LoopState): Steps<LoopState> {
   const { operations, cumulative, unit } = plan;
   const drawn = yield* sample(unit);
   const operation = operations[cumulative.findIndex((share) => drawn < share)] ?? operations.at(-1)!;

@@ -1,7 +1,7 @@
 /** Reports a fault search, on the terminal and in the header comments of the scenarios that it writes. */
 
 import pc from "picocolors";
-import type { Broken } from "../../experiments/fuzz/scenario-faults/evaluate-trial.ts";
+import type { TrialFailure } from "../../experiments/fuzz/scenario-faults/evaluate-trial.ts";
 import type { FaultSearchResult, FoundTrial } from "../../experiments/fuzz/scenario-faults/search.ts";
 import { formatCount, formatNanos, formatShare } from "../render/format.ts";
 import { numberColumn, tableOf, textColumn } from "../render/table-description.ts";
@@ -105,7 +105,7 @@ export function headingOf(found: FoundTrial, command: string): string[] {
   ];
 }
 
-function titleOf(broken: Broken): string {
+function titleOf(broken: TrialFailure): string {
   switch (broken.kind) {
     case "expectation":
       return `${broken.expectation.expression} does not hold`;
@@ -118,7 +118,7 @@ function titleOf(broken: Broken): string {
   }
 }
 
-function detailsOf(broken: Broken): string[] {
+function detailsOf(broken: TrialFailure): string[] {
   switch (broken.kind) {
     case "expectation":
       return [`Measured: ${formatMeasured(broken.expectation)}.`];

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import {
   type Content,
   makeDirectory,
+  writeAtomically,
   writeTogether,
-  writeWhole,
 } from "../../scenarios/format/files/atomic-write.ts";
 import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
 import type { Chart } from "../charts/common/chart.ts";
@@ -25,7 +25,7 @@ export async function writeSpaceTime(
 ): Promise<string> {
   await makeDirectory(directory);
   const name = join(directory, "space-time");
-  await writeWhole(`${name}.json`, spaceTimeJson(diagram));
+  await writeAtomically(`${name}.json`, spaceTimeJson(diagram));
   return drawSpaceTime(diagram, name, pictures);
 }
 

@@ -39,7 +39,7 @@ export function verdictOf(
 const hasMeasured = ({ operations }: VariantResult): boolean =>
   operations.some(({ count, failed, unknown }) => count + failed + unknown > 0);
 
-export function answerOf(result: ScenarioResult): RunSummary {
+export function summaryOf(result: ScenarioResult): RunSummary {
   const verdicts = result.variants.map((variant) => verdictOf(result, variant));
   const verdict = verdicts.includes("failed") ? "failed" : verdicts.includes("held") ? "held" : "untested";
   const [only, ...others] = result.variants;

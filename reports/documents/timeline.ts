@@ -1,14 +1,14 @@
 /** Renders the timeline of a replayed case as a terminal table. */
 
 import pc from "picocolors";
-import type { Happening } from "../../models/system/fuzz/happening.ts";
+import type { TimelineEntry } from "../../models/system/fuzz/happening.ts";
 import { firstRows, numberColumn, tableOf, textColumn } from "../render/table-description.ts";
 import { textTable } from "../render/text-table.ts";
 
 /** Truncates the long timelines of cases that were not shrunk. */
 const SHOWN_MAX = 60;
 
-export function renderTimeline(timeline: readonly Happening[]): string {
+export function renderTimeline(timeline: readonly TimelineEntry[]): string {
   const table = tableOf("Timeline", timeline, [
     numberColumn("from (ms)", ({ fromNanos }) => millis(fromNanos)),
     numberColumn("to (ms)", ({ untilNanos }) => (untilNanos === undefined ? "" : millis(untilNanos))),

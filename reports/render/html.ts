@@ -8,7 +8,7 @@ import { faultTables } from "../documents/faults.ts";
 import { measurementsTable } from "../documents/measurements.ts";
 import { operationsTable, variantsTable } from "../documents/operation-tables.ts";
 import { poolsTable } from "../documents/pools.ts";
-import { answerOf, VERDICT_WORDS, verdictOf } from "../documents/summary.ts";
+import { summaryOf, VERDICT_WORDS, verdictOf } from "../documents/summary.ts";
 import { givenText, measuredText, onlyVariant, settingsText, stoppedText } from "../documents/variant.ts";
 import {
   cachesTable,
@@ -57,7 +57,7 @@ function pageHeader(result: ScenarioResult): string {
     ...(result.checked ? ["checked mode"] : []),
   ];
   const given = givenText(result);
-  const { verdict, sentences } = answerOf(result);
+  const { verdict, sentences } = summaryOf(result);
   const lines = sentences.map(
     (each) => `<p>${escaped(each).replaceAll(/`([^`]+)`/g, "<code>$1</code>")}</p>`,
   );

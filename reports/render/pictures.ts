@@ -8,8 +8,8 @@ import { initWasm, Resvg } from "@resvg/resvg-wasm";
 import {
   type Content,
   makeDirectory,
+  writeAtomically,
   writeTogether,
-  writeWhole,
 } from "../../scenarios/format/files/atomic-write.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { fontData } from "./font.ts";
@@ -92,7 +92,7 @@ export async function writeWithPictures(
   };
   const replaceData = async (path: string, data: Content): Promise<void> => {
     const before = await readFile(path, "utf8").catch(() => undefined);
-    await writeWhole(path, data);
+    await writeAtomically(path, data);
     await onData();
     if (before === undefined || isSame(before, data)) return;
     for (const name of others) await removeOwn(join(directory, name));

@@ -13,7 +13,7 @@ import {
   variantsTable,
 } from "../documents/operation-tables.ts";
 import { poolsTable } from "../documents/pools.ts";
-import { answerOf, type RunSummary } from "../documents/summary.ts";
+import { type RunSummary, summaryOf } from "../documents/summary.ts";
 import { givenText, measuredText, onlyVariant, settingsText, stoppedText } from "../documents/variant.ts";
 import { cachesTable, expectationsTable, messagesTable, stationsTable } from "../documents/variant-tables.ts";
 import { formatCount, formatNanos } from "./format.ts";
@@ -39,7 +39,7 @@ export function renderTable(result: ScenarioResult, options: TableOptions): stri
   const [only, ...others] = result.variants;
   const sections = [
     header(result, colours),
-    summary(answerOf(result), colours),
+    summary(summaryOf(result), colours),
     failures(result, details, colours),
   ];
   const show = (...tables: Table[]) => sections.push(...tables.map((table) => textTable(table, colours)));

@@ -7,7 +7,7 @@
 import { z } from "zod";
 import type { Case } from "../../models/system/fuzz/case.ts";
 import { namesOf } from "../../models/system/fuzz/faults.ts";
-import type { Mistake } from "../../models/system/fuzz/fuzzing.ts";
+import type { CaseError } from "../../models/system/fuzz/fuzzing.ts";
 import type { Verdict } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import { DEFAULT_SYSTEM } from "../format/defaults.ts";
@@ -140,7 +140,7 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
 }
 
 /** Returns an error for the first fault that targets an unknown process. */
-function unknownTargetIn({ faults }: Case, there: readonly string[]): Mistake | undefined {
+function unknownTargetIn({ faults }: Case, there: readonly string[]): CaseError | undefined {
   for (const list of ["timed", "repeated"] as const) {
     for (const [i, { fault }] of (faults[list] ?? []).entries()) {
       const unknown = namesOf(fault).find((name) => !there.includes(name));

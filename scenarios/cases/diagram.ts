@@ -2,7 +2,7 @@
 
 import { basename } from "node:path";
 import type { Case } from "../../models/system/fuzz/case.ts";
-import type { Happening } from "../../models/system/fuzz/happening.ts";
+import type { TimelineEntry } from "../../models/system/fuzz/happening.ts";
 import type { Failure } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import type { OperationId } from "../../sim/machine.ts";
@@ -13,7 +13,7 @@ import { diagramOf, type SpaceTime } from "../tracing/space-time.ts";
 import { processesOf, stepsOf, type TraceStep } from "../tracing/trace.ts";
 import { BOKISIM_VERSION } from "../version.ts";
 import { healedAt } from "./run-case.ts";
-import { tellCase } from "./timeline.ts";
+import { runWithTimeline } from "./timeline.ts";
 
 /** More messages make the diagram unreadable. */
 const MESSAGES_SHOWN = 120;
@@ -33,7 +33,7 @@ export function caseDiagram<Subject extends Case>(
   const startUpNanos = system.fuzz.startUpOf(subject);
   const operations: TracedOperation[] = [];
   let tracer: Tracer | undefined;
-  const { verdict, timeline, simulation, periods } = tellCase(system, subject, {
+  const { verdict, timeline, simulation, periods } = runWithTimeline(system, subject, {
     onBuilt: (built) => {
       tracer = built.trace({ onOperation: (each) => operations.push(each) });
     },
@@ -104,7 +104,7 @@ export function caseDiagram<Subject extends Case>(
  * Returns the operations to highlight: those that ended at the moment of the failure or involve a record that
  * its message names.
  */
-function showing(timeline: readonly Happening[], failure: Failure | undefined): OperationId[] {
+function showing(timeline: readonly TimelineEntry[], failure: Failure | undefined): OperationId[] {
   const records: readonly string[] = failure?.message.match(RECORD) ?? [];
   return timeline.flatMap(({ operation, untilNanos, what, result }) => {
     const isAbout = records.some((record) => what.includes(record) || result.includes(record));

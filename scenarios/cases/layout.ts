@@ -25,7 +25,7 @@ export function upgraded(fields: Fields, { moved }: Layout): Fields {
 }
 
 /** Converts a full or partial case from the current layout to the old one. */
-export function asBefore(fields: object, { moved, absent: unsaid }: Layout): Fields {
+export function downgraded(fields: object, { moved, absent: unsaid }: Layout): Fields {
   const before: Record<string, unknown> = Object.fromEntries(
     Object.entries(fields).filter(([field]) => !unsaid.includes(field)),
   );

@@ -8,7 +8,7 @@ import type { Case } from "../../models/system/fuzz/case.ts";
 import type { Deployed } from "../../models/system/fuzz/fuzzing.ts";
 import type { CaseWatcher } from "../../models/system/fuzz/happening.ts";
 import { pendingIn, settle } from "../../models/system/fuzz/settling.ts";
-import type { Ended, Failure, Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { Failure, OutcomeCounts, Verdict } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import type { Fault, FaultPeriod, FaultPlan, TimedFault } from "../../sim/faults/fault.ts";
 import { installFaults } from "../../sim/faults/injector.ts";
@@ -32,11 +32,11 @@ export function runCase<Subject extends Case>(
     counts[name] = (counts[name] ?? 0) + 1;
     failures.push({ name, atNanos: nowNanos - startUpNanos, message });
   };
-  const wholeNanos = startUpNanos + healedAt(system, subject);
+  const quietNanos = startUpNanos + healedAt(system, subject);
   let periods: readonly FaultPeriod[] = [];
   const deployed = system.fuzz.deploy(subject, {
     fail,
-    wholeNanos,
+    quietNanos,
     history: onEnd !== undefined,
     periods: () => periods,
   });
@@ -49,8 +49,8 @@ export function runCase<Subject extends Case>(
   onBuilt?.(simulation);
   try {
     simulation.start();
-    simulation.run(wholeNanos);
-    settledNanos = settle(simulation, wholeNanos, deployed, periods);
+    simulation.run(quietNanos);
+    settledNanos = settle(simulation, quietNanos, deployed, periods);
     if (settledNanos === undefined && endless !== undefined)
       stuck = [endless.name, simulation.nowNanos, describePending(simulation, periods, deployed)];
     simulation.run(deployed.lastNanos?.(simulation.nowNanos) ?? simulation.nowNanos);
@@ -86,7 +86,7 @@ export const healedAt = <Subject extends Case>(system: FuzzTarget<Subject>, subj
   Math.max(
     subject.healNanos,
     lastRequestAt(system, subject),
-    ...(system.fuzz.ordersIn?.(subject) ?? []).map(({ fromNanos }) => fromNanos),
+    ...(system.fuzz.otherEvents?.(subject) ?? []).map(({ fromNanos }) => fromNanos),
   );
 
 /** Returns the time, after start-up, at which the last request starts. @internal */
@@ -138,7 +138,7 @@ function describePending(
   return `the system had not settled ${settleNanos / 1e6} ms after all faults healed; ${doing}${more}`;
 }
 
-function requestsOf({ recorder }: Simulation): Ended {
+function requestsOf({ recorder }: Simulation): OutcomeCounts {
   const results = recorder.results();
   // Applications record each request twice: as "request" and under its own name.
   const counted = results.filter(({ name }) => name === "request");

@@ -34,7 +34,7 @@ interface ShrinkLoopOptions<Subject, Judged> {
   readonly isMeaningful?: (subject: Subject) => boolean;
 }
 
-export function makeSmall<Subject extends { readonly seed: number }, Judged>({
+export function shrinkLoop<Subject extends { readonly seed: number }, Judged>({
   subject,
   run,
   hasFailed,

@@ -1,12 +1,12 @@
 /**
  * Shrinks a failing case while it keeps failing in the same way. The passes remove faults, requests,
  * processes and settings, and try simpler values. Cases are plain data, so the passes work generically on
- * field names, and each system declares its own fields (`Simpler`).
+ * field names, and each system declares its own fields (`Shrinking`).
  */
 
 import { type Case, hasFaults } from "../../models/system/fuzz/case.ts";
-import { aimedAt, planWith } from "../../models/system/fuzz/faults.ts";
-import type { Simpler } from "../../models/system/fuzz/fuzzing.ts";
+import { planWith, restrictFaults } from "../../models/system/fuzz/faults.ts";
+import type { Shrinking } from "../../models/system/fuzz/fuzzing.ts";
 import { kindOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import type { TimedFault } from "../../sim/faults/fault.ts";
@@ -15,7 +15,7 @@ import { MICROSECOND, type Nanos } from "../../sim/units.ts";
 import { valueAt } from "../format/findings.ts";
 import { oneByOne, type Pass, shorter } from "./pass.ts";
 import { runCase } from "./run-case.ts";
-import { makeSmall, type SmallerCase } from "./shrink-loop.ts";
+import { type SmallerCase, shrinkLoop } from "./shrink-loop.ts";
 
 export interface ShrinkOptions {
   /** The maximum number of runs. */
@@ -31,7 +31,7 @@ export function shrinkCase<Subject extends Case>(
 ): SmallerCase<Subject, Verdict> {
   const survives = (of: Subject): boolean => system.fuzz.survives?.(of) ?? true;
   const withinBudget = survives(subject);
-  return makeSmall({
+  return shrinkLoop({
     subject,
     run: (candidate) => runCase(system, candidate),
     hasFailed: ({ failures }) => failures.some((failure) => kindOf(failure) === kind),
@@ -43,14 +43,14 @@ export function shrinkCase<Subject extends Case>(
 }
 
 /** Returns the shrinking passes, from coarsest to finest. @internal */
-export function passesFor<Subject extends Case>(system: Simpler<Subject>): readonly Pass<Subject>[] {
+export function passesFor<Subject extends Case>(system: Shrinking<Subject>): readonly Pass<Subject>[] {
   /**
    * Repairs the parts of a case that a change made inconsistent. Returns undefined if the change is
    * impossible.
    */
   const fitting = (changed: Subject, before: Subject): Subject | undefined => {
-    const repaired = system.mended === undefined ? changed : system.mended(changed, before);
-    return repaired && aimedAt(repaired, system.namesIn(repaired));
+    const repaired = system.repair === undefined ? changed : system.repair(changed, before);
+    return repaired && restrictFaults(repaired, system.namesIn(repaired));
   };
   const { lists = ["requests"] } = system;
   const fewer =
@@ -61,7 +61,7 @@ export function passesFor<Subject extends Case>(system: Simpler<Subject>): reado
     (subject) =>
       shorter(subject, listOf, (of, items) => fitting({ ...of, ...withList(of, items) }, of));
   const simpler =
-    (values: Simpler<Subject>["simpler"]) =>
+    (values: Shrinking<Subject>["simpler"]) =>
     (part: string): Pass<Subject> =>
     (subject) =>
       simplerValues(subject, part, values, fitting);
@@ -162,7 +162,7 @@ function keepOnly(items: readonly object[], kept: ReadonlySet<string>, before = 
 
 function fewerProcesses<Subject extends Case>(
   subject: Subject,
-  { population }: Simpler<Subject>,
+  { population }: Shrinking<Subject>,
   fitting: Fitting<Subject>,
 ): Change<Subject>[] {
   return Object.entries(population).flatMap(([name, { usual, least }]) => {
@@ -180,7 +180,7 @@ function fewerProcesses<Subject extends Case>(
  */
 function fewerSettings<Subject extends Case>(
   subject: Subject,
-  { population }: Simpler<Subject>,
+  { population }: Shrinking<Subject>,
   fitting: Fitting<Subject>,
 ): Change<Subject>[] {
   const sizeOf = (of: Subject): number =>
@@ -205,7 +205,7 @@ function fewerSettings<Subject extends Case>(
 // ---- Times and other values -------------------------------------------------------------------------------
 
 /** The simpler values to try for the fields that all systems' cases share. */
-const SIMPLER: Simpler["simpler"] = {
+const SIMPLER: Shrinking["simpler"] = {
   atNanos: (nanos: Nanos) => [0, halved(nanos)],
   forNanos: (nanos: Nanos) => [halved(nanos)],
   fromNanos: (nanos: Nanos) => [halved(nanos)],
@@ -219,7 +219,7 @@ const SIMPLER: Simpler["simpler"] = {
 function* simplerValues<Subject extends Case>(
   subject: Subject,
   part: string,
-  simpler: Simpler<Subject>["simpler"],
+  simpler: Shrinking<Subject>["simpler"],
   fitting: Fitting<Subject>,
 ): Generator<Subject, void, boolean> {
   let best = subject;

@@ -3,11 +3,13 @@ import type { FuzzTarget } from "../../models/system/system.ts";
 
 /** Returns the size of a case: its faults and reconfigurations, plus the system's own counts. */
 export const sizeOf = <Subject extends Case>(
-  { fuzz: { sizeOf: countedIn, ordersIn } }: FuzzTarget<Subject>,
+  { fuzz: { sizeOf: countedIn, otherEvents } }: FuzzTarget<Subject>,
   subject: Subject,
 ): Readonly<Record<string, number>> => ({
   faults:
-    subject.faults.timed.length + (subject.faults.repeated?.length ?? 0) + (ordersIn?.(subject) ?? []).length,
+    subject.faults.timed.length +
+    (subject.faults.repeated?.length ?? 0) +
+    (otherEvents?.(subject) ?? []).length,
   ...countedIn(subject),
 });
 

@@ -1,8 +1,8 @@
 /** Builds the timeline of a case's run: its operations, faults and reconfigurations in time order. */
 
 import type { Case } from "../../models/system/fuzz/case.ts";
-import type { CaseWatcher, Happening } from "../../models/system/fuzz/happening.ts";
-import { inWords } from "../../models/system/fuzz/happening.ts";
+import type { CaseWatcher, TimelineEntry } from "../../models/system/fuzz/happening.ts";
+import { describeOperation } from "../../models/system/fuzz/happening.ts";
 import type { Verdict } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
@@ -15,12 +15,12 @@ import { runCase } from "./run-case.ts";
 /** A finished run with its timeline. */
 export interface RunWithTimeline {
   readonly verdict: Verdict;
-  readonly timeline: readonly Happening[];
+  readonly timeline: readonly TimelineEntry[];
   readonly simulation: Simulation;
   readonly periods: readonly FaultPeriod[];
 }
 
-export function tellCase<Subject extends Case>(
+export function runWithTimeline<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
   { onBuilt, onEnd }: CaseWatcher = {},
@@ -46,13 +46,13 @@ function timelineOf<Subject extends Case>(
   subject: Subject,
   { recorder: { history }, processes }: Simulation,
   periods: readonly FaultPeriod[],
-): Happening[] {
-  const { describe = inWords } = system.fuzz;
+): TimelineEntry[] {
+  const { describe = describeOperation } = system.fuzz;
   const startUpNanos = system.fuzz.startUpOf(subject);
   const since = (nanos: Nanos | undefined): Nanos | undefined => nanos && nanos - startUpNanos;
   const endings = new Map<OperationId, HistoryEvent>();
   for (const event of history) if (event.type !== "invoke") endings.set(event.operation, event);
-  const operations = history.flatMap((event): Happening[] => {
+  const operations = history.flatMap((event): TimelineEntry[] => {
     if (event.type !== "invoke") return [];
     const { operation, process, timeNanos } = event;
     const ending = endings.get(operation);
@@ -62,7 +62,7 @@ function timelineOf<Subject extends Case>(
     return [{ ...span, who: processes[process]!.name, ...words, operation }];
   });
   const faults = periods.map(
-    ({ fault, struck, fromNanos, untilNanos }): Happening => ({
+    ({ fault, struck, fromNanos, untilNanos }): TimelineEntry => ({
       fromNanos: fromNanos - startUpNanos,
       untilNanos: untilNanos === fromNanos ? undefined : since(untilNanos),
       who: struck.join(", "),
@@ -70,6 +70,6 @@ function timelineOf<Subject extends Case>(
       result: "",
     }),
   );
-  const orders = system.fuzz.ordersIn?.(subject) ?? [];
+  const orders = system.fuzz.otherEvents?.(subject) ?? [];
   return [...operations, ...faults, ...orders].sort((a, b) => a.fromNanos - b.fromNanos);
 }

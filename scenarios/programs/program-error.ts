@@ -4,8 +4,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { SLIP } from "../../models/system/user-code-error.ts";
-import { wordsOf } from "../cases/describe-error.ts";
+import { USER_CODE_ERROR } from "../../models/system/user-code-error.ts";
+import { messageOfThrown } from "../cases/describe-error.ts";
 import { InputError } from "../format/input-error.ts";
 import { formatProblems } from "../format/problems.ts";
 
@@ -24,7 +24,7 @@ export interface Program {
 
 /** Converts an error from `import` into a `ProgramError` that has the position in the user's code. */
 export function loadError(error: unknown, program: Program): ProgramError {
-  if (!(error instanceof Error)) return new ProgramError(`${program.path} throws ${wordsOf(error)}`);
+  if (!(error instanceof Error)) return new ProgramError(`${program.path} throws ${messageOfThrown(error)}`);
   const [message = ""] = error.message.split("\n");
   const { code, url } = error as Error & { readonly code?: string; readonly url?: string };
   if (code === "ERR_MODULE_NOT_FOUND" || code === "ERR_UNSUPPORTED_DIR_IMPORT") {
@@ -38,7 +38,7 @@ export function loadError(error: unknown, program: Program): ProgramError {
   }
   const [, file, line] = FRAME.exec(error.stack ?? "") ?? [];
   const at = file === undefined ? "" : ` (${shownFile(file, program)}:${line})`;
-  const what = message.replace(SLIP, "") || error.name;
+  const what = message.replace(USER_CODE_ERROR, "") || error.name;
   return new ProgramError(`${program.path} throws when it is loaded: ${what}${at}`);
 }
 

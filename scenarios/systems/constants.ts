@@ -53,7 +53,7 @@ function costConstants(
  * Returns the constant multiplied by `factor`, in file syntax. Returns undefined if it cannot be scaled, as
  * for unlimited bandwidth.
  */
-export function timesAsMuch({ kind, written }: Constant, factor: number): unknown {
+export function scaledBy({ kind, written }: Constant, factor: number): unknown {
   if (kind === "factor") return typeof written === "number" ? short(factor * written) : undefined;
   if (kind === "factors") return spreadBy(written, factor);
   if (kind === "bitRate") {

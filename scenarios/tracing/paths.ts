@@ -31,7 +31,7 @@ export interface PieceName {
   readonly place: string;
 }
 
-export interface KeptPath {
+export interface CollectedPath {
   readonly latencyNanos: Nanos;
   readonly complete: boolean;
   /** Parallel arrays: each piece's index in `PathCollector.names`, and its duration. */
@@ -50,13 +50,13 @@ const RESOURCE_OF = new Map<Part, Resource>(
 
 /** Returns the model's causal dependencies: the steps that resume work which an earlier input started. */
 export function causalDependenciesOf({ simulation, phases }: PhasedRun): CausalDependencyOf {
-  return (process, kind, name) => phases.takenUpBy(simulation.processes[process]!.role, kind, name);
+  return (process, kind, name) => phases.dependencyOf(simulation.processes[process]!.role, kind, name);
 }
 
 /** Collects the critical paths of one operation's successful completions from `fromNanos` on. */
 export class PathCollector {
   readonly names: PieceName[] = [];
-  paths: KeptPath[] = [];
+  paths: CollectedPath[] = [];
   completed = 0;
   /** The number of successful completions of every operation, by name. */
   readonly counts = new Map<string, number>();

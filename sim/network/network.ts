@@ -13,7 +13,7 @@
 import type { LinkRule } from "../faults/fault.ts";
 import { type Coverage, type Fate, LinkRules } from "../faults/link-rules.ts";
 import type { Address } from "../machine.ts";
-import { type Distribution, later } from "../random/distribution.ts";
+import { type Distribution, shifted } from "../random/distribution.ts";
 import { compile } from "../random/sampling.ts";
 import { type RandomStream, streamFor } from "../random/streams.ts";
 import { type Bytes, type Nanos, toNanos } from "../units.ts";
@@ -137,7 +137,7 @@ export class Network {
   private profileOf(from: Endpoint, to: Endpoint): LinkProfile {
     const profile = this.routing(from, to);
     const moreNanos = profile.local === true ? 0 : (this.distance?.(from, to) ?? 0);
-    return moreNanos === 0 ? profile : { ...profile, latency: later(profile.latency, moreNanos) };
+    return moreNanos === 0 ? profile : { ...profile, latency: shifted(profile.latency, moreNanos) };
   }
 
   /**

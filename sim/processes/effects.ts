@@ -28,7 +28,7 @@ import { connectionOwner } from "../network/network.ts";
 import type { Transport } from "../network/transport.ts";
 import type { Distribution } from "../random/distribution.ts";
 import { compile, type Sampler } from "../random/sampling.ts";
-import { settled } from "../structures/settled.ts";
+import { frozenValue } from "../structures/settled.ts";
 import type { Tracer } from "../trace/tracer.ts";
 import { type Bytes, FOREVER, type Nanos, toNanos } from "../units.ts";
 import type { Process } from "./process.ts";
@@ -72,7 +72,7 @@ abstract class BaseEffects implements Effects {
     const observer = world.observer;
     if (observer !== undefined) {
       this.observe = world.checked
-        ? (observation) => observer(this.self, settled(observation), world.nowNanos)
+        ? (observation) => observer(this.self, frozenValue(observation), world.nowNanos)
         : (observation) => observer(this.self, observation, world.nowNanos);
     }
   }
@@ -129,7 +129,7 @@ abstract class BaseEffects implements Effects {
   }
 
   put(table: string, key: number, value: unknown, sizeBytes: Bytes): boolean {
-    const kept = this.checked ? settled(value) : value;
+    const kept = this.checked ? frozenValue(value) : value;
     return this.disk().put(table, key, kept, sizeBytes, this.world.nowNanos);
   }
 
@@ -147,7 +147,7 @@ abstract class BaseEffects implements Effects {
   }
 
   begin(operation: string, input?: unknown, dueNanos?: Nanos): OperationId {
-    const kept = this.checked ? settled(input) : input;
+    const kept = this.checked ? frozenValue(input) : input;
     const { nowNanos } = this.world;
     const present = this.presentNanos;
     // `dueNanos` is on the process's clock, but the recorder uses the true time.
@@ -161,7 +161,7 @@ abstract class BaseEffects implements Effects {
     const { recorder, digest } = this.world;
     const present = this.presentNanos;
     digest.number(present);
-    recorder.complete(operation, present, outcome, this.checked ? settled(output) : output);
+    recorder.complete(operation, present, outcome, this.checked ? frozenValue(output) : output);
     this.world.tracer?.completed(operation, present, outcome);
   }
 
@@ -197,7 +197,7 @@ export class InstantEffects extends BaseEffects {
       this.process,
       0,
       to,
-      this.checked ? settled(message) : message,
+      this.checked ? frozenValue(message) : message,
       connection ?? 0,
       nowNanos,
       nowNanos,
@@ -259,7 +259,7 @@ export class StepEffects extends BaseEffects {
     if (connection !== undefined) transport.checkConnection(link, this.process, to, connection);
     const i = this.sends++;
     this.sendTo[i] = to;
-    this.sendMessage[i] = this.checked ? settled(message) : message;
+    this.sendMessage[i] = this.checked ? frozenValue(message) : message;
     this.sendLink[i] = link;
     this.sendConnection[i] = connection ?? 0;
   }

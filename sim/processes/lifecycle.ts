@@ -33,7 +33,7 @@ import type { Address, Tagged } from "../machine.ts";
 import type { Network } from "../network/network.ts";
 import type { Transport } from "../network/transport.ts";
 import type { Watches } from "../network/watches.ts";
-import { settled } from "../structures/settled.ts";
+import { frozenValue } from "../structures/settled.ts";
 import type { InputId } from "../trace/records.ts";
 import type { Tracer } from "../trace/tracer.ts";
 import type { Nanos } from "../units.ts";
@@ -142,7 +142,7 @@ export class Lifecycle {
       step.factor = cpuFactor(process);
     }
     const state = machine.start(config, out);
-    process.cell[0] = checked ? settled(state) : state;
+    process.cell[0] = checked ? frozenValue(state) : state;
     return out === step ? step.flush(0, undefined) : nowNanos;
   }
 

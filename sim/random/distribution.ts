@@ -29,7 +29,7 @@ export type Distribution =
   | { readonly kind: "zipf"; readonly count: number; readonly exponent: number };
 
 /** Returns the distribution shifted by a constant. @internal */
-export function later(delay: Distribution, nanos: Nanos): Distribution {
+export function shifted(delay: Distribution, nanos: Nanos): Distribution {
   switch (delay.kind) {
     case "constant":
       return { ...delay, value: delay.value + nanos };
@@ -41,7 +41,7 @@ export function later(delay: Distribution, nanos: Nanos): Distribution {
     case "quantiles":
       return { ...delay, values: delay.values.map((value) => value + nanos) };
     case "mixture":
-      return { ...delay, parts: delay.parts.map((part) => later(part, nanos)) };
+      return { ...delay, parts: delay.parts.map((part) => shifted(part, nanos)) };
     case "zipf":
       throw new Error("a Zipf distribution cannot be used as a delay");
   }

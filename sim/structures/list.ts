@@ -9,7 +9,7 @@
  */
 
 import { isDraft } from "immer";
-import { settled } from "./settled.ts";
+import { frozenValue } from "./settled.ts";
 
 /**
  * An append-only list of immutable elements for states. Use it through its functions; `length` may be read
@@ -73,7 +73,7 @@ export function append<T>(target: List<T>, value: T): void {
   target.length = length + 1;
   const element =
     typeof value === "object" && value !== null && (isDraft(target) || isDraft(value))
-      ? settled(value)
+      ? frozenValue(value)
       : value;
   if (store.length === length) {
     store.push(element);

@@ -9,7 +9,7 @@ import { current, freeze, isDraft, isDraftable } from "immer";
  * Returns the value, deeply frozen, with each draft replaced by its current value. Other objects are modified
  * in place.
  */
-export function settled<T>(value: T): T {
+export function frozenValue<T>(value: T): T {
   return value === null || typeof value !== "object" ? value : freeze(withoutDrafts(value), true);
 }
 

@@ -12,7 +12,7 @@
 
 import type { Nanos } from "../units.ts";
 import { type InputId, type InputKind, MOMENTS, type TracedOperation } from "./records.ts";
-import { type CausalDependencyOf, type Hop, wayBack } from "./search.ts";
+import { type CausalDependencyOf, findPathBack, type Hop } from "./search.ts";
 import type { Tracer } from "./tracer.ts";
 
 /** The kinds of delay on a critical path. */
@@ -116,7 +116,7 @@ export function followPath(
 ): Path {
   const { startNanos, endNanos, completedBy } = operation;
   const { begunNanos, begunBy } = beginOf(tracer, operation);
-  const way = wayBack(tracer, dependencyOf, completedBy, 0, begunBy, begunNanos);
+  const way = findPathBack(tracer, dependencyOf, completedBy, 0, begunBy, begunNanos);
   const hops = way ?? causesOf(tracer, operation);
   const pieces: Piece[] = [];
   let at = endNanos;

@@ -72,7 +72,7 @@ interface Shared {
  * undefined if there is none. The target did not run before `sinceNanos`. `successor` is the input that
  * follows `from` on the path, or 0.
  */
-export function wayBack(
+export function findPathBack(
   tracer: Tracer,
   takesUpOf: CausalDependencyOf,
   from: InputId,

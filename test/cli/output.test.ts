@@ -16,7 +16,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { defaultDirectory } from "../../cli/output.ts";
-import { removeLeftovers, writeNew, writeWhole } from "../../scenarios/format/files/atomic-write.ts";
+import { removeLeftovers, writeAtomically, writeNew } from "../../scenarios/format/files/atomic-write.ts";
 import { builtCommand } from "../package/built.ts";
 import { command } from "./command.ts";
 
@@ -132,13 +132,13 @@ describe("bokisim run", () => {
 
   test("writes its files even if the working directory is removed or recreated during the run", async () => {
     const files = new URL("../../scenarios/format/files/atomic-write.ts", import.meta.url).pathname;
-    const program = `const { makeDirectory, writeWhole } = await import(${JSON.stringify(files)});
+    const program = `const { makeDirectory, writeAtomically } = await import(${JSON.stringify(files)});
       const fs = await import("node:fs");
       for (const [name, isMadeAnew] of [["a", false], ["b", true]]) {
         fs.rmSync(process.cwd(), { recursive: true });
         if (isMadeAnew) fs.mkdirSync(process.cwd());
         await makeDirectory("out/" + name);
-        await writeWhole("out/" + name + "/result.json", "{}");
+        await writeAtomically("out/" + name + "/result.json", "{}");
         process.stdout.write(fs.readdirSync(process.cwd() + "/out").join());
       }`;
     expect(
@@ -295,9 +295,9 @@ describe("atomic writes:", () => {
 
   test("a failed write leaves the old file intact", async () => {
     writeFileSync(file, "old");
-    await expect(writeWhole(file, { length: 3 } as never)).rejects.toThrow();
+    await expect(writeAtomically(file, { length: 3 } as never)).rejects.toThrow();
     expect(readFileSync(file, "utf8")).toBe("old");
-    await writeWhole(file, "new");
+    await writeAtomically(file, "new");
     expect(readFileSync(file, "utf8")).toBe("new");
   });
 
@@ -313,7 +313,7 @@ describe("atomic writes:", () => {
   });
 
   test.skipIf(!existsSync("/dev/full"))("the error for a full disk names the file", async () => {
-    await expect(writeWhole("/dev/full", "much")).rejects.toThrow(/ENOSPC.*'\/dev\/full'/);
+    await expect(writeAtomically("/dev/full", "much")).rejects.toThrow(/ENOSPC.*'\/dev\/full'/);
   });
 
   test("temporary files of a killed process are removed, but not those of a running one", async () => {
@@ -330,11 +330,11 @@ describe("atomic writes:", () => {
     const link = join(directory, "link.json");
     symlinkSync(file, link);
     for (const text of ["by link", "by a link to nothing"]) {
-      await writeWhole(link, text);
+      await writeAtomically(link, text);
       expect(readFileSync(file, "utf8")).toBe(text);
       rmSync(file);
     }
-    await writeWhole("/dev/null", "nothing");
+    await writeAtomically("/dev/null", "nothing");
     expect(existsSync("/dev/null")).toBe(true);
   });
 });

@@ -13,7 +13,7 @@ import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { renderTimeline } from "../../reports/documents/timeline.ts";
 import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { shrinkCase } from "../../scenarios/cases/shrink.ts";
-import { tellCase } from "../../scenarios/cases/timeline.ts";
+import { runWithTimeline } from "../../scenarios/cases/timeline.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const page = readFileSync("docs/guides/custom-protocol.md", "utf8");
@@ -46,7 +46,7 @@ describe("the ABD register of the tutorial", () => {
     const system = fuzzTargetOf(campaign);
     const drawn = drawCase(system, campaign, failed!.run);
     const { case: smallest } = shrinkCase(system, drawn, "linearizable", { attempts: 4_000 });
-    const { timeline } = tellCase(system, smallest);
+    const { timeline } = runWithTimeline(system, smallest);
     expect(timeline.map(({ what }) => what.split(" ")[0])).toEqual(["write", "read", "read"]);
     expect(page).toContain(renderTimeline(timeline));
   });

@@ -5,7 +5,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { load } from "../../api/index.ts";
 import { runScenario } from "../../experiments/run/run.ts";
-import { whatRuns } from "../../experiments/run/run-inputs.ts";
+import { runInputs } from "../../experiments/run/run-inputs.ts";
 import { BUILT_IN } from "../../models/built-in.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
@@ -52,8 +52,8 @@ variants:
 
 test("the Boki variant of logs-compared is the run of logs-compared-boki", () => {
   const variant = fromCatalogue("logs-compared").variants.find(({ name }) => name === "Boki")!.scenario;
-  expect(whatRuns({ ...variant, name: "" })).toEqual(
-    whatRuns({ ...fromCatalogue("logs-compared-boki"), name: "" }),
+  expect(runInputs({ ...variant, name: "" })).toEqual(
+    runInputs({ ...fromCatalogue("logs-compared-boki"), name: "" }),
   );
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { constantsOf, timesAsMuch } from "../../scenarios/systems/constants.ts";
+import { constantsOf, scaledBy } from "../../scenarios/systems/constants.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const TEXT = `
@@ -11,7 +11,7 @@ network: { latency: exponential 50us, bandwidth: unlimited }
 workload: [{ name: all, arrival: { poisson: { rate: 1k/s } } }]
 `;
 const constants = constantsOf(loadAny(TEXT, "small.yaml", { set: [] }));
-const twice = (path: string) => timesAsMuch(constants.find((each) => each.path === path)!, 2);
+const twice = (path: string) => scaledBy(constants.find((each) => each.path === path)!, 2);
 
 describe("the constants of a scenario", () => {
   test("are its hardware parameters and costs, but not its node counts", () => {

@@ -38,7 +38,7 @@ function follow(name: string): Followed[] {
     onOperation(operation) {
       if (operation.name !== name) return;
       const { pieces, complete } = followPath(tracer, operation, (process, kind, input) =>
-        phases.takenUpBy(roleOf(process), kind, input),
+        phases.dependencyOf(roleOf(process), kind, input),
       );
       const spent = new Map<string, number>();
       for (const { input, part, waiting, fromNanos, toNanos } of pieces) {

@@ -2,8 +2,8 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { runReplication } from "../../experiments/run/replication.ts";
 import { createInvariants } from "../../models/boki/invariants/invariants.ts";
-import { createStack, type StackDeployment } from "../../models/nightcore-boki/cluster.ts";
-import { isOfLog, logPart } from "../../models/nightcore-boki/inspect.ts";
+import { createNightcoreBoki, type NightcoreBokiDeployment } from "../../models/nightcore-boki/cluster.ts";
+import { isLogObservation, logPart } from "../../models/nightcore-boki/inspect.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { loadApplication } from "../../scenarios/systems/runtime/applications/load.ts";
 import type { RuntimeScenario } from "../../scenarios/systems/runtime/scenario.ts";
@@ -95,7 +95,7 @@ describe("functions on the shared log", () => {
     const methods = application.methods.map((each) =>
       each === deposit ? { ...each, code: each.code.toSpliced(-1, 0, look) } : each,
     );
-    const deployment: StackDeployment = createStack({
+    const deployment: NightcoreBokiDeployment = createNightcoreBoki({
       seed: 1,
       mode: "fast",
       cluster,
@@ -111,7 +111,7 @@ describe("functions on the shared log", () => {
       zookeeperDelay: log.zookeeperDelay,
       defects: ["P15"],
       observer: (at, observed, nowNanos) => {
-        if (isOfLog(deployment, at, observed)) invariants.observe(at, observed, nowNanos);
+        if (isLogObservation(deployment, at, observed)) invariants.observe(at, observed, nowNanos);
       },
     });
     deployment.simulation.start();

@@ -5,7 +5,7 @@ import { summaryTable, updatePage } from "../../bench/validation/page.ts";
 import { measuredScenarios } from "../../bench/validation/runs.ts";
 import { read } from "../../build/docs/markdown.ts";
 import { VALIDATED_UTILIZATION_MAX } from "../../experiments/bottlenecks/validated-load.ts";
-import { answerOf } from "../../reports/documents/summary.ts";
+import { summaryOf } from "../../reports/documents/summary.ts";
 import { quickstartResult } from "../reports/fixture.ts";
 
 const cellsOf = (text: string): string[][] =>
@@ -82,7 +82,7 @@ describe("the summary of a run", () => {
     })),
   });
   const caveats = (...variants) =>
-    answerOf({ ...result, variants }).sentences.filter((sentence) => sentence.includes("rough estimate"));
+    summaryOf({ ...result, variants }).sentences.filter((sentence) => sentence.includes("rough estimate"));
 
   test("calls latencies a rough estimate only above the validated utilization", () => {
     expect(caveats(at("base", VALIDATED_UTILIZATION_MAX))).toEqual([]);

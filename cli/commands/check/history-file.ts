@@ -5,7 +5,7 @@
 
 import { open, realpath } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { targetOf, writeWhole } from "../../../scenarios/format/files/atomic-write.ts";
+import { targetOf, writeAtomically } from "../../../scenarios/format/files/atomic-write.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import { overwritesAny, tryWriting } from "../../output.ts";
 
@@ -63,7 +63,7 @@ export async function openHistory(
       taken = lines;
     },
     async close() {
-      if (taken !== undefined) await writeWhole(file, partsOf(taken)).catch(refuse);
+      if (taken !== undefined) await writeAtomically(file, partsOf(taken)).catch(refuse);
     },
   };
 }

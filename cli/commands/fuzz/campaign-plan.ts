@@ -1,12 +1,12 @@
 /** `bokisim fuzz` for a system: runs generated cases under every checker. */
 
 import { type CampaignResult, type Finding, runCampaign } from "../../../experiments/fuzz/campaign.ts";
-import { headingOf } from "../../../experiments/fuzz/heading.ts";
+import { caseHeading } from "../../../experiments/fuzz/heading.ts";
 import { findFuzzTarget, fuzzTargetNames, fuzzTargetOf } from "../../../models/registry.ts";
 import type { Campaign, Case, Given } from "../../../models/system/fuzz/case.ts";
 import type { FuzzTarget } from "../../../models/system/system.ts";
 import { formatCase } from "../../../scenarios/cases/case-file.ts";
-import { asBefore } from "../../../scenarios/cases/layout.ts";
+import { downgraded } from "../../../scenarios/cases/layout.ts";
 import { DEFAULT_SYSTEM } from "../../../scenarios/format/defaults.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import { suggestion } from "../../../scenarios/format/problems.ts";
@@ -37,7 +37,7 @@ export function campaignPlan(
     kindOf: ({ kind }) => kind,
     caseFile: async (finding) => ({
       name: `${prefix}${finding.name}-seed${campaign.seed}-run${finding.run}`,
-      text: formatCase(system, finding.case, finding.verdict, headingOf(campaign, finding, command)),
+      text: formatCase(system, finding.case, finding.verdict, caseHeading(campaign, finding, command)),
     }),
     lostCaseFile: async ({ case: subject, run, message }) => ({
       name: `lost-seed${campaign.seed}-run${run}`,
@@ -136,7 +136,7 @@ function resultJson(
     mutation: numberOf(campaign.mutation),
     defects,
     released: isReleased,
-    base: asBefore(base, firstLayout),
+    base: downgraded(base, firstLayout),
     ...rest,
     findings: findings.map(({ run, name, case: subject, verdict, attempts }, i) => ({
       run,
@@ -144,7 +144,7 @@ function resultJson(
       file: files[i],
       attempts,
       // The JSON format keeps the field names of the first release and identifies bugs by number.
-      case: { ...asBefore(subject, firstLayout), mutation: numberOf(subject.mutation) },
+      case: { ...downgraded(subject, firstLayout), mutation: numberOf(subject.mutation) },
       verdict,
     })),
   };

@@ -7,7 +7,7 @@
 import { existsSync } from "node:fs";
 import { readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { makeDirectory, writeNew, writeWhole } from "../../../scenarios/format/files/atomic-write.ts";
+import { makeDirectory, writeAtomically, writeNew } from "../../../scenarios/format/files/atomic-write.ts";
 
 export interface CaseFileWriter {
   /** Writes a case and returns its path. Replaces the file that this campaign wrote earlier under `name`. */
@@ -65,7 +65,7 @@ async function writeAt(
       continue;
     }
     if (own !== undefined) {
-      await writeWhole(own, text);
+      await writeAtomically(own, text);
       return { file: own, isThere: false };
     }
     if (await writeNew(file, text)) return { file, isThere: false };

@@ -14,7 +14,7 @@ import { type ReplicationResult, runReplication } from "../../run/replication.ts
 import type { ExpectationResult, FaultsResult } from "../../run/result.ts";
 
 /** One failure of a trial. */
-export type Broken =
+export type TrialFailure =
   /** `number` is the expectation's position in the original scenario, from 1. */
   | { readonly kind: "expectation"; readonly number: number; readonly expectation: ExpectationResult }
   | { readonly kind: "invariant"; readonly name: string; readonly rule: string; readonly message: string }
@@ -24,7 +24,7 @@ export type Broken =
   | { readonly kind: "unsteady"; readonly message: string };
 
 export interface TrialVerdict {
-  readonly broken: readonly Broken[];
+  readonly broken: readonly TrialFailure[];
   /** Each fault's label, and whether the fault had a target. */
   readonly faults: readonly { readonly label: string; readonly struck: boolean }[];
   readonly digest: string;
@@ -32,7 +32,7 @@ export interface TrialVerdict {
 }
 
 /** Returns the key by which failures are grouped. It also becomes part of a file name. */
-export function kindOf(broken: Broken): string {
+export function kindOf(broken: TrialFailure): string {
   switch (broken.kind) {
     case "expectation":
       return `expect${broken.number}`;
@@ -61,12 +61,12 @@ export function evaluateTrial(
   const seen = new Set<string>();
   return {
     broken: [
-      ...result.violations.flatMap(({ invariant: name, rule, message }): Broken[] => {
+      ...result.violations.flatMap(({ invariant: name, rule, message }): TrialFailure[] => {
         if (seen.has(name)) return [];
         seen.add(name);
         return [{ kind: "invariant", name, rule, message }];
       }),
-      ...scenario.expectations.flatMap((each): Broken[] => {
+      ...scenario.expectations.flatMap((each): TrialFailure[] => {
         const expectation = evaluateExpectation(each, operations, faults);
         if (expectation.held || isUnmeasurable(each, expectation, faults)) return [];
         const number = 1 + all.findIndex(({ expression }) => expression === each.expression);

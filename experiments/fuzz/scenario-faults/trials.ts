@@ -1,11 +1,11 @@
 /** Executes consecutive trials of a fault search on one thread, and shrinks failing trials. */
 
 import { oneByOne, type Pass, shorter } from "../../../scenarios/cases/pass.ts";
-import { makeSmall } from "../../../scenarios/cases/shrink-loop.ts";
+import { shrinkLoop } from "../../../scenarios/cases/shrink-loop.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import type { Batch } from "../driver.ts";
-import { type Broken, evaluateTrial, kindOf, type TrialVerdict } from "./evaluate-trial.ts";
+import { evaluateTrial, kindOf, type TrialFailure, type TrialVerdict } from "./evaluate-trial.ts";
 import { type FaultSpace, scenarioWith, type Trial } from "./fault-space.ts";
 import { generateTrial } from "./generate-trial.ts";
 
@@ -14,7 +14,7 @@ const REPEAT_EVERY = 10;
 
 export interface FailedTrial {
   readonly run: number;
-  readonly broken: readonly Broken[];
+  readonly broken: readonly TrialFailure[];
 }
 
 export interface TrialBatch extends Batch<FailedTrial> {
@@ -48,7 +48,7 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
   return { runs: count, events, simulatedNanos, failed, faults };
 }
 
-function checkDeterminism(scenario: AnyScenario, { digest }: TrialVerdict): Broken[] {
+function checkDeterminism(scenario: AnyScenario, { digest }: TrialVerdict): TrialFailure[] {
   const again = evaluateTrial(scenario).digest;
   if (again === digest) return [];
   const message = `two runs of the same trial gave different digests: ${digest || "none"} and ${again || "none"}. Check your programs for module-level state, Date.now and Math.random`;
@@ -57,14 +57,14 @@ function checkDeterminism(scenario: AnyScenario, { digest }: TrialVerdict): Brok
 
 export interface ShrunkTrial {
   readonly trial: Trial;
-  readonly broken: Broken;
+  readonly broken: TrialFailure;
   readonly attempts: number;
 }
 
 /** Removes faults and then lowers the load, as long as the trial still has a failure of this kind. */
 export function shrinkTrial(space: FaultSpace, trial: Trial, kind: string, attempts: number): ShrunkTrial {
   const base = baseOf(space);
-  const shrunk = makeSmall<Trial, TrialVerdict>({
+  const shrunk = shrinkLoop<Trial, TrialVerdict>({
     subject: trial,
     run: (each) => evaluateTrial(scenarioWith(space, base, each), base),
     hasFailed: ({ broken }) => broken.some((each) => kindOf(each) === kind),

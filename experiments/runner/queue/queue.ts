@@ -237,7 +237,7 @@ export async function openQueue(
 }
 
 /** Where an experiment executes its runs. Without `workers`, it uses local threads. */
-export interface Hands {
+export interface WorkerPool {
   readonly jobs: number;
   readonly workers: Workers | undefined;
   /** The current number of concurrent runs, or infinity while no worker is connected. */
@@ -251,7 +251,7 @@ export async function withQueue<T>(
     jobs = QUEUED,
     log = () => {},
   }: { readonly jobs?: number | undefined; readonly log?: (message: string) => void },
-  use: (executor: Hands) => Promise<T>,
+  use: (executor: WorkerPool) => Promise<T>,
 ): Promise<T> {
   const workers = await openQueue(address, log);
   try {

@@ -2,7 +2,7 @@
 
 import type { Simulation } from "../../../sim/simulation.ts";
 import { functionPrograms } from "../../functions/registry.ts";
-import type { Places } from "../../system/resource-pools.ts";
+import type { ResourcePool } from "../../system/resource-pools.ts";
 import type { Running, RunOptions } from "../../system/run/running.ts";
 import type { Application } from "../application.ts";
 import type { DeploymentConfig } from "../deployment.ts";
@@ -36,12 +36,12 @@ export function deploymentOf(scenario: ApplicationScenario, options: RunOptions)
 export function runningApplication(
   simulation: Simulation,
   application: Application,
-  workers: () => readonly Places[] = () => [],
-): Pick<Running, "simulation" | "places" | "poolOf" | "userCodeWarnings"> {
+  workers: () => readonly ResourcePool[] = () => [],
+): Pick<Running, "simulation" | "resourcePools" | "poolOf" | "userCodeWarnings"> {
   const others = applicationResourcePools(simulation, application);
   return {
     simulation,
-    places: () => [...workers(), ...others()],
+    resourcePools: () => [...workers(), ...others()],
     poolOf: runtimePool,
     userCodeWarnings: () => tablesNeverWritten(simulation, application),
   };

@@ -15,10 +15,10 @@ import { onlineOf } from "../control/membership.ts";
 import type { BokiConfig } from "../protocol/config.ts";
 import { join } from "../protocol/identifiers.ts";
 import type { Incarnation } from "../protocol/incarnations.ts";
-import { birthAt } from "../protocol/incarnations.ts";
+import { incarnationAt } from "../protocol/incarnations.ts";
 import type { BokiMessage, CallId, NodeConfig } from "../protocol/messages.ts";
 import { isMember, type View } from "../protocol/view.ts";
-import { openSession, ping, takeZooKeeper, type ZooKeeperSession } from "../protocol/zookeeper-session.ts";
+import { handleZooKeeper, openSession, ping, type ZooKeeperSession } from "../protocol/zookeeper-session.ts";
 
 export interface GatewayConfig extends NodeConfig {
   readonly balancing: BokiConfig["gatewayBalancing"];
@@ -74,7 +74,7 @@ export const gateway: Machine<GatewayConfig, GatewayState, BokiMessage> = {
       case "zkEvents":
       case "zkCreated":
       case "zkExpired":
-        takeZooKeeper(
+        handleZooKeeper(
           state.session,
           message,
           (event) => {
@@ -119,7 +119,7 @@ function updateEngines(state: GatewayState, out: Effects<BokiMessage>): void {
     // The released code treats a restarted engine as the same member.
     return noFailureDetection
       ? view.enginePositions.has(id)
-      : isMember(view, "engines", id, birthAt(births, engine[id]!));
+      : isMember(view, "engines", id, incarnationAt(births, engine[id]!));
   });
   state.engines = (members.length > 0 ? members : online).map((id) => engine[id]!);
   failLostCalls(state, out);
@@ -133,7 +133,7 @@ function failLostCalls(state: GatewayState, out: Effects<BokiMessage>): void {
   if (state.config.defects.noFailureDetection) return;
   const { engine: engines, births } = state.session.directory!;
   for (const [call, { client, request, engine, birth }] of [...state.calls]) {
-    if (engines.includes(engine) && birthAt(births, engine) === birth) continue;
+    if (engines.includes(engine) && incarnationAt(births, engine) === birth) continue;
     state.calls.delete(call);
     out.count("gateway.callLost");
     out.send(client, { kind: "reply", request, output: { error: "lost" } });
@@ -155,7 +155,7 @@ function dispatch(
   const call = join(out.self, state.nextCall++);
   const engine = engines[config.balancing === "random" ? out.choose(engines.length) : turn % engines.length]!;
   const { births = [] } = state.session.directory ?? {};
-  const birth = birthAt(births, engine);
+  const birth = incarnationAt(births, engine);
   state.calls.set(call, { client, request, engine, birth });
   out.send(engine, { kind: "dispatch", call, logBook, input });
 }

@@ -18,7 +18,7 @@ export const RETRY_SLEEPS: readonly Nanos[] = [
 ];
 
 /** How many times per timeout period a worker checks for operations that have timed out. */
-export const LOOKS_PER_TIMEOUT = 4;
+export const CHECKS_PER_TIMEOUT = 4;
 
 /** A request that goes to the log, unlike a sleep or a nested call. */
 export type LogOperation = Extract<
@@ -27,13 +27,18 @@ export type LogOperation = Extract<
 >;
 
 /** The message that carries a log operation to the engine. */
-export type LogAsk = Extract<WorkerToEngine, { kind: "append" | "read" | "setAux" | "trim" }>;
+export type OperationMessage = Extract<WorkerToEngine, { kind: "append" | "read" | "setAux" | "trim" }>;
 
 /**
  * Builds an operation's message. `client` is the worker's number for the operation, and `data` identifies an
  * append's payload.
  */
-export function askOf(request: LogOperation, call: CallId, client: number, data: number): LogAsk {
+export function messageFor(
+  request: LogOperation,
+  call: CallId,
+  client: number,
+  data: number,
+): OperationMessage {
   switch (request.op) {
     case "append": {
       // Tags are a set, so the library removes duplicates before it sends the append.
@@ -78,7 +83,7 @@ export function outcomeOf(outcome: OperationOutcome): Outcome {
 }
 
 /** Whether the library rejects the request's arguments without contacting the engine. */
-export function isRefused(request: LogRequest, appendBytesMax: Bytes, auxBytesMax: Bytes): boolean {
+export function hasInvalidArguments(request: LogRequest, appendBytesMax: Bytes, auxBytesMax: Bytes): boolean {
   if (request.op === "append") {
     const tags = distinct(request.tags);
     if (tags.includes(TAG_ALL) || tags.includes(TAG_INVALID)) return true;
@@ -103,7 +108,7 @@ export function describeOperation(
  * Handles a request that the worker can answer locally and immediately. Returns undefined for any other
  * request. `place` is the address of the worker's engine.
  */
-export function answerAtOnce(request: LogRequest, place: Address, out: Effects): number | undefined {
+export function handleLocally(request: LogRequest, place: Address, out: Effects): number | undefined {
   switch (request.op) {
     case "now":
       return out.now + out.spentNanos;

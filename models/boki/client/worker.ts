@@ -37,11 +37,11 @@ import {
   type RequestResult,
 } from "./log-api.ts";
 import {
-  answerAtOnce,
-  askOf,
+  CHECKS_PER_TIMEOUT,
   describeOperation,
-  isRefused,
-  LOOKS_PER_TIMEOUT,
+  handleLocally,
+  hasInvalidArguments,
+  messageFor,
   outcomeOf,
   RETRY_SLEEPS,
 } from "./log-client.ts";
@@ -145,7 +145,7 @@ export function createWorker(
         return;
       }
       const { request } = progress;
-      const immediate = answerAtOnce(request, state.config.engine, out);
+      const immediate = handleLocally(request, state.config.engine, out);
       if (immediate === undefined) {
         running.several = request.op === "all";
         const requests = request.op === "all" ? request.requests : [request];
@@ -265,7 +265,7 @@ export function createWorker(
     const { operationTimeoutNanos } = state.config;
     if (state.timeoutArmed) return;
     state.timeoutArmed = true;
-    out.setTimer(TIMEOUT, Math.ceil(operationTimeoutNanos / LOOKS_PER_TIMEOUT));
+    out.setTimer(TIMEOUT, Math.ceil(operationTimeoutNanos / CHECKS_PER_TIMEOUT));
   }
 
   return {
@@ -348,7 +348,7 @@ export function createWorker(
       return;
     }
     const client = state.nextClient++;
-    const isInvalid = isRefused(request, appendBytesMax, auxBytesMax);
+    const isInvalid = hasInvalidArguments(request, appendBytesMax, auxBytesMax);
     const data = request.op === "append" ? join(out.self, client) : 0;
     const measured = out.begin(request.op, describeOperation(request, call, logBook, data));
     if (isInvalid) {
@@ -386,7 +386,7 @@ export function createWorker(
       case "readNextBlock":
       case "setAuxData":
       case "trim":
-        out.send(engine, askOf(request, call, client, data));
+        out.send(engine, messageFor(request, call, client, data));
         return;
       case "invoke":
         out.send(engine, { kind: "invoke", call, client, child, input: request.input });
@@ -399,7 +399,7 @@ export function createWorker(
   function sendAppend(state: WorkerState, client: number, open: OpenOperation, out: WorkerEffects): void {
     const { request, data } = open;
     if (request.op !== "append") return;
-    out.send(state.config.engine, askOf(request, state.call!.call, client, data));
+    out.send(state.config.engine, messageFor(request, state.call!.call, client, data));
   }
 }
 

@@ -22,10 +22,10 @@ import type { Observation } from "../protocol/observations.ts";
 import { createView, type View, type ViewSpec } from "../protocol/view.ts";
 import {
   create,
+  handleZooKeeper,
   openSession,
   PING,
   ping,
-  takeZooKeeper,
   type ZooKeeperSession,
 } from "../protocol/zookeeper-session.ts";
 import { type Members, nextMembers, onlineMembers } from "./membership.ts";
@@ -101,7 +101,7 @@ export const controller: Machine<ControllerConfig, ControllerState, BokiMessage>
       case "zkCreated":
       case "zkExpired":
         if (message.kind === "zkCreated") handleConfirmation(state, message);
-        takeZooKeeper(state.session, message, (event) => applyEvent(state, event, out), out);
+        handleZooKeeper(state.session, message, (event) => applyEvent(state, event, out), out);
         decide(state, out);
         return;
       default:

@@ -7,7 +7,7 @@
 import type { Address } from "../../../sim/machine.ts";
 import type { NodeId } from "../protocol/identifiers.ts";
 import type { Incarnation } from "../protocol/incarnations.ts";
-import { birthAt } from "../protocol/incarnations.ts";
+import { incarnationAt } from "../protocol/incarnations.ts";
 import type { Directory } from "../protocol/messages.ts";
 import type { View } from "../protocol/view.ts";
 
@@ -101,7 +101,7 @@ function membersOf(directory: Directory, addresses: readonly (Address | undefine
   const members: Member[] = [];
   addresses.forEach((address, id) => {
     if (address === undefined) return;
-    const birth = birthAt(directory.births, address);
+    const birth = incarnationAt(directory.births, address);
     if (birth !== undefined) members.push({ id, birth });
   });
   return members;

@@ -9,10 +9,10 @@ import type { NodeId } from "../protocol/identifiers.ts";
 import type { BokiMessage } from "../protocol/messages.ts";
 import {
   create,
+  handleZooKeeper,
   openSession,
   PING,
   ping,
-  takeZooKeeper,
   type ZooKeeperSession,
 } from "../protocol/zookeeper-session.ts";
 import { onlineOf } from "./membership.ts";
@@ -56,7 +56,7 @@ export const operator: Machine<OperatorConfig, OperatorState, BokiMessage> = {
       case "zkEvents":
       case "zkCreated":
       case "zkExpired":
-        takeZooKeeper(state.session, message, () => {}, out);
+        handleZooKeeper(state.session, message, () => {}, out);
         break;
       default:
         throw new Error(`the operator received an unexpected message: ${message.kind}`);

@@ -235,7 +235,7 @@ function addDeployment(
         gateway: gatewayAddress,
         workload,
         readyNanos: START_UP_NANOS,
-        giveUpNanos: defects.noTimeouts ? undefined : CALL_TIMEOUT_FACTOR * boki.operationTimeoutNanos,
+        timeoutNanos: defects.noTimeouts ? undefined : CALL_TIMEOUT_FACTOR * boki.operationTimeoutNanos,
         programs: { once: PROGRAM_ONCE, loop: PROGRAM_LOOP },
       },
       host: host(`client-${workload.name}`),

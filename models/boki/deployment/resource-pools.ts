@@ -4,7 +4,7 @@
  */
 
 import { overdueRequests } from "../../system/arrival-scheduler.ts";
-import type { Places } from "../../system/resource-pools.ts";
+import type { ResourcePool } from "../../system/resource-pools.ts";
 import type { ClientState } from "../../workloads/client.ts";
 import type { EngineState } from "../engine/state.ts";
 import type { Deployment } from "./cluster.ts";
@@ -13,7 +13,7 @@ import type { Deployment } from "./cluster.ts";
  * Returns the current usage of the workers on all running engines, and of each client that has a fixed number
  * of connections.
  */
-export function placesOf({ simulation, engines, clients }: Deployment): Places[] {
+export function placesOf({ simulation, engines, clients }: Deployment): ResourcePool[] {
   const workers = { name: "function workers", kind: "workers" as const, count: 0, busy: 0, waiting: 0 };
   for (const address of engines) {
     const engine = simulation.stateOf(address) as EngineState | undefined;
@@ -23,7 +23,7 @@ export function placesOf({ simulation, engines, clients }: Deployment): Places[]
     workers.busy += config.workers.length - idleWorkers.length;
     workers.waiting += queuedCalls.length;
   }
-  const connections = clients.flatMap((address): Places[] => {
+  const connections = clients.flatMap((address): ResourcePool[] => {
     const client = simulation.stateOf(address) as ClientState | undefined;
     if (client === undefined) return [];
     const { workload } = client.config;

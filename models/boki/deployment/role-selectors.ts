@@ -47,7 +47,7 @@ const SELECTED_ONLY_BY_NAME: ReadonlySet<string> = new Set(["zookeeper", "operat
  * Returns the processes that a selector matches now. `primary` and `backups` follow the view's order, and
  * match nothing before the first view.
  */
-export function playersOf(
+export function holdersOf(
   part: string,
   deployment: Pick<Deployment, "simulation" | "zooKeeper" | "engines" | "storages" | "sequencers">,
 ): Address[] {

@@ -8,7 +8,7 @@ import type { BokiScenario } from "../scenario.ts";
 import { APPEND_PHASES, createAppendAnatomy } from "./append-anatomy.ts";
 import { createDeployment, type Deployment, START_UP_NANOS } from "./cluster.ts";
 import { placesOf } from "./resource-pools.ts";
-import { playersOf } from "./role-selectors.ts";
+import { holdersOf } from "./role-selectors.ts";
 import { createViewChanges } from "./view-changes.ts";
 
 /** The latency breakdown samples one in this many appends. */
@@ -48,13 +48,13 @@ export function startBoki(scenario: BokiScenario, options: RunOptions): Running 
   return {
     simulation: deployment.simulation,
     startUpNanos: START_UP_NANOS,
-    playersOf: (part) => playersOf(part, deployment),
+    holdersOf: (part) => holdersOf(part, deployment),
     invariants,
     sections: {
       viewChanges: viewChanges?.changes ?? [],
       anatomy: { phases: APPEND_PHASES, appends: anatomy.appends },
     },
-    places: () => placesOf(deployment),
+    resourcePools: () => placesOf(deployment),
     poolOf: (station, role) =>
       role === "worker" && !station.endsWith("/cores")
         ? `engine-${station.slice("worker-".length, station.indexOf("."))}/workers`

@@ -7,11 +7,11 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import { oldestFirst } from "../../../sim/structures/in-flight.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { hasFaults } from "../../system/fuzz/case.ts";
-import type { Deployed, RunOfCase } from "../../system/fuzz/fuzzing.ts";
+import type { CaseRun, Deployed } from "../../system/fuzz/fuzzing.ts";
 import { DISK_DEFAULTS } from "../../system/hardware.ts";
 import type { WorkerState } from "../client/worker.ts";
 import { createDeployment, type Deployment, START_UP_NANOS } from "../deployment/cluster.ts";
-import { playersOf } from "../deployment/role-selectors.ts";
+import { holdersOf } from "../deployment/role-selectors.ts";
 import { createInvariants } from "../invariants/invariants.ts";
 import { CLUSTER_DEFAULTS } from "../protocol/config.ts";
 import { Mutation } from "../protocol/mutations.ts";
@@ -37,7 +37,7 @@ const QUIET_NANOS: Nanos = 10 * MILLISECOND;
 /** In a run without faults or view changes, a blocking read must return within this time after a match. */
 const PROMPT_NANOS: Nanos = 20 * MILLISECOND;
 
-export function deploy(subject: LogCase, { wholeNanos, history, fail }: RunOfCase): Deployed {
+export function deploy(subject: LogCase, { quietNanos, history, fail }: CaseRun): Deployed {
   const { seed, mutation, defects, costs, shuffleTies, faults, reconfigurations, settleNanos } = subject;
   const cluster = { ...CASE_CLUSTER, ...subject.population };
   const boki = { ...CASE_BOKI, ...subject.settings };
@@ -47,7 +47,7 @@ export function deploy(subject: LogCase, { wholeNanos, history, fail }: RunOfCas
     inspected: () => deployment,
     blockingReadLimitNanos: boki.blockingReadLimitNanos,
     stuckNanos: settleNanos,
-    calmFromNanos: wholeNanos,
+    calmFromNanos: quietNanos,
     promptNanos: isQuiet ? PROMPT_NANOS : settleNanos,
   });
   const deployment: Deployment = createDeployment({
@@ -92,8 +92,8 @@ export function deploy(subject: LogCase, { wholeNanos, history, fail }: RunOfCas
     simulation,
     invariants,
     settleNanos,
-    lookNanos: POLL_NANOS,
-    resolve: (part) => playersOf(part, deployment),
+    pollNanos: POLL_NANOS,
+    resolve: (part) => holdersOf(part, deployment),
     hasSettled: () => (simulation.stateOf(client) as CallerState).open.size === 0 && !isAwaited(simulation),
     lastNanos: (settledNanos) => settledNanos + QUIET_NANOS,
     marks(periods) {

@@ -63,7 +63,7 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
   clearLoss: new Set(["L1", "L2", "D1", "S2", "abort"]),
   deploy,
   describe: describeForTimeline,
-  ordersIn: ({ reconfigurations }) =>
+  otherEvents: ({ reconfigurations }) =>
     reconfigurations.map(({ atNanos }) => ({
       fromNanos: atNanos,
       untilNanos: undefined,
@@ -77,7 +77,7 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
   ),
   lists: ["reconfigurations", "requests"],
   namesIn,
-  mended: normalize,
+  repair: normalize,
   simpler: {
     logBook: () => [1],
     tags: (tags: readonly number[]) => [[], tags.slice(1)],

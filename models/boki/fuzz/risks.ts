@@ -6,7 +6,7 @@
 import type { DiskRule, Fault, FaultPlan, Selector } from "../../../sim/faults/fault.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 import type { Draw } from "../../system/fuzz/draw.ts";
-import { linkRisks, one, type Risk, several } from "../../system/fuzz/draw-faults.ts";
+import { type FaultGenerator, linkRisks, one, several } from "../../system/fuzz/draw-faults.ts";
 import { CASE_BOKI, CASE_CLUSTER, type LogCase } from "./case.ts";
 import { budgetOf, leavesEnough } from "./fault-budget.ts";
 
@@ -22,7 +22,7 @@ const STAYS_DOWN_PROBABILITY = 0.3;
 const ALL_NODES: Selector = { part: "nodes" };
 const ZOOKEEPER: Selector = { names: ["zookeeper"] };
 
-export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, Risk>> {
+export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, FaultGenerator>> {
   const cluster = { ...CASE_CLUSTER, ...subject.population };
   const journal = subject.settings.journal ?? CASE_BOKI.journal;
   const named = (role: string, count: number): string[] =>

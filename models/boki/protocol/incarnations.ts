@@ -19,7 +19,7 @@ export type Incarnations = readonly (readonly (Incarnation | undefined)[] | unde
 
 const ROW_LENGTH = 256;
 
-export function birthAt(births: Incarnations, address: Address): Incarnation | undefined {
+export function incarnationAt(births: Incarnations, address: Address): Incarnation | undefined {
   return births[Math.floor(address / ROW_LENGTH)]?.[address % ROW_LENGTH];
 }
 

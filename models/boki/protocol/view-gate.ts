@@ -18,7 +18,7 @@ import type {
 import { Mutation } from "./mutations.ts";
 import type { Observation } from "./observations.ts";
 import { isMember, type MemberRole, type View } from "./view.ts";
-import { openSession, takeZooKeeper, type ZooKeeperSession } from "./zookeeper-session.ts";
+import { handleZooKeeper, openSession, type ZooKeeperSession } from "./zookeeper-session.ts";
 
 type FinalizeEvent = Extract<ZooKeeperEvent, { phase: "finalize" }>;
 
@@ -81,7 +81,7 @@ export function followZooKeeper(
   handlers: ViewHandlers,
   out: Effects<BokiMessage>,
 ): void {
-  takeZooKeeper(gate.session, message, (event) => followEvent(gate, event, handlers, out), out);
+  handleZooKeeper(gate.session, message, (event) => followEvent(gate, event, handlers, out), out);
 }
 
 function followEvent(

@@ -97,7 +97,7 @@ export function create(
 /**
  * Handles a message from ZooKeeper. Calls `handle` for each new event in order, after updating the directory.
  */
-export function takeZooKeeper(
+export function handleZooKeeper(
   session: ZooKeeperSession,
   message: FromZooKeeper,
   handle: (event: ZooKeeperEvent) => void,

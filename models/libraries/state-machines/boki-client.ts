@@ -18,7 +18,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
-import { askOf, type LogOperation } from "../../boki/client/log-client.ts";
+import { type LogOperation, messageFor } from "../../boki/client/log-client.ts";
 import { SEQNUM_MAX, type Seqnum, TAG_ALL, type Tag } from "../../boki/protocol/identifiers.ts";
 import type { BokiMessage, CallId } from "../../boki/protocol/messages.ts";
 import { BY_REQUEST_FIELD, type Correlation } from "../../system/coroutines.ts";
@@ -184,7 +184,11 @@ function* retry<Value>(
 
   function* sendIn(call: CallId, operation: LogOperation): ReturnType<Send> {
     // The correlation fills in the operation's number.
-    const result = yield* ask<MessageOf<"opResult">>(engine, askOf(operation, call, 0, id), timeoutNanos);
+    const result = yield* ask<MessageOf<"opResult">>(
+      engine,
+      messageFor(operation, call, 0, id),
+      timeoutNanos,
+    );
     if (result === undefined) timeoutNanos *= 2;
     // The engine forgets its calls when it restarts or its ZooKeeper session expires.
     else if (result.outcome === "cancelled" && (yield* recall<CallState>()) === call)

@@ -4,14 +4,14 @@
  */
 
 import { ask, type FunctionSteps } from "../../functions/requests.ts";
-import type { Condition, Item, Questions } from "../../stores/items.ts";
+import type { CommandArguments, Condition, Item } from "../../stores/items.ts";
 import { userCodeError } from "../../system/user-code-error.ts";
 import type { ItemChange, OnlyIf } from "./api.ts";
 
 /** Executes one command on the application's DynamoDB store. */
-export type DynamoClient = <Command extends keyof Questions>(
+export type DynamoClient = <Command extends keyof CommandArguments>(
   command: Command,
-  question: Questions[Command],
+  question: CommandArguments[Command],
 ) => FunctionSteps<unknown>;
 
 /** Returns a client for the store named `store`. If that is undefined, every command throws. */

@@ -3,7 +3,7 @@
  */
 
 import type { Machine } from "../../../sim/machine.ts";
-import { answerOfTables, type Item, type Tables, type Update } from "../../stores/items.ts";
+import { executeOnTables, type Item, type Tables, type Update } from "../../stores/items.ts";
 import { replyTo } from "../../system/requests.ts";
 import type { FuzzWorkerMessage } from "./worker.ts";
 
@@ -25,8 +25,8 @@ export const store: Machine<undefined, FuzzStoreState, FuzzWorkerMessage> = {
       throw new Error(`the store received an unexpected message: ${message.kind}`);
     const { command, question } = message;
     const update = question as Update;
-    const before = command === "update" ? (answerOfTables(tables, "get", update) as Item) : undefined;
-    const output = answerOfTables(tables, command, question);
+    const before = command === "update" ? (executeOnTables(tables, "get", update) as Item) : undefined;
+    const output = executeOnTables(tables, command, question);
     if (command === "update" && output === true) out.observe?.({ kind: "updated", update, before });
     out.send(from, replyTo(message, { kind: "returned", output }));
   },

@@ -1,7 +1,7 @@
 /** Validates the arguments of workflow operations at the call, so that an error points to the user's line. */
 
 import type { FunctionSteps } from "../../functions/requests.ts";
-import { expectKey, expectStored, wordOf } from "../../system/stored.ts";
+import { describeValue, expectKey, expectStored } from "../../system/stored.ts";
 import { expectSteps, oneLine, userCodeError } from "../../system/user-code-error.ts";
 import type { ItemChange, Key, Workflow } from "./api.ts";
 
@@ -55,9 +55,9 @@ function expectItem(what: string, table: string, key: Key): string {
 function expectFields(change: ItemChange, callSite: string): void {
   const unknownKey = Object.keys(change ?? {}).find((each) => each !== "set" && each !== "add");
   if (typeof change !== "object" || change === null || unknownKey !== undefined)
-    throw userCodeError(`${callSite} takes { set, add }, but got ${unknownKey ?? wordOf(change)}`);
+    throw userCodeError(`${callSite} takes { set, add }, but got ${unknownKey ?? describeValue(change)}`);
   for (const [field, value] of Object.entries(change.add ?? {}))
     if (!Number.isFinite(value))
-      throw userCodeError(`${callSite} cannot add ${wordOf(value)} to ${field}; expected a number`);
+      throw userCodeError(`${callSite} cannot add ${describeValue(value)} to ${field}; expected a number`);
   expectStored(change.set, callSite);
 }

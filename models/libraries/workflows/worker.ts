@@ -15,7 +15,7 @@ import {
   RequestError,
   type RequestResult,
 } from "../../boki/client/log-api.ts";
-import { answerAtOnce } from "../../boki/client/log-client.ts";
+import { handleLocally } from "../../boki/client/log-client.ts";
 import type { RunArguments } from "../../functions/functions.ts";
 import type { FunctionRequest } from "../../functions/requests.ts";
 import type { Command } from "../../stores/items.ts";
@@ -174,7 +174,7 @@ export function createWorker(
       const { request } = progress;
       call.isList = request.op === "all";
       const requests = request.op === "all" ? request.requests : [request];
-      call.results = requests.map((each) => answerAtOnce(each as LogRequest, out.self, out));
+      call.results = requests.map((each) => handleLocally(each as LogRequest, out.self, out));
       call.missing = 0;
       for (const [index, each] of requests.entries())
         if (call.results[index] === undefined) send(state, { call: number, index }, each, out);

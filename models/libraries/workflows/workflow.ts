@@ -9,7 +9,7 @@
 import type { CallOf } from "../../functions/call.ts";
 import type { Arguments, FunctionProgram } from "../../functions/functions.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
-import { starred } from "../../system/missing-yield.ts";
+import { withYieldCheck } from "../../system/missing-yield.ts";
 import { expectSteps, userCodeError } from "../../system/user-code-error.ts";
 import type { Body, Library, Workflow } from "./api.ts";
 import { runOnBeldi } from "./beldi.ts";
@@ -48,7 +48,7 @@ export function workflow<const Given extends Arguments>({
       const library = LIBRARIES[call.workflows.library];
       try {
         const body: Body = (flow, input) =>
-          expectSteps(run(starred(withValidation(flow), "flow."), given, input), call.method);
+          expectSteps(run(withYieldCheck(withValidation(flow), "flow."), given, input), call.method);
         return yield* library(body, invocation, call);
       } catch (error) {
         if (!(error instanceof TransactionAborted)) throw error;

@@ -6,20 +6,20 @@
 
 import type { Application, Instruction } from "../../applications/application.ts";
 import { functionsCalled } from "../../applications/resource-pools.ts";
-import type { Places, PlaceTraits } from "../../system/resource-pools.ts";
+import type { PoolTraits, ResourcePool } from "../../system/resource-pools.ts";
 import type { GatewayState } from "../gateway/gateway.ts";
 import { pendingCount } from "../gateway/pending-calls.ts";
 import { poolSizes } from "./pool-sizes.ts";
 import type { DeploymentView } from "./role-selectors.ts";
 
 /** Returns a function that samples the current occupancy of the pools. */
-export function resourcePoolsOf(deployment: DeploymentView, application: Application): () => Places[] {
+export function resourcePoolsOf(deployment: DeploymentView, application: Application): () => ResourcePool[] {
   const { functions } = application;
   const order = calleesFirst(application);
   const traits = traitsOf(application, deployment.nodes.length);
   return () => {
     const sizes = poolSizes(deployment, functions.length);
-    const workers = order.map((fn): Places => {
+    const workers = order.map((fn): ResourcePool => {
       const { workers: count, running: busy, waiting } = sizes[fn]!;
       const { name, kind, countMax, background, calls } = traits[fn]!;
       return { name, kind, countMax, background, fn: functions[fn]!.name, calls, count, busy, waiting };
@@ -44,7 +44,7 @@ export function resourcePoolsOf(deployment: DeploymentView, application: Applica
 }
 
 /** Returns the static properties of each function's worker pool. */
-function traitsOf(application: Application, nodes: number): Required<Omit<PlaceTraits, "fn">>[] {
+function traitsOf(application: Application, nodes: number): Required<Omit<PoolTraits, "fn">>[] {
   const background = inBackground(application);
   const codes = application.functions.map((): Instruction[] => []);
   for (const { fn, code } of application.methods) for (const step of code) codes[fn]!.push(step);

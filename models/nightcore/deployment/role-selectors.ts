@@ -30,7 +30,7 @@ const SELECTOR =
  * processes of the runtime). Launchers and workers accept the suffix `of FUNCTION`, and all but the gateway
  * accept `on node N`. Returns undefined for any other text.
  */
-export function readPart(words: string): RoleSelector | undefined {
+export function parseRoleSelector(words: string): RoleSelector | undefined {
   const match = SELECTOR.exec(words);
   if (match === null) return undefined;
   const part = match[1] as RoleName;
@@ -51,7 +51,7 @@ export function selectProcesses(
   deployment: DeploymentView,
   functionNames: readonly string[],
 ): Address[] {
-  const wanted = readPart(words);
+  const wanted = parseRoleSelector(words);
   if (wanted === undefined) throw new Error(`Nightcore has no role "${words}"`);
   const { part, fn: functionName, node } = wanted;
   if (part === "gateway") return [deployment.gateway];

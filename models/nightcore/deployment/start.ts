@@ -39,7 +39,7 @@ export function startNightcore(scenario: NightcoreScenario, options: RunOptions)
   return {
     ...runningApplication(deployment.simulation, application, resourcePoolsOf(deployment, application)),
     startUpNanos,
-    playersOf: (part) => selectProcesses(part, deployment, functions),
+    holdersOf: (part) => selectProcesses(part, deployment, functions),
     loopingSince: (nanos) => loopingSince(deployment, nanos),
     invariants,
     sections: { pools: { functions, sizes: () => poolSizes(deployment, functions.length) } },

@@ -3,7 +3,7 @@
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { CLUSTER_DEFAULTS } from "../../applications/deployment.ts";
-import type { Deployed, RunOfCase } from "../../system/fuzz/fuzzing.ts";
+import type { CaseRun, Deployed } from "../../system/fuzz/fuzzing.ts";
 import { pendingIn } from "../../system/fuzz/settling.ts";
 import { createNightcore } from "../deployment/cluster.ts";
 import { selectProcesses } from "../deployment/role-selectors.ts";
@@ -24,7 +24,7 @@ const SETTLE_NANOS: Nanos = 15 * SECOND;
  */
 const SLOW_MAX = 8;
 
-export function deploy(subject: RuntimeCase, { wholeNanos, history, fail, periods }: RunOfCase): Deployed {
+export function deploy(subject: RuntimeCase, { quietNanos, history, fail, periods }: CaseRun): Deployed {
   const { seed, shuffleTies, population, costs } = subject;
   const mutation = Bug[subject.mutation as keyof typeof Bug];
   const settings = { ...CASE_SETTINGS, ...subject.settings };
@@ -34,7 +34,7 @@ export function deploy(subject: RuntimeCase, { wholeNanos, history, fail, period
     // settings.
     settings,
     functions,
-    calmFromNanos: wholeNanos,
+    calmFromNanos: quietNanos,
     pending: () => pendingIn(simulation, periods()),
   });
   const marks = createRuntimeMarks();
@@ -67,7 +67,7 @@ export function deploy(subject: RuntimeCase, { wholeNanos, history, fail, period
     invariants,
     settleNanos: SLOW_MAX * SETTLE_NANOS,
     resolve: (part) => selectProcesses(part, deployment, functions),
-    lastNanos: (settledNanos) => Math.max(settledNanos, wholeNanos + SETTLE_NANOS) + QUIET_NANOS + SECOND,
+    lastNanos: (settledNanos) => Math.max(settledNanos, quietNanos + SETTLE_NANOS) + QUIET_NANOS + SECOND,
     marks(periods: readonly FaultPeriod[], { failed }) {
       marks.finish(simulation.recorder.counts(), periods, failed);
       return marks.counts;

@@ -2,10 +2,10 @@
 
 import { EMPTY } from "../../system/fuzz/case.ts";
 import { partsOf } from "../../system/fuzz/faults.ts";
-import type { Fuzzing, Mistake } from "../../system/fuzz/fuzzing.ts";
-import { inWords } from "../../system/fuzz/happening.ts";
+import type { CaseError, Fuzzing } from "../../system/fuzz/fuzzing.ts";
+import { describeOperation } from "../../system/fuzz/happening.ts";
 import { suggestion } from "../../system/suggestion.ts";
-import { readPart } from "../deployment/role-selectors.ts";
+import { parseRoleSelector } from "../deployment/role-selectors.ts";
 import { START_UP_NANOS } from "../deployment/start-up.ts";
 import { RELEASED } from "../protocol/config.ts";
 import { type CaseStep, callsIn, clientNames, type RuntimeCase } from "./case.ts";
@@ -36,12 +36,12 @@ export const NIGHTCORE_FUZZING: Fuzzing<RuntimeCase> = {
     return requests * gapNanos;
   },
   // Each request is also measured under its kind's name. Describe it only once.
-  describe: (begun, ended) => (begun.name === "request" ? inWords(begun, ended) : undefined),
+  describe: (begun, ended) => (begun.name === "request" ? describeOperation(begun, ended) : undefined),
 
   population: { nodes: { usual: 1, least: 1 } },
   lists: ["requests", "functions"],
   namesIn: clientNames,
-  mended,
+  repair,
   simpler: {
     // Calling a later function directly may make the functions in between unnecessary.
     fn: (fn: string, { functions }) => {
@@ -56,9 +56,14 @@ export const NIGHTCORE_FUZZING: Fuzzing<RuntimeCase> = {
   },
 };
 
-function validate({ functions, requests, faults }: RuntimeCase): Mistake | undefined {
+function validate({ functions, requests, faults }: RuntimeCase): CaseError | undefined {
   const names = functions.map(({ name }) => name);
-  const unknown = (path: Mistake["path"], fn: string, known: readonly string[], what: string): Mistake => ({
+  const unknown = (
+    path: CaseError["path"],
+    fn: string,
+    known: readonly string[],
+    what: string,
+  ): CaseError => ({
     path,
     message: `${what} "${fn}"${suggestion(fn, known, "there are")}`,
   });
@@ -84,7 +89,7 @@ function validate({ functions, requests, faults }: RuntimeCase): Mistake | undef
     return unknown(["requests", stray, "fn"], requests[stray]!.fn, names, "there is no function");
   for (const [i, { fault }] of faults.timed.entries()) {
     const part = partsOf(fault).find((words) => {
-      const read = readPart(words);
+      const read = parseRoleSelector(words);
       return read === undefined || (read.fn !== undefined && !names.includes(read.fn));
     });
     if (part === undefined) continue;
@@ -98,7 +103,7 @@ function validate({ functions, requests, faults }: RuntimeCase): Mistake | undef
  * Repairs a case after a shrinking step. Removes the calls of deleted functions, and renumbers the clients in
  * faults, because clients are named by their position.
  */
-function mended(subject: RuntimeCase, before: RuntimeCase): RuntimeCase | undefined {
+function repair(subject: RuntimeCase, before: RuntimeCase): RuntimeCase | undefined {
   if (subject.requests.length === 0) return undefined;
   const names = subject.functions.map(({ name }) => name);
   const left = (step: CaseStep): CaseStep[] => {

@@ -7,13 +7,13 @@
 import type { Selector } from "../../../sim/faults/fault.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { Draw } from "../../system/fuzz/draw.ts";
-import { one, type Risk } from "../../system/fuzz/draw-faults.ts";
+import { type FaultGenerator, one } from "../../system/fuzz/draw-faults.ts";
 import { clientNames, type RuntimeCase } from "./case.ts";
 
 /** An engine must stay down until its workers, which may be in a long computation, have noticed the crash. */
 const ENGINE_DOWN_NANOS_MIN: Nanos = 50 * MILLISECOND;
 
-export function risksOf(draw: Draw, subject: RuntimeCase): Readonly<Record<string, Risk>> {
+export function risksOf(draw: Draw, subject: RuntimeCase): Readonly<Record<string, FaultGenerator>> {
   const { functions, population } = subject;
   const where = () => (draw.chance(0.5) ? "" : ` on node ${draw.between(1, population.nodes ?? 1)}`);
   const which = () => (draw.chance(0.5) ? "" : ` of ${draw.pick(functions).name}`);
@@ -23,7 +23,10 @@ export function risksOf(draw: Draw, subject: RuntimeCase): Readonly<Record<strin
   const gateway = part("gateway");
   const anyone = () => draw.pick([engine, () => ofFunction("launcher"), () => gateway])();
   const client = () => one(draw, clientNames(subject));
-  const crash = (of: () => Selector): Risk => ({ weight: 1, fault: () => ({ kind: "crash", of: of() }) });
+  const crash = (of: () => Selector): FaultGenerator => ({
+    weight: 1,
+    fault: () => ({ kind: "crash", of: of() }),
+  });
   return {
     idleWorker: crash(() => ofFunction("idle worker")),
     runningWorker: crash(() => ofFunction("running worker")),

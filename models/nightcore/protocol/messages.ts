@@ -2,7 +2,7 @@
 
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { ApplicationMessage, CallInput } from "../../applications/messages.ts";
-import type { LogAsk } from "../../boki/client/log-client.ts";
+import type { OperationMessage } from "../../boki/client/log-client.ts";
 import type { LogBookId } from "../../boki/protocol/identifiers.ts";
 import type { CallId as LogCallId, EngineToWorker as LogToWorker } from "../../boki/protocol/messages.ts";
 
@@ -151,7 +151,7 @@ export type NightcoreMessage =
   | EngineToWorker;
 
 /** The additional messages on a worker's channel if the runtime has a log. */
-export type LogMessage = LogAsk | LogAnswer;
+export type LogMessage = OperationMessage | LogAnswer;
 
 const COUNTER = 2 ** 32;
 

@@ -13,11 +13,11 @@ import type { LogPlace } from "../../applications/application.ts";
 import type { LogStep } from "../../applications/execution-host.ts";
 import type { LogResult } from "../../boki/client/log-api.ts";
 import {
-  askOf,
+  CHECKS_PER_TIMEOUT,
   describeOperation,
-  isRefused,
-  LOOKS_PER_TIMEOUT,
+  hasInvalidArguments,
   type LogOperation,
+  messageFor,
   outcomeOf,
   RETRY_SLEEPS,
 } from "../../boki/client/log-client.ts";
@@ -126,7 +126,7 @@ function operate(
     measured,
     begunNanos: out.now,
     attempt: 0,
-    refused: isRefused(request, log.appendBytesMax, log.auxBytesMax),
+    refused: hasInvalidArguments(request, log.appendBytesMax, log.auxBytesMax),
   };
   const id = callIdOf(client, number);
   add(state.operations, id, operation);
@@ -179,7 +179,7 @@ function seqnumAt(place: LogPlace, { appended, found }: SessionRun): Seqnum {
 
 function send({ config }: WorkerState, id: number, operation: OpenLogOperation, out: WorkerEffects): void {
   const { request, call, data, client } = operation;
-  out.send(config.engine, askOf(request, call, id, data), client % CHANNELS_PER_PROCESS);
+  out.send(config.engine, messageFor(request, call, id, data), client % CHANNELS_PER_PROCESS);
 }
 
 /**
@@ -231,7 +231,7 @@ function endOverdue(state: WorkerState, out: WorkerEffects): LogEnd[] {
 function armTimeout(state: WorkerState, operationTimeoutNanos: Nanos, out: WorkerEffects): void {
   if (state.logTimeoutArmed) return;
   state.logTimeoutArmed = true;
-  out.setTimer(LOG_TIMEOUT, Math.ceil(operationTimeoutNanos / LOOKS_PER_TIMEOUT));
+  out.setTimer(LOG_TIMEOUT, Math.ceil(operationTimeoutNanos / CHECKS_PER_TIMEOUT));
 }
 
 function withoutRecord(outcome: LogResult["outcome"]): LogResult {

@@ -5,9 +5,9 @@ import { FOREVER, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { AnyDefinition } from "../definition.ts";
 import { createSystem } from "../deployment.ts";
 import { LATENCY } from "../fuzz/case.ts";
-import type { Deployed, RunOfCase } from "../fuzz/fuzzing.ts";
+import type { CaseRun, Deployed } from "../fuzz/fuzzing.ts";
 import { pendingIn } from "../fuzz/settling.ts";
-import type { Ended } from "../fuzz/verdict.ts";
+import type { OutcomeCounts } from "../fuzz/verdict.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../hardware.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
 
@@ -35,7 +35,7 @@ export function deploy(
   system: AnyDefinition,
   settings: DefinedCase["settings"],
   { seed, mutation, shuffleTies, costs, network, requests }: DefinedCase,
-  { periods }: Pick<RunOfCase, "periods">,
+  { periods }: Pick<CaseRun, "periods">,
 ): Deployed {
   const { simulation, nodes, invariants, hasSettled } = createSystem(system, {
     seed,
@@ -72,7 +72,10 @@ function clientsOf(operations: DefinedCase["requests"]) {
   }));
 }
 
-function marksOf(periods: readonly FaultPeriod[], { failed, unknown }: Ended): Partial<Record<Mark, number>> {
+function marksOf(
+  periods: readonly FaultPeriod[],
+  { failed, unknown }: OutcomeCounts,
+): Partial<Record<Mark, number>> {
   const marks: Partial<Record<Mark, number>> = {};
   const mark = (name: Mark, times = 1): void => {
     if (times > 0) marks[name] = (marks[name] ?? 0) + times;

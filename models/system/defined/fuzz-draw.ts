@@ -5,7 +5,7 @@ import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { AnyDefinition } from "../definition.ts";
 import type { Draw } from "../fuzz/draw.ts";
-import { linkRisks, one, type Risk } from "../fuzz/draw-faults.ts";
+import { type FaultGenerator, linkRisks, one } from "../fuzz/draw-faults.ts";
 import type { Drawing } from "../fuzz/fuzzing.ts";
 import { defaultsOf, type Settings } from "../settings.ts";
 import type { CaseOperation, DefinedCase } from "./fuzz-case.ts";
@@ -85,7 +85,7 @@ export function risksOf(
   roles: ReadonlyMap<string, readonly string[]>,
   clients: readonly string[],
   mayCrash: Readonly<Record<string, number>> = {},
-): Readonly<Record<string, Risk>> {
+): Readonly<Record<string, FaultGenerator>> {
   const nodes = [...roles.values()].flat();
   // Choose the crash victims first, so that their number stays within the fault budget.
   const victims = Object.entries(mayCrash).flatMap(([role, most]) => {

@@ -2,7 +2,7 @@
 
 import type { AnyDefinition } from "../definition.ts";
 import { EMPTY } from "../fuzz/case.ts";
-import type { Fuzzing, Mistake } from "../fuzz/fuzzing.ts";
+import type { CaseError, Fuzzing } from "../fuzz/fuzzing.ts";
 import type { StandardScenario } from "../scenario.ts";
 import { defaultsOf, type Settings } from "../settings.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
@@ -25,7 +25,7 @@ export function fuzzingOf(system: AnyDefinition): Fuzzing<DefinedCase> {
     marks: MARKS,
     sizeOf: (of) => ({ operations: of.requests.length, clients: clientsIn(of).length }),
 
-    validate(of): Mistake | undefined {
+    validate(of): CaseError | undefined {
       const [conflict] = system.conflicts?.(all(of)) ?? [];
       if (conflict !== undefined) return { path: ["settings", conflict.field], message: conflict.message };
       try {

@@ -6,7 +6,7 @@
 import type { AnyDefinition } from "../definition.ts";
 import { createSystem } from "../deployment.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../hardware.ts";
-import { SLIP } from "../user-code-error.ts";
+import { USER_CODE_ERROR } from "../user-code-error.ts";
 
 /** Returns the names of the processes by role, without clients. Errors thrown by `build` pass through. */
 export function rolesIn(
@@ -35,6 +35,7 @@ export function rolesIn(
 
 /** Describes an error that a system threw while its processes were being listed. */
 export function buildFailure(system: string, thrown: unknown): string {
-  const reason = thrown instanceof Error ? thrown.message.replace(SLIP, "") : JSON.stringify(thrown);
+  const reason =
+    thrown instanceof Error ? thrown.message.replace(USER_CODE_ERROR, "") : JSON.stringify(thrown);
   return `${system} cannot be built with these settings: ${reason}`;
 }

@@ -27,5 +27,5 @@ export function startDefined(
     mutation: Object.keys(system.mutations ?? {})[mutation - 1],
     clients: workloads.map(({ stopNanos = FOREVER, ...workload }) => ({ ...workload, stopNanos })),
   });
-  return { simulation, startUpNanos, playersOf: () => nodes, invariants };
+  return { simulation, startUpNanos, holdersOf: () => nodes, invariants };
 }

@@ -12,7 +12,7 @@ import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { Draw } from "./draw.ts";
 
 /** One kind of fault in a system's fault model. */
-export interface Risk {
+export interface FaultGenerator {
   /** The relative probability of this kind. */
   readonly weight: number;
   /** Generates a fault, or returns undefined if no process can be its target. */
@@ -40,7 +40,7 @@ const REPEATED = 0.12;
  */
 export function drawFaults(
   draw: Draw,
-  risks: Readonly<Record<string, Risk>>,
+  risks: Readonly<Record<string, FaultGenerator>>,
   spanNanos: Nanos,
 ): FaultPlan & { readonly leastNanos: Nanos } {
   const weights = Object.fromEntries(

@@ -21,7 +21,7 @@ export const planWith = (
 ): FaultPlan => ({ ...rest, timed, ...(repeated.length > 0 && { repeated }) });
 
 /** Restricts a case's faults to the named processes. Drops a fault if none of its targets remains. */
-export function aimedAt<Subject extends Case>(subject: Subject, names: readonly string[]): Subject {
+export function restrictFaults<Subject extends Case>(subject: Subject, names: readonly string[]): Subject {
   const there = new Set(names);
   const aimed = <T extends { readonly fault: Fault }>(each: T): T[] => {
     const fault: Record<string, unknown> = { ...each.fault };

@@ -12,15 +12,15 @@ import type { InvariantMonitor } from "../invariants.ts";
 import type { Scenario } from "../scenario.ts";
 import type { Case, Given } from "./case.ts";
 import type { Draw } from "./draw.ts";
-import type { Risk } from "./draw-faults.ts";
-import type { Happening } from "./happening.ts";
-import type { Ended } from "./verdict.ts";
+import type { FaultGenerator } from "./draw-faults.ts";
+import type { TimelineEntry } from "./happening.ts";
+import type { OutcomeCounts } from "./verdict.ts";
 
-export interface Fuzzing<Subject extends Case = Case> extends Simpler<Subject> {
+export interface Fuzzing<Subject extends Case = Case> extends Shrinking<Subject> {
   /** The case in which everything has its default. A case file lists only the differences. */
   readonly empty: Subject;
   /** Returns the first inconsistency between fields that are valid individually. */
-  validate(subject: Subject): Mistake | undefined;
+  validate(subject: Subject): CaseError | undefined;
   /** The fixed parts of cases under `--profile published`. Undefined if the system has no released code. */
   readonly published?: Given;
   /**
@@ -51,7 +51,7 @@ export interface Fuzzing<Subject extends Case = Case> extends Simpler<Subject> {
   readonly fillsSpan?: boolean;
 
   /** The fault model: the kinds of fault that may be injected into a case, by name. */
-  risks(draw: Draw, subject: Subject): Readonly<Record<string, Risk>>;
+  risks(draw: Draw, subject: Subject): Readonly<Record<string, FaultGenerator>>;
   /** Chooses crashed processes that never restart. Default: none. */
   lose?(draw: Draw, subject: Subject, faults: FaultPlan): readonly string[];
   /** Whether the case stays within the fault budget that the system claims to tolerate. Default: true. */
@@ -59,16 +59,16 @@ export interface Fuzzing<Subject extends Case = Case> extends Simpler<Subject> {
   /** The failures that are acceptable beyond the fault budget, such as stopping or reporting a loss. */
   readonly clearLoss?: ReadonlySet<string>;
 
-  deploy(subject: Subject, run: RunOfCase): Deployed;
+  deploy(subject: Subject, run: CaseRun): Deployed;
   /** How long a request keeps issuing operations. Default: 0. */
   lengthOf?(request: Subject["requests"][number]): Nanos;
-  /** Describes an operation for the timeline, or returns undefined to omit it. Default: `inWords`. */
+  /** Describes an operation for the timeline, or returns undefined to omit it. Default: `describeOperation`. */
   describe?(
     begun: HistoryEvent,
     ended: HistoryEvent | undefined,
-  ): Pick<Happening, "what" | "result"> | undefined;
+  ): Pick<TimelineEntry, "what" | "result"> | undefined;
   /** Returns the events of a case that are neither operations nor faults, such as reconfigurations. */
-  ordersIn?(subject: Subject): readonly Happening[];
+  otherEvents?(subject: Subject): readonly TimelineEntry[];
 }
 
 /** The context in which a system generates its parts of a case. */
@@ -89,7 +89,7 @@ interface Simplify<Subject> {
 }
 
 /** The information about a system that shrinking needs. */
-export interface Simpler<Subject extends Case = Case> {
+export interface Shrinking<Subject extends Case = Case> {
   /** The default and the minimum number of each kind of process. */
   readonly population: Readonly<Record<string, { readonly usual: number; readonly least: number }>>;
   /** The lists that may be shortened, the most important first. Default: the requests. */
@@ -99,19 +99,19 @@ export interface Simpler<Subject extends Case = Case> {
   /** Processes that faults may name. */
   namesIn(subject: Subject): readonly string[];
   /** Repairs a case after a part was removed. Returns undefined if the part cannot be removed. */
-  mended?(subject: Subject, before: Subject): Subject | undefined;
+  repair?(subject: Subject, before: Subject): Subject | undefined;
 }
 
-export interface Mistake {
+export interface CaseError {
   /** The path of the invalid field within the case. */
   readonly path: readonly (string | number)[];
   readonly message: string;
 }
 
 /** The run for which the deployment of a case is built. */
-export interface RunOfCase {
+export interface CaseRun {
   /** When all faults have healed and all requests have been issued. */
-  readonly wholeNanos: Nanos;
+  readonly quietNanos: Nanos;
   /** Whether to record the clients' history. */
   readonly history: boolean;
   /** The faults that have happened so far. */
@@ -125,14 +125,14 @@ export interface Deployed {
   /** Returns the processes that currently hold a role that faults can name. */
   resolve(part: string): readonly Address[];
   readonly invariants: InvariantMonitor;
-  /** The case must settle within this time after `wholeNanos`. */
+  /** The case must settle within this time after `quietNanos`. */
   readonly settleNanos: Nanos;
   /** Whether the case has settled. Default: no live client has an operation in flight. */
   hasSettled?(): boolean;
   /** The interval at which `hasSettled` is polled. Default: each poll is 25% later than the last. */
-  readonly lookNanos?: Nanos;
+  readonly pollNanos?: Nanos;
   /** Returns when the run ends. Default: as soon as it has settled. */
   lastNanos?(settledNanos: Nanos): Nanos;
   /** Returns how often each coverage mark was reached. */
-  marks(periods: readonly FaultPeriod[], requests: Ended): Readonly<Record<string, number>>;
+  marks(periods: readonly FaultPeriod[], requests: OutcomeCounts): Readonly<Record<string, number>>;
 }

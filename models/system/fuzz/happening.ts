@@ -7,7 +7,7 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 
 /** An entry of the timeline. Times count from the end of the deployment's start-up. */
-export interface Happening {
+export interface TimelineEntry {
   readonly fromNanos: Nanos;
   /** Undefined if the event is instantaneous or never ended. */
   readonly untilNanos: Nanos | undefined;
@@ -30,7 +30,7 @@ export interface CaseWatcher {
 }
 
 /** Describes an operation by its name, input and output. */
-export function inWords({ name, value }: HistoryEvent, ended: HistoryEvent | undefined) {
+export function describeOperation({ name, value }: HistoryEvent, ended: HistoryEvent | undefined) {
   const result = wordsOf(ended?.value);
   return {
     what: [name, ...wordsOf(value)].join(" "),

@@ -13,7 +13,7 @@ const POLL_FACTOR = 1.25;
 export const pendingIn = ({ recorder, processes }: Simulation, periods: readonly FaultPeriod[]) =>
   recorder
     .pending()
-    .filter(({ process, stepNanos }) => !wasStruck(periods, processes[process]!.name, stepNanos));
+    .filter(({ process, stepNanos }) => !hasCrashedSince(periods, processes[process]!.name, stepNanos));
 
 /**
  * Continues the simulation until the case has settled. Returns the time from `fromNanos` to the first
@@ -22,10 +22,10 @@ export const pendingIn = ({ recorder, processes }: Simulation, periods: readonly
 export function settle(
   simulation: Simulation,
   fromNanos: Nanos,
-  { settleNanos, lookNanos, hasSettled }: Deployed,
+  { settleNanos, pollNanos, hasSettled }: Deployed,
   periods: readonly FaultPeriod[],
 ): Nanos | undefined {
-  const polls = lookNanos === undefined ? growing(settleNanos) : evenly(lookNanos, settleNanos);
+  const polls = pollNanos === undefined ? growing(settleNanos) : evenly(pollNanos, settleNanos);
   for (const afterNanos of polls) {
     simulation.run(fromNanos + afterNanos);
     if (hasSettled?.() ?? pendingIn(simulation, periods).length === 0) return afterNanos;
@@ -43,7 +43,11 @@ function* evenly(everyNanos: Nanos, withinNanos: Nanos): Generator<Nanos> {
 }
 
 /** Whether the process has crashed at or after `sinceNanos`. */
-export function wasStruck(periods: readonly FaultPeriod[], process: string, sinceNanos: Nanos): boolean {
+export function hasCrashedSince(
+  periods: readonly FaultPeriod[],
+  process: string,
+  sinceNanos: Nanos,
+): boolean {
   return periods.some(
     ({ fault, struck, fromNanos }) =>
       fault.kind === "crash" && fromNanos >= sinceNanos && struck.includes(process),

@@ -24,7 +24,7 @@ export interface Verdict<Name extends string = string, Mark extends string = str
   /** The number of faults that occurred. */
   readonly faults: number;
   /** The outcomes of the client requests. */
-  readonly requests: Ended;
+  readonly requests: OutcomeCounts;
   readonly events: number;
   /** The simulated time, without the start-up. */
   readonly simulatedNanos: Nanos;
@@ -36,7 +36,7 @@ export interface Verdict<Name extends string = string, Mark extends string = str
 }
 
 /** The number of operations with each outcome. */
-export interface Ended {
+export interface OutcomeCounts {
   readonly ok: number;
   readonly failed: number;
   readonly unknown: number;

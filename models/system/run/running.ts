@@ -4,7 +4,7 @@ import type { Address, OperationId } from "../../../sim/machine.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { InvariantMonitor } from "../invariants.ts";
-import type { Places } from "../resource-pools.ts";
+import type { ResourcePool } from "../resource-pools.ts";
 import type { ResultSections } from "./result-sections.ts";
 
 export interface RunOptions {
@@ -23,7 +23,7 @@ export interface Running {
   /** How long the system takes to start. The scenario's times count from there. */
   readonly startUpNanos: Nanos;
   /** Returns the processes that currently hold a role that faults can name, such as `primary`. */
-  playersOf(part: string): readonly Address[];
+  holdersOf(part: string): readonly Address[];
   /** Undefined unless the scenario has `check: on`. */
   readonly invariants?: InvariantMonitor | undefined;
   readonly sections?: ResultSections;
@@ -31,7 +31,7 @@ export interface Running {
    * Returns the resource pools in which calls wait outside any station. Pools that others depend on come
    * first.
    */
-  places?(): readonly Places[];
+  resourcePools?(): readonly ResourcePool[];
   /**
    * Returns the result row that a station is merged into: `worker-3.17/main` belongs to `engine-3/workers`.
    */

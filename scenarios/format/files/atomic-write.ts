@@ -55,7 +55,7 @@ function restoreWorkingDirectory(): void {
   process.chdir(place);
 }
 
-export async function writeWhole(path: string, content: Content): Promise<void> {
+export async function writeAtomically(path: string, content: Content): Promise<void> {
   const place = await prepareFile(path, content);
   await place();
 }

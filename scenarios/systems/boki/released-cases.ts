@@ -19,7 +19,7 @@ import type { Failure as AnyFailure, Verdict as AnyVerdict } from "../../../mode
 import { rulesOf } from "../../../models/system/fuzz/verdict.ts";
 import { type Expected, formatCase as formatAny, readCase } from "../../cases/case-file.ts";
 import { drawCase } from "../../cases/generate-case.ts";
-import { asBefore, upgraded } from "../../cases/layout.ts";
+import { downgraded, upgraded } from "../../cases/layout.ts";
 import { runCase } from "../../cases/run-case.ts";
 import { type ShrinkOptions, shrinkCase } from "../../cases/shrink.ts";
 import type { SmallerCase } from "../../cases/shrink-loop.ts";
@@ -70,7 +70,7 @@ const present = ({ mutation, ...fields }: Case): LogCase =>
 
 const released = ({ mutation, ...fields }: LogCase): Case =>
   ({
-    ...asBefore(fields, firstLayout),
+    ...downgraded(fields, firstLayout),
     mutation: Mutation[mutation as keyof typeof Mutation],
   }) as unknown as Case;
 

@@ -18,7 +18,7 @@ import {
   RELEASED_WITH_BOKI,
 } from "../../../models/nightcore/protocol/config.ts";
 import { SWITCHED } from "../../../models/nightcore/protocol/mutations.ts";
-import type { LogBesideScenario } from "../../../models/nightcore-boki/start.ts";
+import type { SharedLogScenario } from "../../../models/nightcore-boki/start.ts";
 import type { Rate } from "../../../models/system/rate.ts";
 import { TIMETABLE_THREADS } from "../../../models/system/timetable.ts";
 import { ownOf } from "../../../sim/structures/own-property.ts";
@@ -90,7 +90,7 @@ export function resolveRuntime(
 }
 
 /** Returns the configuration of the shared log in `nightcore-boki`. */
-function resolveLog({ log, boki, disk, profile }: RuntimeFields): LogBesideScenario {
+function resolveLog({ log, boki, disk, profile }: RuntimeFields): SharedLogScenario {
   const { zookeeperDelay, ...nodes } = log;
   return {
     cluster: nodes,

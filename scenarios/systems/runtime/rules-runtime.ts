@@ -10,7 +10,7 @@ import { readPart as readLogPart } from "../../../models/boki/deployment/role-se
 import { hasWorkflows } from "../../../models/functions/registry.ts";
 import { processesOf } from "../../../models/nightcore/deployment/cluster.ts";
 import { COSTS } from "../../../models/nightcore/deployment/costs.ts";
-import { readPart } from "../../../models/nightcore/deployment/role-selectors.ts";
+import { parseRoleSelector } from "../../../models/nightcore/deployment/role-selectors.ts";
 import { INITIAL_WORKERS } from "../../../models/nightcore/protocol/config.ts";
 import type { Selector } from "../../../sim/faults/fault.ts";
 import { expectationErrors, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
@@ -235,7 +235,7 @@ function missingFrom(fields: RuntimeFields, application: Application): WhyMissin
   const isWorker = (name: string) => isNightcore(system) && isWorkerName(name, fields, application);
   const isPart = (part: string) =>
     isNightcore(system)
-      ? readPart(part) !== undefined || (hasLog && readLogPart(part) !== undefined)
+      ? parseRoleSelector(part) !== undefined || (hasLog && readLogPart(part) !== undefined)
       : part === "processes";
   return ({ names: named, role, part }, zones = []) => {
     const names = [...processes, ...zones];
@@ -251,7 +251,7 @@ function missingFrom(fields: RuntimeFields, application: Application): WhyMissin
     if (part !== undefined && !isPart(part)) {
       return `${system} has no such group; its roles are ${roles.join(", ")}`;
     }
-    const { fn, node = 1 } = readPart(part ?? "") ?? {};
+    const { fn, node = 1 } = parseRoleSelector(part ?? "") ?? {};
     if (fn !== undefined && !functions.includes(fn)) {
       return `there is no function "${fn}"${suggestion(fn, functions, "there are")}`;
     }

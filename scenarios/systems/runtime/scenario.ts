@@ -6,7 +6,7 @@ import type { Application } from "../../../models/applications/application.ts";
 import { measurableOperations } from "../../../models/applications/hosting/measured-operations.ts";
 import { BASELINES } from "../../../models/baselines/role-selectors.ts";
 import type { BaselineScenario } from "../../../models/baselines/systems.ts";
-import type { StackScenario } from "../../../models/nightcore-boki/start.ts";
+import type { NightcoreBokiScenario } from "../../../models/nightcore-boki/start.ts";
 
 export const RUNTIMES = ["nightcore", "nightcore-boki", ...BASELINES] as const;
 export type Runtime = (typeof RUNTIMES)[number];
@@ -16,7 +16,7 @@ export function isNightcore(system: Runtime): system is "nightcore" | "nightcore
   return system === "nightcore" || system === "nightcore-boki";
 }
 
-export interface RuntimeScenario extends StackScenario, Omit<BaselineScenario, "nightcore"> {
+export interface RuntimeScenario extends NightcoreBokiScenario, Omit<BaselineScenario, "nightcore"> {
   readonly system: Runtime;
 }
 

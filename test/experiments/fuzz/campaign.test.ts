@@ -6,7 +6,7 @@
 import { describe, expect, test } from "vitest";
 import { runCampaign } from "../../../experiments/fuzz/campaign.ts";
 import type { FuzzProgress } from "../../../experiments/fuzz/driver.ts";
-import { headingOf } from "../../../experiments/fuzz/heading.ts";
+import { caseHeading } from "../../../experiments/fuzz/heading.ts";
 import { fuzzTargetOf } from "../../../models/registry.ts";
 import { formatCase } from "../../../scenarios/cases/case-file.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
@@ -33,7 +33,7 @@ describe("a campaign", () => {
       fuzzTargetOf(WRONG),
       finding!.case,
       finding!.verdict,
-      headingOf(WRONG, finding!, "bokisim fuzz"),
+      caseHeading(WRONG, finding!, "bokisim fuzz"),
     );
     expect(text).toMatch(/^# R1: a read /);
     const { system, case: subject } = openCase(text, "x.yaml");

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { wholeLines } from "../../../experiments/sweep/journal-text.ts";
+import { completeLines } from "../../../experiments/sweep/journal-text.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "bokisim-journal-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -11,7 +11,7 @@ const file = join(directory, "journal.jsonl");
 async function linesOf(bytes: Buffer, blockBytes: number): Promise<string[]> {
   writeFileSync(file, bytes);
   const lines: string[] = [];
-  for await (const some of wholeLines(file, blockBytes)) lines.push(...some);
+  for await (const some of completeLines(file, blockBytes)) lines.push(...some);
   return lines;
 }
 

@@ -35,7 +35,7 @@ function follow(simulation: Simulation, followed: Followed[]): Tracer {
     keyOf: LOG_PHASES.keyOf,
     onOperation(operation) {
       const path = followPath(tracer, operation, (process, kind, name) =>
-        LOG_PHASES.takenUpBy(roleOf(process), kind, name),
+        LOG_PHASES.dependencyOf(roleOf(process), kind, name),
       );
       const phases = new Map<string, number>();
       for (const { input, part, fromNanos, toNanos } of path.pieces) {

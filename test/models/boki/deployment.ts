@@ -12,7 +12,7 @@ import {
   type Deployment,
   START_UP_NANOS,
 } from "../../../models/boki/deployment/cluster.ts";
-import { playersOf } from "../../../models/boki/deployment/role-selectors.ts";
+import { holdersOf } from "../../../models/boki/deployment/role-selectors.ts";
 import { createInvariants } from "../../../models/boki/invariants/invariants.ts";
 import type { InvariantName } from "../../../models/boki/invariants/violations.ts";
 import {
@@ -144,7 +144,7 @@ export function run(setup: Setup): Run {
   const { faults } = setup;
   if (faults !== undefined) {
     const timed = faults.timed.map((each) => ({ ...each, atNanos: START_UP_NANOS + each.atNanos }));
-    installFaults(simulation, { ...faults, timed }, { resolve: (part) => playersOf(part, deployment!) });
+    installFaults(simulation, { ...faults, timed }, { resolve: (part) => holdersOf(part, deployment!) });
   }
   setup.prepare?.(deployment);
   simulation.start();

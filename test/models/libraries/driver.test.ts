@@ -2,12 +2,12 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { append, RequestError, readNext } from "../../../models/boki/client/log-api.ts";
 import { all, ask, call, callAsync, type FunctionSteps } from "../../../models/functions/requests.ts";
-import type { Questions } from "../../../models/stores/items.ts";
+import type { CommandArguments } from "../../../models/stores/items.ts";
 import { createWorld, itemStore } from "./driver.ts";
 
 const counter = { table: "counts", key: "a" };
 function* add(): FunctionSteps<unknown> {
-  const question: Questions["update"] = { ...counter, add: { n: 1 } };
+  const question: CommandArguments["update"] = { ...counter, add: { n: 1 } };
   yield* append([7], 10);
   yield* ask("items", "update", question);
   return yield* ask("items", "get", counter);

@@ -14,7 +14,7 @@ import { type LogResult, RequestError, type RequestResult } from "../../../model
 import { join, logspaceId, type Seqnum, type Tag } from "../../../models/boki/protocol/identifiers.ts";
 import type { AuxData, LogRecord } from "../../../models/boki/protocol/messages.ts";
 import type { FunctionRequest, FunctionSteps } from "../../../models/functions/requests.ts";
-import { answerOfTables, type Command, type Tables } from "../../../models/stores/items.ts";
+import { type Command, executeOnTables, type Tables } from "../../../models/stores/items.ts";
 
 export interface WorldOptions {
   /** The program of each method. `request` is the number of the external call that it serves. */
@@ -80,7 +80,7 @@ const NOTHING = { seqnum: 0, record: undefined, aux: undefined };
 export function itemStore(tables: Tables = new Map()) {
   return {
     tables,
-    answer: (command: string, question: unknown) => answerOfTables(tables, command as Command, question),
+    answer: (command: string, question: unknown) => executeOnTables(tables, command as Command, question),
   };
 }
 

@@ -33,7 +33,7 @@ function followed(
     keyOf: RUNTIME_PHASES.keyOf,
     onOperation(operation) {
       const { pieces, complete } = followPath(tracer, operation, (process, kind, name) =>
-        RUNTIME_PHASES.takenUpBy(roleOf(process), kind, name),
+        RUNTIME_PHASES.dependencyOf(roleOf(process), kind, name),
       );
       const phases = new Map<string, number>();
       let atNanos = operation.startNanos;

@@ -16,7 +16,7 @@ import { WORKER_WORK, type WorkerConfig, type WorkerState } from "../../../model
 import { worker } from "../../../models/nightcore/worker/worker.ts";
 import type { Address, Effects, TimerName } from "../../../sim/machine.ts";
 import { type AnyMachine, bind, type Mode } from "../../../sim/processes/interpreter.ts";
-import { settled } from "../../../sim/structures/settled.ts";
+import { frozenValue } from "../../../sim/structures/settled.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { Sent } from "./fake-engine.ts";
 
@@ -51,7 +51,7 @@ export function fakeProcess<State>(
   mode: Mode = "fast",
 ): FakeProcess<State> {
   const bound = bind(machine, mode);
-  const keep = <Value>(value: Value): Value => (mode === "checked" ? settled(value) : value);
+  const keep = <Value>(value: Value): Value => (mode === "checked" ? frozenValue(value) : value);
   const cell: unknown[] = [undefined];
   const fake: FakeProcess<State> = {
     get state() {

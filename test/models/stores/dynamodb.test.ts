@@ -1,11 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type DynamodbState, dynamodb } from "../../../models/stores/dynamodb.ts";
-import type { Questions } from "../../../models/stores/items.ts";
+import type { CommandArguments } from "../../../models/stores/items.ts";
 import { SECOND } from "../../../sim/units.ts";
 import { addProbe, bareNetwork, ofKind } from "../applications/probe.ts";
 
-type Ask = { [Command in keyof Questions]: readonly [Command, Questions[Command]] }[keyof Questions];
+type Ask = {
+  [Command in keyof CommandArguments]: readonly [Command, CommandArguments[Command]];
+}[keyof CommandArguments];
 
 /** Sends commands sequentially or concurrently, and returns their results and the final tables. */
 function ask(questions: readonly Ask[], everyNanos = SECOND) {

@@ -1,11 +1,11 @@
 /** A missing `yield*` is reported as an error. */
 
 import { expect, test } from "vitest";
-import { expectStars, starred } from "../../../models/system/missing-yield.ts";
+import { checkYields, withYieldCheck } from "../../../models/system/missing-yield.ts";
 
 type Steps<Value> = Generator<string, Value, number>;
 
-const { read, write, begin } = starred({
+const { read, write, begin } = withYieldCheck({
   *read(): Steps<number> {
     return yield "read";
   },
@@ -24,7 +24,7 @@ const { read, write, begin } = starred({
 });
 
 function ran(program: () => Steps<unknown>): unknown {
-  const steps = expectStars("the sale", program);
+  const steps = checkYields("the sale", program);
   for (let step = steps.next(7); ; step = steps.next(7)) if (step.done) return step.value;
 }
 
@@ -70,10 +70,10 @@ test("a generator that is started later is accepted", () => {
 });
 
 test("a concurrent program's missing yield is not blamed on a correct one", () => {
-  const forgetful = expectStars("the sale", function* (): Steps<void> {
+  const forgetful = checkYields("the sale", function* (): Steps<void> {
     write(yield* read());
   });
-  const careful = expectStars("the other", function* (): Steps<number> {
+  const careful = checkYields("the other", function* (): Steps<number> {
     return (yield* read()) + (yield* read());
   });
   forgetful.next();

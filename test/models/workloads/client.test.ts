@@ -23,13 +23,13 @@ const WORKLOAD: Omit<WorkloadConfig, "arrival"> = {
   startNanos: 0,
 };
 
-function createTest(arrival: Arrival, { giveUpNanos = GIVE_UP_NANOS as Nanos | undefined, now = 0 } = {}) {
+function createTest(arrival: Arrival, { timeoutNanos = GIVE_UP_NANOS as Nanos | undefined, now = 0 } = {}) {
   const out = fakeEffects({ now });
   const config = {
     gateway: GATEWAY,
     workload: { ...WORKLOAD, arrival },
     readyNanos: now,
-    giveUpNanos,
+    timeoutNanos,
     programs: { once: "once", loop: "loop" },
   };
   const state = client.start(config, out);
@@ -53,7 +53,7 @@ test("a client that restarts after its load has started resumes immediately", ()
   const out = fakeEffects({ now: SECOND });
   const workload = { ...WORKLOAD, arrival: LOOPS };
   const programs = { once: "once", loop: "loop" };
-  client.start({ gateway: GATEWAY, workload, readyNanos: 0, giveUpNanos: undefined, programs }, out);
+  client.start({ gateway: GATEWAY, workload, readyNanos: 0, timeoutNanos: undefined, programs }, out);
   expect(out.timers.get("arrival")).toEqual({ afterNanos: 0 });
 });
 
@@ -90,8 +90,8 @@ describe("a loop", () => {
 describe("a call of one operation", () => {
   const arrival: Arrival = { kind: "timetable", perSecond: 0.5, connections: 1, threads: 1 };
 
-  function asked(giveUpNanos?: Nanos) {
-    const test = createTest(arrival, giveUpNanos === undefined ? {} : { giveUpNanos });
+  function asked(timeoutNanos?: Nanos) {
+    const test = createTest(arrival, timeoutNanos === undefined ? {} : { timeoutNanos });
     test.expire(0);
     test.requests();
     return test;

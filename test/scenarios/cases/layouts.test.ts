@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { formatCase } from "../../../scenarios/cases/case-file.ts";
-import { asBefore, upgraded } from "../../../scenarios/cases/layout.ts";
+import { downgraded, upgraded } from "../../../scenarios/cases/layout.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
 import { openCase } from "../../../scenarios/systems/open-case.ts";
 import { caseSyntaxOf } from "../../../scenarios/systems/syntax.ts";
@@ -97,7 +97,7 @@ describe.each(FILES)("the first layout $layout", ({ before, now, wrong: [right, 
   });
 
   test("is the layout of the public API", () => {
-    const old = asBefore(subject, caseSyntaxOf(system).firstLayout);
+    const old = downgraded(subject, caseSyntaxOf(system).firstLayout);
     expect({ system: subject.system, ...upgraded(old, caseSyntaxOf(system).firstLayout) }).toMatchObject(now);
   });
 });

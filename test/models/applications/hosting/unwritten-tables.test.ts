@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { tablesNeverWritten } from "../../../../models/applications/hosting/unwritten-tables.ts";
-import { answerOfTables, tablesWith, type Update } from "../../../../models/stores/items.ts";
+import { executeOnTables, tablesWith, type Update } from "../../../../models/stores/items.ts";
 import { executeCommand, noData } from "../../../../models/stores/mongodb-data.ts";
 
 type Simulated = Parameters<typeof tablesNeverWritten>[0];
@@ -15,7 +15,7 @@ function said(kind: "dynamodb" | "mongodb", state: unknown, boots = 1): string[]
 
 function tables(read: readonly string[], ...updates: readonly Update[]) {
   const all = tablesWith({ stock: 2 });
-  for (const update of updates) answerOfTables(all, "update", update);
+  for (const update of updates) executeOnTables(all, "update", update);
   return { tables: all, read: new Set(read) };
 }
 
@@ -32,7 +32,7 @@ test("a table that was preloaded or written later is not reported", () => {
 
 test("a table whose items were deleted is not reported", () => {
   const state = tables(["orders"], { table: "orders", key: "1", set: { V: 1 } });
-  answerOfTables(state.tables, "delete", { table: "orders", key: "1" });
+  executeOnTables(state.tables, "delete", { table: "orders", key: "1" });
   expect(said("dynamodb", state)).toEqual([]);
 });
 

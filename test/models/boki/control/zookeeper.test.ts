@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { type ZooKeeperState, zooKeeper } from "../../../../models/boki/control/zookeeper.ts";
-import { birthAt } from "../../../../models/boki/protocol/incarnations.ts";
+import { incarnationAt } from "../../../../models/boki/protocol/incarnations.ts";
 import type { BokiMessage, Role, Topic, ZooKeeperEvent } from "../../../../models/boki/protocol/messages.ts";
 import type { Address } from "../../../../sim/machine.ts";
 import { type FakeEffects, fakeEffects, takeKind } from "../fake-effects.ts";
@@ -222,7 +222,7 @@ describe("a create request", () => {
 });
 
 describe("a process", () => {
-  const born = ({ state }: Test, address: Address) => birthAt(state.directory.births, address);
+  const born = ({ state }: Test, address: Address) => incarnationAt(state.directory.births, address);
 
   test("gets a new incarnation after each boot, and keeps it when it reconnects", () => {
     const test = createTest();

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { createDeployment, START_UP_NANOS } from "../../../../models/boki/deployment/cluster.ts";
-import { playersOf, readPart } from "../../../../models/boki/deployment/role-selectors.ts";
+import { holdersOf, readPart } from "../../../../models/boki/deployment/role-selectors.ts";
 import {
   BOKI_DEFAULTS,
   CLUSTER_DEFAULTS,
@@ -42,7 +42,7 @@ describe("a role selector", () => {
     const deployment = deploy();
     const { simulation } = deployment;
     const names = (part: string) =>
-      playersOf(part, deployment).map((each) => simulation.processes[each]!.name);
+      holdersOf(part, deployment).map((each) => simulation.processes[each]!.name);
     simulation.start();
     expect(PARTS.map(names)).toEqual([[], [], [], [], []]);
     simulation.run(START_UP_NANOS + 40 * MILLISECOND);
@@ -69,10 +69,10 @@ describe("a role selector", () => {
   test("can match all nodes, or all processes except ZooKeeper, the operator and clients", () => {
     const deployment = deploy();
     const roles = (part: string) => [
-      ...new Set(playersOf(part, deployment).map((each) => deployment.simulation.processes[each]!.role)),
+      ...new Set(holdersOf(part, deployment).map((each) => deployment.simulation.processes[each]!.role)),
     ];
     expect(roles("nodes")).toEqual(["sequencer", "storage", "engine"]);
-    expect(playersOf("nodes", deployment)).toHaveLength(4 + 3 + 3);
+    expect(holdersOf("nodes", deployment)).toHaveLength(4 + 3 + 3);
     expect(roles("processes")).toEqual(["controller", "gateway", "sequencer", "storage", "engine", "worker"]);
   });
 
@@ -82,7 +82,7 @@ describe("a role selector", () => {
       deployment.simulation.start();
       for (let millis = 1_100; millis < 1_300; millis += 10) {
         deployment.simulation.run(millis * MILLISECOND);
-        if (look) for (const part of PARTS) playersOf(part, deployment);
+        if (look) for (const part of PARTS) holdersOf(part, deployment);
       }
       return deployment.simulation.digest.toString();
     };
@@ -90,6 +90,6 @@ describe("a role selector", () => {
   });
 
   test("that does not exist throws an error", () => {
-    expect(() => playersOf("king", deploy())).toThrow('"king"');
+    expect(() => holdersOf("king", deploy())).toThrow('"king"');
   });
 });

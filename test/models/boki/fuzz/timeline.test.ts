@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
 import { EMPTY_LOG_CASE, type LogCase } from "../../../../models/boki/fuzz/case.ts";
 import { boki as LOG } from "../../../../models/boki/system.ts";
-import type { Happening } from "../../../../models/system/fuzz/happening.ts";
+import type { TimelineEntry } from "../../../../models/system/fuzz/happening.ts";
 import { renderTimeline } from "../../../../reports/documents/timeline.ts";
 import { runCase } from "../../../../scenarios/cases/run-case.ts";
-import { tellCase } from "../../../../scenarios/cases/timeline.ts";
+import { runWithTimeline } from "../../../../scenarios/cases/timeline.ts";
 
-function timelineOfRun(subject: LogCase): readonly Happening[] {
-  const { verdict, timeline } = tellCase(LOG, subject);
+function timelineOfRun(subject: LogCase): readonly TimelineEntry[] {
+  const { verdict, timeline } = runWithTimeline(LOG, subject);
   // Recording the timeline does not change the run.
   expect(verdict).toEqual(runCase(LOG, subject));
   return timeline;
@@ -67,7 +67,13 @@ describe("the timeline of a case", () => {
   });
 
   test("is truncated, with a note, if the case was not shrunk", () => {
-    const one: Happening = { fromNanos: 1_500_000, untilNanos: undefined, who: "a", what: "b", result: "c" };
+    const one: TimelineEntry = {
+      fromNanos: 1_500_000,
+      untilNanos: undefined,
+      who: "a",
+      what: "b",
+      result: "c",
+    };
     const lines = renderTimeline(new Array(75).fill(one)).split("\n");
     expect(lines).toHaveLength(62);
     expect(lines[1]).toMatch(/1\.500 +a +b +c/);

@@ -70,7 +70,7 @@ describe("the latency of an operation is", () => {
 });
 
 test("an append's latency consists of getting a token and writing the chain", () => {
-  const { keyOf, phaseOf, takenUpBy } = createPhases(corfu.phases!, () => undefined);
+  const { keyOf, phaseOf, dependencyOf } = createPhases(corfu.phases!, () => undefined);
   const phases = new Set<string>();
   let appends = 0;
   runLog(corfu, {
@@ -81,7 +81,7 @@ test("an append's latency consists of getting a token and writing the chain", ()
         keyOf,
         onOperation(operation) {
           const { pieces, complete } = followPath(tracer, operation, (process, kind, name) =>
-            takenUpBy(roleOf(process), kind, name),
+            dependencyOf(roleOf(process), kind, name),
           );
           expect(complete).toBe(true);
           appends++;

@@ -1,5 +1,8 @@
 import { describe, expect, test } from "vitest";
-import { readPart, selectProcesses } from "../../../../models/nightcore/deployment/role-selectors.ts";
+import {
+  parseRoleSelector,
+  selectProcesses,
+} from "../../../../models/nightcore/deployment/role-selectors.ts";
 import { START_UP_NANOS } from "../../../../models/nightcore/deployment/start-up.ts";
 import { SECOND } from "../../../../sim/units.ts";
 import { busyApplication, deploy, mixedApplication } from "../noop.ts";
@@ -13,13 +16,13 @@ describe("parsing a role selector", () => {
     ["running worker", { part: "running worker" }],
     ["processes", { part: "processes" }],
   ])("%s", (words, part) => {
-    expect(readPart(words)).toEqual(part);
+    expect(parseRoleSelector(words)).toEqual(part);
   });
 
   test.each(["worker", "gateway on node 1", "engine of front", "engine on node 0", "processes of front", ""])(
     "rejects %s",
     (words) => {
-      expect(readPart(words)).toBeUndefined();
+      expect(parseRoleSelector(words)).toBeUndefined();
     },
   );
 });
