@@ -41,7 +41,7 @@ test("the text has the summary, the phases and the sample sizes", () => {
   expect(text).toMatch(/wait for the local cut +400\.0 us +500\.0 us +−100\.0 us +−5\.6%/);
   expect(text).not.toMatch(/^ +place /m);
   const all = renderExplanation(EXPLANATION, { ...SHORT, details: true });
-  expect(all).toMatch(/place +p99 +median +difference +share of difference/);
+  expect(all).toMatch(/location +p99 +median +difference +share of difference/);
 });
 
 test("the text has the ten phases that differ most, or all of them with --details", () => {
