@@ -2,6 +2,7 @@
 #
 # A validation point (docs/results/validation.md). No constant or mechanism was tuned on it, and none may be.
 # The set-up is that of published-socialnetwork-mixed-4nodes, at the load of this measurement.
+# Unlike that scenario it does not set `shortPosts`, so its posts have more mentions, links and media.
 #
 # The measurement is from the authors' artifact, https://github.com/ut-osa/nightcore-benchmarks.
 name: validation-socialnetwork-mixed-4node-8000

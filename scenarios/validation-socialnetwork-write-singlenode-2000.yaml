@@ -2,7 +2,7 @@
 #
 # A validation point (docs/results/validation.md). No constant or mechanism was tuned on it, and none may be.
 # The set-up is that of published-socialnetwork-write, at the load of this measurement.
-# As there, worker pool sizes and data sizes come from the log of the measured run.
+# The worker pool sizes equal those of that scenario's highest load.
 #
 # The measurement is from the authors' artifact, https://github.com/ut-osa/nightcore-benchmarks.
 name: validation-socialnetwork-write-singlenode-2000
