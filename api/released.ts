@@ -3,6 +3,7 @@
 import * as experiments from "../experiments/run/library.ts";
 import type { ScenarioResult } from "../experiments/run/result.ts";
 import type { BokiScenario } from "../models/boki/scenario.ts";
+import { withFormerNames } from "../models/deprecated.ts";
 import { systemOf } from "../models/registry.ts";
 import type { StandardScenario } from "../models/system/scenario.ts";
 import type { AnyScenario, Loaded } from "../scenarios/format/scenario.ts";
@@ -38,20 +39,16 @@ export function load(source: experiments.ScenarioSource, changes: experiments.Ch
 function tagged(scenario: AnyScenario): TaggedScenario {
   const kind = "application" in scenario ? "runtime" : "boki" in scenario ? "log" : "defined";
   const variants = scenario.variants.map((each) => ({ ...each, scenario: tagged(each.scenario) }));
-  const renamed = kind === "defined" && withFormerNames(scenario as Loaded<StandardScenario>);
+  const renamed = kind === "defined" && withOldSettings(scenario as Loaded<StandardScenario>);
   return { kind, ...scenario, ...renamed, variants } as unknown as TaggedScenario;
 }
 
-/** Keeps renamed settings readable under their old names. Those are not enumerable, so `written` stays a valid file. */
-function withFormerNames(scenario: Loaded<StandardScenario>): object {
-  const aliased = (values: unknown): object => {
-    const copy: Record<string, unknown> = { ...(values as object) };
-    for (const [name, { formerName }] of Object.entries(systemOf(scenario).settings)) {
-      if (formerName !== undefined && !(formerName in copy))
-        Object.defineProperty(copy, formerName, { value: copy[name] });
-    }
-    return copy;
-  };
+/** Keeps renamed settings readable under their old names. */
+function withOldSettings(scenario: Loaded<StandardScenario>): object {
   const { settings, written } = scenario;
-  return { settings: aliased(settings), written: { ...written, settings: aliased(written.settings) } };
+  const declared = systemOf(scenario).settings;
+  return {
+    settings: withFormerNames(settings, declared),
+    written: { ...written, settings: withFormerNames(written.settings as object, declared) },
+  };
 }

@@ -176,6 +176,7 @@ export function defineStateMachine<State extends object>(
   // A program may wrap this system and call its members with either set of names.
   return {
     ...system,
+    settings: withFormerNames(system.settings, system.settings),
     promises: system.invariants!,
     operations: mapValues(system.operations, ({ description, input, run }) =>
       withSays({
@@ -219,14 +220,22 @@ export const oneOf: <const Word extends string>(
  */
 export function standardSystem(system: System): standard.AnyDefinition {
   if (typeof system?.build !== "function") return system as standard.AnyDefinition;
+  const declared = standardSettings(system.settings);
+  const { conflicts, mayCrash } = system;
+  const readable = (values: ValuesOf<Settings>): ValuesOf<Settings> => withFormerNames(values, declared);
+  const runFor = <Run>(run: Members & { readonly settings: ValuesOf<Settings> }): Run =>
+    withDeprecatedMembers({ ...run, settings: readable(run.settings) } as Members);
   return {
     ...system,
-    settings: mapValues(system.settings, standardSetting),
+    settings: declared,
+    ...(conflicts && { conflicts: (values) => conflicts.call(system, readable(values)) }),
+    ...(mayCrash && { mayCrash: (values) => mayCrash.call(system, readable(values)) }),
     invariants: { ...system.invariants, ...system.promises },
     mutations: mapValues(system.mutations ?? {}, (bug) => (typeof bug === "string" ? bug : described(bug))),
     build: (deployment) =>
       system.build({
         ...deployment,
+        settings: readable(deployment.settings),
         add: (role, { beside, ...spec }) =>
           deployment.add(role, beside === undefined ? spec : { ...spec, colocateWith: beside }),
       }),
@@ -235,14 +244,40 @@ export function standardSystem(system: System): standard.AnyDefinition {
       ...(operation.input && { input: (context) => operation.input!(withDeprecatedMembers(context)) }),
       run: (client) => operation.run(withDeprecatedMembers(client)),
     })),
-    ...(system.check && { check: (run) => system.check!(withDeprecatedMembers(run)) }),
-    ...(system.hasSettled && { hasSettled: (run) => system.hasSettled!(withDeprecatedMembers(run)) }),
+    ...(system.check && { check: (run) => system.check!(runFor(run)) }),
+    ...(system.hasSettled && { hasSettled: (run) => system.hasSettled!(runFor(run)) }),
   } as standard.AnyDefinition;
 }
 
 /** Translates a user's function code to the standard names. */
 export const standardFunctions = (functions: Functions): Functions =>
   mapValues(functions, (each) => (each?.says === undefined ? each : described(each)));
+
+/** A program that extends a built-in system may override one of its settings under the old name. */
+function standardSettings(given: Settings): settings.Settings {
+  const all = mapValues(given, standardSetting);
+  if (typeof all !== "object" || all === null) return all;
+  const table: Record<string, settings.Setting> = { ...all };
+  for (const [name, { formerName }] of Object.entries(all)) {
+    if (formerName === undefined || !Object.hasOwn(all, formerName)) continue;
+    table[name] = { ...all[formerName]!, formerName };
+    delete table[formerName];
+  }
+  return table;
+}
+
+/**
+ * Returns a copy of a table of settings, or of their values, in which renamed settings can also be read under
+ * their old names. Those names are not enumerable, so they never reach a file.
+ */
+export function withFormerNames<Values extends object>(values: Values, declared: settings.Settings): Values {
+  const copy = { ...values } as Record<string, unknown>;
+  for (const [name, { formerName }] of Object.entries(declared)) {
+    if (formerName !== undefined && !(formerName in copy))
+      Object.defineProperty(copy, formerName, { value: copy[name] });
+  }
+  return copy as Values;
+}
 
 function standardSetting({ least, most, drawn, ...setting }: Setting): settings.Setting {
   return {

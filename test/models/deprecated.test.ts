@@ -68,3 +68,22 @@ test.each(["places", "topology"])("a program that wraps a state machine can over
   // The inner check reads `hosts`, so it throws if it gets the outer topology.
   expect(outer.check({ topology: { inner: { hosts: [[1]] } } })).toHaveProperty("finish");
 });
+
+test("a program that wraps a state machine can read and override settings under their old names", () => {
+  const inner = defineStateMachine({
+    name: "inner",
+    summary: "A counter",
+    initial: () => ({ total: 0 }),
+    commands: { add: { says: "Add.", apply: (state) => ++state.total } },
+  });
+  const outer = standardSystem({
+    ...inner,
+    settings: { ...inner.settings, copies: count(inner.settings.copies.byDefault - 1, "Copies.") },
+    mayCrash: ({ copies }) => ({ server: copies }),
+    build: ({ settings }) => settings.patience,
+  });
+  expect(outer.settings.replicas).toMatchObject({ byDefault: 2, formerName: "copies" });
+  expect(outer.settings).not.toHaveProperty("copies");
+  expect(outer.mayCrash({ replicas: 2 })).toEqual({ server: 2 });
+  expect(outer.build({ settings: { requestTimeout: 5 } })).toBe(5);
+});
