@@ -37,7 +37,7 @@ variants:
     expect(await findCapacity(text, "small.yaml", "0", OPTIONS)).toEqual(result);
     // A wide interval is printed as its two bounds.
     const interval = /(±[\d.]+|\([\d.]+ to [\d.]+\))/;
-    const row = new RegExp(`many workers +[\\d.]+ k/s ${interval.source} +\\d+\\.\\d+ x`);
+    const row = new RegExp(`many workers +[\\d.]+ k/s ${interval.source} +\\d+\\.\\d+x`);
     expect(renderCapacity(result, false)).toMatch(row);
   });
 
