@@ -521,7 +521,7 @@ export class Simulation {
     return Array.from(this.stationReport.rows(this.nowNanos), ([row]) => row);
   }
 
-  /** The utilization of each station in each interval. */
+  /** The utilisation of each station in each interval. */
   get stationSeries(): readonly SeriesOfStation[] {
     return Array.from(this.stationReport.series(), ([series]) => series);
   }

@@ -58,20 +58,20 @@ function latencyCells(latency: MeasurementResult | undefined): string[] {
 function pointTable(points: readonly Point[], set: PointSet): string {
   const rows = points
     .filter((point) => point.set === set)
-    .flatMap(({ scenario, variant, utilization, latencies }) =>
+    .flatMap(({ scenario, variant, utilisation, latencies }) =>
       [...new Set(latencies.map(({ operation }) => operation))].map((operation) => [
         code(scenario),
         variant,
         operation,
-        // Rounded up, so that the column bounds the utilizations at which the model was checked.
-        `${Math.ceil(100 * utilization)}%`,
+        // Rounded up, so that the column bounds the utilisations at which the model was checked.
+        `${Math.ceil(100 * utilisation)}%`,
         ...METRICS.flatMap((metric) =>
           latencyCells(latencies.find((each) => each.operation === operation && each.metric === metric)),
         ),
       ]),
     );
   const latencyHeads = METRICS.flatMap((metric) => [`measured ${metric}`, `simulated ${metric}`, "error"]);
-  return table(["scenario", "variant", "operation", "utilization", ...latencyHeads], rows);
+  return table(["scenario", "variant", "operation", "utilisation", ...latencyHeads], rows);
 }
 
 /** Each entry pairs the variants of a scenario whose names differ only in the system. */

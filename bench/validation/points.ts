@@ -1,6 +1,6 @@
 /** A point is one system at one load for which the authors published latencies. */
 
-import { bottleneckUtilization } from "../../experiments/bottlenecks/validated-load.ts";
+import { bottleneckUtilisation } from "../../experiments/bottlenecks/validated-load.ts";
 import type { MeasurementResult, ScenarioResult } from "../../experiments/run/result.ts";
 import { isClose } from "../../reports/documents/measurements.ts";
 
@@ -19,8 +19,8 @@ export interface Point {
   readonly group: Group;
   readonly scenario: string;
   readonly variant: string;
-  /** Utilization of the busiest station in the simulation, from 0 to 1. */
-  readonly utilization: number;
+  /** Utilisation of the busiest station in the simulation, from 0 to 1. */
+  readonly utilisation: number;
   /** The p50 and the p99 of each measured operation. */
   readonly latencies: readonly MeasurementResult[];
 }
@@ -41,7 +41,7 @@ export function pointsOf({ scenario, variants }: ScenarioResult): Point[] {
       group: groupOf(variant),
       scenario,
       variant,
-      utilization: bottleneckUtilization(stations),
+      utilisation: bottleneckUtilisation(stations),
       latencies: measurements.filter(({ metric }) => METRICS.some((each) => each === metric)),
     }))
     .filter(({ latencies }) => latencies.length > 0);

@@ -3,14 +3,14 @@
 import type { StationResult } from "../run/result.ts";
 
 /**
- * The highest bottleneck utilization among the accurate validation points, rounded up to a whole percent
+ * The highest bottleneck utilisation among the accurate validation points, rounded up to a whole percent
  * (docs/results/validation.md, "The rough-estimate warning"). A test compares it with the table on that page.
  */
-export const VALIDATED_UTILIZATION_MAX = 0.72;
+export const VALIDATED_UTILISATION_MAX = 0.72;
 
-/** Returns the mean utilization of the busiest station, from 0 to 1. */
-export const bottleneckUtilization = (stations: readonly StationResult[]): number =>
+/** Returns the mean utilisation of the busiest station, from 0 to 1. */
+export const bottleneckUtilisation = (stations: readonly StationResult[]): number =>
   stations.reduce((highest, { utilisation }) => Math.max(highest, utilisation.mean), 0);
 
 export const exceedsValidatedLoad = (stations: readonly StationResult[]): boolean =>
-  bottleneckUtilization(stations) > VALIDATED_UTILIZATION_MAX;
+  bottleneckUtilisation(stations) > VALIDATED_UTILISATION_MAX;

@@ -2,7 +2,7 @@
 
 import {
   exceedsValidatedLoad,
-  VALIDATED_UTILIZATION_MAX,
+  VALIDATED_UTILISATION_MAX,
 } from "../../experiments/bottlenecks/validated-load.ts";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { failureText } from "./failure-text.ts";
@@ -97,7 +97,7 @@ function accuracyCaveat({ variants }: ScenarioResult): string[] {
   const loaded = variants.filter(({ stations }) => exceedsValidatedLoad(stations));
   if (loaded.length === 0) return [];
   const where = variants.length === 1 ? "" : ` in ${namesOf(loaded)}`;
-  const limit = `${Math.round(100 * VALIDATED_UTILIZATION_MAX)}%`;
+  const limit = `${Math.round(100 * VALIDATED_UTILISATION_MAX)}%`;
   return [
     `Latencies${where} are a rough estimate: the bottleneck's utilisation exceeds ${limit}, the highest at which bokisim has been validated.`,
   ];

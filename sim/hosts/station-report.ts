@@ -1,4 +1,4 @@
-/** Statistics of stations: totals for the results, means, and utilization over time. */
+/** Statistics of stations: totals for the results, means, and utilisation over time. */
 
 import { THREADS_MAX } from "../events/events.ts";
 import type { Address } from "../machine.ts";
@@ -23,11 +23,11 @@ export interface StationRow {
   readonly counts: StationCounts;
 }
 
-/** The utilization and queueing of a station in each interval (`SimulationOptions.seriesIntervalNanos`). */
+/** The utilisation and queueing of a station in each interval (`SimulationOptions.seriesIntervalNanos`). */
 export interface SeriesOfStation {
   readonly station: string;
   readonly role: string;
-  /** The utilization in each interval, averaged over the servers. */
+  /** The utilisation in each interval, averaged over the servers. */
   readonly busyShare: number[];
   /**
    * The total waiting time of jobs in each interval. Divided by the interval, it is the mean queue length.
@@ -90,9 +90,9 @@ function sumCounts(all: readonly StationCounts[]): StationCounts {
 }
 
 /**
- * Returns a station's utilization, mean queue length, mean wait and throughput. Call it as
+ * Returns a station's utilisation, mean queue length, mean wait and throughput. Call it as
  * `stationMeans(row.counts, row.capacityNanos, windowNanos)`, with the time since the end of the warm-up. The
- * utilization of a shared pool can exceed 1 if its parallelism dropped while jobs were running.
+ * utilisation of a shared pool can exceed 1 if its parallelism dropped while jobs were running.
  */
 export function stationMeans(counts: StationCounts, capacityNanos: number, windowNanos: Nanos) {
   return {

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { summaryTable, updatePage } from "../../bench/validation/page.ts";
 import { measuredScenarios } from "../../bench/validation/runs.ts";
 import { read } from "../../build/docs/markdown.ts";
-import { VALIDATED_UTILIZATION_MAX } from "../../experiments/bottlenecks/validated-load.ts";
+import { VALIDATED_UTILISATION_MAX } from "../../experiments/bottlenecks/validated-load.ts";
 import { summaryOf } from "../../reports/documents/summary.ts";
 import { quickstartResult } from "../reports/fixture.ts";
 
@@ -27,7 +27,7 @@ describe("the generated tables", () => {
     group: "Nightcore",
     scenario: `a-${set}`,
     variant: "base",
-    utilization: 0.501,
+    utilisation: 0.501,
     latencies: [latency("p50", p50), latency("p99", p99)],
   });
   const points = [
@@ -67,7 +67,7 @@ describe("docs/results/validation.md", () => {
     const missed = validation.filter((row) => row.join().includes("**")).map(([scenario]) => scenario);
     const accurate = validation.filter(([scenario]) => !missed.includes(scenario));
     const highest = Math.max(...accurate.map((row) => Number.parseInt(row[3], 10)));
-    expect(VALIDATED_UTILIZATION_MAX).toBe(highest / 100);
+    expect(VALIDATED_UTILISATION_MAX).toBe(highest / 100);
   });
 });
 
@@ -84,9 +84,9 @@ describe("the summary of a run", () => {
   const caveats = (...variants) =>
     summaryOf({ ...result, variants }).sentences.filter((sentence) => sentence.includes("rough estimate"));
 
-  test("calls latencies a rough estimate only above the validated utilization", () => {
-    expect(caveats(at("base", VALIDATED_UTILIZATION_MAX))).toEqual([]);
-    expect(caveats(at("base", VALIDATED_UTILIZATION_MAX + 0.01))).toHaveLength(1);
+  test("calls latencies a rough estimate only above the validated utilisation", () => {
+    expect(caveats(at("base", VALIDATED_UTILISATION_MAX))).toEqual([]);
+    expect(caveats(at("base", VALIDATED_UTILISATION_MAX + 0.01))).toHaveLength(1);
   });
 
   test("names only the variants that are above it", () => {

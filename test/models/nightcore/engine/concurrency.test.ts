@@ -44,7 +44,7 @@ describe("a pool of a fixed size", () => {
     ["as designed", 4, 3.2, {}],
     ["as released", 4, 3.2, RELEASED],
   ])(
-    "%s is an M/M/%d queue: at utilization %d the mean wait matches Erlang's C formula",
+    "%s is an M/M/%d queue: at utilisation %d the mean wait matches Erlang's C formula",
     (_name, servers, load, settings) => {
       const workers = { minWorkers: servers, maxWorkers: servers };
       const node = loneNode({
