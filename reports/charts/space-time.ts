@@ -2,7 +2,7 @@
 
 import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
 import { formatDuration, formatNanos } from "../render/format.ts";
-import { LABEL_PIXELS, placeLabels } from "./common/arrow-labels.ts";
+import { LABEL_PIXELS, placeLabels, withoutOverlaps } from "./common/arrow-labels.ts";
 import { type Chart, HOVER_LAYER, type Row } from "./common/chart.ts";
 import { compact, laneEncoding, timeUnit } from "./common/parts.ts";
 import { FAULT_COLOUR } from "./common/theme.ts";
@@ -245,6 +245,18 @@ function operationLayers({ operations, untilNanos: endNanos }: SpaceTime, at: At
       labelAt: Math.max(0, at(fromNanos)),
     };
   });
+  const labels = withoutOverlaps(
+    values
+      .filter(({ label }) => label !== "")
+      // The operations of a violation come first, so that their labels win.
+      .sort((a, b) => Number(b.broken) - Number(a.broken))
+      .map((value) => ({
+        ...value,
+        x: (value.labelAt / at(endNanos)) * PLOT_PIXELS,
+        y: value.node * LANE_HEIGHT,
+        align: value.labelAt > edge ? ("right" as const) : ("left" as const),
+      })),
+  );
   const color = { condition: { test: "datum.broken", value: FAULT_COLOUR }, value: OPERATION_COLOUR };
   return [
     {
@@ -260,7 +272,7 @@ function operationLayers({ operations, untilNanos: endNanos }: SpaceTime, at: At
       },
     },
     ...(["left", "right"] as const).map((align) => ({
-      data: { values: values.filter(({ labelAt }) => labelAt > edge === (align === "right")) },
+      data: { values: labels.filter((each) => each.align === align) },
       mark: {
         type: "text",
         fontSize: 10,

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { placeLabels } from "../../reports/charts/common/arrow-labels.ts";
+import { placeLabels, withoutOverlaps } from "../../reports/charts/common/arrow-labels.ts";
 
 const LANE = 46;
 const arrow = (label: string, x: number, fromLane = 0, toLane = 1) => ({
@@ -28,4 +28,15 @@ describe("arrow labels", () => {
   test("are omitted if empty", () => {
     expect(placeLabels([arrow("", 100)], 540, LANE)).toEqual([undefined]);
   });
+});
+
+test("an operation's label is omitted if it overlaps an earlier label on the same line", () => {
+  const labels = [
+    { label: "append 669.0 us", x: 100, y: 0, align: "left" },
+    { label: "append 930.5 us", x: 150, y: 0, align: "left" },
+    { label: "append 930.5 us", x: 150, y: LANE, align: "left" },
+    { label: "readPrev 1.083 ms", x: 200, y: 0, align: "right" },
+    { label: "readPrev 1.083 ms", x: 200, y: 0, align: "left" },
+  ] as const;
+  expect(withoutOverlaps(labels)).toEqual([labels[0], labels[2], labels[4]]);
 });

@@ -1,4 +1,4 @@
-/** Greedy placement of arrow labels in a space-time diagram, so that they do not overlap. */
+/** Greedy placement of labels in a space-time diagram, so that they do not overlap. */
 
 import { textWidthPixels } from "../../render/font.ts";
 
@@ -55,6 +55,27 @@ export function placeLabels(
       }
     }
     return undefined;
+  });
+}
+
+/** A label with a fixed position, in pixels. */
+interface FixedLabel {
+  readonly label: string;
+  readonly x: number;
+  readonly y: number;
+  readonly align: "left" | "right";
+}
+
+/** Returns the labels to draw. Of two labels that overlap, the earlier one in the list is kept. */
+export function withoutOverlaps<Label extends FixedLabel>(labels: readonly Label[]): Label[] {
+  const taken: Box[] = [];
+  return labels.filter(({ label, x, y, align }) => {
+    const width = textWidthPixels(label, LABEL_PIXELS);
+    const left = align === "left" ? x : x - width;
+    const box: Box = { left, right: left + width, y };
+    if (taken.some((other) => overlap(box, other))) return false;
+    taken.push(box);
+    return true;
   });
 }
 
