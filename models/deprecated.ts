@@ -157,6 +157,16 @@ export interface StateMachine<State> extends Omit<machines.StateMachine<State>, 
 
 type Replicated = ReturnType<typeof replication.defineStateMachine>;
 
+type FormerSettings = Record<
+  "patience" | "giveUp" | "copies" | "erwinCopies" | "appendsAtOnce" | "readsAtOnce",
+  Setting<number>
+>;
+
+/** A state machine's settings under their standard and their deprecated names. */
+type ReplicatedSettings = {
+  readonly [Name in keyof Replicated["settings"]]: Replicated["settings"][Name] & Range & HasSays;
+} & FormerSettings;
+
 /**
  * Returns a system that replicates a state machine on a shared log (docs/guides/state-machines.md). It can be
  * run, compared and fuzzed like any other system. `mutations` replaces the list of injectable server bugs.
@@ -164,7 +174,7 @@ type Replicated = ReturnType<typeof replication.defineStateMachine>;
 export function defineStateMachine<State extends object>(
   machine: StateMachine<State>,
   mutations?: Table<Bug>,
-): System<Replicated["settings"], ReturnType<Replicated["build"]>> {
+): System<ReplicatedSettings, ReturnType<Replicated["build"]>> {
   const queries = mapValues(machine.queries, (query) => ({
     ...described(query),
     evaluate: (query.evaluate ?? query.answer)!,
@@ -174,9 +184,17 @@ export function defineStateMachine<State extends object>(
     mutations && mapValues(mutations, described),
   );
   // A program may wrap this system and call its members with either set of names.
+  const declared = mapValues<settings.Setting, settings.Setting>(system.settings, (setting) =>
+    readableSetting({ ...setting }),
+  );
+  const standardValues = (values: object): never => withStandardNames(values, declared) as never;
   return {
     ...system,
-    settings: withFormerNames(system.settings, system.settings),
+    settings: withFormerNames(declared, declared) as ReplicatedSettings,
+    conflicts: (values) => system.conflicts!(standardValues(values)),
+    startUpNanos: (values) => system.startUpNanos!(standardValues(values)),
+    mayCrash: (values) => system.mayCrash!(standardValues(values)),
+    build: (deployment) => system.build({ ...deployment, settings: standardValues(deployment.settings) }),
     promises: system.invariants!,
     operations: mapValues(system.operations, ({ description, input, run }) =>
       withSays({
@@ -221,14 +239,18 @@ export const oneOf: <const Word extends string>(
 export function standardSystem(system: System): standard.AnyDefinition {
   if (typeof system?.build !== "function") return system as standard.AnyDefinition;
   const declared = standardSettings(system.settings);
-  const { conflicts, mayCrash } = system;
+  const { conflicts, mayCrash, startUpNanos } = system;
   const readable = (values: ValuesOf<Settings>): ValuesOf<Settings> => withFormerNames(values, declared);
   const runFor = <Run>(run: Members & { readonly settings: ValuesOf<Settings> }): Run =>
     withDeprecatedMembers({ ...run, settings: readable(run.settings) } as Members);
   return {
     ...system,
     settings: declared,
-    ...(conflicts && { conflicts: (values) => conflicts.call(system, readable(values)) }),
+    ...(conflicts && {
+      conflicts: (values) =>
+        conflicts.call(system, readable(values))?.map((each) => standardConflict(each, declared)),
+    }),
+    ...(startUpNanos && { startUpNanos: (values) => startUpNanos.call(system, readable(values)) }),
     ...(mayCrash && { mayCrash: (values) => mayCrash.call(system, readable(values)) }),
     invariants: { ...system.invariants, ...system.promises },
     mutations: mapValues(system.mutations ?? {}, (bug) => (typeof bug === "string" ? bug : described(bug))),
@@ -259,11 +281,29 @@ function standardSettings(given: Settings): settings.Settings {
   if (typeof all !== "object" || all === null) return all;
   const table: Record<string, settings.Setting> = { ...all };
   for (const [name, { formerName }] of Object.entries(all)) {
-    if (formerName === undefined || !Object.hasOwn(all, formerName)) continue;
+    if (formerName === undefined || formerName === name || !Object.hasOwn(all, formerName)) continue;
     table[name] = { ...all[formerName]!, formerName };
     delete table[formerName];
   }
+  // A program may also copy a built-in setting under its old name only. That is then the setting's one name.
+  for (const [name, { formerName, ...setting }] of Object.entries(table))
+    if (formerName === name) table[name] = setting;
   return table;
+}
+
+function standardConflict(conflict: Conflict, declared: settings.Settings): Conflict {
+  const nameOf = (field: string): string =>
+    Object.keys(declared).find((name) => declared[name]!.formerName === field) ?? field;
+  const { field, related } = conflict;
+  return { ...conflict, field: nameOf(field), ...(related && { related: related.map(nameOf) }) };
+}
+
+/** Applies the values that a program has set under old names. Only those old names are enumerable. */
+function withStandardNames(values: object, declared: settings.Settings): object {
+  const copy: Record<string, unknown> = { ...values };
+  for (const [name, { formerName }] of Object.entries(declared))
+    if (formerName !== undefined && formerName in copy) copy[name] = copy[formerName];
+  return copy;
 }
 
 /**
@@ -277,6 +317,15 @@ export function withFormerNames<Values extends object>(values: Values, declared:
       Object.defineProperty(copy, formerName, { value: copy[name] });
   }
   return copy as Values;
+}
+
+/** Lets a program read a setting's deprecated members. Like `says`, they are not enumerable. */
+function readableSetting<T extends settings.Setting>(setting: T): T & HasSays {
+  return Object.defineProperties(withSays(setting), {
+    least: { value: setting.min },
+    most: { value: setting.max },
+    drawn: { value: setting.fuzzValues },
+  });
 }
 
 function standardSetting({ least, most, drawn, ...setting }: Setting): settings.Setting {

@@ -57,7 +57,7 @@ export type LogOperationName = (typeof LOG_OPERATIONS)[number];
 
 /**
  * The log positions that an operation can target: the start, the tail, the record that this call last
- * appended, the record that it last read, or the position just after that record (`behindFound`). If the call
+ * appended, the record that it last read, or the position just after that record (`afterFound`). If the call
  * has not appended or read a record yet, the position is `start`.
  */
 export const LOG_PLACES = ["start", "tail", "appended", "found", "afterFound"] as const;

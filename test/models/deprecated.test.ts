@@ -87,3 +87,47 @@ test("a program that wraps a state machine can read and override settings under 
   expect(outer.mayCrash({ replicas: 2 })).toEqual({ server: 2 });
   expect(outer.build({ settings: { requestTimeout: 5 } })).toBe(5);
 });
+
+const counter = defineStateMachine({
+  name: "counter",
+  summary: "A counter",
+  initial: () => ({ total: 0 }),
+  commands: { add: { says: "Add.", apply: (state) => ++state.total } },
+});
+const defaults = Object.fromEntries(
+  Object.entries(counter.settings).map(([name, { byDefault }]) => [name, byDefault]),
+);
+
+test("a state machine uses the values that a wrapper passes under old names", () => {
+  let next = 0;
+  const settings = { ...defaults, copies: 1, patience: 7, giveUp: 9 };
+  const topology = counter.build({ settings, add: () => next++ });
+  expect(topology).toMatchObject({ patienceNanos: 7, giveUpNanos: 9 });
+  expect(topology.hosts[0]).toHaveLength(1);
+  expect(counter.conflicts({ ...defaults, copies: 99 })).toMatchObject([{ field: "replicas" }]);
+});
+
+test("a wrapper can use old setting names in startUpNanos and in conflicts", () => {
+  const outer = standardSystem({
+    ...counter,
+    startUpNanos: ({ patience }) => 2 * patience,
+    conflicts: () => [{ field: "copies", related: ["giveUp", "servers"], message: "too many" }],
+  });
+  expect(outer.startUpNanos({ requestTimeout: 5 })).toBe(10);
+  expect(outer.conflicts(defaults)).toMatchObject([
+    { field: "replicas", related: ["operationTimeout", "servers"] },
+  ]);
+});
+
+test("a state machine's settings have the deprecated members", () => {
+  const { says, least, drawn, description, min, fuzzValues } = counter.settings.copies;
+  expect([says, least, drawn]).toEqual([description, min, fuzzValues]);
+  expect(least).toBe(1);
+});
+
+test("a setting that a program copies under its old name only keeps that name", () => {
+  const { settings } = standardSystem({ ...old, settings: { copies: counter.settings.copies } });
+  expect(Object.keys(settings)).toEqual(["copies"]);
+  expect(settings.copies).toMatchObject({ byDefault: 3, min: 1 });
+  expect(settings.copies.formerName).toBeUndefined();
+});

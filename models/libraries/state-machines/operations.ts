@@ -23,9 +23,10 @@ export interface Topology {
   /** The servers that replicate each state machine. */
   readonly hosts: readonly (readonly Address[])[];
   readonly commandBytes: Bytes;
-  /** The timeout of the first attempt. */
-  readonly requestTimeoutNanos: Nanos;
-  readonly operationTimeoutNanos: Nanos;
+  /** The timeout of the first attempt. This name and the next are public, through `defineStateMachine`. */
+  readonly patienceNanos: Nanos;
+  /** The timeout of the whole operation. */
+  readonly giveUpNanos: Nanos;
 }
 
 /** The input of an operation. */
@@ -97,8 +98,8 @@ function* askServer(
 ): Step<OperationResult> {
   const given = input as OperationInput;
   const message = messageOf(given);
-  const until = (yield* now()) + topology.operationTimeoutNanos;
-  let { requestTimeoutNanos } = topology;
+  const until = (yield* now()) + topology.giveUpNanos;
+  let requestTimeoutNanos = topology.patienceNanos;
   for (let nowNanos = yield* now(); nowNanos < until; nowNanos = yield* now()) {
     const suspects = (yield* recall<Suspects>()) ?? [];
     const servers = unsuspected(topology.hosts[given.machine]!, suspects, nowNanos);
@@ -107,7 +108,7 @@ function* askServer(
     if (answer !== undefined)
       return ok({ result: answer.result, next: answer.next } satisfies OperationOutput);
     const others = (yield* recall<Suspects>()) ?? [];
-    yield* remember(withSuspect(others, to, yield* now(), topology.requestTimeoutNanos));
+    yield* remember(withSuspect(others, to, yield* now(), topology.patienceNanos));
     // A fixed timeout could be too short for a slow network.
     requestTimeoutNanos *= 2;
   }

@@ -172,8 +172,8 @@ export function defineStateMachine<State extends object>(
       return {
         hosts,
         commandBytes: commandSize,
-        requestTimeoutNanos: values.requestTimeout,
-        operationTimeoutNanos: values.operationTimeout,
+        patienceNanos: values.requestTimeout,
+        giveUpNanos: values.operationTimeout,
       };
 
       function addStore(): Address {
