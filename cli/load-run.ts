@@ -97,9 +97,9 @@ export function warnOfVersion(
 }
 
 /**
- * Warns if the `--load` modules have changed since the result was produced. `reproducesDigest` repeats the run and
- * compares digests, which detects changes in data that the modules read. It is skipped for results from
- * another version, whose digests differ anyway.
+ * Warns if the `--load` modules have changed since the result was produced. `reproducesDigest` repeats the
+ * run and compares digests, which detects changes in data that the modules read. It is skipped for results
+ * from another version, whose digests differ anyway.
  */
 export async function warnOfChangedModules(
   name: string,

@@ -421,7 +421,7 @@ export class Simulation {
     return control;
   }
 
-  // ---- Lifecycle and faults (docs/reference/kernel.md) -----------------------------------------------------
+  // ---- Lifecycle and faults (docs/reference/kernel.md) ----------------------------------------------------
 
   /** Whether the process is up. A paused process is up. */
   isUp(address: Address): boolean {

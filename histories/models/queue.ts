@@ -13,7 +13,7 @@ import { decideQueue } from "./queue-order.ts";
 /** The queued values as canonical JSON, oldest first, each followed by a line break. */
 type QueueState = string;
 
-/** What a dequeue would return, as canonical text. */
+/** The value that a dequeue would return, as canonical text. */
 const oldest = (state: QueueState): string => (state === "" ? "null" : state.slice(0, state.indexOf("\n")));
 
 export const queue: Model<QueueState> = {

@@ -72,7 +72,9 @@ export const JSON_GO = cost(
   measured("7 to 17 ns with reflection; more for short values."),
 );
 
-/** The CPU model of a host: hyperthreads, caches, noisy neighbours and run queues (docs/reference/kernel.md). */
+/**
+ * The CPU model of a host: hyperthreads, caches, noisy neighbours and run queues (docs/reference/kernel.md).
+ */
 export const PROCESSORS = {
   siblingSlowdown: factor(
     1.6,

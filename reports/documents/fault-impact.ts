@@ -1,5 +1,6 @@
 /**
- * Aggregates a fault's impact on each operation over all its occurrences. fault-summary.ts presents the result.
+ * Aggregates a fault's impact on each operation over all its occurrences. fault-summary.ts presents the
+ * result.
  */
 
 import { type Episode, hasNotRecovered } from "../../experiments/faults/episodes.ts";

@@ -1,4 +1,7 @@
-/** The stored results of `npm run mutations` cover the mutations in the code, and support what the README claims. */
+/**
+ * The stored results of `npm run mutations` cover the mutations in the code, and support what the README
+ * claims.
+ */
 
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";

@@ -10,7 +10,10 @@ type Digests = Readonly<Record<string, string>>;
 /** A patch release changes no digest, so versions that differ only in their last number share an entry. */
 const MINOR_VERSION = manifest.version.split(".", 2).join(".");
 
-/** Compares `found`, the digests of each stored file, with those that the file `name` records for this version. */
+/**
+ * Compares `found`, the digests of each stored file, with those that the file `name` records for this
+ * version.
+ */
 export function expectRecordedDigests(name: string, found: Digests): void {
   const file = join(import.meta.dirname, name);
   const recorded: Record<string, Digests> = JSON.parse(readFileSync(file, "utf8"));

@@ -153,7 +153,7 @@ function explanationText(what: string, explanation: Explanation, clock: Clock): 
     .join("\n");
 }
 
-/** What the operation returned and what it could have returned. */
+/** Describes the actual and the possible results of the operation. */
 function whyText(
   operation: Operation,
   states: readonly PossibleState[] | undefined,

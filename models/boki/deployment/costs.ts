@@ -362,9 +362,9 @@ export const engineCosts = shared((costs) =>
 );
 
 /**
- * `storedFraction` is the fraction of a log's shards that one storage node holds. A node skips the other shards of a
- * cut, so it pays `orderRecord` for that fraction of the records only. This is an average: the cost model does not
- * know which shards the node holds, or how busy each is.
+ * `storedFraction` is the fraction of a log's shards that one storage node holds. A node skips the other
+ * shards of a cut, so it pays `orderRecord` for that fraction of the records only. This is an average: the
+ * cost model does not know which shards the node holds, or how busy each is.
  */
 export const storageCosts = (costs: Costs, storedFraction: number): CostModel<BokiMessage> =>
   serverCosts(costs, (message) => {

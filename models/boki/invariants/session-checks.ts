@@ -88,7 +88,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
   const books = new Map<LogBookId, Book>();
   /** The sessions of the running calls. */
   const sessions = new Map<CallId, CallSession>();
-  /** What each nested call has inherited and seen so far. An entry is kept until the caller resumes. */
+  /** The progress that each nested call has inherited and seen, kept until its caller resumes. */
   const nested = new Map<CallId, Seen>();
 
   function bookOf(logBook: LogBookId): Book {

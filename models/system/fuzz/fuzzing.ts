@@ -62,7 +62,9 @@ export interface Fuzzing<Subject extends Case = Case> extends Shrinking<Subject>
   deploy(subject: Subject, run: CaseRun): Deployed;
   /** How long a request keeps issuing operations. Default: 0. */
   lengthOf?(request: Subject["requests"][number]): Nanos;
-  /** Describes an operation for the timeline, or returns undefined to omit it. Default: `describeOperation`. */
+  /**
+   * Describes an operation for the timeline, or returns undefined to omit it. Default: `describeOperation`.
+   */
   describe?(
     begun: HistoryEvent,
     ended: HistoryEvent | undefined,
