@@ -225,7 +225,7 @@ describe("a function program", () => {
     const caught = runningProgram(careful);
     caught.answer(0, false);
     expect([caught.execution.output, hasFailed(caught.execution)]).toEqual([
-      "the call of F.A has failed",
+      "the call of F.A failed",
       false,
     ]);
     const uncaught = runningProgram(() => readPrev(1, 1));
