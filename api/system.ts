@@ -53,9 +53,9 @@ export const pause: typeof sleep = (nanos) => sleep(nanos);
 /** @deprecated Use `replyTo`. */
 export const answer = requests.replyTo;
 /** @deprecated Use `fraction`. */
-export const share = fraction;
+export const share: typeof fraction = fraction;
 /** @deprecated Use `oneOf`. */
-export const word = oneOf;
+export const word: typeof oneOf = oneOf;
 /** @deprecated Use `OperationResult`. */
 export type Ended = requests.OperationResult;
 /** @deprecated Use `InputContext`. */

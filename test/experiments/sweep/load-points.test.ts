@@ -66,7 +66,9 @@ describe("the loads of a sweep", () => {
       /choose one with --variant: "a", "b"/,
     );
     const same = "{ workload.writers.arrival: { constantRate: { rate: 8k/s } } }";
-    expect(() => pointsOf(`variants: [{ name: a }, { name: b, set: ${same} }]`)).toThrow(/--variant says/);
+    expect(() => pointsOf(`variants: [{ name: a }, { name: b, set: ${same} }]`)).toThrow(
+      /choose one with --variant/,
+    );
     const closed = BASE.replace("poisson: { rate: 8k/s }", "closedLoop: { clients: 8 }").replace(
       /.*readers.*/,
       "",

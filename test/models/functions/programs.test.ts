@@ -224,10 +224,7 @@ describe("a function program", () => {
     }
     const caught = runningProgram(careful);
     caught.answer(0, false);
-    expect([caught.execution.output, hasFailed(caught.execution)]).toEqual([
-      "the call of F.A failed",
-      false,
-    ]);
+    expect([caught.execution.output, hasFailed(caught.execution)]).toEqual(["the call of F.A failed", false]);
     const uncaught = runningProgram(() => readPrev(1, 1));
     uncaught.answer(0, false, { outcome: "timedOut", seqnum: 0, record: undefined, aux: undefined });
     expect([uncaught.hasEnded(), hasFailed(uncaught.execution)]).toEqual([true, true]);
