@@ -25,10 +25,17 @@ export function simulate(
   return experiments.simulate(subject, options);
 }
 
+type ReleasedRuntime = Omit<RuntimeScenario, "nightcore"> & {
+  readonly nightcore: Omit<RuntimeScenario["nightcore"], "gatewayLost"> & {
+    /** `goOn` is the value that scenario files call `continue`. */
+    readonly gatewayLost: "goOn" | "reconnect" | "stop";
+  };
+};
+
 /** `kind` lets a program narrow the type. bokisim itself does not use it. */
 type TaggedScenario =
   | Loaded<BokiScenario & { readonly kind: "log" }>
-  | Loaded<RuntimeScenario & { readonly kind: "runtime" }>
+  | Loaded<ReleasedRuntime & { readonly kind: "runtime" }>
   | Loaded<StandardScenario & { readonly kind: "defined" }>;
 
 /** Reads and validates a scenario without running it. */
@@ -39,7 +46,9 @@ export function load(source: experiments.ScenarioSource, changes: experiments.Ch
 function tagged(scenario: AnyScenario): TaggedScenario {
   const kind = "application" in scenario ? "runtime" : "boki" in scenario ? "log" : "defined";
   const variants = scenario.variants.map((each) => ({ ...each, scenario: tagged(each.scenario) }));
-  const renamed = kind === "defined" && withOldSettings(scenario as Loaded<StandardScenario>);
+  const renamed =
+    (kind === "defined" && withOldSettings(scenario as Loaded<StandardScenario>)) ||
+    (kind === "runtime" && withOldValues(scenario as Loaded<RuntimeScenario>));
   return { kind, ...scenario, ...renamed, variants } as unknown as TaggedScenario;
 }
 
@@ -51,4 +60,9 @@ function withOldSettings(scenario: Loaded<StandardScenario>): object {
     settings: withFormerNames(settings, declared),
     written: { ...written, settings: withFormerNames(written.settings as object, declared) },
   };
+}
+
+/** Keeps the released word for a renamed value, because programs may compare with it. */
+function withOldValues({ nightcore }: Loaded<RuntimeScenario>): object {
+  return nightcore.gatewayLost === "continue" ? { nightcore: { ...nightcore, gatewayLost: "goOn" } } : {};
 }

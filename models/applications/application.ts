@@ -62,6 +62,8 @@ export type LogOperationName = (typeof LOG_OPERATIONS)[number];
  */
 export const LOG_PLACES = ["start", "tail", "appended", "found", "afterFound"] as const;
 export type LogPlace = (typeof LOG_PLACES)[number];
+/** Programs can read a loaded application, so an instruction keeps the released word for `afterFound`. */
+export type CompiledLogPlace = Exclude<LogPlace, "afterFound"> | "behindFound";
 
 /**
  * One step of a body, which is the code of a method, web request or queue consumer. A body is a flat list of
@@ -106,7 +108,7 @@ export type Instruction =
       readonly operation: LogOperationName;
       readonly tag: Amount;
       readonly bytes: Amount;
-      readonly place: LogPlace;
+      readonly place: CompiledLogPlace;
     }
   /**
    * Runs the named program, which is function code written as a generator (models/functions/), with the

@@ -9,7 +9,7 @@
 
 import { add, find, numbersOf, remove } from "../../../sim/structures/in-flight.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { LogPlace } from "../../applications/application.ts";
+import type { CompiledLogPlace } from "../../applications/application.ts";
 import type { LogStep } from "../../applications/execution-host.ts";
 import type { LogResult } from "../../boki/client/log-api.ts";
 import {
@@ -162,7 +162,7 @@ function requestOf(
   }
 }
 
-function seqnumAt(place: LogPlace, { appended, found }: SessionRun): Seqnum {
+function seqnumAt(place: CompiledLogPlace, { appended, found }: SessionRun): Seqnum {
   switch (place) {
     case "start":
       return 0;
@@ -172,7 +172,7 @@ function seqnumAt(place: LogPlace, { appended, found }: SessionRun): Seqnum {
       return appended ?? 0;
     case "found":
       return found ?? 0;
-    case "afterFound":
+    case "behindFound":
       return found === undefined ? 0 : found + 1;
   }
 }

@@ -120,6 +120,15 @@ test("the deprecated value goOn means continue, in a scenario and in a saved cas
   expect(openCase(readFileSync(saved, "utf8"), saved).case.settings.gatewayLost).toBe("continue");
 });
 
+test("programs read the released words from a loaded scenario and application", () => {
+  const loaded = loadInProgram("test/released/0.1.0/scenarios/shop.yaml", {
+    set: ["nightcore.gatewayLost=continue"],
+  });
+  expect(loaded.nightcore.gatewayLost).toBe("goOn");
+  const compiled = loadApplication(application("sample", "integer", "afterFound"), "a.yaml");
+  expect(JSON.stringify(compiled)).toContain('"place":"behindFound"');
+});
+
 const application = (sample, integer, afterFound, range = "[1, 6]") => `name: test
 variables: { whole: { ${integer}: [1, 3] }, draw: 2 }
 functions:

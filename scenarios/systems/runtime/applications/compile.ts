@@ -9,10 +9,10 @@ import {
   type Amount,
   type Application,
   type Code,
+  type CompiledLogPlace,
   type Instruction,
   type Language,
   type LogOperationName,
-  type LogPlace,
   type MethodSpec,
   type Names,
   type RequestSpec,
@@ -31,7 +31,7 @@ import type { ApplicationFields, WrittenAmount, WrittenCall, WrittenStep } from 
 const CALL = 1;
 
 /** The default `at` of each log operation. */
-const PLACES: Readonly<Record<LogOperationName, LogPlace>> = {
+const PLACES: Readonly<Record<LogOperationName, CompiledLogPlace>> = {
   append: "tail",
   readNext: "start",
   readNextBlock: "start",
@@ -429,7 +429,7 @@ class Compiler {
       operation,
       tag: this.amount(tag, [...path, "tag"]),
       bytes: this.amount(size, [...path, "size"]),
-      place: at ?? PLACES[operation],
+      place: at === "afterFound" ? "behindFound" : (at ?? PLACES[operation]),
     };
   }
 
