@@ -12,7 +12,7 @@ import { NIGHTCORE_DEFAULTS } from "../models/nightcore/protocol/config.ts";
 import { SECOND } from "../sim/units.ts";
 import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
 
-const REQUESTS_PER_SECOND = 5_000;
+const REQUESTS_PER_SECOND = 3_000;
 const SERVICES = 6;
 
 export async function run(options: Options): Promise<Row[]> {
@@ -53,7 +53,7 @@ export async function run(options: Options): Promise<Row[]> {
     if (round > 0)
       rates.push({ events: (simulation.events - before) / cpuSeconds, requests: completed / cpuSeconds });
   }
-  const measure = "Nightcore, 1 node, 5,000 requests/s";
+  const measure = "Nightcore, 1 node, 3,000 requests/s";
   const isRight = Math.abs(completed / expected - 1) < 0.05;
   const check = `${isRight ? "ok" : "WRONG"}: ${completed} requests, expected ${expected}`;
   const row = { measure, program: "bokisim", compared: "", check };
