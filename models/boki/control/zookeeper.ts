@@ -182,6 +182,9 @@ function connect(
 ): void {
   const { role, id, topics, confirmed, boot } = message;
   const known = state.sessions.get(from);
+  // A delayed request from an earlier boot must not replace the session of the running process. If a clock
+  // fault makes the new boot look older, the process connects once the old session has expired.
+  if (known !== undefined && boot < known.boot) return;
   // A process that repeats its connect request keeps its incarnation number. A process that restarted while
   // its old session is still alive replaces that session and gets a new number.
   const numbered = known?.boot === boot ? known.birth : undefined;

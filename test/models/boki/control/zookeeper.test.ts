@@ -239,6 +239,25 @@ describe("a process", () => {
     expect(born(test, 1)).toBe(second);
   });
 
+  test("keeps its session and incarnation when a connect request from its earlier boot arrives late", () => {
+    const test = createTest();
+    test.connect(1, [], { role: "storage", id: 1, boot: 50 });
+    const current = born(test, 1);
+    test.connect(1, [], { role: "storage", id: 1, boot: 0 });
+    expect(born(test, 1)).toBe(current);
+    expect(test.state.sessions.get(1)!.boot).toBe(50);
+  });
+
+  test("connects after the old session expires if its clock went backwards across a restart", () => {
+    const test = createTest();
+    test.connect(1, [], { role: "storage", id: 1, boot: 50 });
+    const first = born(test, 1)!;
+    test.connect(1, [], { role: "storage", id: 1, boot: 10 });
+    for (let i = 0; i < 3; i++) test.tick();
+    test.connect(1, [], { role: "storage", id: 1, boot: 10 });
+    expect(born(test, 1)).toBeGreaterThan(first);
+  });
+
   test("gets no response to late messages from its earlier boot", () => {
     const { connect, create, ping, notified } = createTest();
     connect(1, ["view"], { boot: 50 });
