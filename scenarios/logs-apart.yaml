@@ -10,7 +10,7 @@
 #
 # These models are not calibrated. Use them to compare designs, not implementations (docs/results/studies.md).
 name: logs-apart
-summary: Append latency of four shared logs within a rack, within a zone and across zones
+summary: Append latency of four uncalibrated shared logs within a rack, within a zone and across zones
 system: corfu
 seed: 1
 duration: 300ms

@@ -10,7 +10,7 @@
 # The models of Raft, CORFU, Scalog and Erwin are not calibrated against measurements. They use Boki's costs
 # per message, so their results compare protocols and do not predict the latency of an implementation.
 name: logs-compared
-summary: "Shared logs side by side: append latency, and the loss of the ordering node"
+summary: Append latency and failover of five shared logs, of which only Boki is calibrated
 system: corfu
 seed: 1
 duration: 5s

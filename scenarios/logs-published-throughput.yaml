@@ -6,7 +6,7 @@
 # fast. Where the sequencer is the bottleneck they agree, but only because its speed was taken from the same
 # papers.
 name: logs-published-throughput
-summary: Append throughput of Scalog, CORFU and Erwin in the deployments of their papers
+summary: Append throughput of the uncalibrated Scalog, CORFU and Erwin models in their papers' deployments
 system: scalog
 seed: 1
 duration: 100ms

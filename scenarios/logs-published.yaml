@@ -6,7 +6,7 @@
 # Neither model is calibrated, and both are too fast (docs/results/studies.md). The reported latencies include
 # etcd's store and slower disks, and the RPC stack of Scalog's release, none of which is modelled.
 name: logs-published
-summary: Latency of Raft and Scalog, compared with figures reported for etcd and Scalog
+summary: Latency of the uncalibrated Raft and Scalog models, compared with published figures
 system: raft
 seed: 1
 duration: 1s

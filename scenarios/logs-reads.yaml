@@ -10,7 +10,7 @@
 #
 # These models are not calibrated. Use them to compare designs, not implementations (docs/results/studies.md).
 name: logs-reads
-summary: Reads of the newest and of older records in four shared logs, with a crash of the writers
+summary: Reads of new and old records in four uncalibrated shared logs, with a crash of the writers
 system: corfu
 seed: 1
 duration: 1s

@@ -11,7 +11,7 @@
 #
 # These models are not calibrated. Use them to compare designs, not implementations (docs/results/studies.md).
 name: logs-scaling
-summary: Append latency and throughput of four shared logs on 3, 12 and 48 storage nodes
+summary: Append latency and throughput of four uncalibrated shared logs on 3, 12 and 48 storage nodes
 system: corfu
 seed: 1
 duration: 100ms

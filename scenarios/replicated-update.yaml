@@ -10,7 +10,7 @@
 # The models of Raft, CORFU, Scalog and Erwin are not calibrated against measurements. They use Boki's costs
 # per message, so their results compare protocols and do not predict the latency of an implementation.
 name: replicated-update
-summary: A key-value store on each shared log, compared with a Raft group that clients contact directly
+summary: A key-value store on each shared log and on Raft alone; only Boki is calibrated
 system: replicated-kv
 seed: 1
 duration: 1s
