@@ -399,8 +399,8 @@ export class Station {
   }
 
   /**
-   * Returns the service time of running jobs that lies in the future. A job that is still waking up has all
-   * of it ahead.
+   * Returns the remaining service time of the running jobs. A job that is still waking up counts with its
+   * full service time.
    */
   private aheadNanos(nowNanos: Nanos): number {
     let ahead = 0;
