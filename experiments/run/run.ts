@@ -18,7 +18,6 @@ import {
   seriesResult,
   stationResults,
   violationCounts,
-  warningsOf,
 } from "./aggregate.ts";
 import { builtVersion } from "./code-version.ts";
 import { evaluateExpectations } from "./expectations.ts";
@@ -28,6 +27,7 @@ import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
 import { hasInvariants, runsUserCode } from "./system-queries.ts";
 import { settleWarmup, unsteadyWarnings } from "./warmup.ts";
+import { warningsOf } from "./warnings.ts";
 
 export interface RunOptions extends ThreadOptions {
   /** Runs in checked mode, in which every state is immutable. It is at least 20 times slower. */
