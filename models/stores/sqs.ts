@@ -3,7 +3,8 @@
  *
  * The service never saturates: each request takes an independent random time. A received message is hidden
  * until it is deleted or its visibility timeout expires. A consumer's crash therefore loses nothing, but a
- * slow consumer's message may also be delivered to another consumer.
+ * slow consumer's message may also be delivered to another consumer. The receipt of the latest delivery
+ * deletes a message even after the timeout. An older receipt has no effect.
  *
  * A queue's messages are spread over several servers. Short polling samples only some of them, and may return
  * nothing from a non-empty queue. Long polling checks all of them, and then waits for the first message to
@@ -31,7 +32,7 @@ export interface SqsQuestions {
     /** The visibility timeout, for which the message is hidden from other consumers. Default: 30 s. */
     readonly visibilityNanos?: Nanos;
   };
-  /** Deletes up to 10 messages. Returns how many of the receipts were still valid. */
+  /** Deletes up to 10 messages. Returns how many it deleted. Only a message's latest receipt deletes it. */
   readonly delete: { readonly queue: string; readonly receipts: readonly number[] };
 }
 
@@ -57,7 +58,9 @@ type StoreRequestMessage = Extract<ApplicationMessage, { kind: "storeRequest" }>
 
 interface Stored {
   readonly message: unknown;
-  received: number;
+  readonly received: number;
+  /** The receipt of the latest delivery, if there was one. */
+  readonly receipt?: number;
 }
 
 interface Queue {
@@ -80,6 +83,11 @@ export interface SqsState {
   readonly requests: Map<number, Request>;
   /** The hidden messages, by receipt. */
   readonly hidden: Map<number, { readonly queue: string; readonly stored: Stored }>;
+  /**
+   * The latest receipts of the messages that are visible again. Deleting such a message only removes its
+   * receipt from this set, and `takeVisible` drops the message when it reaches the front of its server.
+   */
+  readonly visibleAgain: Set<number>;
   /** The number of idle connections in each client's HTTP library. */
   readonly idle: Map<Address, number>;
   /** The next request ID or receipt. Both also serve as timer names. */
@@ -88,7 +96,14 @@ export interface SqsState {
 type SqsEffects = Effects<ApplicationMessage, number>;
 
 export const sqs: Machine<undefined, SqsState, ApplicationMessage, number> = {
-  start: () => ({ queues: new Map(), requests: new Map(), hidden: new Map(), idle: new Map(), next: 0 }),
+  start: () => ({
+    queues: new Map(),
+    requests: new Map(),
+    hidden: new Map(),
+    visibleAgain: new Set(),
+    idle: new Map(),
+    next: 0,
+  }),
 
   receive(state, from, message, out) {
     if (message.kind !== "storeRequest") throw new Error(`SQS cannot handle a ${message.kind} message`);
@@ -104,6 +119,7 @@ export const sqs: Machine<undefined, SqsState, ApplicationMessage, number> = {
     const hidden = state.hidden.get(number);
     if (hidden !== undefined) {
       state.hidden.delete(number);
+      state.visibleAgain.add(number);
       out.count("sqs.visibleAgain");
       store(state, hidden.queue, hidden.stored, out);
       return;
@@ -131,7 +147,7 @@ function takeEffect(state: SqsState, number: number, request: Request, out: SqsE
     }
     case "receive": {
       const { queue: name, waitNanos = 0 } = question as SqsQuestions["receive"];
-      const stored = find(queueOf(state, name), waitNanos > 0 ? SERVERS : SHORT_POLL_SERVERS, out);
+      const stored = find(state, name, waitNanos > 0 ? SERVERS : SHORT_POLL_SERVERS, out);
       if (stored !== undefined) deliver(state, number, stored, out);
       else if (waitNanos === 0) answer(number, request, undefined, out);
       else {
@@ -143,12 +159,18 @@ function takeEffect(state: SqsState, number: number, request: Request, out: SqsE
     }
     case "delete": {
       const { receipts } = question as SqsQuestions["delete"];
-      const known = receipts.slice(0, DELETES_MAX).filter((receipt) => state.hidden.delete(receipt));
-      for (const receipt of known) out.cancelTimer(receipt);
-      answer(number, request, known.length, out);
+      const deleted = receipts.slice(0, DELETES_MAX).filter((receipt) => deleteMessage(state, receipt, out));
+      answer(number, request, deleted.length, out);
       return;
     }
   }
+}
+
+/** Deletes the message whose latest receipt this is. Returns false if there is no such message. */
+function deleteMessage({ hidden, visibleAgain }: SqsState, receipt: number, out: SqsEffects): boolean {
+  if (!hidden.delete(receipt)) return visibleAgain.delete(receipt);
+  out.cancelTimer(receipt);
+  return true;
 }
 
 function queueOf({ queues }: SqsState, name: string): Queue {
@@ -171,26 +193,36 @@ function store(state: SqsState, name: string, stored: Stored, out: SqsEffects): 
 }
 
 /** Samples `asked` servers from a random start, and takes the oldest message of the first non-empty one. */
-function find({ servers }: Queue, asked: number, out: SqsEffects): Stored | undefined {
+function find(state: SqsState, name: string, asked: number, out: SqsEffects): Stored | undefined {
+  const { servers } = queueOf(state, name);
   const first = out.choose(SERVERS);
   for (let i = 0; i < asked; i++) {
-    const stored = take(servers[(first + i) % SERVERS]!);
+    const stored = takeVisible(state, servers[(first + i) % SERVERS]!);
     if (stored !== undefined) return stored;
   }
   return undefined;
 }
 
+/** Takes a server's oldest message that has not been deleted. */
+function takeVisible({ visibleAgain }: SqsState, server: Fifo<Stored>): Stored | undefined {
+  for (;;) {
+    const stored = take(server);
+    if (stored?.receipt === undefined || visibleAgain.has(stored.receipt)) return stored;
+  }
+}
+
 function deliver(
   state: SqsState,
   number: number,
-  { message, received }: Stored,
+  { message, received, receipt: previous }: Stored,
   out: SqsEffects,
   laterNanos: Nanos = 0,
 ): void {
   const request = state.requests.get(number)!;
   const { queue, visibilityNanos = VISIBILITY_NANOS } = request.asked.question as SqsQuestions["receive"];
   const receipt = state.next++;
-  const stored: Stored = { message, received: received + 1 };
+  if (previous !== undefined) state.visibleAgain.delete(previous);
+  const stored: Stored = { message, received: received + 1, receipt };
   state.hidden.set(receipt, { queue, stored });
   out.setTimer(receipt, visibilityNanos);
   answer(number, request, { ...stored, receipt } satisfies SqsMessage, out, laterNanos);

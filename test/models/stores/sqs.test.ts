@@ -69,6 +69,56 @@ describe("SQS", () => {
     expect(twice).toBeGreaterThan(5);
   });
 
+  describe("a delete after the visibility timeout", () => {
+    /** Sends one message and then these commands, a second apart. Each is computed from the earlier results. */
+    function resultsOf(...commands: ((results: SqsMessage[]) => Command)[]) {
+      const results: SqsMessage[] = [];
+      const send = (): Command => ["send", { queue: QUEUE, message: "a" }];
+      // Receipts depend only on the earlier requests, so each longer script repeats the earlier results.
+      const script: { atNanos: number; to: number; message: ReturnType<typeof requestOf> }[] = [];
+      for (const [i, next] of [send, ...commands].entries()) {
+        script.push({ atNanos: i * SECOND, to: 0, message: requestOf(i, ...next(results)) });
+        const simulation = bareNetwork();
+        simulation.addProcess({ name: "sqs", role: "store", machine: sqs, config: undefined });
+        const client = addProbe(simulation, "client", { script });
+        simulation.start();
+        simulation.run((i + 1) * SECOND);
+        if (i > 0) results.push(ofKind(simulation, client, "storeReply")[i]!.value as SqsMessage);
+      }
+      return results;
+    }
+    const receive = (): Command => [
+      "receive",
+      { queue: QUEUE, waitNanos: MILLISECOND, visibilityNanos: MILLISECOND },
+    ];
+    const remove =
+      (delivery: number) =>
+      (results: SqsMessage[]): Command => [
+        "delete",
+        { queue: QUEUE, receipts: [results[delivery]!.receipt] },
+      ];
+
+    test("deletes the message once if the receipt is the latest", () => {
+      expect(resultsOf(receive, remove(0), remove(0), receive)).toMatchObject([
+        { received: 1 },
+        1,
+        0,
+        undefined,
+      ]);
+    });
+
+    test("has no effect if the message has been delivered again", () => {
+      expect(resultsOf(receive, receive, remove(0), receive, remove(3), receive)).toMatchObject([
+        { received: 1 },
+        { received: 2 },
+        0,
+        { received: 3 },
+        1,
+        undefined,
+      ]);
+    });
+  });
+
   test("returns from a short poll immediately, sometimes empty although the queue has a message", () => {
     const simulation = bareNetwork();
     simulation.addProcess({ name: "sqs", role: "store", machine: sqs, config: undefined });
