@@ -1,6 +1,7 @@
 /** The MongoDB client for function code, modelled on MongoDB's drivers. */
 
-import { RequestError } from "../boki/client/log-api.ts";
+import { type Nanos, SECOND } from "../../sim/units.ts";
+import { now, RequestError } from "../boki/client/log-api.ts";
 import { ask, type FunctionSteps, type StoreRequest } from "../functions/requests.ts";
 import { type Change, type Document, expectChange } from "../libraries/objects/documents.ts";
 import { expectKey, expectStored } from "../system/stored.ts";
@@ -36,18 +37,20 @@ export interface MongodbSession {
 /** Opens a session with the store that has this name in the application. */
 export const openMongodb = (store: string): MongodbSession => session(store, {});
 
-/** The maximum number of attempts for a transaction that keeps conflicting. */
-const ATTEMPTS = 10;
+/** How long the drivers' `withTransaction` keeps retrying. They do not let users change it. */
+const RETRY_NANOS: Nanos = 120 * SECOND;
 
 /**
- * Runs `steps` as one transaction with snapshot isolation, and retries it after a write conflict. `name` must
- * be unique among transactions; the request's number is a good choice.
+ * Runs `steps` as one transaction with snapshot isolation. After a write conflict it retries immediately, and
+ * throws the `WriteConflict` once 120 s have passed. `name` must be unique among transactions; the request's
+ * number is a good choice.
  */
 export function* mongodbTransaction<Value>(
   store: string,
   name: string | number,
   steps: (transaction: MongodbSession) => FunctionSteps<Value>,
 ): FunctionSteps<Value> {
+  const deadline = (yield* now()) + RETRY_NANOS;
   for (let attempt = 1; ; attempt++) {
     const transaction = `${name}.${attempt}`;
     try {
@@ -55,7 +58,7 @@ export function* mongodbTransaction<Value>(
       yield* command(store, "commit", { transaction });
       return value;
     } catch (error) {
-      if (!(error instanceof WriteConflict) || attempt === ATTEMPTS) throw error;
+      if (!(error instanceof WriteConflict) || (yield* now()) >= deadline) throw error;
     }
   }
 }

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checkTransactions, type MicroOperation, type Transaction } from "../../../api/histories.ts";
-import type { FunctionSteps } from "../../../models/functions/requests.ts";
+import { cpu, type FunctionSteps } from "../../../models/functions/requests.ts";
 import type { Document } from "../../../models/libraries/objects/documents.ts";
 import { type MongodbState, mongodb } from "../../../models/stores/mongodb.ts";
 import {
@@ -57,6 +57,27 @@ describe("MongoDB", () => {
     );
   });
 
+  test("retries a transaction for 120 s, however many attempts that takes", () => {
+    for (const [attemptSeconds, expected] of [
+      [1, 120],
+      [50, 3],
+    ] as const) {
+      let attempts = 0;
+      const steps = mongodbTransaction("db", "t", function* () {
+        yield* cpu(1);
+        attempts++;
+        throw new WriteConflict("conflict");
+      });
+      expect(() => {
+        for (let step = steps.next(); !step.done; )
+          step = steps.next(
+            (step.value.op === "now" ? (7 + attempts * attemptSeconds) * SECOND : undefined) as never,
+          );
+      }).toThrow(WriteConflict);
+      expect(attempts).toBe(expected);
+    }
+  });
+
   test("retries a conflicting transaction, with snapshot isolation that allows write skew", () => {
     const anomalies = new Set<string>();
     const change = fc.record({ read: fc.constantFrom(...LISTS), write: fc.constantFrom(...LISTS) });
@@ -82,13 +103,8 @@ describe("MongoDB", () => {
                   }
                   return done;
                 };
-                try {
-                  const operations = yield* mongodbTransaction("db", process, run);
-                  committed.push({ process, outcome: "ok", invoked: 0, returned: 1, operations });
-                } catch (error) {
-                  // The driver ran out of attempts because of repeated conflicts.
-                  if (!(error instanceof WriteConflict)) throw error;
-                }
+                const operations = yield* mongodbTransaction("db", process, run);
+                committed.push({ process, outcome: "ok", invoked: 0, returned: 1, operations });
               })(),
             );
           });
