@@ -53,6 +53,11 @@ export const LAMBDA_SETTINGS = {
     "Delay from a call's arrival at the service until it reaches an execution environment.",
     fitted("The published no-op call on Lambda."),
   ),
+  concurrency: count(1_000, "Concurrent executions that all functions share. Further calls fail with 429.", {
+    ...fromSource("The default quota of an account in one region, in the Lambda Developer Guide."),
+    min: 1,
+    max: 10_000,
+  }),
 };
 export type LambdaConfig = ValuesOf<typeof LAMBDA_SETTINGS>;
 

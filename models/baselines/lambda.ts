@@ -1,7 +1,8 @@
 /**
  * Builds a deployment like AWS Lambda (docs/models/baselines.md). Internal and external calls both pass
  * through one gateway, and each call runs in a separate execution environment. The internals of the gateway
- * are not public, so it is modelled as a single delay.
+ * are not public, so it is modelled as a single delay. The gateway also enforces the account's concurrency
+ * limit, which all functions share.
  */
 
 import type { Address } from "../../sim/machine.ts";
@@ -32,8 +33,12 @@ export interface LambdaDeployment {
   readonly clients: readonly Address[];
 }
 
-/** Lambda's concurrency limit, applied here to each function. Further calls wait. */
-const ENVIRONMENTS_MAX = 1_000;
+/**
+ * A caller's connections to the gateway, as a multiple of the concurrency limit. Calls in the gateway's delay
+ * also hold a connection, so a pool of only the limit's size would queue calls before Lambda throttles them.
+ */
+const CONNECTIONS_PER_EXECUTION = 4;
+const CONNECTIONS_MIN = 4_000;
 
 export function createLambda(config: BaselineConfig & { readonly lambda: LambdaConfig }): LambdaDeployment {
   const { application, cluster, network, free = false, callTimeoutNanos, lambda } = config;
@@ -42,13 +47,15 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
   const plan: ServicesPlan = { ...builder, config, applicationCosts: applicationCostsOf(config) };
   const costs = costsOf(config);
   const { gatewayCores } = cluster;
-  const links = { connections: Math.max(ENVIRONMENTS_MAX, largestPoolSize(cluster)), index: 0 };
+  const { concurrency } = lambda;
+  const connections = Math.max(CONNECTIONS_MIN, CONNECTIONS_PER_EXECUTION * concurrency);
+  const links = { connections: Math.max(connections, largestPoolSize(cluster)), index: 0 };
 
   const gatewayAddress: Address = 0;
   const workers = functions.map((_, fn) => 1 + fn);
   const services = serviceAddresses(application, 1 + functions.length);
   const frontEnds = {
-    runtimes: [{ address: gatewayAddress, connections: ENVIRONMENTS_MAX }],
+    runtimes: [{ address: gatewayAddress, connections }],
     methods: methods.map((_, target) => ({ runtime: 0, target })),
     ...servicesOf(config, services),
     callTimeoutNanos,
@@ -60,9 +67,10 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
       name: "gateway",
       machine: proxy,
       config: {
-        upstreams: workers.map((address) => ({ address, connections: ENVIRONMENTS_MAX })),
+        upstreams: workers.map((address) => ({ address, connections: concurrency })),
         routes: methods.map(({ fn }) => [fn]),
         delay: lambda.delay,
+        concurrency,
       },
       costs: blackBoxCosts(),
     },
@@ -71,13 +79,13 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
   functions.forEach(({ name, language }, fn) => {
     plan.add(
       "worker",
-      plan.machine(`environments-${name}`, ENVIRONMENTS_MAX),
+      plan.machine(`environments-${name}`, concurrency),
       {
         name: `worker-${name}`,
         machine: frontEnd,
-        config: { ...frontEnds, ...methodsOf(application, fn), threads: ENVIRONMENTS_MAX },
+        config: { ...frontEnds, ...methodsOf(application, fn), threads: concurrency },
         costs: httpCosts(costs, plan.applicationCosts, language),
-        pools: [{ name: "environments", threads: ENVIRONMENTS_MAX, shared: true }],
+        pools: [{ name: "environments", threads: concurrency, shared: true }],
       },
       links,
     );
@@ -87,4 +95,18 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
   const atGateway = (method: number) => ({ targets: [gatewayAddress], number: method });
   const clients = addClients(plan, webServers, atGateway, 0);
   return { simulation: plan.simulation, gateway: gatewayAddress, workers, webServers, clients };
+}
+
+/** Names the concurrency limit as the cause of failed or late calls. No station's utilization shows it. */
+export function throttlingWarnings(counters: ReadonlyMap<string, number>): string[] {
+  const rejected = counters.get("proxy.throttled") ?? 0;
+  const retries = counters.get("proxy.asyncRetry") ?? 0;
+  const effects = [
+    ...(rejected > 0 ? [`rejected ${rejected} calls with status 429`] : []),
+    ...(retries > 0 ? [`postponed asynchronous calls ${retries} times`] : []),
+  ];
+  if (effects.length === 0) return [];
+  return [
+    `Lambda reached its concurrency limit and ${effects.join(" and ")}. All functions share the limit, including those that wait for a nested call. lambda.concurrency sets it.`,
+  ];
 }

@@ -6,6 +6,10 @@
  * connections, one call in flight on each. `delay` adds latency for the parts of a service whose internals
  * are unknown.
  *
+ * With `concurrency`, the proxy limits the calls that execute on all upstreams together, as Lambda does. A
+ * call counts from the end of its delay until its response, including the time it waits for nested calls.
+ * Beyond the limit, a synchronous call fails with 429 and an asynchronous call is retried later.
+ *
  * Safety: a call stays in `open` until its response arrives or its connection breaks, so it gets exactly one
  * response. If the connection breaks, the proxy responds with 500, because it cannot know how far the call
  * got.
@@ -13,7 +17,7 @@
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
-import { type Bytes, MICROSECOND, type Nanos } from "../../sim/units.ts";
+import { MICROSECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import {
   breakConnections,
   type Connections,
@@ -31,17 +35,22 @@ export interface ProxyConfig {
   readonly routes: readonly (readonly number[])[];
   /** The delay between receiving and forwarding a call, if any. */
   readonly delay: Distribution | undefined;
+  /** The maximum number of calls that execute at the same time. Default: unlimited. */
+  readonly concurrency?: number;
 }
 
 type Request = Extract<ApplicationMessage, { kind: "httpRequest" }>;
+type Response = Extract<ApplicationMessage, { kind: "httpResponse" }>;
 
 interface OpenCall {
-  readonly client: Address;
+  /** Undefined once the proxy has acknowledged an asynchronous call. */
+  client: Address | undefined;
   readonly request: Request;
   readonly upstream: number;
   /** `NO_CONNECTION` while the call waits for its delay or for a connection. */
   connection: number;
-  passedOn: boolean;
+  /** The wait before the next retry, if the call is asynchronous and gets throttled. */
+  retryNanos: Nanos;
 }
 
 export interface ProxyState {
@@ -52,6 +61,8 @@ export interface ProxyState {
   /** The round-robin position of each method; 0 if absent. */
   readonly turns: Map<number, number>;
   nextExchange: number;
+  /** The number of open calls that have been forwarded or wait for a connection. */
+  executing: number;
 }
 
 /** A timer below `DELAYS` reconnects to that upstream. Timer `DELAYS + n` ends the delay of exchange n. */
@@ -59,6 +70,10 @@ type ProxyTimer = number;
 type ProxyEffects = Effects<ApplicationMessage, ProxyTimer>;
 
 const DELAYS = 65_536;
+
+/** Lambda retries a throttled asynchronous call with exponential backoff between these bounds. */
+const RETRY_NANOS_MIN = SECOND;
+const RETRY_NANOS_MAX = 300 * SECOND;
 
 export const proxy: Machine<ProxyConfig, ProxyState, ApplicationMessage, ProxyTimer> = {
   start(config, out) {
@@ -70,6 +85,7 @@ export const proxy: Machine<ProxyConfig, ProxyState, ApplicationMessage, ProxyTi
       turns: new Map(),
       // Numbering from the boot time keeps responses to an earlier incarnation from matching.
       nextExchange: Math.max(0, Math.floor(out.now / MICROSECOND)),
+      executing: 0,
     };
   },
 
@@ -91,7 +107,7 @@ export const proxy: Machine<ProxyConfig, ProxyState, ApplicationMessage, ProxyTi
 
   timeout(state, timer, out) {
     if (timer >= DELAYS) {
-      if (state.open.has(timer - DELAYS)) forward(state, timer - DELAYS, out);
+      if (state.open.has(timer - DELAYS)) admit(state, timer - DELAYS, out);
       return;
     }
     const peer = state.peers[timer]!;
@@ -105,22 +121,49 @@ function takeRequest(state: ProxyState, client: Address, request: Request, out: 
   const { target } = request;
   const route = config.routes[target];
   if (route === undefined || route.length === 0) {
-    respond(client, request, 404, 0, request.input.request, out);
+    respondEmpty(client, request, 404, out);
     return;
   }
   const turn = turns.get(target) ?? 0;
   const upstream = route[turn % route.length]!;
   turns.set(target, turn + 1);
   const exchange = state.nextExchange++;
-  state.open.set(exchange, { client, request, upstream, connection: NO_CONNECTION, passedOn: false });
-  if (config.delay === undefined) forward(state, exchange, out);
+  state.open.set(exchange, {
+    client,
+    request,
+    upstream,
+    connection: NO_CONNECTION,
+    retryNanos: RETRY_NANOS_MIN,
+  });
+  if (config.delay === undefined) admit(state, exchange, out);
   else out.setTimer(DELAYS + exchange, Math.max(0, Math.round(out.sample(config.delay))));
 }
 
-function forward(state: ProxyState, exchange: number, out: ProxyEffects): void {
+/** Forwards a call, or throttles it if the concurrency limit has been reached. */
+function admit(state: ProxyState, exchange: number, out: ProxyEffects): void {
   const call = state.open.get(exchange)!;
+  const { concurrency } = state.config;
+  if (concurrency !== undefined && call.request.async === true) {
+    // The proxy must see when the execution ends, so it acknowledges the call and then acts as the caller.
+    respondEmpty(call.client, call.request, 200, out);
+    call.client = undefined;
+  }
+  if (concurrency === undefined || state.executing < concurrency) {
+    forward(state, exchange, call, out);
+  } else if (call.client === undefined) {
+    out.count("proxy.asyncRetry");
+    out.setTimer(DELAYS + exchange, call.retryNanos);
+    call.retryNanos = Math.min(2 * call.retryNanos, RETRY_NANOS_MAX);
+  } else {
+    out.count("proxy.throttled");
+    state.open.delete(exchange);
+    respondEmpty(call.client, call.request, 429, out);
+  }
+}
+
+function forward(state: ProxyState, exchange: number, call: OpenCall, out: ProxyEffects): void {
   const peer = state.peers[call.upstream]!;
-  call.passedOn = true;
+  state.executing++;
   const connection = occupy(peer, exchange);
   if (connection === NO_CONNECTION) out.count("proxy.connectionAwaited");
   else sendUpstream(state, exchange, call, connection, out);
@@ -134,7 +177,8 @@ function sendUpstream(
   out: ProxyEffects,
 ): void {
   call.connection = connection;
-  out.send(state.peers[call.upstream]!.peer, { ...call.request, exchange, connection }, connection);
+  const request = call.client === undefined ? { ...call.request, async: false } : call.request;
+  out.send(state.peers[call.upstream]!.peer, { ...request, exchange, connection }, connection);
 }
 
 /** Releases a connection, and forwards the oldest queued call over it. */
@@ -148,30 +192,39 @@ function releaseConnection(
   if (exchange !== undefined) sendUpstream(state, exchange, state.open.get(exchange)!, connection, out);
 }
 
-function takeResponse(
-  state: ProxyState,
-  { exchange, status, outputBytes, output }: Extract<ApplicationMessage, { kind: "httpResponse" }>,
-  out: ProxyEffects,
-): void {
+function takeResponse(state: ProxyState, response: Response, out: ProxyEffects): void {
+  const { exchange } = response;
   const call = state.open.get(exchange);
   if (call === undefined) {
     out.count("proxy.lateAnswer");
     return;
   }
   state.open.delete(exchange);
+  state.executing--;
   releaseConnection(state, state.peers[call.upstream]!, call.connection, out);
-  respond(call.client, call.request, status, outputBytes, output, out);
+  if (call.client === undefined) return;
+  const { request } = call;
+  out.send(
+    call.client,
+    { ...response, exchange: request.exchange, connection: request.connection },
+    request.connection,
+  );
 }
 
-function respond(
-  client: Address,
-  { exchange, connection }: Request,
+/** Responds with a status and no output, unless the call has already been acknowledged. */
+function respondEmpty(
+  client: Address | undefined,
+  { exchange, connection, input }: Request,
   status: HttpStatus,
-  outputBytes: Bytes,
-  output: number,
   out: ProxyEffects,
 ): void {
-  out.send(client, { kind: "httpResponse", exchange, connection, status, outputBytes, output }, connection);
+  if (client === undefined) return;
+  const output = input.request;
+  out.send(
+    client,
+    { kind: "httpResponse", exchange, connection, status, outputBytes: 0, output },
+    connection,
+  );
 }
 
 /** Fails the calls in flight to an upstream. Queued calls keep waiting until the connections are reopened. */
@@ -183,7 +236,8 @@ function takeClosed(state: ProxyState, from: Address, out: ProxyEffects): void {
   for (const [exchange, call] of [...state.open]) {
     if (call.upstream !== upstream || call.connection === NO_CONNECTION) continue;
     state.open.delete(exchange);
+    state.executing--;
     out.count("proxy.callLost");
-    respond(call.client, call.request, 500, 0, call.request.input.request, out);
+    respondEmpty(call.client, call.request, 500, out);
   }
 }

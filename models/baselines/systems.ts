@@ -17,7 +17,7 @@ import {
   type RpcConfig,
 } from "./config.ts";
 import { COSTS } from "./costs.ts";
-import { createLambda } from "./lambda.ts";
+import { createLambda, throttlingWarnings } from "./lambda.ts";
 import { createOpenFaas } from "./openfaas.ts";
 import { BASELINE_ROLES, type Baseline, selectBaselineProcesses } from "./role-selectors.ts";
 import { createRpc } from "./rpc.ts";
@@ -73,8 +73,9 @@ export const openFaas = baseline(
   (config, scenario) => createOpenFaas({ ...config, openfaas: scenario.openfaas }),
 );
 
-export const lambda = baseline(
-  "lambda",
-  { summary: "AWS Lambda", settings: LAMBDA_SETTINGS },
-  (config, scenario) => createLambda({ ...config, lambda: scenario.lambda }),
-);
+export const lambda: System<BaselineScenario> = {
+  ...baseline("lambda", { summary: "AWS Lambda", settings: LAMBDA_SETTINGS }, (config, scenario) =>
+    createLambda({ ...config, lambda: scenario.lambda }),
+  ),
+  warnings: throttlingWarnings,
+};

@@ -2,7 +2,12 @@
 
 import { CLUSTER_DEFAULTS, type DeploymentConfig } from "../../../models/applications/deployment.ts";
 import { NETWORK_DEFAULTS } from "../../../models/applications/network.ts";
-import { LAMBDA_SETTINGS, OPENFAAS_SETTINGS, RPC_SETTINGS } from "../../../models/baselines/config.ts";
+import {
+  LAMBDA_SETTINGS,
+  type LambdaConfig,
+  OPENFAAS_SETTINGS,
+  RPC_SETTINGS,
+} from "../../../models/baselines/config.ts";
 import { createLambda } from "../../../models/baselines/lambda.ts";
 import { createOpenFaas } from "../../../models/baselines/openfaas.ts";
 import type { Baseline } from "../../../models/baselines/role-selectors.ts";
@@ -13,7 +18,11 @@ import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { noopApplication, ONE_AT_A_TIME } from "../nightcore/noop.ts";
 
 /** Builds a baseline without starting it. By default, one closed-loop client calls `noop`. */
-export function createBaseline(system: Baseline, more: Partial<DeploymentConfig> = {}): Simulation {
+export function createBaseline(
+  system: Baseline,
+  more: Partial<DeploymentConfig> = {},
+  lambda: Partial<LambdaConfig> = {},
+): Simulation {
   const config = {
     seed: 1,
     mode: "fast",
@@ -31,7 +40,7 @@ export function createBaseline(system: Baseline, more: Partial<DeploymentConfig>
     case "openfaas":
       return createOpenFaas({ ...config, openfaas: defaultsOf(OPENFAAS_SETTINGS) }).simulation;
     case "lambda":
-      return createLambda({ ...config, lambda: defaultsOf(LAMBDA_SETTINGS) }).simulation;
+      return createLambda({ ...config, lambda: { ...defaultsOf(LAMBDA_SETTINGS), ...lambda } }).simulation;
   }
 }
 

@@ -26,7 +26,15 @@ const upstream: Machine<undefined, { most: number; open: Set<number> }, Applicat
     state.open.delete(connection);
     out.send(
       from,
-      { kind: "httpResponse", exchange, connection, status: 200, outputBytes: 9, output: input.request },
+      {
+        kind: "httpResponse",
+        exchange,
+        connection,
+        status: 200,
+        outputBytes: 9,
+        output: input.request,
+        value: "result",
+      },
       connection,
     );
   },
@@ -34,24 +42,30 @@ const upstream: Machine<undefined, { most: number; open: Set<number> }, Applicat
 type Request = Extract<ApplicationMessage, { kind: "httpRequest" }>;
 const waiting = new Map<string, { from: Address; message: Request }>();
 
+type Call = { at: number; target: number; async?: boolean };
 type Answer = [atNanos: number, request: number, status: number, output: number];
 
-function client(to: Address, calls: readonly { at: number; target: number }[]) {
-  const machine: Machine<undefined, { answers: Answer[] }, ApplicationMessage, number> = {
+function client(to: Address, calls: readonly Call[]) {
+  const machine: Machine<undefined, { answers: Answer[]; values: unknown[] }, ApplicationMessage, number> = {
     start(_config, out) {
       calls.forEach(({ at }, i) => {
         out.setTimer(i, at);
       });
-      return { answers: [] };
+      return { answers: [], values: [] };
     },
     receive(state, _from, message, out) {
       if (message.kind !== "httpResponse") return;
       state.answers.push([out.now, message.exchange, message.status, message.output]);
+      state.values.push(message.value);
     },
     timeout(_state, i, out) {
       const input = { request: i + 1, variables: [] };
-      const { target } = calls[i]!;
-      out.send(to, { kind: "httpRequest", exchange: i + 1, connection: i, target, input, inputBytes: 1 }, i);
+      const { target, async = false } = calls[i]!;
+      out.send(
+        to,
+        { kind: "httpRequest", exchange: i + 1, connection: i, target, input, inputBytes: 1, async },
+        i,
+      );
     },
   };
   return machine;
@@ -64,7 +78,7 @@ const LINK: LinkProfile = {
   pinned: true,
 };
 
-function build(calls: readonly { at: number; target: number }[], delayNanos?: number, connections = 2) {
+function build(calls: readonly Call[], delayNanos?: number, connections = 2, concurrency?: number) {
   const simulation = new Simulation({ seed: 1, mode: "fast", routing: () => LINK });
   const add = (name: string, machine: Machine<never, never, never>, config: unknown) =>
     simulation.addProcess({ name, role: name, machine: machine as never, config });
@@ -72,12 +86,14 @@ function build(calls: readonly { at: number; target: number }[], delayNanos?: nu
   const through = add("proxy", proxy as never, {
     upstreams: upstreams.map((address) => ({ address, connections })),
     routes: [[0], [0, 1], []],
+    concurrency,
     delay: delayNanos === undefined ? undefined : { kind: "constant", value: delayNanos },
   });
   const caller = add("client", client(through, calls) as never, undefined);
   return {
     simulation,
     answers: () => (simulation.stateOf(caller) as { answers: Answer[] }).answers,
+    values: () => (simulation.stateOf(caller) as { values: unknown[] }).values,
     most: () => upstreams.map((address) => (simulation.stateOf(address) as { most: number }).most),
   };
 }
@@ -99,6 +115,46 @@ describe("a proxy", () => {
     simulation.run(SECOND);
     expect(most()).toEqual([2, 2]);
     expect(answers()).toHaveLength(8);
+  });
+
+  test("passes on the function's return value", () => {
+    const { simulation, values } = build([{ at: 0, target: 0 }]);
+    simulation.start();
+    simulation.run(SECOND);
+    expect(values()).toEqual(["result"]);
+  });
+
+  test("counts an asynchronous call until it ends, and retries one that is throttled", () => {
+    const calls = [
+      { at: 0, target: 0, async: true },
+      { at: 100_000, target: 0, async: true },
+      { at: 200_000, target: 0 },
+      { at: 500 * MILLISECOND, target: 0 },
+      // The second call executes now, one second after it was throttled.
+      { at: SECOND + 500_000, target: 0 },
+    ];
+    const { simulation, answers } = build(calls, undefined, 2, 1);
+    simulation.start();
+    simulation.run(5 * SECOND);
+    expect(answers().map(([, , status]) => status)).toEqual([200, 200, 429, 200, 429]);
+    expect(answers()[1]![0]).toBeLessThan(200_000);
+  });
+
+  test("frees the concurrency of calls that a crash interrupts", () => {
+    const { simulation, answers } = build(
+      [
+        { at: 0, target: 0 },
+        { at: 500 * MILLISECOND, target: 0 },
+      ],
+      undefined,
+      2,
+      1,
+    );
+    const fault = { kind: "crash", of: { names: ["a"] } } as const;
+    installFaults(simulation, { timed: [{ atNanos: 500_000, forNanos: 5 * MILLISECOND, fault }] });
+    simulation.start();
+    simulation.run(SECOND);
+    expect(answers().map(([, , status]) => status)).toEqual([500, 200]);
   });
 
   test("responds with 404 to a method without an upstream", () => {
