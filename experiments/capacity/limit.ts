@@ -9,15 +9,15 @@ import type { StationResult, VariantResult } from "../run/result.ts";
 /** A condition that was not met. */
 export interface BrokenCondition {
   /**
-   * The condition as given, or one of two built-in conditions. `answered` means that too few calls completed
-   * within the run. `backlog` means that background work kept piling up.
+   * The condition as given, or a built-in condition. `answered` means that too few calls completed within the
+   * run, `failed` that too many operations failed, and `backlog` that background work kept piling up.
    */
   readonly expression: string;
   /** The operation, or null if the condition covers all operations. */
   readonly operation: string | null;
   /**
    * The measured value in the metric's unit: nanoseconds, a rate per second or a count. It is a fraction for
-   * `answered` and the growth per second for `backlog`. Null if there was nothing to measure.
+   * `answered` and `failed`, and the growth per second for `backlog`. Null if there was nothing to measure.
    */
   readonly value: number | null;
   /** For `backlog`, the pool that the work waits for, such as `workers of Mail`. */

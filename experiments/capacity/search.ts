@@ -1,28 +1,33 @@
 /**
- * Bisection search for the highest load factor that meets an SLO. It is independent of scenarios: the `holds`
- * callback does the runs.
+ * Searches for the highest load factor that meets an SLO. It is independent of scenarios: the `probe` callback
+ * does the runs.
  *
  * The search assumes that the outcome is monotonic in the load, apart from noise. Each search has one seed
  * and uses the same random numbers at every load. The spread between several searches measures the noise.
  */
 
-export interface Probe<Evidence> {
+export interface Outcome {
   readonly factor: number;
   readonly held: boolean;
-  readonly evidence: Evidence;
+  /** The utilisation of the busiest station, from 0 to 1. */
+  readonly utilisation: number;
 }
 
-export interface SearchOptions {
+export interface SearchOptions<Probe> {
   /** The search ends when the bracket's width is at most this fraction of its lower end, such as 0.02. */
   readonly precision: number;
-  /** The search tries factors between `start / spread` and `start * spread`. */
+  /** The search tries factors between `1 / spread` and `spread`. */
   readonly spread: number;
-  /** The first factor to try. Different starts keep several searches from ending on the same few values. */
+  /** The first factor to try. */
   readonly start: number;
+  /** Whether `start` is an estimate of the result. The search then begins with small steps. */
+  readonly isNear?: boolean;
+  /** Whether these failed probes show that no lower load will pass. */
+  readonly isHopeless?: (probes: readonly Probe[]) => boolean;
 }
 
-export type SearchResult<Evidence> = {
-  readonly probes: readonly Probe<Evidence>[];
+export type SearchResult<Probe> = {
+  readonly probes: readonly Probe[];
 } & (
   | { readonly kind: "found"; readonly factor: number }
   /** The SLO is missed even at the lowest load tried. */
@@ -31,53 +36,63 @@ export type SearchResult<Evidence> = {
   | { readonly kind: "always" }
 );
 
+/** Tail latency typically bends upwards when the busiest station reaches about this utilisation. */
+const KNEE_UTILISATION = 0.8;
+/** The first step without an estimate, as a ratio of loads. */
+const FIRST_STEP = 1.2;
+/** The longest step. Overloaded runs are expensive, and a pool may be exhausted before any station is busy. */
+const STEP_MAX = 4;
+
 /**
- * Returns the first factor for one of several searches, spaced evenly between 1 and 2 on a log scale. The
- * divisor is odd, because bisection visits the power-of-two fractions of that range: with an even divisor,
- * searches would end on the same values.
+ * Returns the first factor for a later seed, given the result of seed 0. The seeds start on alternating sides
+ * of it and at different distances. Otherwise they would end on the same few values and understate the spread.
  */
-export const startOf = (search: number, searches: number): number => 2 ** (search / (searches | 1));
+export const startNear = (factor: number, seed: number, seeds: number, precision: number): number =>
+  factor * (1 + precision) ** ((seed % 2 === 1 ? 1 : -1) * (0.5 + seed / (seeds | 1)) - 0.5 / (seeds + 2));
 
-/** Returns the number of runs for a search that starts within a factor of four of its result, as most do. */
-export const probesExpected = (precision: number): number =>
-  3 + Math.ceil(Math.log2(Math.log(2) / Math.log(1 + precision)));
+/** Returns the typical number of runs for the first seed's search, and for each later one. */
+export function probesExpected(precision: number): { readonly first: number; readonly later: number } {
+  const first = 2 + Math.max(0, Math.ceil(Math.log2(Math.log(1.5) / Math.log(1 + precision))));
+  return { first, later: Math.min(first, 4) };
+}
 
-/** Brackets the capacity by doubling or halving, bisects the bracket, and returns its geometric mean. */
-export async function searchCapacity<Evidence>(
-  holds: (factor: number) => Promise<{ readonly held: boolean; readonly evidence: Evidence }>,
-  { precision, spread, start }: SearchOptions,
-): Promise<SearchResult<Evidence>> {
+/** Brackets the capacity with growing steps, bisects the bracket, and returns its geometric mean. */
+export async function searchCapacity<Probe extends Outcome>(
+  run: (factor: number) => Promise<Probe>,
+  { precision, spread, start, isNear = false, isHopeless }: SearchOptions<Probe>,
+): Promise<SearchResult<Probe>> {
   if (!(precision > 0 && spread > 1)) {
     throw new RangeError(
       `a search needs a precision above 0 and a spread above 1, not ${precision} and ${spread}`,
     );
   }
-  const probes: Probe<Evidence>[] = [];
-  const probe = async (factor: number): Promise<boolean> => {
-    const { held, evidence } = await holds(factor);
-    probes.push({ factor, held, evidence });
-    return held;
+  const probes: Probe[] = [];
+  let low = 0;
+  let high = Number.POSITIVE_INFINITY;
+  const probe = async (factor: number): Promise<Probe> => {
+    const result = await run(factor);
+    probes.push(result);
+    if (result.held) low = factor;
+    else high = factor;
+    return result;
   };
-  let low = start;
-  let high = start;
-  if (await probe(start)) {
-    do {
-      low = high;
-      if (low >= start * spread) return { kind: "always", probes };
-      high = Math.min(2 * high, start * spread);
-    } while (await probe(high));
-  } else {
-    do {
-      high = low;
-      if (high <= start / spread) return { kind: "never", probes };
-      low = Math.max(low / 2, start / spread);
-    } while (!(await probe(low)));
+  // The margin keeps rounding errors from adding a bisection to a bracket that is just narrow enough.
+  const narrow = 1 + 0.999 * precision;
+  let step = isNear ? narrow : Math.max(narrow, FIRST_STEP);
+  let last = await probe(Math.min(spread, Math.max(1 / spread, start)));
+  while (low === 0 || high === Number.POSITIVE_INFINITY) {
+    if (last.held) {
+      if (low >= spread) return { kind: "always", probes };
+      // Utilisation is about proportional to the load.
+      const jump = isNear ? step : Math.max(step, KNEE_UTILISATION / last.utilisation);
+      last = await probe(Math.min(spread, low * Math.min(jump, STEP_MAX)));
+    } else {
+      if (high <= 1 / spread || isHopeless?.(probes) === true) return { kind: "never", probes };
+      last = await probe(Math.max(1 / spread, high / Math.min(step, STEP_MAX)));
+    }
+    step *= step;
   }
-  while (high / low > 1 + precision) {
-    // Bisects at the geometric mean, because the precision is relative.
-    const middle = Math.sqrt(low * high);
-    if (await probe(middle)) low = middle;
-    else high = middle;
-  }
+  // Bisects at the geometric mean, because the precision is relative.
+  while (high / low > 1 + precision) await probe(Math.sqrt(low * high));
   return { kind: "found", factor: Math.sqrt(low * high), probes };
 }

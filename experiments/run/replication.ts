@@ -16,6 +16,7 @@ import type { Simulation } from "../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
+import { hasMissedBound, type LatencyBound } from "./early-stop.ts";
 import type { PoolSeries, ViolationResult } from "./result.ts";
 import { hasFaults } from "./system-queries.ts";
 
@@ -31,6 +32,8 @@ export interface ReplicationSpec {
   readonly trace?: TraceRequest | undefined;
   /** The approximate number of intervals in the time series. The default suits charts. */
   readonly points?: number;
+  /** Ends the run early once it is certain to miss one of these bounds. */
+  readonly stopAtMiss?: readonly LatencyBound[];
 }
 
 export interface ReplicationProgress {
@@ -54,6 +57,8 @@ export interface ReplicationResult {
   readonly seed: number;
   readonly digest: string;
   readonly events: number;
+  /** The length of the measured time, if `stopAtMiss` ended the run early. */
+  readonly stoppedAfterNanos?: Nanos;
   readonly operations: readonly {
     readonly operation: string;
     readonly count: number;
@@ -135,6 +140,8 @@ const STEP_NANOS_MAX = 1_200 * MILLISECOND;
 const POINTS_WANTED = 80;
 /** Runs with faults need a finer resolution, because a fault is short compared with the run. */
 const POINTS_WANTED_WITH_FAULTS = 300;
+/** A run that stops early still measures this fraction of its duration, so that it shows the bottleneck. */
+const MEASURED_SHARE_MIN = 0.1;
 const STUCK_NANOS: Nanos = SECOND;
 
 /** A running deployment together with its system's phase names, as a tracer needs it. @internal */
@@ -194,12 +201,18 @@ export function runReplication(
   simulation.run(startUpNanos);
   const pools = watchPools(running, Math.floor(totalNanos / SLICES));
   const places = watchPlaces(running, Math.floor(totalNanos / SLICES));
-  for (let slice = 1; slice <= SLICES; slice++) {
+  let stoppedAfterNanos: Nanos | undefined;
+  for (let slice = 1; slice <= SLICES && stoppedAfterNanos === undefined; slice++) {
     simulation.run(startUpNanos + Math.floor((totalNanos * (slice - ((slice * SAMPLE_SHIFT) % 1))) / SLICES));
     places.look();
     simulation.run(startUpNanos + Math.floor((totalNanos * slice) / SLICES));
     pools?.look();
     report({ simulatedNanos: simulation.nowNanos - startUpNanos, events: simulation.events });
+    const measuredNanos = simulation.nowNanos - startUpNanos - warmupNanos;
+    const mayStop = slice < SLICES && measuredNanos >= MEASURED_SHARE_MIN * durationNanos;
+    if (mayStop && spec.stopAtMiss && hasMissedBound(spec.stopAtMiss, simulation.recorder.results())) {
+      stoppedAfterNanos = measuredNanos;
+    }
   }
   invariants?.finish(simulation.nowNanos);
   const killed = killedIn(running, periods);
@@ -207,8 +220,9 @@ export function runReplication(
     seed,
     digest: simulation.digest.toString(),
     events: simulation.events,
+    ...(stoppedAfterNanos !== undefined && { stoppedAfterNanos }),
     operations: operationsOf(simulation),
-    stations: stationRows(running, durationNanos),
+    stations: stationRows(running, stoppedAfterNanos ?? durationNanos),
     messages: simulation.messageCounts(),
     counters: Object.fromEntries(simulation.recorder.counts()),
     series: { ...seriesOf(running, intervalNanos), pools: pools?.series },

@@ -79,8 +79,9 @@ export interface CacheResult {
 /** The time at which one metric of one operation reached steady state in the pilot run of `warmup: auto`. */
 export interface SettledSeries {
   readonly variant: string;
+  /** The operation, or for `workers` the function whose pool grew most. */
   readonly operation: string;
-  readonly of: "p50" | "throughput";
+  readonly of: "p50" | "throughput" | "workers";
   /** Null if the metric never reached steady state. */
   readonly endNanos: number | null;
 }

@@ -22,7 +22,7 @@ import {
 import { builtVersion } from "./code-version.ts";
 import { evaluateExpectations } from "./expectations.ts";
 import { measurementResults } from "./measurements.ts";
-import type { PlacesSeries, ReplicationResult } from "./replication.ts";
+import type { ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
 import { hasInvariants, runsUserCode } from "./system-queries.ts";
@@ -41,18 +41,12 @@ export interface RunOptions extends ThreadOptions {
   readonly onTrace?: ((trace: Trace) => void) | undefined;
 }
 
-/** Options for experiments that need more of a run than its result contains. @internal */
-export interface InternalRunOptions extends RunOptions {
-  /** Called after all runs with the pool samples of the first variant's first replication. */
-  readonly onPlaces?: ((places: PlacesSeries) => void) | undefined;
-}
-
 /**
  * Runs a scenario. Variants use the same seeds, so they get the same arrivals and link delays and can be
  * compared in pairs. If the signal aborts, returns the finished runs, or throws if there are none.
  * @internal
  */
-export async function runScenario(given: AnyScenario, options: InternalRunOptions): Promise<ScenarioResult> {
+export async function runScenario(given: AnyScenario, options: RunOptions): Promise<ScenarioResult> {
   // Hashed first, because the user may edit the programs during the run.
   const programs = runsUserCode(given) ? programsHash() : undefined;
   const code = builtVersion();
@@ -78,7 +72,6 @@ export async function runScenario(given: AnyScenario, options: InternalRunOption
   const [first] = results;
   if (first?.history !== undefined) options.onHistory?.(first.history);
   if (first?.trace !== undefined) options.onTrace?.(first.trace);
-  if (first !== undefined) options.onPlaces?.(first.places);
   const variantResults = variants.flatMap((variant) => {
     const own = results.flatMap((each, i) =>
       each === undefined || runs[i]!.variant !== variant.name ? [] : [each],
@@ -110,7 +103,8 @@ export async function runScenario(given: AnyScenario, options: InternalRunOption
   };
 }
 
-function variantResult(
+/** Combines the replications of one variant. @internal */
+export function variantResult(
   { name: variant, settings, ignored = [], scenario }: VariantOf<AnyScenario>,
   replications: readonly ReplicationResult[],
   found: readonly SettledSeries[] | undefined,

@@ -1,8 +1,15 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { searchCapacity, startOf } from "../../../experiments/capacity/search.ts";
+import { searchCapacity, startNear } from "../../../experiments/capacity/search.ts";
 
-const upTo = (limit: number) => async (factor: number) => ({ held: factor <= limit, evidence: factor });
+/** A system that passes up to `limit`, where its busiest station has the given utilisation. */
+const upTo =
+  (limit: number, atLimit = 0.8) =>
+  async (factor: number) => ({
+    factor,
+    held: factor <= limit,
+    utilisation: Math.min(1, (atLimit * factor) / limit),
+  });
 
 describe("the bisection search", () => {
   test("finds any limit to the requested precision", async () => {
@@ -11,8 +18,15 @@ describe("the bisection search", () => {
         fc.double({ min: 1 / 60, max: 60, noNaN: true }),
         fc.double({ min: 0.001, max: 0.3, noNaN: true }),
         fc.double({ min: 1, max: 2, noNaN: true }),
-        async (limit, precision, start) => {
-          const result = await searchCapacity(upTo(limit), { precision, spread: 128, start });
+        fc.double({ min: 0, max: 1, noNaN: true }),
+        fc.boolean(),
+        async (limit, precision, start, atLimit, isNear) => {
+          const result = await searchCapacity(upTo(limit, atLimit), {
+            precision,
+            spread: 128,
+            start,
+            isNear,
+          });
           expect(result.kind).toBe("found");
           if (result.kind !== "found") return;
           expect(result.factor / limit).toBeLessThanOrEqual(1 + precision);
@@ -27,7 +41,12 @@ describe("the bisection search", () => {
   test.each([2, 3, 4, 6, 8])("ends on a different value in each of %i searches", async (searches) => {
     const found = await Promise.all(
       Array.from({ length: searches }, async (_, i) => {
-        const options = { precision: 0.02, spread: 64, start: startOf(i, searches) };
+        const options = {
+          precision: 0.02,
+          spread: 64,
+          start: i === 0 ? 1 : startNear(3.7, i, searches, 0.02),
+          isNear: i > 0,
+        };
         const result = await searchCapacity(upTo(3.7), options);
         return result.kind === "found" ? result.factor.toPrecision(6) : result.kind;
       }),
@@ -39,10 +58,33 @@ describe("the bisection search", () => {
     const options = { precision: 0.02, spread: 8, start: 1 };
     const never = await searchCapacity(upTo(0.01), options);
     expect(never.kind).toBe("never");
-    expect(never.probes.map(({ factor }) => factor)).toEqual([1, 0.5, 0.25, 0.125]);
+    expect(never.probes.at(-1)!.factor).toBe(0.125);
     const always = await searchCapacity(upTo(100), options);
     expect(always.kind).toBe("always");
     expect(always.probes.at(-1)!.factor).toBe(8);
+  });
+
+  test("jumps to the load at which the busiest station nears saturation", async () => {
+    const { probes } = await searchCapacity(upTo(3.5, 0.75), { precision: 0.02, spread: 64, start: 1 });
+    expect(probes[1]!.factor / 3.5).toBeCloseTo(0.8 / 0.75);
+  });
+
+  test("needs at most four runs if another seed's result is close", async () => {
+    for (const seed of [1, 2]) {
+      const options = { precision: 0.02, spread: 64, start: startNear(3.7, seed, 3, 0.02), isNear: true };
+      expect((await searchCapacity(upTo(3.72), options)).probes.length).toBeLessThanOrEqual(4);
+    }
+  });
+
+  test("stops lowering the load once that is hopeless", async () => {
+    const isHopeless = (probes) => probes.length === 2;
+    const { kind, probes } = await searchCapacity(upTo(0), {
+      precision: 0.02,
+      spread: 64,
+      start: 1,
+      isHopeless,
+    });
+    expect([kind, probes.length]).toEqual(["never", 2]);
   });
 
   test("rejects a precision of zero", async () => {

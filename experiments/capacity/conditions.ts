@@ -1,0 +1,78 @@
+/** The conditions of a service-level objective (SLO), and the operations that they apply to. */
+
+import { parseExpectation } from "../../scenarios/format/expectation-text.ts";
+import { withPlainMetric } from "../../scenarios/format/metric-names.ts";
+import { ScenarioError } from "../../scenarios/format/problems.ts";
+import type { Expectation, Metric } from "../../scenarios/format/scenario.ts";
+import { loadAny } from "../../scenarios/systems/load.ts";
+import type { LatencyBound } from "../run/early-stop.ts";
+import { CapacityError, type CapacityOptions, overridesOf } from "./options.ts";
+
+/** A wildcard for the operation name. */
+const EVERY = "*";
+/** The operation that covers all requests of an application. */
+export const ALL_REQUESTS = "request";
+const LATENCIES: Partial<Record<Metric, LatencyBound["of"]>> = {
+  p50: 50,
+  p75: 75,
+  p90: 90,
+  p95: 95,
+  p99: 99,
+  p999: 99.9,
+  max: 100,
+  mean: "mean",
+};
+
+export interface Condition {
+  readonly expectation: Expectation;
+  readonly everyOperation: boolean;
+}
+
+/** Parses a condition. One without an operation, such as `p99<20ms`, applies to every operation. */
+export function conditionOf(text: string): Condition {
+  const everyOperation = /^\s*\w+\s*[<>=]/.test(withPlainMetric(text));
+  const parsed = parseExpectation(everyOperation ? `${EVERY}.${text.trim()}` : text);
+  if (!parsed.ok) throw new CapacityError(`--slo ${JSON.stringify(text)}: ${parsed.reason}`);
+  return { expectation: { ...parsed.value, expression: text.trim() }, everyOperation };
+}
+
+/**
+ * Returns the `--set` value that turns conditions on named operations into expectations of the scenario. This
+ * rejects unknown operations before any run, and enables measurements that are taken only on demand.
+ */
+export function expectationSettings(
+  text: string,
+  file: string,
+  conditions: readonly Condition[],
+  options: CapacityOptions,
+): string[] {
+  const named = conditions.filter(({ everyOperation }) => !everyOperation);
+  const setting = (of: readonly Condition[]) =>
+    `expect=${JSON.stringify(of.map(({ expectation }) => expectation.expression))}`;
+  for (const each of named) {
+    try {
+      loadAny(text, file, overridesOf(options, [setting([each])]));
+    } catch (error) {
+      if (!(error instanceof ScenarioError)) throw error;
+      throw new CapacityError(`--slo: ${error.problems[0]!.message}`);
+    }
+  }
+  return named.length === 0 ? [] : [setting(named)];
+}
+
+/**
+ * Returns the operations that a condition applies to. A condition without an operation applies to `request`,
+ * the total of all client calls, if the system reports it. Otherwise it applies to every operation.
+ */
+export function operationsCovered(
+  { expectation, everyOperation }: Condition,
+  names: readonly string[],
+): readonly (string | undefined)[] {
+  if (!everyOperation) return [expectation.operation];
+  return names.includes(ALL_REQUESTS) ? [ALL_REQUESTS] : names;
+}
+
+/** Returns the statistic that a condition bounds from above, or undefined if it is not a latency bound. */
+export const boundedLatency = ({
+  expectation: { metric, comparison },
+}: Condition): LatencyBound["of"] | undefined => (comparison.startsWith("<") ? LATENCIES[metric] : undefined);

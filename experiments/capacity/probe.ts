@@ -1,0 +1,198 @@
+/** A probe: one run of a variant at one load, checked against the SLO. */
+
+import { systemOf } from "../../models/registry.ts";
+import { ScenarioError } from "../../scenarios/format/problems.ts";
+import type { AnyScenario } from "../../scenarios/format/scenario.ts";
+import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
+import { type Nanos, SECOND } from "../../sim/units.ts";
+import { demandFor, requestsWithin } from "../bottlenecks/demand.ts";
+import type { LatencyBound } from "../run/early-stop.ts";
+import { evaluateExpectation } from "../run/expectations.ts";
+import type { ReplicationResult, ReplicationSpec } from "../run/replication.ts";
+import type { OperationResult, VariantResult } from "../run/result.ts";
+import { variantResult } from "../run/run.ts";
+import { SETTLING_POINTS, type Settling, settlingOf, type Tolerance } from "../run/steady-state.ts";
+import { hasFaults } from "../run/system-queries.ts";
+import { warmupSetting } from "../run/warmup.ts";
+import { growingBacklog } from "./backlog.ts";
+import { boundedLatency, type Condition, operationsCovered } from "./conditions.ts";
+import { allowedFailures, failedShareOf, isCall } from "./failures.ts";
+import { type BrokenCondition, type BusyStations, busyStations } from "./limit.ts";
+import { arrivalNoise, type RateField, settingsFor, totalPerSecond } from "./load.ts";
+import type { CapacityProbe, CurvePoint } from "./result.ts";
+
+/**
+ * The fraction of offered calls that must complete. Latency alone is not enough: a growing queue looks fast
+ * at first.
+ */
+const ANSWERED_SHARE_MIN = 0.95;
+/** Arrivals practically never exceed their expected number by more standard deviations than this. */
+const ARRIVAL_DEVIATIONS = 4;
+/** Latency fluctuates widely near the capacity, so only large changes count as a transient there. */
+const NEAR_CAPACITY: Tolerance = { transient: 0.25, drift: 0.25 };
+
+/** One variant whose capacity is searched, with everything needed to run it. */
+export interface Subject {
+  readonly variant: string;
+  readonly text: string;
+  readonly file: string;
+  /** The scenario as loaded when the search began. */
+  readonly base: AnyScenario;
+  /** The `--set` values that turn the scenario into this variant. */
+  readonly settings: readonly string[];
+  readonly fields: readonly RateField[];
+  readonly conditions: readonly Condition[];
+  readonly warmupNanos: Nanos;
+  readonly run: (spec: ReplicationSpec, signal: AbortSignal) => Promise<ReplicationResult>;
+}
+
+export interface ProbeRequest {
+  readonly seed: number;
+  /** The multiple of the scenario's load. */
+  readonly factor: number;
+  /** Runs for the whole duration even if the target is missed. */
+  readonly toEnd?: boolean;
+  /** The time from which `Probe.settling` looks for transients. Default: the end of the warm-up. */
+  readonly settlingFromNanos?: Nanos;
+}
+
+/** The measurements of one run that explain why it met or missed the SLO. */
+export interface Probe extends Pick<VariantResult, "violationCounts"> {
+  readonly factor: number;
+  readonly held: boolean;
+  /** The highest utilisation of any station. */
+  readonly utilisation: number;
+  readonly stations: BusyStations;
+  readonly broken: readonly BrokenCondition[];
+  readonly settling: readonly Settling[];
+  readonly summary: CapacityProbe;
+  readonly point: CurvePoint;
+}
+
+/** Loads the variant with further settings. */
+export const scenarioOf = (
+  { text, file, base, settings, warmupNanos }: Subject,
+  more: readonly string[] = [],
+  seed?: number,
+): AnyScenario =>
+  loadAny(text, file, {
+    set: [...settings, warmupSetting(warmupNanos), ...more],
+    ...(seed !== undefined && { seed }),
+    ...applicationsOf(base),
+  });
+
+/** Whether the variant is still a valid scenario with further settings. */
+export function accepts(subject: Subject, more: readonly string[]): boolean {
+  try {
+    scenarioOf(subject, more);
+    return true;
+  } catch (error) {
+    if (error instanceof ScenarioError) return false;
+    throw error;
+  }
+}
+
+export async function runProbe(subject: Subject, request: ProbeRequest, signal: AbortSignal): Promise<Probe> {
+  const { fields, conditions, warmupNanos } = subject;
+  const { seed, factor, toEnd = false, settlingFromNanos = warmupNanos } = request;
+  const planned = scenarioOf(subject, settingsFor(fields, factor), seed);
+  // The failure rate of a run with faults is only known at its end.
+  const stopAtMiss = toEnd || hasFaults(planned) ? [] : latencyBounds(planned, conditions);
+  const run = await subject.run(
+    { scenario: planned, seed, replication: 0, mode: "fast", points: SETTLING_POINTS, stopAtMiss },
+    signal,
+  );
+  const { stoppedAfterNanos } = run;
+  const scenario = { ...planned, durationNanos: stoppedAfterNanos ?? planned.durationNanos };
+  const variant = variantResult({ name: subject.variant, settings: {}, scenario }, [run], undefined);
+  const { operations, faults } = variant;
+  const names = operations.map(({ operation }) => operation);
+  const evaluated = conditions.flatMap((condition) =>
+    operationsCovered(condition, names).map((operation) => ({
+      operation: operation ?? null,
+      ...evaluateExpectation({ ...condition.expectation, operation }, operations, faults),
+    })),
+  );
+  const broken: BrokenCondition[] = evaluated
+    .filter(({ held }) => !held)
+    .map(({ expression, operation, measured }) => ({ expression, operation, value: measured }));
+
+  const perSecond = totalPerSecond(fields, factor);
+  const failedShare = failedShareOf(scenario, run);
+  const answeredShare = completedFraction(operations, perSecond);
+  if (failedShare > allowedFailures(scenario, conditions)) {
+    broken.push({ expression: "failed", operation: null, value: failedShare });
+  } else if (
+    answeredShare <
+    ANSWERED_SHARE_MIN - arrivalNoise(fields, factor, scenario.durationNanos / SECOND)
+  ) {
+    broken.push({ expression: "answered", operation: null, value: answeredShare });
+  }
+  const backlog = growingBacklog(run.places, warmupNanos);
+  if (backlog !== undefined) {
+    broken.push({
+      expression: "backlog",
+      operation: null,
+      value: backlog.growthPerSecond,
+      place: backlog.place,
+    });
+  }
+
+  const held = evaluated.length > 0 && broken.length === 0 && stoppedAfterNanos === undefined;
+  return {
+    factor,
+    held,
+    utilisation: variant.stations.reduce((most, { utilisation }) => Math.max(most, utilisation.mean), 0),
+    stations: busyStations(variant),
+    broken,
+    settling: settlingOf(run, settlingFromNanos, NEAR_CAPACITY),
+    violationCounts: variant.violationCounts,
+    summary: {
+      perSecond,
+      held,
+      measured: evaluated.map(({ expression, measured }, i) => ({
+        expression: conditions.length === evaluated.length ? expression : `${expression} #${i + 1}`,
+        value: measured,
+      })),
+      ...(backlog !== undefined && { backlog: backlog.place }),
+      ...(failedShare > 0 && { failedShare }),
+      ...(stoppedAfterNanos !== undefined && { stoppedAfterNanos }),
+    },
+    point: {
+      seed,
+      offeredPerSecond: perSecond,
+      operations: operations.map(({ operation, throughputPerSecond, p50Nanos, p99Nanos }) => ({
+        operation,
+        completedPerSecond: throughputPerSecond.mean,
+        p50Nanos: p50Nanos.mean,
+        p99Nanos: p99Nanos.mean,
+      })),
+    },
+  };
+}
+
+/** Returns the latency bounds on the operations whose number of arrivals is known in advance. */
+function latencyBounds(scenario: AnyScenario, conditions: readonly Condition[]): LatencyBound[] {
+  const counted = systemOf(scenario).countedOperations(scenario);
+  return conditions.flatMap((condition) => {
+    const of = boundedLatency(condition);
+    if (of === undefined) return [];
+    return operationsCovered(condition, counted).flatMap((operation) => {
+      if (operation === undefined || !counted.includes(operation)) return [];
+      const arrivals = requestsWithin(demandFor(scenario, operation), 0, Number.POSITIVE_INFINITY);
+      if (arrivals === undefined || arrivals === 0) return [];
+      const arrivalsMax = arrivals + ARRIVAL_DEVIATIONS * Math.sqrt(arrivals);
+      return [{ operation, of, latencyNanos: condition.expectation.value, arrivalsMax }];
+    });
+  });
+}
+
+/**
+ * Returns the fraction of offered calls that completed within the run, or 1 if the system does not measure
+ * calls.
+ */
+function completedFraction(operations: readonly OperationResult[], offeredPerSecond: number): number {
+  const calls = operations.filter(({ operation }) => isCall(operation));
+  const answered = calls.reduce((sum, { throughputPerSecond }) => sum + throughputPerSecond.mean, 0);
+  return calls.length === 0 ? 1 : answered / offeredPerSecond;
+}

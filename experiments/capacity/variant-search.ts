@@ -1,0 +1,106 @@
+/** Searches one variant's capacity with all seeds, and extends the warm-up until the result is steady. */
+
+import { longestWaitNanos } from "../run/steady-state.ts";
+import { eachOf } from "../runner/each-of.ts";
+import { searchConcurrency } from "./concurrency.ts";
+import { isConclusive, persistentFailures } from "./failures.ts";
+import type { CapacityOptions } from "./options.ts";
+import { type Probe, runProbe, type Subject, scenarioOf } from "./probe.ts";
+import type { PersistentFailures, Unsettled } from "./result.ts";
+import { type SearchResult, searchCapacity, startNear } from "./search.ts";
+import { checkSettled, type RunProbe } from "./settling.ts";
+
+/** The search covers loads within this factor of the scenario's load, in both directions. */
+const SPREAD = 64;
+
+/** The state of one variant. It is filled in as searches finish, so that they survive an interruption. */
+export interface VariantSearch {
+  /** The variant, with the warm-up that its searches used. */
+  subject: Subject;
+  readonly isWarmupFixed: boolean;
+  readonly firstSeed: number;
+  /** The finished searches, by their seed's offset from `firstSeed`. */
+  readonly results: (SearchResult<Probe> | undefined)[];
+  unsettled?: Unsettled;
+  failures?: PersistentFailures;
+}
+
+export interface SearchProgress {
+  probed(probe: Probe): void;
+  searched(): void;
+}
+
+/** The first seed finds the warm-up and the approximate capacity. The other seeds start from its result. */
+export async function searchVariant(
+  state: VariantSearch,
+  { precision, seeds, jobs }: CapacityOptions,
+  progress: SearchProgress,
+  signal: AbortSignal,
+): Promise<void> {
+  const scenario = scenarioOf(state.subject);
+  const failuresIn = (probes: readonly Probe[]) =>
+    persistentFailures(scenario, state.subject.conditions, probes);
+  const runWith =
+    (offset: number, signal: AbortSignal): RunProbe =>
+    async (subject, request) => {
+      const probe = await runProbe(subject, { ...request, seed: state.firstSeed + offset }, signal);
+      progress.probed(probe);
+      return probe;
+    };
+  const search = (offset: number, start: number, isNear: boolean, signal: AbortSignal) =>
+    searchCapacity((factor) => runWith(offset, signal)(state.subject, { factor }), {
+      precision,
+      spread: SPREAD,
+      start,
+      isNear,
+      isHopeless: (probes) => isConclusive(failuresIn(probes)),
+    });
+
+  let first = await search(0, 1, false, signal);
+  const failures = first.kind === "never" ? failuresIn(first.probes) : undefined;
+  if (failures !== undefined) state.failures = failures;
+  while (failures === undefined && !state.isWarmupFixed) {
+    const found = await checkSettled(state.subject, first, runWith(0, signal));
+    if (found === undefined) break;
+    const { factor, unsettled } = found;
+    if (
+      unsettled.reason === "never" ||
+      state.subject.warmupNanos >= longestWaitNanos(scenario.durationNanos)
+    ) {
+      state.unsettled = { ...unsettled, reason: "never" };
+      break;
+    }
+    state.subject = { ...state.subject, warmupNanos: unsettled.nanos };
+    first = await search(0, factor, false, signal);
+  }
+  state.results[0] = first;
+  progress.searched();
+
+  const tasks = Array.from({ length: seeds - 1 }, (_, i) => async (signal: AbortSignal) => {
+    const offset = i + 1;
+    state.results[offset] = await (first.kind === "found"
+      ? search(offset, startNear(first.factor, offset, seeds, precision), true, signal)
+      : search(offset, 1, false, signal));
+    progress.searched();
+  });
+  // A fixed warm-up stays the same whatever the check finds, so the other seeds need not wait for the check.
+  if (failures === undefined && state.isWarmupFixed) {
+    tasks.unshift(async (signal) => {
+      const found = await checkSettled(state.subject, first, runWith(0, signal));
+      if (found !== undefined) state.unsettled = found.unsettled;
+    });
+  }
+  await eachOf(
+    tasks,
+    Math.max(1, searchConcurrency(tasks.length, jobs)),
+    (task, signal) => task(signal),
+    signal,
+  );
+}
+
+/** Returns the finished searches with their seeds. */
+export const finishedSearches = ({
+  results,
+  firstSeed,
+}: VariantSearch): { readonly seed: number; readonly result: SearchResult<Probe> }[] =>
+  results.flatMap((result, offset) => (result === undefined ? [] : [{ seed: firstSeed + offset, result }]));
