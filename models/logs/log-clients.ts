@@ -6,6 +6,19 @@ import type { Address } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { InputContext } from "../system/definition.ts";
 import type { Step } from "../system/requests.ts";
+import { factor, type Setting } from "../system/settings.ts";
+
+export const TIMEOUT_BACKOFF: Setting<number> = factor(
+  2,
+  "Each time a request times out, the operation multiplies its request timeout by this factor.",
+  { min: 1, max: 100 },
+);
+
+export const SUSPECT_TIMEOUTS: Setting<number> = factor(
+  10,
+  "After a request times out, the client prefers other nodes for this multiple of the request timeout.",
+  { min: 0, max: 1_000_000 },
+);
 
 /** A client's progress through the log. Both fields only increase. */
 export interface ReadProgress {
@@ -51,17 +64,9 @@ export function* positionOf(
 /** Nodes that recently timed out, each with the time until which the client avoids it. */
 export type Suspects = readonly { readonly node: Address; readonly untilNanos: Nanos }[];
 
-/** How long a node stays suspected, in request timeouts. */
-const SUSPECTED_FOR = 10;
-
-export const withSuspect = (
-  suspects: Suspects,
-  node: Address,
-  now: Nanos,
-  requestTimeoutNanos: Nanos,
-): Suspects => [
+export const withSuspect = (suspects: Suspects, node: Address, untilNanos: Nanos): Suspects => [
   ...suspects.filter((each) => each.node !== node),
-  { node, untilNanos: now + SUSPECTED_FOR * requestTimeoutNanos },
+  { node, untilNanos },
 ];
 
 /** Returns the nodes that are not suspected, or all nodes if every one is. */

@@ -42,6 +42,7 @@ export interface BokiTopology {
   readonly recordBytes: Bytes;
   /** The timeout of the first attempt. It doubles whenever an attempt times out. */
   readonly requestTimeoutNanos: Nanos;
+  readonly timeoutBackoff: number;
   readonly retryWaitNanos: Nanos;
   readonly operationTimeoutNanos: Nanos;
 }
@@ -189,7 +190,7 @@ function* retry<Value>(
       messageFor(operation, call, 0, id),
       timeoutNanos,
     );
-    if (result === undefined) timeoutNanos *= 2;
+    if (result === undefined) timeoutNanos *= topology.timeoutBackoff;
     // The engine forgets its calls when it restarts or its ZooKeeper session expires.
     else if (result.outcome === "cancelled" && (yield* recall<CallState>()) === call)
       yield* remember(undefined);

@@ -95,6 +95,7 @@ export const bokiLog: SharedLog<typeof settings, BokiTopology> = {
         engine,
         recordBytes: values.recordSize,
         requestTimeoutNanos: values.requestTimeout,
+        timeoutBackoff: values.timeoutBackoff,
         retryWaitNanos: values.retryWait,
         operationTimeoutNanos: values.operationTimeout,
       };

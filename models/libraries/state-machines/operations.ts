@@ -27,6 +27,10 @@ export interface Topology {
   readonly patienceNanos: Nanos;
   /** The timeout of the whole operation. */
   readonly giveUpNanos: Nanos;
+  /** The factor by which the request timeout grows after each timeout. */
+  readonly timeoutBackoff: number;
+  /** How long a client prefers other servers to one that timed out. */
+  readonly suspectNanos: Nanos;
 }
 
 /** The input of an operation. */
@@ -108,9 +112,9 @@ function* askServer(
     if (answer !== undefined)
       return ok({ result: answer.result, next: answer.next } satisfies OperationOutput);
     const others = (yield* recall<Suspects>()) ?? [];
-    yield* remember(withSuspect(others, to, yield* now(), topology.patienceNanos));
+    yield* remember(withSuspect(others, to, (yield* now()) + topology.suspectNanos));
     // A fixed timeout could be too short for a slow network.
-    requestTimeoutNanos *= 2;
+    requestTimeoutNanos *= topology.timeoutBackoff;
   }
   return otherwise;
 }

@@ -23,6 +23,8 @@ export const SHARED_SETTINGS = {
   durable: shared("durable", "The log acknowledges a record once it is on disk; off: once it is in memory."),
   recordSize: shared("recordSize", "Size of a log record in messages and on disk."),
   requestTimeout: shared("requestTimeout", "Request timeout, after which a client or server retries."),
+  timeoutBackoff: raft.settings.timeoutBackoff,
+  suspectTimeouts: raft.settings.suspectTimeouts,
   retryWait: shared(
     "retryWait",
     "Initial backoff while the log is unavailable. It doubles up to `requestTimeout`.",

@@ -174,6 +174,8 @@ export function defineStateMachine<State extends object>(
         commandBytes: commandSize,
         patienceNanos: values.requestTimeout,
         giveUpNanos: values.operationTimeout,
+        timeoutBackoff: values.timeoutBackoff,
+        suspectNanos: values.suspectTimeouts * values.requestTimeout,
       };
 
       function addStore(): Address {

@@ -34,6 +34,7 @@ interface Topology {
   readonly workers: readonly number[];
   readonly requestTimeoutNanos: Nanos;
   readonly retryAfterNanos: Nanos;
+  readonly attempts: number;
   readonly workflows: WorkflowSettings;
 }
 
@@ -56,6 +57,10 @@ const SETTINGS = {
   requestTimeout: time(SECOND, "How long a function waits for a reply.", { formerName: "patience" }),
   retryAfter: time(SECOND, "How long a client waits for a reply before it retries.", {
     fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND, SECOND],
+  }),
+  attempts: count(3, "How many times a client sends a request before it reports an unknown outcome.", {
+    min: 1,
+    max: 1_000,
   }),
   restartEvery: time(SECOND, "How often the restarter looks for unfinished workflows to re-execute.", {
     min: MILLISECOND,
@@ -114,6 +119,7 @@ function workflowsOn(
         workers,
         requestTimeoutNanos,
         retryAfterNanos,
+        attempts: settings.attempts,
         workflows,
       };
       for (let i = 0; i < settings.workers; i++) workers.push(add("worker", { machine, config: topology }));
@@ -189,15 +195,10 @@ function methodsOn(workflows: WorkflowSettings) {
   return programsOf({ ...functions, [RESTART]: restart } as Functions, { workflows, store: "items" });
 }
 
-/**
- * After a timeout or failure, a client retries the same instance on a random worker, up to this many
- * attempts.
- */
-const ATTEMPTS_MAX = 3;
-
+/** After a timeout or failure, a client retries the same instance on a random worker. */
 function* call(topology: Topology, method: string, instance: Id, input?: unknown): Step<OperationResult> {
   const value = inEnvelope({ instance, caller: undefined, isAsync: false, part: undefined, input });
-  for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+  for (let attempt = 0; attempt < topology.attempts; attempt++) {
     const reply = yield* askWorker(topology, topology.retryAfterNanos, method, value);
     if (reply !== undefined && reply.failed !== true) return ok(reply.output);
   }

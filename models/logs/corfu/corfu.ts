@@ -20,7 +20,8 @@ import type { PhaseTable } from "../../system/phases.ts";
 import { fitted } from "../../system/provenance.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
-import { latestInput, readInput, trimInput } from "../log-clients.ts";
+import { latestInput, readInput, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
+import { DETECTION_ATTEMPTS } from "../retry.ts";
 import { CORFU_INVARIANTS, corfuChecks } from "./checks.ts";
 import { manage } from "./manager.ts";
 import type { SequencerMessage, UnitMessage } from "./messages.ts";
@@ -66,11 +67,20 @@ const settings = {
     "How long a client waits for a reply before it checks for a newer projection and retries.",
     { fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND], formerName: "patience" },
   ),
+  timeoutBackoff: {
+    ...TIMEOUT_BACKOFF,
+    description:
+      "Each time a trim times out, it multiplies its request timeout by this factor. Other operations keep theirs.",
+  },
   fillWait: time(100 * MILLISECOND, "How long a reader waits at a hole before it fills it.", {
     source: "Tango, SOSP'13; CorfuDB waits 10 s",
     fuzzValues: [MILLISECOND, 20 * MILLISECOND, 100 * MILLISECOND],
   }),
-  retryWait: time(MILLISECOND, "Initial backoff before a client retries.", { min: 1_000 }),
+  retryWait: time(
+    MILLISECOND,
+    "Wait before a client retries. It doubles only while a reader waits at a hole.",
+    { min: 1_000 },
+  ),
   operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", {
     formerName: "giveUp",
   }),
@@ -81,6 +91,7 @@ const settings = {
     source: `${PAPER}: the timeout of an appending client`,
     fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND],
   }),
+  detectionAttempts: DETECTION_ATTEMPTS,
   agreement: time(25 * MILLISECOND, "Time to reach consensus on a new projection.", fitted(PAPER)),
   tokenCost: time(
     1_800,
@@ -199,6 +210,7 @@ export const corfu = defineSystem({
           replicas,
           probeEveryNanos: settings.probeEvery,
           detectionNanos: settings.detection,
+          detectionAttempts: settings.detectionAttempts,
           agreementNanos: settings.agreement,
         },
       }),
@@ -208,6 +220,7 @@ export const corfu = defineSystem({
       auxiliary: register,
       first,
       fillWaitNanos: settings.fillWait,
+      timeoutBackoff: settings.timeoutBackoff,
       retryWaitNanos: settings.retryWait,
       operationTimeoutNanos: settings.operationTimeout,
     };

@@ -14,7 +14,7 @@ import type { Address, Tagged } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { ask, askAll, type RpcRequest, recall, remember, type Step, sleep } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
-import { ATTEMPTS, askWithRetries, requestsTo } from "../retry.ts";
+import { askWithRetries, type FailureDetection, requestsTo } from "../retry.ts";
 import { fill, type WriterConfig } from "./chain.ts";
 import type { CorfuReply, SequencerMessage, UnitMessage } from "./messages.ts";
 import {
@@ -27,13 +27,11 @@ import {
   unitsOf,
 } from "./projection.ts";
 
-export interface ManagerConfig extends WriterConfig {
+export interface ManagerConfig extends WriterConfig, FailureDetection {
   readonly auxiliary: Address;
   readonly sequencers: readonly Address[];
   readonly replicas: number;
   readonly probeEveryNanos: Nanos;
-  /** A node that does not reply for this long is considered failed. */
-  readonly detectionNanos: Nanos;
   /** Time that the auxiliary takes to reach consensus on a projection. */
   readonly agreementNanos: Nanos;
 }
@@ -51,7 +49,7 @@ export function* manage(config: ManagerConfig): Step<void> {
   if (newest === undefined) return;
   const { projection } = newest;
   const members = [projection.sequencer, ...unitsOf(projection)];
-  const answers = yield* askWithRetries<CorfuReply<"alive">>(requestsTo(members, PROBE), detectionNanos);
+  const answers = yield* askWithRetries<CorfuReply<"alive">>(requestsTo(members, PROBE), config);
   const [sequencerReply, ...unitReplies] = answers;
   // An unfinished reconfiguration leaves sealed units, or a sequencer that is not serving the current epoch.
   const isHealthy =
@@ -88,7 +86,7 @@ function* reconfigure(
   const units = unitsOf(current).filter((unit) => up.includes(unit));
   const seals = yield* askWithRetries<CorfuReply<"sealed" | "badEpoch">>(
     requestsTo(units, { kind: "seal", epoch } satisfies UnitMessage),
-    detectionNanos,
+    config,
   );
   const survivors = new Set(units.filter((_, i) => seals[i]?.kind === "sealed"));
   if (seals.some((reply) => reply?.kind === "badEpoch") || !isCovered(current, survivors)) return;
@@ -116,14 +114,14 @@ function* reconfigure(
 
 /** Returns the next epoch's sequencer and the spare units that are up, or undefined if no sequencer is up. */
 function* findReplacements(
-  { sequencers, detectionNanos }: ManagerConfig,
+  { sequencers, detectionNanos, detectionAttempts }: ManagerConfig,
   current: Projection,
   up: readonly Address[],
 ): Step<{ readonly sequencer: Address; readonly spares: readonly Address[] } | undefined> {
   const isSequencerUp = up.includes(current.sequencer);
   const others = isSequencerUp ? [] : sequencers.filter((each) => each !== current.sequencer);
   const probed = [...others, ...current.spares];
-  const answers = yield* askAll(requestsTo(probed, PROBE), detectionNanos / ATTEMPTS);
+  const answers = yield* askAll(requestsTo(probed, PROBE), detectionNanos / detectionAttempts);
   const isReady = (address: Address) => answers[probed.indexOf(address)] !== undefined;
   const sequencer = isSequencerUp ? current.sequencer : others.find(isReady);
   return sequencer === undefined ? undefined : { sequencer, spares: current.spares.filter(isReady) };

@@ -30,6 +30,7 @@ export interface CorfuTopology extends WriterConfig {
   readonly auxiliary: Address;
   readonly first: Projection;
   readonly fillWaitNanos: Nanos;
+  readonly timeoutBackoff: number;
   readonly retryWaitNanos: Nanos;
   readonly operationTimeoutNanos: Nanos;
 }
@@ -151,13 +152,13 @@ export function* trim({ topology, input }: ClientArgs<CorfuTopology>): Step<Oper
   const deadline = (yield* now()) + topology.operationTimeoutNanos;
   const { end } = yield* clientState(topology);
   const below = (input as number) % (end + 1);
-  // A trim waits for every unit, and one of them is often slow, so the timeout doubles with each retry.
+  // A trim waits for every unit, and one of them is often slow, so the timeout grows with each retry.
   let { requestTimeoutNanos } = topology;
   while ((yield* now()) < deadline) {
     const { projection } = yield* clientState(topology);
     const trimmed = yield* trimUnits({ requestTimeoutNanos }, projection.epoch, unitsOf(projection), below);
     if (trimmed === "trimmed") return ok({ below });
-    if (trimmed === "timedOut") requestTimeoutNanos *= 2;
+    if (trimmed === "timedOut") requestTimeoutNanos *= topology.timeoutBackoff;
     yield* refresh(topology, projection);
   }
   return unknown({ below });

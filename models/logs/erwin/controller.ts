@@ -15,18 +15,16 @@ import type { Address } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { ask, askAll, recall, remember, type Step, sleep } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
-import { ATTEMPTS, askWithRetries, requestsTo } from "../retry.ts";
+import { askWithRetries, type FailureDetection, requestsTo } from "../retry.ts";
 import type { ErwinMessage, ErwinView, Message } from "./messages.ts";
 
-export interface ErwinControllerConfig {
+export interface ErwinControllerConfig extends FailureDetection {
   readonly auxiliary: Address;
   readonly replicas: readonly Address[];
   readonly shards: readonly (readonly Address[])[];
   /** The number of members in a view, if enough replicas are up. */
   readonly members: number;
   readonly probeEveryNanos: Nanos;
-  /** A replica that does not reply for this long is considered failed. */
-  readonly detectionNanos: Nanos;
   /** Time to reach consensus on a view. */
   readonly agreementNanos: Nanos;
 }
@@ -45,12 +43,15 @@ export function* manage(config: ErwinControllerConfig): Step<void> {
   const view = newest.projection;
   const answers = yield* askWithRetries<Message<"alive">>(
     requestsTo(view.members, { kind: "probe" }),
-    detectionNanos,
+    config,
   );
   const isHealthy = answers.every((answer) => answer?.epoch === view.epoch && answer.isServing);
   if (!isHealthy) {
     const others = replicas.filter((each) => !view.members.includes(each));
-    const spares = yield* askAll(requestsTo(others, { kind: "probe" }), detectionNanos / ATTEMPTS);
+    const spares = yield* askAll(
+      requestsTo(others, { kind: "probe" }),
+      detectionNanos / config.detectionAttempts,
+    );
     const up = [
       ...view.members.filter((_, i) => answers[i] !== undefined),
       ...others.filter((_, i) => spares[i] !== undefined),
@@ -68,7 +69,7 @@ function* changeView(config: ErwinControllerConfig, current: ErwinView, up: read
   const epoch = Math.max(current.epoch, (yield* recall<number>()) ?? 0) + 1;
   yield* remember(epoch);
   const seal = { kind: "seal", epoch } satisfies ErwinMessage;
-  const seals = yield* askWithRetries<Message<"sealed">>(requestsTo(up, seal), detectionNanos);
+  const seals = yield* askWithRetries<Message<"sealed">>(requestsTo(up, seal), config);
   // The recovery replica is the most advanced member of the old view. Other members may be missing positions
   // that it has ordered.
   const [recovery] = up
@@ -83,7 +84,7 @@ function* changeView(config: ErwinControllerConfig, current: ErwinView, up: read
   const sealShard = { kind: "sealShard", epoch } satisfies ErwinMessage;
   const sealedShards = yield* askWithRetries<Message<"shardSealed">>(
     requestsTo(shards.flat(), sealShard),
-    detectionNanos,
+    config,
   );
   yield* remember(Math.max(epoch, ...sealedShards.map((sealed) => sealed?.epoch ?? 0)));
   if (!sealedShards.every((sealed) => sealed?.isNew)) return;
@@ -100,10 +101,10 @@ function* changeView(config: ErwinControllerConfig, current: ErwinView, up: read
   if (put?.kind !== "put") return;
   const { next, stable, placed, bytes } = flushed;
   const start = { kind: "startView", view, next, stable, placed, bytes } satisfies ErwinMessage;
-  const started = yield* askWithRetries(requestsTo(view.members, start), detectionNanos);
+  const started = yield* askWithRetries(requestsTo(view.members, start), config);
   if (started.includes(undefined)) return;
   yield* askWithRetries(
     requestsTo([recovery.replica], { kind: "lead", epoch } satisfies ErwinMessage),
-    detectionNanos,
+    config,
   );
 }

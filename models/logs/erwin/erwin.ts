@@ -20,7 +20,8 @@ import type { PhaseTable } from "../../system/phases.ts";
 import { fitted } from "../../system/provenance.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
-import { latestInput, readInput, trimInput } from "../log-clients.ts";
+import { latestInput, readInput, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
+import { DETECTION_ATTEMPTS } from "../retry.ts";
 import { ERWIN_INVARIANTS, erwinChecks } from "./checks.ts";
 import { manage } from "./controller.ts";
 import type { ErwinMessage, ErwinView } from "./messages.ts";
@@ -85,6 +86,12 @@ const settings = {
       formerName: "patience",
     },
   ),
+  timeoutBackoff: TIMEOUT_BACKOFF,
+  timeoutsPerOperation: count(
+    25,
+    "Limits the backoff: the timeout of a retry is at most `operationTimeout` divided by this number.",
+    { min: 1, max: 1_000_000 },
+  ),
   retryWait: time(MILLISECOND, "Initial backoff before a client retries when there is no newer view yet.", {
     min: 1_000,
   }),
@@ -98,6 +105,7 @@ const settings = {
     source: "as in the other logs",
     fuzzValues: [50 * MILLISECOND, 200 * MILLISECOND],
   }),
+  detectionAttempts: DETECTION_ATTEMPTS,
   agreement: time(
     14 * MILLISECOND,
     "Time to reach consensus on a new view.",
@@ -220,6 +228,7 @@ export const erwin = defineSystem({
         members: settings.replicas,
         probeEveryNanos: settings.probeEvery,
         detectionNanos: settings.detection,
+        detectionAttempts: settings.detectionAttempts,
         agreementNanos: settings.agreement,
       },
     });
@@ -231,6 +240,8 @@ export const erwin = defineSystem({
       recordBytes,
       mutation,
       requestTimeoutNanos: settings.requestTimeout,
+      timeoutBackoff: settings.timeoutBackoff,
+      requestTimeoutMaxNanos: settings.operationTimeout / settings.timeoutsPerOperation,
       retryWaitNanos: settings.retryWait,
       operationTimeoutNanos: settings.operationTimeout,
     };

@@ -35,6 +35,8 @@ export interface ErwinTopology {
   readonly recordBytes: Bytes;
   /** Timeout of the first attempt. Later attempts back off exponentially. */
   readonly requestTimeoutNanos: Nanos;
+  readonly timeoutBackoff: number;
+  readonly requestTimeoutMaxNanos: Nanos;
   readonly retryWaitNanos: Nanos;
   readonly operationTimeoutNanos: Nanos;
   readonly mutation: ErwinMutation | undefined;
@@ -65,7 +67,7 @@ export function* place(client: ClientArgs<ErwinTopology>): Step<OperationResult>
       yield* learn(topology, { end: placed.position + 1, orderedBelow: placed.position + 1 });
       return ok({ position: placed.position });
     }
-    if (placed === undefined) requestTimeoutNanos = doubledTimeout(topology, requestTimeoutNanos);
+    if (placed === undefined) requestTimeoutNanos = nextTimeout(topology, requestTimeoutNanos);
     yield* refresh(topology, view, attempt);
   }
   return unknown();
@@ -95,7 +97,7 @@ function* addToAll({ topology, id, input }: ClientArgs<ErwinTopology>, deadline:
       requestTimeoutNanos,
       enough,
     );
-    if (answers.includes(undefined)) requestTimeoutNanos = doubledTimeout(topology, requestTimeoutNanos);
+    if (answers.includes(undefined)) requestTimeoutNanos = nextTimeout(topology, requestTimeoutNanos);
     if (mutation !== "countsEpochs") acceptors.clear();
     for (const [i, answer] of answers.entries())
       if (answer?.kind === "added") acceptors.add(view.members[i]!);
@@ -131,7 +133,7 @@ export function* read({ topology, input }: ClientArgs<ErwinTopology>): Step<Oper
         yield* learn(topology, { readBelow: position + 1 });
       return ok({ position, content: reply.content });
     }
-    requestTimeoutNanos = doubledTimeout(topology, requestTimeoutNanos);
+    requestTimeoutNanos = nextTimeout(topology, requestTimeoutNanos);
     // The tail can shrink: it may have counted an unacknowledged record that a view change has since dropped.
     const end = yield* findTail(topology, deadline);
     if (end !== undefined && end <= position) return ok({ position });
@@ -152,7 +154,7 @@ export function* trim({ topology, input }: ClientArgs<ErwinTopology>): Step<Oper
   while ((yield* now()) < deadline) {
     const replies = yield* askAll(requestsTo(topology.shards.flat(), message), requestTimeoutNanos);
     if (!replies.includes(undefined)) return ok({ below });
-    requestTimeoutNanos = doubledTimeout(topology, requestTimeoutNanos);
+    requestTimeoutNanos = nextTimeout(topology, requestTimeoutNanos);
   }
   return unknown({ below });
 }
@@ -176,7 +178,7 @@ function* findTail(topology: ErwinTopology, deadline: Nanos): Step<number | unde
       requestsTo(view.members, message),
       requestTimeoutNanos,
     );
-    if (answers.includes(undefined)) requestTimeoutNanos = doubledTimeout(topology, requestTimeoutNanos);
+    if (answers.includes(undefined)) requestTimeoutNanos = nextTimeout(topology, requestTimeoutNanos);
     const ends = answers.flatMap((answer) => (answer?.kind === "tail" ? [answer.end] : []));
     if (ends.length === view.members.length) {
       const end = Math.max(...ends);
@@ -193,10 +195,12 @@ function* findTail(topology: ErwinTopology, deadline: Nanos): Step<number | unde
  * change may be in progress.
  */
 function* refresh(topology: ErwinTopology, { epoch }: ErwinView, attempt: number): Step<void> {
+  let timeoutNanos = Math.min(topology.requestTimeoutNanos, topology.requestTimeoutMaxNanos);
+  for (let i = 0; i < attempt; i++) timeoutNanos = nextTimeout(topology, timeoutNanos);
   const newest = yield* ask<Extract<AuxiliaryMessage<ErwinView>, { kind: "projection" }>>(
     topology.auxiliary,
     { kind: "getProjection" },
-    Math.min(topology.requestTimeoutNanos * 2 ** attempt, topology.operationTimeoutNanos / 25),
+    timeoutNanos,
   );
   if (newest !== undefined && newest.projection.epoch > epoch)
     yield* learn(topology, { view: newest.projection });
@@ -204,10 +208,10 @@ function* refresh(topology: ErwinTopology, { epoch }: ErwinView, attempt: number
 }
 
 /**
- * Doubles a timeout, up to a cap. With a fixed timeout, no reply would ever arrive in time on a slow network.
+ * Grows a timeout, up to a cap. With a fixed timeout, no reply would ever arrive in time on a slow network.
  */
-const doubledTimeout = ({ operationTimeoutNanos }: ErwinTopology, requestTimeoutNanos: Nanos): Nanos =>
-  Math.min(2 * requestTimeoutNanos, operationTimeoutNanos / 25);
+const nextTimeout = (topology: ErwinTopology, requestTimeoutNanos: Nanos): Nanos =>
+  Math.min(topology.timeoutBackoff * requestTimeoutNanos, topology.requestTimeoutMaxNanos);
 
 function* deadlineOf({ operationTimeoutNanos }: ErwinTopology): Step<Nanos> {
   return (yield* now()) + operationTimeoutNanos;

@@ -25,10 +25,13 @@ export interface RaftTopology {
   readonly nodes: readonly Address[];
   readonly recordBytes: Bytes;
   /**
-   * Timeout of the first attempt. It doubles after each timeout, so that requests also succeed on a slow
+   * Timeout of the first attempt. It grows after each timeout, so that requests also succeed on a slow
    * network.
    */
   readonly requestTimeoutNanos: Nanos;
+  readonly timeoutBackoff: number;
+  /** How long a node stays suspected, in request timeouts. */
+  readonly suspectTimeouts: number;
   readonly retryWaitNanos: Nanos;
   readonly operationTimeoutNanos: Nanos;
 }
@@ -37,6 +40,8 @@ export interface RaftClientState extends ReadProgress {
   /** The presumed leader, which the client tries first. */
   readonly leader: Address;
   readonly suspects: Suspects;
+  /** When the latest probe of a suspected leader times out. */
+  readonly probingUntilNanos?: Nanos;
 }
 
 export function* append({ topology, id, input }: ClientArgs<RaftTopology>): Step<OperationResult> {
@@ -92,7 +97,7 @@ export function* read({ topology, input }: ClientArgs<RaftTopology>): Step<Opera
       yield* learn(topology, { readBelow: reply.below });
       return ok({ position, content: "trimmed" });
     }
-    if (reply === undefined) requestTimeoutNanos *= 2;
+    if (reply === undefined) requestTimeoutNanos *= topology.timeoutBackoff;
     // The entry is committed, so the nodes tried so far are down or lagging. Back off before the next round.
     if (attempt % nodes.length === 0) yield* sleep(retryWaitNanos);
   }
@@ -125,7 +130,7 @@ export function* askLeader<Reply extends Tagged>(
       requestTimeoutNanos,
     );
     if (reply !== undefined && reply.kind !== "notLeader") return reply as Reply;
-    if (reply === undefined) requestTimeoutNanos *= 2;
+    if (reply === undefined) requestTimeoutNanos *= topology.timeoutBackoff;
     // A concurrent operation of this client may have found the leader in the meantime.
     if ((yield* clientState(topology)).leader !== leader) continue;
     const others = yield* candidates(topology);
@@ -135,11 +140,52 @@ export function* askLeader<Reply extends Tagged>(
     } else {
       yield* learn(topology, { leader: others[(others.indexOf(leader) + 1) % others.length]! });
       if (reply === undefined) continue;
-      yield* sleep(retryWaitNanos);
+      if (named === undefined || named === leader) yield* sleep(retryWaitNanos);
+      else {
+        const probed = yield* probeLeader<Reply | Message<"notLeader">>(
+          topology,
+          named,
+          message,
+          retryWaitNanos,
+        );
+        if (probed !== undefined && probed.kind !== "notLeader") return probed as Reply;
+      }
       retryWaitNanos = Math.min(2 * retryWaitNanos, topology.requestTimeoutNanos);
     }
   }
   return undefined;
+}
+
+/**
+ * Follows a hint to a leader that the client suspects. The leader may only have been slow, or it may have
+ * failed without its followers knowing yet. The client therefore waits for the reply only as long as it would
+ * otherwise back off, and finds a new leader no later than if it had ignored the hint.
+ *
+ * Concurrent operations share probes, so that their retries do not swamp an overloaded leader: an operation
+ * just backs off if another probe covers at least half of its wait.
+ */
+function* probeLeader<Reply extends Tagged>(
+  topology: RaftTopology,
+  leader: Address,
+  message: AnyMessage,
+  waitNanos: Nanos,
+): Step<Reply | undefined> {
+  const nowNanos = yield* now();
+  const { probingUntilNanos = 0 } = yield* clientState(topology);
+  if (probingUntilNanos >= nowNanos + waitNanos / 2) {
+    yield* sleep(waitNanos);
+    return undefined;
+  }
+  yield* learn(topology, { probingUntilNanos: nowNanos + waitNanos });
+  const reply = yield* ask<Reply>(leader, message, waitNanos);
+  if (reply === undefined) return undefined;
+  const { suspects } = yield* clientState(topology);
+  yield* learn(topology, {
+    suspects: suspects.filter(({ node }) => node !== leader),
+    probingUntilNanos: 0,
+    ...(reply.kind !== "notLeader" && { leader }),
+  });
+  return reply;
 }
 
 /**
@@ -153,9 +199,10 @@ export function* askNode<Reply extends Tagged>(
   requestTimeoutNanos: Nanos,
 ): Step<Reply | undefined> {
   const { suspects } = yield* clientState(topology);
+  const suspectNanos = topology.suspectTimeouts * requestTimeoutNanos;
   const wasSuspected = suspects.some(({ node }) => node === to);
   if (wasSuspected)
-    yield* learn(topology, { suspects: withSuspect(suspects, to, yield* now(), requestTimeoutNanos) });
+    yield* learn(topology, { suspects: withSuspect(suspects, to, (yield* now()) + suspectNanos) });
   const reply = yield* ask<Reply>(to, message, requestTimeoutNanos);
   if (reply !== undefined && !wasSuspected) return reply;
   const nowNanos = yield* now();
@@ -163,7 +210,7 @@ export function* askNode<Reply extends Tagged>(
   yield* learn(topology, {
     suspects:
       reply === undefined
-        ? withSuspect(others, to, nowNanos, requestTimeoutNanos)
+        ? withSuspect(others, to, nowNanos + suspectNanos)
         : others.filter(({ node }) => node !== to),
   });
   return reply;

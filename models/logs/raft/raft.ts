@@ -16,7 +16,7 @@ import { defineSystem } from "../../system/definition.ts";
 import { LOG_WORK_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
-import { latestInput, readInput, trimInput } from "../log-clients.ts";
+import { latestInput, readInput, SUSPECT_TIMEOUTS, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
 import { RAFT_INVARIANTS, raftChecks } from "./checks.ts";
 import { ON_DISK } from "./log.ts";
 import type { RaftMessage } from "./messages.ts";
@@ -60,9 +60,11 @@ const settings = {
       formerName: "patience",
     },
   ),
+  timeoutBackoff: TIMEOUT_BACKOFF,
+  suspectTimeouts: SUSPECT_TIMEOUTS,
   retryWait: time(
     MILLISECOND,
-    "Initial backoff of a client while there is no leader. It doubles up to `requestTimeout`.",
+    "Initial backoff of a client while it cannot reach a leader. It doubles up to `requestTimeout`.",
     { min: 1_000 },
   ),
   operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", {
@@ -163,6 +165,8 @@ export const raft = defineSystem({
       nodes,
       recordBytes,
       requestTimeoutNanos: settings.requestTimeout,
+      timeoutBackoff: settings.timeoutBackoff,
+      suspectTimeouts: settings.suspectTimeouts,
       retryWaitNanos: settings.retryWait,
       operationTimeoutNanos: settings.operationTimeout,
     };

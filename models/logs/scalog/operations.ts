@@ -51,7 +51,11 @@ type AppendOutcome = Message<"appended" | "finalized">;
 export function* append(client: ClientArgs<ScalogTopology>): Step<OperationResult> {
   const { topology } = client;
   const deadline = yield* deadlineOf(topology);
-  for (let { requestTimeoutNanos } = topology; (yield* now()) < deadline; requestTimeoutNanos *= 2) {
+  for (
+    let { requestTimeoutNanos } = topology;
+    (yield* now()) < deadline;
+    requestTimeoutNanos *= topology.timeoutBackoff
+  ) {
     const shard = yield* chooseShard(topology);
     const outcome = yield* appendTo(client, shard, requestTimeoutNanos, deadline);
     if (outcome?.kind === "appended") {
@@ -118,7 +122,7 @@ function* appendTo(
   }));
   while ((yield* now()) < deadline) {
     // With a fixed timeout, no reply would ever arrive in time on a slow network.
-    requestTimeoutNanos *= 2;
+    requestTimeoutNanos *= topology.timeoutBackoff;
     const outcome = (yield* askAll<AppendOutcome>(requests, requestTimeoutNanos, 1)).find(
       (each) => each !== undefined,
     );
@@ -168,7 +172,7 @@ export function* read({ topology, input }: ClientArgs<ScalogTopology>): Step<Ope
       return ok({ position, content: "trimmed" });
     }
     if (reply?.kind === "wrongShard") servers = [...topology.shards[reply.shard]!];
-    else if (reply === undefined) requestTimeoutNanos *= 2;
+    else if (reply === undefined) requestTimeoutNanos *= topology.timeoutBackoff;
     else {
       yield* sleep(retryWaitNanos);
       retryWaitNanos = Math.min(2 * retryWaitNanos, topology.requestTimeoutNanos);

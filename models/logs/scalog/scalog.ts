@@ -19,7 +19,7 @@ import { defineSystem } from "../../system/definition.ts";
 import { LOG_WORK_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
-import { latestInput, readInput, trimInput } from "../log-clients.ts";
+import { latestInput, readInput, SUSPECT_TIMEOUTS, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
 import { ON_DISK as NODE_ON_DISK } from "../raft/log.ts";
 import { SCALOG_INVARIANTS, scalogChecks } from "./checks.ts";
 import type { DataServerMessage } from "./messages.ts";
@@ -90,6 +90,8 @@ const settings = {
       formerName: "patience",
     },
   ),
+  timeoutBackoff: TIMEOUT_BACKOFF,
+  suspectTimeouts: SUSPECT_TIMEOUTS,
   retryWait: time(MILLISECOND, "Initial backoff before a client retries.", { min: 1_000 }),
   operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", {
     formerName: "giveUp",
@@ -219,6 +221,8 @@ export const scalog = defineSystem({
       recordBytes,
       mutation,
       requestTimeoutNanos: settings.requestTimeout,
+      timeoutBackoff: settings.timeoutBackoff,
+      suspectTimeouts: settings.suspectTimeouts,
       retryWaitNanos: settings.retryWait,
       operationTimeoutNanos: settings.operationTimeout,
     };
