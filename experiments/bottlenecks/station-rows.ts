@@ -88,29 +88,32 @@ export function stationRows({ simulation, poolOf }: Running, windowNanos: Nanos)
     const { nic, disk } = host;
     for (const [direction, line] of Object.entries(nic)) {
       if (line.nanosPerByte === 0 || line.frames === 0) continue;
+      const queue = line.queueCounts(simulation.nowNanos);
       rows.push({
         station: `${host.name}/nic-${direction}`,
         role,
         kind: "nic",
         servers: 1,
         utilisation: line.busyNanos(simulation.nowNanos) / windowNanos,
-        queueLength: line.waitNanos / windowNanos,
-        queueLengthMax: 0,
+        queueLength: queue.areaNanos / windowNanos,
+        queueLengthMax: queue.lengthMax,
         waitMeanNanos: line.waitNanos / line.frames,
         jobsPerSecond: (line.frames * SECOND) / windowNanos,
       });
     }
     if (disk !== undefined) {
+      const queue = disk.queueCounts(simulation.nowNanos);
+      const jobs = disk.reads + disk.syncs;
       rows.push({
         station: `${host.name}/disk`,
         role,
         kind: "disk",
         servers: 1,
         utilisation: disk.busyNanos(simulation.nowNanos) / windowNanos,
-        queueLength: 0,
-        queueLengthMax: 0,
-        waitMeanNanos: 0,
-        jobsPerSecond: ((disk.reads + disk.syncs) * SECOND) / windowNanos,
+        queueLength: queue.areaNanos / windowNanos,
+        queueLengthMax: queue.lengthMax,
+        waitMeanNanos: jobs === 0 ? 0 : queue.areaNanos / jobs,
+        jobsPerSecond: (jobs * SECOND) / windowNanos,
       });
     }
   }

@@ -55,7 +55,12 @@ export interface StationResult {
   readonly utilisation: Estimate;
   /** The time-weighted mean number of waiting jobs, excluding those in service. */
   readonly queueLength: Estimate;
+  /**
+   * The longest that one queue was in any replication. If the station's threads have separate queues,
+   * `queueLength` is their sum and can be higher.
+   */
   readonly queueLengthMax: number;
+  /** The mean time that a job waited. It is 0 if there were no jobs. */
   readonly waitMeanNanos: Estimate;
   readonly jobsPerSecond: Estimate;
 }

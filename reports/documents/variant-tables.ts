@@ -56,14 +56,28 @@ export function stationsTable({ stations }: VariantResult, limit = BUSIEST_STATI
       })),
       numberColumn("mean queue", ({ queueLength }) => estimateCell(estimateNumber(queueLength))),
       numberColumn("max queue", ({ queueLengthMax }) => formatCount(queueLengthMax)),
-      numberColumn("mean wait", ({ waitMeanNanos }) => estimateCell(estimateNanos(waitMeanNanos)), {
-        interval: "omitted",
-      }),
+      numberColumn(
+        "mean wait",
+        ({ waitMeanNanos, jobsPerSecond }) =>
+          jobsPerSecond.mean === 0 ? "" : estimateCell(estimateNanos(waitMeanNanos)),
+        {
+          interval: "omitted",
+        },
+      ),
       numberColumn("jobs", ({ jobsPerSecond }) => estimateCell(estimatePerSecond(jobsPerSecond)), {
         interval: "omitted",
       }),
     ],
-    { notes: omittedCount === 0 ? [] : [`and ${omittedCount} less busy stations, in result.json`] },
+    {
+      notes: [
+        ...(omittedCount === 0 ? [] : [`and ${omittedCount} less busy stations, in result.json`]),
+        ...(shown.some(({ queueLength, queueLengthMax }) => queueLength.mean > queueLengthMax)
+          ? [
+              "Where threads have separate queues, the mean is their sum and the maximum is that of one thread.",
+            ]
+          : []),
+      ],
+    },
   );
 }
 

@@ -11,6 +11,7 @@
 import { DAMAGED } from "../faults/damage.ts";
 import { DiskRules } from "../faults/disk-rules.ts";
 import type { DiskRule } from "../faults/fault.ts";
+import { type QueueCounts, QueueMeter } from "../metrics/queue-meter.ts";
 import type { Distribution } from "../random/distribution.ts";
 import { compile, type Sampler } from "../random/sampling.ts";
 import type { RandomStream } from "../random/streams.ts";
@@ -75,6 +76,8 @@ export class Disk {
   private deviceBusyFromNanos = 0;
   private deviceFreeAtNanos = 0;
   private bookedNanos = 0;
+  /** Reads and syncs that wait for the device. Write-back delays them, but is not counted as a job. */
+  private readonly queue = new QueueMeter();
   /** The end of the current stall. */
   private stalledUntilNanos = 0;
   private readonly rules: DiskRules;
@@ -137,7 +140,9 @@ export class Disk {
   syncDoneNanos(nowNanos: Nanos, startNanos: Nanos): Nanos {
     this.settle(nowNanos);
     const latencyNanos = this.syncSampler.draw(this.stream) * this.rules.slowdown;
-    const done = toNanos(this.occupy(startNanos, this.transferNanos(this.unsyncedBytes) + latencyNanos));
+    const done = toNanos(
+      this.serve(nowNanos, startNanos, this.transferNanos(this.unsyncedBytes) + latencyNanos),
+    );
     this.unsyncedBytes = 0;
     this.transferredBefore = this.writesEver;
     this.syncs++;
@@ -152,7 +157,7 @@ export class Disk {
     this.settle(nowNanos);
     // The device serves reads concurrently, so only the transfer occupies it, not the latency.
     const latencyNanos = this.readSampler.draw(this.stream) * this.rules.slowdown;
-    const done = this.occupy(startNanos, this.transferNanos(sizeBytes)) + latencyNanos;
+    const done = this.serve(nowNanos, startNanos, this.transferNanos(sizeBytes)) + latencyNanos;
     this.reads++;
     return toNanos(done - startNanos);
   }
@@ -175,6 +180,7 @@ export class Disk {
     this.bookedNanos -= this.aheadNanos(nowNanos);
     this.deviceBusyFromNanos = nowNanos;
     this.deviceFreeAtNanos = nowNanos;
+    this.queue.clear(nowNanos);
     if (!keep) this.tables.clear();
   }
 
@@ -188,7 +194,13 @@ export class Disk {
   }
 
   /** @internal */
+  queueCounts(nowNanos: Nanos): QueueCounts {
+    return this.queue.counts(nowNanos);
+  }
+
+  /** @internal */
   resetCounts(nowNanos: Nanos): void {
+    this.queue.resetCounts(nowNanos);
     this.settle(nowNanos);
     this.bookedNanos = this.aheadNanos(nowNanos);
     this.writtenBytes = 0;
@@ -220,6 +232,7 @@ export class Disk {
     if (resumesNanos <= fromNanos) return 0;
     const later = resumesNanos - fromNanos;
     this.stalledUntilNanos = resumesNanos;
+    this.queue.postpone(nowNanos, later);
     const ahead = this.aheadNanos(nowNanos);
     if (this.deviceFreeAtNanos > nowNanos) {
       this.deviceBusyFromNanos = Math.max(this.deviceBusyFromNanos, resumesNanos);
@@ -312,6 +325,13 @@ export class Disk {
     return this.deviceFreeAtNanos;
   }
 
+  /** Occupies the device for a read or a sync, and records its wait. Returns the end time. */
+  private serve(nowNanos: Nanos, wantedNanos: Nanos, lengthNanos: number): number {
+    const endNanos = this.occupy(wantedNanos, lengthNanos);
+    this.queue.add(nowNanos, wantedNanos, endNanos - lengthNanos);
+    return endNanos;
+  }
+
   private aheadNanos(nowNanos: Nanos): number {
     return Math.max(0, this.deviceFreeAtNanos - Math.max(nowNanos, this.deviceBusyFromNanos));
   }
@@ -382,6 +402,7 @@ export class Disk {
       unsynced: this.unsynced.map(copyOf),
       lostAtCrash: [...this.lostAtCrash],
       rules: this.rules.save(),
+      queue: this.queue.save(),
       stream: this.stream.save(),
       syncsInProgress: [...this.syncsInProgress],
       numbers: {
@@ -409,6 +430,7 @@ export class Disk {
       syncsInProgress: { doneNanos: Nanos; beforeWrite: number }[];
       lostAtCrash: unknown[];
       rules: object;
+      queue: object;
       stream: never;
       numbers: object;
     };
@@ -418,6 +440,7 @@ export class Disk {
     this.lostAtCrash.clear();
     for (const lost of state.lostAtCrash) this.lostAtCrash.add(lost);
     this.rules.restore(state.rules);
+    this.queue.restore(state.queue);
     this.stream.restore(state.stream);
     Object.assign(this, state.numbers);
   }

@@ -9,6 +9,7 @@
  * Hot code, guarded by `npm run bench -- --only boki`.
  */
 
+import { type QueueCounts, QueueMeter } from "../metrics/queue-meter.ts";
 import { allocate } from "../structures/number-arena.ts";
 import type { Nanos } from "../units.ts";
 
@@ -32,6 +33,8 @@ export class Line {
   /** The intervals that may not have ended yet are `words[head]` up to, but excluding, `words[tail]`. */
   private head: number;
   private tail: number;
+  /** Created when the first message has to wait, because most lines of a large deployment never queue. */
+  private queue: QueueMeter | undefined = undefined;
 
   constructor(bitsPerSecond: number) {
     this.nanosPerByte = bitsPerSecond > 0 ? 8e9 / bitsPerSecond : 0;
@@ -69,9 +72,10 @@ export class Line {
     if (this.head < this.tail && words[this.head + 1]! <= nowNanos) this.head += 2;
     if (this.head === this.tail) this.head = this.tail = at + INTERVALS;
     const { tail } = this;
-    if (this.head < tail && words[tail - 1]! >= readyNanos) return this.squeeze(readyNanos, lineNanos);
+    if (this.head < tail && words[tail - 1]! >= readyNanos)
+      return this.squeeze(nowNanos, readyNanos, lineNanos);
     // The common case: the message is ready after all earlier bookings have ended.
-    if (tail + 2 > at + this.length) return this.squeeze(readyNanos, lineNanos);
+    if (tail + 2 > at + this.length) return this.squeeze(nowNanos, readyNanos, lineNanos);
     const end = readyNanos + lineNanos;
     words[tail] = readyNanos;
     words[tail + 1] = end;
@@ -80,7 +84,7 @@ export class Line {
   }
 
   /** Books a message that is ready before the earlier bookings end, by filling the gaps between them. */
-  private squeeze(readyNanos: number, lineNanos: number): number {
+  private squeeze(nowNanos: Nanos, readyNanos: number, lineNanos: number): number {
     const { words, head, tail } = this;
     let first = tail;
     while (first > head && words[first - 1]! >= readyNanos) first -= 2;
@@ -97,6 +101,10 @@ export class Line {
     const end = at + left;
     // Rounding could make the wait slightly negative.
     words[this.at + WAIT]! += Math.max(0, end - readyNanos - lineNanos);
+    if (at > readyNanos) {
+      this.queue ??= new QueueMeter();
+      this.queue.add(nowNanos, readyNanos, end - lineNanos);
+    }
     this.replace(first, next, start, end);
     return end;
   }
@@ -106,7 +114,13 @@ export class Line {
     return this.words[this.at + BOOKED]! - this.aheadNanos(nowNanos);
   }
 
+  /** Returns the counters of the messages that were ready but had to wait for the line. @internal */
+  queueCounts(nowNanos: Nanos): QueueCounts {
+    return this.queue?.counts(nowNanos) ?? { areaNanos: 0, lengthMax: 0 };
+  }
+
   resetCounts(nowNanos: Nanos): void {
+    this.queue?.resetCounts(nowNanos);
     const { words, at } = this;
     words[at + BOOKED] = this.aheadNanos(nowNanos);
     words[at + WAIT] = 0;
@@ -115,11 +129,20 @@ export class Line {
 
   save(): object {
     const { words, at, head, tail } = this;
-    return { counts: words.slice(at, at + INTERVALS), booked: words.slice(head, tail) };
+    return {
+      counts: words.slice(at, at + INTERVALS),
+      booked: words.slice(head, tail),
+      queue: this.queue?.save(),
+    };
   }
 
   restore(saved: object): void {
-    const { counts, booked } = saved as { counts: Float64Array; booked: Float64Array };
+    const { counts, booked, queue } = saved as { counts: Float64Array; booked: Float64Array; queue?: object };
+    this.queue = undefined;
+    if (queue !== undefined) {
+      this.queue = new QueueMeter();
+      this.queue.restore(queue);
+    }
     this.head = this.tail = this.at + INTERVALS;
     while (INTERVALS + booked.length > this.length) this.makeRoom();
     this.words.set(counts, this.at);

@@ -15,6 +15,20 @@ function disk(): Disk {
 }
 
 describe("a disk", () => {
+  test("counts the reads and syncs that wait for the device", () => {
+    const it = disk();
+    for (let i = 0; i < 3; i++) it.syncDoneNanos(0, 0);
+    expect(it.queueCounts(10_000)).toEqual({ areaNanos: 2_000 + 4_000, lengthMax: 2 });
+  });
+
+  test("extends waits during a stall, and ends them at a crash", () => {
+    const it = disk();
+    for (let i = 0; i < 2; i++) it.syncDoneNanos(0, 0);
+    it.stall(1_000, 50_000);
+    it.crash(10_000, true);
+    expect(it.queueCounts(100_000)).toEqual({ areaNanos: 10_000, lengthMax: 1 });
+  });
+
   test("reads a value immediately after it was written", () => {
     const it = disk();
     it.put("a", 5_000, "x", 1, 0);

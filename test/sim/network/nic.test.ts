@@ -6,6 +6,38 @@ import { Line } from "../../../sim/network/nic.ts";
 const BITS_PER_SECOND = 8e9;
 
 describe("a line", () => {
+  test("measures its queue up to now, and carries waiting messages over a reset and a snapshot", () => {
+    const line = new Line(BITS_PER_SECOND);
+    for (let i = 0; i < 4; i++) line.book(0, 0, 100);
+    expect(line.queueCounts(150)).toEqual({ areaNanos: 3 * 100 + 2 * 50, lengthMax: 3 });
+    line.resetCounts(150);
+    const copy = new Line(BITS_PER_SECOND);
+    copy.restore(line.save());
+    expect(copy.queueCounts(1_000)).toEqual({ areaNanos: 2 * 50 + 100, lengthMax: 2 });
+  });
+
+  test("reports the largest number of overlapping waits, in whatever order they were booked", () => {
+    const messages = fc.array(fc.tuple(fc.nat(20), fc.nat(200), fc.integer({ min: 1, max: 40 })), {
+      maxLength: 200,
+      size: "max",
+    });
+    fc.assert(
+      fc.property(messages, (all) => {
+        const line = new Line(BITS_PER_SECOND);
+        let now = 0;
+        const waits = all.map(([gap, ahead, length]) => {
+          now += gap;
+          return [now + ahead, line.book(now, now + ahead, length) - length];
+        });
+        const lengths = waits.map(([at]) => waits.filter(([from, until]) => from <= at && at < until).length);
+        expect(line.queueCounts(1e9)).toEqual({
+          areaNanos: line.waitNanos,
+          lengthMax: Math.max(0, ...lengths),
+        });
+      }),
+    );
+  });
+
   test("transmits one message at a time", () => {
     const line = new Line(BITS_PER_SECOND);
     expect([line.book(0, 0, 100), line.book(0, 0, 50), line.book(20, 30, 10)]).toEqual([100, 150, 160]);
