@@ -61,6 +61,8 @@ export interface ClientConfig {
   /** This client's index among all `clients`, which keeps request numbers unique. */
   readonly index: number;
   readonly clients: number;
+  /** The delay before a broken connection is reopened. Default: `RECONNECT_NANOS`. */
+  readonly reconnectWaitNanos?: Nanos;
 }
 
 /** A request that has been generated. */
@@ -389,7 +391,7 @@ function loseConnections(state: ClientState, from: Address, out: ClientEffects):
     }
   }
   out.count("client.connectionsLost");
-  out.setTimer(-1 - servers.indexOf(from), RECONNECT_NANOS);
+  out.setTimer(-1 - servers.indexOf(from), state.config.reconnectWaitNanos ?? RECONNECT_NANOS);
 }
 
 function reconnect(state: ClientState, server: Address, out: ClientEffects): void {

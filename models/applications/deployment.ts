@@ -3,9 +3,10 @@
 import type { Address, Observed, Programs } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { PROCESSORS } from "../system/hardware.ts";
-import { count, counts, defaultsOf, type ValuesOf } from "../system/settings.ts";
+import { count, counts, defaultsOf, time, type ValuesOf } from "../system/settings.ts";
 import type { Application, RequestSpec } from "./application.ts";
 import type { Load } from "./load.ts";
+import { RECONNECT_NANOS } from "./messages.ts";
 import type { NetworkConfig } from "./network.ts";
 
 const CORES = { min: 1, max: 1_024 };
@@ -28,6 +29,11 @@ export const CLUSTER_SETTINGS = {
     min: 1,
     max: 65_536,
   }),
+  reconnectWaitNanos: time(
+    RECONNECT_NANOS,
+    "How long a client, server or function waits before it reopens a broken connection.",
+    { min: 1_000 },
+  ),
   prefetch: count(64, "Maximum number of unacknowledged messages that a queue consumer may hold.", {
     min: 1,
     max: 1_000_000,

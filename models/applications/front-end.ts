@@ -91,6 +91,8 @@ export interface FrontEndConfig {
   readonly callsPerCollection?: number;
   /** Whether separate I/O threads read requests and write responses. */
   readonly handsOver?: boolean;
+  /** The delay before a broken connection is reopened. Default: `RECONNECT_NANOS`. */
+  readonly reconnectWaitNanos?: Nanos;
 }
 
 type Request = Extract<ApplicationMessage, { kind: "httpRequest" }>;
@@ -546,7 +548,7 @@ function loseConnections(state: FrontEndState, from: Address, out: FrontEndEffec
   const { runtimes, stores, queues } = state.config;
   const peer = [...runtimes, ...stores, ...queues].findIndex(({ address }) => address === from);
   breakConnections(peerOf(state, peer));
-  out.setTimer(peer, RECONNECT_NANOS);
+  out.setTimer(peer, state.config.reconnectWaitNanos ?? RECONNECT_NANOS);
   for (const exchange of numbersOf(state.outstanding)) {
     const lost = find(state.outstanding, exchange);
     if (lost === undefined || lost.peer !== peer || lost.connection === NO_CONNECTION) continue;

@@ -3,7 +3,7 @@
 import type { Address, Closed } from "../../sim/machine.ts";
 import { type Bytes, MILLISECOND, type Nanos } from "../../sim/units.ts";
 
-/** The delay before a broken connection is reopened. */
+/** The default delay before a broken connection is reopened. */
 export const RECONNECT_NANOS: Nanos = 100 * MILLISECOND;
 
 /** The data that a request passes to every call that it causes. */

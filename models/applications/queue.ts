@@ -9,7 +9,7 @@
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
-import type { Bytes } from "../../sim/units.ts";
+import type { Bytes, Nanos } from "../../sim/units.ts";
 import { emptyFifo, type Fifo, fifoLength, push, putBack, take } from "./fifo.ts";
 import { type ApplicationMessage, type CallInput, RECONNECT_NANOS } from "./messages.ts";
 
@@ -17,6 +17,8 @@ export interface QueueConfig {
   readonly consumers: readonly Address[];
   /** The maximum number of unacknowledged messages per consumer. */
   readonly prefetch: number;
+  /** The delay before a broken connection is reopened. Default: `RECONNECT_NANOS`. */
+  readonly reconnectWaitNanos?: Nanos;
 }
 
 interface QueueMessage {
@@ -126,5 +128,5 @@ function loseConsumer(state: QueueState, from: Address, out: QueueEffects): void
   putBack(state.waiting, [...consumer.unacknowledged.values()]);
   consumer.unacknowledged.clear();
   consumer.connected = false;
-  out.setTimer(index, RECONNECT_NANOS);
+  out.setTimer(index, state.config.reconnectWaitNanos ?? RECONNECT_NANOS);
 }

@@ -58,11 +58,12 @@ export function serviceAddresses(
 export function servicesOf(
   { application, cluster }: Pick<DeploymentConfig, "application" | "cluster">,
   { stores, queues }: ServiceAddresses,
-): Pick<FrontEndConfig, "stores" | "queues"> {
-  const { storeConnections: connections } = cluster;
+): Pick<FrontEndConfig, "stores" | "queues" | "reconnectWaitNanos"> {
+  const { storeConnections: connections, reconnectWaitNanos } = cluster;
   return {
     stores: application.stores.map(({ kind }, i) => ({ address: stores[i]!, connections, kind })),
     queues: queues.map((address) => ({ address, connections })),
+    reconnectWaitNanos,
   };
 }
 
@@ -101,7 +102,11 @@ export function addServices(
       plan.add("queue", host, {
         name: `queue-${name}`,
         machine: queue,
-        config: { consumers: [consumer], prefetch: cluster.prefetch },
+        config: {
+          consumers: [consumer],
+          prefetch: cluster.prefetch,
+          reconnectWaitNanos: cluster.reconnectWaitNanos,
+        },
         costs: queueCosts(applicationCosts),
         pools: storePools("rabbitmq", host.cores.servers),
       }),
@@ -197,6 +202,7 @@ export function addClients(
       stopNanos: stopNanos === undefined ? undefined : startNanos + stopNanos,
       index,
       clients: clients.length,
+      reconnectWaitNanos: plan.config.cluster.reconnectWaitNanos,
     };
     const fewest = Math.min(
       ...entries.map(({ targets, callsPerConnection = 1 }) => targets.length * callsPerConnection),

@@ -70,6 +70,7 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
         upstreams: workers.map((address) => ({ address, connections: concurrency })),
         routes: methods.map(({ fn }) => [fn]),
         delay: lambda.delay,
+        reconnectWaitNanos: cluster.reconnectWaitNanos,
         concurrency,
       },
       costs: blackBoxCosts(),

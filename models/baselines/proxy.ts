@@ -37,6 +37,8 @@ export interface ProxyConfig {
   readonly delay: Distribution | undefined;
   /** The maximum number of calls that execute at the same time. Default: unlimited. */
   readonly concurrency?: number;
+  /** The delay before a broken connection is reopened. Default: `RECONNECT_NANOS`. */
+  readonly reconnectWaitNanos?: Nanos;
 }
 
 type Request = Extract<ApplicationMessage, { kind: "httpRequest" }>;
@@ -230,7 +232,7 @@ function respondEmpty(
 /** Fails the calls in flight to an upstream. Queued calls keep waiting until the connections are reopened. */
 function takeClosed(state: ProxyState, from: Address, out: ProxyEffects): void {
   const upstream = state.peers.findIndex(({ peer }) => peer === from);
-  const wait: Nanos = RECONNECT_NANOS;
+  const wait: Nanos = state.config.reconnectWaitNanos ?? RECONNECT_NANOS;
   breakConnections(state.peers[upstream]!);
   out.setTimer(upstream, wait);
   for (const [exchange, call] of [...state.open]) {

@@ -8,6 +8,7 @@ import type { Address } from "../../sim/machine.ts";
 import { SharedLists } from "../../sim/structures/int-list.ts";
 import type { RoleOptions } from "../applications/builder.ts";
 import type { Routing } from "../applications/network.ts";
+import { retrySleepsOf } from "../boki/client/log-client.ts";
 import type { Reconfiguration } from "../boki/control/operator.ts";
 import { START_UP_NANOS as LOG_START_UP_NANOS } from "../boki/deployment/cluster.ts";
 import {
@@ -177,6 +178,7 @@ export function createNightcoreBoki(config: NightcoreBokiConfig): NightcoreBokiD
           appendBytesMax: boki.appendBytesMax,
           auxBytesMax: AUX_BYTES_MAX,
           operationTimeoutNanos: boki.operationTimeoutNanos,
+          retrySleeps: retrySleepsOf(boki),
         },
       } satisfies WorkerConfig,
       costs: workerCosts(ofRuntime.costs!, ofLogWorker),

@@ -12,7 +12,7 @@
 
 import type { Address, Effects, Machine, OperationId, Outcome } from "../../sim/machine.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
-import { FOREVER, MILLISECOND, type Nanos } from "../../sim/units.ts";
+import { FOREVER, type Nanos } from "../../sim/units.ts";
 import type { BokiMessage } from "../boki/protocol/messages.ts";
 import {
   ARRIVAL,
@@ -37,6 +37,8 @@ export interface ClientConfig {
   readonly readyNanos: Nanos;
   /** The timeout of a single-operation call, if there is one. */
   readonly timeoutNanos: Nanos | undefined;
+  /** The delay before a failed loop is restarted. */
+  readonly failurePauseNanos: Nanos;
   /** Name of the program that carries out one operation, and of the one that loops. */
   readonly programs: { readonly once: string; readonly loop: string };
 }
@@ -67,8 +69,6 @@ const TIMEOUT = "giveUp";
 /** How many times per timeout period the client checks for timeouts. */
 const CHECKS_PER_TIMEOUT = 4;
 const PHASES = 2 ** 31;
-/** The delay before a failed loop is restarted. */
-const LOOP_PAUSE_NANOS: Nanos = 10 * MILLISECOND;
 
 export const client: Machine<ClientConfig, ClientState, BokiMessage> = {
   start(config, out) {
@@ -163,7 +163,7 @@ function continueAfter(
     const due = continueLane(state.schedule, index, index, out);
     if (due !== undefined) callOnce(state, index, due, out);
   } else if (failed && !isOpenLoop(state.schedule)) {
-    out.setTimer(index, LOOP_PAUSE_NANOS);
+    out.setTimer(index, state.config.failurePauseNanos);
   }
 }
 

@@ -8,7 +8,7 @@
  */
 
 import type { Distribution } from "../../sim/random/distribution.ts";
-import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import type { Nanos } from "../../sim/units.ts";
 import {
   checkTail,
   invoke,
@@ -54,9 +54,6 @@ export const PROGRAM_LOOP = "loop";
 /** The program of a nested call: one operation, without further nesting. */
 const PROGRAM_NESTED = "nested";
 
-/** The pause after a failed operation, which keeps a loop from spinning on errors. */
-const PAUSE_NANOS: Nanos = 10 * MILLISECOND;
-
 /**
  * A read-only client checks the tail in its first round and then at this interval, to learn of newer records.
  */
@@ -73,12 +70,15 @@ interface Plan extends OperationPlan {
   readonly cumulative: readonly number[];
   readonly unit: Distribution;
   readonly onlyReads: boolean;
+  /** The pause after a failed operation, which keeps a loop from spinning on errors. */
+  readonly failurePauseNanos: Nanos;
 }
 
 export function createPrograms(
   workloads: readonly WorkloadConfig[],
+  failurePauseNanos: Nanos,
 ): Readonly<Record<string, LogProgram<never>>> {
-  const plans = new Map(workloads.map((config) => [config.name, planOf(config)]));
+  const plans = new Map(workloads.map((config) => [config.name, planOf(config, failurePauseNanos)]));
   const planNamed = (name: string): Plan => plans.get(name)!;
   return {
     [PROGRAM_ONCE]: ({ workload }: OnceArgs) => once(planNamed(workload)),
@@ -100,7 +100,7 @@ function* nested(plan: Plan): Steps<ProgramEnd> {
   return { output: null };
 }
 
-function planOf(config: WorkloadConfig): Plan {
+function planOf(config: WorkloadConfig, failurePauseNanos: Nanos): Plan {
   const names = OPERATION_NAMES.filter((operation) => (config.mix[operation] ?? 0) > 0);
   const total = names.reduce((sum, operation) => sum + config.mix[operation]!, 0);
   let sum = 0;
@@ -115,6 +115,7 @@ function planOf(config: WorkloadConfig): Plan {
     tag: { kind: "zipf", count: config.tags.count, exponent: config.tags.zipfExponent },
     unit: { kind: "uniform", low: 0, high: 1 },
     single: new Map(),
+    failurePauseNanos,
     onlyReads: WRITES.every((name) => (config.mix[name] ?? 0) === 0),
   };
 }
@@ -166,7 +167,7 @@ function* operateInLoop(plan: Plan, known: LoopState, asksTail: boolean): Steps<
     return yield* operateOrNest(plan, learned);
   } catch (error) {
     if (!(error instanceof LogError)) throw error;
-    yield* sleep(PAUSE_NANOS);
+    yield* sleep(plan.failurePauseNanos);
     return known;
   }
 }

@@ -4,18 +4,15 @@
  */
 
 import type { Address, Effects, Outcome } from "../../../sim/machine.ts";
-import { type Bytes, MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import type { Bytes, Nanos } from "../../../sim/units.ts";
+import type { BokiConfig } from "../protocol/config.ts";
 import { type LogBookId, SEQNUM_MAX, TAG_ALL, TAG_INVALID, type Tag } from "../protocol/identifiers.ts";
 import type { CallId, OperationOutcome, WorkerToEngine } from "../protocol/messages.ts";
 import type { LogRequest } from "./log-api.ts";
 
-/** The back-off before each retry of an append that the engine discarded. */
-export const RETRY_SLEEPS: readonly Nanos[] = [
-  5 * MILLISECOND,
-  10 * MILLISECOND,
-  20 * MILLISECOND,
-  40 * MILLISECOND,
-];
+/** Returns the back-off before each retry of an append that the engine discarded. */
+export const retrySleepsOf = ({ appendRetries, appendRetryWaitNanos }: BokiConfig): readonly Nanos[] =>
+  Array.from({ length: appendRetries }, (_, retry) => appendRetryWaitNanos * 2 ** retry);
 
 /** How many times per timeout period a worker checks for operations that have timed out. */
 export const CHECKS_PER_TIMEOUT = 4;

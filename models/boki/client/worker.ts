@@ -43,7 +43,6 @@ import {
   hasInvalidArguments,
   messageFor,
   outcomeOf,
-  RETRY_SLEEPS,
 } from "./log-client.ts";
 import {
   type ObservedOperation,
@@ -57,6 +56,8 @@ export interface WorkerConfig {
   readonly appendBytesMax: Bytes;
   readonly auxBytesMax: Bytes;
   readonly operationTimeoutNanos: Nanos;
+  /** The back-off before each retry of an append that the engine discarded. */
+  readonly retrySleeps: readonly Nanos[];
   readonly mutation: number;
   readonly defects: Defects;
 }
@@ -212,8 +213,8 @@ export function createWorker(
       abandonCall(state, out);
       return;
     }
-    if (outcome === "discarded" && open.attempt < RETRY_SLEEPS.length) {
-      out.setTimer(`retry ${client}`, RETRY_SLEEPS[open.attempt]!);
+    if (outcome === "discarded" && open.attempt < state.config.retrySleeps.length) {
+      out.setTimer(`retry ${client}`, state.config.retrySleeps[open.attempt]!);
       open.attempt++;
       return;
     }

@@ -18,6 +18,7 @@ import type { WorkloadConfig } from "../../workloads/config.ts";
 import { createPrograms, PROGRAM_LOOP, PROGRAM_ONCE } from "../../workloads/programs.ts";
 import { gateway } from "../client/gateway.ts";
 import type { LogProgram } from "../client/log-api.ts";
+import { retrySleepsOf } from "../client/log-client.ts";
 import { createWorker } from "../client/worker.ts";
 import type { Reconfiguration } from "../control/operator.ts";
 import { engine } from "../engine/engine.ts";
@@ -47,9 +48,6 @@ import { createLogRouting, ROLE_WORKER } from "./network.ts";
  * the workloads and all reported times begin when the start-up ends.
  */
 export const START_UP_NANOS: Nanos = SECOND + 200 * MILLISECOND;
-
-/** A client's timeout for a call with one operation, as a multiple of the operation timeout. */
-const CALL_TIMEOUT_FACTOR = 2;
 
 export interface DeploymentConfig {
   readonly seed: number | string;
@@ -151,7 +149,10 @@ export function createDeployments(config: DeploymentConfig, prefixes: readonly s
       bitsPerSecond: network.bitsPerSecond,
       ...(disk ? { disk: config.disk } : {}),
     });
-  const machine = createWorker({ ...config.programs, ...createPrograms(config.workloads) });
+  const machine = createWorker({
+    ...config.programs,
+    ...createPrograms(config.workloads, config.boki.failurePauseNanos),
+  });
   return prefixes.map((prefix) => {
     const plan: LogPlan = {
       cluster,
@@ -193,6 +194,7 @@ function addDeployment(
   const storages = addStorages(plan, zooKeeperAddress);
   const workers: Address[][] = [];
   const sharedLists = new SharedLists();
+  const retrySleeps = retrySleepsOf(boki);
   const engines = numbered(cluster.engines + cluster.spareEngines).map((id) => {
     const engineHost = host(`engine-${id}`);
     // An engine's workers get the addresses immediately after the engine's.
@@ -217,6 +219,7 @@ function addDeployment(
             appendBytesMax: boki.appendBytesMax,
             auxBytesMax: AUX_BYTES_MAX,
             operationTimeoutNanos: boki.operationTimeoutNanos,
+            retrySleeps,
             mutation,
             defects,
           },
@@ -235,7 +238,8 @@ function addDeployment(
         gateway: gatewayAddress,
         workload,
         readyNanos: START_UP_NANOS,
-        timeoutNanos: defects.noTimeouts ? undefined : CALL_TIMEOUT_FACTOR * boki.operationTimeoutNanos,
+        timeoutNanos: defects.noTimeouts ? undefined : boki.callTimeoutFactor * boki.operationTimeoutNanos,
+        failurePauseNanos: boki.failurePauseNanos,
         programs: { once: PROGRAM_ONCE, loop: PROGRAM_LOOP },
       },
       host: host(`client-${workload.name}`),

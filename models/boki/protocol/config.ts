@@ -10,6 +10,7 @@ import { flag, ioThreads } from "../../system/released.ts";
 import {
   count,
   defaultsOf,
+  factor,
   fraction,
   oneOf,
   onOff,
@@ -202,6 +203,25 @@ export const BOKI_SETTINGS = {
     10 * SECOND,
     "Time after which a function stops waiting for a log operation. The operation's outcome is then unknown.",
     { source: "our choice, longer than replacing a node takes; the released code waits forever", min: 1 },
+  ),
+  appendRetries: count(4, "How many times a function retries an append that a view change discarded.", {
+    source: "the released worker library",
+    max: 20,
+  }),
+  appendRetryWaitNanos: time(
+    5 * MILLISECOND,
+    "Wait before the first retry of a discarded append. It doubles with each retry.",
+    { source: "the released worker library", min: 1 },
+  ),
+  callTimeoutFactor: factor(
+    2,
+    "An open-loop client of the log waits for a call for this multiple of `operationTimeout`.",
+    { source: "our choice", min: 1, max: 1_000 },
+  ),
+  failurePauseNanos: time(
+    10 * MILLISECOND,
+    "How long a looping client of the log pauses after a failed operation or call.",
+    { source: "our choice", min: 1_000 },
   ),
   unflushedRecordsMax: count(
     10_000,

@@ -210,6 +210,7 @@ function addNode(
         gateway: gatewayAddress,
         application,
         services,
+        reconnectWaitNanos: plan.config.cluster.reconnectWaitNanos,
         connections,
         threads,
         settings,

@@ -8,7 +8,6 @@
  */
 
 import type { Address } from "../../../sim/machine.ts";
-import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { ClientId } from "../protocol/messages.ts";
 import { Bug } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
@@ -27,9 +26,6 @@ import {
 } from "./state.ts";
 import { freeRecord } from "./tracer.ts";
 import { refill } from "./worker-manager.ts";
-
-const RECONNECT_NANOS_MIN: Nanos = 100 * MILLISECOND;
-const RECONNECT_NANOS_MAX: Nanos = 3_200 * MILLISECOND;
 
 /** Opens all connections to the gateway, and sends a handshake on each to identify the node. */
 export function greetGateway(state: EngineState, out: EngineEffects): void {
@@ -71,14 +67,14 @@ export function takeGone(state: EngineState, from: Address, client: ClientId, ou
 function loseGateway(state: EngineState, out: EngineEffects): void {
   state.gatewayConnected = false;
   out.count("engine.gatewayLost");
-  const { gatewayLost } = state.config.settings;
+  const { gatewayLost, gatewayRetryWaitNanos, gatewayRetryWaitMaxNanos } = state.config.settings;
   if (gatewayLost === "stop") crash(state, "gatewayLost", "the connection to the gateway was lost", out);
   if (gatewayLost !== "reconnect") return;
   // A restarted gateway may reuse call IDs, so it must not receive replies to the calls of its predecessor.
   for (const record of state.tracingLog) {
     if (record.call !== 0 && record.caller === 0) record.callerGone = true;
   }
-  const wait = Math.min(RECONNECT_NANOS_MAX, RECONNECT_NANOS_MIN * 2 ** state.reconnects);
+  const wait = Math.min(gatewayRetryWaitMaxNanos, gatewayRetryWaitNanos * 2 ** state.reconnects);
   state.reconnects++;
   out.setTimer(RECONNECT, wait);
 }

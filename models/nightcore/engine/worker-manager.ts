@@ -8,7 +8,6 @@
  */
 
 import type { Address } from "../../../sim/machine.ts";
-import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { pendingCount } from "../gateway/pending-calls.ts";
 import { CHANNELS_PER_PROCESS } from "../protocol/config.ts";
 import { CLIENT_MAX, type ClientId, type EngineToWorker } from "../protocol/messages.ts";
@@ -25,12 +24,6 @@ import {
   NO_RECORD,
   type Worker,
 } from "./state.ts";
-
-/**
- * The engine stops waiting for a requested worker after this long. The slowest launch in the authors' logs
- * took 133 ms.
- */
-export const LAUNCH_TIMEOUT_NANOS: Nanos = 5 * SECOND;
 
 type Why = Extract<Observation, { kind: "workerRequested" }>["why"];
 
@@ -70,7 +63,7 @@ export function requestWorker(
   out.send(launcher, { kind: "createWorker", client }, fn);
   if (settings.failureHandling && !state.launchesArmed) {
     state.launchesArmed = true;
-    out.setTimer(LAUNCHES, LAUNCH_TIMEOUT_NANOS);
+    out.setTimer(LAUNCHES, settings.launchTimeoutNanos);
   }
   return true;
 }
@@ -212,7 +205,7 @@ export function expireLaunches(state: EngineState, out: EngineEffects): void {
   for (const dispatcher of state.dispatchers) {
     const { requested } = dispatcher;
     for (const [client, sinceNanos] of requested) {
-      if (sinceNanos + LAUNCH_TIMEOUT_NANOS > out.now) continue;
+      if (sinceNanos + state.config.settings.launchTimeoutNanos > out.now) continue;
       if (state.config.mutation === Bug.requestKept) continue;
       requested.delete(client);
       out.count("engine.launchFailed");
@@ -221,7 +214,7 @@ export function expireLaunches(state: EngineState, out: EngineEffects): void {
   }
   if (!state.launchesArmed && state.dispatchers.some(({ requested }) => requested.size > 0)) {
     state.launchesArmed = true;
-    out.setTimer(LAUNCHES, LAUNCH_TIMEOUT_NANOS / 5);
+    out.setTimer(LAUNCHES, state.config.settings.launchTimeoutNanos / 5);
   }
 }
 

@@ -168,6 +168,19 @@ export const NIGHTCORE_SETTINGS = {
     30 * SECOND,
     "Time after which the gateway ends a call with status 504; 0 disables the timeout.",
   ),
+  gatewayRetryWaitNanos: time(
+    100 * MILLISECOND,
+    "How long an engine waits before it reconnects to the gateway. The wait doubles after each failed attempt.",
+    { min: 1_000 },
+  ),
+  gatewayRetryWaitMaxNanos: time(3_200 * MILLISECOND, "Upper limit of the doubled `gatewayRetryWait`.", {
+    min: 1_000,
+  }),
+  launchTimeoutNanos: time(
+    5 * SECOND,
+    "How long an engine waits for a requested worker before it requests another.",
+    { source: "our choice; the slowest launch in the authors' logs took 133 ms", min: MILLISECOND },
+  ),
   restartNanos: time(SECOND, "Time that a container takes to restart a process that has exited."),
 };
 

@@ -19,7 +19,6 @@ import {
   type LogOperation,
   messageFor,
   outcomeOf,
-  RETRY_SLEEPS,
 } from "../../boki/client/log-client.ts";
 import { observeBegun, observeReturned } from "../../boki/client/worker-observations.ts";
 import { join, SEQNUM_MAX, type Seqnum } from "../../boki/protocol/identifiers.ts";
@@ -196,8 +195,9 @@ export function takeLogAnswer(
     out.count("worker.unknownResult");
     return undefined;
   }
-  if (outcome === "discarded" && operation.attempt < RETRY_SLEEPS.length) {
-    out.setTimer(`${RETRY}${id}`, RETRY_SLEEPS[operation.attempt]!);
+  const { retrySleeps } = state.config.log!;
+  if (outcome === "discarded" && operation.attempt < retrySleeps.length) {
+    out.setTimer(`${RETRY}${id}`, retrySleeps[operation.attempt]!);
     operation.attempt++;
     return undefined;
   }

@@ -307,7 +307,7 @@ export function loseConnections(
   const connections = state.peers[peer];
   if (connections === undefined) return [];
   breakConnections(connections);
-  out.setTimer(peer, RECONNECT_NANOS);
+  out.setTimer(peer, state.config.reconnectWaitNanos ?? RECONNECT_NANOS);
   const lost: OutstandingWorkerRequest[] = [];
   for (const exchange of numbersOf(state.outstanding)) {
     const each = find(state.outstanding, exchange)!;

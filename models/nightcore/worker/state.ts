@@ -23,6 +23,8 @@ export interface LogSettings {
   readonly auxBytesMax: Bytes;
   /** An operation times out after this long, with an unknown outcome. */
   readonly operationTimeoutNanos: Nanos;
+  /** The back-off before each retry of an append that the engine discarded. */
+  readonly retrySleeps: readonly Nanos[];
 }
 
 export interface WorkerConfig {
@@ -43,6 +45,8 @@ export interface WorkerConfig {
   readonly mutation: number;
   /** Undefined if the runtime has no log, in which case the code must not use log operations. */
   readonly log?: LogSettings | undefined;
+  /** The delay before a broken connection is reopened. Default: `RECONNECT_NANOS`. */
+  readonly reconnectWaitNanos?: Nanos;
 }
 
 export type Dispatch = Extract<NightcoreMessage, { kind: "dispatch" }>;

@@ -30,6 +30,7 @@ function createTest(arrival: Arrival, { timeoutNanos = GIVE_UP_NANOS as Nanos | 
     workload: { ...WORKLOAD, arrival },
     readyNanos: now,
     timeoutNanos,
+    failurePauseNanos: 10_000_000,
     programs: { once: "once", loop: "loop" },
   };
   const state = client.start(config, out);

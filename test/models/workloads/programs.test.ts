@@ -43,7 +43,7 @@ function runProgram(
 ) {
   let clock = nowNanos;
   const asked: LogRequest[] = [];
-  const body = createPrograms([config])[program]! as (
+  const body = createPrograms([config], 10_000_000)[program]! as (
     args: object,
   ) => Generator<LogRequest, ProgramEnd, RequestResult>;
   const generator = body({ workload: config.name, ...args });

@@ -13,7 +13,9 @@ import {
   sleep,
   trim,
 } from "../../../../models/boki/client/log-api.ts";
+import { retrySleepsOf } from "../../../../models/boki/client/log-client.ts";
 import { createWorker, type WorkerState } from "../../../../models/boki/client/worker.ts";
+import { BOKI_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import { type Defects, defectsOf, NO_DEFECTS } from "../../../../models/boki/protocol/defects.ts";
 import { join, SEQNUM_MAX, TAG_ALL, TAG_INVALID } from "../../../../models/boki/protocol/identifiers.ts";
 import type { BokiMessage, OperationOutcome } from "../../../../models/boki/protocol/messages.ts";
@@ -38,6 +40,7 @@ function createTest(program: () => Steps, defects: Defects = NO_DEFECTS) {
     appendBytesMax: APPEND_BYTES_MAX,
     auxBytesMax: AUX_BYTES_MAX,
     operationTimeoutNanos: TIMEOUT_NANOS,
+    retrySleeps: retrySleepsOf(BOKI_DEFAULTS),
     mutation: Mutation.none,
     defects,
   };

@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { LAUNCHES, RECONNECT } from "../../../../models/nightcore/engine/state.ts";
-import { LAUNCH_TIMEOUT_NANOS } from "../../../../models/nightcore/engine/worker-manager.ts";
-import { RELEASED } from "../../../../models/nightcore/protocol/config.ts";
+import { NIGHTCORE_DEFAULTS, RELEASED } from "../../../../models/nightcore/protocol/config.ts";
 import { CLIENT_MAX, callIdOf } from "../../../../models/nightcore/protocol/messages.ts";
 import { MILLISECOND, SECOND } from "../../../../sim/units.ts";
 import {
@@ -266,7 +265,7 @@ describe("launchers and workers", () => {
       const fake = fakeEngine([ONE], settings);
       fake.receive(launcherOf(0), { kind: "launcherHello", fn: 0 });
       takeSent(fake);
-      fake.now = LAUNCH_TIMEOUT_NANOS;
+      fake.now = NIGHTCORE_DEFAULTS.launchTimeoutNanos;
       if (fake.timers.has(LAUNCHES)) fake.timeout(LAUNCHES);
       expect(takeKind(fake, "createWorker")).toHaveLength(again);
       if (again === 0) continue;
