@@ -79,7 +79,7 @@ Examples:
   bokisim run out/fuzz/R1-seed1-run17.yaml       replay a case saved by "bokisim fuzz"; --trace works too
   bokisim run append-clients --history seen.jsonl && bokisim check seen.jsonl --model log
   bokisim run quickstart --trace perfetto --trace-window 1s..1.02s
-  bokisim run quickstart --json --quiet | jq '.variants[0].operations[0].p99Nanos.mean'
+  bokisim run quickstart --json --quiet | jq '.variants[0].operations[0].pooled.p99Nanos.value'
 ${EXIT_CODES_HELP}`;
 
 export function addRun(program: Command, services: Services, finish: (status: number) => void): void {

@@ -102,6 +102,8 @@ export interface ComparedVariant extends Violated {
    * latency. Absent if zero.
    */
   readonly unsuccessfulShare?: number;
+  /** The fewest completions of the compared operation in any replication. Absent in results before 0.10.0. */
+  readonly samplesMin?: number;
 }
 
 /** A paired comparison of each variant with the first, with 95% confidence intervals. */
@@ -383,6 +385,11 @@ function summarise(
     digests: results[which]!.flatMap(({ digests }) => digests),
     ...overloadedIn(results[which]!),
     ...unsuccessfulIn(results[which]!, requested.operation),
+    samplesMin: Math.min(
+      ...results[which]!.map(
+        ({ operations }) => operations.find((each) => each.operation === requested.operation)!.count,
+      ),
+    ),
     ...violatedIn(results[which]!),
   }));
 }

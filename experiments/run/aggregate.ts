@@ -4,6 +4,7 @@
 
 import { estimate } from "../../sim/metrics/statistics.ts";
 import { inOrder, inOrderOf } from "./operation-order.ts";
+import { countOf, type Histogram, pooledLatencies, samplesOf } from "./pooled-percentiles.ts";
 import type { ReplicationResult } from "./replication.ts";
 import type {
   AnatomyResult,
@@ -35,6 +36,8 @@ export function operationResults(
     >[];
     const of = (value: (run: (typeof measured)[number]) => number): Estimate =>
       measured.length === 0 ? { mean: 0, low: null, high: null } : measuredOver(measured.map(value));
+    const samples = samplesOf(measured);
+    const maxNanos = Math.max(...measured.map((run) => run.maxNanos));
     return {
       operation,
       count: sum(runs.map((run) => run?.count ?? 0)),
@@ -49,28 +52,20 @@ export function operationResults(
       p99Nanos: of((run) => run.p99Nanos),
       p999Nanos: of((run) => run.p999Nanos),
       maxNanos: of((run) => run.maxNanos),
-      cdf: distribution(measured),
+      ...(measured.length > 0 && { pooled: pooledLatencies(samples, maxNanos) }),
+      cdf: distribution(samples.all),
     };
   });
 }
 
 /** Returns the pooled latency CDF, thinned so that the tail keeps its detail. */
-function distribution(
-  runs: readonly { latencies: readonly number[]; counts: readonly number[] }[],
-): { latencyNanos: number; share: number }[] {
-  const pooled = new Map<number, number>();
-  for (const { latencies, counts } of runs) {
-    latencies.forEach((latency, i) => {
-      pooled.set(latency, (pooled.get(latency) ?? 0) + counts[i]!);
-    });
-  }
-  const ascending = [...pooled].sort((a, b) => a[0] - b[0]);
-  const total = sum(ascending.map(([, count]) => count));
+function distribution(all: Histogram): { latencyNanos: number; share: number }[] {
+  const total = countOf(all);
   const points: { latencyNanos: number; share: number }[] = [];
   let below = 0;
   let shown = -1;
-  for (const [latencyNanos, count] of ascending) {
-    below += count;
+  for (const [i, latencyNanos] of all.latencies.entries()) {
+    below += all.counts[i]!;
     const share = below / total;
     // Points are evenly spaced on the chart's axis, which shows 1 - share on a logarithmic scale.
     const place = share === 1 ? Number.POSITIVE_INFINITY : -Math.log10(1 - share) * (CDF_POINTS / 6);

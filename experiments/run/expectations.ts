@@ -2,6 +2,7 @@
 
 import type { Expectation, FaultMetric } from "../../scenarios/format/scenario.ts";
 import { episodesOf, hasNotRecovered } from "../faults/episodes.ts";
+import { latencyOf } from "./latency.ts";
 import type { ExpectationResult, FaultsResult, OperationResult } from "./result.ts";
 
 /**
@@ -25,7 +26,7 @@ export function evaluateExpectations(
 }
 
 /**
- * Compares the mean over replications with the expected value.
+ * Compares the estimate over all replications with the expected value.
  *
  * An operation that never completed has a count and throughput of 0 and no latency, so a latency expectation
  * on it fails. Outage and recovery times use the maximum over replications. An operation that did not recover
@@ -74,7 +75,10 @@ function measure(
   if (metric === "count" || metric === "failed" || metric === "unknown") return result?.[metric] ?? 0;
   if (metric === "throughput") return result?.throughputPerSecond.mean ?? 0;
   if (result === undefined || result.count === 0) return null;
-  return result[`${metric}Nanos`]?.mean ?? null;
+  // The maximum, and a percentile with too few samples, use the mean over replications, so that a short
+  // scenario still has a verdict. `sampleWarnings` reports when that verdict is doubtful.
+  const pooled = metric === "max" ? undefined : latencyOf(result, metric);
+  return (pooled ?? result[`${metric}Nanos`])?.mean ?? null;
 }
 
 function holds(measured: number, comparison: Expectation["comparison"], value: number): boolean {

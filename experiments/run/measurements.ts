@@ -4,12 +4,10 @@ import type { Measurement } from "../../scenarios/format/scenario.ts";
 import { exp } from "../../sim/random/deterministic-math.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { measuredOver } from "./aggregate.ts";
+import { PER_MILLE } from "./latency.ts";
+import { type Histogram, pooledPercentile, samplesOf } from "./pooled-percentiles.ts";
 import type { ReplicationResult } from "./replication.ts";
 import type { MeasurementResult, OperationResult } from "./result.ts";
-
-type Histogram = Pick<ReplicationResult["operations"][number], "latencies" | "counts">;
-
-const SHARES = { p50: 0.5, p75: 0.75, p90: 0.9, p95: 0.95, p99: 0.99, p999: 0.999 } as const;
 
 export function measurementResults(
   measurements: readonly Measurement[],
@@ -22,14 +20,29 @@ export function measurementResults(
     const runs = replications.flatMap((each) =>
       each.operations.filter((run) => run.operation === operation && run.count > 0),
     );
-    const simulatedNanos =
-      clockErrorNanos === undefined || metric === "mean"
-        ? result[`${metric}Nanos`]!
-        : measuredOver(runs.map((run) => percentileWithClockError(run, SHARES[metric], clockErrorNanos)));
+    const { simulatedNanos, ...pooled } = simulated(result, runs, metric, clockErrorNanos);
     const difference = simulatedNanos.mean / nanos - 1;
     const how = clockErrorNanos === undefined ? {} : { clockErrorNanos };
-    return [{ operation, metric, measuredNanos: nanos, simulatedNanos, difference, ...how }];
+    return [{ operation, metric, measuredNanos: nanos, simulatedNanos, difference, ...pooled, ...how }];
   });
+}
+
+function simulated(
+  result: OperationResult,
+  runs: readonly Histogram[],
+  metric: Measurement["metric"],
+  clockErrorNanos: Nanos | undefined,
+): Pick<MeasurementResult, "simulatedNanos" | "pooledNanos"> {
+  if (metric === "mean") return { simulatedNanos: result.meanNanos };
+  if (clockErrorNanos === undefined) {
+    return { simulatedNanos: result[`${metric}Nanos`]!, pooledNanos: result.pooled![`${metric}Nanos`] };
+  }
+  const read = (each: Histogram): Nanos =>
+    percentileWithClockError(each, PER_MILLE[metric] / 1000, clockErrorNanos);
+  return {
+    simulatedNanos: measuredOver(runs.map(read)),
+    pooledNanos: pooledPercentile(samplesOf(runs), metric, read),
+  };
 }
 
 /** Bounds the search: clock error moves no percentile by more standard deviations than this. */

@@ -16,6 +16,28 @@ export interface Estimate {
   readonly high: number | null;
 }
 
+/**
+ * A percentile of the samples of all replications together, with its 95% confidence interval (sectioning and
+ * jackknife, on a logarithmic scale). The bounds are null for a single replication.
+ */
+export interface PooledPercentile {
+  readonly value: number;
+  readonly low: number | null;
+  readonly high: number | null;
+}
+
+/** The latencies of all replications together. A percentile is null if fewer than five samples lie beyond it. */
+export interface PooledLatencies {
+  readonly p50Nanos: PooledPercentile | null;
+  readonly p75Nanos: PooledPercentile | null;
+  readonly p90Nanos: PooledPercentile | null;
+  readonly p95Nanos: PooledPercentile | null;
+  readonly p99Nanos: PooledPercentile | null;
+  readonly p999Nanos: PooledPercentile | null;
+  /** The largest latency in any replication. */
+  readonly maxNanos: number;
+}
+
 export interface OperationResult {
   readonly operation: string;
   /** The operations that completed in the measured time, summed over replications. */
@@ -25,6 +47,7 @@ export interface OperationResult {
   readonly unknown: number;
   readonly throughputPerSecond: Estimate;
   readonly meanNanos: Estimate;
+  /** Like the other percentiles and `maxNanos`, the mean of the replications' values. Prefer `pooled`. */
   readonly p50Nanos: Estimate;
   /** Like `p95Nanos`, absent in results of earlier versions. */
   readonly p75Nanos?: Estimate;
@@ -33,6 +56,8 @@ export interface OperationResult {
   readonly p99Nanos: Estimate;
   readonly p999Nanos: Estimate;
   readonly maxNanos: Estimate;
+  /** The percentiles that reports show. Absent if no operation completed, and in results before 0.10.0. */
+  readonly pooled?: PooledLatencies;
   /**
    * The latency CDF over all replications, in ascending order. `share` is the fraction at or below the
    * latency.
@@ -224,9 +249,15 @@ export interface MeasurementResult {
   readonly operation: string;
   readonly metric: "p50" | "p75" | "p90" | "p95" | "p99" | "p999" | "mean";
   readonly measuredNanos: number;
+  /** The mean of the replications' values. */
   readonly simulatedNanos: Estimate;
-  /** The relative error of the simulated value: 0.1 means 10% higher than measured. */
+  /** The relative error of `simulatedNanos`: 0.1 means 10% higher than measured. */
   readonly difference: number;
+  /**
+   * The simulated percentile of the pooled samples, which reports show. Null if there are too few samples.
+   * Absent for a mean, and in results before 0.10.0.
+   */
+  readonly pooledNanos?: PooledPercentile | null;
   /**
    * The scenario's `clockError` for this operation. If present, the simulated value includes that clock
    * error.

@@ -25,6 +25,7 @@ import { measurementResults } from "./measurements.ts";
 import type { ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
+import { sampleWarnings } from "./sample-warnings.ts";
 import { hasInvariants, runsUserCode } from "./system-queries.ts";
 import { settleWarmup, unsteadyWarnings } from "./warmup.ts";
 import { warningsOf } from "./warnings.ts";
@@ -148,6 +149,7 @@ export function variantResult(
     warnings: [
       ...(scenario.remarks ?? []).map(({ path, message }) => `${path} ${message}`),
       ...ignored.map((given) => `${given} has no effect here: the variant sets this field itself.`),
+      ...sampleWarnings(scenario.expectations, operations),
       ...unsteadyWarnings(variant, scenario, found ?? []),
       ...targetlessFaultWarnings(scenario, replications),
       ...warningsOf(scenario, replications),

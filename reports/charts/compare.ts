@@ -1,8 +1,16 @@
 /** Charts that compare the throughput and latency of variants, as lines over a setting or as one row each. */
 
+import { latencyOf } from "../../experiments/run/latency.ts";
 import type { Estimate, ScenarioResult } from "../../experiments/run/result.ts";
 import { distinctOperations } from "../documents/variant.ts";
-import { bytesUnit, estimateNanos, estimatePerSecond, nanosUnit, onOneLine } from "../render/format.ts";
+import {
+  bytesUnit,
+  estimateNanos,
+  estimatePerSecond,
+  nanosUnit,
+  onOneLine,
+  positiveInterval,
+} from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, operationsOf } from "./common/colours.ts";
 import { compact, intervalsText, latencyEncoding, logTicks, perSecondEncoding } from "./common/parts.ts";
@@ -35,10 +43,11 @@ export function compareThroughput(result: ScenarioResult): Chart | undefined {
 
 export function compareLatency(result: ScenarioResult): Chart | undefined {
   const rows = rowsOf(result, (operation) =>
-    // An operation that never completed has no latency to draw.
-    (operation.count === 0 ? [] : (["p50", "p99"] as const)).map((measure) => {
-      const estimate = operation[`${measure}Nanos`];
-      return { measure, estimate, text: onOneLine(estimateNanos(estimate)) };
+    (["p50", "p99"] as const).flatMap((measure) => {
+      const estimate = latencyOf(operation, measure);
+      if (estimate === undefined) return [];
+      const drawn = { mean: estimate.mean, low: null, high: null, ...positiveInterval(estimate) };
+      return { measure, estimate: drawn, text: onOneLine(estimateNanos(estimate)) };
     }),
   );
   if (rows.length === 0) return undefined;

@@ -1,5 +1,6 @@
 /** Latency distributions (CDFs), drawn on a percentile axis that stretches the tail. */
 
+import { SLOWER_SAMPLES_MIN } from "../../experiments/run/latency.ts";
 import type {
   MeasurementResult,
   OperationResult,
@@ -28,7 +29,7 @@ const COMPARED_VARIANTS_MAX = 8;
 /** Draws one line per operation of a variant. */
 export function latencyCdf(result: ScenarioResult, variant: VariantResult): Chart | undefined {
   const operations = distinctOperations(variant).filter(
-    (operation) => operation.cdf.length >= POINTS_PER_LINE_MIN,
+    (operation) => supportedPoints(operation).length >= POINTS_PER_LINE_MIN,
   );
   if (operations.length === 0) return undefined;
   return cdfChart(
@@ -50,7 +51,7 @@ export function latencyCdfByVariant(result: ScenarioResult): readonly Chart[] {
   return [...names].flatMap((name) => {
     const lines = result.variants.flatMap((variant) => {
       const operation = variant.operations.find((each) => each.operation === name);
-      return operation === undefined || operation.cdf.length < POINTS_PER_LINE_MIN
+      return operation === undefined || supportedPoints(operation).length < POINTS_PER_LINE_MIN
         ? []
         : [[variant.variant, operation] as const];
     });
@@ -120,7 +121,7 @@ function cdfChart(
   return {
     name,
     title,
-    description: `Latency at each percentile. The vertical axis is logarithmic in the fraction of slower operations, which stretches the tail.${measured.length === 0 ? "" : " Diamonds are measurements of the real system."}`,
+    description: `Latency at each percentile. The vertical axis is logarithmic in the fraction of slower operations, which stretches the tail. A line ends where fewer than ${SLOWER_SAMPLES_MIN} operations are slower.${measured.length === 0 ? "" : " Diamonds are measurements of the real system."}`,
     columns: [
       { field: "series", title: seriesTitle },
       { field: "latencyNanos", title: "latency (ns)" },
@@ -179,10 +180,12 @@ function* latencies(rows: readonly Row[]): Iterable<number> {
   for (const row of rows) yield row.latencyNanos as number;
 }
 
-/** Omits the last point (100%), which lies at infinity on the logarithmic axis. */
+/** Returns the points of the CDF that have enough slower samples to be percentiles. */
+const supportedPoints = ({ cdf, count }: OperationResult): OperationResult["cdf"] =>
+  cdf.filter(({ share }) => share > 0 && Math.round((1 - share) * count) >= SLOWER_SAMPLES_MIN);
+
 function cdfRows(series: string, operation: OperationResult): readonly Row[] {
-  const points = operation.cdf.filter((point) => point.share > 0 && point.share < 1);
-  return thinnedByTail(points).map((point) => ({
+  return thinnedByTail(supportedPoints(operation)).map((point) => ({
     series,
     latencyNanos: point.latencyNanos,
     share: Number(point.share.toPrecision(9)),

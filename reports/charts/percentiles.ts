@@ -2,19 +2,15 @@
  * Latency percentiles as points with confidence intervals, together with any measurements of the real system.
  */
 
+import { latencyOf, pooledMeasurement } from "../../experiments/run/latency.ts";
 import type { Estimate, ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { shownMetric } from "../../scenarios/format/metric-names.ts";
 import { distinctOperations } from "../documents/variant.ts";
-import { estimateNanos, formatNanos, onOneLine } from "../render/format.ts";
+import { estimateNanos, formatNanos, onOneLine, positiveInterval } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { compact, intervalsText, latencyEncoding } from "./common/parts.ts";
 
-const PERCENTILES = [
-  ["p50", "p50Nanos"],
-  ["p90", "p90Nanos"],
-  ["p99", "p99Nanos"],
-  ["p99.9", "p999Nanos"],
-  ["max", "maxNanos"],
-] as const;
+const METRICS = ["p50", "p90", "p99", "p999", "max"] as const;
 const ROW_HEIGHT = 26;
 /** The axis extends at most this factor beyond the outermost points to show an interval. */
 const EDGE = 2;
@@ -27,7 +23,9 @@ export function percentiles(variant: VariantResult): Chart | undefined {
   if (operations.length === 0) return undefined;
   const measured = variant.measurements ?? [];
   const rows = operations.flatMap((operation) => [
-    ...PERCENTILES.map(([name, field]) => simulatedRow(operation.operation, name, operation[field])),
+    ...METRICS.flatMap((metric) =>
+      simulatedRows(operation.operation, shownMetric(metric), latencyOf(operation, metric)),
+    ),
     ...measured
       .filter((each) => each.operation === operation.operation && nameOf(each.metric) !== undefined)
       .map((each) => measuredRow(operation.operation, nameOf(each.metric)!, each.measuredNanos)),
@@ -40,12 +38,16 @@ export function percentiles(variant: VariantResult): Chart | undefined {
  */
 export function measuredByVariant(result: ScenarioResult): Chart | undefined {
   const rows = result.variants.flatMap(({ variant, measurements = [] }) =>
-    measurements.flatMap(({ operation, metric, measuredNanos, simulatedNanos }) => {
+    measurements.flatMap((each) => {
+      const { operation, metric, measuredNanos } = each;
       const name = nameOf(metric);
       const row = `${variant} · ${operation}`;
       return name === undefined
         ? []
-        : [simulatedRow(row, name, simulatedNanos), measuredRow(row, name, measuredNanos)];
+        : [
+            ...simulatedRows(row, name, pooledMeasurement(each)?.simulatedNanos),
+            measuredRow(row, name, measuredNanos),
+          ];
     }),
   );
   if (new Set(rows.map(({ row }) => row)).size < 2) return undefined;
@@ -53,21 +55,23 @@ export function measuredByVariant(result: ScenarioResult): Chart | undefined {
 }
 
 const nameOf = (metric: string): string | undefined =>
-  PERCENTILES.find(([, field]) => field === `${metric}Nanos`)?.[0];
+  METRICS.some((each) => each === metric) ? shownMetric(metric) : undefined;
 
-function simulatedRow(row: string, percentile: string, { mean, low, high }: Estimate): Row {
-  // With two or three replications the interval can extend below zero. It would then span the whole
-  // logarithmic axis and hide the others.
-  const isKnown = low !== null && high !== null && low > 0;
-  return {
-    row,
-    percentile,
-    what: SIMULATED,
-    latencyNanos: compact(mean),
-    lowNanos: isKnown ? compact(low) : null,
-    highNanos: isKnown ? compact(high) : null,
-    text: onOneLine(estimateNanos({ mean, low, high })),
-  };
+/** Returns one row, or none if there are too few samples for an estimate. */
+function simulatedRows(row: string, percentile: string, estimate: Estimate | undefined): Row[] {
+  if (estimate === undefined) return [];
+  const interval = positiveInterval(estimate);
+  return [
+    {
+      row,
+      percentile,
+      what: SIMULATED,
+      latencyNanos: compact(estimate.mean),
+      lowNanos: interval === undefined ? null : compact(interval.low),
+      highNanos: interval === undefined ? null : compact(interval.high),
+      text: onOneLine(estimateNanos(estimate)),
+    },
+  ];
 }
 
 const measuredRow = (row: string, percentile: string, nanos: number): Row => ({
@@ -82,9 +86,7 @@ const measuredRow = (row: string, percentile: string, nanos: number): Row => ({
 
 function pointChart(name: string, title: string, rowTitle: string, rows: readonly Row[]): Chart {
   const order = [...new Set(rows.map(({ row }) => String(row)))];
-  const shown = PERCENTILES.map(([each]) => each).filter((each) =>
-    rows.some((row) => row.percentile === each),
-  );
+  const shown = METRICS.map(shownMetric).filter((each) => rows.some((row) => row.percentile === each));
   const withMeasured = rows.some(({ what }) => what === MEASURED);
   const points = rows.map(({ latencyNanos }) => Number(latencyNanos));
   // Very wide intervals are clipped at the edge instead of stretching the axis.
@@ -103,13 +105,14 @@ function pointChart(name: string, title: string, rowTitle: string, rows: readonl
     field: "percentile",
     type: "nominal",
     sort: shown,
-    scale: { domain: shown },
-    legend: { title: null },
+    // The domain is fixed, so that a percentile keeps its colour when another is omitted.
+    scale: { domain: METRICS.map(shownMetric) },
+    legend: { title: null, values: shown },
   };
   return {
     name,
     title,
-    description: `Latency percentiles on a logarithmic axis.${intervalsText(rows, "lowNanos", " Points are means over replications, and lines are 95% confidence intervals. Intervals that extend below zero are omitted.")}${withMeasured ? " Diamonds are measurements of the real system." : ""}`,
+    description: `Latency percentiles on a logarithmic axis.${intervalsText(rows, "lowNanos", " Lines are 95% confidence intervals.")} Percentiles with too few samples are omitted.${withMeasured ? " Diamonds are measurements of the real system." : ""}`,
     columns: [
       { field: "row", title: rowTitle },
       { field: "percentile", title: "percentile" },

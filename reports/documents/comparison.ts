@@ -3,6 +3,7 @@
 import pc from "picocolors";
 import type { ComparedValue, ComparisonResult } from "../../experiments/compare/comparison.ts";
 import type { Estimate } from "../../experiments/run/result.ts";
+import { shortRunWarnings } from "../../experiments/run/sample-warnings.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
 import { estimateNanos, estimatePerSecond } from "../render/format.ts";
 import { estimateCell, numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
@@ -68,7 +69,7 @@ export function differenceText(difference: Estimate): string {
 
 /**
  * Returns one sentence for each variant after the first, such as `Append p99 is 52% lower with "published"
- * than with "released"`, followed by caveats about overload and failed operations.
+ * than with "released"`, followed by caveats about overload, failed operations and short runs.
  */
 export function verdicts(result: ComparisonResult): string[] {
   const overloaded = result.variants.filter((each) => each.overloaded !== undefined);
@@ -77,6 +78,10 @@ export function verdicts(result: ComparisonResult): string[] {
     ...differencesOf(result),
     ...(names === "" ? [] : [overloadSentence(`With ${names}`)]),
     ...unsuccessfulOf(result),
+    ...shortRunWarnings(
+      result.metric,
+      result.variants.flatMap(({ samplesMin }) => samplesMin ?? []),
+    ),
   ];
 }
 

@@ -1,8 +1,9 @@
 /** Compares published measurements of the real system with a run's results. */
 
+import { pooledMeasurement } from "../../experiments/run/latency.ts";
 import type { ScenarioResult } from "../../experiments/run/result.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
-import { estimateNanos, formatDifference, formatNanos } from "../render/format.ts";
+import { estimateNanos, formatDifference, formatNanos, TOO_FEW } from "../render/format.ts";
 import { estimateCell, numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 
 /** The relative error that counts as close. It is larger for tails, which are noisier than medians. */
@@ -16,8 +17,9 @@ const NAMES: Readonly<Record<string, string>> = { p50: "medians", mean: "means",
 /** Compares the latencies measured on the real system with the simulated ones. */
 export function measurementsTable(result: ScenarioResult): Table {
   const rows = result.variants.flatMap(({ variant, measurements = [] }) =>
-    measurements.map((each) => ({ ...each, variant })),
+    measurements.map((each) => ({ ...each, variant, pooled: pooledMeasurement(each) })),
   );
+  const summary = measurementSummary(result);
   return tableOf(
     "Published and simulated",
     rows,
@@ -30,21 +32,32 @@ export function measurementsTable(result: ScenarioResult): Table {
           `${operation} ${shownMetric(metric)}${clockErrorNanos ? ", measured across two clocks" : ""}`,
       ),
       numberColumn("published", ({ measuredNanos }) => formatNanos(measuredNanos)),
-      numberColumn("simulated", ({ simulatedNanos }) => estimateCell(estimateNanos(simulatedNanos))),
-      numberColumn("difference", (each) => ({
-        text: formatDifference(each.difference),
-        tone: isClose(each) ? undefined : "warning",
-      })),
+      numberColumn("simulated", ({ pooled }) =>
+        pooled === undefined ? { text: TOO_FEW } : estimateCell(estimateNanos(pooled.simulatedNanos)),
+      ),
+      numberColumn("difference", ({ pooled }) =>
+        pooled === undefined
+          ? ""
+          : {
+              text: formatDifference(pooled.difference),
+              tone: isClose(pooled) ? undefined : "warning",
+            },
+      ),
     ],
-    { notes: [`${measurementSummary(result)}.`] },
+    { notes: summary === "" ? [] : [`${summary}.`] },
   );
 }
 
 /**
  * Returns a summary such as `10 of 14 medians within 10%`, or an empty string if there are no measurements.
+ * Percentiles with too few samples are not counted.
  */
 export const measurementSummary = ({ variants }: ScenarioResult): string =>
-  closeness(variants.flatMap(({ measurements = [] }) => measurements))
+  closeness(
+    variants.flatMap(({ measurements = [] }) =>
+      measurements.flatMap((each) => pooledMeasurement(each) ?? []),
+    ),
+  )
     .map(({ words }) => words)
     .join(", ");
 

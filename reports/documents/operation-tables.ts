@@ -1,6 +1,8 @@
 /** The tables of a run's operations. They share their columns, so a figure looks the same in each of them. */
 
+import { latencyOf } from "../../experiments/run/latency.ts";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { shownMetric } from "../../scenarios/format/metric-names.ts";
 import { estimateLatency, estimatePerSecond, formatCount } from "../render/format.ts";
 import {
   type ColumnOf,
@@ -21,18 +23,8 @@ const NO_OPERATIONS = { whenEmpty: "No operation completed in the measured perio
 /** Beyond this many rows, a brief comparison keeps only the main operation and those with expectations. */
 const COMPARED_ROWS_MAX = 12;
 
-const LATENCY_FIELDS = {
-  mean: "meanNanos",
-  p50: "p50Nanos",
-  p75: "p75Nanos",
-  p90: "p90Nanos",
-  p95: "p95Nanos",
-  p99: "p99Nanos",
-  "p99.9": "p999Nanos",
-  max: "maxNanos",
-} as const;
-type Latency = keyof typeof LATENCY_FIELDS;
-const ALL_LATENCIES = Object.keys(LATENCY_FIELDS) as Latency[];
+const ALL_LATENCIES = ["mean", "p50", "p75", "p90", "p95", "p99", "p999", "max"] as const;
+type Latency = (typeof ALL_LATENCIES)[number];
 
 const name: OperationColumn = textColumn("operation", ({ operation }) => operation, { shortenTo: 28 });
 const count: OperationColumn = numberColumn("count", (each) => formatCount(each.count));
@@ -55,9 +47,11 @@ const unknown = (operations: readonly Operation[]): OperationColumn | false =>
 /** Returns a column for each wanted latency that the operations have. Older results lack some percentiles. */
 const latencies = (operations: readonly Operation[], wanted: readonly Latency[]): OperationColumn[] =>
   wanted
-    .filter((title) => operations.every((each) => each[LATENCY_FIELDS[title]] !== undefined))
-    .map((title) =>
-      numberColumn(title, (each) => estimateCell(estimateLatency(each[LATENCY_FIELDS[title]]!, each.count))),
+    .filter((metric) => operations.every((each) => each[`${metric}Nanos`] !== undefined))
+    .map((metric) =>
+      numberColumn(shownMetric(metric), (each) =>
+        estimateCell(estimateLatency(latencyOf(each, metric), each.count)),
+      ),
     );
 
 const counts = (operations: readonly Operation[]): (OperationColumn | false)[] => [

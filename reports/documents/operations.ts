@@ -1,5 +1,6 @@
 /** The columns of `operations.csv` and `operations.parquet`. */
 
+import { PER_MILLE, type Percentile } from "../../experiments/run/latency.ts";
 import type { ScenarioResult } from "../../experiments/run/result.ts";
 import type { Column } from "../render/columns.ts";
 
@@ -19,7 +20,7 @@ const ESTIMATES = [
 /**
  * Returns one row per variant and operation. Each estimate has three columns: its mean over replications, and
  * the bounds of its 95% confidence interval (such as `p99NanosLow` and `p99NanosHigh`), which are null for a
- * single replication.
+ * single replication. Columns such as `pooledP99Nanos` hold the percentiles of the pooled samples.
  */
 export function operationColumns({ scenario, variants }: ScenarioResult): Column[] {
   const rows = variants.flatMap((variant) => variant.operations.map((operation) => ({ variant, operation })));
@@ -43,5 +44,15 @@ export function operationColumns({ scenario, variants }: ScenarioResult): Column
       column(`${name}Low`, "DOUBLE", ({ operation }) => operation[name]?.low ?? null),
       column(`${name}High`, "DOUBLE", ({ operation }) => operation[name]?.high ?? null),
     ]),
+    ...(Object.keys(PER_MILLE) as Percentile[]).flatMap((percentile) => {
+      const name = `pooled${percentile.toUpperCase()}Nanos`;
+      const field = `${percentile}Nanos` as const;
+      return [
+        column(name, "DOUBLE", ({ operation }) => operation.pooled?.[field]?.value ?? null),
+        column(`${name}Low`, "DOUBLE", ({ operation }) => operation.pooled?.[field]?.low ?? null),
+        column(`${name}High`, "DOUBLE", ({ operation }) => operation.pooled?.[field]?.high ?? null),
+      ];
+    }),
+    column("pooledMaxNanos", "DOUBLE", ({ operation }) => operation.pooled?.maxNanos ?? null),
   ];
 }

@@ -1,6 +1,7 @@
 /** The terminal report of a sweep, and the columns of its CSV and Parquet files. */
 
 import pc from "picocolors";
+import { shortRunWarnings } from "../../experiments/run/sample-warnings.ts";
 import { effectsOf } from "../../experiments/sweep/effects.ts";
 import { measuredAt, type SweepQuestion, type SweepResult } from "../../experiments/sweep/sweep.ts";
 import type { SweepMetric, SweepPoint, SweepRun } from "../../experiments/sweep/sweep-types.ts";
@@ -35,23 +36,39 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
   if (isOverLoad(result)) {
     return {
       title: `${scenario}: latency vs. load`,
-      sentences: [loadSentences(result, question).join(" ")],
+      sentences: [
+        loadSentences(result, question).join(" "),
+        ...shownOperations(result, question).flatMap(({ operation, metrics }) =>
+          shortRuns(result, { operation, metric: metrics.at(-1)! }),
+        ),
+      ],
       tables: shownOperations(result, question).map((shown) => loadTable(result, shown)),
     };
   }
   if (constants !== undefined) {
     return {
       title: `${scenario}: sensitivity of ${question.operation} latency`,
-      sentences: sensitivitySentences(result, question),
+      sentences: [...sensitivitySentences(result, question), ...shortRuns(result, question)],
       tables: [sensitivityTable(result, question)],
     };
   }
   const what = `${question.operation} ${question.metric}`;
   return {
     title: `${scenario}: ${what}`,
-    sentences: [...effectSentences(result, question), ...overloadedPoints(result)],
+    sentences: [
+      ...effectSentences(result, question),
+      ...overloadedPoints(result),
+      ...shortRuns(result, question),
+    ],
     tables: [pointsTable(result, question)],
   };
+}
+
+function shortRuns({ points }: SweepResult, shown: Pick<SweepQuestion, "operation" | "metric">): string[] {
+  const counts = points.flatMap(({ runs }) =>
+    runs.map((run) => run?.operations.find(({ operation }) => operation === shown.operation)?.count ?? 0),
+  );
+  return shortRunWarnings(shown, counts);
 }
 
 export const isOverLoad = ({ points }: SweepResult): boolean => points.some(({ load }) => load !== undefined);

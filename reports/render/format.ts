@@ -90,19 +90,48 @@ export const formatNumber = (value: number): string => value.toFixed(Math.min(3,
 export interface ShownEstimate {
   readonly mean: string;
   /**
-   * A half-width such as `±0.012`, or `0 to 408` if the interval reaches zero. Null for a single replication.
+   * A half-width such as `±0.012`, a range such as `1.75 to 38.7` if the interval is asymmetric, or
+   * `too noisy`. Null for a single replication.
    */
   readonly interval: string | null;
+}
+
+/** An interval is shown as a half-width if its two sides differ by at most this fraction of the half-width. */
+const ASYMMETRY_MAX = 0.2;
+/** An interval that extends beyond this multiple of the estimate carries no information. */
+const INTERVAL_FACTOR_MAX = 100;
+
+/**
+ * Returns the interval to show for a quantity that cannot be negative. A symmetric interval that reaches zero is
+ * recomputed on a logarithmic scale (the delta method). Returns undefined if there is no informative interval.
+ */
+export function positiveInterval({
+  mean,
+  low,
+  high,
+}: Estimate): { readonly low: number; readonly high: number } | undefined {
+  if (low === null || high === null) return undefined;
+  if (mean <= 0) return { low, high };
+  const factor = low > 0 ? high / mean : Math.exp(high / mean - 1);
+  if (factor > INTERVAL_FACTOR_MAX) return undefined;
+  return low > 0 ? { low, high } : { low: mean / factor, high: mean * factor };
 }
 
 function shownEstimate(estimate: Estimate, unit: Unit, decimals: number): ShownEstimate {
   const suffix = unit.symbol === "" || unit.symbol === "%" ? unit.symbol : ` ${unit.symbol}`;
   const mean = `${(estimate.mean / unit.size).toFixed(decimals)}${suffix}`;
   if (estimate.low === null || estimate.high === null) return { mean, interval: null };
-  if (estimate.low <= 0 && estimate.mean > 0)
-    return { mean, interval: `0 to ${(estimate.high / unit.size).toFixed(decimals)}` };
-  const halfWidth = (estimate.high - estimate.low) / 2 / unit.size;
-  return { mean, interval: `±${halfWidth.toFixed(decimals)}` };
+  const bounds = positiveInterval(estimate);
+  if (bounds === undefined) return { mean, interval: "too noisy" };
+  const { low, high } = bounds;
+  const halfWidth = (high - low) / 2;
+  const isSymmetric = Math.abs(high + low - 2 * estimate.mean) <= ASYMMETRY_MAX * halfWidth;
+  const shownHalfWidth = (halfWidth / unit.size).toFixed(decimals);
+  if (isSymmetric || Number(shownHalfWidth) === 0) return { mean, interval: `±${shownHalfWidth}` };
+  const bound = (value: number): string => value.toFixed(decimalsOf(value, value < 1 ? 2 : 3));
+  // A fraction cannot exceed 100%.
+  const top = Math.min(high / unit.size, unit.symbol === "%" ? 100 : Infinity);
+  return { mean, interval: `${bound(low / unit.size)} to ${bound(top)}` };
 }
 
 export function estimateNanos(estimate: Estimate): ShownEstimate {
@@ -110,9 +139,14 @@ export function estimateNanos(estimate: Estimate): ShownEstimate {
   return shownEstimate(estimate, unit, decimalsIn(unit, estimate.mean / unit.size, 4));
 }
 
-/** Formats a latency estimate, or a dash if the operation never completed. */
-export const estimateLatency = (estimate: Estimate, count: number): ShownEstimate =>
-  count === 0 ? { mean: "–", interval: null } : estimateNanos(estimate);
+/** Stands for a percentile that has too few samples. A table that contains it gets the note. */
+export const TOO_FEW = "too few";
+export const TOO_FEW_NOTE =
+  "too few: not enough samples for this percentile. Increase duration or replications.";
+
+/** Formats the result of `latencyOf` for an operation with `count` samples. */
+export const estimateLatency = (estimate: Estimate | undefined, count: number): ShownEstimate =>
+  estimate === undefined ? { mean: count === 0 ? "–" : TOO_FEW, interval: null } : estimateNanos(estimate);
 
 export function estimatePerSecond(estimate: Estimate): ShownEstimate {
   const unit = perSecondUnit(estimate.mean);

@@ -3,7 +3,7 @@
  * in reports/documents/. text-table.ts renders a description for the terminal, and html-table.ts for a page.
  */
 
-import type { ShownEstimate } from "./format.ts";
+import { type ShownEstimate, TOO_FEW, TOO_FEW_NOTE } from "./format.ts";
 
 /** The meaning of a highlight. Each renderer chooses its own colours. */
 export type Tone = "good" | "warning" | "bad" | "quiet";
@@ -80,7 +80,11 @@ export function tableOf<Item>(
   const repeats = (row: number, column: number): boolean =>
     row > 0 && styled(cells[row]![column]!).text === styled(cells[row - 1]![column]!).text;
   const rows = cells.map((row, r) => row.map((cell, c) => (shown[c]!.groups && repeats(r, c) ? "" : cell)));
-  return { ...rest, title, columns: shown, rows };
+  const lacksSamples = cells.some((row) =>
+    row.some((cell) => typeof cell !== "string" && cell.text === TOO_FEW),
+  );
+  const notes = lacksSamples ? { notes: [...(rest.notes ?? []), TOO_FEW_NOTE] } : {};
+  return { ...rest, ...notes, title, columns: shown, rows };
 }
 
 export const styled = (cell: Cell): StyledCell => (typeof cell === "string" ? { text: cell } : cell);

@@ -4,6 +4,7 @@
  */
 
 import jstat from "jstat";
+import { exp, log } from "../random/deterministic-math.ts";
 import type { Nanos } from "../units.ts";
 
 /** A mean with its 95% confidence interval. The bounds are null if there is only one value. */
@@ -24,6 +25,28 @@ export function estimate(values: readonly number[]): Estimate {
   if (count === 1) return { mean, low: null, high: null };
   const halfWidth = studentQuantile(count - 1) * Math.sqrt(sampleVariance(values, mean) / count);
   return { mean, low: mean - halfWidth, high: mean + halfWidth };
+}
+
+/**
+ * Returns the 95% interval of a positive statistic, such as a percentile, from at least two independent sections
+ * of the samples. `pooled` is the statistic of all samples, `sections` holds that of each section, and
+ * `complements` that of all samples except one section. The logarithmic scale keeps the bounds positive.
+ *
+ * The variance is the larger of two estimates (Asmussen and Glynn, Stochastic Simulation, chapter III).
+ * Sectioning is stable, but too small if most sections are too short to reach the tail. The jackknife remains
+ * valid there, but is erratic for percentiles.
+ */
+export function sectioningInterval(
+  pooled: number,
+  sections: readonly number[],
+  complements: readonly number[],
+): { readonly low: number; readonly high: number } {
+  const count = sections.length;
+  if (count < 2) throw new RangeError("sectioning needs at least two sections");
+  const spread = (values: readonly number[]): number => sampleVariance(values.map(log), log(pooled));
+  const variance = Math.max(spread(sections), (count - 1) * (count - 1) * spread(complements)) / count;
+  const factor = exp(studentQuantile(count - 1) * Math.sqrt(variance));
+  return { low: pooled / factor, high: pooled * factor };
 }
 
 /**

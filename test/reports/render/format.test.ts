@@ -57,11 +57,18 @@ describe("an estimate", () => {
     expect(onOneLine(estimateNumber({ mean: 0.572, low: 0.543, high: 0.601 }))).toBe("0.572 ±0.029");
   });
 
-  test("shows an interval that reaches zero as a range", () => {
+  test("shows an interval that reaches zero on a logarithmic scale", () => {
+    // The half-width is 3.678 times the mean, and exp(3.678) is 39.58.
     expect(onOneLine(estimateNanos({ mean: 87_210_000, low: 0, high: 408_010_000 }))).toBe(
-      "87.21 ms (0 to 408.01)",
+      "87.21 ms (2.20 to 3452)",
     );
     expect(onOneLine(estimatePerSecond({ mean: 0, low: 0, high: 0 }))).toBe("0 /s ±0");
+  });
+
+  test("shows an asymmetric interval as a range, and no bounds that carry no information", () => {
+    expect(estimateNanos({ mean: 8e6, low: 4e6, high: 16e6 }).interval).toBe("4.00 to 16.0");
+    expect(estimateNanos({ mean: 8e6, low: 8e3, high: 8e9 }).interval).not.toMatch(/\d/);
+    expect(estimateShare({ mean: 0.4, low: 0, high: 1.2 }).interval).toBe("5.41 to 100");
   });
 
   test("shows no interval with a single replication", () => {
