@@ -14,13 +14,15 @@ import { exp } from "../../sim/random/deterministic-math.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { largest } from "../../sim/random/distribution.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
-import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
+import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { activeWithin } from "../bottlenecks/demand.ts";
 import { observedDemand } from "../bottlenecks/observed-demand.ts";
 import type { CloseUpResult, FaultPeriodResult, ViewChangeResult } from "../run/result.ts";
 import { reconfigurationsOf } from "../run/system-queries.ts";
+import type { UnsuccessfulStarts } from "../run/time-bins.ts";
 import { attribute, type Period } from "./attribution.ts";
-import { type Completions, firstAtOrAfter, longestOutage, percentile } from "./impact.ts";
+import { closeUpOf } from "./close-up.ts";
+import { type Completions, longestOutage } from "./impact.ts";
 import { missesOf } from "./unserved.ts";
 
 export interface ReplicationFaults {
@@ -31,9 +33,6 @@ export interface ReplicationFaults {
 }
 
 const CLOSE_UPS_MAX = 3;
-const CLOSE_UP_POINTS = 120;
-/** An interval with fewer completions is dominated by noise. */
-const CLOSE_UP_COMPLETIONS = 50;
 /** The margin before and after the fault, as a fraction of the time until recovery. */
 const CLOSE_UP_MARGIN = 0.2;
 const CLOSE_UP_MARGIN_NANOS_MIN = 20 * MILLISECOND;
@@ -49,6 +48,7 @@ export interface FaultObservations {
   readonly processes: readonly Process[];
   /** Operations that never completed because a fault killed their function. */
   readonly killed: ReadonlySet<OperationId>;
+  readonly unsuccessfulStarts: UnsuccessfulStarts;
 }
 
 export function faultsOf(
@@ -97,7 +97,7 @@ export function faultsOf(
       );
       return { operation: each.operation, longestNanos: Math.max(0, ...lengths) };
     }),
-    closeUps: replication === 0 ? closeUpsOf(results, viewChanges, completions, endNanos) : [],
+    closeUps: replication === 0 ? closeUpsOf(results, viewChanges, completions, seen, endNanos) : [],
   };
 }
 
@@ -228,6 +228,7 @@ function closeUpsOf(
   periods: readonly FaultPeriodResult[],
   changes: readonly ViewChangeResult[],
   completions: readonly Completions[],
+  { unsuccessfulStarts }: FaultObservations,
   endNanos: Nanos,
 ): CloseUpResult[] {
   const closeUps: CloseUpResult[] = [];
@@ -253,47 +254,8 @@ function closeUpsOf(
     );
     const fromNanos = Math.max(0, period.fromNanos - marginNanos);
     const untilNanos = Math.min(endNanos, overNanos + marginNanos);
-    closeUps.push(closeUpOf(period, completions, fromNanos, untilNanos));
+    closeUps.push(closeUpOf(period, completions, unsuccessfulStarts, fromNanos, untilNanos));
     seenNanos = untilNanos;
   }
   return closeUps;
-}
-
-function closeUpOf(
-  { fault, fromNanos: atNanos }: FaultPeriodResult,
-  completions: readonly Completions[],
-  fromNanos: Nanos,
-  untilNanos: Nanos,
-): CloseUpResult {
-  const busiest = Math.max(
-    0,
-    ...completions.map(
-      ({ atNanos: each }) => firstAtOrAfter(each, untilNanos) - firstAtOrAfter(each, fromNanos),
-    ),
-  );
-  const points = Math.min(
-    CLOSE_UP_POINTS,
-    Math.max(CLOSE_UP_POINTS / 4, Math.floor(busiest / CLOSE_UP_COMPLETIONS)),
-  );
-  const intervalNanos = Math.ceil((untilNanos - fromNanos) / points);
-  return {
-    fault,
-    atNanos,
-    fromNanos,
-    intervalNanos,
-    operations: completions.map(({ operation, atNanos, latenciesNanos }) => {
-      const completedPerSecond: number[] = [];
-      const p50Nanos: (number | null)[] = [];
-      const maxNanos: (number | null)[] = [];
-      for (let i = 0; i < points; i++) {
-        const begin = firstAtOrAfter(atNanos, fromNanos + i * intervalNanos);
-        const end = firstAtOrAfter(atNanos, fromNanos + (i + 1) * intervalNanos);
-        const latencies = Float64Array.from(latenciesNanos.slice(begin, end)).sort();
-        completedPerSecond.push((latencies.length * SECOND) / intervalNanos);
-        p50Nanos.push(percentile(latencies, 0.5));
-        maxNanos.push(latencies.at(-1) ?? null);
-      }
-      return { operation, completedPerSecond, p50Nanos, maxNanos };
-    }),
-  };
 }

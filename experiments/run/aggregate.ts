@@ -178,7 +178,7 @@ export function faultsResult(replications: readonly ReplicationResult[]): Faults
 }
 
 export function seriesResult({ series }: ReplicationResult): SeriesResult {
-  const { intervalNanos, operations, stations, pools } = series;
+  const { intervalNanos, operations, bins, stations, pools } = series;
   const perSecond = 1e9 / intervalNanos;
   return {
     intervalNanos,
@@ -188,6 +188,7 @@ export function seriesResult({ series }: ReplicationResult): SeriesResult {
       p50Nanos,
       p99Nanos,
     })),
+    ...(bins && { bins: { ...bins, operations: inOrderOf(bins.operations) } }),
     stations,
     ...(pools === undefined ? {} : { pools }),
   };

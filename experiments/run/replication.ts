@@ -17,8 +17,9 @@ import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
 import { hasMissedBound, type LatencyBound } from "./early-stop.ts";
-import type { PoolSeries, ViolationResult } from "./result.ts";
+import type { PoolSeries, TimeBins, ViolationResult } from "./result.ts";
 import { hasFaults } from "./system-queries.ts";
+import { faultBoundaries, timeBins, type UnsuccessfulStarts } from "./time-bins.ts";
 
 /** @internal */
 export interface ReplicationSpec {
@@ -93,6 +94,7 @@ export interface ReplicationResult {
       readonly utilisation: readonly number[];
       readonly queueLength: readonly number[];
     }[];
+    readonly bins?: TimeBins | undefined;
     readonly pools: PoolSeries | undefined;
   };
   /** The resource pools, in which calls wait outside any station. */
@@ -216,6 +218,20 @@ export function runReplication(
   }
   invariants?.finish(simulation.nowNanos);
   const killed = killedIn(running, periods);
+  const unanswered = unansweredIn(running, killed);
+  const unsuccessfulStarts = unsuccessfulStartsOf(running, unanswered);
+  const faults = withFaults
+    ? faultsOf(scenario, replication, {
+        recorder: simulation.recorder,
+        periods,
+        changes: viewChanges,
+        startNanos: startUpNanos,
+        processes: simulation.processes,
+        killed,
+        unsuccessfulStarts,
+      })
+    : undefined;
+  const boundariesNanos = [warmupNanos, ...faultBoundaries(faults?.periods ?? [])];
   return {
     seed,
     digest: simulation.digest.toString(),
@@ -225,7 +241,10 @@ export function runReplication(
     stations: stationRows(running, stoppedAfterNanos ?? durationNanos),
     messages: simulation.messageCounts(),
     counters: Object.fromEntries(simulation.recorder.counts()),
-    series: { ...seriesOf(running, intervalNanos), pools: pools?.series },
+    series: {
+      ...seriesOf(running, intervalNanos, boundariesNanos, unsuccessfulStarts),
+      pools: pools?.series,
+    },
     places: places.series,
     anatomy,
     violations: (invariants?.violations ?? []).map(({ invariant, atNanos, message }) => ({
@@ -236,17 +255,8 @@ export function runReplication(
       message,
     })),
     violationCounts: Object.fromEntries(invariants?.counts ?? []),
-    faults: withFaults
-      ? faultsOf(scenario, replication, {
-          recorder: simulation.recorder,
-          periods,
-          changes: viewChanges,
-          startNanos: startUpNanos,
-          processes: simulation.processes,
-          killed,
-        })
-      : undefined,
-    ...unfinished(running, killed),
+    faults,
+    ...unfinished(unanswered, killed),
     slips: running.userCodeWarnings?.() ?? [],
     history: history ? linesOf(system, running) : undefined,
   };
@@ -379,6 +389,8 @@ const QUIET_SERIES_MAX = 10_000;
 function seriesOf(
   { simulation, startUpNanos, poolOf }: Running,
   intervalNanos: Nanos,
+  boundariesNanos: readonly Nanos[],
+  unsuccessfulStarts: UnsuccessfulStarts,
 ): Omit<ReplicationResult["series"], "pools"> {
   // Skips the first interval, which covers the start-up.
   const startUp = startUpNanos > 0 ? 1 : 0;
@@ -416,6 +428,15 @@ function seriesOf(
       p50Nanos: stats.p50Nanos.slice(startUp),
       p99Nanos: stats.p99Nanos.slice(startUp),
     })),
+    bins: timeBins(
+      simulation.recorder.results().map((stats) => ({
+        operation: stats.name,
+        completed: stats.completed.slice(startUp),
+        unsuccessfulStartsNanos: unsuccessfulStarts.get(stats.name) ?? [],
+        quantilesNanos: stats.quantilesNanos.slice(startUp),
+      })),
+      { fromNanos: 0, intervalNanos, boundariesNanos },
+    ),
     stations: shown.map(([station, { role, members, busy, queued }]) => ({
       station,
       role,
@@ -437,21 +458,47 @@ function killedIn({ simulation, hasForgotten }: Running, periods: readonly Fault
   return new Set(killed.map(({ operation }) => operation));
 }
 
+type Pending = ReturnType<Running["simulation"]["recorder"]["pending"]>;
+
+/** Returns the operations pending at the end that were killed, or have waited too long to be in progress. */
+function unansweredIn({ simulation, loopingSince }: Running, killed: ReadonlySet<OperationId>): Pending {
+  const stuckBeforeNanos = simulation.nowNanos - STUCK_NANOS;
+  const looping = new Set(loopingSince?.(stuckBeforeNanos));
+  return simulation.recorder
+    .pending()
+    .filter(
+      ({ operation, startNanos }) =>
+        !looping.has(operation) && (killed.has(operation) || startNanos < stuckBeforeNanos),
+    );
+}
+
+function unsuccessfulStartsOf(
+  { simulation, startUpNanos }: Running,
+  unanswered: Pending,
+): UnsuccessfulStarts {
+  const starts = new Map<string, Nanos[]>();
+  for (const { name, unsuccessfulStartsNanos } of simulation.recorder.results())
+    starts.set(
+      name,
+      unsuccessfulStartsNanos.map((nanos) => nanos - startUpNanos),
+    );
+  for (const { name, startNanos } of unanswered) starts.get(name)?.push(startNanos - startUpNanos);
+  return starts;
+}
+
 /**
  * Counts the operations pending at the end: `stuck` if their function is still waiting, `lost` if it was
  * killed.
  */
 function unfinished(
-  { simulation, loopingSince }: Running,
+  unanswered: Pending,
   killed: ReadonlySet<OperationId>,
 ): Pick<ReplicationResult, "stuck" | "lost"> {
   const stuck = new Map<string, number>();
   const lost = new Map<string, number>();
-  const looping = new Set(loopingSince?.(simulation.nowNanos - STUCK_NANOS));
-  for (const { name, startNanos, operation } of simulation.recorder.pending()) {
-    if (looping.has(operation)) continue;
+  for (const { name, operation } of unanswered) {
     if (killed.has(operation)) lost.set(name, (lost.get(name) ?? 0) + 1);
-    else if (simulation.nowNanos - startNanos > STUCK_NANOS) stuck.set(name, (stuck.get(name) ?? 0) + 1);
+    else stuck.set(name, (stuck.get(name) ?? 0) + 1);
   }
   const rows = (counts: ReadonlyMap<string, number>) =>
     [...counts].map(([operation, count]) => ({ operation, count }));

@@ -109,7 +109,7 @@ export async function runUntilStopped(
  */
 const withoutSeries = ({ series, places, ...rest }: ReplicationResult): ReplicationResult => ({
   ...rest,
-  series: { ...series, operations: [], stations: [], pools: undefined },
+  series: { ...series, operations: [], bins: undefined, stations: [], pools: undefined },
   places: { ...places, places: [] },
 });
 

@@ -129,6 +129,25 @@ export interface PoolSeries {
 }
 
 /**
+ * A time series in bins of varying width, which hold enough operations to keep counting noise low. Bins are
+ * narrower where the rate changes.
+ */
+export interface TimeBins {
+  /** The start of each bin, followed by the end of the last. Times count from the start of the warm-up. */
+  readonly edgesNanos: readonly number[];
+  readonly operations: readonly {
+    readonly operation: string;
+    readonly completedPerSecond: readonly number[];
+    /** The operations that started in the bin and failed, had an unknown outcome or were never answered. */
+    readonly unsuccessfulPerSecond: readonly number[];
+    /** The latencies of the successful operations. Null in a bin without any. */
+    readonly p50Nanos: readonly (number | null)[];
+    readonly p99Nanos: readonly (number | null)[];
+    readonly maxNanos: readonly (number | null)[];
+  }[];
+}
+
+/**
  * Time series of the first replication, with one value per interval of simulated time, including the warm-up.
  */
 export interface SeriesResult {
@@ -140,6 +159,8 @@ export interface SeriesResult {
     readonly p50Nanos: readonly (number | null)[];
     readonly p99Nanos: readonly (number | null)[];
   }[];
+  /** The operations' series as the charts draw them. Absent in results of earlier versions. */
+  readonly bins?: TimeBins;
   /** If there are more than 10,000 stations, the idle ones are omitted. */
   readonly stations: readonly {
     readonly station: string;
@@ -218,6 +239,8 @@ export interface CloseUpResult {
     readonly p50Nanos: readonly (number | null)[];
     readonly maxNanos: readonly (number | null)[];
   }[];
+  /** The same series as the charts draw them. Absent in results of earlier versions. */
+  readonly bins?: TimeBins;
 }
 
 export interface OutageResult {

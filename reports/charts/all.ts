@@ -9,7 +9,7 @@ import { withMostFrequent, withOmissionNote } from "./common/most-frequent.ts";
 import { compareLatency, compareThroughput } from "./compare.ts";
 import { latencyCdf, latencyCdfByVariant } from "./latency-cdf.ts";
 import { messagesByKind } from "./messages.ts";
-import { compareThroughputOverTime, latencyOverTime, throughputOverTime } from "./over-time.ts";
+import { compareOverTime, latencyOverTime, throughputOverTime } from "./over-time.ts";
 import { measuredByVariant, percentiles } from "./percentiles.ts";
 import { comparePoolSizes, poolSizes } from "./pool-sizes.ts";
 import { queueLengths } from "./queue-lengths.ts";
@@ -49,7 +49,7 @@ export function comparisonCharts(whole: ScenarioResult): readonly Chart[] {
     compareThroughput(result),
     compareLatency(result),
     measuredByVariant(result),
-    compareThroughputOverTime(result),
+    ...compareOverTime(result),
     comparePoolSizes(result),
     compareViewChanges(result),
     ...latencyCdfByVariant(result),

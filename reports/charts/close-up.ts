@@ -10,6 +10,7 @@ import type {
 } from "../../experiments/run/result.ts";
 import { CHANGE_PHASES, phasesOf } from "../documents/faults.ts";
 import { formatNanos, type Unit } from "../render/format.ts";
+import { binPosition, binsOf, binWidthText, latencyTitle, throughputParts } from "./common/bins.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, operationsOf } from "./common/colours.ts";
 import { faultLanes, faultsOfFirst, type Span } from "./common/fault-lanes.ts";
@@ -20,6 +21,7 @@ import {
   nanosExpression,
   perSecondEncoding,
   perSecondExpression,
+  scaleWithHeadroom,
   timeUnit,
 } from "./common/parts.ts";
 
@@ -82,10 +84,6 @@ function timeAxis({ span, unit }: CloseUpContext, atNanos: number) {
   };
 }
 
-/** Returns the midpoint of an interval, relative to the start of the fault. */
-const timeOf = ({ fromNanos, intervalNanos, atNanos }: CloseUpResult, index: number, unit: Unit): number =>
-  compact((fromNanos + (index + 0.5) * intervalNanos - atNanos) / unit.size);
-
 const operationColour = ({ domain }: CloseUpContext, { operations }: CloseUpResult) =>
   colourOf("operation", domain, {
     names: operations.map(({ operation }) => operation),
@@ -94,12 +92,13 @@ const operationColour = ({ domain }: CloseUpContext, { operations }: CloseUpResu
 
 function latencyAround(closeUp: CloseUpResult, view: CloseUpContext, number: number): Chart | undefined {
   const { unit, lanes } = view;
-  const rows: Row[] = closeUp.operations.flatMap((each) =>
+  const bins = binsOf(closeUp);
+  const rows: Row[] = bins.operations.flatMap((each) =>
     MEASURES.flatMap((measure) =>
       each[`${measure}Nanos`].map((latencyNanos, index) => ({
         operation: each.operation,
         measure,
-        time: timeOf(closeUp, index, unit),
+        ...binPosition(bins, index, unit, closeUp.atNanos),
         latencyNanos: latencyNanos === null ? null : compact(latencyNanos),
       })),
     ),
@@ -107,7 +106,7 @@ function latencyAround(closeUp: CloseUpResult, view: CloseUpContext, number: num
   const values = rows.map((row) => row.latencyNanos as number | null);
   if (values.every((each) => each === null)) return undefined;
   const x = timeAxis(view, closeUp.atNanos);
-  const y = { field: "latencyNanos", ...latencyEncoding(values, "latency") };
+  const y = { field: "latencyNanos", ...latencyEncoding(values, latencyTitle(bins)) };
   const color = operationColour(view, closeUp);
   const strokeDash = {
     field: "measure",
@@ -132,7 +131,7 @@ function latencyAround(closeUp: CloseUpResult, view: CloseUpContext, number: num
     name: `fault-${number}-latency`,
     title: `Latency around ${closeUp.fault}`,
     description:
-      `Median and maximum latency of the operations that completed in each ${formatNanos(closeUp.intervalNanos)} of the first replication. A gap means that none completed. ${view.story}`.trim(),
+      `Median and maximum latency of the operations that completed in the first replication, in ${binWidthText(bins)}. A gap means that none completed. ${view.story}`.trim(),
     columns: [
       { field: "operation", title: "operation" },
       { field: "measure", title: "measure" },
@@ -159,16 +158,11 @@ function latencyAround(closeUp: CloseUpResult, view: CloseUpContext, number: num
 
 function throughputAround(closeUp: CloseUpResult, view: CloseUpContext, number: number): Chart | undefined {
   const { unit, lanes } = view;
-  const rows: Row[] = closeUp.operations.flatMap(({ operation, completedPerSecond }) =>
-    completedPerSecond.map((perSecond, index) => ({
-      operation,
-      time: timeOf(closeUp, index, unit),
-      perSecond: compact(perSecond),
-    })),
-  );
+  const bins = binsOf(closeUp);
+  const { rows, greatest, axisTitle, note, columns, layers } = throughputParts(bins, unit, closeUp.atNanos);
   if (rows.length === 0) return undefined;
   const x = timeAxis(view, closeUp.atNanos);
-  const y = { field: "perSecond", ...perSecondEncoding("completed per second") };
+  const y = { field: "perSecond", ...perSecondEncoding(axisTitle, scaleWithHeadroom(greatest)) };
   const color = operationColour(view, closeUp);
   const tooltip = [
     { field: "operation", type: "nominal" },
@@ -179,22 +173,18 @@ function throughputAround(closeUp: CloseUpResult, view: CloseUpContext, number: 
     name: `fault-${number}-throughput`,
     title: `Throughput around ${closeUp.fault}`,
     description:
-      `Operations completed per second in the first replication, in steps of ${formatNanos(closeUp.intervalNanos)}. ${view.story}`.trim(),
+      `Operations completed per second in the first replication, in ${binWidthText(bins)}.${note} ${view.story}`.trim(),
     columns: [
       { field: "operation", title: "operation" },
       { field: "time", title: `time since the fault began (${unit.symbol})` },
-      { field: "perSecond", title: "completed per second" },
+      ...columns,
     ],
     rows,
     spec: {
       height: HEIGHT,
       config: lanes.config,
       transform: [{ calculate: perSecondExpression("datum.perSecond"), as: "text" }],
-      layer: [
-        ...lanes.layers,
-        { mark: { type: "line", interpolate: "step" }, encoding: { x, y, color } },
-        hoverLayer({ x, y, color, tooltip }),
-      ],
+      layer: [...lanes.layers, ...layers(x, y, color), hoverLayer({ x, y, color, tooltip })],
     },
   };
 }

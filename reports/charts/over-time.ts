@@ -1,10 +1,21 @@
 /** Charts of each operation's throughput and latency over simulated time. */
 
-import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult, TimeBins, VariantResult } from "../../experiments/run/result.ts";
 import { distinctOperations } from "../documents/variant.ts";
 import type { Unit } from "../render/format.ts";
+import {
+  type BinnedOperation,
+  binPosition,
+  binsOf,
+  binWidthText,
+  FAILED,
+  hasFailures,
+  latencyTitle,
+  stepLayer,
+  throughputParts,
+} from "./common/bins.ts";
 import type { Chart, Row } from "./common/chart.ts";
-import { colourOf, operationsOf, variantsOf } from "./common/colours.ts";
+import { colourOf, dashesOf, operationsOf, variantsOf } from "./common/colours.ts";
 import { faultLanes, faultsOfFirst, faultsOfVariants } from "./common/fault-lanes.ts";
 import {
   compact,
@@ -21,26 +32,16 @@ import {
 
 const FIRST_REPLICATION = "This is the first replication. The tables exclude the shaded warm-up.";
 
-/** Returns the midpoint of an interval, where its value is drawn. */
-const middle = (index: number, intervalNanos: number, unitNanos: number): number =>
-  compact(((index + 0.5) * intervalNanos) / unitNanos);
-
 export function throughputOverTime(result: ScenarioResult, variant: VariantResult): Chart | undefined {
-  const { intervalNanos } = variant.series;
-  const operations = seriesOf(variant);
-  const endNanos = intervalNanos * Math.max(0, ...operations.map((each) => each.completedPerSecond.length));
+  const bins = shownBins(variant);
+  const { operations } = bins;
+  const endNanos = bins.edgesNanos.at(-1)!;
   if (endNanos === 0) return undefined;
   const unit = timeUnit(endNanos);
-  const rows: Row[] = operations.flatMap((each) =>
-    each.completedPerSecond.map((perSecond, index) => ({
-      operation: each.operation,
-      time: middle(index, intervalNanos, unit.size),
-      perSecond: compact(perSecond),
-    })),
-  );
+  const { rows, greatest, axisTitle, note, columns, layers } = throughputParts(bins, unit);
   const lanes = lanesOf(variant, unit, endNanos);
   const x = timeEncoding("time", unit, endNanos);
-  const y = { field: "perSecond", ...perSecondEncoding("completed per second", scaleOf(rows)) };
+  const y = { field: "perSecond", ...perSecondEncoding(axisTitle, scaleWithHeadroom(greatest)) };
   const color = operationColour(result, operations);
   const tooltip = [
     { field: "operation", type: "nominal" },
@@ -50,11 +51,11 @@ export function throughputOverTime(result: ScenarioResult, variant: VariantResul
   return {
     name: "throughput",
     title: "Throughput over time",
-    description: `Operations completed per second of simulated time. ${FIRST_REPLICATION}`,
+    description: `Operations completed per second of simulated time, in ${binWidthText(bins)}.${note} ${FIRST_REPLICATION}`,
     columns: [
       { field: "operation", title: "operation" },
       { field: "time", title: `time (${unit.symbol})` },
-      { field: "perSecond", title: "completed per second" },
+      ...columns,
     ],
     rows,
     spec: {
@@ -64,7 +65,7 @@ export function throughputOverTime(result: ScenarioResult, variant: VariantResul
       layer: [
         ...warmupLayers(result.warmupNanos, unit),
         ...lanes.layers,
-        { mark: "line", encoding: { x, y, color } },
+        ...layers(x, y, color),
         hoverLayer({ x, y, color, tooltip }),
       ],
     },
@@ -72,16 +73,16 @@ export function throughputOverTime(result: ScenarioResult, variant: VariantResul
 }
 
 export function latencyOverTime(result: ScenarioResult, variant: VariantResult): Chart | undefined {
-  const { intervalNanos } = variant.series;
-  const operations = seriesOf(variant);
-  const endNanos = intervalNanos * Math.max(0, ...operations.map((each) => each.p50Nanos.length));
+  const bins = shownBins(variant);
+  const { operations } = bins;
+  const endNanos = bins.edgesNanos.at(-1)!;
   const unit = timeUnit(endNanos);
   const rows: Row[] = operations.flatMap((each) =>
     (["p50", "p99"] as const).flatMap((percentile) =>
       each[`${percentile}Nanos`].map((latencyNanos, index) => ({
         operation: each.operation,
         percentile,
-        time: middle(index, intervalNanos, unit.size),
+        ...binPosition(bins, index, unit),
         latencyNanos: latencyNanos === null ? null : compact(latencyNanos),
       })),
     ),
@@ -93,7 +94,7 @@ export function latencyOverTime(result: ScenarioResult, variant: VariantResult):
     field: "latencyNanos",
     ...latencyEncoding(
       rows.map((row) => row.latencyNanos as number | null),
-      "latency",
+      latencyTitle(bins),
       // Headroom for the "warm-up" label.
       1.6,
     ),
@@ -103,6 +104,7 @@ export function latencyOverTime(result: ScenarioResult, variant: VariantResult):
     field: "percentile",
     type: "nominal",
     sort: ["p50", "p99"],
+    legend: { symbolType: "stroke" },
     scale: {
       domain: ["p50", "p99"],
       range: [
@@ -120,7 +122,7 @@ export function latencyOverTime(result: ScenarioResult, variant: VariantResult):
   return {
     name: "latency",
     title: "Latency over time: p50 and p99",
-    description: `Percentiles of the operations that completed in each interval. ${FIRST_REPLICATION}`,
+    description: `Percentiles of the operations that completed, in ${binWidthText(bins)}. In a bin with fewer than 100 operations, p99 is the maximum. ${FIRST_REPLICATION}`,
     columns: [
       { field: "operation", title: "operation" },
       { field: "percentile", title: "percentile" },
@@ -135,69 +137,93 @@ export function latencyOverTime(result: ScenarioResult, variant: VariantResult):
       layer: [
         ...warmupLayers(result.warmupNanos, unit),
         ...lanes.layers,
-        { mark: "line", encoding: { x, y, color, strokeDash } },
+        // Draws points too, because an isolated value between two empty bins has no line.
+        {
+          mark: { type: "line", point: { size: 9, filled: true, aria: false } },
+          encoding: { x, y, color, strokeDash },
+        },
         hoverLayer({ x, y, color, tooltip }),
       ],
     },
   };
 }
 
-/** Compares the variants' throughput under faults, for the most frequent operation. */
-export function compareThroughputOverTime(result: ScenarioResult): Chart | undefined {
+/**
+ * Compares the variants under faults, for the most frequent operation: its throughput and, if it ever failed,
+ * its failure rate.
+ */
+export function compareOverTime(result: ScenarioResult): Chart[] {
   const withFaults = result.variants.find(({ faults }) => faults !== undefined);
-  if (withFaults === undefined) return undefined;
-  const operation = busiestOf(withFaults);
-  if (operation === undefined) return undefined;
-  const series = result.variants.flatMap(({ variant, series: { intervalNanos, operations } }) =>
-    operations
+  const operation = withFaults && busiestOf(withFaults);
+  const lines = result.variants.flatMap(({ variant, series }) => {
+    const bins = binsOf(series);
+    return bins.operations
       .filter((each) => each.operation === operation)
-      .map(({ completedPerSecond }) => ({ variant, intervalNanos, completedPerSecond })),
-  );
-  const endNanos = Math.max(0, ...series.map((each) => each.intervalNanos * each.completedPerSecond.length));
-  if (endNanos === 0) return undefined;
+      .map((own) => ({ variant, bins, own }));
+  });
+  const endNanos = Math.max(0, ...lines.map(({ bins }) => bins.edgesNanos.at(-1)!));
+  if (endNanos === 0) return [];
   const unit = timeUnit(endNanos);
-  const rows: Row[] = series.flatMap(({ variant, intervalNanos, completedPerSecond }) =>
-    completedPerSecond.map((perSecond, index) => ({
-      variant,
-      time: middle(index, intervalNanos, unit.size),
-      perSecond: compact(perSecond),
-    })),
-  );
+  const rowsOf = (valuesOf: (own: BinnedOperation, bin: number) => Row): Row[] =>
+    lines.flatMap(({ variant, bins, own }) =>
+      own.completedPerSecond.map((_, bin) => ({
+        variant,
+        ...binPosition(bins, bin, unit),
+        ...valuesOf(own, bin),
+      })),
+    );
   const lanes = faultLanes(faultsOfVariants(result.variants), { fromNanos: 0, untilNanos: endNanos }, unit);
   const x = timeEncoding("time", unit, endNanos);
-  const y = {
-    field: "perSecond",
-    ...perSecondEncoding(`${operation} completed per second`, scaleOf(rows)),
-  };
-  const variants = series.map(({ variant }) => variant);
-  const color = colourOf("variant", variantsOf(result), { names: variants, symbol: "stroke" });
+  const shown = { names: lines.map(({ variant }) => variant), symbol: "stroke" } as const;
+  const color = colourOf("variant", variantsOf(result), shown);
+  // Variants often coincide outside the fault, where a solid line would hide the other.
+  const strokeDash = dashesOf("variant", variantsOf(result), shown);
   const tooltip = [
     { field: "variant", type: "nominal" },
     { field: "time", type: "quantitative", title: `time (${unit.symbol})` },
-    { field: "text", type: "nominal", title: "throughput" },
+    { field: "text", type: "nominal", title: "rate" },
   ];
-  return {
+  const drawn = (rows: readonly Row[], title: string): Pick<Chart, "columns" | "rows" | "spec"> => {
+    const y = { field: "perSecond", ...perSecondEncoding(title, scaleOf(rows)) };
+    return {
+      columns: [
+        { field: "variant", title: "variant" },
+        { field: "time", title: `time (${unit.symbol})` },
+        { field: "perSecond", title },
+      ],
+      rows,
+      spec: {
+        height: 220,
+        config: lanes.config,
+        transform: [{ calculate: perSecondExpression("datum.perSecond"), as: "text" }],
+        layer: [
+          ...warmupLayers(result.warmupNanos, unit),
+          ...lanes.layers,
+          stepLayer({ x, y, color, strokeDash }),
+          hoverLayer({ x, y, color, tooltip }),
+        ],
+      },
+    };
+  };
+  const method = `in ${binWidthText(...lines.map(({ bins }) => bins))}. ${FIRST_REPLICATION}`;
+
+  const rates = rowsOf((own, bin) => ({ perSecond: compact(own.completedPerSecond[bin]!) }));
+  const throughput: Chart = {
     name: "compare-throughput-over-time",
     title: `Throughput of ${operation} over time, by variant`,
-    description: `Operations completed per second of simulated time. ${FIRST_REPLICATION}`,
-    columns: [
-      { field: "variant", title: "variant" },
-      { field: "time", title: `time (${unit.symbol})` },
-      { field: "perSecond", title: "completed per second" },
-    ],
-    rows,
-    spec: {
-      height: 220,
-      config: lanes.config,
-      transform: [{ calculate: perSecondExpression("datum.perSecond"), as: "text" }],
-      layer: [
-        ...warmupLayers(result.warmupNanos, unit),
-        ...lanes.layers,
-        { mark: "line", encoding: { x, y, color } },
-        hoverLayer({ x, y, color, tooltip }),
-      ],
-    },
+    description: `Operations completed per second of simulated time, ${method}`,
+    ...drawn(rates, "completed per second"),
   };
+  if (!lines.some(({ own }) => hasFailures(own))) return [throughput];
+
+  const failed = rowsOf((own, bin) => ({ perSecond: compact(own.unsuccessfulPerSecond[bin]!) }));
+  const failures: Chart = {
+    name: "compare-failures-over-time",
+    title: `Failures of ${operation} over time, by variant`,
+    description: `Operations that failed or were never answered, at the time when they started, ${method}`,
+    ...drawn(failed, `${FAILED} per second`),
+  };
+  return [failures, throughput];
 }
 
 function busiestOf({ operations }: VariantResult): string | undefined {
@@ -206,12 +232,14 @@ function busiestOf({ operations }: VariantResult): string | undefined {
 }
 
 /** Returns the time series, without the duplicate operations that tables omit. */
-function seriesOf(variant: VariantResult): VariantResult["series"]["operations"] {
+function shownBins(variant: VariantResult): TimeBins {
   const shown = distinctOperations(variant).map(({ operation }) => operation);
   const all = variant.operations.map(({ operation }) => operation);
-  return variant.series.operations.filter(
-    ({ operation }) => shown.includes(operation) || !all.includes(operation),
-  );
+  const { edgesNanos, operations } = binsOf(variant.series);
+  return {
+    edgesNanos,
+    operations: operations.filter(({ operation }) => shown.includes(operation) || !all.includes(operation)),
+  };
 }
 
 /** Returns the fault lanes of the first replication, which is the one that the charts show. */

@@ -1,15 +1,25 @@
 /** Charts of each function's worker count over simulated time. */
 
 import type { PoolSeries, ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
-import type { Unit } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
-import { colourOf, variantsOf } from "./common/colours.ts";
-import { compact, hoverLayer, timeEncoding, timeUnit, warmupLayers } from "./common/parts.ts";
+import { colourOf, dashesOf, variantsOf } from "./common/colours.ts";
+import { type FaultsShown, faultLanes, faultsOfFirst, faultsOfVariants } from "./common/fault-lanes.ts";
+import {
+  compact,
+  hoverLayer,
+  scaleWithHeadroom,
+  timeEncoding,
+  timeUnit,
+  warmupLayers,
+} from "./common/parts.ts";
 
 /** Only the largest pools are drawn, because more lines could not be distinguished. */
 const FUNCTIONS_DRAWN_MAX = 8;
 
-export function poolSizes(result: ScenarioResult, { series: { pools } }: VariantResult): Chart | undefined {
+export function poolSizes(
+  result: ScenarioResult,
+  { series: { pools }, faults }: VariantResult,
+): Chart | undefined {
   if (pools === undefined) return undefined;
   const { intervalNanos, functions } = pools;
   const sizeOf = ({ workers }: (typeof functions)[number]): number => Math.max(0, ...workers);
@@ -17,7 +27,6 @@ export function poolSizes(result: ScenarioResult, { series: { pools } }: Variant
   const drawn = functions.filter((each) => largest.has(each));
   const endNanos = intervalNanos * Math.max(0, ...drawn.map(({ workers }) => workers.length - 1));
   if (endNanos === 0) return undefined;
-  const unit = timeUnit(endNanos);
   const omitted = functions.length - drawn.length;
   return {
     name: "pool-sizes",
@@ -27,7 +36,7 @@ export function poolSizes(result: ScenarioResult, { series: { pools } }: Variant
       result,
       "function",
       drawn.map((pool) => ({ line: pool.name, pool, intervalNanos })),
-      unit,
+      faultsOfFirst(faults),
       endNanos,
     ),
   };
@@ -62,7 +71,7 @@ export function comparePoolSizes(result: ScenarioResult): Chart | undefined {
     title: `Workers of ${widest[0]} over time, by variant`,
     description:
       "Connected workers on all nodes, in the first replication. This is the function whose final pool size differs most between variants.",
-    ...linesOf(result, "variant", lines, timeUnit(endNanos), endNanos),
+    ...linesOf(result, "variant", lines, faultsOfVariants(result.variants), endNanos),
   };
 }
 
@@ -77,9 +86,11 @@ function linesOf(
   result: ScenarioResult,
   field: "function" | "variant",
   lines: readonly Line[],
-  unit: Unit,
+  faults: FaultsShown,
   endNanos: number,
 ): Pick<Chart, "columns" | "rows" | "spec"> {
+  const unit = timeUnit(endNanos);
+  const lanes = faultLanes(faults, { fromNanos: 0, untilNanos: endNanos }, unit);
   const rows: Row[] = lines.flatMap(({ line, pool: { workers, running, waiting }, intervalNanos }) =>
     workers.map((count, i) => ({
       [field]: line,
@@ -94,11 +105,13 @@ function linesOf(
   const y = {
     field: "workers",
     type: "quantitative",
-    scale: { zero: true, nice: true },
-    axis: { title: "workers", tickMinStep: 1, format: "d" },
+    scale: scaleWithHeadroom(Math.max(...rows.map(({ workers }) => Number(workers)))),
+    axis: { title: "workers", tickMinStep: 1, tickCount: 5, format: "d" },
   };
   const domain = field === "variant" ? variantsOf(result) : names;
   const color = colourOf(field, domain, { names, symbol: "stroke" });
+  // Pools often have equal sizes, where a solid line would hide the others.
+  const strokeDash = dashesOf(field, domain, { names, symbol: "stroke" });
   const tooltip = [
     { field, type: "nominal" },
     { field: "time", type: "quantitative", title: `time (${unit.symbol})` },
@@ -117,9 +130,11 @@ function linesOf(
     rows,
     spec: {
       height: 220,
+      config: lanes.config,
       layer: [
         ...warmupLayers(result.warmupNanos, unit),
-        { mark: { type: "line", interpolate: "step-after" }, encoding: { x, y, color } },
+        ...lanes.layers,
+        { mark: { type: "line", interpolate: "step-after" }, encoding: { x, y, color, strokeDash } },
         hoverLayer({ x, y, color, tooltip }),
       ],
     },

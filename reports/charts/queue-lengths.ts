@@ -2,6 +2,7 @@
 
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { formatNumber } from "../render/format.ts";
+import { binPosition, binsOf, binWidthText } from "./common/bins.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, dashesOf } from "./common/colours.ts";
 import { faultLanes, faultsOfFirst } from "./common/fault-lanes.ts";
@@ -25,30 +26,37 @@ export function queueLengths(result: ScenarioResult, variant: VariantResult): Ch
     // Skip the warm-up, because clients that all start together cause a brief queue.
     const measured = queueLength.slice(Math.ceil(result.warmupNanos / intervalNanos));
     const longest = Math.max(0, ...measured);
-    return longest < NOTABLE_LENGTH ? [] : [{ station, role, queueLength, longest, mean: meanOf(measured) }];
+    return longest < NOTABLE_LENGTH ? [] : [{ station, role, queueLength, mean: meanOf(measured) }];
   });
   if (queues.length === 0) return undefined;
   const drawn = [...queues]
     .sort((a, b) => b.mean - a.mean || (a.station < b.station ? -1 : 1))
     .slice(0, STATIONS_DRAWN_MAX);
-  const endNanos = intervalNanos * Math.max(...drawn.map(({ queueLength }) => queueLength.length));
+  const bins = binsOf(variant.series);
+  const edges = bins.edgesNanos.map((nanos) => Math.round(nanos / intervalNanos));
+  if (edges.length < 2) return undefined;
+  const endNanos = bins.edgesNanos.at(-1)!;
   const unit = timeUnit(endNanos);
   const rows: Row[] = drawn.flatMap(({ station, role, queueLength }) =>
-    queueLength.map((length, index) => ({
-      station,
-      role,
-      time: compact(((index + 0.5) * intervalNanos) / unit.size),
-      length: compact(length),
-      text: formatNumber(length),
-    })),
+    edges.slice(1).map((until, bin) => {
+      const length = meanOf(queueLength.slice(edges[bin], until));
+      return {
+        station,
+        role,
+        ...binPosition(bins, bin, unit),
+        length: compact(length),
+        text: formatNumber(length),
+      };
+    }),
   );
+  const afterWarmup = rows.filter(({ time }) => Number(time) * unit.size >= result.warmupNanos);
   const names = drawn.map(({ station }) => station);
   const lanes = faultLanes(faultsOfFirst(variant.faults), { fromNanos: 0, untilNanos: endNanos }, unit);
   const x = timeEncoding("time", unit, endNanos);
   const y = {
     field: "length",
     type: "quantitative",
-    scale: scaleWithHeadroom(Math.max(...drawn.map(({ longest }) => longest))),
+    scale: scaleWithHeadroom(Math.max(0, ...afterWarmup.map(({ length }) => Number(length)))),
     axis: { title: "mean queue length", tickCount: 5 },
   };
   // The legend is shown even for a single station, because the title does not name it.
@@ -59,7 +67,7 @@ export function queueLengths(result: ScenarioResult, variant: VariantResult): Ch
   return {
     name: "queue-lengths",
     title: "Queue lengths over time",
-    description: `Mean number of waiting jobs (excluding those in service) in each interval of the first replication, for the stations with the longest queues.${omitted === 0 ? "" : ` ${omitted} more with shorter queues are not drawn.`}`,
+    description: `Mean number of waiting jobs (excluding those in service) in the first replication, in ${binWidthText(bins)}, for the stations with the longest queues.${omitted === 0 ? "" : ` ${omitted} more with shorter queues are not drawn.`}`,
     columns: [
       { field: "station", title: "station" },
       { field: "role", title: "role" },

@@ -67,6 +67,13 @@ export interface OperationStats {
   readonly p50Nanos: (number | null)[];
   readonly p99Nanos: (number | null)[];
   /**
+   * The ascending latencies of each finished interval, so that intervals can be merged. More than 500 are
+   * reduced to 500 evenly spaced quantiles.
+   */
+  readonly quantilesNanos: Float64Array[];
+  /** The start time of each operation that failed or has an unknown outcome. Empty without a series. */
+  readonly unsuccessfulStartsNanos: Nanos[];
+  /**
    * The completion time of each successful operation, parallel to `latenciesNanos`. Empty without the
    * `completions` option.
    */
@@ -153,6 +160,7 @@ export class Recorder {
     }
     const stats = this.statsOf(name);
     if (outcome !== "ok") {
+      if (this.options.seriesIntervalNanos > 0) stats.unsuccessfulStartsNanos.push(startNanos);
       if (this.options.completions === true)
         stats.failures.push({ outcome, startNanos, endNanos: timeNanos });
       if (timeNanos >= this.options.warmupNanos) {
@@ -194,6 +202,7 @@ export class Recorder {
     stats.completed.push(ascending.length);
     stats.p50Nanos.push(percentileOf(ascending, 50));
     stats.p99Nanos.push(percentileOf(ascending, 99));
+    stats.quantilesNanos.push(quantilesOf(ascending));
     stats.windowNanos.length = 0;
   }
 
@@ -237,6 +246,8 @@ export class Recorder {
         completed: new Array<number>(this.intervals).fill(0),
         p50Nanos: new Array<null>(this.intervals).fill(null),
         p99Nanos: new Array<null>(this.intervals).fill(null),
+        quantilesNanos: new Array<Float64Array>(this.intervals).fill(NO_LATENCIES),
+        unsuccessfulStartsNanos: [],
         completedAtNanos: [],
         latenciesNanos: [],
         failures: [],
@@ -257,6 +268,8 @@ export class Recorder {
         completed: [...stats.completed],
         p50Nanos: [...stats.p50Nanos],
         p99Nanos: [...stats.p99Nanos],
+        quantilesNanos: [...stats.quantilesNanos],
+        unsuccessfulStartsNanos: [...stats.unsuccessfulStartsNanos],
         completedAtNanos: [...stats.completedAtNanos],
         latenciesNanos: [...stats.latenciesNanos],
         failures: [...stats.failures],
@@ -288,6 +301,8 @@ export class Recorder {
         completed: [...stats.completed],
         p50Nanos: [...stats.p50Nanos],
         p99Nanos: [...stats.p99Nanos],
+        quantilesNanos: [...stats.quantilesNanos],
+        unsuccessfulStartsNanos: [...stats.unsuccessfulStartsNanos],
         completedAtNanos: [...stats.completedAtNanos],
         latenciesNanos: [...stats.latenciesNanos],
         failures: [...stats.failures],
@@ -300,6 +315,17 @@ export class Recorder {
     this.nextOperation = state.nextOperation;
     this.intervals = state.intervals;
   }
+}
+
+const QUANTILES_MAX = 500;
+const NO_LATENCIES = new Float64Array(0);
+
+function quantilesOf(ascending: Float64Array): Float64Array {
+  if (ascending.length === 0) return NO_LATENCIES;
+  if (ascending.length <= QUANTILES_MAX) return ascending;
+  return new Float64Array(QUANTILES_MAX).map(
+    (_, i) => ascending[Math.ceil(((i + 1) * ascending.length) / QUANTILES_MAX) - 1]!,
+  );
 }
 
 /** Returns the nearest-rank percentile, or null for an empty sample. */

@@ -2,7 +2,12 @@
  * Limits charts to the most frequent operations, because an application can have thousands of request types.
  */
 
-import type { ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
+import type {
+  CloseUpResult,
+  ScenarioResult,
+  SeriesResult,
+  VariantResult,
+} from "../../../experiments/run/result.ts";
 import type { Chart } from "./chart.ts";
 
 /** With more operations, lines hide each other, colours repeat and Vega truncates the legend. */
@@ -23,15 +28,20 @@ export function withMostFrequent(result: ScenarioResult): ScenarioResult {
 function onlyOf(variant: VariantResult, drawn: ReadonlySet<string>): VariantResult {
   const only = <T extends { readonly operation: string }>(all: readonly T[]): readonly T[] =>
     all.filter(({ operation }) => drawn.has(operation));
+  const onlyIn = <T extends SeriesResult | CloseUpResult>(each: T): T => ({
+    ...each,
+    operations: only<T["operations"][number]>(each.operations),
+    ...(each.bins && { bins: { ...each.bins, operations: only(each.bins.operations) } }),
+  });
   const { operations, series, faults } = variant;
   return {
     ...variant,
     operations: only(operations),
-    series: { ...series, operations: only(series.operations) },
+    series: onlyIn(series),
     ...(faults && {
       faults: {
         ...faults,
-        closeUps: faults.closeUps.map((each) => ({ ...each, operations: only(each.operations) })),
+        closeUps: faults.closeUps.map(onlyIn),
       },
     }),
   };

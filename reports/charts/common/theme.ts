@@ -120,5 +120,7 @@ export const PERIOD_OPACITY = 0.14;
 /** Faults are vermilion, so that they cannot be confused with the warm-up. */
 export const FAULT_COLOUR = "#d55e00";
 export const FAULT_OPACITY = 0.1;
+/** The colour of operations that failed. It is not in the palette, so no line has it. */
+export const FAILURE_COLOUR = "#d1242f";
 /** The colour of view changes. */
 export const VIEW_COLOUR = "#6b7280";
