@@ -11,6 +11,7 @@ import { evaluateExpectation } from "../run/expectations.ts";
 import type { ReplicationResult, ReplicationSpec } from "../run/replication.ts";
 import type { OperationResult, VariantResult } from "../run/result.ts";
 import { variantResult } from "../run/run.ts";
+import { lackingSamples } from "../run/sample-warnings.ts";
 import { SETTLING_POINTS, type Settling, settlingOf, type Tolerance } from "../run/steady-state.ts";
 import { hasFaults } from "../run/system-queries.ts";
 import { warmupSetting } from "../run/warmup.ts";
@@ -138,6 +139,11 @@ export async function runProbe(subject: Subject, request: ProbeRequest, signal: 
     });
   }
 
+  const fewSamples = conditions.flatMap((condition) =>
+    operationsCovered(condition, names).flatMap(
+      (operation) => lackingSamples({ ...condition.expectation, operation }, operations) ?? [],
+    ),
+  );
   const held = evaluated.length > 0 && broken.length === 0 && stoppedAfterNanos === undefined;
   return {
     factor,
@@ -157,6 +163,7 @@ export async function runProbe(subject: Subject, request: ProbeRequest, signal: 
       ...(backlog !== undefined && { backlog: backlog.place }),
       ...(failedShare > 0 && { failedShare }),
       ...(stoppedAfterNanos !== undefined && { stoppedAfterNanos }),
+      ...(fewSamples.length > 0 && { fewSamples }),
     },
     point: {
       seed,

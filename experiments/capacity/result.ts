@@ -18,6 +18,12 @@ export interface CapacityProbe {
   readonly failedShare?: number;
   /** If the run stopped as soon as it was certain to miss the target: the time that `measured` covers. */
   readonly stoppedAfterNanos?: number;
+  /** The percentiles of the SLO for which this run had too few samples. Absent if there are none. */
+  readonly fewSamples?: readonly {
+    readonly operation: string;
+    readonly metric: string;
+    readonly count: number;
+  }[];
 }
 
 export interface CapacitySearch {

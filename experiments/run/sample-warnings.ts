@@ -3,8 +3,20 @@
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
 import { readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import type { Expectation } from "../../scenarios/format/scenario.ts";
-import { isPercentile, samplesNeeded } from "./latency.ts";
+import { isPercentile, type Percentile, samplesNeeded } from "./latency.ts";
 import type { OperationResult } from "./result.ts";
+
+/** Describes the percentile of an expectation if it has some samples, but too few. */
+export function lackingSamples(
+  { operation, metric }: Pick<Expectation, "operation" | "metric">,
+  operations: readonly OperationResult[],
+): { readonly operation: string; readonly metric: Percentile; readonly count: number } | undefined {
+  const result = operations.find((each) => each.operation === operation);
+  if (result === undefined || result.count === 0 || !isPercentile(metric)) return undefined;
+  return result.count < samplesNeeded(metric)
+    ? { operation: result.operation, metric, count: result.count }
+    : undefined;
+}
 
 /** Warns of expectations whose verdict the samples do not support. */
 export function sampleWarnings(
@@ -14,8 +26,9 @@ export function sampleWarnings(
   return expectations.flatMap(({ expression, operation, metric, comparison, value }) => {
     const result = operations.find((each) => each.operation === operation);
     if (result?.pooled === undefined) return [];
-    if (isPercentile(metric) && result.count < samplesNeeded(metric)) {
-      return `The verdict on "${expression}" is unreliable: a ${shownMetric(metric)} needs ${readableCount(samplesNeeded(metric))} samples, and ${operation} has ${readableCount(result.count)}. Increase duration or replications.`;
+    const lacking = lackingSamples({ operation, metric }, operations);
+    if (lacking !== undefined) {
+      return `The verdict on "${expression}" is unreliable: a ${shownMetric(metric)} needs ${readableCount(samplesNeeded(lacking.metric))} samples, and ${operation} has ${readableCount(result.count)}. Increase duration or replications.`;
     }
     const { maxNanos } = result.pooled;
     if (metric === "max" && comparison.startsWith("<") && result.maxNanos.mean < value && maxNanos > value) {

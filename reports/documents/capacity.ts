@@ -3,6 +3,7 @@
 import pc from "picocolors";
 import type { CapacityResult, CapacitySearch, CapacityVariant } from "../../experiments/capacity/capacity.ts";
 import type { PersistentFailures, Unsettled } from "../../experiments/capacity/result.ts";
+import { shortRunWarnings } from "../../experiments/run/sample-warnings.ts";
 import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
 import { estimatePerSecond, formatDuration, formatPerSecond, formatShare } from "../render/format.ts";
 import {
@@ -56,8 +57,20 @@ export function capacitySentences({ variants }: CapacityResult): string[] {
       perSecond === null ? failures && failuresText(failures) : undefined,
     ),
     ...paragraphs(({ unsettled, warmupNanos = 0 }) => unsettled && unsettledText(unsettled, warmupNanos)),
+    ...paragraphs(fewSamplesText),
     ...paragraphs(({ limit, searches }) => limit && limitSentences(limit, searches.length).join(" ")),
   ];
+}
+
+/** Warns of the percentile with the fewest samples at the highest load that met the target. */
+function fewSamplesText({ searches }: CapacityVariant): string | undefined {
+  const [fewest] = searches
+    .flatMap(
+      ({ probes }) =>
+        probes.filter(({ held }) => held).sort((a, b) => b.perSecond - a.perSecond)[0]?.fewSamples ?? [],
+    )
+    .sort((a, b) => a.count - b.count);
+  return fewest && shortRunWarnings(fewest, [fewest.count])[0];
 }
 
 function failuresText({ faults, allowedShare, loads }: PersistentFailures): string {
