@@ -12,22 +12,26 @@ const ROW_HEIGHT = 30;
 
 /** Returns undefined if no capacity was found for any variant. */
 export function capacityBars({ variants, slo }: CapacityResult): Chart | undefined {
-  const rows = variants.flatMap(({ variant, perSecond, limit }): Row[] =>
-    perSecond === null
-      ? []
-      : [
-          {
-            variant,
-            capacity: compact(perSecond.mean),
-            low: perSecond.low === null ? null : compact(Math.max(0, perSecond.low)),
-            high: perSecond.high === null ? null : compact(perSecond.high),
-            text: onOneLine(estimatePerSecond(perSecond)),
-            end: compact(Math.max(perSecond.mean, perSecond.high ?? 0)),
-            label: `${estimatePerSecond(perSecond).mean}${limit === undefined ? "" : `${LABEL_DETAIL}${limitName(limit)}`}`,
-          },
-        ],
-  );
-  if (rows.length === 0) return undefined;
+  if (variants.every(({ perSecond }) => perSecond === null)) return undefined;
+  const rows = variants.map(({ variant, perSecond, limit, unsettled, searches }): Row => {
+    if (perSecond === null) {
+      const label = searches.every(({ kind }) => kind === "never")
+        ? "no load meets the target"
+        : "above all loads tried";
+      return { variant, capacity: null, low: null, high: null, text: label, end: 0, label };
+    }
+    const caveat = unsettled === undefined ? "" : " (not steady state)";
+    const bottleneck = limit?.full == null ? "" : `${LABEL_DETAIL}limited by ${limitName(limit)}`;
+    return {
+      variant,
+      capacity: compact(perSecond.mean),
+      low: perSecond.low === null ? null : compact(Math.max(0, perSecond.low)),
+      high: perSecond.high === null ? null : compact(perSecond.high),
+      text: onOneLine(estimatePerSecond(perSecond)),
+      end: compact(Math.max(perSecond.mean, perSecond.high ?? 0)),
+      label: `${estimatePerSecond(perSecond).mean}${caveat}${bottleneck}`,
+    };
+  });
   const y = {
     field: "variant",
     type: "nominal",
@@ -39,7 +43,15 @@ export function capacityBars({ variants, slo }: CapacityResult): Chart | undefin
     greatest,
     rows.map(({ label }) => String(label)),
   );
-  const x = { field: "capacity", ...perSecondEncoding("calls per second", labels.scale) };
+  const x = {
+    field: "capacity",
+    ...perSecondEncoding(
+      rows.some(({ low }) => low !== null)
+        ? "calls per second, with 95% confidence intervals"
+        : "calls per second",
+      labels.scale,
+    ),
+  };
   // Uses the same colours as the latency curves. The axis already names the variants, so there is no legend.
   const color = { ...colourOf("variant", y.sort, { names: y.sort }), legend: null };
   const tooltip = [
@@ -51,8 +63,8 @@ export function capacityBars({ variants, slo }: CapacityResult): Chart | undefin
     name: "capacity",
     title: capacityTitle({ slo }),
     description: hasIntervals
-      ? "Each bar is labelled with the variant's bottleneck. Thin lines are 95% confidence intervals over seeds."
-      : "Each bar is labelled with the variant's bottleneck.",
+      ? "Each bar is labelled with the saturated station, if there is one. Thin lines are 95% confidence intervals over seeds."
+      : "Each bar is labelled with the saturated station, if there is one.",
     columns: [
       { field: "variant", title: "variant" },
       { field: "capacity", title: "calls per second" },

@@ -1,25 +1,43 @@
 /** Charts that compare the throughput and latency of variants, as lines over a setting or as one row each. */
 
 import { latencyOf } from "../../experiments/run/latency.ts";
-import type { Estimate, ScenarioResult } from "../../experiments/run/result.ts";
+import type { Estimate, OperationResult, ScenarioResult } from "../../experiments/run/result.ts";
 import { distinctOperations } from "../documents/variant.ts";
 import {
   bytesUnit,
   estimateNanos,
   estimatePerSecond,
+  formatNanos,
+  formatPerSecond,
   nanosUnit,
   onOneLine,
   positiveInterval,
 } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, operationsOf } from "./common/colours.ts";
-import { compact, intervalsText, latencyEncoding, logTicks, perSecondEncoding } from "./common/parts.ts";
+import {
+  barLabels,
+  compact,
+  intervalsText,
+  latencyEncoding,
+  logTicks,
+  perSecondEncoding,
+  positiveExtent,
+} from "./common/parts.ts";
 import { type VariedQuantity, variedQuantity } from "./common/setting.ts";
+import { PERIOD_COLOUR } from "./common/theme.ts";
 
 const LINE_HEIGHT = 260;
 const ROW_HEIGHT = 14;
+const VARIANT_GAP = 14;
 /** The axis is logarithmic if the largest value is at least this many times the smallest. */
 const LOG_AXIS_RATIO = 20;
+/**
+ * The latency axis extends at most this factor beyond the estimates. An interval from two replications can
+ * span orders of magnitude, and would squeeze the estimates together.
+ */
+const INTERVAL_RATIO_MAX = 3;
+const WITH_INTERVALS = ", with 95% confidence intervals";
 
 export function compareThroughput(result: ScenarioResult): Chart | undefined {
   const rows = rowsOf(result, (operation) => [
@@ -27,18 +45,25 @@ export function compareThroughput(result: ScenarioResult): Chart | undefined {
       measure: "throughput",
       estimate: operation.throughputPerSecond,
       text: onOneLine(estimatePerSecond(operation.throughputPerSecond)),
+      label: `${formatPerSecond(operation.throughputPerSecond.mean)}${failedText(operation)}`,
     },
   ]);
   if (rows.length === 0) return undefined;
-  const value = perSecondEncoding("completed per second");
+  const value = perSecondEncoding(`completed per second${intervalsText(rows, "low", WITH_INTERVALS)}`);
   return {
     name: "compare-throughput",
     title: `Throughput by ${subject(result)}`,
-    description: `Completed operations per second${intervalsText(rows, "low", ", with 95% confidence intervals")}.`,
+    description: `Completed operations per second${intervalsText(rows, "low", WITH_INTERVALS)}.`,
     columns: columnsOf(result, "completed per second"),
     rows,
     spec: body(result, rows, value, "bars"),
   };
+}
+
+function failedText({ count, failed, unknown }: OperationResult): string {
+  const unsuccessful = failed + unknown;
+  const share = unsuccessful / (count + unsuccessful);
+  return unsuccessful === 0 ? "" : `, ${Number((100 * share).toPrecision(3))}% failed`;
 }
 
 export function compareLatency(result: ScenarioResult): Chart | undefined {
@@ -47,18 +72,31 @@ export function compareLatency(result: ScenarioResult): Chart | undefined {
       const estimate = latencyOf(operation, measure);
       if (estimate === undefined) return [];
       const drawn = { mean: estimate.mean, low: null, high: null, ...positiveInterval(estimate) };
-      return { measure, estimate: drawn, text: onOneLine(estimateNanos(estimate)) };
+      return {
+        measure,
+        estimate: drawn,
+        text: onOneLine(estimateNanos(estimate)),
+        label: `${measure}: ${formatNanos(estimate.mean)}`,
+      };
     }),
   );
   if (rows.length === 0) return undefined;
-  const value = latencyEncoding(
-    rows.flatMap((row) => [row.value, row.low, row.high] as (number | null)[]),
-    "latency",
+  const [least, greatest] = positiveExtent(rows.map((row) => row.value as number));
+  const ends = rows
+    .flatMap((row) => [row.value, row.low, row.high] as (number | null)[])
+    .map((end) => end && Math.min(Math.max(end, least / INTERVAL_RATIO_MAX), greatest * INTERVAL_RATIO_MAX));
+  const hasFailures = result.variants.some(({ operations }) =>
+    operations.some((each) => failedText(each) !== ""),
   );
+  const value = latencyEncoding(
+    ends,
+    `latency${hasFailures ? " of successful operations" : ""}${intervalsText(rows, "low", WITH_INTERVALS)}`,
+  );
+  const measures = ["p50", "p99"].filter((measure) => rows.some((row) => row.measure === measure));
   return {
     name: "compare-latency",
-    title: `Latency by ${subject(result)}: p50 and p99`,
-    description: `Latency percentiles on a logarithmic axis${intervalsText(rows, "low", ", with 95% confidence intervals")}.`,
+    title: `Latency by ${subject(result)}: ${measures.join(" and ")}`,
+    description: `Latency percentiles on a logarithmic axis${intervalsText(rows, "low", `${WITH_INTERVALS}. An interval that reaches the edge may continue beyond it`)}.`,
     columns: columnsOf(result, "latency (ns)"),
     rows,
     spec: body(result, rows, value, "points"),
@@ -69,17 +107,19 @@ interface Measured {
   readonly measure: string;
   readonly estimate: Estimate;
   readonly text: string;
+  /** The short form of `text`, which is written in the chart. */
+  readonly label: string;
 }
 
 function rowsOf(
   result: ScenarioResult,
-  measuresOf: (operation: ScenarioResult["variants"][number]["operations"][number]) => readonly Measured[],
+  measuresOf: (operation: OperationResult) => readonly Measured[],
 ): readonly Row[] {
   const varied = variedQuantity(result);
   const scale = varied === undefined ? 1 : axisUnit(varied).size;
   return result.variants.flatMap((variant, index) =>
     distinctOperations(variant).flatMap((operation) =>
-      measuresOf(operation).map(({ measure, estimate, text }) => ({
+      measuresOf(operation).map(({ measure, estimate, text, label }) => ({
         variant: variant.variant,
         ...(varied === undefined ? {} : { setting: varied.values[index]! / scale }),
         operation: operation.operation,
@@ -88,6 +128,7 @@ function rowsOf(
         low: estimate.low === null ? null : compact(Math.max(estimate.low, 0)),
         high: estimate.high === null ? null : compact(estimate.high),
         text,
+        label,
       })),
     ),
   );
@@ -174,7 +215,11 @@ function measureEncodings(rows: readonly Row[]): {
         ],
       },
     },
-    shape: { ...base, scale: { domain: measures, range: ["circle", "diamond"] } },
+    shape: {
+      ...base,
+      legend: { symbolFillColor: PERIOD_COLOUR },
+      scale: { domain: measures, range: ["circle", "diamond"] },
+    },
   };
 }
 
@@ -222,20 +267,28 @@ function rowPerVariant(
   mark: "bars" | "points",
 ) {
   const variants = [...new Set(rows.map((row) => row.variant))];
-  const operations = [...new Set(rows.map((row) => row.operation))];
+  const lines = [...new Set(rows.map((row) => `${row.operation} ${row.measure}`))];
   const y = {
     field: "variant",
     type: "nominal",
     sort: variants,
-    scale: { paddingInner: 0.25, paddingOuter: 0.1 },
+    scale: { paddingInner: VARIANT_GAP / (lines.length * ROW_HEIGHT + VARIANT_GAP), paddingOuter: 0.1 },
     axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 180 },
   };
-  const yOffset = { field: "operation", type: "nominal", sort: operations };
-  const x = { field: "value", ...value };
+  const yOffset = { field: "line", type: "nominal", scale: { domain: lines } };
+  const { scale } = barLabels(
+    Math.max(...rows.map((row) => Math.max(Number(row.value), Number(row.high)))),
+    rows.map(({ label }) => String(label)),
+  );
+  const x = { field: "value", ...value, ...(mark === "bars" && { scale }) };
   const color = operationColour(result, rows);
   const { shape } = measureEncodings(rows);
   return {
-    height: variants.length * (operations.length * ROW_HEIGHT + 10),
+    height: variants.length * (lines.length * ROW_HEIGHT + VARIANT_GAP),
+    transform: [
+      { calculate: "datum.operation + ' ' + datum.measure", as: "line" },
+      { calculate: "max(datum.value, datum.high)", as: "end" },
+    ],
     layer: [
       mark === "bars"
         ? {
@@ -243,7 +296,7 @@ function rowPerVariant(
             encoding: { x, y, yOffset, color, tooltip: TOOLTIP },
           }
         : {
-            mark: { type: "point" },
+            mark: { type: "point", size: 60, opacity: 1 },
             encoding: {
               x,
               y,
@@ -260,6 +313,16 @@ function rowPerVariant(
         yOffset,
         ...(mark === "points" && { color }),
       }),
+      {
+        mark: { type: "text", align: "left", baseline: "middle", dx: 6 },
+        // The labels of points form a column to the right of the plot, where no interval crosses them.
+        encoding: {
+          x: mark === "bars" ? { field: "end", type: "quantitative" } : { value: "width" },
+          y,
+          yOffset,
+          text: { field: "label" },
+        },
+      },
     ],
   };
 }

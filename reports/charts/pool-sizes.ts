@@ -42,7 +42,10 @@ export function poolSizes(
   };
 }
 
-/** Draws the pool whose final size differs most between variants. Returns undefined if no pool differs. */
+/**
+ * Draws the pool whose final size differs most between variants, preferring pools that grow or shrink.
+ * Returns undefined if no pool differs.
+ */
 export function comparePoolSizes(result: ScenarioResult): Chart | undefined {
   const sampled = result.variants.flatMap(({ variant, series: { pools } }) =>
     pools === undefined ? [] : [{ variant, ...pools }],
@@ -55,8 +58,16 @@ export function comparePoolSizes(result: ScenarioResult): Chart | undefined {
     const counts = ends.map((each) => each.get(name) ?? 0);
     spread.set(name, Math.max(...counts) - Math.min(...counts));
   }
-  const [widest] = [...spread].sort(([, a], [, b]) => b - a);
-  if (widest === undefined || widest[1] === 0) return undefined;
+  const resized = new Set(
+    sampled.flatMap(({ functions }) =>
+      functions
+        .filter(({ workers }) => workers.some((count) => count !== workers[0]))
+        .map(({ name }) => name),
+    ),
+  );
+  const differing = [...spread].filter(([, difference]) => difference > 0).sort(([, a], [, b]) => b - a);
+  const widest = differing.find(([name]) => resized.has(name)) ?? differing[0];
+  if (widest === undefined) return undefined;
   const lines = sampled.flatMap(({ variant, intervalNanos, functions }) =>
     functions
       .filter(({ name }) => name === widest[0])
@@ -70,7 +81,7 @@ export function comparePoolSizes(result: ScenarioResult): Chart | undefined {
     name: "compare-pool-sizes",
     title: `Workers of ${widest[0]} over time, by variant`,
     description:
-      "Connected workers on all nodes, in the first replication. This is the function whose final pool size differs most between variants.",
+      "Connected workers on all nodes, in the first replication. This is the function whose final pool size differs most between variants. Pools of constant size are chosen last.",
     ...linesOf(result, "variant", lines, faultsOfVariants(result.variants), endNanos),
   };
 }

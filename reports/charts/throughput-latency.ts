@@ -1,11 +1,25 @@
-/** Latency-throughput curves of the variants of a capacity search. */
+/** Latency against the offered load for each variant of a capacity search, with its capacity and the target. */
 
-import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
-import { formatNanos } from "../render/format.ts";
-import type { Chart, Row } from "./common/chart.ts";
-import { colourOf } from "./common/colours.ts";
-import { compact, hoverLayer, latencyEncoding, perSecondEncoding } from "./common/parts.ts";
+import type { CapacityResult, CapacityVariant } from "../../experiments/capacity/result.ts";
+import { textWidthPixels } from "../render/font.ts";
+import { estimatePerSecond, formatNanos } from "../render/format.ts";
+import type { Chart } from "./common/chart.ts";
+import { colourOf, variantsOf } from "./common/colours.ts";
+import {
+  bandColumns,
+  bandLayer,
+  bandOverSeeds,
+  bandTitle,
+  loadEncoding,
+  targetLayer,
+} from "./common/load-curves.ts";
+import { compact, hoverLayer, latencyEncoding } from "./common/parts.ts";
 
+const PERCENTILES = ["p99", "p50"] as const;
+const LABEL_PIXELS = 11;
+const LABEL_ROW_PIXELS = 15;
+/** Far above the target, latency only depends on the length of the run, and would flatten the rest. */
+const ABOVE_TARGET_MAX = 4;
 const HEIGHT = 300;
 
 /** The operation that aggregates all request types. */
@@ -24,41 +38,47 @@ export function throughputLatency(result: CapacityResult): Chart[] {
   );
 }
 
-function chartOf({ variants, bounds }: CapacityResult, operation: string, name: string): Chart {
-  const rows = variants.flatMap(({ variant, curve }): Row[] =>
-    curve.flatMap(({ seed, offeredPerSecond, operations }) =>
-      operations
-        .filter((each) => each.operation === operation)
-        .flatMap(({ completedPerSecond, p50Nanos, p99Nanos }) =>
-          (
-            [
-              ["p50", p50Nanos],
-              ["p99", p99Nanos],
-            ] as const
-          ).map(([percentile, latency]) => ({
-            variant,
-            percentile,
-            seed,
-            offered: compact(offeredPerSecond),
-            completed: compact(completedPerSecond),
-            latency: compact(latency),
-            text: formatNanos(latency),
-          })),
-        ),
-    ),
+function chartOf(result: CapacityResult, operation: string, name: string): Chart {
+  const variants = result.variants.filter(({ curve }) => curve.length > 0);
+  const bounds = result.bounds.filter(({ expression }) => appliesTo(expression, operation));
+  const rows = variants.flatMap(({ variant, curve }) =>
+    PERCENTILES.flatMap((percentile) => {
+      const observations = curve.flatMap(({ seed, offeredPerSecond, operations }) =>
+        operations
+          .filter((each) => each.operation === operation && each.completedPerSecond > 0)
+          .map((each) => ({ seed, offered: offeredPerSecond, value: each[`${percentile}Nanos`] })),
+      );
+      return bandOverSeeds(observations).map((point) => ({
+        variant,
+        percentile,
+        ...point,
+        text: formatNanos(point.mean),
+      }));
+    }),
   );
-  const names = variants.map(({ variant }) => variant);
-  const x = { field: "completed", ...perSecondEncoding("completed per second") };
+  const capacities = capacityLabels(variants);
+  const x = loadEncoding([...rows, ...capacities].map(({ offered }) => offered));
+  const targets = bounds.map(({ latencyNanos }) => latencyNanos);
+  const sustained = rows.filter((row) =>
+    capacities.some((each) => each.variant === row.variant && row.offered <= each.offered),
+  );
+  const ceiling =
+    targets.length === 0
+      ? Number.POSITIVE_INFINITY
+      : Math.max(ABOVE_TARGET_MAX * Math.max(...targets), ...sustained.map(({ mean }) => mean));
   const latencies = [
-    ...rows.map(({ latency }) => latency as number),
-    ...bounds.map(({ latencyNanos }) => latencyNanos),
+    ...targets,
+    ...rows.flatMap(({ low, high }) => [low, Math.min(high, ceiling)].filter((each) => each <= ceiling)),
   ];
-  const y = { field: "latency", ...latencyEncoding(latencies, "latency") };
-  const color = colourOf("variant", names, { names, symbol: "stroke" });
+  const axis = latencyEncoding(latencies, bandTitle("latency", rows), 1.3);
+  const y = { field: "mean", ...axis, scale: { ...axis.scale, clamp: false } };
+  const names = variants.map(({ variant }) => variant);
+  const color = colourOf("variant", variantsOf(result), { names, symbol: "stroke" });
   const strokeDash = {
     field: "percentile",
     type: "nominal",
     sort: ["p99", "p50"],
+    legend: { symbolType: "stroke" },
     scale: {
       domain: ["p99", "p50"],
       range: [
@@ -71,51 +91,80 @@ function chartOf({ variants, bounds }: CapacityResult, operation: string, name: 
     { field: "variant", type: "nominal" },
     { field: "percentile", type: "nominal" },
     { field: "offered", type: "quantitative", title: "offered per second" },
-    { field: "completed", type: "quantitative", title: "completed per second" },
-    { field: "text", type: "nominal", title: "latency" },
-    { field: "seed", type: "quantitative" },
+    { field: "text", type: "nominal", title: "mean latency" },
   ];
-  const view = {
-    height: HEIGHT,
-    layer: [
-      {
-        mark: "line",
-        // Connect points in order of offered load, because throughput can fall beyond saturation.
-        encoding: {
-          x,
-          y,
-          color,
-          strokeDash,
-          detail: { field: "seed" },
-          order: { field: "offered", type: "quantitative" },
-        },
-      },
-      ...bounds.map(({ expression, latencyNanos }) => ({
-        data: { values: [{ latency: latencyNanos, expression }] },
-        layer: [
-          { mark: { type: "rule", strokeDash: [2, 2] }, encoding: { y } },
-          {
-            mark: { type: "text", align: "left", baseline: "bottom", dx: 4, dy: -2 },
-            encoding: { y, x: { value: 0 }, text: { field: "expression" } },
-          },
-        ],
-      })),
-      hoverLayer({ x, y, color, tooltip }),
-    ],
-  };
+  const band = bandLayer(x, y, color, { detail: { field: "percentile" } });
+  const hover = hoverLayer({ x, y, color, tooltip });
   return {
     name,
-    title: operation === ALL_REQUESTS ? "Latency vs. throughput" : `Latency vs. throughput of ${operation}`,
-    description: `p99 (solid) and p50 (dashed) as the load grows, with one line per seed. ${bounds.length === 0 ? "" : "The dotted line is the target. "}The system saturates where a line turns upwards.`,
+    title: operation === ALL_REQUESTS ? "Latency by load" : `Latency of ${operation} by load`,
+    description: `p99 (solid) and p50 (dashed) as the load grows. Lines are means over the seeds, and bands span the lowest to the highest seed. Vertical lines mark the capacities.${bounds.length === 0 ? "" : " The dotted line is the target."}`,
     columns: [
       { field: "variant", title: "variant" },
       { field: "percentile", title: "percentile" },
-      { field: "seed", title: "seed" },
-      { field: "offered", title: "offered per second" },
-      { field: "completed", title: "completed per second" },
-      { field: "latency", title: "latency (ns)" },
+      ...bandColumns("latency (ns)"),
     ],
     rows,
-    spec: view,
+    spec: {
+      height: HEIGHT,
+      config: { legend: { symbolOpacity: 1, offset: 10 + LABEL_ROW_PIXELS * capacities.length } },
+      layer: [
+        { ...band, mark: { ...band.mark, clip: true } },
+        { mark: { type: "line", clip: true }, encoding: { x, y, color, strokeDash } },
+        ...bounds.map(({ expression, latencyNanos }) =>
+          targetLayer(y, latencyNanos, `target: ${expression}`),
+        ),
+        ...capacities.map((each, row) => capacityLayer(each, row, x, color)),
+        { ...hover, mark: { ...hover.mark, clip: true } },
+      ],
+    },
+  };
+}
+
+/** Whether a condition such as `append.p99 < 2ms` or `p99<2ms` covers the operation. */
+function appliesTo(expression: string, operation: string): boolean {
+  const [, named] = /^(.+?)\.(?:p[\d.]+|mean|max)\s*</.exec(expression) ?? [];
+  return named === undefined || named === operation;
+}
+
+interface CapacityLabel {
+  readonly variant: string;
+  readonly offered: number;
+  readonly label: string;
+}
+
+/** Returns the labels by ascending capacity. Stacked in that order, no label crosses another variant's line. */
+function capacityLabels(variants: readonly CapacityVariant[]): CapacityLabel[] {
+  return variants
+    .flatMap(({ variant, perSecond, unsettled }) => {
+      if (perSecond === null) return [];
+      const subject = variants.length === 1 ? "capacity" : `capacity of ${variant}`;
+      const caveat = unsettled === undefined ? "" : " (not steady state)";
+      const label = `${subject}: ${estimatePerSecond(perSecond).mean}${caveat}`;
+      return [{ variant, offered: compact(perSecond.mean), label }];
+    })
+    .sort((a, b) => a.offered - b.offered);
+}
+
+/** Returns a vertical line that ends at its label, in the given row above the plot. */
+function capacityLayer(capacity: CapacityLabel, row: number, x: object, color: object): object {
+  const top = -LABEL_ROW_PIXELS * (row + 1);
+  const labelWidth = Math.ceil(textWidthPixels(capacity.label, LABEL_PIXELS));
+  return {
+    data: { values: [capacity] },
+    layer: [
+      { mark: { type: "rule", strokeWidth: 1.2, y: top, y2: HEIGHT }, encoding: { x, color } },
+      {
+        mark: {
+          type: "text",
+          align: "right",
+          baseline: "top",
+          fontSize: LABEL_PIXELS,
+          x: { expr: `min(width, max(scale('x', ${capacity.offered}) - 5, ${labelWidth}))` },
+          y: top,
+        },
+        encoding: { text: { field: "label" } },
+      },
+    ],
   };
 }

@@ -3,6 +3,7 @@
 import { join } from "node:path";
 import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
 import { capacityBars } from "../charts/capacity.ts";
+import { missedTargets } from "../charts/capacity-probes.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { throughputLatency } from "../charts/throughput-latency.ts";
 import { htmlTable } from "../render/html-table.ts";
@@ -27,7 +28,7 @@ export async function writeCapacity(
 
 const chartsOf = (result: CapacityResult): Chart[] => {
   const bars = capacityBars(result);
-  return [...throughputLatency(result), ...(bars === undefined ? [] : [bars])];
+  return [...missedTargets(result), ...throughputLatency(result), ...(bars === undefined ? [] : [bars])];
 };
 
 export function renderCapacityPage(result: CapacityResult): string {

@@ -124,7 +124,7 @@ describe.skipIf(!present && !required)("the pages of experiments", () => {
   test.each([
     ["a comparison", renderComparisonPage(COMPARISON), 3, "append p99 in each", "1.900 ms"],
     ["a sweep", renderSweepPage(SWEEP, QUESTION), 3, "append p99 by", "2.100 ms ±1.271"],
-    ["a capacity search", renderCapacityPage(CAPACITY), 2, "Latency vs.", "500.0 us"],
+    ["a capacity search", renderCapacityPage(CAPACITY), 2, "Latency by load", "500.0 us"],
   ] as const)("draw %s offline, with tooltips", (_, html, charts, chart, value) =>
     opened(html, "dark", async (page) => {
       expect(await page.locator("figure svg.marks").count()).toBe(charts);

@@ -25,7 +25,8 @@ describe("the report of a capacity search", () => {
     expect(readdirSync(join(directory, "charts")).sort()).toEqual(["capacity.svg", "throughput-latency.svg"]);
     const svg = readFileSync(join(directory, "charts", "throughput-latency.svg"), "utf8");
     expectWellFormed(svg);
-    for (const words of ["Latency vs. throughput", ">A<", ">B<", "p99&lt;20ms"]) expect(svg).toContain(words);
+    for (const words of ["Latency by load", ">A<", ">B<", "p99&lt;20ms", "A: 2.0", "B: 1.5"])
+      expect(svg).toContain(words);
   });
 
   test("has one curve per operation if there is no total of requests", () => {
