@@ -60,6 +60,11 @@ export interface ControllerState {
    */
   phase: "created" | "normal" | "sealing" | "finalizing";
   view: View | undefined;
+  /**
+   * The number of sequencers that a view should have. It follows the operator's latest list; otherwise the
+   * failure detector would undo a change of size with a second view change.
+   */
+  sequencersWanted: number;
   /** One seal for each physical log of the current view, in the view's order. */
   seals: Seal[];
   /**
@@ -87,6 +92,7 @@ export const controller: Machine<ControllerConfig, ControllerState, BokiMessage>
       session,
       phase: "created",
       view: undefined,
+      sequencersWanted: config.sequencers,
       seals: [],
       published: undefined,
       ordered: undefined,
@@ -153,6 +159,7 @@ function applyEvent(state: ControllerState, event: ZooKeeperEvent, out: Controll
         case "new":
           state.view = event.view;
           state.phase = "normal";
+          state.sequencersWanted = state.ordered?.sequencers?.length ?? state.sequencersWanted;
           state.ordered = undefined;
           return;
         case "freeze":
@@ -219,7 +226,8 @@ function membersAfter(state: ControllerState, view: View): ReturnType<typeof nex
   if (session.directory === undefined) return undefined;
   let keepsOffline = false;
   if (config.defects.noFailureDetection) keepsOffline = true;
-  return nextMembers(view, session.directory, config, ordered?.sequencers, keepsOffline);
+  const sizes = { engines: config.engines, storages: config.storages, sequencers: state.sequencersWanted };
+  return nextMembers(view, session.directory, sizes, ordered?.sequencers, keepsOffline);
 }
 
 function enoughMembers(members: Members, config: ControllerConfig): boolean {

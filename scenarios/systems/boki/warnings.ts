@@ -22,8 +22,23 @@ export function bokiWarnings(fields: ScenarioFields): Finding[] {
     ...noEffectUnless(boki.propagateAuxData, ["boki", "storageAuxCacheSize"], "boki.propagateAuxData is off"),
     ...workload.flatMap((each, i) => idleSizes(each, ["workload", i])),
     ...crowdedEngines(fields),
+    ...resizedViews(fields),
     ...timetableWarnings(fields),
   ];
+}
+
+/** The model can change the number of sequencers in a view, but the released controller cannot. */
+function resizedViews({ cluster, reconfigure }: ScenarioFields): Finding[] {
+  return reconfigure.flatMap(({ sequencers }, i): Finding[] => {
+    if (sequencers === undefined || sequencers.length === cluster.sequencers) return [];
+    return [
+      {
+        path: ["reconfigure", i, "sequencers"],
+        related: [["cluster", "sequencers"]],
+        message: `lists ${sequencers.length} sequencers, but the first view has ${cluster.sequencers}. The model resizes the view, whereas the released controller would abort. To keep the size, set cluster.sequencers to ${sequencers.length} and make the others cluster.spareSequencers`,
+      },
+    ];
+  });
 }
 
 /**

@@ -334,6 +334,14 @@ test("an operator can specify the next view's sequencers and their order", () =>
   expect(test.views()[1]!.sequencers).toEqual([4, 2, 1]);
 });
 
+test("the failure detector does not undo an operator's change of the number of sequencers", () => {
+  const test = running({ sequencers: 4 });
+  test.tell({ topic: "command", command: "reconfigure", sequencers: [4, 2, 1] });
+  for (const sequencer of [1, 2]) test.report(0, sequencer, []);
+  for (const sequencer of [4, 2]) test.report(1, sequencer, []);
+  expect(test.views().map(({ sequencers }) => sequencers.length)).toEqual([4, 3]);
+});
+
 test("a command that arrives during a seal is dropped and counted", () => {
   const test = running();
   test.tell(RECONFIGURE);
