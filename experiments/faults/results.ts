@@ -4,9 +4,8 @@
  */
 
 import type { ViewChange } from "../../models/system/run/result-sections.ts";
-import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
-import type { FaultPeriod } from "../../sim/faults/fault.ts";
+import type { FaultAttempt, FaultPeriod } from "../../sim/faults/fault.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import type { Recorder } from "../../sim/metrics/recorder.ts";
 import type { Process } from "../../sim/processes/process.ts";
@@ -30,6 +29,15 @@ export interface ReplicationFaults {
   readonly viewChanges: readonly ViewChangeResult[];
   readonly outages: readonly { readonly operation: string; readonly longestNanos: Nanos }[];
   readonly closeUps: readonly CloseUpResult[];
+  /** For each fault of the plan, with timed faults first. Absent in replications of earlier versions. */
+  readonly occurrences?: readonly Occurrences[];
+}
+
+interface Occurrences {
+  /** How often the fault was due to begin. */
+  readonly due: number;
+  /** How many of those times it matched no process. */
+  readonly targetless: number;
 }
 
 const CLOSE_UPS_MAX = 3;
@@ -41,6 +49,7 @@ export interface FaultObservations {
   readonly recorder: Recorder;
   /** In simulation time, like `changes`. */
   readonly periods: readonly FaultPeriod[];
+  readonly attempts: readonly FaultAttempt[];
   readonly changes: readonly ViewChange[];
   /** The start of the warm-up, in simulation time. */
   readonly startNanos: Nanos;
@@ -98,6 +107,7 @@ export function faultsOf(
       return { operation: each.operation, longestNanos: Math.max(0, ...lengths) };
     }),
     closeUps: replication === 0 ? closeUpsOf(results, viewChanges, completions, seen, endNanos) : [],
+    occurrences: occurrencesOf(scenario, seen, endNanos),
   };
 }
 
@@ -114,23 +124,16 @@ export function disturbedBy(
   }));
 }
 
-/**
- * Returns a warning for each fault that had no target, such as `any running worker` while all workers were
- * idle. Without the warning, the result would suggest that the system tolerated the fault.
- */
-export function targetlessFaultWarnings(
-  { faults: { plan, labels } }: AnyScenario,
-  replications: readonly { readonly faults?: ReplicationFaults | undefined }[],
-): string[] {
-  return plan.timed.flatMap(({ atNanos }, i) => {
-    const missed = replications.filter(
-      ({ faults }) =>
-        faults?.periods.some(({ fault, fromNanos }) => fault === labels[i] && fromNanos === atNanos) ===
-        false,
-    ).length;
-    if (missed === 0) return [];
-    const where = replications.length === 1 ? "" : ` in ${missed} of ${replications.length} replications`;
-    return [`"${labels[i]}" at ${formatQuantity(TIME, atNanos)} had no target${where}.`];
+function occurrencesOf(
+  { faults }: AnyScenario,
+  { attempts, startNanos }: FaultObservations,
+  endNanos: Nanos,
+): Occurrences[] {
+  // A fault that begins at the last instant of the run cannot affect it.
+  const inTime = attempts.filter(({ atNanos }) => atNanos - startNanos < endNanos);
+  return faults.labels.map((_, index) => {
+    const own = inTime.filter((each) => each.index === index);
+    return { due: own.length, targetless: own.filter(({ hadTarget }) => !hadTarget).length };
   });
 }
 
@@ -207,14 +210,23 @@ function viewChangesOf(
   { changes, startNanos }: FaultObservations,
 ): ViewChangeResult[] {
   const since = (nanos: Nanos | undefined): Nanos | null => (nanos === undefined ? null : nanos - startNanos);
+  const causes = new Set<FaultPeriodResult | undefined>();
   return changes.map((change) => {
     const frozenNanos = change.frozenNanos - startNanos;
-    const cause = periods.findLast(({ fromNanos }) => fromNanos <= frozenNanos);
+    // An operator's request causes one view change at most.
+    const cause = periods.findLast(
+      (each) => each.fromNanos <= frozenNanos && !(each.kind === "reconfigure" && causes.has(each)),
+    );
+    const hasEnded = (cause?.untilNanos ?? Number.POSITIVE_INFINITY) <= frozenNanos;
+    const trigger =
+      cause?.kind === "reconfigure" ? "request" : hasEnded && causes.has(cause) ? "rejoin" : "failure";
+    causes.add(cause);
     return {
       replication,
       viewId: change.viewId,
       cause: cause?.fault ?? null,
       causeNanos: cause?.fromNanos ?? null,
+      trigger,
       frozenNanos,
       sealedNanos: since(change.sealedNanos),
       nextViewNanos: since(change.nextViewNanos),

@@ -8,7 +8,7 @@ import type { System } from "../../models/system/system.ts";
 import { installZones } from "../../scenarios/format/faults/zones.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { type Trace, type TraceRequest, traceRecorder } from "../../scenarios/tracing/trace.ts";
-import type { FaultPeriod, FaultPlan } from "../../sim/faults/fault.ts";
+import type { FaultAttempt, FaultPeriod, FaultPlan } from "../../sim/faults/fault.ts";
 import { installFaults } from "../../sim/faults/injector.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import { latencyBuckets } from "../../sim/metrics/recorder.ts";
@@ -153,6 +153,7 @@ export type Traceable = Running & Pick<System, "phases">;
 export interface Replication {
   readonly running: Traceable;
   readonly periods: readonly FaultPeriod[];
+  readonly attempts: readonly FaultAttempt[];
   readonly intervalNanos: Nanos;
 }
 
@@ -175,10 +176,10 @@ export function buildReplication(spec: ReplicationSpec): Replication {
   const running = { ...deployed, phases: system.phases };
   running.simulation.seriesSteps = Math.max(1, intervalNanos / STEP_NANOS_MAX);
   const plan = installZones(running.simulation, scenario.zones, scenario.faults.plan);
-  const { periods } = installFaults(running.simulation, shiftPlan(plan, running.startUpNanos), {
+  const { periods, attempts } = installFaults(running.simulation, shiftPlan(plan, running.startUpNanos), {
     resolve: (part) => running.holdersOf(part),
   });
-  return { running, periods, intervalNanos };
+  return { running, periods, attempts, intervalNanos };
 }
 
 /**
@@ -194,7 +195,7 @@ export function runReplication(
   const { warmupNanos, durationNanos } = scenario;
   const totalNanos = warmupNanos + durationNanos;
   const withFaults = hasFaults(scenario);
-  const { running, periods, intervalNanos } = buildReplication(spec);
+  const { running, periods, attempts, intervalNanos } = buildReplication(spec);
   const { simulation, startUpNanos, invariants, sections = {} } = running;
   const { viewChanges = [], anatomy } = sections;
   const system = systemOf(scenario);
@@ -224,6 +225,7 @@ export function runReplication(
     ? faultsOf(scenario, replication, {
         recorder: simulation.recorder,
         periods,
+        attempts,
         changes: viewChanges,
         startNanos: startUpNanos,
         processes: simulation.processes,

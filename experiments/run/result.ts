@@ -215,6 +215,12 @@ export interface ViewChangeResult {
   /** The last fault or reconfiguration that began before the view change, or null if there was none. */
   readonly cause: string | null;
   readonly causeNanos: number | null;
+  /**
+   * `failure`: the failure detector reacted to the cause. `request`: the operator asked for the change.
+   * `rejoin`: a further change after the cause had ended, as when a node returns. Absent in results of earlier
+   * versions.
+   */
+  readonly trigger?: "failure" | "request" | "rejoin";
   /** When the first node learned that the view was frozen. */
   readonly frozenNanos: number;
   /** When the controller had enough seal reports to close the logs. */

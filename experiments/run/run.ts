@@ -7,7 +7,8 @@ import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import { describeBottleneck } from "../bottlenecks/bottleneck.ts";
 import { shortfall } from "../bottlenecks/demand.ts";
-import { disturbedBy, targetlessFaultWarnings } from "../faults/results.ts";
+import { disturbedBy } from "../faults/results.ts";
+import { unfiredFaultWarnings } from "../faults/warnings.ts";
 import {
   anatomyResults,
   cacheResults,
@@ -151,7 +152,7 @@ export function variantResult(
       ...ignored.map((given) => `${given} has no effect here: the variant sets this field itself.`),
       ...sampleWarnings(scenario.expectations, operations),
       ...unsteadyWarnings(variant, scenario, found ?? []),
-      ...targetlessFaultWarnings(scenario, replications),
+      ...unfiredFaultWarnings(scenario, replications),
       ...warningsOf(scenario, replications),
     ],
   };

@@ -8,7 +8,7 @@ import type {
   VariantResult,
   ViewChangeResult,
 } from "../../experiments/run/result.ts";
-import { CHANGE_PHASES, phasesOf } from "../documents/faults.ts";
+import { phaseNamesOf, phasesOf } from "../documents/faults.ts";
 import { formatNanos, type Unit } from "../render/format.ts";
 import { binPosition, binsOf, binWidthText, latencyTitle, throughputParts } from "./common/bins.ts";
 import type { Chart, Row } from "./common/chart.ts";
@@ -68,7 +68,7 @@ function contextOf(result: ScenarioResult, variant: VariantResult, closeUp: Clos
 
 function describeViewChange(change: ViewChangeResult): string {
   const phases = phasesOf(change);
-  const words = CHANGE_PHASES.map(
+  const words = phaseNamesOf(change).map(
     (phase) => `${phase} ${phases[phase] === undefined ? "never finished" : formatNanos(phases[phase])}`,
   );
   return `Reconfiguration after view ${change.viewId}: ${words.join(", ")}.`;

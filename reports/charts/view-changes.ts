@@ -39,9 +39,9 @@ interface Change {
 }
 
 function changesOf(variant: VariantResult, prefix: string): Change[] {
-  return changeGroups(variant.faults?.viewChanges ?? []).map(({ name, cause, changes }) => ({
+  return changeGroups(variant.faults?.viewChanges ?? []).map(({ name, cause, phases, changes }) => ({
     name: `${prefix}${name}, ${cause}`,
-    phases: CHANGE_PHASES.map((phase) => ({
+    phases: phases.map((phase) => ({
       phase,
       nanos: changes.flatMap((change) => phasesOf(change)[phase] ?? []),
     })),
@@ -103,11 +103,14 @@ function chartOf(changes: readonly Change[], name: string): Chart | undefined {
     },
   };
   const reach = { field: "reach", type: "quantitative", scale: x.scale };
+  const detection = rows.some(({ phase }) => phase === "detection")
+    ? "Detection lasts from the fault until the first node learns that the view is frozen. "
+    : "";
   const omitted = changes.length - shown.length;
   return {
     name,
     title: "Phases of a reconfiguration",
-    description: `Detection lasts from the fault or reconfiguration request until the first node learns that the view is frozen. Seal lasts until the controller knows where the logs end. Next view lasts until the first append completes in the new view. The axis is logarithmic${intervalsText(rows, "lowNanos", INTERVALS)}.${omitted === 0 ? "" : ` ${omitted} more are not drawn.`}`,
+    description: `${detection}Seal lasts from the freeze until the controller knows where the logs end. Next view lasts until the first append completes in the new view. The axis is logarithmic${intervalsText(rows, "lowNanos", INTERVALS)}.${omitted === 0 ? "" : ` ${omitted} more are not drawn.`}`,
     columns: [
       { field: "change", title: "view" },
       { field: "phase", title: "phase" },

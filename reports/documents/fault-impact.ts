@@ -79,12 +79,20 @@ function recoveredNanosOf(impacts: readonly Impact[]): Cost["recoveredNanos"] {
 export const unservedCount = ({ unserved }: Cost): number =>
   unserved.failed + unserved.unknown + unserved.unanswered;
 
+/**
+ * Returns an operation's p99 before a fault, given all occurrences of the fault. It is their median, because
+ * an occurrence that closely follows another has an inflated baseline.
+ */
+export const baselineP99Of = (impacts: readonly Impact[]): number | null =>
+  medianOf(impacts.map(({ slow, before }) => slow?.usualP99Nanos ?? before?.p99Nanos));
+
 /** Returns the operations that a fault affected, worst first. */
 export function costsOf(episodes: readonly Episode[]): Cost[] {
+  const all = episodes.flatMap(({ operations }) => operations);
   const byOperation = groupBy(comparableOf(episodes).filter(isAffected), ({ operation }) => operation);
   const costs = [...byOperation].map(([operation, impacts]): Cost => {
     const sum = (what: keyof Cost["unserved"]): number =>
-      impacts.reduce((all, { unserved }) => all + (unserved?.[what] ?? 0), 0);
+      impacts.reduce((total, { unserved }) => total + (unserved?.[what] ?? 0), 0);
     return {
       operation,
       baselinePerSecond: meanOf(impacts.map(({ before }) => before?.throughputPerSecond)) ?? 0,
@@ -95,10 +103,7 @@ export function costsOf(episodes: readonly Episode[]): Cost[] {
           hasNotRecovered(each) ? each.during.untilNanos - each.during.fromNanos : affectedNanos(each),
         ),
       ),
-      // The median, because an occurrence that closely follows another has an inflated baseline.
-      baselineP99Nanos:
-        medianOf(impacts.map(({ slow }) => slow?.usualP99Nanos)) ??
-        medianOf(impacts.map(({ before }) => before?.p99Nanos)),
+      baselineP99Nanos: baselineP99Of(all.filter((each) => each.operation === operation)),
       degradedP99Nanos: meanOf(
         impacts.map(
           ({ slow, latencies, during }) => slow?.p99Nanos ?? (latencies?.during ?? during).p99Nanos,

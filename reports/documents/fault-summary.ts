@@ -2,6 +2,7 @@
 
 import type { Episode } from "../../experiments/faults/episodes.ts";
 import type { FaultsResult, ScenarioResult } from "../../experiments/run/result.ts";
+import { groupBy } from "../../sim/structures/group-by.ts";
 import { formatCount, formatDuration, formatNanos } from "../render/format.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 import {
@@ -13,30 +14,65 @@ import {
   undisturbedOf,
   unservedCount,
 } from "./fault-impact.ts";
-import { CHANGE_PHASES, type ChangePhase, episodeGroups, FAULT_NAME, phasesOf } from "./faults.ts";
+import {
+  CHANGE_PHASES,
+  type ChangePhase,
+  causeOf,
+  episodeGroups,
+  FAULT_NAME,
+  phaseNamesOf,
+  phasesOf,
+} from "./faults.ts";
 
 const NONE = "–";
 const SENTENCES_MAX = 3;
 
-/** Returns the mean duration of each phase of the view changes that a fault caused, if it caused any. */
-function phasesAfter(
-  { viewChanges }: FaultsResult,
-  episodes: readonly Episode[],
-): ReadonlyMap<ChangePhase, number> {
-  const own = episodes.flatMap(({ periods }) => periods);
-  const changes = viewChanges
-    .filter(({ replication, cause, causeNanos }) =>
-      own.some(
-        (each) => each.replication === replication && each.fault === cause && each.fromNanos === causeNanos,
-      ),
+const CHANGES_DESCRIBED_MAX = 3;
+
+/** One of the view changes that follow a fault, over all occurrences of the fault. */
+interface FollowingChange {
+  readonly cause: string;
+  /** The mean duration of each phase that the change has, or null if the phase never finished. */
+  readonly phases: ReadonlyMap<ChangePhase, number | null>;
+}
+
+/**
+ * Returns the view changes that a fault caused, in order. The first change of one occurrence is averaged only
+ * with the first changes of the others, and so on.
+ */
+function changesAfter({ viewChanges }: FaultsResult, episodes: readonly Episode[]): FollowingChange[] {
+  const numbered = episodes
+    .flatMap(({ periods }) => periods)
+    .flatMap(({ replication, fault, fromNanos }) =>
+      viewChanges
+        .filter(
+          (each) => each.replication === replication && each.cause === fault && each.causeNanos === fromNanos,
+        )
+        .map((change, number) => ({ change, number })),
     )
-    .map(phasesOf);
-  return new Map(
-    CHANGE_PHASES.flatMap((phase) => {
-      const mean = meanOf(changes.map((each) => each[phase]));
-      return mean === null ? [] : [[phase, mean] as const];
-    }),
-  );
+    .sort((a, b) => a.number - b.number || a.change.frozenNanos - b.change.frozenNanos);
+  const groups = groupBy(numbered, ({ change, number }) => `${number} ${causeOf(change)}`);
+  return [...groups.values()].map((group) => ({
+    cause: causeOf(group[0]!.change),
+    phases: new Map(
+      phaseNamesOf(group[0]!.change).map((phase) => [
+        phase,
+        meanOf(group.map(({ change }) => phasesOf(change)[phase])),
+      ]),
+    ),
+  }));
+}
+
+function changesText(changes: readonly FollowingChange[], fault: string): string {
+  const sentences = changes.slice(0, CHANGES_DESCRIBED_MAX).map(({ cause, phases }, i) => {
+    const name = changes.length === 1 ? "Reconfiguration" : `Reconfiguration ${i + 1}`;
+    const durations = [...phases].map(
+      ([phase, nanos]) => `${phase} ${nanos === null ? "never finished" : formatNanos(nanos)}`,
+    );
+    return ` ${name}${cause === fault ? "" : ` (${cause})`}: ${durations.join(", ")}.`;
+  });
+  const more = changes.length - sentences.length;
+  return `${sentences.join("")}${more === 0 ? "" : ` ${more} more followed.`}`;
 }
 
 const shown = (nanos: number | null | undefined): string => (nanos ? formatNanos(nanos) : NONE);
@@ -52,10 +88,7 @@ export function faultSentences(faults: FaultsResult | undefined, warmupNanos: nu
   if (faults === undefined) return [];
   const groups = episodeGroups(faults.periods);
   const sentences = groups.slice(0, SENTENCES_MAX).map(({ fault, episodes }) => {
-    const phases = [...phasesAfter(faults, episodes)].map(
-      ([phase, nanos]) => `${phase} ${formatNanos(nanos)}`,
-    );
-    const change = phases.length === 0 ? "" : ` Reconfiguration: ${phases.join(", ")}.`;
+    const change = changesText(changesAfter(faults, episodes), fault);
     return `${fault} (${whenOf(episodes)}): ${impactText(episodes, warmupNanos)}${overlapOf(episodes)}${change}`;
   });
   const more = groups.length - sentences.length;
@@ -216,32 +249,64 @@ export function longestOutageText({ variants }: ScenarioResult): string | undefi
   return `Longest outage: ${worst.operation} was unavailable for ${formatNanos(worst.outageNanos)} in "${worst.variant}".`;
 }
 
-/** One row for each variant and fault, with the operation that the fault affected most. */
+/**
+ * One row for each variant and fault, with the operation that the fault affected most. Each further view
+ * change of a fault adds a row.
+ */
 export function comparedCostsTable({ variants }: ScenarioResult): Table {
   const rows = variants.flatMap(({ variant, faults }) =>
-    episodeGroups(faults?.periods ?? []).map(({ fault, episodes }) => ({
-      variant,
-      fault,
-      episodes,
-      worst: costsOf(episodes).at(0),
-      phases: phasesAfter(faults!, episodes),
-    })),
+    episodeGroups(faults?.periods ?? []).flatMap(({ fault, episodes }) => {
+      const [first, ...further] = changesAfter(faults!, episodes);
+      const worst = costsOf(episodes).at(0);
+      return [first, ...further].map((change, i) => ({
+        variant,
+        fault,
+        episodes,
+        worst,
+        change,
+        number: i + 1,
+      }));
+    }),
   );
   type Row = (typeof rows)[number];
-  const hasSeveralFaults = rows.some(({ variant }, i) => rows[i - 1]?.variant === variant);
-  const hasViewChanges = rows.some(({ phases }) => phases.size > 0);
+  const once = (cell: (row: Row) => string) => (row: Row) => (row.number === 1 ? cell(row) : "");
+  const hasSeveralFaults = rows.some(
+    ({ variant, number }, i) => number === 1 && rows[i - 1]?.variant === variant,
+  );
+  const phaseCell = ({ change }: Row, phase: ChangePhase): string =>
+    change?.phases.get(phase) === null ? "never" : shown(change?.phases.get(phase));
   return tableOf("Impact of the faults", rows, [
     textColumn("variant", ({ variant }) => variant, { groups: true, wrapAt: 24 }),
-    hasSeveralFaults && textColumn("fault", ({ fault }) => fault, FAULT_NAME),
+    hasSeveralFaults &&
+      textColumn(
+        "fault",
+        once(({ fault }) => fault),
+        FAULT_NAME,
+      ),
     textColumn(
       "most affected",
-      ({ worst, episodes }) => worst?.operation ?? unaffectedCell(episodes),
+      once(({ worst, episodes }) => worst?.operation ?? unaffectedCell(episodes)),
       FAULT_NAME,
     ),
-    numberColumn("outage", ({ worst }) => shown(worst?.outageNanos)),
-    ...CHANGE_PHASES.map(
-      (phase) => hasViewChanges && numberColumn(phase, ({ phases }: Row) => shown(phases.get(phase))),
+    rows.some(({ worst }) => worst !== undefined && unservedCount(worst) > 0) &&
+      numberColumn(
+        "not served",
+        once(({ worst }) => (worst === undefined ? NONE : unservedCell(worst))),
+      ),
+    numberColumn(
+      "outage",
+      once(({ worst }) => shown(worst?.outageNanos)),
     ),
-    numberColumn("recovery time", ({ worst }) => (worst === undefined ? NONE : recovered(worst))),
+    rows.some(({ number }) => number > 1) &&
+      numberColumn("change", ({ change, number }) => (change === undefined ? NONE : String(number))),
+    ...CHANGE_PHASES.map(
+      (phase) =>
+        rows.some(({ change }) => change?.phases.has(phase)) &&
+        numberColumn(phase, (row: Row) => phaseCell(row, phase)),
+    ),
+    numberColumn(
+      "recovery time",
+      once(({ worst }) => (worst === undefined ? NONE : recovered(worst))),
+    ),
   ]);
 }

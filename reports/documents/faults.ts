@@ -14,6 +14,7 @@ import {
   tableOf,
   textColumn,
 } from "../render/table-description.ts";
+import { baselineP99Of, meanOf } from "./fault-impact.ts";
 
 /** The cell for a value that is missing or unknown. */
 const NONE = "–";
@@ -53,7 +54,8 @@ export function episodeGroups(periods: readonly FaultPeriodResult[]): EpisodeGro
 const periodsTable = ({ periods }: FaultsResult): Table =>
   tableOf("Faults", faultGroups(periods), [
     textColumn("fault", ({ fault }) => fault, FAULT_NAME),
-    textColumn("target", (group) => namesOf(group.periods), FAULT_NAME),
+    periods.some(({ struck }) => struck.length > 0) &&
+      textColumn("target", (group) => namesOf(group.periods), FAULT_NAME),
     numberColumn("start", (group) => whenOf(group.periods)),
     numberColumn("duration", (group) => lengthOf(group.periods)),
     numberColumn("throughput recovery", (group) => recoveryOf(group.periods)),
@@ -101,7 +103,7 @@ function recoveryOf(group: readonly FaultPeriodResult[]): string {
   return all.some(({ unserved }) => unserved !== undefined) ? NONE : "not affected";
 }
 
-/** Throughput and tail latency before, during and after each fault; means over its occurrences. */
+/** Throughput and tail latency before, during and after each fault, over all its occurrences. */
 export function impactTable({ periods }: FaultsResult): Table {
   const rows = episodeGroups(periods).flatMap(({ fault, episodes }) => {
     const byOperation = groupBy(
@@ -116,7 +118,7 @@ export function impactTable({ periods }: FaultsResult): Table {
     numberColumn("before", ({ impacts }) => rateOf(impacts, "before")),
     numberColumn("during", ({ impacts }) => rateOf(impacts, "during")),
     numberColumn("after", ({ impacts }) => rateOf(impacts, "after")),
-    numberColumn("p99 before", ({ impacts }) => tailOf(impacts, "before")),
+    numberColumn("p99 before", ({ impacts }) => nanosCell(baselineP99Of(impacts))),
     numberColumn("during", ({ impacts }) => tailOf(impacts, "during")),
     numberColumn("after", ({ impacts }) => tailOf(impacts, "after")),
   ]);
@@ -137,9 +139,10 @@ function rateOf(impacts: readonly Impact[], stretch: StretchName): string {
 }
 
 function tailOf(impacts: readonly Impact[], stretch: StretchName): string {
-  const tails = impacts.flatMap((each) => latenciesIn(each, stretch)?.p99Nanos ?? []);
-  return tails.length === 0 ? NONE : formatNanos(mean(tails));
+  return nanosCell(meanOf(impacts.map((each) => latenciesIn(each, stretch)?.p99Nanos)));
 }
+
+const nanosCell = (nanos: number | null): string => (nanos === null ? NONE : formatNanos(nanos));
 
 /** The longest time without a completion, per operation. */
 const outagesTable = ({ outages }: FaultsResult): Table =>
@@ -153,55 +156,79 @@ const outagesTable = ({ outages }: FaultsResult): Table =>
 export const CHANGE_PHASES = ["detection", "seal", "next view"] as const;
 export type ChangePhase = (typeof CHANGE_PHASES)[number];
 
-/** Returns the duration of each phase of a view change in nanoseconds, or undefined if it never finished. */
+/** Results of earlier versions have no `trigger`. */
+const triggerOf = ({ trigger, cause }: ViewChangeResult): NonNullable<ViewChangeResult["trigger"]> =>
+  trigger ?? (cause === "reconfiguration" ? "request" : "failure");
+
+/** Returns the phases that a view change has. Only a change that a failure triggered has a detection time. */
+export function phaseNamesOf(change: ViewChangeResult): readonly ChangePhase[] {
+  const isDetected = triggerOf(change) === "failure" && change.causeNanos !== null;
+  return CHANGE_PHASES.filter((phase) => isDetected || phase !== "detection");
+}
+
+/**
+ * Returns the duration of each phase of a view change in nanoseconds. It is undefined if the phase never
+ * finished, or if the change has no such phase.
+ */
 export function phasesOf(change: ViewChangeResult): Readonly<Record<ChangePhase, number | undefined>> {
   const between = (from: number | null, until: number | null): number | undefined =>
     from === null || until === null ? undefined : until - from;
   return {
-    detection: between(change.causeNanos, change.frozenNanos),
+    detection: triggerOf(change) === "failure" ? between(change.causeNanos, change.frozenNanos) : undefined,
     seal: between(change.frozenNanos, change.sealedNanos),
     "next view": between(change.sealedNanos, change.firstAppendNanos),
   };
 }
 
-/** Groups the view changes of all replications by view and cause. */
-export function changeGroups(changes: readonly ViewChangeResult[]): readonly {
+export function causeOf(change: ViewChangeResult): string {
+  if (change.cause === null) return NONE;
+  return triggerOf(change) === "rejoin" ? `end of ${change.cause}` : change.cause;
+}
+
+/** The same view change in several replications. */
+interface ChangeGroup {
   readonly name: string;
   readonly cause: string;
+  readonly phases: readonly ChangePhase[];
   readonly changes: readonly ViewChangeResult[];
-}[] {
-  const groups = new Map<string, ViewChangeResult[]>();
-  for (const change of changes) {
-    const key = `${change.viewId} ${change.cause}`;
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [change]);
-    else group.push(change);
-  }
+}
+
+/** Groups the view changes of all replications by view and cause. */
+export function changeGroups(changes: readonly ViewChangeResult[]): ChangeGroup[] {
+  const groups = groupBy(changes, (change) => `${change.viewId} ${causeOf(change)}`);
   return [...groups.values()].map((group) => {
-    const { viewId, cause } = group[0]!;
-    return { name: `view ${viewId} to ${viewId + 1}`, cause: cause ?? NONE, changes: group };
+    const first = group[0]!;
+    return {
+      name: `view ${first.viewId} to ${first.viewId + 1}`,
+      cause: causeOf(first),
+      phases: phaseNamesOf(first),
+      changes: group,
+    };
   });
 }
 
 /** The duration of each phase of each view change. */
 function viewChangesTable({ viewChanges }: FaultsResult): Table {
-  const rows = changeGroups(viewChanges).map((group) => ({ ...group, phases: group.changes.map(phasesOf) }));
-  type Row = (typeof rows)[number];
+  const rows = changeGroups(viewChanges);
   return tableOf("Reconfigurations", rows, [
     textColumn("view", ({ name }) => name),
     textColumn("cause", ({ cause }) => cause, FAULT_NAME),
-    ...CHANGE_PHASES.map((phase) =>
-      numberColumn(phase, ({ phases }: Row) => durationCell(phases.map((each) => each[phase]))),
+    ...CHANGE_PHASES.map(
+      (phase) =>
+        rows.some(({ phases }) => phases.includes(phase)) &&
+        numberColumn(phase, ({ phases, changes }: ChangeGroup) =>
+          phases.includes(phase) ? durationCell(changes.map((each) => phasesOf(each)[phase])) : NONE,
+        ),
     ),
-    numberColumn("total", ({ phases }) => durationCell(phases.map(totalOf))),
+    numberColumn("total", ({ changes }) => durationCell(changes.map(totalOf))),
   ]);
 }
 
 /** Returns the duration of a view change, or undefined if one of its phases never ended. */
-const totalOf = (phases: ReturnType<typeof phasesOf>): number | undefined =>
-  CHANGE_PHASES.some((phase) => phases[phase] === undefined)
-    ? undefined
-    : CHANGE_PHASES.reduce((sum, phase) => sum + phases[phase]!, 0);
+function totalOf(change: ViewChangeResult): number | undefined {
+  const durations = phaseNamesOf(change).map((phase) => phasesOf(change)[phase]);
+  return durations.includes(undefined) ? undefined : (durations as number[]).reduce((a, b) => a + b, 0);
+}
 
 /** Estimates a duration from one value per replication. An undefined value means that it never ended. */
 function durationCell(values: readonly (number | undefined)[]): Cell {

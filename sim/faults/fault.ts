@@ -10,7 +10,7 @@ import type { Nanos } from "../units.ts";
 
 /** Selects processes. Each field narrows the selection; an empty selector matches every permitted target. */
 export interface Selector {
-  /** The names of the processes. */
+  /** The names of processes. A name that no process has selects all processes on the host of that name. */
   readonly names?: readonly string[];
   /** A static role, as in `ProcessOptions.role`. */
   readonly role?: string;
@@ -165,6 +165,15 @@ export interface FaultPlan {
   readonly repeated?: readonly RepeatedFault[];
   /** All faults end at this time, and no more begin. Without it, a fault with no duration lasts forever. */
   readonly healAtNanos?: Nanos;
+}
+
+/** A time at which a fault was due to begin. */
+export interface FaultAttempt {
+  /** The fault's position in the plan, with timed faults first. */
+  readonly index: number;
+  readonly atNanos: Nanos;
+  /** False if its target, or the other end of its links, matched no process. */
+  readonly hadTarget: boolean;
 }
 
 /** An occurrence of a fault, for charts, checkers and the fault budget. */

@@ -17,9 +17,9 @@ import { type RandomState, type RandomStream, streamFor } from "../random/stream
 import type { Simulation } from "../simulation.ts";
 import { FOREVER, type Nanos, toNanos } from "../units.ts";
 import { clockUnder } from "./clock.ts";
-import type { Fault, FaultPeriod, FaultPlan, RepeatedFault, TimedFault } from "./fault.ts";
+import type { Fault, FaultAttempt, FaultPeriod, FaultPlan, RepeatedFault, TimedFault } from "./fault.ts";
 import { coverageOf, reverseCoverage } from "./partition.ts";
-import { checkSelector, choose, others, selectorsOf, type Targets } from "./selector.ts";
+import { checkSelector, choose, hasCounterpart, others, selectorsOf, type Targets } from "./selector.ts";
 
 /** The model's knowledge about fault targets. */
 export interface FaultOptions {
@@ -36,6 +36,8 @@ export interface FaultOptions {
 export interface FaultLog {
   /** In order of their start. A fault that matched no process is omitted. */
   readonly periods: readonly FaultPeriod[];
+  /** Every occurrence that was due, including those that matched no process. @internal */
+  readonly attempts: readonly FaultAttempt[];
 }
 
 /** An active fault. */
@@ -94,6 +96,7 @@ export function numbered(plan: FaultPlan): FaultPlan {
 
 class Injector implements FaultLog {
   readonly periods: FaultPeriod[] = [];
+  readonly attempts: FaultAttempt[] = [];
   private readonly simulation: Simulation;
   private readonly healAtNanos: Nanos;
   private readonly targets: Targets;
@@ -156,6 +159,8 @@ class Injector implements FaultLog {
     const { fault } = entry;
     const untilNanos = Math.min(this.healAtNanos, now + lengthNanos);
     const struck = this.selectTargets(fault, choices);
+    const hadTarget = struck.length > 0 && hasCounterpart(this.targets, fault);
+    this.attempts.push({ index, atNanos: now, hadTarget });
     if (struck.length === 0) return;
     const period = this.periods.length;
     const names = struck.map((address) => this.simulation.processes[address]!.name);
@@ -340,18 +345,21 @@ class Injector implements FaultLog {
   save(): object {
     return {
       periods: [...this.periods],
+      attempts: [...this.attempts],
       active: this.active,
       streams: this.plan.map(({ times, choices }) => [times.save(), choices.save()]),
     };
   }
 
   restore(saved: object): void {
-    const { periods, active, streams } = saved as {
+    const { periods, attempts, active, streams } = saved as {
       periods: FaultPeriod[];
+      attempts: FaultAttempt[];
       active: Active[];
       streams: [RandomState, RandomState][];
     };
     this.periods.splice(0, this.periods.length, ...periods);
+    this.attempts.splice(0, this.attempts.length, ...attempts);
     this.active = active;
     for (const [index, [times, choices]] of streams.entries()) {
       this.plan[index]!.times.restore(times);

@@ -1,6 +1,7 @@
 /** Resolves the selectors of a fault to processes, at the time when the fault begins. */
 
 import type { Address } from "../machine.ts";
+import type { Process } from "../processes/process.ts";
 import type { RandomStream } from "../random/streams.ts";
 import type { Simulation } from "../simulation.ts";
 import type { Fault, Selector } from "./fault.ts";
@@ -30,32 +31,52 @@ function counterpartOf(fault: Fault): Selector | undefined {
   }
 }
 
+/** Whether any process is at the other end of a fault's links. It uses no random numbers. */
+export function hasCounterpart(targets: Targets, fault: Fault): boolean {
+  const selector = counterpartOf(fault);
+  return selector === undefined || matching(targets, selector).length > 0;
+}
+
 /** Throws if a selector can never match: it has an unknown name, or a dynamic role without a resolver. */
-export function checkSelector({ names, part }: Selector, { simulation, resolve }: Targets): void {
-  for (const name of names ?? []) simulation.addressOf(name);
+export function checkSelector({ names = [], part }: Selector, { simulation, resolve }: Targets): void {
+  const hosts = new Set(simulation.hosts.map(({ name }) => name));
+  for (const name of names) if (!hosts.has(name)) simulation.addressOf(name);
   if (part !== undefined && resolve === undefined) {
     throw new RangeError(`a fault targets the part ${part}, but installFaults was given no resolve function`);
   }
 }
 
+/**
+ * Returns the processes with these names, in address order. A name that no process has selects all processes
+ * on the host of that name.
+ */
+export function processesNamed({ processes }: Simulation, names: readonly string[]): Process[] {
+  const named = new Set(names);
+  const hosts = new Set(names);
+  for (const { name } of processes) hosts.delete(name);
+  return processes.filter(({ name, host }) => named.has(name) || hosts.has(host.name));
+}
+
+function matching({ simulation, resolve }: Targets, { names, role, part }: Selector): Address[] {
+  const playing = part === undefined ? undefined : new Set(resolve!(part, simulation));
+  return (names === undefined ? simulation.processes : processesNamed(simulation, names))
+    .filter(
+      (process) =>
+        (role === undefined || process.role === role) &&
+        (playing === undefined || playing.has(process.address)),
+    )
+    .map(({ address }) => address);
+}
+
 /** Returns the eligible processes that match a selector, in address order. */
 export function choose(
-  { simulation, resolve }: Targets,
-  { names, role, part, count }: Selector,
+  targets: Targets,
+  selector: Selector,
   stream: RandomStream,
   eligible: (address: Address) => boolean,
 ): Address[] {
-  const named = names && new Set(names);
-  const playing = part === undefined ? undefined : new Set(resolve!(part, simulation));
-  const found = simulation.processes
-    .filter(
-      (process) =>
-        (named === undefined || named.has(process.name)) &&
-        (role === undefined || process.role === role) &&
-        (playing === undefined || playing.has(process.address)) &&
-        eligible(process.address),
-    )
-    .map(({ address }) => address);
+  const { count } = selector;
+  const found = matching(targets, selector).filter((address) => eligible(address));
   if (count === undefined || count >= found.length) return found;
   const drawn: Address[] = [];
   while (drawn.length < count) drawn.push(...found.splice(stream.below(found.length), 1));

@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { targetlessFaultWarnings } from "../../experiments/faults/results.ts";
+import { unfiredFaultWarnings } from "../../experiments/faults/warnings.ts";
 import { type ReplicationResult, runReplication } from "../../experiments/run/replication.ts";
 import { runtimePool } from "../../models/applications/hosting/start.ts";
 import { NIGHTCORE_DEFAULTS, RELEASED } from "../../models/nightcore/protocol/config.ts";
@@ -349,13 +349,11 @@ describe("a run of an application", () => {
     const scenario = load(GUESTS, [...set, "faults=[{at: 10ms, crash: any running worker}]"]);
     const replication = run(scenario);
     expect(replication.faults!.periods).toEqual([]);
-    expect(targetlessFaultWarnings(scenario, [replication])).toEqual([
-      '"crash any running worker" at 10ms had no target.',
+    expect(unfiredFaultWarnings(scenario, [replication])).toEqual([
+      expect.stringContaining('"crash any running worker" at 10ms never fired'),
     ]);
     const found = run(load(GUESTS, ["faults=[{at: 10ms, crash: gateway}]"]));
-    expect(targetlessFaultWarnings(load(GUESTS, ["faults=[{at: 10ms, crash: gateway}]"]), [found])).toEqual(
-      [],
-    );
+    expect(unfiredFaultWarnings(load(GUESTS, ["faults=[{at: 10ms, crash: gateway}]"]), [found])).toEqual([]);
   });
 
   test("on RPC servers has no pools and no gateway", () => {

@@ -4,11 +4,12 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
 import { faultsOfVariants, merged } from "../../../reports/charts/common/fault-lanes.ts";
-import { faultSentences } from "../../../reports/documents/fault-summary.ts";
-import { impactTable } from "../../../reports/documents/faults.ts";
+import { comparedCostsTable, costsTable, faultSentences } from "../../../reports/documents/fault-summary.ts";
+import { faultTables, impactTable } from "../../../reports/documents/faults.ts";
 import { renderHtml } from "../../../reports/render/html.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 import { renderTable } from "../../../reports/render/table.ts";
+import type { Table } from "../../../reports/render/table-description.ts";
 import { comparedFaultsResult, faults, faultsResult, stretch } from "../faults-fixture.ts";
 import { quickstartResult } from "../fixture.ts";
 import { expectWellFormed } from "../well-formed.ts";
@@ -346,4 +347,45 @@ test("faults that differ between variants are labelled with their variant", () =
     ...same.map((fault) => `${fault} (${first!.variant})`),
     "crash engine-3 (B)",
   ]);
+});
+
+describe("view changes", () => {
+  const [change] = faults.viewChanges;
+  const withChanges = (...viewChanges: (typeof faults.viewChanges)[number][]) => ({ ...faults, viewChanges });
+  const headersOf = (tables: readonly Table[]) => JSON.stringify(tables.flatMap(({ columns }) => columns));
+
+  test("of one fault are described one by one, not averaged", () => {
+    const first = { ...change!, frozenNanos: 5e9, sealedNanos: 5.002e9, firstAppendNanos: 5.003e9 };
+    const second = { ...first, viewId: 1, frozenNanos: 6e9, sealedNanos: 6.008e9, firstAppendNanos: 6.009e9 };
+    const [sentence] = faultSentences(withChanges(first, second), 1e9);
+    expect(sentence!.match(/seal [\d.]+ ms/g)).toEqual(["seal 2.000 ms", "seal 8.000 ms"]);
+  });
+
+  test.each(["request", "rejoin"] as const)("triggered by a %s have no detection time", (trigger) => {
+    const planned = withChanges({ ...change!, trigger });
+    expect(headersOf(faultTables(withChanges(change!)))).toContain("detection");
+    expect(headersOf(faultTables(planned))).not.toContain("detection");
+    expect(faultSentences(planned, 1e9).join()).not.toContain("detection");
+  });
+
+  test("have no columns where there are none", () => {
+    const result = comparedFaultsResult();
+    const variants = result.variants.map((each) => ({ ...each, faults: withChanges() }));
+    expect(headersOf([comparedCostsTable(result)])).toContain("seal");
+    expect(headersOf([comparedCostsTable({ ...result, variants })])).not.toMatch(/detection|seal|next view/);
+  });
+});
+
+test("both tables show the same p99 before a fault", () => {
+  const [period] = faults.periods;
+  const periods = [1e6, 1.1e6, 4e6].map((p99Nanos, replication) => {
+    const impact = period!.operations[0]!;
+    return {
+      ...period!,
+      replication,
+      operations: [{ ...impact, slow: null, before: { ...impact.before!, p99Nanos } }],
+    };
+  });
+  for (const table of [costsTable, impactTable])
+    expect(table({ ...faults, periods }).rows[0]).toContain("1.100 ms");
 });

@@ -1,0 +1,75 @@
+/**
+ * Warnings about faults and reconfigurations that did not happen. Without them, a result would suggest that
+ * the system tolerated a fault that it never met.
+ */
+
+import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
+import type { AnyScenario } from "../../scenarios/format/scenario.ts";
+import type { Nanos } from "../../sim/units.ts";
+import { reconfigurationsOf } from "../run/system-queries.ts";
+import type { ReplicationFaults } from "./results.ts";
+
+export function unfiredFaultWarnings(
+  scenario: AnyScenario,
+  replications: readonly { readonly faults?: ReplicationFaults | undefined }[],
+): string[] {
+  const runs = replications.flatMap(({ faults }) => faults ?? []);
+  return [
+    ...scenario.faults.labels.flatMap((_, index) => faultWarnings(scenario, index, runs)),
+    ...reconfigurationWarnings(scenario, runs),
+  ];
+}
+
+function faultWarnings(scenario: AnyScenario, index: number, runs: readonly ReplicationFaults[]): string[] {
+  const { plan, labels } = scenario.faults;
+  const timed = plan.timed[index];
+  const name = `"${labels[index]}"${timed === undefined ? "" : ` at ${time(timed.atNanos)}`}`;
+  const counts = runs.flatMap(({ occurrences }) => occurrences?.[index] ?? []);
+  const sum = (field: "due" | "targetless") => counts.reduce((total, each) => total + each[field], 0);
+  const neverDue = counts.filter(({ due }) => due === 0).length;
+  const warnings: string[] = [];
+  if (neverDue > 0)
+    warnings.push(`${name} never fired${inSome(neverDue, counts.length)}: ${whyNeverDue(scenario, index)}`);
+  const [due, targetless] = [sum("due"), sum("targetless")];
+  if (targetless === 0) return warnings;
+  const what =
+    timed !== undefined
+      ? `never fired${inSome(targetless, counts.length)}`
+      : targetless === due
+        ? "never fired"
+        : `did not fire in ${targetless} of its ${due} occurrences`;
+  const fault = (timed ?? plan.repeated![index - plan.timed.length]!).fault;
+  const lacking = fault.kind === "disk" ? "no process with a disk" : "no process";
+  return [...warnings, `${name} ${what}: ${lacking} matched its target at that time.`];
+}
+
+function whyNeverDue({ faults: { plan }, warmupNanos, durationNanos }: AnyScenario, index: number): string {
+  const repeated = plan.repeated?.[index - plan.timed.length];
+  const limits = [
+    { what: "the end of the run", nanos: warmupNanos + durationNanos },
+    { what: "`heal`", nanos: plan.healAtNanos ?? Number.POSITIVE_INFINITY },
+    { what: "`until`", nanos: repeated?.untilNanos ?? Number.POSITIVE_INFINITY },
+  ];
+  const { what, nanos } = limits.reduce((first, each) => (each.nanos < first.nanos ? each : first));
+  const limit = `${what} at ${time(nanos)}`;
+  if (repeated === undefined) return `it was not due before ${limit}.`;
+  return `its first occurrence is due one \`every\` interval after ${time(repeated.fromNanos)}, which was not before ${limit}. Shorten \`every\`, or use \`at\`.`;
+}
+
+function reconfigurationWarnings(scenario: AnyScenario, runs: readonly ReplicationFaults[]): string[] {
+  return reconfigurationsOf(scenario).flatMap(({ atNanos }) => {
+    const ignored = runs.filter(
+      ({ viewChanges }) =>
+        !viewChanges.some(({ trigger, causeNanos }) => trigger === "request" && causeNanos === atNanos),
+    ).length;
+    if (ignored === 0) return [];
+    return [
+      `The reconfiguration at ${time(atNanos)} caused no view change of its own${inSome(ignored, runs.length)}. Another view change was in progress, too few nodes were reachable, or the run ended first.`,
+    ];
+  });
+}
+
+const inSome = (count: number, all: number): string =>
+  count === all ? "" : ` in ${count} of ${all} replications`;
+
+const time = (nanos: Nanos): string => formatQuantity(TIME, nanos);
