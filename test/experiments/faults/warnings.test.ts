@@ -6,7 +6,7 @@ import { runReplication } from "../../../experiments/run/replication.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 
 function run(text: string, seeds = [1]) {
-  const scenario = loadAny(`name: t\nwarmup: 20ms\n${text}`, "t.yaml", {});
+  const scenario = loadAny(`name: t\nwarmup: 20ms\n${text}`, "t.yaml", { set: [] });
   const replications = seeds.map((seed) => runReplication({ scenario, seed, replication: 0, mode: "fast" }));
   return { replications, warnings: unfiredFaultWarnings(scenario, replications) };
 }

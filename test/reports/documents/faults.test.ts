@@ -357,8 +357,8 @@ describe("view changes", () => {
   test("of one fault are described one by one, not averaged", () => {
     const first = { ...change!, frozenNanos: 5e9, sealedNanos: 5.002e9, firstAppendNanos: 5.003e9 };
     const second = { ...first, viewId: 1, frozenNanos: 6e9, sealedNanos: 6.008e9, firstAppendNanos: 6.009e9 };
-    const [sentence] = faultSentences(withChanges(first, second), 1e9);
-    expect(sentence!.match(/seal [\d.]+ ms/g)).toEqual(["seal 2.000 ms", "seal 8.000 ms"]);
+    const text = faultSentences(withChanges(first, second), 1e9).join(" ");
+    expect(text.match(/seal [\d.]+ ms/g)).toEqual(["seal 2.000 ms", "seal 8.000 ms"]);
   });
 
   test.each(["request", "rejoin"] as const)("triggered by a %s have no detection time", (trigger) => {
