@@ -21,9 +21,10 @@ const SLOW = [
   "test/models/applications/small-network.test.ts",
   "test/models/boki/{latency-formulas,reconfiguration,invariants/*clean}.test.ts",
   "test/models/libraries/{state-machines/boki,workflows/guarantees,workflows/system}.test.ts",
-  "test/models/logs/corfu/invariants.test.ts",
+  "test/models/logs/{clients,corfu/invariants}.test.ts",
   "test/models/nightcore/engine/{concurrency,recovery}.test.ts",
   "test/models/nightcore/worker/runs.test.ts",
+  "test/models/retry-settings.test.ts",
   "test/scenarios/{format/faults/zones,systems/runtime/applications/runs}.test.ts",
   "test/sim/{faults/runs,hosts/queueing,snapshot}.test.ts",
 ];
