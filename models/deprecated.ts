@@ -194,7 +194,13 @@ export function defineStateMachine<State extends object>(
     conflicts: (values) => system.conflicts!(standardValues(values)),
     startUpNanos: (values) => system.startUpNanos!(standardValues(values)),
     mayCrash: (values) => system.mayCrash!(standardValues(values)),
-    build: (deployment) => system.build({ ...deployment, settings: standardValues(deployment.settings) }),
+    build: (deployment) =>
+      system.build({
+        ...deployment,
+        settings: standardValues(deployment.settings),
+        // A program written for an earlier version may pass a deployment of its own making.
+        addDynamicRole: deployment.addDynamicRole ?? (() => {}),
+      }),
     promises: system.invariants!,
     operations: mapValues(system.operations, ({ description, input, run }) =>
       withSays({

@@ -97,6 +97,12 @@ export interface Deployment<Values> {
     role: string,
     options: ProcessSpec<Config, State, Message>,
   ): Address;
+  /**
+   * Declares a role that moves between processes, such as `leader`, so that faults can target it. `holders`
+   * is called when a fault begins. Its argument returns the state of a process, or undefined while the process
+   * is down.
+   */
+  addDynamicRole(role: string, holders: (stateOf: (address: Address) => unknown) => readonly Address[]): void;
   /** @internal */
   readonly lowLevel: LowLevelDeployment;
 }

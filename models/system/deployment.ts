@@ -36,6 +36,10 @@ export interface SystemDeployment<Topology = unknown> {
   /** All processes except the clients. */
   readonly nodes: readonly Address[];
   readonly clients: readonly Address[];
+  /** For each dynamic role, a function that returns its current holders. */
+  readonly dynamicRoles: ReadonlyMap<string, () => readonly Address[]>;
+  /** The processes that stand for a fault-tolerant service. */
+  readonly faultTolerant: readonly Address[];
   /** Whether the system's background work has finished. */
   hasSettled(): boolean;
   /** Undefined if nothing is checked. Call `finish` once, at the end of the run. */
@@ -43,6 +47,7 @@ export interface SystemDeployment<Topology = unknown> {
 }
 
 const NAME = /^[A-Za-z][\w.-]*$/;
+const ROLE = /^[A-Za-z][\w-]*$/;
 /** A larger deployment would take longer to build than most runs take to simulate. */
 const PROCESSES_MAX = 100_000;
 
@@ -105,6 +110,8 @@ export function createSystem<S extends Settings, Topology>(
   const { wakeLatency, cpuJitter, bitsPerSecond, coresPerHost } = network;
   const counts = new Map<string, number>();
   const nodes: Address[] = [];
+  const dynamicRoles = new Map<string, () => readonly Address[]>();
+  const faultTolerant: Address[] = [];
   const lowLevel: LowLevelDeployment = {
     seed: options.seed,
     free,
@@ -128,11 +135,19 @@ export function createSystem<S extends Settings, Topology>(
     route(routing) {
       ownRouting = routing;
     },
+    markFaultTolerant(address) {
+      faultTolerant.push(address);
+    },
   };
   const deployment: Deployment<ValuesOf<S>> = {
     lowLevel,
     settings,
     mutation,
+    addDynamicRole(role, holders) {
+      if (!ROLE.test(role) || typeof holders !== "function")
+        throw userCodeError('addDynamicRole needs a one-word name, such as "leader", and a function');
+      dynamicRoles.set(role, () => holders((address) => simulation.stateOf(address)));
+    },
     add(
       role,
       {
@@ -211,6 +226,8 @@ export function createSystem<S extends Settings, Topology>(
     startUpNanos,
     nodes,
     clients: clientAddresses,
+    dynamicRoles,
+    faultTolerant,
     hasSettled: () => system.hasSettled?.(run) ?? true,
     invariants,
   };

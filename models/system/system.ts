@@ -35,6 +35,8 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
    * with it.
    */
   processes?(values: SettingValues): ReadonlyMap<string, readonly string[]>;
+  /** Returns what faults in the standard syntax can target besides `processes`. */
+  faultTargets?(values: SettingValues): FaultTargets;
   /** The operations that a workload can ask for. */
   readonly operations: Readonly<Record<string, { readonly description: string }>>;
   /** Names the phases of an operation's latency, for `explain` and traces. */
@@ -87,6 +89,15 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
 /** A system for which cases can be generated. */
 export interface FuzzTarget<C extends Case = Case, S extends Scenario = Scenario> extends System<S, C> {
   readonly fuzz: Fuzzing<C>;
+}
+
+export interface FaultTargets {
+  /** The names of the processes on each host, by the host's name. */
+  readonly hosts: ReadonlyMap<string, readonly string[]>;
+  /** The roles that move between processes, such as `leader`. `Running.holdersOf` resolves them. */
+  readonly dynamicRoles: readonly string[];
+  /** The processes that stand for a fault-tolerant service, and therefore cannot crash. */
+  readonly faultTolerant: readonly string[];
 }
 
 export interface Constants {

@@ -50,7 +50,7 @@ export function checkSelector({ names = [], part }: Selector, { simulation, reso
  * Returns the processes with these names, in address order. A name that no process has selects all processes
  * on the host of that name.
  */
-export function processesNamed({ processes }: Simulation, names: readonly string[]): Process[] {
+function processesNamed({ processes }: Simulation, names: readonly string[]): Process[] {
   const named = new Set(names);
   const hosts = new Set(names);
   for (const { name } of processes) hosts.delete(name);

@@ -6,8 +6,9 @@
 
 import type { Address, CostModel, Tagged } from "../../../sim/machine.ts";
 import { SharedLists } from "../../../sim/structures/int-list.ts";
+import type { Deployment } from "../../system/definition.ts";
 import { processorsOf } from "../../system/hardware.ts";
-import type { LowLevelDeployment } from "../../system/low-level.ts";
+import type { ZooKeeperState } from "../control/zookeeper.ts";
 import { engine } from "../engine/engine.ts";
 import { type BokiConfig, CLUSTER_DEFAULTS, NETWORK_DEFAULTS } from "../protocol/config.ts";
 import { defectsOf } from "../protocol/defects.ts";
@@ -26,6 +27,7 @@ import {
   serverThreads,
 } from "./log-nodes.ts";
 import { createLogRouting, ROLE_WORKER } from "./network.ts";
+import { sequencersIn } from "./role-selectors.ts";
 
 export interface EmbeddedEngine {
   readonly address: Address;
@@ -33,9 +35,11 @@ export interface EmbeddedEngine {
   readonly workers: Address[];
 }
 
+const DYNAMIC_ROLES = { primary: "primary", leader: "primary", backup: "backups" } as const;
+
 /** Adds the log's nodes. Processes with the role `workerRole` reach their engine through a pipe. */
 export function addEmbeddedLog(
-  deployment: LowLevelDeployment,
+  { lowLevel: deployment, addDynamicRole }: Pick<Deployment<unknown>, "lowLevel" | "addDynamicRole">,
   cluster: LogCluster,
   boki: BokiConfig,
   workerRole: string,
@@ -64,7 +68,13 @@ export function addEmbeddedLog(
   });
 
   const zooKeeper = addControl(plan, plan.host("control"));
-  addSequencers(plan, zooKeeper);
+  deployment.markFaultTolerant(zooKeeper);
+  const sequencers = addSequencers(plan, zooKeeper);
+  for (const [role, part] of Object.entries(DYNAMIC_ROLES)) {
+    addDynamicRole(role, (stateOf) =>
+      sequencersIn(part, 1, stateOf(zooKeeper) as ZooKeeperState | undefined, sequencers),
+    );
+  }
   addStorages(plan, zooKeeper);
   const sharedLists = new SharedLists();
   return numbered(cluster.engines + cluster.spareEngines).map((id) => {

@@ -61,20 +61,27 @@ export function holdersOf(
       .filter(({ role }) => !SELECTED_ONLY_BY_NAME.has(role))
       .map(({ address }) => address);
   }
-  const view = latestView(deployment);
+  const state = simulation.stateOf(deployment.zooKeeper) as ZooKeeperState | undefined;
+  return sequencersIn(wanted.part, wanted.log, state, sequencers);
+}
+
+/** Returns the primary or the backups of a physical log in the latest view that ZooKeeper holds. */
+export function sequencersIn(
+  part: "primary" | "backups",
+  log: number,
+  zooKeeper: ZooKeeperState | undefined,
+  sequencers: readonly Address[],
+): Address[] {
+  const view = latestView(zooKeeper);
   // The primary of physical log k is the k-th sequencer of the view.
-  const position = wanted.log - 1;
+  const position = log - 1;
   const primary = view?.sequencers[position];
-  if (view === undefined || primary === undefined || wanted.log > view.physicalLogs) return [];
-  const ids = wanted.part === "primary" ? [primary] : backupsOf(view, position);
+  if (view === undefined || primary === undefined || log > view.physicalLogs) return [];
+  const ids = part === "primary" ? [primary] : backupsOf(view, position);
   return ids.map((id) => sequencers[id - 1]!);
 }
 
-function latestView({
-  simulation,
-  zooKeeper,
-}: Pick<Deployment, "simulation" | "zooKeeper">): View | undefined {
-  const state = simulation.stateOf(zooKeeper) as ZooKeeperState | undefined;
+function latestView(state: ZooKeeperState | undefined): View | undefined {
   const event = state?.log.findLast((each) => each.topic === "view" && each.phase === "new");
   return event?.topic === "view" && event.phase === "new" ? event.view : undefined;
 }

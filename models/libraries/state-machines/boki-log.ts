@@ -60,10 +60,11 @@ export const bokiLog: SharedLog<typeof settings, BokiTopology> = {
   startUpNanos: START_UP_NANOS,
   client: bokiClient,
 
-  build({ settings: values, lowLevel }, servers) {
+  build(deployment, servers) {
+    const values = deployment.settings;
     const { storages, sequencers, spareStorages, spareSequencers } = values;
     const engines = addEmbeddedLog(
-      lowLevel,
+      deployment,
       // A spare engine would be outside the view, where its server could not append.
       {
         engines: Math.max(values.engines, servers),

@@ -20,6 +20,7 @@ import type { PhaseTable } from "../../system/phases.ts";
 import { fitted } from "../../system/provenance.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
+import { inLatestEpoch } from "../latest-epoch.ts";
 import { latestInput, readInput, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
 import { DETECTION_ATTEMPTS } from "../retry.ts";
 import { CORFU_INVARIANTS, corfuChecks } from "./checks.ts";
@@ -28,7 +29,7 @@ import type { SequencerMessage, UnitMessage } from "./messages.ts";
 import { type CorfuMutation, MUTATIONS } from "./mutations.ts";
 import { append, type CorfuTopology, read, tail, trim } from "./operations.ts";
 import type { Projection } from "./projection.ts";
-import { sequencer } from "./sequencer.ts";
+import { type CorfuSequencerState, sequencer } from "./sequencer.ts";
 import { ON_DISK, storage } from "./storage.ts";
 
 const PAPER = "CORFU, NSDI'12";
@@ -162,7 +163,7 @@ export const corfu = defineSystem({
       .map(([related, , message]) => ({ field: "operationTimeout", related: [related], message }));
   },
 
-  build({ settings, mutation: named, add }): CorfuTopology {
+  build({ settings, mutation: named, add, addDynamicRole }): CorfuTopology {
     const mutation = named as CorfuMutation | undefined;
     const { chains, replicas, spares, durable, recordSize: recordBytes } = settings;
     const several = (length: number, one: (index: number) => Address) =>
@@ -173,6 +174,9 @@ export const corfu = defineSystem({
         config: { isFirst: index === 0 },
         costs: sequencerCosts(settings.tokenCost),
       }),
+    );
+    addDynamicRole("leader", (stateOf) =>
+      inLatestEpoch(sequencers, (address) => (stateOf(address) as CorfuSequencerState | undefined)?.epoch),
     );
     const units = several(chains * replicas + spares, () =>
       add("storage", {

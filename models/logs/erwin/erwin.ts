@@ -20,6 +20,7 @@ import type { PhaseTable } from "../../system/phases.ts";
 import { fitted } from "../../system/provenance.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
+import { inLatestEpoch } from "../latest-epoch.ts";
 import { latestInput, readInput, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
 import { DETECTION_ATTEMPTS } from "../retry.ts";
 import { ERWIN_INVARIANTS, erwinChecks } from "./checks.ts";
@@ -176,7 +177,7 @@ export const erwin = defineSystem({
     "Erwin (LazyLog): appends are acknowledged once replicated, and ordered lazily before they are read",
   settings,
 
-  build({ settings, mutation: named, add }): ErwinTopology {
+  build({ settings, mutation: named, add, addDynamicRole }): ErwinTopology {
     const mutation = named as ErwinMutation | undefined;
     const { durable, recordSize: recordBytes } = settings;
     const several = (length: number, one: (index: number) => Address) =>
@@ -215,6 +216,12 @@ export const erwin = defineSystem({
       }),
     );
     members.push(...replicas.slice(0, settings.replicas));
+    addDynamicRole("leader", (stateOf) =>
+      inLatestEpoch(replicas, (address) => {
+        const state = stateOf(address) as ReplicaState | undefined;
+        return state?.isLeading ? state.view.epoch : undefined;
+      }),
+    );
     const auxiliary = add("auxiliary", {
       machine: auxiliaryOf<ErwinView>(),
       config: { first, replaces: false },

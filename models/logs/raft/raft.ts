@@ -23,6 +23,8 @@ import type { RaftMessage } from "./messages.ts";
 import { MUTATIONS, type RaftMutation } from "./mutations.ts";
 import { node } from "./node.ts";
 import { append, type RaftTopology, read, tail, trim } from "./operations.ts";
+import { addRaftRoles } from "./roles.ts";
+import type { RaftNodeState } from "./state.ts";
 
 const ETCD = "etcd";
 
@@ -138,7 +140,7 @@ export const raft = defineSystem({
     ];
   },
 
-  build({ settings, mutation, add }): RaftTopology {
+  build({ settings, mutation, add, addDynamicRole }): RaftTopology {
     const { durable, recordSize: recordBytes } = settings;
     const nodes: Address[] = [];
     for (let index = 0; index < settings.nodes; index++) {
@@ -161,6 +163,7 @@ export const raft = defineSystem({
         }),
       );
     }
+    addRaftRoles(addDynamicRole, nodes, (state: RaftNodeState) => state);
     return {
       nodes,
       recordBytes,

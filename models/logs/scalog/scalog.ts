@@ -21,11 +21,12 @@ import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { latestInput, readInput, SUSPECT_TIMEOUTS, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
 import { ON_DISK as NODE_ON_DISK } from "../raft/log.ts";
+import { addRaftRoles } from "../raft/roles.ts";
 import { SCALOG_INVARIANTS, scalogChecks } from "./checks.ts";
 import type { DataServerMessage } from "./messages.ts";
 import { MUTATIONS, type ScalogMutation } from "./mutations.ts";
 import { append, read, type ScalogTopology, tail, trim } from "./operations.ts";
-import { orderer } from "./orderer.ts";
+import { type OrdererState, orderer } from "./orderer.ts";
 import { ON_DISK as SERVER_ON_DISK } from "./segments.ts";
 import { storage } from "./storage.ts";
 
@@ -160,7 +161,7 @@ export const scalog = defineSystem({
         message: "a single late heartbeat would be treated as a failure",
       })),
 
-  build({ settings, mutation: named, add }): ScalogTopology {
+  build({ settings, mutation: named, add, addDynamicRole }): ScalogTopology {
     const mutation = named as ScalogMutation | undefined;
     const { durable, recordSize: recordBytes, heartbeat: heartbeatNanos } = settings;
     const nodes: Address[] = [];
@@ -191,6 +192,7 @@ export const scalog = defineSystem({
         }),
       );
     }
+    addRaftRoles(addDynamicRole, nodes, ({ raft }: OrdererState) => raft);
     for (const [shard, members] of shards.entries()) {
       for (let slot = 0; slot < settings.replicas; slot++) {
         members.push(

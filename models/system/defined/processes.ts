@@ -1,19 +1,36 @@
 /**
  * Lists the processes of a `defineSystem` value. Only its `build` knows them, so the deployment is built
- * once.
+ * but not run.
  */
 
+import type { Process } from "../../../sim/processes/process.ts";
+import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { AnyDefinition } from "../definition.ts";
-import { createSystem } from "../deployment.ts";
+import { createSystem, type SystemDeployment } from "../deployment.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../hardware.ts";
+import type { FaultTargets } from "../system.ts";
 import { USER_CODE_ERROR } from "../user-code-error.ts";
 
+type Values = Readonly<Record<string, unknown>>;
+
 /** Returns the names of the processes by role, without clients. Errors thrown by `build` pass through. */
-export function rolesIn(
-  system: AnyDefinition,
-  settings: Readonly<Record<string, unknown>>,
-): Map<string, readonly string[]> {
-  const { simulation } = createSystem(system, {
+export const rolesIn = (system: AnyDefinition, settings: Values): Map<string, readonly string[]> =>
+  namesBy(build(system, settings).simulation.processes, ({ role }) => role);
+
+export function faultTargetsIn(system: AnyDefinition, settings: Values): FaultTargets {
+  const { simulation, dynamicRoles, faultTolerant } = build(system, settings);
+  return {
+    hosts: namesBy(simulation.processes, ({ host }) => host.name),
+    dynamicRoles: [...dynamicRoles.keys()],
+    faultTolerant: faultTolerant.map((address) => simulation.processes[address]!.name),
+  };
+}
+
+const namesBy = (processes: readonly Process[], keyOf: (process: Process) => string): Map<string, string[]> =>
+  new Map([...groupBy(processes, keyOf)].map(([key, own]) => [key, own.map(({ name }) => name)]));
+
+function build(system: AnyDefinition, settings: Values): SystemDeployment {
+  return createSystem(system, {
     seed: 0,
     mode: "fast",
     settings,
@@ -24,13 +41,6 @@ export function rolesIn(
     network: { ...HOST_NETWORK_DEFAULTS, coresPerHost: 1 },
     disk: DISK_DEFAULTS,
   });
-  const roles = new Map<string, string[]>();
-  for (const { role, name } of simulation.processes) {
-    const names = roles.get(role);
-    if (names === undefined) roles.set(role, [name]);
-    else names.push(name);
-  }
-  return roles;
 }
 
 /** Describes an error that a system threw while its processes were being listed. */

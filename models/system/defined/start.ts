@@ -13,7 +13,7 @@ export function startDefined(
 ): Running {
   const { settings, network, disk, mutation, check, warmupNanos, workloads } = scenario;
   const { seed, mode, completions, history, seriesIntervalNanos } = options;
-  const { simulation, nodes, invariants, startUpNanos } = createSystem(system, {
+  const { simulation, nodes, dynamicRoles, invariants, startUpNanos } = createSystem(system, {
     seed,
     mode,
     completions,
@@ -27,5 +27,5 @@ export function startDefined(
     mutation: Object.keys(system.mutations ?? {})[mutation - 1],
     clients: workloads.map(({ stopNanos = FOREVER, ...workload }) => ({ ...workload, stopNanos })),
   });
-  return { simulation, startUpNanos, holdersOf: () => nodes, invariants };
+  return { simulation, startUpNanos, holdersOf: (part) => dynamicRoles.get(part)?.() ?? nodes, invariants };
 }

@@ -11,7 +11,7 @@ import type { FuzzTarget } from "../system.ts";
 import { onOneLine } from "../user-code-error.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
 import { fuzzingOf } from "./fuzzing.ts";
-import { rolesIn } from "./processes.ts";
+import { faultTargetsIn, rolesIn } from "./processes.ts";
 import { startDefined } from "./start.ts";
 
 export function fromDefinition(definition: AnyDefinition): FuzzTarget<DefinedCase, StandardScenario> {
@@ -22,6 +22,7 @@ export function fromDefinition(definition: AnyDefinition): FuzzTarget<DefinedCas
     settings,
     conflicts: (values) => definition.conflicts?.(values) ?? [],
     processes: (values) => rolesIn(definition, values),
+    faultTargets: (values) => faultTargetsIn(definition, values),
     operations,
     phases: createPhases(phases, requestOf),
     invariants: definition.check && onOneLine(definition.invariants),

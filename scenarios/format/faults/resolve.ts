@@ -26,8 +26,12 @@ type FaultedFields = Pick<CommonFields, "faults" | "heal" | "warmup"> & {
   readonly network: { readonly zones?: ZonesFields | undefined };
 };
 
-export function resolveFaults({ faults, heal, warmup, network: { zones } }: FaultedFields): ScenarioFaults {
-  const places = zones === undefined ? [] : zoneNames(zones);
+/** `hosts` are the names of the hosts that are not named after a process. */
+export function resolveFaults(
+  { faults, heal, warmup, network: { zones } }: FaultedFields,
+  hosts: readonly string[] = [],
+): ScenarioFaults {
+  const places = [...hosts, ...(zones === undefined ? [] : zoneNames(zones))];
   const timed: TimedFault[] = [];
   const repeated: RepeatedFault[] = [];
   const timedLabels: string[] = [];
@@ -68,7 +72,7 @@ interface Resolved {
   readonly label: string;
 }
 
-/** `places` are the zone names. Crashing a zone crashes all of its hosts. */
+/** `places` are the names of hosts and zones. Crashing one of them crashes whole hosts. */
 function resolveFault(fields: FaultFields, places: readonly string[]): Resolved {
   const { crash, pause, slowCpu, reset, partition, disk, clock } = fields;
   if (crash !== undefined) {

@@ -47,7 +47,7 @@ const crashFields = z
       host: onOff({
         description:
           "Crashes the whole host: all of its processes, such as an engine's workers, stop and unsynced disk writes are lost.",
-        otherwise: "on for engines, storage nodes and sequencers",
+        otherwise: "on for hosts, engines, storage nodes and sequencers",
       }).optional(),
       disk: word({ description: "Whether the host restarts with its disk contents or with an empty disk." }, [
         "kept",

@@ -111,7 +111,7 @@ export function selector(doc: FieldDoc) {
     { ...doc },
     ONE,
     "any storage",
-    'is not a process or group, such as "storage-2", "primary" or "any 2 storages"',
+    'is not a process, host or group, such as "storage-2", "primary" or "any 2 storages"',
   ).transform((written): WrittenSelector => ({ written, selector: parseSelector(written) }));
   const many = z
     .array(text({ description: "Name of a process." }, NAME, "storage-1", "is not the name of a process"))

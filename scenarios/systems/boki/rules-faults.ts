@@ -9,7 +9,6 @@ import {
   faultTimeErrors,
   healErrors,
   isSelector,
-  type Target,
   targetsOf,
   time,
 } from "../../format/faults/rules.ts";
@@ -36,20 +35,25 @@ export function faultErrors(fields: ScenarioFields): Finding[] {
     ...zoneErrors(network.zones, (selector) => whyMissing(fields, names, selector)),
     ...faults.flatMap((fault, i) => [
       ...targetsExist(fields, names, fault, ["faults", i]),
-      ...targetsSupportFault(fault, ["faults", i]),
-      ...zoneCanCrash(network.zones, fault, ["faults", i]),
+      ...targetsHaveDisk(fault, ["faults", i]),
+      ...zooKeeperSurvives(network.zones, fault, ["faults", i]),
     ]),
     ...faultTimeErrors(fields),
     ...fields.reconfigure.flatMap((_, i) => reconfigurationErrors(fields, i)),
   ];
 }
 
-const NO_DISK = /^(engine-|worker-|client-|gateway$|controller$|operator$|zookeeper$)/;
+/** The only host that is not named after one of its processes. */
+const FRONT_HOST = "gateway-host";
+const NO_DISK = /^(engine-|worker-|client-|gateway(-host)?$|controller$|operator$|zookeeper$)/;
 
 function targetsExist(fields: ScenarioFields, names: Names, fault: FaultFields, path: Path): Finding[] {
   const { zones } = fields.network;
   return targetsOf(fault, path).flatMap(({ path: at, target }) => {
-    const wrong = whyMissing(fields, names, target.selector, zones && zoneNames(zones));
+    const wrong = whyMissing(fields, names, target.selector, [
+      ...(zones ? zoneNames(zones) : []),
+      FRONT_HOST,
+    ]);
     const related: Path[] = [["cluster"], ["boki", "physicalLogs"], ["boki", "metalogReplicas"]];
     return wrong === undefined ? [] : [{ path: at, related, message: `found "${target.written}"; ${wrong}` }];
   });
@@ -60,9 +64,9 @@ function whyMissing(
   { cluster, boki }: ScenarioFields,
   byRole: Names,
   { names, role, part, count = 1 }: Selector,
-  zones: readonly string[] = [],
+  places: readonly string[] = [],
 ): string | undefined {
-  const all = [...Object.values(byRole).flat(), ...zones];
+  const all = [...Object.values(byRole).flat(), ...places];
   const unknown = names?.find((name) => !all.includes(name) && !isWorkerName(name, cluster));
   if (unknown !== undefined) {
     const near = suggestion(unknown, [...all, ...SELECTOR_WORDS]);
@@ -102,34 +106,33 @@ function knownNames(
 }
 const GROUP_EXAMPLES = "primary, backups, nodes, storages, any storage, any 2 storages and so on";
 
-/** Rejects faults that the model does not define for their target. */
-function targetsSupportFault(fault: FaultFields, path: Path): Finding[] {
-  const names = (target: Target, name: string): boolean =>
-    target.target.selector.names?.includes(name) === true;
+/** Rejects disk faults on processes without a disk. */
+function targetsHaveDisk(fault: FaultFields, path: Path): Finding[] {
+  if (fault.disk === undefined || hasDisk(fault.disk.of.selector)) return [];
+  const message = `found "${fault.disk.of.written}"; only storage nodes and sequencers have a modelled disk`;
+  return [{ path: [...path, "disk", "of"], message }];
+}
+
+/** Rejects a crash of ZooKeeper, of its host or of its zone. */
+export function zooKeeperSurvives(zones: ZonesFields | undefined, fault: FaultFields, path: Path): Finding[] {
   const [first] = targetsOf(fault, path);
-  if (first === undefined) return [];
-  const { selector, written } = first.target;
-  if (fault.crash !== undefined && names(first, "zookeeper")) {
-    const message =
-      "ZooKeeper is modelled as a fault-tolerant ensemble; it can be paused or partitioned, but not crashed";
+  if (fault.crash === undefined || first === undefined) return [];
+  const { names = [] } = first.target.selector;
+  if (names.includes("zookeeper") || names.includes(FRONT_HOST)) {
+    const where = names.includes("zookeeper") ? "" : `found "${FRONT_HOST}", which runs ZooKeeper; `;
+    const message = `${where}ZooKeeper is modelled as a fault-tolerant ensemble; it can be paused or partitioned, but not crashed`;
     return [{ path: first.path, message }];
   }
-  const alone = ["zookeeper", "controller", "operator", "gateway"];
-  const whole = fault.crash !== undefined && !isSelector(fault.crash) && fault.crash.host === true;
-  const sharing = selector.names?.find((name) => alone.includes(name));
-  if (whole && sharing !== undefined) {
+  const sharing = names.find((name) => ZOOKEEPER_HOST.includes(name));
+  if (sharing !== undefined && !isSelector(fault.crash) && fault.crash.host === true) {
     const message = `found host: on for "${sharing}", which shares its host with ZooKeeper, and ZooKeeper cannot crash`;
     return [{ path: [...path, "crash", "host"], related: [first.path], message }];
   }
-  if (fault.disk !== undefined && !hasDisk(selector)) {
-    const message = `found "${written}"; only storage nodes and sequencers have a modelled disk`;
-    return [{ path: first.path, message }];
-  }
-  return [];
+  return zoneCanCrash(zones, fault, path);
 }
 
 /** Rejects a crash of the zone that contains ZooKeeper, because ZooKeeper cannot crash. */
-export function zoneCanCrash(zones: ZonesFields | undefined, fault: FaultFields, path: Path): Finding[] {
+function zoneCanCrash(zones: ZonesFields | undefined, fault: FaultFields, path: Path): Finding[] {
   if (zones === undefined || fault.crash === undefined) return [];
   const home = zoneWith(zones, ZOOKEEPER_HOST);
   return targetsOf(fault, path).flatMap(({ path: at, target }) => {

@@ -2,6 +2,7 @@
 
 import type { BokiScenario } from "../../../models/boki/scenario.ts";
 import type { ScenarioSyntax } from "../scenario-syntax.ts";
+import { withLeaderAsPrimary } from "./leader.ts";
 import { resolve } from "./resolve.ts";
 import { bokiErrors } from "./rules.ts";
 import { type ScenarioFields, scenarioFormat, scenarioReader } from "./schema.ts";
@@ -11,7 +12,8 @@ export const BOKI_SYNTAX: ScenarioSyntax<ScenarioFields, BokiScenario> = {
   fields: scenarioReader,
   format: scenarioFormat,
   warningsFor: bokiWarnings,
-  resolve(fields, { file }, written) {
+  resolve(given, { file }, written) {
+    const fields = withLeaderAsPrimary(given);
     const findings = bokiErrors(fields);
     return findings.length > 0 ? { findings } : { scenario: resolve(fields, file, written) };
   },

@@ -27,6 +27,7 @@ import { resolveFaults } from "../../format/faults/resolve.ts";
 import { resolveZones } from "../../format/faults/zones.ts";
 import { resolveMeasured } from "../../format/measured.ts";
 import type { Loaded } from "../../format/scenario.ts";
+import { hostNames } from "./hosts.ts";
 import type { Runtime, RuntimeScenario } from "./scenario.ts";
 import { measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
@@ -71,7 +72,7 @@ export function resolveRuntime(
     mutation,
     costs: Object.fromEntries(Object.entries(fields.costs).map(([name, { value }]) => [name, value])),
     ...resolveZones(zones),
-    faults: resolveFaults(fields),
+    faults: resolveFaults(fields, hostNames(fields, application)),
     expectations: resolveExpectations(fields.expect, measurableOn(fields.system, application)),
     written,
     application,

@@ -22,7 +22,8 @@ import type { Finding, Path } from "../../format/findings.ts";
 import { measurementErrors } from "../../format/measured.ts";
 import { suggestion } from "../../format/problems.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
-import { zoneCanCrash } from "../boki/rules-faults.ts";
+import { zooKeeperSurvives } from "../boki/rules-faults.ts";
+import { hostNames } from "./hosts.ts";
 import { resolveNightcore, withWorkers } from "./resolve-runtime.ts";
 import { isNightcore, measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
@@ -49,7 +50,7 @@ export function runtimeErrors(fields: RuntimeFields, application: Application): 
     ...checkable(fields),
     ...logFits(fields, application),
     ...workflowsFit(fields, application),
-    ...targetsExist(fields, whyMissing),
+    ...targetsExist(fields, hostNames(fields, application), whyMissing),
     ...zoneErrors(fields.network.zones, whyMissing),
     ...faultTimeErrors(fields),
     ...timesNeedWarmup(fields),
@@ -206,10 +207,10 @@ function hasBugs({ mutation, system }: RuntimeFields): Finding[] {
 }
 
 /**
- * Returns the reason why a selector matches no process, or undefined if it is valid. `zones` are also valid
- * names.
+ * Returns the reason why a selector matches no process, or undefined if it is valid. `places` are the hosts
+ * and zones, which are also valid names.
  */
-type WhyMissing = (selector: Selector, zones?: readonly string[]) => string | undefined;
+type WhyMissing = (selector: Selector, places?: readonly string[]) => string | undefined;
 
 function missingFrom(fields: RuntimeFields, application: Application): WhyMissing {
   const { system, cluster, workload } = fields;
@@ -237,8 +238,8 @@ function missingFrom(fields: RuntimeFields, application: Application): WhyMissin
     isNightcore(system)
       ? parseRoleSelector(part) !== undefined || (hasLog && readLogPart(part) !== undefined)
       : part === "processes";
-  return ({ names: named, role, part }, zones = []) => {
-    const names = [...processes, ...zones];
+  return ({ names: named, role, part }, places = []) => {
+    const names = [...places, ...processes];
     const unknown = named?.find((name) => !names.includes(name) && !isWorker(name));
     if (unknown !== undefined) {
       const any = parseSelector(`any ${unknown}`);
@@ -263,12 +264,12 @@ function missingFrom(fields: RuntimeFields, application: Application): WhyMissin
   };
 }
 
-function targetsExist(fields: RuntimeFields, whyMissing: WhyMissing): Finding[] {
+function targetsExist(fields: RuntimeFields, hosts: readonly string[], whyMissing: WhyMissing): Finding[] {
   const hasLog = fields.system === "nightcore-boki";
   const { zones } = fields.network;
   return fields.faults.flatMap((fault, i) => [
     ...targetsOf(fault, ["faults", i]).flatMap(({ path, target }): Finding[] => {
-      const missing = whyMissing(target.selector, zones && zoneNames(zones));
+      const missing = whyMissing(target.selector, [...hosts, ...(zones ? zoneNames(zones) : [])]);
       const wrong =
         missing ??
         (fault.disk !== undefined && !hasLog ? "no process of this system has a modelled disk" : undefined);
@@ -277,7 +278,7 @@ function targetsExist(fields: RuntimeFields, whyMissing: WhyMissing): Finding[] 
         { path, related: [["cluster"], ["application"]], message: `found "${target.written}"; ${wrong}` },
       ];
     }),
-    ...(hasLog ? zoneCanCrash(zones, fault, ["faults", i]) : []),
+    ...(hasLog ? zooKeeperSurvives(zones, fault, ["faults", i]) : []),
   ]);
 }
 

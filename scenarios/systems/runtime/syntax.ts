@@ -2,6 +2,7 @@
 
 import type { Finding, Path } from "../../format/findings.ts";
 import { suggestion } from "../../format/problems.ts";
+import { withLeaderAsPrimary } from "../boki/leader.ts";
 import type { ScenarioSyntax } from "../scenario-syntax.ts";
 import { compileRead, type ReadApplication, readApplication } from "./applications/load.ts";
 import { resolveRuntime } from "./resolve-runtime.ts";
@@ -14,7 +15,8 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
   fields: runtimeReader,
   format: runtimeFormat,
   warningsFor: runtimeWarnings,
-  resolve(fields, { file, named }, written) {
+  resolve(given, { file, named }, written) {
+    const fields = given.system === "nightcore-boki" ? withLeaderAsPrimary(given) : given;
     const read = named.read(fields.application, readApplication);
     if (!read.ok) return { findings: [{ path: ["application"], message: read.reason }] };
     const unknown = namesUnknown(fields, read.content.fields);

@@ -5,7 +5,7 @@
 
 import { buildFailure } from "../../../models/system/defined/processes.ts";
 import type { StandardScenario } from "../../../models/system/scenario.ts";
-import type { System } from "../../../models/system/system.ts";
+import type { FaultTargets, System } from "../../../models/system/system.ts";
 import {
   resolveArrival,
   resolveExpectations,
@@ -25,6 +25,7 @@ import type { Loaded } from "../../format/scenario.ts";
 import { timetableWarnings } from "../../format/timetable-warning.ts";
 import { formatOf } from "../../format/zod-format.ts";
 import type { ScenarioSyntax } from "../scenario-syntax.ts";
+import { resolveCrash } from "./crashes.ts";
 import { type StandardFields, standardFields } from "./fields.ts";
 import { type Population, selectorAmong } from "./selectors.ts";
 
@@ -61,8 +62,17 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
       );
       const operations = operationsMeasured(given.workload);
       const disturbed = { faults: given.faults.length > 0, reconfigurations: false };
+      const impossible: Finding[] = [];
+      const faults = aimed.faults.map((fault, i) => {
+        if (fault.crash === undefined) return fault;
+        const read = resolveCrash(fault.crash, population, aimed.zones);
+        if (read.ok) return { ...fault, crash: read.crash };
+        impossible.push({ path: ["faults", i, "crash"], message: read.reason });
+        return fault;
+      });
       const findings = [
         ...missing,
+        ...impossible,
         ...zoneErrors(aimed.zones, ({ names = [] }) =>
           names.every((name) => isProcessOrRole(name, population)) ? undefined : "there is no such process",
         ),
@@ -80,10 +90,6 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
       ];
       if (findings.length > 0) return { findings };
       const { name, summary, seed, duration, replications, check, mutation, settings, disk } = given;
-      const faults = aimed.faults.map((fault) => ({
-        ...fault,
-        ...(fault.crash && { crash: withHost(fault.crash) }),
-      }));
       const scenario: Loaded<StandardScenario> = {
         system: system.name,
         name,
@@ -148,12 +154,16 @@ type Built =
   | { readonly ok: true; readonly population: Population }
   | { readonly ok: false; readonly finding: Finding };
 
-function populationOf(system: System, { settings, workload, network }: StandardFields): Built {
+const NO_TARGETS: FaultTargets = { hosts: new Map(), dynamicRoles: [], faultTolerant: [] };
+
+function populationOf(system: System, { settings, workload, network, faults }: StandardFields): Built {
   const zones = network.zones === undefined ? [] : zoneNames(network.zones);
   const clients = workload.map(({ name }) => `client-${name}`);
   try {
     const roles = new Map([...(system.processes?.(settings) ?? []), ["client", clients] as const]);
-    return { ok: true, population: { roles, zones } };
+    // Listing the targets builds the deployment again, which a scenario without faults does not need.
+    const targets = (faults.length > 0 && system.faultTargets?.(settings)) || NO_TARGETS;
+    return { ok: true, population: { ...targets, roles, zones } };
   } catch (error) {
     const message = buildFailure(system.name, error);
     return { ok: false, finding: { path: ["settings"], message } };
@@ -189,13 +199,6 @@ function resolveTargets<T>(
     );
   };
   return { value: inside(value, []) as T, findings };
-}
-
-/** A crash includes the host by default, so unsynced disk writes are lost. */
-function withHost(crash: NonNullable<StandardFields["faults"][number]["crash"]>) {
-  return "selector" in crash
-    ? { of: crash, host: true, disk: "kept" as const }
-    : { ...crash, host: crash.host ?? true };
 }
 
 function timesFit({ workload, warmup, duration }: StandardFields): Finding[] {

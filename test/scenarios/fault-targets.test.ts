@@ -1,0 +1,104 @@
+/** Faults accept the names that reports use: processes, hosts and dynamic roles. */
+
+import { join } from "node:path";
+import { describe, expect, test } from "vitest";
+import { buildReplication, runReplication } from "../../experiments/run/replication.ts";
+import { loadAny } from "../../scenarios/systems/load.ts";
+
+const log = (head: string) =>
+  `name: t\n${head}\nwarmup: 20ms\nduration: 60ms\nworkload: [{ name: w, arrival: { constantRate: { rate: 200/s } } }]\n`;
+const kv = (name: string) => log(`system: replicated-kv\nsettings: { log: ${name} }`);
+const BOKI = log("cluster: { workersPerEngine: 2 }");
+const application = (system: string) => log(`system: ${system}\napplication: apps/guestbook.yaml`);
+
+const load = (text: string, faults: string, ...set: string[]) =>
+  loadAny(`${text}faults: [${faults}]\n`, join(import.meta.dirname, "../../scenarios/t.yaml"), { set });
+const specOf = (scenario: ReturnType<typeof load>) =>
+  ({ scenario, seed: 1, replication: 0, mode: "fast" }) as const;
+const struckBy = (...args: Parameters<typeof load>) =>
+  runReplication(specOf(load(...args))).faults!.periods.map(({ struck }) => struck);
+
+test.each([
+  ["boki", BOKI],
+  ["scalog", log("system: scalog")],
+  ["replicated-kv", kv("boki")],
+  ...["nightcore", "nightcore-boki", "rpc", "openfaas", "lambda"].map((each) => [each, application(each)]),
+])("every host and station prefix of %s is a target", (_, text) => {
+  const scenario = load(text!, "", "warmup=0s", "duration=1ms");
+  const { hosts } = buildReplication(specOf(scenario)).running.simulation;
+  const prefixes = runReplication(specOf(scenario)).stations.map(({ station }) => station.split("/")[0]);
+  const names = [...new Set([...prefixes, ...hosts.map(({ name }) => name)])];
+  const all = load(text!, `{ at: 30ms, pause: [${names.join(", ")}] }`);
+  expect(() => buildReplication(specOf(all))).not.toThrow();
+});
+
+test.each(["nightcore", "rpc"])("crash: node-1 takes down that host of %s and no other", (system) => {
+  const scenario = load(application(system), "{ at: 0s, crash: node-1 }", "cluster.nodes=2");
+  expect(scenario.faults.plan.timed[0]!.fault).toMatchObject({ wholeHost: true });
+  const { simulation, startUpNanos } = buildReplication(specOf(scenario)).running;
+  simulation.start();
+  simulation.run(startUpNanos + 1);
+  const isUp = (name: string) =>
+    simulation.processes.some(({ host, address }) => host.name === name && simulation.isUp(address));
+  expect([isUp("node-1"), isUp("node-2")]).toEqual([false, true]);
+});
+
+describe("leader", () => {
+  test.each([
+    ["node-1", log("system: raft")],
+    ["orderer-1", log("system: scalog")],
+    ["replica-1", log("system: erwin")],
+    ["sequencer-1", log("system: corfu")],
+    ["sequencer-1", BOKI],
+    ["node-1", kv("raft")],
+    ["sequencer-1", kv("boki")],
+  ])("is %s at first", (name, text) => {
+    expect(struckBy(text, "{ at: 50ms, crash: leader }")).toEqual([[name]]);
+  });
+
+  test("is the new leader while the old one is paused, and nobody during an election", () => {
+    const raft = log("system: raft\nsettings: { heartbeat: 2ms, electionTimeout: 10ms }");
+    const faults = (first: string, at: string) =>
+      `{ at: 30ms, ${first}: leader }, { at: ${at}, crash: leader }`;
+    expect(struckBy(raft, faults("pause", "75ms"))).toEqual([
+      ["node-1"],
+      [expect.stringMatching(/node-[23]/)],
+    ]);
+    expect(struckBy(raft, faults("crash", "31ms"))).toEqual([["node-1"]]);
+  });
+
+  test("has followers in Raft, and backups in Boki", () => {
+    expect(struckBy(log("system: raft"), "{ at: 50ms, pause: followers }")).toEqual([["node-2", "node-3"]]);
+    expect(struckBy(kv("boki"), "{ at: 50ms, pause: primary }, { at: 60ms, pause: backups }")).toEqual([
+      ["sequencer-1"],
+      ["sequencer-2", "sequencer-3"],
+    ]);
+  });
+
+  test("is rejected by a system without one", () => {
+    expect(() => load(application("nightcore"), "{ at: 50ms, crash: leader }")).toThrow(/leader/);
+  });
+});
+
+describe("ZooKeeper", () => {
+  test.each([
+    ["zookeeper", kv("boki")],
+    ["control", kv("boki")],
+    ["{ of: controller, host: on }", kv("boki")],
+    ["zone-1", `${kv("boki")}network: { zones: { count: 3, apart: 1ms } }\n`],
+    ["gateway-host", BOKI],
+    ["zookeeper", application("nightcore-boki")],
+  ])("cannot be crashed through %s", (target, text) => {
+    expect(() => load(text, `{ at: 50ms, crash: ${target} }`)).toThrow(/fault-tolerant/);
+  });
+
+  test("survives a crash of the controller or of all nodes", () => {
+    const [controller, nodes] = struckBy(
+      kv("boki"),
+      "{ at: 50ms, crash: controller }, { at: 60ms, crash: nodes }",
+    );
+    expect(controller).toEqual(["controller"]);
+    expect(nodes).toContain("storage-1");
+    expect(nodes).not.toContain("zookeeper");
+  });
+});
