@@ -18,11 +18,11 @@ import { colourOf, operationsOf } from "./common/colours.ts";
 import {
   barLabels,
   compact,
+  extentWithIntervals,
   intervalsText,
   latencyEncoding,
   logTicks,
   perSecondEncoding,
-  positiveExtent,
 } from "./common/parts.ts";
 import { type VariedQuantity, variedQuantity } from "./common/setting.ts";
 import { PERIOD_COLOUR } from "./common/theme.ts";
@@ -32,11 +32,6 @@ const ROW_HEIGHT = 14;
 const VARIANT_GAP = 14;
 /** The axis is logarithmic if the largest value is at least this many times the smallest. */
 const LOG_AXIS_RATIO = 20;
-/**
- * The latency axis extends at most this factor beyond the estimates. An interval from two replications can
- * span orders of magnitude, and would squeeze the estimates together.
- */
-const INTERVAL_RATIO_MAX = 3;
 const WITH_INTERVALS = ", with 95% confidence intervals";
 
 export function compareThroughput(result: ScenarioResult): Chart | undefined {
@@ -81,10 +76,10 @@ export function compareLatency(result: ScenarioResult): Chart | undefined {
     }),
   );
   if (rows.length === 0) return undefined;
-  const [least, greatest] = positiveExtent(rows.map((row) => row.value as number));
-  const ends = rows
-    .flatMap((row) => [row.value, row.low, row.high] as (number | null)[])
-    .map((end) => end && Math.min(Math.max(end, least / INTERVAL_RATIO_MAX), greatest * INTERVAL_RATIO_MAX));
+  const ends = extentWithIntervals(
+    rows.map((row) => row.value as number),
+    rows.flatMap((row) => [row.low, row.high] as (number | null)[]),
+  );
   const hasFailures = result.variants.some(({ operations }) =>
     operations.some((each) => failedText(each) !== ""),
   );

@@ -8,12 +8,10 @@ import { shownMetric } from "../../scenarios/format/metric-names.ts";
 import { distinctOperations } from "../documents/variant.ts";
 import { estimateNanos, formatNanos, onOneLine, positiveInterval } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
-import { compact, intervalsText, latencyEncoding } from "./common/parts.ts";
+import { compact, extentWithIntervals, intervalsText, latencyEncoding } from "./common/parts.ts";
 
 const METRICS = ["p50", "p90", "p99", "p999", "max"] as const;
 const ROW_HEIGHT = 26;
-/** The axis extends at most this factor beyond the outermost points to show an interval. */
-const EDGE = 2;
 const SIMULATED = "simulated";
 const MEASURED = "measured";
 
@@ -89,12 +87,8 @@ function pointChart(name: string, title: string, rowTitle: string, rows: readonl
   const shown = METRICS.map(shownMetric).filter((each) => rows.some((row) => row.percentile === each));
   const withMeasured = rows.some(({ what }) => what === MEASURED);
   const points = rows.map(({ latencyNanos }) => Number(latencyNanos));
-  // Very wide intervals are clipped at the edge instead of stretching the axis.
-  const [least, greatest] = [Math.min(...points) / EDGE, Math.max(...points) * EDGE];
-  const values = rows
-    .flatMap((row) => [row.latencyNanos, row.lowNanos, row.highNanos] as (number | null)[])
-    .filter((value) => value !== null && value >= least && value <= greatest);
-  const x = { field: "latencyNanos", ...latencyEncoding(values, "latency") };
+  const bounds = rows.flatMap((row) => [row.lowNanos, row.highNanos] as (number | null)[]);
+  const x = { field: "latencyNanos", ...latencyEncoding(extentWithIntervals(points, bounds), "latency") };
   const y = {
     field: "row",
     type: "nominal",
@@ -112,7 +106,7 @@ function pointChart(name: string, title: string, rowTitle: string, rows: readonl
   return {
     name,
     title,
-    description: `Latency percentiles on a logarithmic axis.${intervalsText(rows, "lowNanos", " Lines are 95% confidence intervals.")} Percentiles with too few samples are omitted.${withMeasured ? " Diamonds are measurements of the real system." : ""}`,
+    description: `Latency percentiles on a logarithmic axis.${intervalsText(rows, "lowNanos", " Lines are 95% confidence intervals, cut off at the edge if very wide.")} Percentiles with too few samples are omitted.${withMeasured ? " Diamonds are measurements of the real system." : ""}`,
     columns: [
       { field: "row", title: rowTitle },
       { field: "percentile", title: "percentile" },

@@ -87,6 +87,17 @@ export function latencyEncoding(values: Iterable<number | null>, title: string, 
   };
 }
 
+/** A latency axis extends at most this factor beyond the outermost points to show an interval. */
+const INTERVAL_REACH = 3;
+
+/** Returns the values that a latency axis must cover. Very wide intervals are cut off and do not stretch it. */
+export function extentWithIntervals(points: readonly number[], bounds: readonly (number | null)[]): number[] {
+  const [least, greatest] = positiveExtent(points);
+  const within = (bound: number): number =>
+    Math.min(Math.max(bound, least / INTERVAL_REACH), greatest * INTERVAL_REACH);
+  return [...points, ...bounds.filter((bound) => bound !== null).map(within)];
+}
+
 /** Separates the essential part of a label from the part that a narrow chart omits. */
 export const LABEL_DETAIL = " · ";
 
