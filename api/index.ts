@@ -8,7 +8,8 @@ import { INVARIANTS as bokiInvariants } from "../models/boki/invariants/violatio
 import type { GeneratedCluster } from "../scenarios/systems/boki/arbitraries.ts";
 import { describeInvariant } from "../scenarios/systems/boki/released-cases.ts";
 
-export { CapacityError, type CapacityResult } from "../experiments/capacity/capacity.ts";
+export { CapacityError } from "../experiments/capacity/options.ts";
+export type { CapacityResult } from "../experiments/capacity/result.ts";
 export { ComparisonError, type ComparisonResult } from "../experiments/compare/comparison.ts";
 export type { States } from "../experiments/explain/states.ts";
 export {
