@@ -22,11 +22,13 @@ export async function limitOf(
   const ends = finishedSearches(search).flatMap(({ seed, result }) => {
     const lowest = result.probes.findLast(({ held }) => !held);
     if (result.kind !== "found" || lowest === undefined) return [];
-    return [{ seed, perSecond: lowest.summary.perSecond, broken: lowest.broken, ...lowest.stations }];
+    const { perSecond, stoppedAfterNanos: measuredNanos = Number.MAX_VALUE } = lowest.summary;
+    return [{ seed, measuredNanos, perSecond, broken: lowest.broken, ...lowest.stations }];
   });
-  const usual = mostCommonLimit(ends);
+  // A probe that stopped early saw only its worst period, so the longest one is the most representative.
+  const usual = mostCommonLimit(ends.sort((a, b) => b.measuredNanos - a.measuredNanos));
   if (usual === undefined) return undefined;
-  const { seed, ...limit } = usual;
+  const { seed, measuredNanos: _, ...limit } = usual;
   const lifted: LiftedLimit[] = [];
   const factor = (FIX_LOAD_FACTOR * capacityPerSecond) / totalPerSecond(subject.fields);
   try {

@@ -99,8 +99,9 @@ export async function runProbe(subject: Subject, request: ProbeRequest, signal: 
   const planned = scenarioOf(subject, settingsFor(fields, factor), seed);
   // The failure rate of a run with faults is only known at its end.
   const stopAtMiss = toEnd || hasFaults(planned) ? [] : latencyBounds(planned, conditions);
+  const resolution = request.settlingFromNanos === undefined ? {} : { points: SETTLING_POINTS };
   const run = await subject.run(
-    { scenario: planned, seed, replication: 0, mode: "fast", points: SETTLING_POINTS, stopAtMiss },
+    { scenario: planned, seed, replication: 0, mode: "fast", stopAtMiss, ...resolution },
     signal,
   );
   const { stoppedAfterNanos } = run;

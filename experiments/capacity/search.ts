@@ -43,17 +43,19 @@ const FIRST_STEP = 1.2;
 /** The longest step. Overloaded runs are expensive, and a pool may be exhausted before any station is busy. */
 const STEP_MAX = 4;
 
+const GOLDEN_RATIO = (Math.sqrt(5) - 1) / 2;
+
 /**
- * Returns the first factor for a later seed, given the result of seed 0. The seeds start on alternating sides
- * of it and at different distances. Otherwise they would end on the same few values and understate the spread.
+ * Returns the first factor for a later seed, within one step of the result of seed 0. Each seed starts at a
+ * different offset. Otherwise the seeds would end on the same few values and understate the spread.
  */
-export const startNear = (factor: number, seed: number, seeds: number, precision: number): number =>
-  factor * (1 + precision) ** ((seed % 2 === 1 ? 1 : -1) * (0.5 + seed / (seeds | 1)) - 0.5 / (seeds + 2));
+export const startNear = (factor: number, seed: number, precision: number): number =>
+  factor * (1 + precision) ** (2 * ((seed * GOLDEN_RATIO) % 1) - 1);
 
 /** Returns the typical number of runs for the first seed's search, and for each later one. */
 export function probesExpected(precision: number): { readonly first: number; readonly later: number } {
   const first = 2 + Math.max(0, Math.ceil(Math.log2(Math.log(1.5) / Math.log(1 + precision))));
-  return { first, later: Math.min(first, 4) };
+  return { first, later: Math.min(first, 3) };
 }
 
 /** Brackets the capacity with growing steps, bisects the bracket, and returns its geometric mean. */

@@ -52,7 +52,11 @@ export async function checkSettled(
   const { durationNanos } = scenario;
   const longestNanos = longestWaitNanos(durationNanos);
   const firstWait = (factor: number): Nanos =>
-    Math.max(2 * warmupNanos, warmupNanos + durationNanos, cheapWaitNanos(totalPerSecond(fields, factor)));
+    Math.max(
+      2 * warmupNanos,
+      warmupNanos + durationNanos / 2,
+      cheapWaitNanos(totalPerSecond(fields, factor)),
+    );
   const runAfter = (waitNanos: Nanos, factor: number): Promise<Probe> =>
     run({ ...subject, warmupNanos: roundedUp(waitNanos) }, { factor, settlingFromNanos: warmupNanos });
   const finding = (

@@ -79,7 +79,7 @@ export async function searchVariant(
   const tasks = Array.from({ length: seeds - 1 }, (_, i) => async (signal: AbortSignal) => {
     const offset = i + 1;
     state.results[offset] = await (first.kind === "found"
-      ? search(offset, startNear(first.factor, offset, seeds, precision), true, signal)
+      ? search(offset, startNear(first.factor, offset, precision), true, signal)
       : search(offset, 1, false, signal));
     progress.searched();
   });

@@ -44,7 +44,7 @@ describe("the bisection search", () => {
         const options = {
           precision: 0.02,
           spread: 64,
-          start: i === 0 ? 1 : startNear(3.7, i, searches, 0.02),
+          start: i === 0 ? 1 : startNear(3.7, i, 0.02),
           isNear: i > 0,
         };
         const result = await searchCapacity(upTo(3.7), options);
@@ -71,7 +71,7 @@ describe("the bisection search", () => {
 
   test("needs at most four runs if another seed's result is close", async () => {
     for (const seed of [1, 2]) {
-      const options = { precision: 0.02, spread: 64, start: startNear(3.7, seed, 3, 0.02), isNear: true };
+      const options = { precision: 0.02, spread: 64, start: startNear(3.7, seed, 0.02), isNear: true };
       expect((await searchCapacity(upTo(3.72), options)).probes.length).toBeLessThanOrEqual(4);
     }
   });
