@@ -11,7 +11,7 @@ const FAILED_SHARE_MAX = 0.05;
 /** Latency covers only successful operations, so a fault that loses more than this would hide behind a p99. */
 const FAILED_SHARE_MAX_WITH_FAULTS = 0.01;
 /** Failures do not depend on the load if dividing it by this factor does not even halve their fraction. */
-const LOAD_RATIO_MIN = 4;
+const LOAD_RATIO_MIN = 3;
 /** Failures of an overloaded system say nothing about lower loads. */
 const UTILISATION_MAX = 0.5;
 
@@ -66,7 +66,7 @@ export function persistentFailures(
   const [lowest] = loads;
   if (lowest === undefined || lowest.utilisation > UTILISATION_MAX) return undefined;
   if (loads.some(({ failedShare }) => failedShare <= allowedShare)) return undefined;
-  const higher = loads.find(({ perSecond }) => perSecond >= 0.99 * LOAD_RATIO_MIN * lowest.perSecond);
+  const higher = loads.find(({ perSecond }) => perSecond >= LOAD_RATIO_MIN * lowest.perSecond);
   if (higher === undefined || lowest.failedShare < higher.failedShare / 2) return undefined;
   return {
     faults: [...new Set(scenario.faults.labels)],

@@ -100,7 +100,7 @@ export interface Unsettled extends Pick<SettledSeries, "operation" | "of"> {
   readonly reason: "warmup" | "never";
   /** The load of the run that showed it. */
   readonly perSecond: number;
-  /** For `warmup`, a warm-up that is long enough at that load. For `never`, the length of the run. */
+  /** For `warmup`, a warm-up that is long enough at that load. For `never`, the warm-up that was not enough. */
   readonly nanos: number;
 }
 

@@ -50,7 +50,6 @@ export async function checkSettled(
   if (!accepts(subject, ["warmup=auto"])) return undefined;
   const { warmupNanos, fields } = subject;
   const { durationNanos } = scenario;
-  const longestNanos = longestWaitNanos(durationNanos);
   const firstWait = (factor: number): Nanos =>
     Math.max(
       2 * warmupNanos,
@@ -70,6 +69,11 @@ export async function checkSettled(
   });
 
   const above = result.kind === "found" ? ABOVE * result.factor : FACTOR_IF_NONE;
+  // Noise can look like a trend in one run, so it takes at least two to conclude that a load never settles.
+  const longestNanos = Math.max(
+    longestWaitNanos(durationNanos, totalPerSecond(fields, above)),
+    2 * firstWait(above),
+  );
   for (let waitNanos = firstWait(above); ; waitNanos *= 2) {
     const probe = await runAfter(waitNanos, above);
     if (probe.held) {

@@ -65,9 +65,12 @@ export async function searchVariant(
     const { factor, unsettled } = found;
     if (
       unsettled.reason === "never" ||
-      state.subject.warmupNanos >= longestWaitNanos(scenario.durationNanos)
+      state.subject.warmupNanos >= longestWaitNanos(scenario.durationNanos, unsettled.perSecond)
     ) {
-      state.unsettled = { ...unsettled, reason: "never" };
+      state.unsettled =
+        unsettled.reason === "never"
+          ? unsettled
+          : { ...unsettled, reason: "never", nanos: state.subject.warmupNanos };
       break;
     }
     state.subject = { ...state.subject, warmupNanos: unsettled.nanos };

@@ -77,13 +77,18 @@ function poolSettling({ intervalNanos, functions }: PoolSeries, tolerance: Toler
 export const isStillSettling = ({ of, endNanos, isRising }: Settling): boolean =>
   endNanos === null && (of === "workers" || (of === "p50" && !isRising));
 
-/** No run is extended beyond this time, or beyond `LONGEST_FACTOR` times its length if that is more. */
-const LONGEST_NANOS: Nanos = 20 * SECOND;
 const LONGEST_FACTOR = 8;
+const LONGEST_OPERATIONS = 50_000;
+const LONGEST_NANOS = { min: 20 * SECOND, max: 300 * SECOND };
 
-/** Returns the time after which a run that has not settled is considered never to settle. */
-export const longestWaitNanos = (lengthNanos: Nanos): Nanos =>
-  Math.max(LONGEST_NANOS, LONGEST_FACTOR * lengthNanos);
+/**
+ * Returns the time after which a run that is still settling is considered never to settle. Runs at a low rate
+ * get longer, because they are cheap and their backlogs drain slowly.
+ */
+export function longestWaitNanos(durationNanos: Nanos, perSecond: number): Nanos {
+  const affordable = Math.min(LONGEST_NANOS.max, Math.floor((LONGEST_OPERATIONS / perSecond) * SECOND));
+  return Math.max(LONGEST_NANOS.min, affordable, LONGEST_FACTOR * durationNanos);
+}
 
 const CHEAP_OPERATIONS = 10_000;
 const CHEAP_NANOS_MAX: Nanos = 10 * SECOND;

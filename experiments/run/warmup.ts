@@ -87,9 +87,9 @@ async function runPilot(
     const settling = settlingOf(result!);
     const perSecond = (Math.max(0, ...result!.operations.map(({ count }) => count)) * SECOND) / durationNanos;
     const waitNanos = settling.some(isStillSettling)
-      ? longestWaitNanos(scenario.durationNanos)
+      ? longestWaitNanos(scenario.durationNanos, perSecond)
       : cheapWaitNanos(perSecond);
-    if (settling.every(({ endNanos }) => endNanos !== null) || 2 * durationNanos > waitNanos) {
+    if (settling.every(({ endNanos }) => endNanos !== null) || durationNanos >= waitNanos) {
       return settling.map(({ operation, of, endNanos }) => ({ variant, operation, of, endNanos }));
     }
   }

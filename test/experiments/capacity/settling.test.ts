@@ -1,0 +1,50 @@
+/** The decisions of the steady-state check, on scripted probes. */
+
+import { expect, test } from "vitest";
+import { checkSettled } from "../../../experiments/capacity/settling.ts";
+import { loadAny } from "../../../scenarios/systems/load.ts";
+import { SECOND } from "../../../sim/units.ts";
+
+const text = "name: x\nduration: 1s\nworkload: [{ name: w, arrival: { poisson: { rate: 10k/s } } }]";
+const fields = [{ path: "workload.w.arrival.poisson.rate", perSecond: 10_000 }];
+const subject = {
+  text,
+  file: "x.yaml",
+  base: loadAny(text, "x.yaml", { set: [] }),
+  settings: [],
+  fields,
+  warmupNanos: SECOND,
+};
+
+const latency = (endNanos, isRising = false) => [{ operation: "append", of: "p50", endNanos, isRising }];
+const [steady, rising, falling] = [latency(0), latency(null, true), latency(null)];
+
+/** `probeAt` gets the warm-up in seconds and the load factor. The search had found a factor of 1. */
+async function reasonFor(probeAt, highestPassed = steady) {
+  const result = { kind: "found", factor: 1, probes: [{ factor: 1, held: true, settling: highestPassed }] };
+  const found = await checkSettled(subject, result, async ({ warmupNanos }, { factor }) => ({
+    factor,
+    summary: { perSecond: 10_000 * factor },
+    ...probeAt(warmupNanos / SECOND, factor),
+  }));
+  return found?.unsettled.reason;
+}
+
+test.each([
+  ["passes by chance, without a transient", () => ({ held: true, settling: steady }), undefined],
+  ["is overloaded", () => ({ held: false, settling: rising }), undefined],
+  ["keeps changing", () => ({ held: false, settling: falling }), "never"],
+  [
+    "passes once its backlog has drained",
+    (wait) => (wait < 8 ? { held: false, settling: falling } : { held: true, settling: latency(4 * SECOND) }),
+    "warmup",
+  ],
+])("a load just above the capacity that %s", async (_, probeAt, reason) => {
+  expect(await reasonFor(probeAt)).toBe(reason);
+});
+
+test("rising latency means no steady state only if it also occurs well below the capacity", async () => {
+  expect(await reasonFor(() => ({ held: false, settling: rising }), rising)).toBe("never");
+  const nearSaturation = (_, factor) => ({ held: factor < 1, settling: factor < 1 ? steady : rising });
+  expect(await reasonFor(nearSaturation, rising)).toBeUndefined();
+});
