@@ -8,6 +8,7 @@
 
 import { readFileSync, statSync } from "node:fs";
 import { availableParallelism } from "node:os";
+import { rejectUnknownOptions } from "../../models/system/option-names.ts";
 import { catalogue } from "../../scenarios/format/catalogue.ts";
 import { PRECISION, REPLICATIONS, SEEDS, SENSITIVITY } from "../../scenarios/format/defaults.ts";
 import { readTextFileSync } from "../../scenarios/format/files/text-file.ts";
@@ -77,6 +78,19 @@ export async function simulate(
   source: ScenarioSource,
   options: SimulateOptions = {},
 ): Promise<ScenarioResult> {
+  rejectUnknownOptions("simulate", options, {
+    set: true,
+    seed: true,
+    on: true,
+    signal: true,
+    jobs: true,
+    workers: true,
+    checked: true,
+    onHistory: true,
+    trace: true,
+    onTrace: true,
+    onProgress: true,
+  });
   const { set = [], seed, on, ...others } = checkOptions(options);
   const scenario = load(source, { set, seed });
   return withWorkers({ on, ...others }, (executor) =>
@@ -89,6 +103,20 @@ export async function compare(
   sources: ScenarioSource | readonly ScenarioSource[],
   options: CommandOptions<ComparisonOptions> = {},
 ): Promise<ComparisonResult> {
+  rejectUnknownOptions("compare", options, {
+    set: true,
+    seed: true,
+    on: true,
+    signal: true,
+    jobs: true,
+    workers: true,
+    metric: true,
+    precision: true,
+    replicationsMin: true,
+    replicationsMax: true,
+    onStart: true,
+    onRun: true,
+  });
   const texts = (isSeveral(sources) ? sources : [sources]).map(textOf);
   if (texts.length === 0) throw new TypeError("there is no scenario to compare");
   const { metric, on, ...others } = checkOptions(options);
@@ -111,6 +139,25 @@ export async function sweep(
   source: ScenarioSource,
   options: CommandOptions<Omit<SweepOptions, "over">, "journal"> & { readonly over?: readonly string[] },
 ): Promise<SweepResult> {
+  rejectUnknownOptions("sweep", options, {
+    set: true,
+    seed: true,
+    on: true,
+    signal: true,
+    jobs: true,
+    workers: true,
+    over: true,
+    constantsBy: true,
+    seeds: true,
+    variant: true,
+    metric: true,
+    journal: true,
+    renew: true,
+    onDamaged: true,
+    onStale: true,
+    onChecked: true,
+    onRun: true,
+  });
   const { over, on, ...others } = checkOptions(options, "journal");
   const { text, file } = textOf(source);
   const swept = over?.map((each) => {
@@ -129,6 +176,21 @@ export async function capacity(
   source: ScenarioSource,
   options: CommandOptions<CapacityOptions, "slo">,
 ): Promise<CapacityResult> {
+  rejectUnknownOptions("capacity", options, {
+    slo: true,
+    precision: true,
+    seeds: true,
+    jobs: true,
+    workers: true,
+    set: true,
+    seed: true,
+    variant: true,
+    curve: true,
+    signal: true,
+    onProbe: true,
+    onCurve: true,
+    on: true,
+  });
   const { text, file } = textOf(source);
   const { on, ...others } = checkOptions(options, "slo");
   const usual = { precision: PRECISION, seeds: SEEDS, set: [] };
@@ -142,6 +204,18 @@ export async function explain(
   source: ScenarioSource,
   options: CommandOptions<ExplainRequest, "operation"> & Changes & TracedRunOptions,
 ): Promise<Explanation> {
+  rejectUnknownOptions("explain", options, {
+    set: true,
+    seed: true,
+    on: true,
+    signal: true,
+    variant: true,
+    replication: true,
+    onProgress: true,
+    operation: true,
+    percentile: true,
+    usualPercentile: true,
+  });
   const {
     operation,
     percentile = 99,
@@ -151,7 +225,7 @@ export async function explain(
     ...rest
   } = checkOptions(options, "operation");
   const request = { operation, percentile, usualPercentile, variant, replication };
-  return runExplain(load(source, rest), request, undefined, rest);
+  return runExplain(load(source, { set: rest.set ?? [], seed: rest.seed }), request, undefined, rest);
 }
 
 /**
@@ -161,8 +235,24 @@ export async function spaceTime(
   source: ScenarioSource,
   options: CommandOptions<SpaceTimeRequest, "of"> & Changes & TracedRunOptions,
 ): Promise<SpaceTime> {
+  rejectUnknownOptions("spaceTime", options, {
+    set: true,
+    seed: true,
+    on: true,
+    signal: true,
+    variant: true,
+    replication: true,
+    onProgress: true,
+    of: true,
+    nodes: true,
+  });
   const { of, nodes = [], variant, replication = 0, ...rest } = checkOptions(options, "of");
-  return runSpaceTime(load(source, rest), { of, nodes, variant, replication }, undefined, rest);
+  return runSpaceTime(
+    load(source, { set: rest.set ?? [], seed: rest.seed }),
+    { of, nodes, variant, replication },
+    undefined,
+    rest,
+  );
 }
 
 /**
@@ -173,6 +263,18 @@ export async function states(
   source: ScenarioSource,
   options: CommandOptions<StatesRequest, "node" | "atNanos"> & Changes & TracedRunOptions,
 ): Promise<States> {
+  rejectUnknownOptions("states", options, {
+    set: true,
+    seed: true,
+    on: true,
+    signal: true,
+    variant: true,
+    replication: true,
+    onProgress: true,
+    node: true,
+    atNanos: true,
+    untilNanos: true,
+  });
   const {
     node,
     atNanos,
@@ -181,11 +283,16 @@ export async function states(
     replication = 0,
     ...rest
   } = checkOptions(options, "node", "atNanos");
-  return runStates(load(source, rest), { node, atNanos, untilNanos, variant, replication }, rest);
+  return runStates(
+    load(source, { set: rest.set ?? [], seed: rest.seed }),
+    { node, atNanos, untilNanos, variant, replication },
+    rest,
+  );
 }
 
 /** Loads and validates a scenario without running it. */
 export function load(source: ScenarioSource, changes: Changes = {}): AnyScenario {
+  rejectUnknownOptions("load", changes, { set: true, seed: true });
   const { set = [], seed } = checkOptions(changes);
   const { text, file } = textOf(source);
   return loadAny(text, file, seed === undefined ? { set } : { set, seed });

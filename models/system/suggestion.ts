@@ -28,11 +28,21 @@ export function guess(found: string, names: readonly string[]): string {
 /** Quotes a name that contains a comma, which would otherwise look like two names. */
 const apart = (name: string): string => (name.includes(",") ? JSON.stringify(name) : name);
 
+/** Makes `minReplications` equal to `replicationsMin`. */
+const sortedWords = (name: string): string =>
+  name
+    .split(/(?=[A-Z])/)
+    .map((word) => word.toLowerCase())
+    .sort()
+    .join(" ");
+
 function nearest(found: string, names: readonly string[]): string | undefined {
   if (names.length === 0 || found.length > 60) return undefined;
   const lower = found.toLowerCase();
   const same = names.find((name) => name.toLowerCase() === lower);
   if (same !== undefined) return same;
+  const reordered = names.find((name) => sortedWords(name) === sortedWords(found));
+  if (reordered !== undefined) return reordered;
   // Swapped letters are one typo but have an edit distance of 2. Swapped digits are a different number, not a
   // typo.
   const swapped = [...found.matchAll(/(?=(\p{L})(\p{L}))/gu)]

@@ -5,6 +5,7 @@ import { standardize } from "../format/deprecated-names.ts";
 import type { Path } from "../format/findings.ts";
 import { type Finding, findingsOf, misspeltOf, overlap, valueAt } from "../format/findings.ts";
 import type { AnyScenario } from "../format/scenario.ts";
+import { weightWarnings } from "../format/weights.ts";
 import type { ScenarioOrigin, ScenarioSyntax } from "./scenario-syntax.ts";
 
 export type Checked =
@@ -31,12 +32,16 @@ function checkStandardized(
   const parsed = form.fields.safeParse(content);
   if (parsed.success) {
     const written = form.format.withDefaults(content) as Record<string, unknown>;
-    const { findings, scenario } = form.resolve(parsed.data, from, written);
+    const { findings, scenario, warnings = [] } = form.resolve(parsed.data, from, written);
     if (scenario === undefined) return { ok: false, findings: findings! };
     const remarks = form
       .warningsFor(parsed.data)
       .filter(({ path }) => isChosen(form, content, written, path));
-    return { ok: true, scenario, remarks };
+    return {
+      ok: true,
+      scenario,
+      remarks: [...remarks, ...weightWarnings(form.format, content), ...warnings],
+    };
   }
   const findings = findingsOf(parsed.error.issues, content, form.format.fieldNamesAt);
   return { ok: false, findings: [...findings, ...remainingRuleErrors(form, content, from, findings)] };

@@ -32,5 +32,10 @@ export interface ScenarioOrigin {
 }
 
 export type Resolution<S> =
-  | { readonly findings: readonly Finding[]; readonly scenario?: undefined }
-  | { readonly findings?: undefined; readonly scenario: S };
+  | { readonly findings: readonly Finding[]; readonly scenario?: undefined; readonly warnings?: undefined }
+  | {
+      readonly findings?: undefined;
+      readonly scenario: S;
+      /** Warnings about the files that the scenario names. */
+      readonly warnings?: readonly Finding[];
+    };

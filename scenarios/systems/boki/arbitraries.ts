@@ -15,6 +15,7 @@ import {
 } from "../../../models/boki/fuzz/case.ts";
 import { budgetOf } from "../../../models/boki/fuzz/fault-budget.ts";
 import type { BokiConfig } from "../../../models/boki/protocol/config.ts";
+import { rejectUnknownOptions } from "../../../models/system/option-names.ts";
 import type {
   DiskRule,
   Fault,
@@ -46,7 +47,9 @@ export interface ClusterOptions {
  * Generates clusters of 1 to `nodesMax` engines and storage nodes and 2 to `nodesMax` sequencers, with
  * replication factors that fit.
  */
-export function clusters({ nodesMax = 5, boki = {} }: ClusterOptions = {}): fc.Arbitrary<GeneratedCluster> {
+export function clusters(options: ClusterOptions = {}): fc.Arbitrary<GeneratedCluster> {
+  rejectUnknownOptions("clusters", options, { nodesMax: true, boki: true });
+  const { nodesMax = 5, boki = {} } = options;
   const nodes = (least: number) => fc.integer({ min: least, max: Math.max(least, nodesMax) });
   return fc
     .record({
@@ -105,6 +108,13 @@ export interface WorkloadOptions {
 
 /** Generates external function calls, each with a list of log operations. */
 export function workloads(options: WorkloadOptions = {}): fc.Arbitrary<CaseCall[]> {
+  rejectUnknownOptions("workloads", options, {
+    callsMax: true,
+    operationsPerCallMax: true,
+    logBooks: true,
+    tags: true,
+    spanNanos: true,
+  });
   const { callsMax = 12, operationsPerCallMax = 16, logBooks = 3, tags = 3 } = options;
   const { spanNanos = SPAN_NANOS } = options;
   const operations = fc.array(operation(tags), {
@@ -195,6 +205,7 @@ export function faultSchedules(
   of: GeneratedCluster,
   options: FaultOptions = {},
 ): fc.Arbitrary<readonly TimedFault[]> {
+  rejectUnknownOptions("faultSchedules", options, { kinds: true, faultsMax: true, spanNanos: true });
   return faultPlans(options).map((plans) => plans.flatMap((plan) => faultIn(of, plan) ?? []));
 }
 
@@ -311,6 +322,13 @@ export interface CaseOptions {
  *     fc.assert(fc.property(cases({ faults: false }), (subject) => simulate(subject).failures.length === 0));
  */
 export function cases(options: CaseOptions = {}): fc.Arbitrary<Case> {
+  rejectUnknownOptions("cases", options, {
+    cluster: true,
+    workload: true,
+    faults: true,
+    reconfigurationsMax: true,
+    fixed: true,
+  });
   const { faults, reconfigurationsMax = 1, fixed = {} } = options;
   const spanNanos = options.workload?.spanNanos ?? SPAN_NANOS;
   // No part is generated from another, so that each one shrinks independently.

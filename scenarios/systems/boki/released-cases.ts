@@ -17,6 +17,7 @@ import { boki } from "../../../models/boki/system.ts";
 import type { CommonCase } from "../../../models/system/fuzz/case.ts";
 import type { Failure as AnyFailure, Verdict as AnyVerdict } from "../../../models/system/fuzz/verdict.ts";
 import { rulesOf } from "../../../models/system/fuzz/verdict.ts";
+import { rejectUnknownOptions } from "../../../models/system/option-names.ts";
 import { type Expected, formatCase as formatAny, readCase } from "../../cases/case-file.ts";
 import { drawCase } from "../../cases/generate-case.ts";
 import { downgraded, upgraded } from "../../cases/layout.ts";
@@ -113,6 +114,7 @@ export function generateCase(
  * failure to preserve, such as an invariant's name. Uses at most `attempts` runs.
  */
 export function shrink(subject: Case, kind: string, options: ShrinkOptions): SmallerCase<Case, Verdict> {
+  rejectUnknownOptions("shrink", options, { attempts: true });
   const { case: smaller, verdict, attempts } = shrinkCase(boki, present(subject), kind, options);
   return { case: released(smaller), verdict: verdict as Verdict, attempts };
 }

@@ -2,9 +2,11 @@
 
 import type { Finding, Path } from "../../format/findings.ts";
 import { suggestion } from "../../format/problems.ts";
+import { weightWarnings } from "../../format/weights.ts";
 import { withLeaderAsPrimary } from "../boki/leader.ts";
 import type { ScenarioSyntax } from "../scenario-syntax.ts";
 import { compileRead, type ReadApplication, readApplication } from "./applications/load.ts";
+import { applicationFormat } from "./applications/schema.ts";
 import { resolveRuntime } from "./resolve-runtime.ts";
 import { runtimeErrors } from "./rules-runtime.ts";
 import type { RuntimeScenario } from "./scenario.ts";
@@ -26,9 +28,19 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
     const findings = runtimeErrors(fields, applications[0]!);
     return findings.length > 0
       ? { findings }
-      : { scenario: resolveRuntime(fields, applications, file, written) };
+      : {
+          scenario: resolveRuntime(fields, applications, file, written),
+          warnings: applicationWarnings(read.content),
+        };
   },
 };
+
+function applicationWarnings({ source }: ReadApplication): Finding[] {
+  return weightWarnings(applicationFormat, source.value).map(({ path, message }) => ({
+    path: ["application"],
+    message: `${path.join(".")} ${message}`,
+  }));
+}
 
 /** Reports the variables and mixes that the scenario names but the application does not define. */
 function namesUnknown(
