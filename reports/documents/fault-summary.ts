@@ -50,7 +50,7 @@ function changesAfter({ viewChanges }: FaultsResult, episodes: readonly Episode[
         )
         .map((change, number) => ({ change, number })),
     )
-    .sort((a, b) => a.number - b.number || a.change.frozenNanos - b.change.frozenNanos);
+    .sort((a, b) => a.change.frozenNanos - b.change.frozenNanos);
   const groups = groupBy(numbered, ({ change, number }) => `${number} ${causeOf(change)}`);
   return [...groups.values()].map((group) => ({
     cause: causeOf(group[0]!.change),
