@@ -4,8 +4,7 @@
  */
 
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
-import { estimate } from "../../sim/metrics/statistics.ts";
-import { CHANGE_PHASES, changeGroups, phasesOf } from "../documents/faults.ts";
+import { CHANGE_PHASES, changeGroups, durationEstimate, phasesOf } from "../documents/faults.ts";
 import { textWidthPixels } from "../render/font.ts";
 import { formatNanos } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
@@ -62,7 +61,7 @@ function chartOf(changes: readonly Change[], name: string): Chart | undefined {
           label: `${phase} never finished`,
         };
       }
-      const { mean, low, high } = estimate(nanos);
+      const { mean, low, high } = durationEstimate(nanos);
       return {
         change,
         phase,

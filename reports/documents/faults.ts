@@ -3,7 +3,7 @@
 import { type Episode, episodesOf } from "../../experiments/faults/episodes.ts";
 import type { Impact, Latencies } from "../../experiments/faults/impact.ts";
 import type { FaultPeriodResult, FaultsResult, ViewChangeResult } from "../../experiments/run/result.ts";
-import { estimate } from "../../sim/metrics/statistics.ts";
+import { type Estimate, estimate, sectioningInterval } from "../../sim/metrics/statistics.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { estimateNanos, formatDuration, formatNanos, formatPerSecond, onOneLine } from "../render/format.ts";
 import {
@@ -230,11 +230,19 @@ function totalOf(change: ViewChangeResult): number | undefined {
   return durations.includes(undefined) ? undefined : (durations as number[]).reduce((a, b) => a + b, 0);
 }
 
+/** Returns the mean of durations, one per replication, with an interval that stays above zero. */
+export function durationEstimate(nanos: readonly number[]): Estimate {
+  const plain = estimate(nanos);
+  if (plain.low === null || nanos.some((each) => each <= 0)) return plain;
+  const withoutEach = nanos.map((each) => (plain.mean * nanos.length - each) / (nanos.length - 1));
+  return { mean: plain.mean, ...sectioningInterval(plain.mean, nanos, withoutEach) };
+}
+
 /** Estimates a duration from one value per replication. An undefined value means that it never ended. */
 function durationCell(values: readonly (number | undefined)[]): Cell {
   const known = values.filter((each) => each !== undefined);
   if (known.length === 0) return "never";
-  const shown = estimateNanos(estimate(known));
+  const shown = estimateNanos(durationEstimate(known));
   return known.length < values.length ? `${onOneLine(shown)}, or never` : estimateCell(shown);
 }
 
