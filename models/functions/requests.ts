@@ -8,6 +8,7 @@
 import type { Bytes, Nanos } from "../../sim/units.ts";
 import { type LogRequest, outputOf, type Reply, type RequestResult } from "../boki/client/log-api.ts";
 import type { CallInput } from "../boki/protocol/messages.ts";
+import { rejectUnknownOptions } from "../system/option-names.ts";
 import type { CallOf } from "./call.ts";
 
 /** The client request that caused a call, with its variables. A program's arguments can depend on them. */
@@ -83,15 +84,15 @@ export interface StoreRequest {
   readonly replyBytes?: Bytes;
 }
 
+const SIZES = { units: true, requestBytes: true, replyBytes: true } as const;
+
 /**
  * Sends a request to one of the application's stores and waits for the reply. Only the cost is simulated; use
  * `ask` to read and write data.
  */
-export function* store(
-  name: string,
-  command: string,
-  { units = 1, requestBytes = 64, replyBytes = 64 }: StoreRequest = {},
-): FunctionSteps<void> {
+export function* store(name: string, command: string, sizes: StoreRequest = {}): FunctionSteps<void> {
+  rejectUnknownOptions("store", sizes, SIZES);
+  const { units = 1, requestBytes = 64, replyBytes = 64 } = sizes;
   const reply = yield { op: "store", store: name, command, units, requestBytes, replyBytes };
   outputOf(reply as Reply, `${command} of ${name}`);
 }
@@ -105,8 +106,10 @@ export function* ask(
   name: string,
   command: string,
   question: unknown,
-  { units = 1, requestBytes = 64, replyBytes = 64 }: StoreRequest = {},
+  sizes: StoreRequest = {},
 ): FunctionSteps<unknown> {
+  rejectUnknownOptions("ask", sizes, SIZES);
+  const { units = 1, requestBytes = 64, replyBytes = 64 } = sizes;
   const reply = yield { op: "store", store: name, command, units, requestBytes, replyBytes, question };
   return outputOf(reply as Reply, `${command} of ${name}`);
 }

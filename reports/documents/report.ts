@@ -4,6 +4,7 @@ import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
 import type { ScenarioResult } from "../../experiments/run/result.ts";
 import { questionOf, type SweepResult } from "../../experiments/sweep/sweep.ts";
+import { rejectUnknownOptions } from "../../models/system/option-names.ts";
 import type { Explanation } from "../../scenarios/tracing/explanation.ts";
 import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
 import { writeSweep } from "../export/sweep-files.ts";
@@ -36,8 +37,10 @@ export interface ReportOptions {
 export async function report(
   result: Reported,
   directory: string,
-  { metric, ...pictures }: ReportOptions = {},
+  options: ReportOptions = {},
 ): Promise<string> {
+  rejectUnknownOptions("report", options, { png: true, metric: true });
+  const { metric, ...pictures } = options;
   switch (result?.format) {
     case "bokisim-result-1":
       return (await writeReport(result, directory, pictures)).reportHtml;

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { checkTransactions } from "../../api/histories.ts";
 import { cases, compare, load } from "../../api/index.ts";
 
 const warningsOf = (fields: string) =>
@@ -23,5 +24,6 @@ test.each([
 test("an unknown option is rejected, with the intended name", async () => {
   await expect(compare("quickstart", { minReplications: 2 })).rejects.toThrow(/"replicationsMin"/);
   expect(() => load("quickstart", { sede: 1 })).toThrow(/"seed"/);
+  expect(() => checkTransactions([], { consistencyModel: ["serializable"] })).toThrow(/"consistencyModels"/);
   expect(() => cases({ workload: { callMax: 1 } })).toThrow(/"callsMax"/);
 });

@@ -1,0 +1,46 @@
+/** The functions of `bokisim/histories` that take options. The checkers' layer cannot import the check. */
+
+import * as linearizability from "../histories/check.ts";
+import { CHECKERS } from "../histories/checkers.ts";
+import { explainHistory } from "../histories/explain.ts";
+import * as read from "../histories/format/read.ts";
+import * as checkers from "../histories/run-checker.ts";
+import * as transactional from "../histories/transactions/check.ts";
+import { rejectUnknownOptions } from "../models/system/option-names.ts";
+
+const CHECK_OPTIONS = { initial: true, visitedMax: true } as const;
+
+/** Checks whether a history is linearizable with respect to a model. */
+export const check: typeof linearizability.check = (history, model, options) => {
+  rejectUnknownOptions("check", options, CHECK_OPTIONS);
+  return linearizability.check(history, model, options);
+};
+
+/** Explains why a history is not linearizable. Returns undefined if it finds no violation. */
+export const explain: typeof explainHistory = (history, model, options) => {
+  rejectUnknownOptions("explain", options, CHECK_OPTIONS);
+  return explainHistory(history, model, options);
+};
+
+/** Parses the text of a history. Throws a `HistoryError` if it is invalid. */
+export const parseHistory: typeof read.parseHistory = (text, model, meaning) => {
+  rejectUnknownOptions("parseHistory", meaning, { independent: true, nilReads: true, failedCas: true });
+  return read.parseHistory(text, model, meaning);
+};
+
+/** Checks transactions for anomalies that the given isolation levels forbid. */
+export const checkTransactions: typeof transactional.checkTransactions = (transactions, options) => {
+  rejectUnknownOptions("checkTransactions", options, { consistencyModels: true, versionOrders: true });
+  return transactional.checkTransactions(transactions, options);
+};
+
+/** Runs a checker, given as an object or as the name of a built-in checker, on each key of a history. */
+export const runChecker: typeof checkers.runChecker = (history, by, settings) => {
+  // A program may pass one set of options to whichever checker recognises its history. A custom checker
+  // may read settings that it does not declare.
+  if (typeof by === "string" || CHECKERS.includes(by)) {
+    const names = CHECKERS.flatMap(({ options = [] }) => options.map(({ name }) => [name, true]));
+    rejectUnknownOptions("runChecker", settings, Object.fromEntries(names));
+  }
+  return checkers.runChecker(history, by, settings);
+};
