@@ -15,7 +15,8 @@ import { type AnyScenario, COMPARED_METRICS } from "../../scenarios/format/scena
 import { settingsAlone } from "../../scenarios/format/variants.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
 import { type Estimate, estimate, relativeDifference } from "../../sim/metrics/statistics.ts";
-import type { OperationResult, VariantResult } from "../run/result.ts";
+import { combinedFailures } from "../run/failures.ts";
+import type { OperationFailures, OperationResult, VariantResult } from "../run/result.ts";
 import { runScenario } from "../run/run.ts";
 import { expectSeeds } from "../run/seeds.ts";
 import { operationMissing } from "../run/system-queries.ts";
@@ -102,6 +103,8 @@ export interface ComparedVariant extends Violated {
    * latency. Absent if zero.
    */
   readonly unsuccessfulShare?: number;
+  /** The unsuccessful calls of the compared operation and their causes. Absent if there were none. */
+  readonly failures?: OperationFailures;
   /** The fewest completions of the compared operation in any replication. Absent in results before 0.10.0. */
   readonly samplesMin?: number;
 }
@@ -132,6 +135,7 @@ export class ComparisonError extends InputError {
 /** The part of a replication's result that a comparison needs. A full result can take megabytes. */
 interface ReplicationSummary extends Pick<VariantResult, "digests" | "events" | "violationCounts"> {
   readonly isOverloaded: boolean;
+  readonly failures: VariantResult["failures"];
   readonly operations: readonly Omit<OperationResult, "cdf">[];
 }
 
@@ -300,10 +304,17 @@ async function runRound(
     const alone = [...set, "replications=1", "expect=[]"];
     const scenario = loadAny(text, file, { set: alone, seed, ...applicationsOf(contender.scenario) });
     const result = await runScenario(scenario, { jobs: 1, workers, checked: false, signal });
-    const { digests, events, violationCounts, operations, shortfall } = result.variants[0]!;
+    const { digests, events, violationCounts, operations, shortfall, failures } = result.variants[0]!;
     const summaries = operations.map(({ cdf: _, ...operation }) => operation);
     const isOverloaded = shortfall !== undefined;
-    results[which]![before + i] = { digests, events, violationCounts, operations: summaries, isOverloaded };
+    results[which]![before + i] = {
+      digests,
+      events,
+      violationCounts,
+      operations: summaries,
+      isOverloaded,
+      failures,
+    };
     runsDone++;
     onRun?.({ variant: name, seed, runsDone, runs });
   };
@@ -408,11 +419,15 @@ function overloadedIn(runs: readonly ReplicationSummary[]): Pick<ComparedVariant
 function unsuccessfulIn(
   runs: readonly ReplicationSummary[],
   name: string,
-): Pick<ComparedVariant, "unsuccessfulShare"> {
+): Pick<ComparedVariant, "unsuccessfulShare" | "failures"> {
+  const failures = combinedFailures(runs, name);
   const own = runs.flatMap(({ operations }) => operations.filter(({ operation }) => operation === name));
   const completed = own.reduce((sum, { count }) => sum + count, 0);
   const unsuccessful = own.reduce((sum, { failed, unknown }) => sum + failed + unknown, 0);
-  return unsuccessful === 0 ? {} : { unsuccessfulShare: unsuccessful / (completed + unsuccessful) };
+  return {
+    ...(unsuccessful > 0 && { unsuccessfulShare: unsuccessful / (completed + unsuccessful) }),
+    ...(failures && { failures }),
+  };
 }
 
 function measured(operation: Omit<OperationResult, "cdf">, metric: ComparedMetric): number {

@@ -2,8 +2,9 @@
 
 import type { Expectation, FaultMetric } from "../../scenarios/format/scenario.ts";
 import { episodesOf, hasNotRecovered } from "../faults/episodes.ts";
+import { missingShare } from "./failures.ts";
 import { latencyOf } from "./latency.ts";
-import type { ExpectationResult, FaultsResult, OperationResult } from "./result.ts";
+import type { ExpectationResult, FaultsResult, OperationFailures, OperationResult } from "./result.ts";
 
 /**
  * Evaluates all expectations. If no operation ended at all, expectations on `failed` and `unknown` do not
@@ -14,6 +15,7 @@ export function evaluateExpectations(
   expectations: readonly Expectation[],
   operations: readonly OperationResult[],
   faults: FaultsResult | undefined,
+  failures: readonly OperationFailures[] = [],
 ): ExpectationResult[] {
   const isUnclear =
     operations.every(({ count, failed, unknown }) => count + failed + unknown === 0) &&
@@ -21,8 +23,25 @@ export function evaluateExpectations(
   return expectations.map((each) =>
     isUnclear && (each.metric === "failed" || each.metric === "unknown")
       ? { expression: each.expression, measured: null, held: false }
-      : evaluateExpectation(each, operations, faults),
+      : { ...evaluateExpectation(each, operations, faults), ...sampleOf(each, operations, failures) },
   );
+}
+
+/** Describes the gaps in the sample that an expectation was evaluated on. */
+function sampleOf(
+  { operation, metric }: Expectation,
+  operations: readonly OperationResult[],
+  failures: readonly OperationFailures[],
+): Pick<ExpectationResult, "missingShare" | "withoutSamples"> {
+  if (metric === "failed" || metric === "unknown") {
+    const hasEnded = operations.some(
+      (each) => each.operation === operation && each.count + each.failed + each.unknown > 0,
+    );
+    return hasEnded ? {} : { withoutSamples: true };
+  }
+  if (["count", "throughput", "outage", "recovery"].includes(metric)) return {};
+  const own = failures.find((each) => each.operation === operation);
+  return own === undefined ? {} : { missingShare: missingShare(own) };
 }
 
 /**

@@ -265,7 +265,30 @@ export interface FaultsResult {
   readonly closeUps: readonly CloseUpResult[];
 }
 
+/** The unsuccessful operations of one type, summed over replications. Latencies exclude them. */
+export interface OperationFailures {
+  readonly operation: string;
+  /** All operations, successful or not. */
+  readonly total: number;
+  readonly failed: number;
+  /** The part of `failed` in which no request timed out: the system aborted or rejected the operation. */
+  readonly aborted: number;
+  readonly unknown: number;
+  /** Operations that a fault killed, or that had waited for more than 1 s when the run ended. */
+  readonly unanswered: number;
+  /** Other offered requests that had not ended, estimated from the offered load. */
+  readonly backlog: number;
+  /** The HTTP statuses of failed requests. */
+  readonly httpStatuses: readonly number[];
+  /** The faults that raised the failure rate, or that began before a baseline could be measured. */
+  readonly faults: readonly string[];
+}
+
 export interface ExpectationResult {
+  /** For a latency, the fraction of operations that did not succeed and so are excluded. Absent if zero. */
+  readonly missingShare?: number;
+  /** Set if the expectation limits the failures of an operation that never ended. */
+  readonly withoutSamples?: true;
   /** As written in the scenario: `append.p50 < 2ms`. */
   readonly expression: string;
   /** The measured value: nanoseconds, a rate per second or a count. Null if there was nothing to measure. */
@@ -315,6 +338,8 @@ export interface VariantResult {
   readonly seeds: readonly number[];
   readonly events: number;
   readonly operations: readonly OperationResult[];
+  /** Absent if all operations succeeded, and in results of earlier versions. */
+  readonly failures?: readonly OperationFailures[];
   readonly stations: readonly StationResult[];
   /** A description of the bottleneck, or a statement that there is none. */
   readonly bottleneck: string;

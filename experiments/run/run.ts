@@ -22,6 +22,7 @@ import {
 } from "./aggregate.ts";
 import { builtVersion } from "./code-version.ts";
 import { evaluateExpectations } from "./expectations.ts";
+import { failureResults, servedCounts } from "./failures.ts";
 import { measurementResults } from "./measurements.ts";
 import type { ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
@@ -116,7 +117,8 @@ export function variantResult(
   const stations = stationResults(replications);
   const faults = faultsResult(replications);
   const first = replications[0]!;
-  const short = shortfall(scenario, operations, replications.length);
+  const short = shortfall(scenario, servedCounts(operations, replications), replications.length);
+  const failures = failureResults(scenario, operations, replications, faults);
   return {
     variant,
     settings,
@@ -125,6 +127,7 @@ export function variantResult(
     seeds: replications.map(({ seed }) => seed),
     events: replications.reduce((sum, { events }) => sum + events, 0),
     operations,
+    ...(failures.length > 0 && { failures }),
     stations,
     bottleneck: describeBottleneck({
       stations,
@@ -144,7 +147,7 @@ export function variantResult(
     ...(scenario.measurements.length > 0 && {
       measurements: measurementResults(scenario.measurements, operations, replications),
     }),
-    expectations: evaluateExpectations(scenario.expectations, operations, faults),
+    expectations: evaluateExpectations(scenario.expectations, operations, faults, failures),
     violations: replications.flatMap(({ violations }) => violations),
     violationCounts: violationCounts(replications),
     warnings: [

@@ -59,6 +59,22 @@ const count = z.int().min(0);
 const run = z.object({
   digest: z.string(),
   violated: texts.exactOptional(),
+  failures: z
+    .array(
+      z.object({
+        operation: z.string(),
+        total: count,
+        failed: count,
+        aborted: count,
+        unknown: count,
+        unanswered: count,
+        backlog: count,
+        httpStatuses: z.array(count).readonly(),
+        faults: texts,
+      }),
+    )
+    .readonly()
+    .exactOptional(),
   shortfall: z.object({ offeredPerSecond: z.number(), servedPerSecond: z.number() }).exactOptional(),
   operations: z
     .array(

@@ -75,6 +75,7 @@ export async function runOnce(
     applications: applicationsHash(scenario),
     digest: variant!.digests[0]!,
     ...violatedIn(result.variants),
+    ...(variant!.failures && { failures: variant!.failures }),
     ...(variant!.shortfall && { shortfall: variant!.shortfall }),
     operations: variant!.operations.map(({ operation, count, failed, unknown, ...each }) => ({
       operation,

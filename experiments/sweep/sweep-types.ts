@@ -1,5 +1,6 @@
 /** The options of a sweep, and the runs and points that it produces. */
 
+import type { OperationFailures } from "../run/result.ts";
 import type { Violated } from "../run/violated.ts";
 import type { Workers } from "../runner/workers.ts";
 import type { PointLoad } from "./load-points.ts";
@@ -73,6 +74,8 @@ export interface SweepRun extends Violated {
   /** The version that executed the run. If absent, the version of the result. */
   readonly bokisimVersion?: string;
   readonly digest: string;
+  /** Absent if all operations succeeded, and in runs of earlier versions. */
+  readonly failures?: readonly OperationFailures[];
   /**
    * Offered and served requests per second. Absent if the offered load was served, and in runs of earlier
    * versions.

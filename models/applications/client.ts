@@ -355,6 +355,7 @@ function end(
 ): void {
   connection.request = NOTHING;
   out.complete(connection.operation, outcome, status);
+  if (outcome === "failed" && status !== undefined) out.count(`client.http${status}`);
   if (connection.named !== 0) out.complete(connection.named, outcome, status);
 }
 

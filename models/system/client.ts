@@ -120,12 +120,15 @@ export function createClient(
     result: OperationResult,
     name: string,
     out: ClientEffects,
+    timedOut: boolean,
   ): void {
     if (result?.outcome === undefined)
       throw userCodeError(
         `${describe(name)} returned no outcome; it must return ok(), failed() or unknown()`,
       );
     out.complete(operation, result.outcome, result.output);
+    // Every request got its reply, so the failure is the system's decision and not a sign of overload.
+    if (result.outcome === "failed" && !timedOut) out.count(`aborted.${name}`);
     const { schedule } = state;
     if (lane === NO_LANE || hasStopped(schedule, out.now)) return;
     const due = continueLane<ClientTimer>(schedule, lane, laneTimer(lane), out);

@@ -26,6 +26,8 @@ interface Coroutine<Context> {
   replies: (Tagged | undefined)[];
   /** How many more replies the coroutine needs. */
   missing: number;
+  /** Whether any of its requests has timed out. */
+  timedOut?: true;
 }
 
 /** The driver's part of a process's state. */
@@ -69,7 +71,7 @@ interface DriverOptions<Context, State, Result> {
   /** Names a program in error messages. */
   describe(name: string): string;
   /** Called when a coroutine returns, with the context that it was started with. */
-  onReturn(state: State, context: Context, result: Result, name: string, out: Out): void;
+  onReturn(state: State, context: Context, result: Result, name: string, out: Out, timedOut: boolean): void;
   readonly correlation?: Correlation;
   /** Names the timer of a process that runs one coroutine at a time. Default: the coroutine's number. */
   readonly timer?: string;
@@ -107,7 +109,9 @@ export function coroutineDriver<Context, State extends Coroutines<Context>, Resu
     /** Resumes a coroutine whose timer has fired. */
     timeout(state: State, number: number, out: Out): void {
       const coroutine = find(state.open, number);
-      if (coroutine !== undefined) resume(state, number, coroutine, out);
+      if (coroutine === undefined) return;
+      if (coroutine.missing > 0) coroutine.timedOut = true;
+      resume(state, number, coroutine, out);
     },
   };
 
@@ -165,7 +169,7 @@ export function coroutineDriver<Context, State extends Coroutines<Context>, Resu
       progress = resumeProgram(programs[name]!, run, result, out.programs);
     }
     remove(state.open, number);
-    onReturn(state, context, progress.answer, name, out);
+    onReturn(state, context, progress.answer, name, out, coroutine.timedOut === true);
   }
 }
 

@@ -8,6 +8,7 @@ import { shownMetric } from "../../scenarios/format/metric-names.ts";
 import { estimateNanos, estimatePerSecond } from "../render/format.ts";
 import { estimateCell, numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 import { paragraph, textTable } from "../render/text-table.ts";
+import { failureSentences, failuresCell } from "./failure-rates.ts";
 import { overloadSentence } from "./overload.ts";
 import { warmupText } from "./variant.ts";
 
@@ -37,11 +38,14 @@ export const otherMetricsTable = (result: ComparisonResult): Table =>
 /** One row for each variant and each of the given indexes into its compared values. */
 function comparedTable({ variants }: ComparisonResult, title: string, indexes: readonly number[]): Table {
   const rows = indexes.flatMap((i) =>
-    variants.map(({ variant, compared }) => ({ ...compared[i]!, variant })),
+    variants.map(({ variant, compared, failures }) => ({ ...compared[i]!, variant, failures })),
   );
   return tableOf(title, rows, [
     textColumn("variant", ({ variant }) => variant),
     textColumn("metric", metricName),
+    indexes[0] === 0 &&
+      rows.some(({ failures }) => failures) &&
+      numberColumn("failures", ({ failures }) => failuresCell(failures)),
     numberColumn("value", (each) => estimateCell(shownValue(each, each.value))),
     numberColumn(`vs. ${variants[0]!.variant}`, ({ difference }) =>
       difference === null ? "" : percent(difference.mean),
@@ -72,9 +76,14 @@ export function differenceText(difference: Estimate): string {
  * than with "released"`, followed by caveats about overload, failed operations and short runs.
  */
 export function verdicts(result: ComparisonResult): string[] {
-  const overloaded = result.variants.filter((each) => each.overloaded !== undefined);
+  const overloaded = result.variants.filter(
+    (each) => each.overloaded !== undefined && each.failures?.backlog !== 0,
+  );
   const names = overloaded.map(({ variant }) => `"${variant}"`).join(", ");
   return [
+    ...failureSentences(
+      result.variants.map(({ variant, failures }) => ({ failures, where: ` with "${variant}"` })),
+    ),
     ...differencesOf(result),
     ...(names === "" ? [] : [overloadSentence(`With ${names}`)]),
     ...unsuccessfulOf(result),

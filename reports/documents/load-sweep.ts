@@ -1,11 +1,13 @@
 /** Reports a load sweep: simulated latency by load, compared with any measurements of the real system. */
 
-import type { Estimate } from "../../experiments/run/result.ts";
+import { combinedFailures } from "../../experiments/run/failures.ts";
+import type { Estimate, OperationFailures } from "../../experiments/run/result.ts";
 import { measuredAt, type SweepQuestion, type SweepResult } from "../../experiments/sweep/sweep.ts";
 import type { SweepMetric, SweepPoint } from "../../experiments/sweep/sweep-types.ts";
 import { SWEEP_METRICS } from "../../experiments/sweep/sweep-types.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
 import { estimateNanos, formatCount, formatDifference, formatNanos } from "../render/format.ts";
+import type { Cell } from "../render/table-description.ts";
 import {
   type ColumnOf,
   estimateCell,
@@ -13,6 +15,7 @@ import {
   type Table,
   tableOf,
 } from "../render/table-description.ts";
+import { failuresCell } from "./failure-rates.ts";
 import { closeness } from "./measurements.ts";
 import { overloadSentence } from "./overload.ts";
 
@@ -94,9 +97,29 @@ export function loadTable(result: SweepResult, shown: ShownOperation): Table {
   return tableOf(
     `${shown.operation} by load`,
     [...points.keys()],
-    [numberColumn("load", (i) => formatLoad(points[i]!.load!.offeredPerSecond)), ...columns],
+    [
+      numberColumn("load", (i) => formatLoad(points[i]!.load!.offeredPerSecond)),
+      points.some((point) => failuresAt(point, shown.operation)) &&
+        numberColumn("failures", (i) => failuresCellAt(points[i]!, shown.operation)),
+      ...columns,
+    ],
   );
 }
+
+export const failuresAt = ({ runs }: SweepPoint, operation: string): OperationFailures | undefined =>
+  combinedFailures(
+    runs.flatMap((run) => run ?? []),
+    operation,
+  );
+
+export const failuresCellAt = (point: SweepPoint, operation: string): Cell | string =>
+  point.runs.some((run) => run) ? failuresCell(failuresAt(point, operation)) : "";
+
+/** Whether a point left requests waiting. Requests that failed promptly do not indicate overload. */
+export const isOverloaded = ({ runs }: SweepPoint): boolean =>
+  runs.some(
+    (run) => run?.shortfall && (run.failures?.some((each) => each.backlog + each.unanswered > 0) ?? true),
+  );
 
 const optional = (value: number | undefined, format: (value: number) => string): string =>
   value === undefined ? "" : format(value);
@@ -154,10 +177,9 @@ function rise(result: SweepResult, shown: ShownOperation): string[] {
 }
 
 function overloaded({ points }: SweepResult): string[] {
-  const isShort = ({ runs }: SweepPoint): boolean => runs.some((run) => run?.shortfall);
-  const loads = points.filter(isShort).map(({ load }) => formatLoad(load!.offeredPerSecond));
+  const loads = points.filter(isOverloaded).map(({ load }) => formatLoad(load!.offeredPerSecond));
   if (loads.length === 0) return [];
-  const isFromThere = points.slice(points.findIndex(isShort)).every(isShort);
+  const isFromThere = points.slice(points.findIndex(isOverloaded)).every(isOverloaded);
   const where = loads.length > 1 && isFromThere ? `At ${loads[0]} and above` : `At ${loads.join(", ")}`;
   return [overloadSentence(where)];
 }

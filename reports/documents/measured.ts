@@ -8,8 +8,8 @@ import { formatNanos, formatNumber, formatPerSecond, formatShare } from "../rend
  * (`append.p50 < 2ms`, `append.throughput > 10k/s`, `storage.utilisation < 80%`), first from the unit of its
  * bound and then from the name of its metric.
  */
-export function formatMeasured({ expression, measured }: ExpectationResult): string {
-  if (measured === null) return "no data";
+export function formatMeasured({ expression, measured, withoutSamples }: ExpectationResult): string {
+  if (measured === null || withoutSamples) return "no data";
   const bound =
     expression
       .split(/[<>=]+/)

@@ -1,5 +1,6 @@
 /** The tables of a run's operations. They share their columns, so a figure looks the same in each of them. */
 
+import { combinedFailures } from "../../experiments/run/failures.ts";
 import { latencyOf } from "../../experiments/run/latency.ts";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { shownMetric } from "../../scenarios/format/metric-names.ts";
@@ -12,6 +13,7 @@ import {
   tableOf,
   textColumn,
 } from "../render/table-description.ts";
+import { expectationCaveats, failuresCell, failuresOf } from "./failure-rates.ts";
 import { verdictOf } from "./summary.ts";
 import { distinctOperations, mainOperation } from "./variant.ts";
 import { verdictCell } from "./variant-tables.ts";
@@ -31,6 +33,11 @@ const count: OperationColumn = numberColumn("count", (each) => formatCount(each.
 const throughput: OperationColumn = numberColumn("throughput", ({ throughputPerSecond }) =>
   estimateCell(estimatePerSecond(throughputPerSecond)),
 );
+
+/** Returns the column of failure rates, or false if all operations succeeded. */
+const failureRate = (variant: VariantResult): OperationColumn | false =>
+  failuresOf(variant).length > 0 &&
+  numberColumn("failures", ({ operation }) => failuresCell(combinedFailures([variant], operation)));
 
 /** Returns the column of failed operations, or false if none failed. */
 const failed = (operations: readonly Operation[]): OperationColumn | false =>
@@ -65,7 +72,7 @@ const counts = (operations: readonly Operation[]): (OperationColumn | false)[] =
 /** Every figure of every operation. */
 export function operationsTable(variant: VariantResult): Table {
   const operations = distinctOperations(variant);
-  const columns = [...counts(operations), ...latencies(operations, ALL_LATENCIES)];
+  const columns = [...counts(operations), failureRate(variant), ...latencies(operations, ALL_LATENCIES)];
   return tableOf("Operations", operations, columns, NO_OPERATIONS);
 }
 
@@ -76,7 +83,7 @@ export function narrowOperationsTables(variant: VariantResult): Table[] {
     (each): OperationColumn => ({ ...each, interval: "below" }),
   );
   return [
-    tableOf("Operations", operations, counts(operations), NO_OPERATIONS),
+    tableOf("Operations", operations, [...counts(operations), failureRate(variant)], NO_OPERATIONS),
     tableOf("Latencies", operations, [{ ...name, title: "latency" }, ...stacked]),
   ];
 }
@@ -87,7 +94,7 @@ export function briefOperationsTable(variant: VariantResult): Table {
   const operations = distinctOperations(variant).toSorted(
     (a, b) => Number(b.operation === main) - Number(a.operation === main),
   );
-  const columns = [name, failed(operations), throughput, ...latencies(operations, ["p50", "p95", "p99"])];
+  const columns = [name, failureRate(variant), throughput, ...latencies(operations, ["p50", "p95", "p99"])];
   return tableOf("Operations", operations, columns, NO_OPERATIONS);
 }
 
@@ -101,7 +108,8 @@ export function variantsTable(result: ScenarioResult, { brief }: { readonly brie
       operation === main ||
       variant.expectations.some(({ expression }) => expression.startsWith(`${operation}.`));
     const shown = distinctOperations(variant).filter((each) => showsAll || isRelevant(each));
-    const verdict = verdictOf(result, variant);
+    const plain = verdictOf(result, variant);
+    const verdict = plain === "held" && expectationCaveats(variant, "").length > 0 ? "warning" : plain;
     const operations = shown.length === 0 ? [undefined] : shown;
     return operations.map((operation, i) => ({ variant, verdict, operation, isFirst: i === 0 }));
   });
@@ -113,6 +121,13 @@ export function variantsTable(result: ScenarioResult, { brief }: { readonly brie
   return tableOf("Variants", rows, [
     textColumn("variant", ({ variant }) => variant.variant, { groups: true, wrapAt: 30 }),
     ofOperation({ ...name, shortenTo: 26 }, "no operation completed"),
+    result.variants.some((variant) => failuresOf(variant).length > 0) &&
+      numberColumn("failures", ({ variant, operation }: Row) => {
+        const failures = operation
+          ? combinedFailures([variant], operation.operation)
+          : failuresOf(variant)[0];
+        return operation === undefined && failures === undefined ? "–" : failuresCell(failures);
+      }),
     ...[throughput, ...latencies(all, ["p50", "p99"])].map((column) => ofOperation(column)),
     rows.some(({ verdict }) => verdict !== "untested") &&
       textColumn("verdict", ({ verdict, isFirst }) => (isFirst ? verdictCell(verdict) : "")),

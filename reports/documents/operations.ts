@@ -1,7 +1,7 @@
 /** The columns of `operations.csv` and `operations.parquet`. */
 
 import { PER_MILLE, type Percentile } from "../../experiments/run/latency.ts";
-import type { ScenarioResult } from "../../experiments/run/result.ts";
+import type { OperationResult, ScenarioResult } from "../../experiments/run/result.ts";
 import type { Column } from "../render/columns.ts";
 
 const ESTIMATES = [
@@ -16,6 +16,10 @@ const ESTIMATES = [
   "p75Nanos",
   "p95Nanos",
 ] as const;
+
+/** An operation without successes has no latency, although `result.json` stores 0. */
+const estimateOf = (operation: OperationResult, name: (typeof ESTIMATES)[number]) =>
+  operation.count === 0 && name !== "throughputPerSecond" ? undefined : operation[name];
 
 /**
  * Returns one row per variant and operation. Each estimate has three columns: its mean over replications, and
@@ -40,9 +44,9 @@ export function operationColumns({ scenario, variants }: ScenarioResult): Column
     column("failed", "INT64", ({ operation }) => operation.failed),
     column("unknown", "INT64", ({ operation }) => operation.unknown),
     ...ESTIMATES.flatMap((name) => [
-      column(name, "DOUBLE", ({ operation }) => operation[name]?.mean ?? null),
-      column(`${name}Low`, "DOUBLE", ({ operation }) => operation[name]?.low ?? null),
-      column(`${name}High`, "DOUBLE", ({ operation }) => operation[name]?.high ?? null),
+      column(name, "DOUBLE", ({ operation }) => estimateOf(operation, name)?.mean ?? null),
+      column(`${name}Low`, "DOUBLE", ({ operation }) => estimateOf(operation, name)?.low ?? null),
+      column(`${name}High`, "DOUBLE", ({ operation }) => estimateOf(operation, name)?.high ?? null),
     ]),
     ...(Object.keys(PER_MILLE) as Percentile[]).flatMap((percentile) => {
       const name = `pooled${percentile.toUpperCase()}Nanos`;

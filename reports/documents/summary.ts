@@ -5,24 +5,27 @@ import {
   VALIDATED_UTILISATION_MAX,
 } from "../../experiments/bottlenecks/validated-load.ts";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { expectationCaveats, failureSentences, failuresOf } from "./failure-rates.ts";
 import { failureText } from "./failure-text.ts";
 import { faultSentences, longestOutageText } from "./fault-summary.ts";
 
 export interface RunSummary {
   readonly verdict: Verdict;
-  /** The summary's paragraphs, in order. The verdict comes first, or last if it is "untested". */
+  /** The summary's paragraphs, in order. Failure rates come first, then the verdict unless it is "untested". */
   readonly sentences: readonly string[];
 }
 
 /**
  * "untested" means that nothing could fail: no request finished, or no expectation or invariant was checked.
+ * "warning" replaces "held" and "untested" if operations failed or an expectation rests on too little.
  */
-export type Verdict = "held" | "failed" | "untested";
+export type Verdict = "held" | "failed" | "untested" | "warning";
 
 export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
   held: "✔ held",
   failed: "✘ failed",
   untested: "not tested",
+  warning: "! warning",
 };
 
 const VARIANTS_SHOWN_MAX = 4;
@@ -51,9 +54,23 @@ export function summaryOf(result: ScenarioResult): RunSummary {
         : [longestOutageText(result), ...shortfalls(result)].filter((each) => each !== undefined);
   found.push(...accuracyCaveat(result));
   const text = verdictText(result, verdict);
+  const where = ({ variant }: VariantResult): string => (others.length === 0 ? "" : ` in "${variant}"`);
+  const failures = failureSentences(
+    result.variants.flatMap((variant) =>
+      failuresOf(variant)
+        .slice(0, others.length === 0 ? undefined : 1)
+        .map((each) => ({ failures: each, where: where(variant) })),
+    ),
+  );
+  const caveats = result.variants
+    .flatMap((variant) => expectationCaveats(variant, where(variant)))
+    .slice(0, VARIANTS_SHOWN_MAX);
+  const rest = verdict === "untested" ? [...found, text] : [text, ...caveats, ...found];
+  // A violated invariant matters more than any failure rate.
+  const isViolated = result.variants.some(({ violations }) => violations.length > 0);
   return {
-    verdict,
-    sentences: verdict === "untested" && found.length > 0 ? [...found, text] : [text, ...found],
+    verdict: verdict !== "failed" && failures.length + caveats.length > 0 ? "warning" : verdict,
+    sentences: isViolated ? [text, ...failures, ...rest.slice(1)] : [...failures, ...rest],
   };
 }
 

@@ -17,7 +17,16 @@ import {
   textColumn,
 } from "../render/table-description.ts";
 import { paragraph, shortened, textTable } from "../render/text-table.ts";
-import { loadSentences, loadTable, missingCell, shownOperations } from "./load-sweep.ts";
+import { failureSentences } from "./failure-rates.ts";
+import {
+  failuresAt,
+  failuresCellAt,
+  isOverloaded,
+  loadSentences,
+  loadTable,
+  missingCell,
+  shownOperations,
+} from "./load-sweep.ts";
 import { overloadSentence } from "./overload.ts";
 import { sensitivitySentences, sensitivityTable } from "./sensitivity.ts";
 
@@ -27,15 +36,24 @@ const POINTS_SHOWN_MAX = 40;
 /** The content of a sweep's report, for any kind of sweep. */
 export interface SweepSummary {
   readonly title: string;
+  /** The highest failure rates. They come before everything else. */
+  readonly failures: readonly string[];
   readonly sentences: readonly string[];
   readonly tables: readonly Table[];
 }
 
 export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): SweepSummary {
-  const { scenario, constants } = result;
+  const { scenario, constants, over, points } = result;
+  const failures = failureSentences(
+    points.map((point) => ({
+      failures: failuresAt(point, question.operation),
+      where: ` at ${over.map(({ path }, i) => `${path}=${shortened(point.values[i]!, 50)}`).join(" ")}`,
+    })),
+  );
   if (isOverLoad(result)) {
     return {
       title: `${scenario}: latency vs. load`,
+      failures,
       sentences: [
         loadSentences(result, question).join(" "),
         ...shownOperations(result, question).flatMap(({ operation, metrics }) =>
@@ -48,6 +66,7 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
   if (constants !== undefined) {
     return {
       title: `${scenario}: sensitivity of ${question.operation} latency`,
+      failures,
       sentences: [...sensitivitySentences(result, question), ...shortRuns(result, question)],
       tables: [sensitivityTable(result, question)],
     };
@@ -55,6 +74,7 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
   const what = `${question.operation} ${question.metric}`;
   return {
     title: `${scenario}: ${what}`,
+    failures,
     sentences: [
       ...effectSentences(result, question),
       ...overloadedPoints(result),
@@ -75,7 +95,7 @@ export const isOverLoad = ({ points }: SweepResult): boolean => points.some(({ l
 
 export function renderSweep(result: SweepResult, question: SweepQuestion, colour: boolean): string {
   const colours = pc.createColors(colour);
-  const { title, sentences, tables } = sweepSummaryOf(result, question);
+  const { title, failures, sentences, tables } = sweepSummaryOf(result, question);
   const shown = tables
     .filter(({ rows }) => rows.length > 0)
     .flatMap((table) => [textTable(firstRows(table, POINTS_SHOWN_MAX, "the files"), colours), ""]);
@@ -85,6 +105,7 @@ export function renderSweep(result: SweepResult, question: SweepQuestion, colour
   return [
     colours.bold(title),
     "",
+    ...(failures.length === 0 ? [] : [...failures.map((each) => colours.yellow(paragraph(each))), ""]),
     ...(isGrid ? [...shown, ...paragraphs] : [...paragraphs, ...shown]),
     paragraph(factsOf(result)),
     "",
@@ -114,6 +135,8 @@ function pointsTable({ over, points }: SweepResult, question: SweepQuestion): Ta
   const estimated = question.metric === "throughput" ? estimatePerSecond : estimateNanos;
   return tableOf("Points", points, [
     ...over.map(({ path }, i) => textColumn(path, ({ values }: SweepPoint) => values[i]!)),
+    points.some((point) => failuresAt(point, question.operation)) &&
+      numberColumn("failures", (point) => failuresCellAt(point, question.operation)),
     numberColumn(`${question.operation} ${question.metric}`, (point) => {
       const found = measuredAt(point, question);
       return found === undefined ? missingCell(point) : estimateCell(estimated(found));
@@ -123,7 +146,7 @@ function pointsTable({ over, points }: SweepResult, question: SweepQuestion): Ta
 
 /** Returns a warning with the number of overloaded points and one example, if there are any. */
 function overloadedPoints({ over, points }: SweepResult): string[] {
-  const overloaded = points.filter(({ runs }) => runs.some((run) => run?.shortfall));
+  const overloaded = points.filter(isOverloaded);
   const [first] = overloaded;
   if (first === undefined) return [];
   const where = over.map(({ path }, i) => `${path}=${shortened(first.values[i]!, 50)}`).join(" ");
@@ -260,11 +283,17 @@ export function sweepColumns(result: SweepResult): Column[] {
     column("failed", "INT64", ({ operation }) => operation.failed),
     column("unknown", "INT64", ({ operation }) => operation.unknown),
     column("throughputPerSecond", "DOUBLE", ({ operation }) => operation.throughputPerSecond),
-    ...NANOS.map((name) => column(name, "DOUBLE", ({ operation }) => operation[name])),
+    ...NANOS.map((name) =>
+      column(name, "DOUBLE", ({ operation }) => (operation.count === 0 ? null : operation[name])),
+    ),
     column("digest", "STRING", ({ run }) => run.digest),
     column("bokisimVersion", "STRING", ({ run }) => versionOf(run, result)),
     // These come last, because scripts may address the earlier columns by position.
-    column("p75Nanos", "DOUBLE", ({ operation }) => operation.p75Nanos ?? null),
-    column("p95Nanos", "DOUBLE", ({ operation }) => operation.p95Nanos ?? null),
+    column("p75Nanos", "DOUBLE", ({ operation }) =>
+      operation.count === 0 ? null : (operation.p75Nanos ?? null),
+    ),
+    column("p95Nanos", "DOUBLE", ({ operation }) =>
+      operation.count === 0 ? null : (operation.p95Nanos ?? null),
+    ),
   ];
 }

@@ -23,6 +23,7 @@ import {
   tableOf,
   textColumn,
 } from "../render/table-description.ts";
+import { MISSING_SHARE_MAX } from "./failure-rates.ts";
 import { formatMeasured } from "./measured.ts";
 import { chooseStations } from "./station-choice.ts";
 import type { Verdict } from "./summary.ts";
@@ -35,6 +36,7 @@ const VERDICT_CELLS: Readonly<Record<Verdict, Cell>> = {
   held: { text: "held", tone: "good" },
   failed: { text: "failed", tone: "bad" },
   untested: { text: "not tested", tone: "quiet" },
+  warning: { text: "held (!)", tone: "warning" },
 };
 
 export const verdictCell = (verdict: Verdict): Cell => VERDICT_CELLS[verdict];
@@ -116,7 +118,9 @@ export const countersTable = ({ counters }: VariantResult): Table =>
 
 export const expectationsTable = ({ expectations }: VariantResult): Table =>
   tableOf("Expectations", expectations, [
-    textColumn("verdict", ({ held }) => verdictCell(held ? "held" : "failed")),
+    textColumn("verdict", ({ held, missingShare = 0, withoutSamples }) =>
+      verdictCell(!held ? "failed" : withoutSamples || missingShare > MISSING_SHARE_MAX ? "warning" : "held"),
+    ),
     proseColumn("expectation", ({ expression }) => expression, { shortenTo: 70 }),
     numberColumn("measured", formatMeasured),
   ]);

@@ -55,7 +55,7 @@ function chartsOf(result: SweepResult, question: SweepQuestion): Chart[] {
 
 export function renderSweepPage(result: SweepResult, question: SweepQuestion): string {
   const { seeds, points, file, bokisimVersion, stopped, notContinued } = result;
-  const { title, sentences, tables } = sweepSummaryOf(result, question);
+  const { title, failures, sentences, tables } = sweepSummaryOf(result, question);
   const charts: Chart[] = [];
   const facts = [
     `${points.length} points`,
@@ -64,7 +64,7 @@ export function renderSweepPage(result: SweepResult, question: SweepQuestion): s
   ].join(" · ");
   const body = `<header>
 <h1>${escaped(title)}</h1>
-${sentences.map((sentence) => `<p class="lead">${escaped(sentence)}</p>`).join("\n")}
+${[...failures, ...sentences].map((sentence) => `<p class="lead">${escaped(sentence)}</p>`).join("\n")}
 <p class="quiet facts">${escaped(facts)}</p>
 ${versionSentences(result)
   .map((sentence) => `<p class="quiet facts">${escaped(sentence)}</p>`)

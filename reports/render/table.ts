@@ -77,10 +77,15 @@ function header(result: ScenarioResult, colours: Colours): string {
   ].join("\n");
 }
 
-const MARKS = { held: "✔", failed: "✘", untested: "•" } as const;
+const MARKS = { held: "✔", failed: "✘", untested: "•", warning: "!" } as const;
 
 function summary({ verdict, sentences }: RunSummary, colours: Colours): string {
-  const paint = { held: colours.green, failed: colours.red, untested: colours.yellow }[verdict];
+  const paint = {
+    held: colours.green,
+    failed: colours.red,
+    untested: colours.yellow,
+    warning: colours.yellow,
+  }[verdict];
   const [first = "", ...others] = sentences.map((each) => paragraph(each));
   return [`${paint(MARKS[verdict])} ${first.trimStart()}`, ...others].join("\n");
 }

@@ -1,0 +1,76 @@
+/** The rates and causes of unsuccessful operations, as sentences and table cells. */
+
+import { combinedFailures, missingShare } from "../../experiments/run/failures.ts";
+import type { OperationFailures, VariantResult } from "../../experiments/run/result.ts";
+import { formatCount, formatShare } from "../render/format.ts";
+import type { Cell } from "../render/table-description.ts";
+
+/** A latency expectation gets a warning if more than this fraction of its operations have no latency. */
+export const MISSING_SHARE_MAX = 0.01;
+const SENTENCES_MAX = 4;
+
+function rateOf(failures: OperationFailures): string {
+  const share = missingShare(failures);
+  if (share > 0.999 && share < 1) return ">99.9%";
+  return share < 0.001 ? "<0.1%" : formatShare(share);
+}
+
+export const failuresCell = (failures: OperationFailures | undefined): Cell =>
+  failures === undefined
+    ? { text: "0%" }
+    : { text: rateOf(failures), tone: failures.aborted > 0 ? "warning" : "bad" };
+
+/** Returns a variant's failures, worst first. Request types are omitted, because `request` includes them. */
+export function failuresOf(variant: VariantResult): OperationFailures[] {
+  const names = new Set(
+    [...variant.operations, ...(variant.failures ?? [])].map(({ operation }) => operation),
+  );
+  return [...names]
+    .filter((name) => !(name.startsWith("request ") && names.has("request")))
+    .flatMap((name) => combinedFailures([variant], name) ?? [])
+    .sort((a, b) => missingShare(b) - missingShare(a));
+}
+
+function failureSentence(failures: OperationFailures, where: string): string {
+  const { operation, total, failed, aborted, unknown, unanswered, backlog, httpStatuses, faults } = failures;
+  const statuses = httpStatuses.map((status) => (status === 429 ? "429, rejected by a rate limit" : status));
+  const parts = (
+    [
+      [failed - aborted, statuses.length === 0 ? "failed" : `failed (HTTP ${statuses.join("; ")})`],
+      [aborted, "aborted or rejected in a regular response"],
+      [unknown, "timed out or lost the connection"],
+      [unanswered, "got no response"],
+      [backlog, `still waiting at the end (estimated${faults.length === 0 ? "; overload" : ""})`],
+    ] as const
+  ).flatMap(([count, what]) => (count > 0 ? [`${formatCount(count)} ${what}`] : []));
+  const cause = faults.length === 0 ? "" : ` Likely cause: ${faults.slice(0, SENTENCES_MAX).join(", ")}.`;
+  const what = operation === "request" ? "requests" : `${operation} operations`;
+  return `${rateOf(failures)} of ${formatCount(total)} ${what} did not succeed${where}: ${parts.join(", ")}.${cause}`;
+}
+
+/** Describes the highest failure rates. `where` is empty or a phrase such as ` in "small"`. */
+export function failureSentences(
+  all: readonly { readonly failures: OperationFailures | undefined; readonly where: string }[],
+): string[] {
+  const sentences = all
+    .flatMap(({ failures, where }) => (failures === undefined ? [] : [{ failures, where }]))
+    .sort((a, b) => missingShare(b.failures) - missingShare(a.failures))
+    .map(({ failures, where }) => failureSentence(failures, where));
+  const more = sentences.length - SENTENCES_MAX;
+  return more <= 0
+    ? sentences
+    : [...sentences.slice(0, SENTENCES_MAX), `The tables show ${more} more with failures.`];
+}
+
+/** Warns about expectations that held on an incomplete or empty sample. */
+export function expectationCaveats(variant: VariantResult, where: string): string[] {
+  return variant.expectations.flatMap(({ expression, held, missingShare: share = 0, withoutSamples }) => {
+    if (!held) return [];
+    if (withoutSamples) return [`Warning: ${expression} held${where}, but no such operation ended.`];
+    return share > MISSING_SHARE_MAX
+      ? [
+          `Warning: ${expression} held${where} only for successful operations; ${formatShare(share)} are missing.`,
+        ]
+      : [];
+  });
+}
