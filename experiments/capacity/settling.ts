@@ -21,6 +21,8 @@ const BELOW = 0.8;
 const FACTOR_IF_NONE = 0.25;
 /** A raised warm-up exceeds the transient by this factor, because higher loads take longer to settle. */
 const WARMUP_MARGIN = 1.5;
+/** The first check waits for at most this many run lengths, so that a quick search stays quick. */
+const FIRST_WAIT_RUNS = 10;
 
 export type RunProbe = (subject: Subject, request: Omit<ProbeRequest, "seed">) => Promise<Probe>;
 
@@ -54,7 +56,10 @@ export async function checkSettled(
     Math.max(
       2 * warmupNanos,
       warmupNanos + durationNanos / 2,
-      cheapWaitNanos(totalPerSecond(fields, factor)),
+      Math.min(
+        cheapWaitNanos(totalPerSecond(fields, factor)),
+        FIRST_WAIT_RUNS * (warmupNanos + durationNanos),
+      ),
     );
   const runAfter = (waitNanos: Nanos, factor: number): Promise<Probe> =>
     run({ ...subject, warmupNanos: roundedUp(waitNanos) }, { factor, settlingFromNanos: warmupNanos });
