@@ -4,7 +4,11 @@ import { defineConfig } from "vitest/config";
  * These tests register user programs from temporary files, so each needs a process of its own. Later tests in
  * the same process would try to load the programs again after the files are deleted.
  */
-const LOADING_PROGRAMS = ["test/docs/**/*.test.ts", "test/scenarios/systems/runtime/programs.test.ts"];
+const LOADING_PROGRAMS = [
+  "test/docs/**/*.test.ts",
+  "test/experiments/capacity/known-answers.test.ts",
+  "test/scenarios/systems/runtime/programs.test.ts",
+];
 
 /** `npm run test:fast` runs the unit tests in these folders. They start no command, browser or server. */
 const FAST = [
