@@ -26,7 +26,7 @@ export function failureResults(
   faults: FaultsResult | undefined,
 ): OperationFailures[] {
   const counters = counterSums(replications);
-  const pending = replications.flatMap(({ stuck, lost }) => [...stuck, ...lost]);
+  const pending = replications.flatMap(({ stuck, lost, overdue = [] }) => [...stuck, ...lost, ...overdue]);
   const rows = [...new Set([...operations, ...pending].map(({ operation }) => operation))].map(
     (operation) => {
       const {

@@ -110,6 +110,8 @@ export interface ReplicationResult {
   readonly faults: ReplicationFaults | undefined;
   /** Operations that were still pending at the end, more than a second after they began. */
   readonly stuck: readonly { readonly operation: string; readonly count: number }[];
+  /** Other pending operations that had waited more than twice the longest latency. */
+  readonly overdue?: readonly { readonly operation: string; readonly count: number }[];
   /** Operations whose function was killed before they completed. */
   readonly lost: readonly { readonly operation: string; readonly count: number }[];
   /** Warnings about probable bugs in user code. Absent in replications of earlier versions. */
@@ -258,6 +260,7 @@ export function runReplication(
     })),
     violationCounts: Object.fromEntries(invariants?.counts ?? []),
     faults,
+    overdue: overdueIn(running, killed),
     ...unfinished(unanswered, killed),
     slips: running.userCodeWarnings?.() ?? [],
     history: history ? linesOf(system, running) : undefined,
@@ -486,6 +489,23 @@ function unsuccessfulStartsOf(
     );
   for (const { name, startNanos } of unanswered) starts.get(name)?.push(startNanos - startUpNanos);
   return starts;
+}
+
+/** The maximum of a smaller sample says little about how long an operation may take. */
+const OVERDUE_SAMPLES_MIN = 50;
+
+/** Counts the pending operations that are overdue, but neither killed nor old enough to count as stuck. */
+function overdueIn({ simulation, loopingSince }: Running, killed: ReadonlySet<OperationId>) {
+  const { recorder, nowNanos } = simulation;
+  const looping = new Set(loopingSince?.(nowNanos - STUCK_NANOS));
+  const pending = recorder
+    .pending()
+    .filter(({ operation }) => !killed.has(operation) && !looping.has(operation));
+  return recorder.results().flatMap(({ name, count, maxNanos }) => {
+    const ages = pending.filter((each) => each.name === name).map(({ startNanos }) => nowNanos - startNanos);
+    const overdue = ages.filter((nanos) => nanos > 2 * maxNanos && nanos <= STUCK_NANOS).length;
+    return count < OVERDUE_SAMPLES_MIN || overdue === 0 ? [] : [{ operation: name, count: overdue }];
+  });
 }
 
 /**

@@ -274,7 +274,7 @@ export interface OperationFailures {
   /** The part of `failed` in which no request timed out: the system aborted or rejected the operation. */
   readonly aborted: number;
   readonly unknown: number;
-  /** Operations that a fault killed, or that had waited for more than 1 s when the run ended. */
+  /** Operations that a fault killed, or that were long overdue when the run ended. */
   readonly unanswered: number;
   /** Other offered requests that had not ended, estimated from the offered load. */
   readonly backlog: number;

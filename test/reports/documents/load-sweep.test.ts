@@ -45,8 +45,10 @@ describe("a load sweep", () => {
 
   test("has one row per load with the simulated value, the measured value and their difference", () => {
     const text = renderSweep(LOADS, USUAL, false);
-    expect(text).toMatch(/load +append p50 +measured +difference +append p99 +measured +difference\n/);
-    expect(text).toMatch(/ 300\/s +1\.000 ms ±0\.000 +2\.000 ms ±0\.000\n/);
+    expect(text).toMatch(
+      /load +failures +append p50 +measured +difference +append p99 +measured +difference\n/,
+    );
+    expect(text).toMatch(/ 300\/s +<0\.1% +1\.000 ms ±0\.000 +2\.000 ms ±0\.000\n/);
     expect(text).toMatch(/3,000\/s .* 4\.000 ms ±0\.000 +8\.000 ms +−50\.0%\n/);
     expect(renderSweepPage(LOADS, USUAL)).toContain("−50.0%");
   });

@@ -18,8 +18,8 @@ import { expectWellFormed } from "../well-formed.ts";
 describe("the report of a sweep", () => {
   test("has a table of points, a ranking and the sweep's progress", () => {
     const text = renderSweep(SWEEP, QUESTION, false);
-    expect(text).toMatch(/boki\.globalCut +cluster\.storages +append p99\n/);
-    expect(text).toMatch(/1ms +3 +2\.100 ms ±1\.271\n/);
+    expect(text).toMatch(/boki\.globalCut +cluster\.storages +failures +append p99\n/);
+    expect(text).toMatch(/1ms +3 +<0\.1% +2\.100 ms ±1\.271\n/);
     expect(text).toMatch(
       /boki\.globalCut has the largest effect: from 2\.350 ms at 1ms to 4\.400 ms at 2ms, a range of \d+% of the mean/,
     );
