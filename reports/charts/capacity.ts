@@ -46,9 +46,7 @@ export function capacityBars({ variants, slo }: CapacityResult): Chart | undefin
   const x = {
     field: "capacity",
     ...perSecondEncoding(
-      rows.some(({ low }) => low !== null)
-        ? "calls per second, with 95% confidence intervals"
-        : "calls per second",
+      rows.some(({ low }) => low !== null) ? "calls per second (95% CI)" : "calls per second",
       labels.scale,
     ),
   };

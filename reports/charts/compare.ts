@@ -33,6 +33,7 @@ const VARIANT_GAP = 14;
 /** The axis is logarithmic if the largest value is at least this many times the smallest. */
 const LOG_AXIS_RATIO = 20;
 const WITH_INTERVALS = ", with 95% confidence intervals";
+const AXIS_INTERVALS = " (95% CI)";
 
 export function compareThroughput(result: ScenarioResult): Chart | undefined {
   const rows = rowsOf(result, (operation) => [
@@ -44,7 +45,7 @@ export function compareThroughput(result: ScenarioResult): Chart | undefined {
     },
   ]);
   if (rows.length === 0) return undefined;
-  const value = perSecondEncoding(`completed per second${intervalsText(rows, "low", WITH_INTERVALS)}`);
+  const value = perSecondEncoding(`completed per second${intervalsText(rows, "low", AXIS_INTERVALS)}`);
   return {
     name: "compare-throughput",
     title: `Throughput by ${subject(result)}`,
@@ -85,7 +86,7 @@ export function compareLatency(result: ScenarioResult): Chart | undefined {
   );
   const value = latencyEncoding(
     ends,
-    `latency${hasFailures ? " of successful operations" : ""}${intervalsText(rows, "low", WITH_INTERVALS)}`,
+    `latency${hasFailures ? " of successful operations" : ""}${intervalsText(rows, "low", AXIS_INTERVALS)}`,
   );
   const measures = ["p50", "p99"].filter((measure) => rows.some((row) => row.measure === measure));
   return {

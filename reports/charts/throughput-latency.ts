@@ -15,7 +15,7 @@ import {
 } from "./common/load-curves.ts";
 import { compact, hoverLayer, latencyEncoding } from "./common/parts.ts";
 
-const PERCENTILES = ["p99", "p50"] as const;
+const PERCENTILES = ["p50", "p99"] as const;
 const LABEL_PIXELS = 11;
 const LABEL_ROW_PIXELS = 15;
 /** Far above the target, latency only depends on the length of the run, and would flatten the rest. */
@@ -138,9 +138,10 @@ function capacityLabels(variants: readonly CapacityVariant[]): CapacityLabel[] {
   return variants
     .flatMap(({ variant, perSecond, unsettled }) => {
       if (perSecond === null) return [];
-      const subject = variants.length === 1 ? "capacity" : `capacity of ${variant}`;
+      // The name comes last, because a narrow chart truncates the label.
+      const owner = variants.length === 1 ? "" : ` for ${variant}`;
       const caveat = unsettled === undefined ? "" : " (not steady state)";
-      const label = `${subject}: ${estimatePerSecond(perSecond).mean}${caveat}`;
+      const label = `capacity ${estimatePerSecond(perSecond).mean}${caveat}${owner}`;
       return [{ variant, offered: compact(perSecond.mean), label }];
     })
     .sort((a, b) => a.offered - b.offered);
@@ -160,6 +161,7 @@ function capacityLayer(capacity: CapacityLabel, row: number, x: object, color: o
           align: "right",
           baseline: "top",
           fontSize: LABEL_PIXELS,
+          limit: { expr: "width" },
           x: { expr: `min(width, max(scale('x', ${capacity.offered}) - 5, ${labelWidth}))` },
           y: top,
         },

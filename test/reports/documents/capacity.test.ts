@@ -25,7 +25,7 @@ describe("the report of a capacity search", () => {
     expect(readdirSync(join(directory, "charts")).sort()).toEqual(["capacity.svg", "throughput-latency.svg"]);
     const svg = readFileSync(join(directory, "charts", "throughput-latency.svg"), "utf8");
     expectWellFormed(svg);
-    for (const words of ["Latency by load", ">A<", ">B<", "p99&lt;20ms", "A: 2.0", "B: 1.5"])
+    for (const words of ["Latency by load", ">A<", ">B<", "p99&lt;20ms", "2.00 k/s for A", "1.50 k/s for B"])
       expect(svg).toContain(words);
   });
 
