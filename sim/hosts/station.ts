@@ -368,12 +368,14 @@ export class Station {
       this.words[this.at + place] = words[at + place]!;
   }
 
-  /** Handles a crash: drops all queued jobs and frees every server. */
+  /**
+   * Handles a crash: drops all queued jobs and frees every server. The parallelism stays until the restart,
+   * because raising it would count the downtime as extra idle capacity.
+   */
   clear(nowNanos: Nanos): void {
     this.words[this.at + BUSY]! -= this.aheadNanos(nowNanos);
     this.drop(nowNanos, () => true);
     for (let server = 0; server < this.servers; server++) this.release(server, nowNanos);
-    this.limitTo(this.servers, nowNanos);
     this.wakePending = false;
   }
 

@@ -140,6 +140,8 @@ export class Lifecycle {
     if (out === step) {
       step.thread = 0;
       step.factor = cpuFactor(process);
+      for (const thread of process.threads)
+        if (thread.parallelism !== thread.servers) thread.limitTo(thread.servers, nowNanos);
     }
     const state = machine.start(config, out);
     process.cell[0] = checked ? frozenValue(state) : state;
