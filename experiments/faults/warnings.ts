@@ -20,6 +20,10 @@ export function unfiredFaultWarnings(
   ];
 }
 
+/** If a warning says that a fault never fired, returns its first clause, which names the fault. */
+export const unfiredFaultIn = (warning: string): string | undefined =>
+  /^(".*"(?: at \S+)? never fired(?: in \d+ of \d+ replications)?): /.exec(warning)?.[1];
+
 function faultWarnings(scenario: AnyScenario, index: number, runs: readonly ReplicationFaults[]): string[] {
   const { plan, labels } = scenario.faults;
   const timed = plan.timed[index];

@@ -83,6 +83,10 @@ function unfinishedOf(replications: readonly ReplicationResult[]): string[] {
         Object.fromEntries(each[list].map(({ operation, count }) => [operation, count])),
       ),
     );
+  const counters = counterSums(replications);
+  // An abort is a regular response, so it does not make the results unreliable.
+  const withoutAborts = (counts: ReadonlyMap<string, number>) =>
+    new Map([...counts].map(([name, count]) => [name, count - (counters.get(`aborted.${name}`) ?? 0)]));
   const ended = (how: "unknown" | "failed") =>
     sumsByName(
       replications.map(({ operations }) =>
@@ -93,7 +97,7 @@ function unfinishedOf(replications: readonly ReplicationResult[]): string[] {
     [...counts].flatMap(([operation, count]) => {
       // The total for `request` already includes the individual request types.
       const isCovered = operation.startsWith(`${ALL_REQUESTS} `) && (counts.get(ALL_REQUESTS) ?? 0) > 0;
-      return count === 0 || isCovered ? [] : [describe(amountOf(count, operation), count === 1)];
+      return count <= 0 || isCovered ? [] : [describe(amountOf(count, operation), count === 1)];
     });
   return [
     ...lines(
@@ -106,9 +110,13 @@ function unfinishedOf(replications: readonly ReplicationResult[]): string[] {
         `${them} ${isOne ? "was in flight when a fault killed its function" : "were in flight when a fault killed their functions"}.`,
     ),
     ...lines(ended("unknown"), (them) => `${them} ended without a known result.`),
-    ...lines(ended("failed"), (them) => `${them} failed.`),
+    ...lines(withoutAborts(ended("failed")), (them) => `${them} failed.`),
   ];
 }
+
+/** Whether a warning of `unfinishedOf` only counts operations that failed or have an unknown outcome. */
+export const isFailureCount = (warning: string): boolean =>
+  /^\d[\d,]* [^.:]*(?:\.\S[^.:]*)* (?:failed|ended without a known result)\.$/.test(warning);
 
 /** Formats a count of operations: `7 appends`, `1 readPrev operation`, `574 calls of writers`. */
 function amountOf(count: number, operation: string): string {

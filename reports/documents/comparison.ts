@@ -9,7 +9,7 @@ import { estimateNanos, estimatePerSecond } from "../render/format.ts";
 import { estimateCell, numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 import { paragraph, textTable } from "../render/text-table.ts";
 import { failureSentences, failuresCell } from "./failure-rates.ts";
-import { overloadSentence } from "./overload.ts";
+import { isLoadBacklog, overloadSentence } from "./overload.ts";
 import { warmupText } from "./variant.ts";
 
 export function renderComparison(result: ComparisonResult, colour: boolean): string {
@@ -77,7 +77,7 @@ export function differenceText(difference: Estimate): string {
  */
 export function verdicts(result: ComparisonResult): string[] {
   const overloaded = result.variants.filter(
-    (each) => each.overloaded !== undefined && each.failures?.backlog !== 0,
+    (each) => each.overloaded !== undefined && (each.failures === undefined || isLoadBacklog(each.failures)),
   );
   const names = overloaded.map(({ variant }) => `"${variant}"`).join(", ");
   return [

@@ -2,6 +2,7 @@
 
 import { combinedFailures, missingShare } from "../../experiments/run/failures.ts";
 import type { OperationFailures, VariantResult } from "../../experiments/run/result.ts";
+import { isFailureCount } from "../../experiments/run/warnings.ts";
 import { formatCount, formatShare } from "../render/format.ts";
 import type { Cell } from "../render/table-description.ts";
 
@@ -61,6 +62,10 @@ export function failureSentences(
     ? sentences
     : [...sentences.slice(0, SENTENCES_MAX), `The tables show ${more} more with failures.`];
 }
+
+/** Returns a variant's warnings, without the failure counts that the summary and the tables already show. */
+export const shownWarnings = ({ warnings }: VariantResult): string[] =>
+  warnings.filter((warning) => !isFailureCount(warning));
 
 /** Warns about expectations that held on an incomplete or empty sample. */
 export function expectationCaveats(variant: VariantResult, where: string): string[] {

@@ -257,7 +257,10 @@ export function comparedCostsTable({ variants }: ScenarioResult): Table {
   const rows = variants.flatMap(({ variant, faults }) =>
     episodeGroups(faults?.periods ?? []).flatMap(({ fault, episodes }) => {
       const [first, ...further] = changesAfter(faults!, episodes);
-      const worst = costsOf(episodes).at(0);
+      const costs = costsOf(episodes);
+      // One request type would understate the losses, and would not be comparable between variants.
+      const worst =
+        costs.find((each) => each.operation === "request" && unservedCount(each) > 0) ?? costs.at(0);
       return [first, ...further].map((change, i) => ({
         variant,
         fault,

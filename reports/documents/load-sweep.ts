@@ -17,7 +17,7 @@ import {
 } from "../render/table-description.ts";
 import { failuresCell } from "./failure-rates.ts";
 import { closeness } from "./measurements.ts";
-import { overloadSentence } from "./overload.ts";
+import { isOverloadedRun, overloadSentence } from "./overload.ts";
 
 /** An operation, and the latency metrics to show for it. */
 export interface ShownOperation {
@@ -115,11 +115,7 @@ export const failuresAt = ({ runs }: SweepPoint, operation: string): OperationFa
 export const failuresCellAt = (point: SweepPoint, operation: string): Cell | string =>
   point.runs.some((run) => run) ? failuresCell(failuresAt(point, operation)) : "";
 
-/** Whether a point left requests waiting. Requests that failed promptly do not indicate overload. */
-export const isOverloaded = ({ runs }: SweepPoint): boolean =>
-  runs.some(
-    (run) => run?.shortfall && (run.failures?.some((each) => each.backlog + each.unanswered > 0) ?? true),
-  );
+export const isOverloaded = ({ runs }: SweepPoint): boolean => runs.some(isOverloadedRun);
 
 const optional = (value: number | undefined, format: (value: number) => string): string =>
   value === undefined ? "" : format(value);

@@ -13,8 +13,8 @@ import {
   tableOf,
   textColumn,
 } from "../render/table-description.ts";
-import { expectationCaveats, failuresCell, failuresOf } from "./failure-rates.ts";
-import { verdictOf } from "./summary.ts";
+import { failuresCell, failuresOf } from "./failure-rates.ts";
+import { qualificationsOf, verdictOf } from "./summary.ts";
 import { distinctOperations, mainOperation } from "./variant.ts";
 import { verdictCell } from "./variant-tables.ts";
 
@@ -109,7 +109,7 @@ export function variantsTable(result: ScenarioResult, { brief }: { readonly brie
       variant.expectations.some(({ expression }) => expression.startsWith(`${operation}.`));
     const shown = distinctOperations(variant).filter((each) => showsAll || isRelevant(each));
     const plain = verdictOf(result, variant);
-    const verdict = plain === "held" && expectationCaveats(variant, "").length > 0 ? "warning" : plain;
+    const verdict = plain === "held" && qualificationsOf([variant]).length > 0 ? "warning" : plain;
     const operations = shown.length === 0 ? [undefined] : shown;
     return operations.map((operation, i) => ({ variant, verdict, operation, isFirst: i === 0 }));
   });

@@ -4,8 +4,9 @@ import {
   exceedsValidatedLoad,
   VALIDATED_UTILISATION_MAX,
 } from "../../experiments/bottlenecks/validated-load.ts";
+import { unfiredFaultIn } from "../../experiments/faults/warnings.ts";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
-import { expectationCaveats, failureSentences, failuresOf } from "./failure-rates.ts";
+import { expectationCaveats, failureSentences, failuresOf, MISSING_SHARE_MAX } from "./failure-rates.ts";
 import { failureText } from "./failure-text.ts";
 import { faultSentences, longestOutageText } from "./fault-summary.ts";
 
@@ -17,7 +18,7 @@ export interface RunSummary {
 
 /**
  * "untested" means that nothing could fail: no request finished, or no expectation or invariant was checked.
- * "warning" replaces "held" and "untested" if operations failed or an expectation rests on too little.
+ * "warning" replaces "held" and "untested" if operations failed or the verdict needs a qualification.
  */
 export type Verdict = "held" | "failed" | "untested" | "warning";
 
@@ -37,6 +38,20 @@ export function verdictOf(
   const { violations, expectations } = variant;
   if (violations.length > 0 || expectations.some(({ held }) => !held)) return "failed";
   return hasMeasured(variant) && (expectations.length > 0 || invariantsChecked) ? "held" : "untested";
+}
+
+/** Returns the reasons why a pass proves less than it seems to, as clauses that follow "held, but". */
+export function qualificationsOf(variants: readonly VariantResult[]): string[] {
+  const expectations = variants.flatMap((variant) => variant.expectations);
+  const [unfired, ...moreUnfired] = new Set(
+    variants.flatMap(({ warnings }) => warnings.flatMap((warning) => unfiredFaultIn(warning) ?? [])),
+  );
+  return [
+    expectations.some(({ missingShare = 0 }) => missingShare > MISSING_SHARE_MAX) &&
+      "the latencies cover only the operations that succeeded",
+    expectations.some(({ withoutSamples }) => withoutSamples) && "an expectation had no samples",
+    unfired !== undefined && (moreUnfired.length === 0 ? `the fault ${unfired}` : "some faults never fired"),
+  ].filter((each) => each !== false);
 }
 
 const hasMeasured = ({ operations }: VariantResult): boolean =>
@@ -68,8 +83,9 @@ export function summaryOf(result: ScenarioResult): RunSummary {
   const rest = verdict === "untested" ? [...found, text] : [text, ...caveats, ...found];
   // A violated invariant matters more than any failure rate.
   const isViolated = result.variants.some(({ violations }) => violations.length > 0);
+  const isQualified = failures.length + qualificationsOf(result.variants).length > 0;
   return {
-    verdict: verdict !== "failed" && failures.length + caveats.length > 0 ? "warning" : verdict,
+    verdict: verdict !== "failed" && isQualified ? "warning" : verdict,
     sentences: isViolated ? [text, ...failures, ...rest.slice(1)] : [...failures, ...rest],
   };
 }
@@ -90,10 +106,12 @@ function verdictText(result: ScenarioResult, verdict: Verdict): string {
   const off = withoutInvariants
     ? "The system has no invariants to check."
     : "Invariant checks are off (enable them with `check: on`).";
+  const qualifications = qualificationsOf(variants);
+  const but = qualifications.length === 0 ? "" : `, but ${qualifications.join(", and ")}`;
   const text =
     held === ""
       ? `No expectations defined. ${off}`
-      : `${held[0]!.toUpperCase()}${held.slice(1)} held.${invariantsChecked ? "" : ` ${off}`}`;
+      : `${held[0]!.toUpperCase()}${held.slice(1)} held${but}.${invariantsChecked ? "" : ` ${off}`}`;
   const untested =
     idle.length === 0 ? "" : ` No request finished in ${namesOf(idle)}, so nothing was tested there.`;
   return text + untested;

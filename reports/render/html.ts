@@ -3,6 +3,7 @@
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
 import type { Chart } from "../charts/common/chart.ts";
+import { shownWarnings } from "../documents/failure-rates.ts";
 import { comparedCostsTable, costsTable } from "../documents/fault-summary.ts";
 import { faultTables } from "../documents/faults.ts";
 import { measurementsTable } from "../documents/measurements.ts";
@@ -118,7 +119,12 @@ function variantBody(result: ScenarioResult, variant: VariantResult, charts: Cha
 }
 
 const warningsList = (variant: VariantResult): string =>
-  card("Warnings", variant.warnings.map((warning) => `<p class="bad">${escaped(warning)}</p>`).join(""));
+  card(
+    "Warnings",
+    shownWarnings(variant)
+      .map((warning) => `<p class="bad">${escaped(warning)}</p>`)
+      .join(""),
+  );
 
 /** Shows the busiest stations, and the others in a collapsed table. */
 function stationsCard(variant: VariantResult): string {

@@ -3,6 +3,7 @@
 import pc from "picocolors";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { showable } from "../../scenarios/format/characters.ts";
+import { shownWarnings } from "../documents/failure-rates.ts";
 import { comparedCostsTable, costsTable } from "../documents/fault-summary.ts";
 import { faultTables } from "../documents/faults.ts";
 import { formatMeasured } from "../documents/measured.ts";
@@ -128,7 +129,7 @@ function failures(result: ScenarioResult, details: boolean, colours: Colours): s
           paragraph(`${invariant} violated ${times}${where}: ${rule}. ${first}: ${message}`),
         );
       }),
-      ...variant.warnings.map((warning) => colours.yellow(paragraph(`warning${where}: ${warning}`))),
+      ...shownWarnings(variant).map((warning) => colours.yellow(paragraph(`warning${where}: ${warning}`))),
     ];
   });
   const shown = details ? lines : lines.slice(0, FAILURES_SHOWN_MAX);

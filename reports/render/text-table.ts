@@ -1,7 +1,7 @@
 /** Renders table descriptions and paragraphs for the terminal. */
 
 import Grid from "cli-table3";
-import type pc from "picocolors";
+import pc from "picocolors";
 import { onOneLine } from "./format.ts";
 import { type Cell, styled, type Table, type TableColumn } from "./table-description.ts";
 
@@ -13,8 +13,20 @@ const INDENT = "  ";
 /** Renders a table and its notes. Returns an empty string for a table that is left out. */
 export function textTable({ columns, rows, notes = [], whenEmpty }: Table, colours: Colours): string {
   if (rows.length === 0) return whenEmpty === undefined ? "" : colours.yellow(paragraph(whenEmpty));
-  const cells = rows.map((row) => row.map((cell, i) => cellText(cell, columns[i]!, colours)));
-  return [aligned(columns, cells, colours), ...notes.map((note) => colours.dim(paragraph(note)))].join("\n");
+  const render = (layout: readonly TableColumn[], paint: Colours): string =>
+    aligned(
+      layout,
+      rows.map((row) => row.map((cell, i) => cellText(cell, layout[i]!, paint))),
+      paint,
+    );
+  const isTooWide = render(columns, pc.createColors(false))
+    .split("\n")
+    .some((line) => line.length > COLUMNS_MAX);
+  // A table that is too wide puts its confidence intervals on a second line.
+  const layout = isTooWide
+    ? columns.map((column): TableColumn => ({ interval: "below", ...column }))
+    : columns;
+  return [render(layout, colours), ...notes.map((note) => colours.dim(paragraph(note)))].join("\n");
 }
 
 const TONE_COLOURS = { good: "green", warning: "yellow", bad: "red", quiet: "dim" } as const;
