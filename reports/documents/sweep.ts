@@ -42,12 +42,22 @@ export interface SweepSummary {
   readonly tables: readonly Table[];
 }
 
+/** Names a point. A sensitivity analysis names only the constant that differs from its usual value. */
+function whereOf({ constants, over }: SweepResult, point: SweepPoint): string {
+  const settings = point.values.flatMap((value, i) =>
+    constants !== undefined && value === over[i]!.values[1]
+      ? []
+      : [`${over[i]!.path}=${shortened(value, 50)}`],
+  );
+  return settings.length === 0 ? "" : ` at ${settings.join(" ")}`;
+}
+
 export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): SweepSummary {
-  const { scenario, constants, over, points } = result;
+  const { scenario, constants, points } = result;
   const failures = failureSentences(
     points.map((point) => ({
       failures: failuresAt(point, question.operation),
-      where: ` at ${over.map(({ path }, i) => `${path}=${shortened(point.values[i]!, 50)}`).join(" ")}`,
+      where: whereOf(result, point),
     })),
   );
   if (isOverLoad(result)) {
