@@ -24,6 +24,6 @@ export interface LowLevelDeployment {
   /** Adds a process. Its costs and threads are ignored if the run is `free`. */
   addProcess(options: Omit<ProcessOptions, "wakeLatency" | "cpuJitter">): Address;
   route(routing: RoleRouting): void;
-  /** Declares that a process stands for a fault-tolerant service. Scenarios cannot crash it or its host. */
+  /** Declares that a process stands for a fault-tolerant service. Crashing it causes a warning. */
   markFaultTolerant(address: Address): void;
 }

@@ -96,7 +96,7 @@ export interface FaultTargets {
   readonly hosts: ReadonlyMap<string, readonly string[]>;
   /** The roles that move between processes, such as `leader`. `Running.holdersOf` resolves them. */
   readonly dynamicRoles: readonly string[];
-  /** The processes that stand for a fault-tolerant service, and therefore cannot crash. */
+  /** The processes that stand for a fault-tolerant service, whose crash the model does not cover. */
   readonly faultTolerant: readonly string[];
 }
 

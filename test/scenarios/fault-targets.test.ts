@@ -86,9 +86,28 @@ describe("ZooKeeper", () => {
     ["control", kv("boki")],
     ["{ of: controller, host: on }", kv("boki")],
     ["zone-1", `${kv("boki")}network: { zones: { count: 3, apart: 1ms } }\n`],
-    ["gateway-host", BOKI],
+    ["{ of: controller, disk: lost }", kv("boki")],
     ["zookeeper", application("nightcore-boki")],
-  ])("cannot be crashed through %s", (target, text) => {
+    ["{ of: controller, host: on }", application("nightcore-boki")],
+    ["{ of: gateway, host: on }", application("nightcore-boki")],
+  ])("is crashed through %s, with a warning", (target, text) => {
+    const scenario = load(text, `{ at: 50ms, crash: ${target} }`);
+    expect(scenario.remarks?.map(({ path }) => path)).toEqual(["faults.0.crash"]);
+    expect(runReplication(specOf(scenario)).faults!.periods).toHaveLength(1);
+  });
+
+  test.each([
+    ["controller", kv("boki")],
+    ["any 4 nodes", kv("boki")],
+    ["gateway", application("nightcore-boki")],
+  ])("causes no warning if %s crashes", (target, text) => {
+    expect(load(text, `{ at: 50ms, crash: ${target} }`).remarks ?? []).toEqual([]);
+  });
+
+  test.each([
+    ["zookeeper", BOKI],
+    ["gateway-host", BOKI],
+  ])("cannot be crashed through %s in Boki itself", (target, text) => {
     expect(() => load(text, `{ at: 50ms, crash: ${target} }`)).toThrow(/fault-tolerant/);
   });
 

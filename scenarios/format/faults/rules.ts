@@ -151,3 +151,7 @@ function meanOf(distribution: Distribution): number {
       return distribution.count / 2;
   }
 }
+
+/** The warning about a crash that includes `service`, a process that stands for a fault-tolerant service. */
+export const unmodelledCrash = (target: string, service: string): string =>
+  `crashing "${target}" crashes ${service}, a single process that stands for a fault-tolerant service. The model does not cover its failover or recovery, so results after the crash do not describe the real system. Pause or partition it instead`;

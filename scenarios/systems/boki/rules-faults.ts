@@ -114,7 +114,7 @@ function targetsHaveDisk(fault: FaultFields, path: Path): Finding[] {
 }
 
 /** Rejects a crash of ZooKeeper, of its host or of its zone. */
-export function zooKeeperSurvives(zones: ZonesFields | undefined, fault: FaultFields, path: Path): Finding[] {
+function zooKeeperSurvives(zones: ZonesFields | undefined, fault: FaultFields, path: Path): Finding[] {
   const [first] = targetsOf(fault, path);
   if (fault.crash === undefined || first === undefined) return [];
   const { names = [] } = first.target.selector;
@@ -132,7 +132,7 @@ export function zooKeeperSurvives(zones: ZonesFields | undefined, fault: FaultFi
 }
 
 /** Rejects a crash of the zone that contains ZooKeeper, because ZooKeeper cannot crash. */
-function zoneCanCrash(zones: ZonesFields | undefined, fault: FaultFields, path: Path): Finding[] {
+export function zoneCanCrash(zones: ZonesFields | undefined, fault: FaultFields, path: Path): Finding[] {
   if (zones === undefined || fault.crash === undefined) return [];
   const home = zoneWith(zones, ZOOKEEPER_HOST);
   return targetsOf(fault, path).flatMap(({ path: at, target }) => {
@@ -142,7 +142,7 @@ function zoneCanCrash(zones: ZonesFields | undefined, fault: FaultFields, path: 
   });
 }
 /** The processes that share ZooKeeper's host. */
-const ZOOKEEPER_HOST = ["zookeeper", "controller", "operator", "gateway"];
+export const ZOOKEEPER_HOST = ["zookeeper", "controller", "operator", "gateway"];
 
 /** Unknown names pass, because `targetsExist` reports them. */
 function hasDisk({ names, role, part }: Selector): boolean {

@@ -22,7 +22,7 @@ import type { Finding, Path } from "../../format/findings.ts";
 import { measurementErrors } from "../../format/measured.ts";
 import { suggestion } from "../../format/problems.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
-import { zooKeeperSurvives } from "../boki/rules-faults.ts";
+import { zoneCanCrash } from "../boki/rules-faults.ts";
 import { hostNames } from "./hosts.ts";
 import { resolveNightcore, withWorkers } from "./resolve-runtime.ts";
 import { isNightcore, measurableOn } from "./scenario.ts";
@@ -278,7 +278,7 @@ function targetsExist(fields: RuntimeFields, hosts: readonly string[], whyMissin
         { path, related: [["cluster"], ["application"]], message: `found "${target.written}"; ${wrong}` },
       ];
     }),
-    ...(hasLog ? zooKeeperSurvives(zones, fault, ["faults", i]) : []),
+    ...(hasLog ? zoneCanCrash(zones, fault, ["faults", i]) : []),
   ]);
 }
 

@@ -1,7 +1,9 @@
 /** Warnings for scenarios of applications, about settings that are valid but have no effect. */
 
+import { unmodelledCrash } from "../../format/faults/rules.ts";
 import type { Finding } from "../../format/findings.ts";
 import { timetableWarnings } from "../../format/timetable-warning.ts";
+import { ZOOKEEPER_HOST } from "../boki/rules-faults.ts";
 import { idleNodes, noEffectUnless } from "../boki/warnings.ts";
 import type { Runtime } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
@@ -11,6 +13,7 @@ export function runtimeWarnings(fields: RuntimeFields): Finding[] {
   const hasLog = system === "nightcore-boki";
   return [
     ...(hasLog && faults.length === 0 ? idleNodes(log, boki, "log") : []),
+    ...(hasLog ? zooKeeperCrashes(fields) : []),
     ...SECTIONS.flatMap(([name, systems]) =>
       noEffectUnless(
         systems.includes(system),
@@ -21,6 +24,17 @@ export function runtimeWarnings(fields: RuntimeFields): Finding[] {
     ...timetableWarnings(fields),
   ];
 }
+
+/** Warns about crashes of ZooKeeper or its host. They are not errors, because released versions accepted them. */
+const zooKeeperCrashes = ({ faults }: RuntimeFields): Finding[] =>
+  faults.flatMap(({ crash }, i) => {
+    if (crash === undefined) return [];
+    const { of, host } = "selector" in crash ? { of: crash, host: undefined } : crash;
+    const fatal = host === true ? ZOOKEEPER_HOST : ["zookeeper"];
+    return of.selector.names?.some((name) => fatal.includes(name))
+      ? [{ path: ["faults", i, "crash"], message: unmodelledCrash(of.written, "zookeeper") }]
+      : [];
+  });
 
 /** The sections that only some systems use. */
 const SECTIONS: readonly (readonly [string, readonly Runtime[]])[] = [

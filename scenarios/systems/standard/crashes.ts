@@ -1,17 +1,20 @@
 /**
  * Crashes in the standard scenario syntax. A crash includes the host by default, so unsynced disk writes are
- * lost. It never includes a process that stands for a fault-tolerant service.
+ * lost. Groups and that default spare a process that stands for a fault-tolerant service. An explicit crash
+ * of such a process causes a warning. It is not an error, because released versions accepted it.
  */
 
 import type { FaultFields } from "../../format/faults/resolve.ts";
+import { unmodelledCrash } from "../../format/faults/rules.ts";
 import type { ZonesFields } from "../../format/faults/zone-schema.ts";
 import { zoneWith } from "../../format/faults/zones.ts";
 import type { Population } from "./selectors.ts";
 
 type Crash = NonNullable<FaultFields["crash"]>;
-type CrashRead =
-  | { readonly ok: true; readonly crash: Crash }
-  | { readonly ok: false; readonly reason: string };
+interface CrashRead {
+  readonly crash: Crash;
+  readonly warning?: string;
+}
 
 /** Completes a crash whose target `selectorAmong` has resolved. */
 export function resolveCrash(
@@ -22,14 +25,13 @@ export function resolveCrash(
   const { of, host, disk } =
     "selector" in crash ? { of: crash, host: undefined, disk: "kept" as const } : crash;
   const accept = (target: typeof of, byDefault: boolean): CrashRead => ({
-    ok: true,
     crash: { of: target, host: host ?? byDefault, disk },
   });
   const { names } = of.selector;
   if (names === undefined || faultTolerant.length === 0) return accept(of, true);
-  const reject = (reason: string): CrashRead => ({
-    ok: false,
-    reason: `found "${of.written}"; ${reason}${faultTolerant.join(", ")} is modelled as a fault-tolerant service, which can be paused or partitioned, but not crashed`,
+  const warn = (): CrashRead => ({
+    ...accept(of, true),
+    warning: unmodelledCrash(of.written, faultTolerant.join(", ")),
   });
   const sparedHosts = [...hosts].filter(([, own]) => own.some((name) => faultTolerant.includes(name)));
   const spared = sparedHosts.flatMap(([, own]) => own);
@@ -37,9 +39,9 @@ export function resolveCrash(
   const isGroup = of.written !== names.join(", ");
   if (isGroup && others.length > 0)
     return accept({ ...of, selector: { ...of.selector, names: others } }, true);
-  if (names.some((name) => faultTolerant.includes(name))) return reject("");
+  if (names.some((name) => faultTolerant.includes(name))) return warn();
   const places = sparedHosts.flatMap(([name, own]) => [name, ...(zones ? [zoneWith(zones, own)] : [])]);
-  if (names.some((name) => places.includes(name))) return reject("its process ");
+  if (names.some((name) => places.includes(name))) return warn();
   if (others.length === names.length) return accept(of, true);
-  return host === true || disk === "lost" ? reject("on the same host, ") : accept(of, false);
+  return host === true || disk === "lost" ? warn() : accept(of, false);
 }

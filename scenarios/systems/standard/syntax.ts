@@ -62,17 +62,15 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
       );
       const operations = operationsMeasured(given.workload);
       const disturbed = { faults: given.faults.length > 0, reconfigurations: false };
-      const impossible: Finding[] = [];
+      const warnings: Finding[] = [];
       const faults = aimed.faults.map((fault, i) => {
         if (fault.crash === undefined) return fault;
-        const read = resolveCrash(fault.crash, population, aimed.zones);
-        if (read.ok) return { ...fault, crash: read.crash };
-        impossible.push({ path: ["faults", i, "crash"], message: read.reason });
-        return fault;
+        const { crash, warning } = resolveCrash(fault.crash, population, aimed.zones);
+        if (warning !== undefined) warnings.push({ path: ["faults", i, "crash"], message: warning });
+        return { ...fault, crash };
       });
       const findings = [
         ...missing,
-        ...impossible,
         ...zoneErrors(aimed.zones, ({ names = [] }) =>
           names.every((name) => isProcessOrRole(name, population)) ? undefined : "there is no such process",
         ),
@@ -121,7 +119,7 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
         variants: [],
         written,
       };
-      return { scenario };
+      return { scenario, warnings };
     },
   };
 }
