@@ -6,41 +6,46 @@ import { explainHistory } from "../histories/explain.ts";
 import * as read from "../histories/format/read.ts";
 import * as checkers from "../histories/run-checker.ts";
 import * as transactional from "../histories/transactions/check.ts";
-import { rejectUnknownOptions } from "../models/system/option-names.ts";
+import { rejectMisspeltFields, rejectUnknownOptions } from "../models/system/option-names.ts";
 
 const CHECK_OPTIONS = { initial: true, visitedMax: true } as const;
+const MEANING = { independent: true, nilReads: true, failedCas: true } as const;
+const TRANSACTION_OPTIONS = { consistencyModels: true, versionOrders: true } as const;
+/** A program may pass one set of options to the parser and to whichever checker recognises its history. */
+const SHARED = [
+  ...Object.keys({ ...CHECK_OPTIONS, ...MEANING, ...TRANSACTION_OPTIONS }),
+  ...CHECKERS.flatMap(({ options = [] }) => options.map(({ name }) => name)),
+];
 
 /** Checks whether a history is linearizable with respect to a model. */
 export const check: typeof linearizability.check = (history, model, options) => {
-  rejectUnknownOptions("check", options, CHECK_OPTIONS);
+  rejectUnknownOptions("check", options, CHECK_OPTIONS, SHARED);
   return linearizability.check(history, model, options);
 };
 
 /** Explains why a history is not linearizable. Returns undefined if it finds no violation. */
 export const explain: typeof explainHistory = (history, model, options) => {
-  rejectUnknownOptions("explain", options, CHECK_OPTIONS);
+  rejectUnknownOptions("explain", options, CHECK_OPTIONS, SHARED);
   return explainHistory(history, model, options);
 };
 
 /** Parses the text of a history. Throws a `HistoryError` if it is invalid. */
 export const parseHistory: typeof read.parseHistory = (text, model, meaning) => {
-  rejectUnknownOptions("parseHistory", meaning, { independent: true, nilReads: true, failedCas: true });
+  rejectUnknownOptions("parseHistory", meaning, MEANING, SHARED);
   return read.parseHistory(text, model, meaning);
 };
 
 /** Checks transactions for anomalies that the given isolation levels forbid. */
 export const checkTransactions: typeof transactional.checkTransactions = (transactions, options) => {
-  rejectUnknownOptions("checkTransactions", options, { consistencyModels: true, versionOrders: true });
+  rejectUnknownOptions("checkTransactions", options, TRANSACTION_OPTIONS, SHARED);
   return transactional.checkTransactions(transactions, options);
 };
 
 /** Runs a checker, given as an object or as the name of a built-in checker, on each key of a history. */
 export const runChecker: typeof checkers.runChecker = (history, by, settings) => {
-  // A program may pass one set of options to whichever checker recognises its history. A custom checker
-  // may read settings that it does not declare.
-  if (typeof by === "string" || CHECKERS.includes(by)) {
-    const names = CHECKERS.flatMap(({ options = [] }) => options.map(({ name }) => [name, true]));
-    rejectUnknownOptions("runChecker", settings, Object.fromEntries(names));
-  }
+  // The released type of the settings allows any name. A custom checker may read settings that it does not
+  // declare.
+  if (typeof by === "string" || CHECKERS.includes(by))
+    rejectMisspeltFields("runChecker()'s settings object", settings, SHARED);
   return checkers.runChecker(history, by, settings);
 };

@@ -19,7 +19,7 @@ export type {
   Selector,
   TimedFault,
 } from "../sim/faults/fault.ts";
-export { type FaultLog, type FaultOptions, installFaults, numbered } from "../sim/faults/injector.ts";
+export { type FaultLog, type FaultOptions, numbered } from "../sim/faults/injector.ts";
 export type { Disk, DiskProfile } from "../sim/hosts/disk.ts";
 export type { StationCounts } from "../sim/hosts/station.ts";
 export { type SeriesOfStation, type StationRow, stationMeans } from "../sim/hosts/station-report.ts";
@@ -67,7 +67,6 @@ export type { Distribution } from "../sim/random/distribution.ts";
 export { compile as samplerOf, meanOf, type Sampler } from "../sim/random/sampling.ts";
 export { type RandomState, type RandomStream, streamFor } from "../sim/random/streams.ts";
 export type { Control, StepFollower } from "../sim/simulation.ts";
-export { Simulation } from "../sim/simulation.ts";
 export type { SimulationOptions } from "../sim/simulation-options.ts";
 export { restoreSimulation, type Snapshot, saveSimulation } from "../sim/snapshot.ts";
 export { cloneState, stateDifference, stateDigest, stateEquals } from "../sim/structures/clone.ts";
@@ -145,6 +144,7 @@ export {
   SECOND,
   toNanos,
 } from "../sim/units.ts";
+export { installFaults, Simulation } from "./checked-kernel.ts";
 
 /** @deprecated Use `createInFlight`. */
 export const nothingInFlight = createInFlight;

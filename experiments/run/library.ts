@@ -8,7 +8,7 @@
 
 import { readFileSync, statSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { rejectUnknownOptions } from "../../models/system/option-names.ts";
+import { rejectUnknownOptions, SHARED_EXPERIMENT_OPTIONS } from "../../models/system/option-names.ts";
 import { catalogue } from "../../scenarios/format/catalogue.ts";
 import { PRECISION, REPLICATIONS, SEEDS, SENSITIVITY } from "../../scenarios/format/defaults.ts";
 import { readTextFileSync } from "../../scenarios/format/files/text-file.ts";
@@ -78,19 +78,24 @@ export async function simulate(
   source: ScenarioSource,
   options: SimulateOptions = {},
 ): Promise<ScenarioResult> {
-  rejectUnknownOptions("simulate", options, {
-    set: true,
-    seed: true,
-    on: true,
-    signal: true,
-    jobs: true,
-    workers: true,
-    checked: true,
-    onHistory: true,
-    trace: true,
-    onTrace: true,
-    onProgress: true,
-  });
+  rejectUnknownOptions(
+    "simulate",
+    options,
+    {
+      set: true,
+      seed: true,
+      on: true,
+      signal: true,
+      jobs: true,
+      workers: true,
+      checked: true,
+      onHistory: true,
+      trace: true,
+      onTrace: true,
+      onProgress: true,
+    },
+    SHARED_EXPERIMENT_OPTIONS,
+  );
   const { set = [], seed, on, ...others } = checkOptions(options);
   const scenario = load(source, { set, seed });
   return withWorkers({ on, ...others }, (executor) =>
@@ -103,20 +108,25 @@ export async function compare(
   sources: ScenarioSource | readonly ScenarioSource[],
   options: CommandOptions<ComparisonOptions> = {},
 ): Promise<ComparisonResult> {
-  rejectUnknownOptions("compare", options, {
-    set: true,
-    seed: true,
-    on: true,
-    signal: true,
-    jobs: true,
-    workers: true,
-    metric: true,
-    precision: true,
-    replicationsMin: true,
-    replicationsMax: true,
-    onStart: true,
-    onRun: true,
-  });
+  rejectUnknownOptions(
+    "compare",
+    options,
+    {
+      set: true,
+      seed: true,
+      on: true,
+      signal: true,
+      jobs: true,
+      workers: true,
+      metric: true,
+      precision: true,
+      replicationsMin: true,
+      replicationsMax: true,
+      onStart: true,
+      onRun: true,
+    },
+    SHARED_EXPERIMENT_OPTIONS,
+  );
   const texts = (isSeveral(sources) ? sources : [sources]).map(textOf);
   if (texts.length === 0) throw new TypeError("there is no scenario to compare");
   const { metric, on, ...others } = checkOptions(options);
@@ -139,25 +149,30 @@ export async function sweep(
   source: ScenarioSource,
   options: CommandOptions<Omit<SweepOptions, "over">, "journal"> & { readonly over?: readonly string[] },
 ): Promise<SweepResult> {
-  rejectUnknownOptions("sweep", options, {
-    set: true,
-    seed: true,
-    on: true,
-    signal: true,
-    jobs: true,
-    workers: true,
-    over: true,
-    constantsBy: true,
-    seeds: true,
-    variant: true,
-    metric: true,
-    journal: true,
-    renew: true,
-    onDamaged: true,
-    onStale: true,
-    onChecked: true,
-    onRun: true,
-  });
+  rejectUnknownOptions(
+    "sweep",
+    options,
+    {
+      set: true,
+      seed: true,
+      on: true,
+      signal: true,
+      jobs: true,
+      workers: true,
+      over: true,
+      constantsBy: true,
+      seeds: true,
+      variant: true,
+      metric: true,
+      journal: true,
+      renew: true,
+      onDamaged: true,
+      onStale: true,
+      onChecked: true,
+      onRun: true,
+    },
+    SHARED_EXPERIMENT_OPTIONS,
+  );
   const { over, on, ...others } = checkOptions(options, "journal");
   const { text, file } = textOf(source);
   const swept = over?.map((each) => {
@@ -176,21 +191,26 @@ export async function capacity(
   source: ScenarioSource,
   options: CommandOptions<CapacityOptions, "slo">,
 ): Promise<CapacityResult> {
-  rejectUnknownOptions("capacity", options, {
-    slo: true,
-    precision: true,
-    seeds: true,
-    jobs: true,
-    workers: true,
-    set: true,
-    seed: true,
-    variant: true,
-    curve: true,
-    signal: true,
-    onProbe: true,
-    onCurve: true,
-    on: true,
-  });
+  rejectUnknownOptions(
+    "capacity",
+    options,
+    {
+      slo: true,
+      precision: true,
+      seeds: true,
+      jobs: true,
+      workers: true,
+      set: true,
+      seed: true,
+      variant: true,
+      curve: true,
+      signal: true,
+      onProbe: true,
+      onCurve: true,
+      on: true,
+    },
+    SHARED_EXPERIMENT_OPTIONS,
+  );
   const { text, file } = textOf(source);
   const { on, ...others } = checkOptions(options, "slo");
   const usual = { precision: PRECISION, seeds: SEEDS, set: [] };
@@ -204,18 +224,23 @@ export async function explain(
   source: ScenarioSource,
   options: CommandOptions<ExplainRequest, "operation"> & Changes & TracedRunOptions,
 ): Promise<Explanation> {
-  rejectUnknownOptions("explain", options, {
-    set: true,
-    seed: true,
-    on: true,
-    signal: true,
-    variant: true,
-    replication: true,
-    onProgress: true,
-    operation: true,
-    percentile: true,
-    usualPercentile: true,
-  });
+  rejectUnknownOptions(
+    "explain",
+    options,
+    {
+      set: true,
+      seed: true,
+      on: true,
+      signal: true,
+      variant: true,
+      replication: true,
+      onProgress: true,
+      operation: true,
+      percentile: true,
+      usualPercentile: true,
+    },
+    SHARED_EXPERIMENT_OPTIONS,
+  );
   const {
     operation,
     percentile = 99,
@@ -235,18 +260,24 @@ export async function spaceTime(
   source: ScenarioSource,
   options: CommandOptions<SpaceTimeRequest, "of"> & Changes & TracedRunOptions,
 ): Promise<SpaceTime> {
-  rejectUnknownOptions("spaceTime", options, {
-    set: true,
-    seed: true,
-    on: true,
-    signal: true,
-    variant: true,
-    replication: true,
-    onProgress: true,
-    of: true,
-    nodes: true,
-  });
+  rejectUnknownOptions(
+    "spaceTime",
+    options,
+    {
+      set: true,
+      seed: true,
+      on: true,
+      signal: true,
+      variant: true,
+      replication: true,
+      onProgress: true,
+      of: true,
+      nodes: true,
+    },
+    SHARED_EXPERIMENT_OPTIONS,
+  );
   const { of, nodes = [], variant, replication = 0, ...rest } = checkOptions(options, "of");
+  if (typeof of === "object") rejectUnknownOptions<object>("spaceTime({ of })", of, DIAGRAM_SUBJECT);
   return runSpaceTime(
     load(source, { set: rest.set ?? [], seed: rest.seed }),
     { of, nodes, variant, replication },
@@ -263,18 +294,23 @@ export async function states(
   source: ScenarioSource,
   options: CommandOptions<StatesRequest, "node" | "atNanos"> & Changes & TracedRunOptions,
 ): Promise<States> {
-  rejectUnknownOptions("states", options, {
-    set: true,
-    seed: true,
-    on: true,
-    signal: true,
-    variant: true,
-    replication: true,
-    onProgress: true,
-    node: true,
-    atNanos: true,
-    untilNanos: true,
-  });
+  rejectUnknownOptions(
+    "states",
+    options,
+    {
+      set: true,
+      seed: true,
+      on: true,
+      signal: true,
+      variant: true,
+      replication: true,
+      onProgress: true,
+      node: true,
+      atNanos: true,
+      untilNanos: true,
+    },
+    SHARED_EXPERIMENT_OPTIONS,
+  );
   const {
     node,
     atNanos,
@@ -292,11 +328,13 @@ export async function states(
 
 /** Loads and validates a scenario without running it. */
 export function load(source: ScenarioSource, changes: Changes = {}): AnyScenario {
-  rejectUnknownOptions("load", changes, { set: true, seed: true });
+  rejectUnknownOptions("load", changes, { set: true, seed: true }, SHARED_EXPERIMENT_OPTIONS);
   const { set = [], seed } = checkOptions(changes);
   const { text, file } = textOf(source);
   return loadAny(text, file, seed === undefined ? { set } : { set, seed });
 }
+
+const DIAGRAM_SUBJECT = { fromNanos: true, untilNanos: true, operation: true, percentile: true };
 
 const LISTS = ["set", "over", "slo", "nodes"];
 

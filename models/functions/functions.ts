@@ -5,6 +5,7 @@
 
 import type { Programs } from "../../sim/machine.ts";
 import { WORKFLOW_DEFAULTS } from "../libraries/workflows/settings.ts";
+import { rejectMisspeltFields } from "../system/option-names.ts";
 import { expectSteps } from "../system/user-code-error.ts";
 import type { CallOf } from "./call.ts";
 import type { FunctionSteps } from "./requests.ts";
@@ -47,6 +48,15 @@ export interface FunctionProgram<Given extends Arguments = Arguments> {
   run(given: Given, call: CallOf): FunctionSteps<unknown>;
 }
 
+export const PROGRAM_FIELDS: readonly (keyof FunctionProgram)[] = [
+  "description",
+  "says",
+  "arguments",
+  "measures",
+  "isWorkflow",
+  "run",
+];
+
 export type Functions = Readonly<Record<string, FunctionProgram>>;
 
 /** Declares function code by name. A module passed to `--load` exports the result as its default. */
@@ -54,7 +64,11 @@ export const defineFunctions = <Given extends Readonly<Record<string, unknown>>>
   functions: {
     readonly [Name in keyof Given]: FunctionProgram<Given[Name] extends Arguments ? Given[Name] : Arguments>;
   },
-): { readonly functions: Functions } => ({ functions: functions as unknown as Functions });
+): { readonly functions: Functions } => {
+  for (const [name, program] of Object.entries<object>(functions ?? {}))
+    rejectMisspeltFields(`the function "${name}"`, program, PROGRAM_FIELDS);
+  return { functions: functions as unknown as Functions };
+};
 
 /** The arguments of one execution of a program. */
 export interface RunArguments extends Pick<CallOf, "value" | "request" | "variables" | "method"> {

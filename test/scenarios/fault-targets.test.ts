@@ -93,7 +93,10 @@ describe("ZooKeeper", () => {
   ])("is crashed through %s, with a warning", (target, text) => {
     const scenario = load(text, `{ at: 50ms, crash: ${target} }`);
     expect(scenario.remarks?.map(({ path }) => path)).toEqual(["faults.0.crash"]);
-    expect(runReplication(specOf(scenario)).faults!.periods).toHaveLength(1);
+    const { simulation, startUpNanos } = buildReplication(specOf(scenario)).running;
+    simulation.start();
+    simulation.run(startUpNanos + 80e6);
+    expect(simulation.isUp(simulation.addressOf("zookeeper"))).toBe(false);
   });
 
   test.each([

@@ -14,7 +14,7 @@ import {
   type Place,
 } from "../../../models/boki/fuzz/case.ts";
 import { budgetOf } from "../../../models/boki/fuzz/fault-budget.ts";
-import type { BokiConfig } from "../../../models/boki/protocol/config.ts";
+import { BOKI_DEFAULTS, type BokiConfig } from "../../../models/boki/protocol/config.ts";
 import { rejectUnknownOptions } from "../../../models/system/option-names.ts";
 import type {
   DiskRule,
@@ -50,6 +50,7 @@ export interface ClusterOptions {
 export function clusters(options: ClusterOptions = {}): fc.Arbitrary<GeneratedCluster> {
   rejectUnknownOptions("clusters", options, { nodesMax: true, boki: true });
   const { nodesMax = 5, boki = {} } = options;
+  rejectUnknownOptions<object>("clusters({ boki })", boki, BOKI_DEFAULTS);
   const nodes = (least: number) => fc.integer({ min: least, max: Math.max(least, nodesMax) });
   return fc
     .record({
@@ -197,6 +198,8 @@ export interface FaultOptions {
   readonly spanNanos?: Nanos;
 }
 
+const FAULT_OPTIONS = { kinds: true, faultsMax: true, spanNanos: true } as const;
+
 /**
  * Generates faults within the cluster's fault budget: crashes and disk corruption affect no more nodes than
  * the protocol tolerates.
@@ -205,7 +208,7 @@ export function faultSchedules(
   of: GeneratedCluster,
   options: FaultOptions = {},
 ): fc.Arbitrary<readonly TimedFault[]> {
-  rejectUnknownOptions("faultSchedules", options, { kinds: true, faultsMax: true, spanNanos: true });
+  rejectUnknownOptions("faultSchedules", options, FAULT_OPTIONS);
   return faultPlans(options).map((plans) => plans.flatMap((plan) => faultIn(of, plan) ?? []));
 }
 
@@ -330,6 +333,9 @@ export function cases(options: CaseOptions = {}): fc.Arbitrary<Case> {
     fixed: true,
   });
   const { faults, reconfigurationsMax = 1, fixed = {} } = options;
+  if (faults !== false) rejectUnknownOptions("cases({ faults })", faults, FAULT_OPTIONS);
+  // The type lists only the fields that are safe to fix, but any field of a case takes effect.
+  rejectUnknownOptions<object>("cases({ fixed })", fixed, EMPTY_CASE);
   const spanNanos = options.workload?.spanNanos ?? SPAN_NANOS;
   // No part is generated from another, so that each one shrinks independently.
   return fc

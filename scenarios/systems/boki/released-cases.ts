@@ -97,10 +97,18 @@ export const simulateCase = (subject: Case): Verdict => runCase(boki, present(su
 /**
  * Returns the case that `bokisim fuzz` generates for the run with this 0-based index. It is deterministic.
  */
-export function generateCase(
-  { seed, mutation, defects, base, calm = false, operations }: Campaign,
-  index: number,
-): Case {
+export function generateCase(campaign: Campaign, index: number): Case {
+  rejectUnknownOptions("generateCase", campaign, {
+    seed: true,
+    mutation: true,
+    defects: true,
+    base: true,
+    calm: true,
+    operations: true,
+  });
+  const { seed, mutation, defects, base, calm = false, operations } = campaign;
+  // A whole case is a valid `base`.
+  rejectUnknownOptions<object>("generateCase({ base })", base, EMPTY_CASE);
   const given = {
     defects,
     ...(base && upgraded(base as object as Readonly<Record<string, unknown>>, firstLayout)),

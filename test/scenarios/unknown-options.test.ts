@@ -1,0 +1,54 @@
+import { expect, test } from "vitest";
+import { defineFunctions, workflow } from "../../api/functions.ts";
+import { check, MODELS, parseHistory, runChecker } from "../../api/histories.ts";
+import { cases, clusters, EMPTY_CASE, explain, generateCase, load, spaceTime } from "../../api/index.ts";
+import { installFaults, Simulation } from "../../api/kernel.ts";
+
+const kernel = { seed: 1, mode: "fast", routing: () => undefined };
+const simulation = () => new Simulation(kernel);
+const campaign = { seed: 1, mutation: 0, defects: EMPTY_CASE.defects };
+const program = { description: "Does nothing.", *run() {} };
+const HISTORY = "[{:process 0 :type :invoke :f :write :value 1} {:process 0 :type :ok :f :write :value 1}]";
+const scenario = {
+  file: "a.yaml",
+  text: "name: a\nwarmup: 5ms\nduration: 30ms\nworkload: [{ name: w, arrival: { poisson: { rate: 5k/s } } }]",
+};
+
+test.each([
+  ["shuffleTies", () => new Simulation({ ...kernel, shuffleTie: true })],
+  ["cores", () => simulation().addHost({ name: "a", core: 2 })],
+  ["costs", () => simulation().addProcess({ name: "a", cost: {} })],
+  ["pools", () => simulation().addSleepers({ name: "a", pool: [] }, 2)],
+  ["recordsMax", () => simulation().trace({ maxRecords: 1 })],
+  ["wholeHost", () => simulation().crash(0, { wholehost: true })],
+  ["resolve", () => installFaults(simulation(), { timed: [] }, { resolver: () => [] })],
+  ["operations", () => generateCase({ ...campaign, operation: 5 }, 0)],
+  ["cluster", () => generateCase({ ...campaign, base: { clustr: {} } }, 0)],
+  ["mutation", () => cases({ fixed: { mutaton: 1 } })],
+  ["faultsMax", () => cases({ faults: { maxFaults: 1 } })],
+  ["engineCache", () => clusters({ boki: { engineCash: false } })],
+  ["fromNanos", () => spaceTime(scenario, { of: { fromNano: 0, untilNanos: 1 } })],
+  ["measures", () => workflow({ ...program, measure: [] })],
+  ["arguments", () => defineFunctions({ a: { ...program, argumnets: {} } })],
+  ["consistencyModels", () => runChecker(parseHistory(HISTORY), "list-append", { consistencyModel: [] })],
+])("a misspelling of %s is rejected", async (intended, call) => {
+  await expect(async () => call()).rejects.toThrow(`"${intended}"`);
+});
+
+test("one options object serves sibling functions", async () => {
+  const shared = { jobs: 1, seeds: 2, seed: 7, signal: new AbortController().signal };
+  expect(load(scenario, shared).seed).toBe(7);
+  expect(await explain(scenario, { ...shared, operation: "append" })).toMatchObject({ operation: "append" });
+  await expect(explain(scenario, { operation: "append", jbos: 1 })).rejects.toThrow(/jbos/);
+
+  const options = { independent: false, visitedMax: 1000 };
+  const history = parseHistory(HISTORY, MODELS.register, options);
+  expect(check(history, MODELS.register, options)).toEqual(check(history, MODELS.register));
+});
+
+test("definitions may have their own fields, and a whole case is a valid base", () => {
+  const { functions } = defineFunctions({ a: workflow({ ...program, owner: "payments" }) });
+  expect(functions.a).toMatchObject({ owner: "payments" });
+  const base = generateCase(campaign, 0);
+  expect(generateCase({ ...campaign, base }, 1).cluster).toEqual(base.cluster);
+});
