@@ -17,11 +17,17 @@ import type { TimerEntry } from "./timer-entry.ts";
 
 /** A table up to this size keeps the entries of inactive timers for reuse. */
 const TABLE_KEPT = 8;
+/**
+ * A larger table keeps the timer that fired last, in case its step sets it again. V8 leaves deleted keys in
+ * their hash chain until it rehashes the map, so deleting and adding one key repeatedly takes quadratic time.
+ */
+const TABLE_LARGE = 1_024;
 
 export class Timers {
   tracer: Tracer | undefined = undefined;
   private readonly queue: EventQueue;
   private readonly incarnations: readonly number[];
+  private lastFired: { readonly process: Process; readonly entry: TimerEntry } | undefined = undefined;
 
   constructor(queue: EventQueue, incarnations: readonly number[]) {
     this.queue = queue;
@@ -81,7 +87,17 @@ export class Timers {
   take(process: Process, entry: TimerEntry): void {
     entry.live = false;
     entry.waits = false;
-    this.forget(process, entry);
+    if (process.timers.size > TABLE_LARGE) this.forgetLater(process, entry);
+    else this.forget(process, entry);
+  }
+
+  private forgetLater(process: Process, entry: TimerEntry): void {
+    const last = this.lastFired;
+    if (last?.entry === entry) return;
+    if (last !== undefined && !last.entry.live && last.process.timers.get(last.entry.name) === last.entry) {
+      this.forget(last.process, last.entry);
+    }
+    this.lastFired = { process, entry };
   }
 
   private disarm(entry: TimerEntry): void {

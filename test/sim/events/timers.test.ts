@@ -18,6 +18,28 @@ describe("a timer", () => {
     expect(run((out) => out.setTimer("t", 10))).toEqual([[10, "timer t"]]);
   });
 
+  test("can be set again and cancelled while thousands of others are pending", () => {
+    const log = run(
+      (out) => {
+        for (let i = 0; i < 2_000; i++) out.setTimer(i, 5_000);
+        out.setTimer("tick", 10);
+        out.setTimer("other", 15);
+        out.setTimer("stop", 35);
+      },
+      (timer, out) => {
+        if (timer === "tick") out.setTimer("tick", 10);
+        if (timer === "stop") out.cancelTimer("tick");
+      },
+    );
+    expect(log).toEqual([
+      [10, "timer tick"],
+      [15, "timer other"],
+      [20, "timer tick"],
+      [30, "timer tick"],
+      [35, "timer stop"],
+    ]);
+  });
+
   test("that is reset expires only at the new time, whether earlier or later", () => {
     expect(
       run((out) => {
