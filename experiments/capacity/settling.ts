@@ -19,6 +19,11 @@ const ABOVE = 1.05;
 const BELOW = 0.8;
 /** The load that is checked if none passed. It is low enough to pass, and high enough to show a trend. */
 const FACTOR_IF_NONE = 0.25;
+/**
+ * Further loads to check if the capacity is zero or far below the scenario's load. The first check may then
+ * have had too few operations to show a trend, or have overloaded even the settled system.
+ */
+const FACTORS_IF_LOW = [1 / 32, FACTOR_IF_NONE, 1];
 /** A raised warm-up exceeds the transient by this factor, because higher loads take longer to settle. */
 const WARMUP_MARGIN = 1.5;
 /** The first check waits for at most this many run lengths, so that a quick search stays quick. */
@@ -57,7 +62,7 @@ export async function checkSettled(
       2 * warmupNanos,
       warmupNanos + durationNanos / 2,
       Math.min(
-        cheapWaitNanos(totalPerSecond(fields, factor)),
+        cheapWaitNanos(totalPerSecond(fields, factor), durationNanos),
         FIRST_WAIT_RUNS * (warmupNanos + durationNanos),
       ),
     );
@@ -73,6 +78,20 @@ export async function checkSettled(
     unsettled: { reason, operation, of, perSecond: summary.perSecond, nanos },
   });
 
+  const transientIn = (probe: Probe, waitNanos: Nanos) => {
+    // Without its faults the load may pass anyway, so only a change of latency shows that the warm-up matters.
+    const late = probe.settling.filter(
+      (each) =>
+        (each.of === "p50" || (each.of === "workers" && !withFaults)) &&
+        (isStillSettling(each) || (each.endNanos ?? 0) > warmupNanos),
+    );
+    if (late.length === 0) return undefined;
+    const endOf = ({ endNanos }: Settling): Nanos =>
+      Math.min(waitNanos, WARMUP_MARGIN * (endNanos ?? waitNanos));
+    const last = late.reduce((latest, each) => (endOf(each) > endOf(latest) ? each : latest));
+    return finding("warmup", probe, last, roundedUp(Math.max(2 * warmupNanos, endOf(last))));
+  };
+
   const above = result.kind === "found" ? ABOVE * result.factor : FACTOR_IF_NONE;
   // Noise can look like a trend in one run, so it takes at least two to conclude that a load never settles.
   const longestNanos = Math.max(
@@ -82,17 +101,9 @@ export async function checkSettled(
   for (let waitNanos = firstWait(above); ; waitNanos *= 2) {
     const probe = await runAfter(waitNanos, above);
     if (probe.held) {
-      // Without its faults the load may pass anyway, so only a change of latency shows that the warm-up matters.
-      const late = probe.settling.filter(
-        (each) =>
-          (each.of === "p50" || (each.of === "workers" && !withFaults)) &&
-          (isStillSettling(each) || (each.endNanos ?? 0) > warmupNanos),
-      );
-      if (late.length === 0) break;
-      const endOf = ({ endNanos }: Settling): Nanos =>
-        Math.min(waitNanos, WARMUP_MARGIN * (endNanos ?? waitNanos));
-      const last = late.reduce((latest, each) => (endOf(each) > endOf(latest) ? each : latest));
-      return finding("warmup", probe, last, roundedUp(Math.max(2 * warmupNanos, endOf(last))));
+      const found = transientIn(probe, waitNanos);
+      if (found !== undefined) return found;
+      break;
     }
     const settling = probe.settling.find(isStillSettling);
     if (settling === undefined) break;
@@ -100,6 +111,16 @@ export async function checkSettled(
       // An overloaded system may add workers forever. The load is then too high, whatever the warm-up.
       if (probe.settling.some(isLatencyRising)) break;
       return finding("never", probe, settling, roundedUp(waitNanos));
+    }
+  }
+
+  if (above <= FACTOR_IF_NONE) {
+    for (const factor of FACTORS_IF_LOW.filter(
+      (each) => each > above || (result.kind === "never" && each < above),
+    )) {
+      const probe = await runAfter(firstWait(factor), factor);
+      const found = probe.held ? transientIn(probe, firstWait(factor)) : undefined;
+      if (found !== undefined) return found;
     }
   }
 

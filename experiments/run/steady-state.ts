@@ -91,14 +91,19 @@ export function longestWaitNanos(durationNanos: Nanos, perSecond: number): Nanos
 }
 
 const CHEAP_OPERATIONS = 10_000;
-const CHEAP_NANOS_MAX: Nanos = 10 * SECOND;
+const CHEAP_NANOS: Nanos = 10 * SECOND;
+const CHEAP_DURATIONS = 4;
 
 /**
  * Returns a length of time that is cheap to simulate at this rate. A slow start looks like overload until it
- * ends, so a run gets this much time even if it shows no sign of settling.
+ * ends, so a run gets this much time even if it shows no sign of settling. The time grows with
+ * `durationNanos`, because a gradual recovery looks steady in a run that is much shorter than the recovery.
  */
-export const cheapWaitNanos = (perSecond: number): Nanos =>
-  Math.min(CHEAP_NANOS_MAX, Math.floor((CHEAP_OPERATIONS / perSecond) * SECOND));
+export const cheapWaitNanos = (perSecond: number, durationNanos: Nanos = 0): Nanos =>
+  Math.min(
+    Math.max(CHEAP_NANOS, CHEAP_DURATIONS * durationNanos),
+    Math.floor((CHEAP_OPERATIONS / perSecond) * SECOND),
+  );
 
 /**
  * Returns the index at which a series reaches steady state. That is the MSER-5 truncation point if the

@@ -33,7 +33,7 @@ function exactCapacity(servers, percent, seconds) {
   return low;
 }
 
-async function searched(slo, rate, fields) {
+async function searched(slo, rate, fields, options = {}) {
   const scenario = {
     name: "queue",
     system: "mmc-queue",
@@ -41,7 +41,8 @@ async function searched(slo, rate, fields) {
     ...fields,
   };
   const source = { text: JSON.stringify(scenario), file: "queue.yaml" };
-  const [variant] = (await capacity(source, { slo: [slo], precision: 0.02, seeds: 3, jobs: 1 })).variants;
+  const [variant] = (await capacity(source, { slo: [slo], precision: 0.02, seeds: 3, jobs: 1, ...options }))
+    .variants;
   return variant;
 }
 
@@ -77,5 +78,23 @@ describe("the capacity of a queue with a known answer", { timeout: 300_000 }, ()
     expect(unsettled).toMatchObject({ reason: "warmup" });
     // The suggestion holds for the low load that was found, which needs only some of the servers.
     expect(unsettled.nanos).toBeGreaterThan(10e9);
+  });
+
+  // No load meets the target at first, and the recovery is too gradual to show within one duration.
+  const coldStart = { duration: "60s", settings: { servers: 3, coldStart: "200s" } };
+  const coarse = { precision: 0.1, seeds: 1 };
+
+  test("a gradual recovery that takes several durations is waited for", async () => {
+    const { perSecond, unsettled, warmupNanos } = await searched("p90<400ms", 12, coldStart, coarse);
+    expect(unsettled).toBeUndefined();
+    expect(warmupNanos).toBeGreaterThanOrEqual(200e9);
+    // One seed measures only about 1,300 jobs.
+    expect(Math.abs(perSecond.mean / exactCapacity(3, 90, 0.4) - 1)).toBeLessThan(0.15);
+  });
+
+  test("a warm-up that ends during a gradual recovery is reported", async () => {
+    const { unsettled } = await searched("p90<400ms", 12, { ...coldStart, warmup: "10s" }, coarse);
+    expect(unsettled).toMatchObject({ reason: "warmup" });
+    expect(unsettled.nanos).toBeGreaterThan(100e9);
   });
 });

@@ -20,8 +20,13 @@ const latency = (endNanos, isRising = false) => [{ operation: "append", of: "p50
 const [steady, rising, falling] = [latency(0), latency(null, true), latency(null)];
 
 /** `probeAt` gets the warm-up in seconds and the load factor. The search had found a factor of 1. */
-async function reasonFor(probeAt, highestPassed = steady) {
-  const result = { kind: "found", factor: 1, probes: [{ factor: 1, held: true, settling: highestPassed }] };
+async function reasonFor(probeAt, highestPassed = steady, outcome = {}) {
+  const result = {
+    kind: "found",
+    factor: 1,
+    probes: [{ factor: 1, held: true, settling: highestPassed }],
+    ...outcome,
+  };
   const found = await checkSettled(subject, result, async ({ warmupNanos }, { factor }) => ({
     factor,
     summary: { perSecond: 10_000 * factor },
@@ -47,4 +52,20 @@ test("rising latency means no steady state only if it also occurs well below the
   expect(await reasonFor(() => ({ held: false, settling: rising }), rising)).toBe("never");
   const nearSaturation = (_, factor) => ({ held: factor < 1, settling: factor < 1 ? steady : rising });
   expect(await reasonFor(nearSaturation, rising)).toBeUndefined();
+});
+
+test("a tiny capacity is also checked at a load with enough operations to show a transient", async () => {
+  const probeAt = (_, factor) => ({ held: true, settling: factor < 0.2 ? [] : latency(2 * SECOND) });
+  expect(await reasonFor(probeAt, steady, { factor: 0.02 })).toBe("warmup");
+  expect(
+    await reasonFor(() => ({ held: false, settling: rising }), steady, { factor: 0.02 }),
+  ).toBeUndefined();
+});
+
+test("if no load passed, a lower load is checked in case the first one overloads the system", async () => {
+  const probeAt = (_, factor) => ({
+    held: factor < 0.1,
+    settling: factor < 0.1 ? latency(2 * SECOND) : rising,
+  });
+  expect(await reasonFor(probeAt, steady, { kind: "never", probes: [] })).toBe("warmup");
 });
