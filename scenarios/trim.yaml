@@ -28,13 +28,13 @@ boki:
 workload:
   - name: queue
     arrival: { closedLoop: { clients: 32, think: 5ms } }
-    mix: { append: 100%, readNext: 20%, trim: 0% }
+    mix: { append: 1, readNext: 0.2, trim: 0 }
     logBooks: { count: 8 }
     recordSize: 1KiB
     keepRecords: 1000
 variants:
   - name: no trims
   - name: trims
-    set: { workload.queue.mix.trim: 1% }
+    set: { workload.queue.mix.trim: 0.01 }
 expect:
   - append.failed = 0

@@ -76,7 +76,7 @@ functions:
                 - sample: { byDistance: 1, rated: 1 }
               otherwise:
                 - sample:
-                    rated: { weighted: { 1: 34%, 5: 33% } }
+                    rated: { weighted: { 1: 0.34, 5: 0.33 } }
           - call: recommendation.GetRecommendations
           - call: profile.GetProfiles
           - work: { json: 42 }
