@@ -1,9 +1,9 @@
 /** Renders the state of a process and its changes for the terminal. */
 
 import pc from "picocolors";
-import type { Patch, Plain } from "../../experiments/explain/plain-state.ts";
 import type { StateChange, States } from "../../experiments/explain/states.ts";
 import { showable } from "../../scenarios/format/characters.ts";
+import type { Patch, Plain } from "../../scenarios/tracing/plain-state.ts";
 import { formatCount } from "../render/format.ts";
 
 /** Longer lists and maps are truncated to their first and last few entries. */

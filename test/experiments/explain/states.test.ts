@@ -3,12 +3,12 @@
 import fc from "fast-check";
 import { applyPatches, enablePatches, type Patch as ImmerPatch } from "immer";
 import { describe, expect, test } from "vitest";
-import { type Patch, type Plain, patchesBetween, plainOf } from "../../../experiments/explain/plain-state.ts";
 import { runStates } from "../../../experiments/explain/run-explain.ts";
 import { type StatesSpec, statesOf } from "../../../experiments/explain/states.ts";
 import { buildReplication, runReplication } from "../../../experiments/run/replication.ts";
 import { renderStates } from "../../../reports/documents/states.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
+import { type Patch, type Plain, patchesBetween, plainOf } from "../../../scenarios/tracing/plain-state.ts";
 import { growMap, set } from "../../../sim/structures/grow-map.ts";
 import { intList } from "../../../sim/structures/int-list.ts";
 import { list } from "../../../sim/structures/list.ts";
