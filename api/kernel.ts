@@ -38,6 +38,7 @@ export {
   type Programs,
   type Tagged,
   type TimerName,
+  type TimerValue,
 } from "../sim/machine.ts";
 export type { Digest } from "../sim/metrics/digest.ts";
 export {

@@ -46,6 +46,12 @@ export const CLOSED: Closed = Object.freeze({ kind: "closed" });
 export type TimerName = string | number;
 
 /**
+ * A timer: a name, or an object with a `kind` and JSON data, such as `{ kind: "votes", tx: 17 }`. Objects with
+ * equal contents are the same timer, and `timeout` receives a copy. Traces and cost models see only the `kind`.
+ */
+export type TimerValue = TimerName | Tagged;
+
+/**
  * The outcome of a client operation. `unknown` means that the client stopped waiting, and the operation may
  * still take effect.
  */
@@ -57,7 +63,7 @@ export type OperationId = number;
 /**
  * One role of a protocol, as a state machine with three kinds of step. Each step updates the state and has
  * effects only through `out`. `Config` is the argument of `start`, `Message` the union of the messages that
- * the role sends and receives, and `Timer` the names of its timers.
+ * the role sends and receives, and `Timer` the union of its timers (`TimerValue`).
  *
  *     const echo: Machine<undefined, { heard: number }, { readonly kind: "hello" }> = {
  *       start: () => ({ heard: 0 }),
@@ -68,7 +74,7 @@ export type OperationId = number;
  *       timeout() {},
  *     };
  */
-export interface Machine<Config, State, Message extends Tagged, Timer extends TimerName = TimerName> {
+export interface Machine<Config, State, Message extends Tagged, Timer extends TimerValue = TimerName> {
   /**
    * Returns the initial state, at the first boot and after each crash. `out.get` reads what survived on the
    * disk.
@@ -85,7 +91,7 @@ export interface Machine<Config, State, Message extends Tagged, Timer extends Ti
  * its timers start at now + c. Operations begin and complete after the step has received its input, and
  * before it pays for sending. The process's other threads see the new state from `now`.
  */
-export interface Effects<Message extends Tagged = Tagged, Timer extends TimerName = TimerName> {
+export interface Effects<Message extends Tagged = Tagged, Timer extends TimerValue = TimerName> {
   /**
    * The time at which the step began, on this process's clock. It is the virtual time unless a fault skews
    * the clock.

@@ -26,6 +26,7 @@ import {
 import { PROCESSES_MIN, Prefetcher } from "./events/prefetch.ts";
 import { TieShuffler } from "./events/ties.ts";
 import type { TimerEntry } from "./events/timer-entry.ts";
+import { timerName, timerOf } from "./events/timer-key.ts";
 import { Timers } from "./events/timers.ts";
 import { Executor, JOB_HAND_OFF, JOB_MESSAGE, jobOf } from "./hosts/executor.ts";
 import { type SeriesOfStation, StationReport, type StationRow } from "./hosts/station-report.ts";
@@ -329,7 +330,7 @@ export class Simulation {
             this.timers.take(process, entry);
             tracer?.instant(entry.trace, "timer", entry.name, target, target, time);
             instant.enter(process, time);
-            process.bound.timeout(process.cell, entry.name, instant);
+            process.bound.timeout(process.cell, timerOf(entry), instant);
           } else {
             executor.expire(process, entry);
           }
@@ -400,7 +401,7 @@ export class Simulation {
       timeout(cell, timer, out) {
         before();
         bound.timeout(cell, timer, out);
-        after("timer", timer, undefined);
+        after("timer", timerName(timer), undefined);
       },
     };
   }

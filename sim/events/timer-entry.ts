@@ -4,6 +4,8 @@ import type { TimerName } from "../machine.ts";
 import type { Nanos } from "../units.ts";
 
 export interface TimerEntry {
+  /** The key in the process's table (timer-key.ts). It differs from `name` only for a timer with data. */
+  readonly key: TimerName;
   readonly name: TimerName;
   /** Whether the timer is set, and has not been cancelled, replaced or run since. */
   live: boolean;

@@ -14,6 +14,7 @@ import { FOREVER, type Nanos } from "../units.ts";
 import type { EventQueue } from "./event-queue.ts";
 import { metaOf, TIMER } from "./events.ts";
 import type { TimerEntry } from "./timer-entry.ts";
+import { nameOfKey } from "./timer-key.ts";
 
 /** A table up to this size keeps the entries of inactive timers for reuse. */
 const TABLE_KEPT = 8;
@@ -34,12 +35,12 @@ export class Timers {
     this.incarnations = incarnations;
   }
 
-  arm(process: Process, name: TimerName, atNanos: Nanos, sync = false): void {
-    let entry = process.timers.get(name);
+  arm(process: Process, key: TimerName, atNanos: Nanos, sync = false): void {
+    let entry = process.timers.get(key);
     if (entry?.live) this.disarm(entry);
     if (entry === undefined || entry.waits) {
-      entry = { name, live: true, waits: false, atNanos, sync, ticket: 0, trace: 0 };
-      process.timers.set(name, entry);
+      entry = { key, name: nameOfKey(key), live: true, waits: false, atNanos, sync, ticket: 0, trace: 0 };
+      process.timers.set(key, entry);
     } else {
       entry.live = true;
       entry.atNanos = atNanos;
@@ -66,13 +67,13 @@ export class Timers {
   }
 
   /** Returns the entry of a timer that is pending or queued for its thread. */
-  find(process: Process, name: TimerName): TimerEntry | undefined {
-    const entry = process.timers.get(name);
+  find(process: Process, key: TimerName): TimerEntry | undefined {
+    const entry = process.timers.get(key);
     return entry?.live ? entry : undefined;
   }
 
-  cancel(process: Process, name: TimerName): void {
-    const entry = this.find(process, name);
+  cancel(process: Process, key: TimerName): void {
+    const entry = this.find(process, key);
     if (entry === undefined) return;
     this.disarm(entry);
     this.forget(process, entry);
@@ -94,7 +95,7 @@ export class Timers {
   private forgetLater(process: Process, entry: TimerEntry): void {
     const last = this.lastFired;
     if (last?.entry === entry) return;
-    if (last !== undefined && !last.entry.live && last.process.timers.get(last.entry.name) === last.entry) {
+    if (last !== undefined && !last.entry.live && last.process.timers.get(last.entry.key) === last.entry) {
       this.forget(last.process, last.entry);
     }
     this.lastFired = { process, entry };
@@ -106,6 +107,6 @@ export class Timers {
   }
 
   private forget(process: Process, entry: TimerEntry): void {
-    if (entry.waits || process.timers.size > TABLE_KEPT) process.timers.delete(entry.name);
+    if (entry.waits || process.timers.size > TABLE_KEPT) process.timers.delete(entry.key);
   }
 }

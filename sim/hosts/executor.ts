@@ -14,6 +14,7 @@
 import type { EventQueue } from "../events/event-queue.ts";
 import { metaOf, READ, THREADS_MAX, WAKE_CORES, WAKE_THREAD } from "../events/events.ts";
 import type { TimerEntry } from "../events/timer-entry.ts";
+import { timerOf } from "../events/timer-key.ts";
 import type { Timers } from "../events/timers.ts";
 import type { Address, Tagged, TimerName } from "../machine.ts";
 import type { HandOff, Transport } from "../network/transport.ts";
@@ -390,11 +391,10 @@ export class Executor {
     let taken = this.worksNanos;
     if (kind === JOB_TIMER) {
       const entry = payload as TimerEntry;
-      const { name } = entry;
       this.timers.take(process, entry);
-      taken += toNanos(costs.timerNanos(name) * factor);
+      taken += toNanos(costs.timerNanos(entry.name) * factor);
       step.enter(process, taken);
-      process.bound.timeout(process.cell, name, step);
+      process.bound.timeout(process.cell, timerOf(entry), step);
     } else {
       taken += toNanos(costs.receiveNanos(payload as Tagged) * factor);
       step.enter(process, taken);

@@ -7,6 +7,7 @@
  */
 
 import { isDraft, original } from "immer";
+import { timerKey, timerName } from "../events/timer-key.ts";
 import type { Timers } from "../events/timers.ts";
 import { momentOf, readingAt, trueLength } from "../faults/clock.ts";
 import type { Disk } from "../hosts/disk.ts";
@@ -20,6 +21,7 @@ import type {
   ProgramCache,
   Tagged,
   TimerName,
+  TimerValue,
 } from "../machine.ts";
 import type { Digest } from "../metrics/digest.ts";
 import type { Recorder } from "../metrics/recorder.ts";
@@ -55,7 +57,7 @@ function samplerOf(distribution: Distribution): Sampler {
   return compile(isDraft(distribution) ? (original(distribution as object) as Distribution) : distribution);
 }
 
-abstract class BaseEffects implements Effects {
+abstract class BaseEffects implements Effects<Tagged, TimerValue> {
   protected readonly world: World;
   protected readonly checked: boolean;
   protected process!: Process;
@@ -107,25 +109,26 @@ abstract class BaseEffects implements Effects {
     this.world.setParallelism(this.process, pool, threads);
   }
 
-  abstract setTimer(timer: TimerName, afterNanos: Nanos): void;
-  abstract sync(timer: TimerName): void;
+  abstract setTimer(timer: TimerValue, afterNanos: Nanos): void;
+  abstract sync(timer: TimerValue): void;
   abstract work(kind: string, amount: number): void;
 
-  setTimerAtTick(timer: TimerName, periodNanos: Nanos, phaseNanos: Nanos): void {
+  setTimerAtTick(timer: TimerValue, periodNanos: Nanos, phaseNanos: Nanos): void {
     const now = this.world.nowNanos;
     const { clock } = this.process;
     const ticks = Math.max(0, Math.floor((this.now - phaseNanos) / periodNanos) + 1);
     const tick = toNanos(phaseNanos + ticks * periodNanos);
     const at = clock === undefined ? tick : momentOf(clock, now, tick);
-    const known = this.world.timers.find(this.process, timer);
+    const key = timerKey(timer);
+    const known = this.world.timers.find(this.process, key);
     // The timer is already set for this tick, or an earlier tick is queued for its thread and absorbs this
     // one.
     if (known !== undefined && (known.atNanos === at || known.atNanos <= now)) return;
-    this.world.timers.arm(this.process, timer, at);
+    this.world.timers.arm(this.process, key, at);
   }
 
-  cancelTimer(timer: TimerName): void {
-    this.world.timers.cancel(this.process, timer);
+  cancelTimer(timer: TimerValue): void {
+    this.world.timers.cancel(this.process, timerKey(timer));
   }
 
   put(table: string, key: number, value: unknown, sizeBytes: Bytes): boolean {
@@ -204,14 +207,14 @@ export class InstantEffects extends BaseEffects {
     );
   }
 
-  setTimer(timer: TimerName, afterNanos: Nanos): void {
+  setTimer(timer: TimerValue, afterNanos: Nanos): void {
     const after = delayOf(this.process, timer, afterNanos);
-    this.world.timers.arm(this.process, timer, Math.min(FOREVER, this.world.nowNanos + after));
+    this.world.timers.arm(this.process, timerKey(timer), Math.min(FOREVER, this.world.nowNanos + after));
   }
 
-  sync(timer: TimerName): void {
+  sync(timer: TimerValue): void {
     const { nowNanos, timers } = this.world;
-    timers.arm(this.process, timer, this.disk().syncDoneNanos(nowNanos, nowNanos), true);
+    timers.arm(this.process, timerKey(timer), this.disk().syncDoneNanos(nowNanos, nowNanos), true);
   }
 
   work(): void {}
@@ -243,7 +246,7 @@ export class StepEffects extends BaseEffects {
   private readonly isUnwritten: boolean[] = [];
   /** The number of timers that this step has set. */
   private timersSet = 0;
-  private readonly timerNames: TimerName[] = [];
+  private readonly timerKeys: TimerName[] = [];
   private readonly timerAfterNanos: Nanos[] = [];
   private workNanos = 0;
   private readBytes: Bytes = 0;
@@ -264,27 +267,28 @@ export class StepEffects extends BaseEffects {
     this.sendConnection[i] = connection ?? 0;
   }
 
-  setTimer(timer: TimerName, afterNanos: Nanos): void {
+  setTimer(timer: TimerValue, afterNanos: Nanos): void {
     this.noteTimer(timer, delayOf(this.process, timer, afterNanos));
   }
 
-  override setTimerAtTick(timer: TimerName, periodNanos: Nanos, phaseNanos: Nanos): void {
+  override setTimerAtTick(timer: TimerValue, periodNanos: Nanos, phaseNanos: Nanos): void {
     this.forget(timer);
     super.setTimerAtTick(timer, periodNanos, phaseNanos);
   }
 
-  override cancelTimer(timer: TimerName): void {
+  override cancelTimer(timer: TimerValue): void {
     this.forget(timer);
     super.cancelTimer(timer);
   }
 
-  sync(timer: TimerName): void {
+  sync(timer: TimerValue): void {
     this.noteTimer(timer, WHEN_SYNCED);
   }
 
-  private noteTimer(timer: TimerName, afterNanos: Nanos): void {
+  private noteTimer(timer: TimerValue, afterNanos: Nanos): void {
+    const key = timerKey(timer);
     const i = this.timersSet++;
-    this.timerNames[i] = timer;
+    this.timerKeys[i] = key;
     this.timerAfterNanos[i] = afterNanos;
   }
 
@@ -345,27 +349,28 @@ export class StepEffects extends BaseEffects {
     return end;
   }
 
-  /** Arms the timers in call order, so that the last call for a name wins. */
+  /** Arms the timers in call order, so that the last call for a timer wins. */
   private armTimers(endNanos: Nanos): void {
-    const { process, world, timersSet, timerNames, timerAfterNanos } = this;
+    const { process, world, timersSet, timerKeys, timerAfterNanos } = this;
     for (let i = 0; i < timersSet; i++) {
-      const name = timerNames[i]!;
+      const key = timerKeys[i]!;
       const after = timerAfterNanos[i]!;
       let at = Math.min(FOREVER, endNanos + after);
       if (after < 0) at = this.disk().syncDoneNanos(world.nowNanos, endNanos);
-      if (after !== SYNC_ONLY) world.timers.arm(process, name, at, after === WHEN_SYNCED);
+      if (after !== SYNC_ONLY) world.timers.arm(process, key, at, after === WHEN_SYNCED);
     }
     this.timersSet = 0;
   }
 
   /** Discards this step's earlier calls for a timer. */
-  private forget(timer: TimerName): void {
+  private forget(timer: TimerValue): void {
+    const key = timerKey(timer);
     for (let i = this.timersSet - 1; i >= 0; i--) {
-      if (this.timerNames[i] !== timer) continue;
+      if (this.timerKeys[i] !== key) continue;
       if (this.timerAfterNanos[i]! < 0) {
         this.timerAfterNanos[i] = SYNC_ONLY;
       } else {
-        this.timerNames.copyWithin(i, i + 1, this.timersSet);
+        this.timerKeys.copyWithin(i, i + 1, this.timersSet);
         this.timerAfterNanos.copyWithin(i, i + 1, this.timersSet);
         this.timersSet--;
       }
@@ -378,9 +383,9 @@ function isForeign(link: Link, connection: number, thread: number): boolean {
   return link.handsOver && connectionOwner(link, connection) !== thread;
 }
 
-function delayOf(process: Process, timer: TimerName, afterNanos: Nanos): Nanos {
+function delayOf(process: Process, timer: TimerValue, afterNanos: Nanos): Nanos {
   if (!(afterNanos >= 0)) {
-    throw new RangeError(`${process.name} sets timer ${timer} to expire after ${afterNanos} ns`);
+    throw new RangeError(`${process.name} sets timer ${timerName(timer)} to expire after ${afterNanos} ns`);
   }
   return process.clock === undefined ? toNanos(afterNanos) : trueLength(process.clock, afterNanos);
 }

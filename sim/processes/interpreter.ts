@@ -8,7 +8,7 @@
  */
 
 import { enableMapSet, produce, setAutoFreeze } from "immer";
-import type { Address, Effects, Machine, Tagged, TimerName } from "../machine.ts";
+import type { Address, Effects, Machine, Tagged, TimerValue } from "../machine.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: the kernel holds machines of different types.
 export type AnyMachine = Machine<any, any, any, any>;
@@ -16,7 +16,7 @@ export type AnyMachine = Machine<any, any, any, any>;
 /** A machine's steps bound to an interpreter. `cell[0]` holds the process's state. @internal */
 export interface BoundMachine {
   receive(cell: unknown[], from: Address, message: Tagged, out: Effects): void;
-  timeout(cell: unknown[], timer: TimerName, out: Effects): void;
+  timeout(cell: unknown[], timer: TimerValue, out: Effects): void;
 }
 
 /**

@@ -18,6 +18,7 @@ import {
   WAKE_THREAD,
 } from "../events/events.ts";
 import type { TimerEntry } from "../events/timer-entry.ts";
+import { timerOf } from "../events/timer-key.ts";
 import type { Timers } from "../events/timers.ts";
 import {
   cpuFactor,
@@ -298,7 +299,7 @@ export class Lifecycle {
       timers.take(process, entry);
       tracer?.instant(entry.trace, "timer", entry.name, process.address, process.address, nowNanos);
       this.instant.enter(process, nowNanos);
-      process.bound.timeout(process.cell, entry.name, this.instant);
+      process.bound.timeout(process.cell, timerOf(entry), this.instant);
     } else {
       this.executor.expire(process, entry);
     }
