@@ -133,6 +133,11 @@ export interface System<S extends Settings = Settings, Topology = unknown>
    * The fuzzer may slow, pause or partition any number of processes of any role.
    */
   mayCrash?(settings: ValuesOf<S>): Table<number>;
+  /**
+   * Further kinds of fault that the system tolerates and the fuzzer should inject, such as
+   * `{ duplicate: true, clock: ["leader"] }`. Default: none.
+   */
+  readonly faults?: standard.FaultDeclaration;
 }
 
 /** Declares a system. Returns its argument, with the types of the settings and the topology inferred. */

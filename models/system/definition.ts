@@ -9,6 +9,7 @@ import type { Address, CostModel, Machine, Observed, Tagged } from "../../sim/ma
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Bug } from "./bugs.ts";
+import type { OptionalFault } from "./fuzz/fault-kinds.ts";
 import type { LowLevelDeployment } from "./low-level.ts";
 import type { PhaseTable } from "./phases.ts";
 import type { OperationResult, Step } from "./requests.ts";
@@ -46,11 +47,19 @@ export interface SystemDefinition<S extends Settings = Settings, Topology = unkn
    */
   mayCrash?(settings: ValuesOf<S>): Readonly<Record<string, number>>;
   /**
+   * Further kinds of fault that the system tolerates and the fuzzer should inject, such as
+   * `{ duplicate: true, clock: ["leader"] }`. Default: none.
+   */
+  readonly faults?: FaultDeclaration;
+  /**
    * Names for the phases of an operation's latency, by message kind and timer. Default: the kinds and timer
    * names.
    */
   readonly phases?: PhaseTable;
 }
+
+/** For each optional kind of fault, true to inject it into every role, or the roles to inject it into. */
+export type FaultDeclaration = { readonly [Kind in OptionalFault]?: boolean | readonly string[] };
 
 /** A violated constraint between settings. */
 export interface Conflict<S extends Settings = Settings> {

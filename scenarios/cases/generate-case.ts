@@ -10,6 +10,7 @@
 import { type Campaign, type Case, EMPTY, hasFaults } from "../../models/system/fuzz/case.ts";
 import { type Draw, drawFrom } from "../../models/system/fuzz/draw.ts";
 import { drawFaults } from "../../models/system/fuzz/draw-faults.ts";
+import { isOptionalFault } from "../../models/system/fuzz/fault-kinds.ts";
 import type { Drawing } from "../../models/system/fuzz/fuzzing.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import { numbered } from "../../sim/faults/injector.ts";
@@ -26,7 +27,7 @@ const LONGEST_FAULT_NANOS: Nanos = 100 * MILLISECOND;
 /** Generates the case for a campaign's run, given its 0-based index. @internal */
 export function drawCase<Subject extends Case>(
   system: FuzzTarget<Subject>,
-  { system: name, seed, mutation, calm, given }: Campaign,
+  { system: name, seed, mutation, calm, given, faults: asked = [], scenarioFaults = [] }: Campaign,
   index: number,
 ): Subject {
   const streamOf = (part: string): Draw => drawFrom(streamFor(seed, `campaign run ${index} ${part}`));
@@ -49,7 +50,8 @@ export function drawCase<Subject extends Case>(
     ? drawnNanos
     : Math.max(MILLISECOND, lastRequestAt(system, subject));
   const draw = streamOf("faults");
-  const { leastNanos, ...faults } = drawFaults(draw, system.fuzz.risks(draw, subject), spanNanos);
+  const added = [...asked, ...scenarioFaults.filter(isOptionalFault)];
+  const { leastNanos, ...faults } = drawFaults(draw, system.fuzz.risks(draw, subject, added), spanNanos);
   const staysDown = system.fuzz.lose?.(streamOf("lost"), subject, faults) ?? [];
   // All faults end at this time, and the liveness checks start.
   const healNanos = spanNanos + streamOf("heal").spread(MILLISECOND, LONGEST_FAULT_NANOS);

@@ -19,7 +19,7 @@ import { describeError } from "./describe-error.ts";
 export function runCase<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
-  { onBuilt, onEnd }: CaseWatcher = {},
+  { onBuilt, onFaults, onEnd }: CaseWatcher = {},
 ): Verdict {
   const { clearLoss, endless } = system.fuzz;
   const startUpNanos = system.fuzz.startUpOf(subject);
@@ -64,6 +64,7 @@ export function runCase<Subject extends Case>(
     if (isFailure(name)) counts[name] = (counts[name] ?? 0) + count;
   if (stuck !== undefined && (endless?.alone === false || failures.length === 0)) fail(...stuck);
   const requests = requestsOf(simulation);
+  onFaults?.(periods);
   onEnd?.(periods);
   return {
     digest: simulation.digest.toString(),

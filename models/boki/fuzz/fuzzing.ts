@@ -1,5 +1,6 @@
 /** How Boki's log is fuzzed: case generation, the fault budget, coverage marks and shrinking. */
 
+import { FAULT_KINDS } from "../../system/fuzz/fault-kinds.ts";
 import type { Fuzzing } from "../../system/fuzz/fuzzing.ts";
 import { START_UP_NANOS } from "../deployment/cluster.ts";
 import { PUBLISHED_DEFECTS } from "../protocol/defects.ts";
@@ -55,6 +56,11 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
   fromScenario,
   draw: drawParts,
   fillsSpan: true,
+  faultModel: () => ({
+    byDefault: FAULT_KINDS.filter((kind) => kind !== "clientCrash"),
+    declared: [],
+    unavailable: { clientCrash: "the log's clients are function workers, which crash with their host" },
+  }),
   risks: risksOf,
   lose: drawLost,
   survives: isWithinBudget,

@@ -12,7 +12,7 @@ import { type CaseStep, callsIn, clientNames, type RuntimeCase } from "./case.ts
 import { deploy } from "./deploy.ts";
 import { drawCaseFields } from "./draw.ts";
 import { RUNTIME_MARKS } from "./marks.ts";
-import { risksOf } from "./risks.ts";
+import { FAULT_MODEL, risksOf } from "./risks.ts";
 
 export const NIGHTCORE_FUZZING: Fuzzing<RuntimeCase> = {
   empty: { ...EMPTY, system: "nightcore", functions: [] },
@@ -29,6 +29,7 @@ export const NIGHTCORE_FUZZING: Fuzzing<RuntimeCase> = {
   validate,
 
   draw: drawCaseFields,
+  faultModel: () => FAULT_MODEL,
   risks: risksOf,
   deploy,
   lengthOf: (request) => {

@@ -7,13 +7,36 @@
 import type { Selector } from "../../../sim/faults/fault.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { Draw } from "../../system/fuzz/draw.ts";
-import { type FaultGenerator, one } from "../../system/fuzz/draw-faults.ts";
+import { clockFault, type FaultGenerator, linkRisks, one } from "../../system/fuzz/draw-faults.ts";
+import type { OptionalFault } from "../../system/fuzz/fault-kinds.ts";
+import type { FaultModel } from "../../system/fuzz/fuzzing.ts";
 import { clientNames, type RuntimeCase } from "./case.ts";
 
 /** An engine must stay down until its workers, which may be in a long computation, have noticed the crash. */
 const ENGINE_DOWN_NANOS_MIN: Nanos = 50 * MILLISECOND;
 
-export function risksOf(draw: Draw, subject: RuntimeCase): Readonly<Record<string, FaultGenerator>> {
+const NOT_GENERATED =
+  "the fuzzer does not generate these for Nightcore; list them in a scenario that runs functions";
+const NO_DISKS = "Nightcore has no disks";
+
+export const FAULT_MODEL: FaultModel = {
+  byDefault: ["crash", "clientCrash", "reset", "pause", "slowCpu"],
+  declared: [],
+  unavailable: {
+    partition: NOT_GENERATED,
+    loss: NOT_GENERATED,
+    delay: NOT_GENERATED,
+    slowDisk: NO_DISKS,
+    disk: NO_DISKS,
+    diskCorruption: NO_DISKS,
+  },
+};
+
+export function risksOf(
+  draw: Draw,
+  subject: RuntimeCase,
+  added: readonly OptionalFault[] = [],
+): Readonly<Record<string, FaultGenerator>> {
   const { functions, population } = subject;
   const where = () => (draw.chance(0.5) ? "" : ` on node ${draw.between(1, population.nodes ?? 1)}`);
   const which = () => (draw.chance(0.5) ? "" : ` of ${draw.pick(functions).name}`);
@@ -27,6 +50,7 @@ export function risksOf(draw: Draw, subject: RuntimeCase): Readonly<Record<strin
     weight: 1,
     fault: () => ({ kind: "crash", of: of() }),
   });
+  const { duplication, reordering } = linkRisks(draw, () => ({ of: gateway, to: engine() }));
   return {
     idleWorker: crash(() => ofFunction("idle worker")),
     runningWorker: crash(() => ofFunction("running worker")),
@@ -49,5 +73,8 @@ export function risksOf(draw: Draw, subject: RuntimeCase): Readonly<Record<strin
       once: true,
       fault: () => ({ kind: "slowCpu", of: anyone(), factor: draw.pick([2, 10, 50]) }),
     },
+    ...(added.includes("duplicate") && { duplicate: { weight: 4, fault: duplication } }),
+    ...(added.includes("reorder") && { reorder: { weight: 2, fault: reordering } }),
+    ...(added.includes("clock") && { clock: { weight: 4, fault: () => clockFault(draw, anyone()) } }),
   };
 }

@@ -95,7 +95,7 @@ function marksOf(
         mark("reset");
         break;
       case "link":
-        mark("disturbed");
+        if (fault.rule.duplicateShare === undefined) mark("disturbed");
         break;
       default:
     }

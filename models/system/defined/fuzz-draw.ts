@@ -1,11 +1,9 @@
-/** Generates cases and faults for a `defineSystem` value, from its declarations. */
+/** Generates the settings, delays and operations of cases for a `defineSystem` value, from its declarations. */
 
-import type { Selector } from "../../../sim/faults/fault.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { AnyDefinition } from "../definition.ts";
 import type { Draw } from "../fuzz/draw.ts";
-import { type FaultGenerator, linkRisks, one } from "../fuzz/draw-faults.ts";
 import type { Drawing } from "../fuzz/fuzzing.ts";
 import { defaultsOf, type Settings } from "../settings.ts";
 import type { CaseOperation, DefinedCase } from "./fuzz-case.ts";
@@ -75,60 +73,4 @@ function drawLatency(draw: Draw, hopNanos: Nanos): Distribution {
     case "tail":
       return { kind: "lognormal", median: hopNanos, sigma: draw.pick([1, 1.5, 2]) };
   }
-}
-
-/**
- * Returns the fault model. `mayCrash` limits the crashes per role; any process may be paused or partitioned.
- */
-export function risksOf(
-  draw: Draw,
-  roles: ReadonlyMap<string, readonly string[]>,
-  clients: readonly string[],
-  mayCrash: Readonly<Record<string, number>> = {},
-): Readonly<Record<string, FaultGenerator>> {
-  const nodes = [...roles.values()].flat();
-  // Choose the crash victims first, so that their number stays within the fault budget.
-  const victims = Object.entries(mayCrash).flatMap(([role, most]) => {
-    const names = roles.get(role) ?? [];
-    return draw.some(names, Math.min(names.length, draw.between(0, most)));
-  });
-  const some = (): Selector => ({
-    names: draw.some(nodes, draw.between(1, Math.max(1, Math.floor(nodes.length / 2)))),
-  });
-  /**
-   * Prefers partial partitions, which find the most bugs: a client's request then reaches only some nodes.
-   */
-  const ends = (): { readonly of: Selector; readonly to?: Selector } => {
-    const to = some();
-    if (!draw.chance(0.6)) return { of: to };
-    const of = one(draw, [...clients, ...nodes]);
-    const others = to.names!.filter((name) => name !== of.names![0]);
-    return others.length === 0 ? { of } : { of, to: { names: others } };
-  };
-  const { loss, delay } = linkRisks(draw, ends);
-  return {
-    crash: {
-      weight: 4,
-      fault: () =>
-        victims.length === 0 ? undefined : { kind: "crash", of: one(draw, victims), wholeHost: true },
-    },
-    client: { weight: 1, fault: () => ({ kind: "crash", of: one(draw, clients) }) },
-    pause: { weight: 1, fault: () => ({ kind: "pause", of: some() }) },
-    partition: {
-      weight: 1,
-      fault() {
-        const { of, to } = ends();
-        return { kind: "partition", shape: draw.pick(["symmetric", "oneWay"]), of, ...(to && { from: to }) };
-      },
-    },
-    reset: {
-      weight: 1,
-      fault() {
-        const { of, to } = ends();
-        return { kind: "reset", of, ...(to && { and: to }) };
-      },
-    },
-    loss: { weight: 1, fault: loss },
-    delay: { weight: 1, fault: delay },
-  };
 }

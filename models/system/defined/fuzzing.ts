@@ -1,14 +1,17 @@
-/** How a `defineSystem` value is fuzzed. Everything follows from its settings, operations and `mayCrash`. */
+/** How a `defineSystem` value is fuzzed. Everything follows from its settings, operations and fault model. */
 
 import type { AnyDefinition } from "../definition.ts";
 import { EMPTY } from "../fuzz/case.ts";
+import { OPTIONAL_FAULTS } from "../fuzz/fault-kinds.ts";
 import type { CaseError, Fuzzing } from "../fuzz/fuzzing.ts";
 import type { StandardScenario } from "../scenario.ts";
 import { defaultsOf, type Settings } from "../settings.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
+import { declaredFaults, roleChecker } from "./fuzz-declaration.ts";
 import { deploy, MARKS } from "./fuzz-deploy.ts";
-import { drawParts, risksOf } from "./fuzz-draw.ts";
-import { buildFailure, rolesIn } from "./processes.ts";
+import { drawParts } from "./fuzz-draw.ts";
+import { risksOf } from "./fuzz-faults.ts";
+import { buildFailure, rolesAndDisksIn, rolesIn } from "./processes.ts";
 
 export function fuzzingOf(system: AnyDefinition): Fuzzing<DefinedCase> {
   const settings = system.settings as Settings;
@@ -17,6 +20,7 @@ export function fuzzingOf(system: AnyDefinition): Fuzzing<DefinedCase> {
     ...new Set(requests.map(({ client }) => `client-${client}`)),
   ];
   const nodesIn = (of: DefinedCase) => [...rolesIn(system, all(of)).values()].flat();
+  const checkRoles = roleChecker(system);
   return {
     empty: { ...EMPTY, system: system.name },
     startUpOf: (of) => system.startUpNanos?.(all(of)) ?? 0,
@@ -38,7 +42,35 @@ export function fuzzingOf(system: AnyDefinition): Fuzzing<DefinedCase> {
 
     fromScenario: (scenario: StandardScenario) => ({ settings: scenario.settings }),
     draw: (drawing) => drawParts(system, drawing),
-    risks: (draw, of) => risksOf(draw, rolesIn(system, all(of)), clientsIn(of), system.mayCrash?.(all(of))),
+    faultModel(given) {
+      const values = all({ settings: { ...given.settings } });
+      const faults = declaredFaults(system);
+      // The defaults may conflict with the given settings. No case has such values.
+      const isValid = (system.conflicts?.(values) ?? []).length === 0;
+      if (isValid) checkRoles(values);
+      const crashes = isValid && Object.values(system.mayCrash?.(values) ?? {}).some((most) => most > 0);
+      return {
+        byDefault: ["clientCrash", "pause", "partition", "reset", "loss", "delay"],
+        declared: [
+          ...(crashes ? (["crash"] as const) : []),
+          ...OPTIONAL_FAULTS.filter((kind) => faults[kind]),
+        ],
+        unavailable: {},
+      };
+    },
+    risks(draw, of, added = []) {
+      const values = all(of);
+      checkRoles(values);
+      const declared = declaredFaults(system);
+      return risksOf(draw, {
+        ...rolesAndDisksIn(system, values),
+        clients: clientsIn(of),
+        costs: of.costs,
+        mayCrash: system.mayCrash?.(values) ?? {},
+        // A kind that is both declared and added keeps its declared roles.
+        faults: { ...declared, ...Object.fromEntries(added.map((kind) => [kind, declared[kind] || true])) },
+      });
+    },
     deploy: (of, run) => deploy(system, all(of), of, run),
 
     population: {},

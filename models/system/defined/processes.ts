@@ -17,6 +17,18 @@ type Values = Readonly<Record<string, unknown>>;
 export const rolesIn = (system: AnyDefinition, settings: Values): Map<string, readonly string[]> =>
   namesBy(build(system, settings).simulation.processes, ({ role }) => role);
 
+/** Returns `rolesIn`, and the names of the processes whose host has a disk. */
+export function rolesAndDisksIn(
+  system: AnyDefinition,
+  settings: Values,
+): { readonly roles: Map<string, readonly string[]>; readonly withDisk: readonly string[] } {
+  const { processes } = build(system, settings).simulation;
+  return {
+    roles: namesBy(processes, ({ role }) => role),
+    withDisk: processes.filter(({ host }) => host.disk !== undefined).map(({ name }) => name),
+  };
+}
+
 export function faultTargetsIn(system: AnyDefinition, settings: Values): FaultTargets {
   const { simulation, dynamicRoles, faultTolerant } = build(system, settings);
   return {

@@ -9,6 +9,7 @@
 import type { FaultPlan } from "../../../sim/faults/fault.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, type Nanos } from "../../../sim/units.ts";
+import type { CampaignFault, OptionalFault } from "./fault-kinds.ts";
 
 /** The fields that have the same meaning for every system. */
 export interface CommonCase {
@@ -60,6 +61,10 @@ export interface Campaign {
   readonly mutation: string;
   /** Whether to generate fault-free cases. */
   readonly calm: boolean;
+  /** Kinds of fault to inject in addition to the system's own fault model, as with `fuzz --faults`. */
+  readonly faults?: readonly OptionalFault[] | undefined;
+  /** The kinds of fault that the campaign's scenario lists. The optional ones are injected like `faults`. */
+  readonly scenarioFaults?: readonly CampaignFault[] | undefined;
   /**
    * The parts of cases that are fixed instead of generated, and any other parameters of the system's
    * generator.

@@ -8,7 +8,7 @@ import type {
   Selector,
   TimedFault,
 } from "../../../sim/faults/fault.ts";
-import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { Draw } from "./draw.ts";
 
 /** One kind of fault in a system's fault model. */
@@ -105,6 +105,14 @@ export const one = (draw: Draw, names: readonly string[]): Selector => ({ names:
 /** Selects one to three of the processes at random. */
 export const several = (draw: Draw, names: readonly string[]): Selector => ({
   names: draw.some(names, draw.between(1, Math.min(3, names.length))),
+});
+
+/** Generates a jump of the clocks, forwards or backwards, often with drift. They jump back when it ends. */
+export const clockFault = (draw: Draw, of: Selector): Fault => ({
+  kind: "clock",
+  of,
+  offsetNanos: draw.pick([-1, 1]) * draw.spread(100 * MICROSECOND, 2 * SECOND),
+  driftPpm: draw.pick([0, 0, -100_000, 100_000, 400_000]),
 });
 
 /** Returns generators for the link faults, which suit any protocol. `ends` picks the endpoints. */

@@ -13,6 +13,7 @@ import type { Scenario } from "../scenario.ts";
 import type { Case, Given } from "./case.ts";
 import type { Draw } from "./draw.ts";
 import type { FaultGenerator } from "./draw-faults.ts";
+import type { CampaignFault, OptionalFault } from "./fault-kinds.ts";
 import type { TimelineEntry } from "./happening.ts";
 import type { OutcomeCounts } from "./verdict.ts";
 
@@ -50,8 +51,14 @@ export interface Fuzzing<Subject extends Case = Case> extends Shrinking<Subject>
    */
   readonly fillsSpan?: boolean;
 
-  /** The fault model: the kinds of fault that may be injected into a case, by name. */
-  risks(draw: Draw, subject: Subject): Readonly<Record<string, FaultGenerator>>;
+  /** Returns the kinds of fault in the system's cases. Throws if the system's declaration is invalid. */
+  faultModel(given: Given): FaultModel;
+  /** Returns the generators of a case's faults, by name. `added` are the kinds that the campaign adds. */
+  risks(
+    draw: Draw,
+    subject: Subject,
+    added?: readonly OptionalFault[],
+  ): Readonly<Record<string, FaultGenerator>>;
   /** Chooses crashed processes that never restart. Default: none. */
   lose?(draw: Draw, subject: Subject, faults: FaultPlan): readonly string[];
   /** Whether the case stays within the fault budget that the system claims to tolerate. Default: true. */
@@ -71,6 +78,15 @@ export interface Fuzzing<Subject extends Case = Case> extends Shrinking<Subject>
   ): Pick<TimelineEntry, "what" | "result"> | undefined;
   /** Returns the events of a case that are neither operations nor faults, such as reconfigurations. */
   otherEvents?(subject: Subject): readonly TimelineEntry[];
+}
+
+/** The kinds of fault that a system gets unless a campaign adds more. */
+export interface FaultModel {
+  readonly byDefault: readonly CampaignFault[];
+  /** The kinds that the system's author asked for. A campaign warns if one of them never occurs. */
+  readonly declared: readonly CampaignFault[];
+  /** The kinds that cannot be added, each with the reason. */
+  readonly unavailable: Readonly<Partial<Record<CampaignFault, string>>>;
 }
 
 /** The context in which a system generates its parts of a case. */

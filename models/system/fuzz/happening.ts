@@ -25,6 +25,8 @@ export interface TimelineEntry {
 export interface CaseWatcher {
   /** Called before the simulation starts. It may attach a tracer. */
   readonly onBuilt?: (simulation: Simulation) => void;
+  /** Receives the faults that occurred, like `onEnd`, but without the cost of recording the history. */
+  readonly onFaults?: (periods: readonly FaultPeriod[]) => void;
   /** Called at the end with the faults that occurred. The history is recorded only if this hook is set. */
   readonly onEnd?: (periods: readonly FaultPeriod[]) => void;
 }

@@ -1,0 +1,56 @@
+/** Works out which kinds of fault a campaign injected, and whether a campaign without failures is conclusive. */
+
+import type { Campaign } from "../../models/system/fuzz/case.ts";
+import { type CampaignFault, FAULT_KINDS } from "../../models/system/fuzz/fault-kinds.ts";
+import type { FaultModel } from "../../models/system/fuzz/fuzzing.ts";
+
+export type RunsByFault = Partial<Record<CampaignFault, number>>;
+
+export interface FaultCoverage {
+  /** The number of runs in which each kind occurred. Kinds that never occurred are omitted. */
+  readonly injected: Readonly<RunsByFault>;
+  /** The kinds that the campaign did not enable. */
+  readonly leftOut: readonly CampaignFault[];
+  /** The kinds that were enabled by default or asked for, but never occurred. */
+  readonly missed: readonly CampaignFault[];
+  /** The missed kinds that the system's declaration, the scenario or the campaign asked for. */
+  readonly missedDeclared: readonly CampaignFault[];
+}
+
+/**
+ * - `failed`: a run failed.
+ * - `untested`: no operation succeeded, or a kind that `faults` asks for never occurred.
+ * - `incomplete`: a kind that `mayCrash` or the scenario asks for never occurred. This is separate from
+ *   `untested` because short campaigns of this sort have always exited with status 0.
+ */
+export type CampaignOutcome = "passed" | "incomplete" | "untested" | "failed";
+
+export function faultCoverage(campaign: Campaign, model: FaultModel, runs: RunsByFault): FaultCoverage {
+  const { calm, faults = [], scenarioFaults = [] } = campaign;
+  const declared = calm ? [] : [...model.declared, ...faults, ...scenarioFaults];
+  const absent = FAULT_KINDS.filter((kind) => runs[kind] === undefined);
+  // `disk` includes slow disks.
+  const implied = declared.includes("disk") ? ["slowDisk"] : [];
+  const enabled = calm ? [] : [...model.byDefault, ...declared, ...implied];
+  return {
+    injected: Object.fromEntries(FAULT_KINDS.flatMap((kind) => (runs[kind] ? [[kind, runs[kind]]] : []))),
+    leftOut: absent.filter((kind) => !enabled.includes(kind)),
+    missed: absent.filter((kind) => enabled.includes(kind)),
+    missedDeclared: absent.filter((kind) => declared.includes(kind)),
+  };
+}
+
+export function outcomeOf(
+  { faults = [] }: Campaign,
+  model: FaultModel,
+  { missedDeclared }: FaultCoverage,
+  totals: { readonly failedRuns: number; readonly succeeded: number },
+): CampaignOutcome {
+  if (totals.failedRuns > 0) return "failed";
+  const required: readonly CampaignFault[] = [
+    ...faults,
+    ...model.declared.filter((kind) => kind !== "crash"),
+  ];
+  if (totals.succeeded === 0 || missedDeclared.some((kind) => required.includes(kind))) return "untested";
+  return missedDeclared.length > 0 ? "incomplete" : "passed";
+}
