@@ -33,6 +33,13 @@ export {
 } from "../models/deprecated.ts";
 export type { Checks, InputContext } from "../models/system/definition.ts";
 export {
+  always,
+  eventually,
+  history,
+  type Invariant,
+  type LiveProcess,
+} from "../models/system/invariant-forms.ts";
+export {
   type ClientRequest,
   failed,
   type OperationResult,

@@ -5,12 +5,13 @@
  * of bokisim sees only the standard names.
  */
 
-import type { Address, Tagged } from "../sim/machine.ts";
+import type { Address, Observed, Tagged } from "../sim/machine.ts";
 import type { Functions } from "./functions/functions.ts";
 import type * as machines from "./libraries/state-machines/state-machine.ts";
 import * as replication from "./libraries/state-machines/system.ts";
 import type * as bugs from "./system/bugs.ts";
 import type * as standard from "./system/definition.ts";
+import { descriptionsOf, type Invariants } from "./system/invariant-forms.ts";
 import type { OperationResult, Step } from "./system/requests.ts";
 import * as settings from "./system/settings.ts";
 
@@ -69,14 +70,19 @@ export interface Conflict<S extends Settings = Settings>
   extends standard.Conflict<Record<keyof S, settings.Setting>> {}
 
 /** The argument of an operation's `run`. */
-export interface ClientArgs<Topology> extends standard.ClientArgs<Topology>, HasPlaces<Topology> {}
+export interface ClientArgs<Topology, Input = unknown>
+  extends standard.ClientArgs<Topology>,
+    HasPlaces<Topology> {
+  /** The value that the operation's `input` returned. */
+  readonly input: Input;
+}
 
-/** An operation that clients can perform. */
-export interface Operation<Topology> extends Described {
+/** An operation that clients can perform. Write `satisfies Operation<Topology, Input>` to type its input. */
+export interface Operation<Topology, Input = unknown> extends Described {
   /** Generates the input that the history records for the operation. Default: `{ id }`. */
-  input?(context: standard.InputContext & { readonly topology: Topology } & HasPlaces<Topology>): unknown;
+  input?(context: standard.InputContext & { readonly topology: Topology } & HasPlaces<Topology>): Input;
   /** The client's code. It returns `ok()`, `failed()` or `unknown()`. */
-  run(client: ClientArgs<Topology>): Step<OperationResult>;
+  run(client: ClientArgs<Topology, Input>): Step<OperationResult>;
 }
 
 /** A process to add to a deployment: its state machine, its configuration and its host. */
@@ -95,6 +101,22 @@ export interface Deployment<Values> extends Omit<standard.Deployment<Values>, "a
   ): Address;
 }
 
+/** Rejects a literal that is not one of `Name`. A computed `string` is accepted, and checked at run time. */
+type Declared<Given extends string, Name extends string> = string extends Given
+  ? Given
+  : Given extends Name
+    ? Given
+    : Name;
+
+declare const incomplete: unique symbol;
+
+/** Marks a table whose names the compiler does not know. Unlike an index signature, it survives a spread. */
+interface Incomplete {
+  readonly [incomplete]?: never;
+}
+
+type NamesIn<I> = typeof incomplete extends keyof I ? string : keyof I & string;
+
 /** The argument of a system's `check`: read access to a run, and a way to report violations. */
 export interface WatchedRun<Values, Topology>
   extends standard.WatchedRun<Values, Topology>,
@@ -103,13 +125,23 @@ export interface WatchedRun<Values, Topology>
   broken(invariant: string, message: string): void;
 }
 
-type Bug = Redescribed<bugs.Bug>;
+/** A `WatchedRun` that knows the names of the system's invariants. */
+interface NamedRun<Values, Topology, Name extends string>
+  extends Omit<WatchedRun<Values, Topology>, "reportViolation"> {
+  /** Reports a violation of one of the system's `invariants`. */
+  reportViolation<Given extends string>(invariant: Declared<Given, Name>, message: string): void;
+}
+
+type Bug<Name extends string = string> = Redescribed<bugs.Bug<Name>>;
 
 /**
  * The argument of `defineSystem`. Only `name`, `summary`, `settings`, `build` and `operations` are required.
  */
-export interface System<S extends Settings = Settings, Topology = unknown>
-  extends Pick<standard.SystemDefinition, "name" | "summary" | "invariants" | "phases"> {
+export interface System<
+  S extends Settings = Settings,
+  Topology = unknown,
+  I extends Invariants = Invariants & Incomplete,
+> extends Pick<standard.SystemDefinition, "name" | "summary" | "phases"> {
   /** The settings that scenarios can change. */
   readonly settings: S;
   /** Returns the constraints between settings that these values violate. */
@@ -120,6 +152,8 @@ export interface System<S extends Settings = Settings, Topology = unknown>
   startUpNanos?(settings: ValuesOf<S>): number;
   /** The client operations, by the names that a workload's `mix` uses. */
   readonly operations: Table<Operation<Topology>>;
+  /** The invariants by name: `always`, `eventually`, `history`, or a description of one that `check` reports. */
+  readonly invariants?: I;
   /** @deprecated Use `invariants`. */
   readonly promises?: Table<string>;
   /** Observes a run and reports violations of `invariants`. */
@@ -140,10 +174,41 @@ export interface System<S extends Settings = Settings, Topology = unknown>
   readonly faults?: standard.FaultDeclaration;
 }
 
+/** The failures that the fuzzer detects in every system. */
+type BuiltInFailure = "stuck" | "exception" | "determinism";
+
+/** A `System` in which the compiler checks the names of invariants and the type of observations. */
+interface TypedSystem<
+  S extends Settings,
+  Topology,
+  I extends Invariants,
+  Former extends string,
+  Breaks extends string,
+  Observation extends Tagged,
+> extends Omit<System<S, Topology, I>, "check" | "mutations" | "promises"> {
+  /** @deprecated Use `invariants`. */
+  readonly promises?: Readonly<Record<Former, string>>;
+  /** Observes a run and reports violations of `invariants`. */
+  check?(run: NamedRun<ValuesOf<S>, Topology, NoInfer<Names<I, Former>>>): standard.Checks<Observation>;
+  /** Bugs that `--mutation` can inject to test the checks, each with a description. */
+  readonly mutations?: Table<string | Bug<Declared<Breaks, NoInfer<Names<I, Former>> | BuiltInFailure>>>;
+}
+
+/** Programs that use `promises` keep untyped names. */
+type Names<I, Former> = [Former] extends [never] ? NamesIn<I> : string;
+
 /** Declares a system. Returns its argument, with the types of the settings and the topology inferred. */
-export const defineSystem = <S extends Settings, Topology>(
-  system: System<S, Topology>,
-): System<S, Topology> => system;
+export const defineSystem = <
+  S extends Settings,
+  Topology,
+  I extends Invariants = Table<string> & Incomplete,
+  Former extends string = never,
+  Breaks extends string = string,
+  Observation extends Tagged = Observed,
+>(
+  system: TypedSystem<S, Topology, I, Former, Breaks, Observation>,
+): System<S, Topology, (I extends Table<string> ? Table<string> : Invariants) & Incomplete> =>
+  system as never;
 
 interface Query<State> extends Redescribed<Omit<machines.Query<State>, "evaluate">> {
   /** Returns the result of the query. It must not change the state. */
@@ -179,7 +244,7 @@ type ReplicatedSettings = {
 export function defineStateMachine<State extends object>(
   machine: StateMachine<State>,
   mutations?: Table<Bug>,
-): System<ReplicatedSettings, ReturnType<Replicated["build"]>> {
+): System<ReplicatedSettings, ReturnType<Replicated["build"]>, Table<string> & Incomplete> {
   const queries = mapValues(machine.queries, (query) => ({
     ...described(query),
     evaluate: (query.evaluate ?? query.answer)!,
@@ -192,6 +257,7 @@ export function defineStateMachine<State extends object>(
   const declared = mapValues<settings.Setting, settings.Setting>(system.settings, (setting) =>
     readableSetting({ ...setting }),
   );
+  const invariants = descriptionsOf(system.invariants);
   const standardValues = (values: object): never => withStandardNames(values, declared) as never;
   return {
     ...system,
@@ -206,7 +272,8 @@ export function defineStateMachine<State extends object>(
         // A program written for an earlier version may pass a deployment of its own making.
         addDynamicRole: deployment.addDynamicRole ?? (() => {}),
       }),
-    promises: system.invariants!,
+    invariants,
+    promises: invariants,
     operations: mapValues(system.operations, ({ description, input, run }) =>
       withSays({
         description,

@@ -86,6 +86,9 @@ export interface StepFollower {
   readonly after: (kind: "message" | "timer", name: TimerName, from: Address | undefined) => void;
 }
 
+/** Called after processes have started or crashed together. */
+type LifecycleFollower = (event: "start" | "crash", addresses: readonly Address[]) => void;
+
 /**
  * A discrete-event simulation of processes on hosts that exchange messages, on a virtual clock in
  * nanoseconds. The same deployment and seed always produce the same events.
@@ -141,6 +144,7 @@ export class Simulation {
   /** @internal */
   readonly stationReport: StationReport = new StationReport(this.processes);
   private readonly controls = new Map<string, Control>();
+  private readonly lifecycleFollowers: LifecycleFollower[] = [];
   private readonly seriesIntervalNanos: Nanos;
   private readonly seriesFromNanos: Nanos;
   /** The width of a series interval, as a multiple of `seriesIntervalNanos`. @internal */
@@ -277,7 +281,7 @@ export class Simulation {
 
   /** Boots every process that is down, in address order. */
   start(): void {
-    this.lifecycle.boot(this.processes.filter((process) => !process.up));
+    this.bootAll(this.processes.filter((process) => !process.up).map(({ address }) => address));
   }
 
   // ---- Running --------------------------------------------------------------------------------------------
@@ -406,6 +410,11 @@ export class Simulation {
     };
   }
 
+  /** Calls the follower after every later start or crash. It must not change anything. @internal */
+  followLifecycle(follower: LifecycleFollower): void {
+    this.lifecycleFollowers.push(follower);
+  }
+
   registerControl(name: string, control: Control): void {
     this.controls.set(name, control);
   }
@@ -434,7 +443,10 @@ export class Simulation {
    * sent are not.
    */
   crash(address: Address, options: CrashOptions = {}): void {
+    const wereUp = this.lifecycleFollowers.length === 0 ? [] : this.processes.filter(({ up }) => up);
     this.lifecycle.crash(this.processes[address]!, options);
+    const crashed = wereUp.map((each) => each.address).filter((each) => !this.isUp(each));
+    for (const follower of this.lifecycleFollowers) follower("crash", crashed);
   }
 
   /** Boots processes that are down. Their disks keep whatever survived the crash. */
@@ -445,6 +457,7 @@ export class Simulation {
   /** Like `boot`, for more addresses than fit in an argument list. @internal */
   bootAll(addresses: readonly Address[]): void {
     this.lifecycle.boot(addresses.map((address) => this.processes[address]!));
+    for (const follower of this.lifecycleFollowers) follower("start", addresses);
   }
 
   /** Pauses a process until `resume`, and holds its inputs. It has no effect on a process that is down. */

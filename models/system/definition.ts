@@ -10,6 +10,7 @@ import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Bug } from "./bugs.ts";
 import type { OptionalFault } from "./fuzz/fault-kinds.ts";
+import type { Invariants, LiveProcesses, Roles } from "./invariant-forms.ts";
 import type { LowLevelDeployment } from "./low-level.ts";
 import type { PhaseTable } from "./phases.ts";
 import type { OperationResult, Step } from "./requests.ts";
@@ -30,12 +31,12 @@ export interface SystemDefinition<S extends Settings = Settings, Topology = unkn
   startUpNanos?(settings: ValuesOf<S>): Nanos;
   /** The client operations, by the names that a workload's `mix` uses. */
   readonly operations: Readonly<Record<string, Operation<Topology>>>;
-  /** A one-sentence description of each invariant, by name. */
-  readonly invariants?: Readonly<Record<string, string>>;
+  /** The invariants by name: `always`, `eventually`, `history`, or a description of one that `check` reports. */
+  readonly invariants?: Invariants;
   /** Observes a run and reports violations of `invariants`. */
   check?(run: WatchedRun<ValuesOf<S>, Topology>): Checks;
   /** Whether background work has finished. The fuzzer waits for this before it ends a run. Default: true. */
-  hasSettled?(run: Omit<WatchedRun<ValuesOf<S>, Topology>, "reportViolation">): boolean;
+  hasSettled?(run: RunView<ValuesOf<S>, Topology>): boolean;
   /**
    * Bugs that can be injected to test the checks. Each is a description, or a `Bug` that also lists the
    * invariants it violates.
@@ -144,20 +145,28 @@ export interface ProcessSpec<Config, State, Message extends Tagged> {
   readonly costs?: Partial<CostModel<Message>>;
 }
 
-/** The argument of a system's `check`: read access to a run, and a way to report violations. */
-export interface WatchedRun<Values, Topology> {
+/** Read access to a run. */
+export interface RunView<Values, Topology> {
   readonly settings: Values;
   readonly topology: Topology;
   /** Returns the current state of a process, or undefined while it is down. Do not modify it. */
   stateOf(address: Address): unknown;
+  /** Returns the live processes of the given roles with typed states, as `always` passes them. */
+  processesOf<R extends Roles>(roles: R): LiveProcesses<R>;
+  /** Returns the name that reports use for a process, such as `participant-2`. */
+  nameOf(address: Address): string;
+}
+
+/** The argument of a system's `check`: read access to a run, and a way to report violations. */
+export interface WatchedRun<Values, Topology> extends RunView<Values, Topology> {
   /** Reports a violation of one of the system's `invariants`. */
   reportViolation(invariant: string, message: string): void;
 }
 
-/** The callbacks that check a run. */
-export interface Checks {
+/** The callbacks that check a run. `Observation` is the union of the observations that the machines emit. */
+export interface Checks<Observation extends Tagged = Observed> {
   /** Receives each observation that a machine emits with `Effects.observe`. */
-  observe?(at: Address, observation: Observed, nowNanos: Nanos): void;
+  observe?(at: Address, observation: Observation, nowNanos: Nanos): void;
   /** Called at the end of the run with the complete client history. */
   finish?(history: readonly HistoryEvent[], nowNanos: Nanos): void;
 }

@@ -5,11 +5,12 @@ import type { LinkProfile } from "../../sim/network/network.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import type { SimulationOptions } from "../../sim/simulation-options.ts";
 import type { Nanos } from "../../sim/units.ts";
+import { monitorDefinition, unmetIn, viewOf } from "./checker.ts";
 import { type ClientConfig, createClient } from "./client.ts";
 import { CLIENT_COSTS, MESSAGE_COSTS } from "./costs.ts";
 import type { Deployment, SystemDefinition } from "./definition.ts";
 import type { DiskConfig } from "./hardware.ts";
-import { type InvariantMonitor, monitorInvariants } from "./invariants.ts";
+import type { InvariantMonitor } from "./invariants.ts";
 import type { LowLevelDeployment, RoleRouting } from "./low-level.ts";
 import type { SystemNetwork } from "./scenario.ts";
 import type { Settings, ValuesOf } from "./settings.ts";
@@ -40,7 +41,7 @@ export interface SystemDeployment<Topology = unknown> {
   readonly dynamicRoles: ReadonlyMap<string, () => readonly Address[]>;
   /** The processes that stand for a fault-tolerant service. */
   readonly faultTolerant: readonly Address[];
-  /** Whether the system's background work has finished. */
+  /** Whether the system's background work has finished and its `eventually` invariants hold. */
   hasSettled(): boolean;
   /** Undefined if nothing is checked. Call `finish` once, at the end of the run. */
   readonly invariants: InvariantMonitor | undefined;
@@ -207,19 +208,8 @@ export function createSystem<S extends Settings, Topology>(
       ...(!free && { costs: CLIENT_COSTS }),
     }),
   );
-  const run = { settings, topology, stateOf: (address: Address) => simulation.stateOf(address) };
-  if (check) {
-    invariants = monitorInvariants(system.invariants ?? {}, ({ report }) => {
-      const checks = system.check?.({
-        ...run,
-        reportViolation: (name, message) => report(name, simulation.nowNanos, message),
-      });
-      return {
-        observe: (at, observation, nowNanos) => checks?.observe?.(at, observation, nowNanos),
-        finish: (nowNanos) => checks?.finish?.(simulation.recorder.history, nowNanos),
-      };
-    });
-  }
+  const view = viewOf(simulation, settings, topology);
+  if (check) invariants = monitorDefinition(system, simulation, view);
   return {
     simulation,
     topology,
@@ -228,7 +218,7 @@ export function createSystem<S extends Settings, Topology>(
     clients: clientAddresses,
     dynamicRoles,
     faultTolerant,
-    hasSettled: () => system.hasSettled?.(run) ?? true,
+    hasSettled: () => (system.hasSettled?.(view) ?? true) && unmetIn(system, view).length === 0,
     invariants,
   };
 }

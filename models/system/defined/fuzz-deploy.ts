@@ -9,6 +9,7 @@ import type { CaseRun, Deployed } from "../fuzz/fuzzing.ts";
 import { pendingIn } from "../fuzz/settling.ts";
 import type { OutcomeCounts } from "../fuzz/verdict.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../hardware.ts";
+import { predicatesOf } from "../invariant-forms.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
 
 /** Coverage marks: the situations that a campaign should reach, each with a description. */
@@ -53,7 +54,11 @@ export function deploy(
   return {
     simulation,
     invariants: invariants!,
-    settleNanos: system.hasSettled === undefined ? SETTLE_NANOS : SETTLE_BY_ITSELF_NANOS,
+    settleNanos:
+      system.hasSettled !== undefined ||
+      predicatesOf(system.invariants).some(([, { form }]) => form === "eventually")
+        ? SETTLE_BY_ITSELF_NANOS
+        : SETTLE_NANOS,
     hasSettled: () => pendingIn(simulation, periods()).length === 0 && hasSettled(),
     resolve: () => nodes,
     marks: marksOf,

@@ -3,6 +3,7 @@
 import type { Tagged } from "../../../sim/machine.ts";
 import type { AnyDefinition } from "../definition.ts";
 import { HOST_NETWORK_SETTINGS } from "../hardware.ts";
+import { descriptionsOf, predicatesOf } from "../invariant-forms.ts";
 import { createPhases } from "../phases.ts";
 import { loadOf } from "../run/offered-load.ts";
 import { operationsOfClients } from "../run/operation-names.ts";
@@ -16,6 +17,7 @@ import { startDefined } from "./start.ts";
 
 export function fromDefinition(definition: AnyDefinition): FuzzTarget<DefinedCase, StandardScenario> {
   const { name, summary, settings, operations, phases = {}, mutations = {} } = definition;
+  const isChecked = definition.check !== undefined || predicatesOf(definition.invariants).length > 0;
   return {
     name,
     summary,
@@ -25,7 +27,7 @@ export function fromDefinition(definition: AnyDefinition): FuzzTarget<DefinedCas
     faultTargets: (values) => faultTargetsIn(definition, values),
     operations,
     phases: createPhases(phases, requestOf),
-    invariants: definition.check && onOneLine(definition.invariants),
+    invariants: isChecked ? onOneLine(descriptionsOf(definition.invariants)) : undefined,
     mutations: Object.fromEntries(
       Object.entries(mutations).map(([id, bug]) => [
         id,

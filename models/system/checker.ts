@@ -1,0 +1,116 @@
+/** Checks one run of a `defineSystem` value against its declared invariants and its `check` callback. */
+
+import type { Address } from "../../sim/machine.ts";
+import type { Simulation } from "../../sim/simulation.ts";
+import type { AnyDefinition, RunView } from "./definition.ts";
+import {
+  descriptionsOf,
+  type LiveProcesses,
+  type PredicateResult,
+  predicatesOf,
+  type Roles,
+  type StateInvariant,
+} from "./invariant-forms.ts";
+import { type InvariantMonitor, monitorInvariants } from "./invariants.ts";
+import { userCodeError } from "./user-code-error.ts";
+
+/** Returns the read access that checks have to a deployment. All processes must have been added. */
+export function viewOf<Values, Topology>(
+  simulation: Simulation,
+  settings: Values,
+  topology: Topology,
+): RunView<Values, Topology> {
+  const members = new Map<string, readonly Address[]>();
+  const nameOf = (address: Address): string => simulation.processes[address]?.name ?? `address ${address}`;
+  const liveIn = (role: string) => {
+    if (!members.has(role)) members.set(role, addressesOf(simulation, [role]));
+    return members
+      .get(role)!
+      .filter((address) => simulation.isUp(address))
+      .map((address) => ({ name: nameOf(address), address, state: simulation.stateOf(address) }));
+  };
+  return {
+    settings,
+    topology,
+    nameOf,
+    stateOf: (address) => simulation.stateOf(address),
+    processesOf: <R extends Roles>(roles: R) =>
+      Object.fromEntries(Object.keys(roles).map((role) => [role, liveIn(role)])) as never as LiveProcesses<R>,
+  };
+}
+
+type View = RunView<Readonly<Record<string, unknown>>, unknown>;
+
+/** Creates the monitor of a simulation that has not started yet. */
+export function monitorDefinition(
+  system: AnyDefinition,
+  simulation: Simulation,
+  view: View,
+): InvariantMonitor {
+  const declared = predicatesOf(system.invariants);
+  return monitorInvariants(descriptionsOf(system.invariants), ({ report }) => {
+    const reportViolation = (name: string, message: string) => report(name, simulation.nowNanos, message);
+    for (const [name, invariant] of declared)
+      if (invariant.form === "always") watchAlways(name, invariant, simulation, view, reportViolation);
+    const checks = system.check?.({ ...view, reportViolation });
+    return {
+      observe: (at, observation, nowNanos) => checks?.observe?.(at, observation, nowNanos),
+      finish(nowNanos) {
+        const { history } = simulation.recorder;
+        for (const [name, invariant] of declared) {
+          if (invariant.form === "always") continue;
+          const message =
+            invariant.form === "history"
+              ? violationIn(name, invariant.holds(history, view.nameOf))
+              : evaluate(name, invariant, view);
+          if (message !== undefined) reportViolation(name, message);
+        }
+        checks?.finish?.(history, nowNanos);
+      },
+    };
+  });
+}
+
+/** Returns the names of the `eventually` invariants that are false now. */
+export const unmetIn = (system: AnyDefinition, view: View): string[] =>
+  predicatesOf(system.invariants)
+    .filter(([name, each]) => each.form === "eventually" && evaluate(name, each, view) !== undefined)
+    .map(([name]) => name);
+
+/** Reports each change from true to false, so that a violation that persists is reported once. */
+function watchAlways(
+  name: string,
+  invariant: StateInvariant,
+  simulation: Simulation,
+  view: View,
+  report: (name: string, message: string) => void,
+): void {
+  let held = true;
+  const check = (event: string, address: Address): void => {
+    const message = evaluate(name, invariant, view);
+    if (held && message !== undefined) report(name, `${message} (after ${event} of ${view.nameOf(address)})`);
+    held = message === undefined;
+  };
+  const read = new Set(addressesOf(simulation, Object.keys(invariant.roles)));
+  for (const address of read)
+    simulation.followSteps(address, { before() {}, after: () => check("a step", address) });
+  simulation.followLifecycle((event, addresses) => {
+    const address = addresses.find((each) => read.has(each));
+    if (address !== undefined) check(`the ${event}`, address);
+  });
+}
+
+const addressesOf = ({ processes }: Simulation, roles: readonly string[]): Address[] =>
+  processes.filter(({ role }) => roles.includes(role)).map(({ address }) => address);
+
+const evaluate = (name: string, { roles, holds }: StateInvariant, view: View): string | undefined =>
+  violationIn(name, holds(view.processesOf(roles)));
+
+/** Returns the message of the violation, or undefined if the predicate held. */
+function violationIn(name: string, result: PredicateResult): string | undefined {
+  if (result === true) return undefined;
+  if (result === false || result === "") return "the predicate is false";
+  if (typeof result === "string") return result;
+  const found = (result as unknown) instanceof Promise ? "a promise" : `a value of type ${typeof result}`;
+  throw userCodeError(`the invariant ${name} returned ${found}; it must return true, false or a message`);
+}

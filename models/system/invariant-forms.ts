@@ -1,0 +1,79 @@
+/**
+ * The three forms in which a system declares an invariant (docs/guides/custom-protocol.md). They are plain
+ * values that know nothing of a simulation. checker.ts evaluates them during a run.
+ */
+
+import type { Address } from "../../sim/machine.ts";
+import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
+
+/** The roles that a predicate reads, each with its machine. The machine supplies the type of the state. */
+export type Roles = Readonly<Record<string, { start(config: never, out: never): unknown }>>;
+
+/** A process that is up. Do not modify its state. */
+export interface LiveProcess<State> {
+  /** The name that reports use, such as `participant-2`. */
+  readonly name: string;
+  readonly address: Address;
+  readonly state: State;
+}
+
+/** For each role, its processes that are up, in the order in which they were added. */
+export type LiveProcesses<R extends Roles> = {
+  readonly [Role in keyof R]: readonly LiveProcess<ReturnType<R[Role]["start"]>>[];
+};
+
+/** The result of a predicate: true if the invariant holds, and otherwise false or a message. */
+export type PredicateResult = boolean | string;
+
+/** An invariant over the states of processes. Create one with `always` or `eventually`. */
+export interface StateInvariant {
+  readonly form: "always" | "eventually";
+  readonly description: string;
+  readonly roles: Roles;
+  holds(processes: LiveProcesses<Roles>): PredicateResult;
+}
+
+/** An invariant over the client history. Create one with `history`. */
+export interface HistoryInvariant {
+  readonly form: "history";
+  readonly description: string;
+  holds(events: readonly HistoryEvent[], nameOf: (address: Address) => string): PredicateResult;
+}
+
+/** An invariant with its predicate. */
+export type Invariant = StateInvariant | HistoryInvariant;
+
+/** A system's invariants by name. A string describes an invariant that the `check` callback reports. */
+export type Invariants = Readonly<Record<string, string | Invariant>>;
+
+/** Declares a safety property. It is evaluated whenever a process of `roles` steps, starts or crashes. */
+export const always = <R extends Roles>(
+  description: string,
+  roles: R,
+  holds: (processes: LiveProcesses<R>) => PredicateResult,
+): StateInvariant => ({ form: "always", description, roles, holds });
+
+/** Declares a liveness property. It must hold once faults and load have stopped and the system has settled. */
+export const eventually = <R extends Roles>(
+  description: string,
+  roles: R,
+  holds: (processes: LiveProcesses<R>) => PredicateResult,
+): StateInvariant => ({ form: "eventually", description, roles, holds });
+
+/** Declares a property of the complete client history, such as linearizability. It is evaluated at the end. */
+export const history = (description: string, holds: HistoryInvariant["holds"]): HistoryInvariant => ({
+  form: "history",
+  description,
+  holds,
+});
+
+export const descriptionsOf = (invariants: Invariants = {}): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(invariants).map(([name, each]) => [name, isDeclared(each) ? each.description : each]),
+  );
+
+/** Returns the invariants that have a predicate, with their names. */
+export const predicatesOf = (invariants: Invariants = {}): [name: string, invariant: Invariant][] =>
+  Object.entries(invariants).flatMap(([name, each]) => (isDeclared(each) ? [[name, each]] : []));
+
+const isDeclared = (each: string | Invariant): each is Invariant => typeof each === "object" && each !== null;
