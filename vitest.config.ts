@@ -29,7 +29,7 @@ const SLOW = [
   "test/models/nightcore/engine/{concurrency,recovery}.test.ts",
   "test/models/nightcore/worker/runs.test.ts",
   "test/models/retry-settings.test.ts",
-  "test/scenarios/{format/faults/zones,systems/runtime/applications/runs}.test.ts",
+  "test/scenarios/{cases/steps,format/faults/zones,systems/runtime/applications/runs}.test.ts",
   "test/sim/{faults/runs,hosts/queueing,snapshot}.test.ts",
 ];
 

@@ -50,6 +50,7 @@ import {
   type Process,
   type ProcessOptions,
 } from "./processes/process.ts";
+import { hookInputs, type StepHook } from "./processes/step-hooks.ts";
 import { type RandomState, streamFor } from "./random/streams.ts";
 import type { SimulationOptions } from "./simulation-options.ts";
 import { frozenValue } from "./structures/settled.ts";
@@ -129,6 +130,8 @@ export class Simulation {
   ties = 0;
   /** The attached tracer, if `trace` was called. */
   tracer: Tracer | undefined = undefined;
+  /** @internal */
+  stepHook: StepHook | undefined = undefined;
 
   private readonly instant: InstantEffects;
   private readonly step: StepEffects;
@@ -268,6 +271,7 @@ export class Simulation {
   /** Replaces a lazy process with a full one, without starting it. @internal */
   prepare(sleeper: Process): Process {
     const process = this.lazyProcesses.awaken(sleeper);
+    if (this.stepHook !== undefined) hookInputs(process, this.stepHook);
     this.stationReport.awaken(process);
     this.processes[process.address] = process;
     return process;
@@ -394,20 +398,24 @@ export class Simulation {
    * anything.
    */
   followSteps(address: Address, { before, after }: StepFollower): void {
-    const process = this.wake(address);
-    const { bound } = process;
-    process.bound = {
-      receive(cell, from, message, out) {
+    hookInputs(this.wake(address), {
+      step(_, trigger, out, run) {
         before();
-        bound.receive(cell, from, message, out);
-        after("message", message.kind, from);
+        run(out);
+        if (trigger.kind === "message") after("message", trigger.message.kind, trigger.from);
+        else if (trigger.kind === "timer") after("timer", timerName(trigger.timer), undefined);
       },
-      timeout(cell, timer, out) {
-        before();
-        bound.timeout(cell, timer, out);
-        after("timer", timerName(timer), undefined);
-      },
-    };
+    });
+  }
+
+  /**
+   * Like `followSteps`, for all processes, and including their starts and crashes. Call it at most once, after
+   * adding the processes. Lazy processes stay lazy. @internal
+   */
+  followAllSteps(hook: StepHook): void {
+    if (this.stepHook !== undefined) throw new Error("the simulation already has a step hook");
+    this.stepHook = hook;
+    for (const process of this.processes) if (!process.asleep) hookInputs(process, hook);
   }
 
   /** Calls the follower after every later start or crash. It must not change anything. @internal */
@@ -443,8 +451,14 @@ export class Simulation {
    * sent are not.
    */
   crash(address: Address, options: CrashOptions = {}): void {
+    const process = this.processes[address]!;
+    if (this.stepHook === undefined) this.crashNow(process, options);
+    else this.stepHook.crash(process, () => this.crashNow(process, options));
+  }
+
+  private crashNow(process: Process, options: CrashOptions): void {
     const wereUp = this.lifecycleFollowers.length === 0 ? [] : this.processes.filter(({ up }) => up);
-    this.lifecycle.crash(this.processes[address]!, options);
+    this.lifecycle.crash(process, options);
     const crashed = wereUp.map((each) => each.address).filter((each) => !this.isUp(each));
     for (const follower of this.lifecycleFollowers) follower("crash", crashed);
   }

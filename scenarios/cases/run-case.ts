@@ -19,7 +19,7 @@ import { describeError } from "./describe-error.ts";
 export function runCase<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
-  { onBuilt, onFaults, onEnd }: CaseWatcher = {},
+  { onBuilt, watchFailures, onFaults, onEnd }: CaseWatcher = {},
 ): Verdict {
   const { clearLoss, endless } = system.fuzz;
   const startUpNanos = system.fuzz.startUpOf(subject);
@@ -47,6 +47,16 @@ export function runCase<Subject extends Case>(
   let settledNanos: Nanos | undefined;
   let stuck: Parameters<typeof fail> | undefined;
   onBuilt?.(simulation);
+  watchFailures?.(() => [
+    ...failures,
+    ...invariants.violations
+      .filter(({ invariant }) => isFailure(invariant))
+      .map(({ invariant, atNanos, message }) => ({
+        name: invariant,
+        atNanos: atNanos - startUpNanos,
+        message,
+      })),
+  ]);
   try {
     simulation.start();
     simulation.run(quietNanos);

@@ -21,7 +21,10 @@ export interface Patch {
 }
 
 /** Returns a deep copy of a state as plain data. */
-export function plainOf(value: unknown): Plain {
+export const plainOf = (value: unknown): Plain => convert(value, []);
+
+/** `ancestors` holds the objects that contain `value`, to detect cycles. */
+function convert(value: unknown, ancestors: object[]): Plain {
   switch (typeof value) {
     case "string":
     case "boolean":
@@ -29,35 +32,75 @@ export function plainOf(value: unknown): Plain {
     case "number":
       // JSON has no Infinity or NaN, but a state can, for example as the time of a timer that never fires.
       return Number.isFinite(value) ? value : String(value);
+    case "bigint":
+      return `${value}n`;
     case "undefined":
       return null;
-    case "object":
-      return value === null ? null : plainObject(value);
+    case "object": {
+      if (value === null) return null;
+      if (ancestors.includes(value)) return "(circular)";
+      ancestors.push(value);
+      const plain = plainObject(value, ancestors);
+      ancestors.pop();
+      return plain;
+    }
     default:
       return `(${typeof value})`;
   }
 }
 
-function plainObject(value: object): Plain {
-  if (Array.isArray(value)) return value.map(plainOf);
-  if (ArrayBuffer.isView(value)) return Array.from(value as Float64Array);
-  if (value instanceof Map) return named(value);
-  if (value instanceof Set) return [...value].map(plainOf);
+function plainObject(value: object, ancestors: object[]): Plain {
+  if (Array.isArray(value)) return listed(value, ancestors);
+  const prototype = Object.getPrototypeOf(value) as object | null;
+  if (prototype !== Object.prototype && prototype !== null) {
+    if (ArrayBuffer.isView(value)) return listed(value as Float64Array, ancestors);
+    if (value instanceof Map) return named(value, ancestors);
+    if (value instanceof Set) return listed(value, ancestors);
+    return `(${value.constructor.name})`;
+  }
   const fields = value as Readonly<Record<string, unknown>>;
   const { store, root, size } = fields;
-  if (store instanceof ListStore) return slice(value as List<unknown>).map(plainOf);
+  if (store instanceof ListStore) return listed(slice(value as List<unknown>), ancestors);
   if (store instanceof IntStore) return sliceOfInts(value as IntList);
   if (typeof size === "number" && (root instanceof Map || Array.isArray(root))) {
     // A `GrowMap` iterates in hash order, so sort its keys.
-    return named([...entries(value as GrowMap<string, unknown>)].sort(([a], [b]) => (a < b ? -1 : 1)));
+    const sorted = [...entries(value as GrowMap<string, unknown>)].sort(([a], [b]) => (a < b ? -1 : 1));
+    return named(sorted, ancestors);
   }
-  const prototype = Object.getPrototypeOf(value) as object | null;
-  if (prototype !== Object.prototype && prototype !== null) return `(${value.constructor.name})`;
-  return named(Object.entries(fields).filter(([, each]) => each !== undefined));
+  const plain: Record<string, Plain> = {};
+  for (const key of Object.keys(fields)) {
+    const each = fields[key];
+    if (each !== undefined) setField(plain, key, convert(each, ancestors));
+  }
+  return plain;
 }
 
-const named = (pairs: Iterable<readonly [unknown, unknown]>): Plain =>
-  Object.fromEntries([...pairs].map(([key, each]) => [keyText(key), plainOf(each)]));
+function listed(values: Iterable<unknown>, ancestors: object[]): Plain {
+  const plain: Plain[] = [];
+  for (const each of values) plain.push(convert(each, ancestors));
+  return plain;
+}
+
+function named(pairs: Iterable<readonly [unknown, unknown]>, ancestors: object[]): Plain {
+  const plain: Record<string, Plain> = {};
+  for (const [key, each] of pairs) setField(plain, keyText(key), convert(each, ancestors));
+  return plain;
+}
+
+/** Assigning to `__proto__` would change the prototype instead of adding a field. */
+function setField(object: Record<string, Plain>, key: string, value: Plain): void {
+  if (key !== "__proto__") object[key] = value;
+  else Object.defineProperty(object, key, { value, enumerable: true, writable: true, configurable: true });
+}
+
+/** Returns the number of values in plain data, as a measure of its size. A long string counts as several. */
+export function sizeOf(value: Plain | undefined): number {
+  if (typeof value === "string") return 1 + (value.length >> 4);
+  if (typeof value !== "object" || value === null) return 1;
+  let size = 1;
+  for (const each of Object.values(value)) size += sizeOf(each);
+  return size;
+}
 
 const keyText = (key: unknown): string => (typeof key === "object" ? JSON.stringify(key) : String(key));
 
@@ -77,7 +120,9 @@ function collect(before: Plain, after: Plain, path: readonly (string | number)[]
     return;
   }
   if (isObject(before) && isObject(after)) {
-    for (const key of Object.keys(before)) each(key, before[key], after[key], path, patches);
+    for (const key of Object.keys(before)) {
+      each(key, before[key], Object.hasOwn(after, key) ? after[key] : undefined, path, patches);
+    }
     for (const key of Object.keys(after)) {
       if (!Object.hasOwn(before, key)) each(key, undefined, after[key], path, patches);
     }
@@ -93,6 +138,7 @@ function each(
   path: readonly (string | number)[],
   patches: Patch[],
 ): void {
+  if (before === after) return;
   const at = [...path, key];
   if (before === undefined) patches.push({ op: "add", path: at, value: after! });
   else if (after === undefined) patches.push({ op: "remove", path: at, was: before });

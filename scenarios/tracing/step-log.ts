@@ -82,6 +82,7 @@ export interface SentMessage {
 }
 
 export interface TimerChange {
+  /** The name of a timer with data includes the data, as in `votes(tx: 4)`. */
   readonly name: string;
   readonly op: "set" | "cancel";
   readonly afterNanos?: Nanos;
@@ -92,6 +93,8 @@ export interface DiskWrite {
   readonly key: Plain;
   /** Null for a deletion. */
   readonly value: Plain;
+  /** Present if a disk fault rejected the write. */
+  readonly rejected?: true;
 }
 
 export interface LostWrite extends DiskWrite {
@@ -132,6 +135,6 @@ export interface Truncation {
   readonly reason: string;
   /** The number of steps left out before the first logged step. */
   readonly stepsBefore: number;
-  /** The number of steps left out after the last logged step. */
+  /** The number of steps left out after the last logged step. A lower bound for a run, which stops early. */
   readonly stepsAfter: number;
 }

@@ -110,6 +110,13 @@ export class Disk {
     return this.lostAtCrash.has(cell) ? (cell as LostAtCrash).value : cell;
   }
 
+  /** Returns the keys whose latest write may not be durable yet. It has no effect on the disk. @internal */
+  unsyncedKeys(): { readonly table: string; readonly key: number }[] {
+    return this.unsynced
+      .slice(this.unsyncedFrom)
+      .flatMap(({ table, keys }) => keys.map((key) => ({ table, key })));
+  }
+
   /** Returns false if a fault rejected the write. @internal */
   put(table: string, key: number, value: unknown, sizeBytes: Bytes, nowNanos: Nanos): boolean {
     if (!(key >= 0 && Number.isInteger(key))) {

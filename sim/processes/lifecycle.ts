@@ -30,7 +30,7 @@ import {
   kindOfJob,
   traceOfJob,
 } from "../hosts/executor.ts";
-import type { Address, Tagged } from "../machine.ts";
+import type { Address, Effects, Tagged } from "../machine.ts";
 import type { Network } from "../network/network.ts";
 import type { Transport } from "../network/transport.ts";
 import type { Watches } from "../network/watches.ts";
@@ -40,6 +40,7 @@ import type { Tracer } from "../trace/tracer.ts";
 import type { Nanos } from "../units.ts";
 import type { InstantEffects, StepEffects } from "./effects.ts";
 import type { HeldInput, Process } from "./process.ts";
+import type { StepHook } from "./step-hooks.ts";
 
 /** The scope of a crash. */
 export interface CrashOptions {
@@ -62,6 +63,7 @@ interface World {
   readonly transport: Transport;
   readonly timers: Timers;
   readonly tracer: Tracer | undefined;
+  readonly stepHook: StepHook | undefined;
   wake(address: Address): Process;
 }
 
@@ -135,7 +137,7 @@ export class Lifecycle {
    */
   private runStart(process: Process, instant: InstantEffects, step: StepEffects): Nanos {
     const { machine, config } = process.options;
-    const { nowNanos, checked } = this.world;
+    const { nowNanos, checked, stepHook } = this.world;
     const out = process.costs === undefined ? instant : step;
     out.enter(process, nowNanos);
     if (out === step) {
@@ -144,8 +146,12 @@ export class Lifecycle {
       for (const thread of process.threads)
         if (thread.parallelism !== thread.servers) thread.limitTo(thread.servers, nowNanos);
     }
-    const state = machine.start(config, out);
-    process.cell[0] = checked ? frozenValue(state) : state;
+    const start = (effects: Effects): void => {
+      const state = machine.start(config, effects);
+      process.cell[0] = checked ? frozenValue(state) : state;
+    };
+    if (stepHook === undefined) start(out);
+    else stepHook.step(process, { kind: "start" }, out, start);
     return out === step ? step.flush(0, undefined) : nowNanos;
   }
 

@@ -156,7 +156,7 @@ export interface Process extends Endpoint {
   readonly threads: readonly Station[];
   /** The outbox of each thread of the first pool, if they are event loops. @internal */
   readonly outboxes: readonly Outbox[] | undefined;
-  /** The machine bound to its interpreter, possibly wrapped by `Simulation.followSteps`. @internal */
+  /** The machine bound to its interpreter, possibly wrapped by a hook (step-hooks.ts). @internal */
   bound: BoundMachine;
   /** Index 0: the state. @internal */
   readonly cell: unknown[];

@@ -5,6 +5,7 @@ import type { OperationId } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import type { Failure } from "./verdict.ts";
 
 /** An entry of the timeline. Times count from the end of the deployment's start-up. */
 export interface TimelineEntry {
@@ -25,6 +26,8 @@ export interface TimelineEntry {
 export interface CaseWatcher {
   /** Called before the simulation starts. It may attach a tracer. */
   readonly onBuilt?: (simulation: Simulation) => void;
+  /** Called before the simulation starts, with a function that returns the failures found so far. @internal */
+  readonly watchFailures?: (failuresSoFar: () => readonly Failure[]) => void;
   /** Receives the faults that occurred, like `onEnd`, but without the cost of recording the history. */
   readonly onFaults?: (periods: readonly FaultPeriod[]) => void;
   /** Called at the end with the faults that occurred. The history is recorded only if this hook is set. */

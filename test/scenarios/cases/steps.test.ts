@@ -1,0 +1,40 @@
+import { expect, test } from "vitest";
+import { fuzzTargetNames, fuzzTargetOf } from "../../../models/registry.ts";
+import { drawCase } from "../../../scenarios/cases/generate-case.ts";
+import { runCase } from "../../../scenarios/cases/run-case.ts";
+import { caseSteps } from "../../../scenarios/cases/steps.ts";
+import { plainOf } from "../../../scenarios/tracing/plain-state.ts";
+import { finalStates } from "../tracing/apply-patches.ts";
+
+test.each(fuzzTargetNames())("logging a case of %s keeps its digest and reconstructs its states", (name) => {
+  const system = fuzzTargetOf({ system: name });
+  const campaign = { system: name, seed: 1, mutation: "none", calm: false, given: {} };
+  const drawn = Array.from({ length: 30 }, (_, run) => drawCase(system, campaign, run)).find(({ faults }) =>
+    faults.timed.some(({ fault }) => fault.kind === "crash"),
+  );
+  const subject = { ...drawn, requests: drawn.requests.slice(0, 5) };
+  let simulation = null;
+  const deploy = (...args) => {
+    const deployed = system.fuzz.deploy(...args);
+    simulation = deployed.simulation;
+    return deployed;
+  };
+  const log = caseSteps({ ...system, fuzz: { ...system.fuzz, deploy } }, subject, {
+    limits: { steps: 1_500 },
+  });
+  expect(simulation.digest.toString()).toBe(runCase(system, subject).digest);
+  expect(JSON.parse(JSON.stringify(log))).toEqual(log);
+
+  const sent = new Map(log.steps.flatMap((step) => step.sent.map((each) => [each.id, { ...each, step }])));
+  const received = log.steps.filter(({ input }) => input.kind === "message" && input.name !== "closed");
+  expect(received.length).toBeGreaterThan(0);
+  for (const { input, process } of received) {
+    expect(sent.get(input.id)).toMatchObject({
+      to: process,
+      step: { number: input.cause, process: input.from },
+    });
+  }
+  if (log.truncated === undefined) {
+    expect(finalStates(log)).toEqual(simulation.processes.map((_, i) => plainOf(simulation.stateOf(i))));
+  }
+});
