@@ -7,23 +7,29 @@ export const EXIT_FAILED = 1;
 export const EXIT_INVALID_INPUT = 2;
 /** `bokisim check` reached its limit before it had a verdict. */
 export const EXIT_UNDECIDED = 3;
-/** `bokisim check` had nothing to check, because no operation succeeded. */
+/** `bokisim check` or `fuzz` tested nothing: no operation succeeded, or a requested fault never occurred. */
 export const EXIT_UNTESTED = 4;
 /** An internal error in bokisim (EX_SOFTWARE in sysexits.h). */
 export const EXIT_BUG = 70;
 /** Ctrl-C, as shells report it: 128 + SIGINT. */
 export const EXIT_INTERRUPTED = 130;
 
-const helpOf = (held: string, failed?: string): string => `
+const helpOf = (held: string, failed?: string, untested?: string): string => `
 Exit status:
   0    ${held}${failed === undefined ? "" : `\n  1    ${failed}`}
-  2    the command line or an input file is invalid
+  2    the command line or an input file is invalid${untested === undefined ? "" : `\n  4    ${untested}`}
   70   a bug in bokisim
   130  interrupted`;
 
 export const EXIT_CODES_HELP = helpOf(
   "no expectation or invariant failed",
   "an expectation or an invariant failed",
+);
+
+export const FUZZ_EXIT_CODES_HELP = helpOf(
+  "no expectation or invariant failed",
+  "an expectation or an invariant failed",
+  "no operation succeeded, or a fault that --faults or the system's `faults` asks for never occurred",
 );
 
 /** For commands that aggregate many runs and do not check expectations. */

@@ -2,9 +2,12 @@
 
 import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
+import { kindsInjected } from "../../models/system/fuzz/fault-kinds.ts";
 import type { Failure } from "../../models/system/fuzz/verdict.ts";
 import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
+import type { FaultPeriod } from "../../sim/faults/fault.ts";
+import type { RunsByFault } from "./coverage.ts";
 import type { Batch } from "./driver.ts";
 
 /** Every tenth run is executed twice, to check that it depends on nothing but its case. */
@@ -23,6 +26,10 @@ export interface CaseBatch extends Batch<FailedRun> {
   readonly marks: Readonly<Partial<Record<string, number>>>;
   /** The longest time that outstanding operations took to complete after all faults had healed. */
   readonly settledNanosMax: number;
+  /** The number of runs in which each kind of fault occurred. */
+  readonly injected: RunsByFault;
+  /** The number of client operations that succeeded. */
+  readonly succeeded: number;
 }
 
 /**
@@ -33,10 +40,16 @@ export function runBatch(campaign: Campaign, from: number, count: number, untilF
   const marks: Partial<Record<string, number>> = {};
   const failed: FailedRun[] = [];
   let [runs, events, simulatedNanos, settledNanosMax] = [0, 0, 0, 0];
+  let succeeded = 0;
+  const injected: RunsByFault = {};
+  const onFaults = (periods: readonly FaultPeriod[]): void => {
+    for (const kind of kindsInjected(periods)) injected[kind] = (injected[kind] ?? 0) + 1;
+  };
   for (let run = from; run < from + count; run++) {
     const subject = drawCase(system, campaign, run);
-    const verdict = runCase(system, subject);
+    const verdict = runCase(system, subject, { onFaults });
     runs++;
+    succeeded += verdict.requests.ok;
     events += verdict.events;
     simulatedNanos += verdict.simulatedNanos;
     settledNanosMax = Math.max(settledNanosMax, verdict.settledNanos ?? 0);
@@ -53,5 +66,5 @@ export function runBatch(campaign: Campaign, from: number, count: number, untilF
     failed.push({ run, first, names });
     if (untilFailure) break;
   }
-  return { runs, events, simulatedNanos, marks, failed, settledNanosMax };
+  return { runs, events, simulatedNanos, marks, failed, settledNanosMax, injected, succeeded };
 }

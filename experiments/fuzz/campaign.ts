@@ -2,12 +2,21 @@
 
 import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign, Case } from "../../models/system/fuzz/case.ts";
+import { FAULT_KINDS } from "../../models/system/fuzz/fault-kinds.ts";
 import { kindOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
 import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
 import type { SmallerCase } from "../../scenarios/cases/shrink-loop.ts";
 import { type CaseBatch, type FailedRun, NONDETERMINISM } from "./batch.ts";
 import { CAMPAIGN, type CampaignTask } from "./campaign-work.ts";
+import {
+  type CampaignOutcome,
+  type FaultCoverage,
+  faultCoverage,
+  faultModelOf,
+  outcomeOf,
+  type RunsByFault,
+} from "./coverage.ts";
 import { type DriverOptions, driveFuzzing, type FailureGroup, type SearchTarget } from "./driver.ts";
 
 /** A failing case. */
@@ -36,6 +45,10 @@ export interface CampaignResult {
   readonly failures: Readonly<Partial<Record<string, number>>>;
   /** The number of runs that reached each coverage mark, including marks that none reached. */
   readonly marks: Readonly<Record<string, number>>;
+  readonly faults: FaultCoverage;
+  /** The number of client operations that succeeded, in all runs. */
+  readonly succeeded: number;
+  readonly outcome: CampaignOutcome;
   readonly events: number;
   readonly simulatedNanos: number;
   readonly settledNanosMax: number;
@@ -53,6 +66,9 @@ export async function runCampaign(
   const startedMillis = performance.now();
   const system = fuzzTargetOf(campaign);
   const marks = Object.fromEntries(Object.keys(system.fuzz.marks).map((name) => [name, 0]));
+  const model = faultModelOf(system, campaign);
+  const injected: RunsByFault = {};
+  let succeeded = 0;
   let settledNanosMax = 0;
   const caseOf = (run: number): Case => drawCase(system, campaign, run);
   const describe = ({ kind, runs, first: { run, first } }: FailureGroup<FailedRun>) => ({
@@ -70,6 +86,8 @@ export async function runCampaign(
       const batch = (await workers.perform(CAMPAIGN, task, taskOptions)) as CaseBatch;
       for (const name of Object.keys(marks)) marks[name]! += batch.marks[name] ?? 0;
       settledNanosMax = Math.max(settledNanosMax, batch.settledNanosMax);
+      succeeded += batch.succeeded;
+      for (const kind of FAULT_KINDS) injected[kind] = (injected[kind] ?? 0) + (batch.injected[kind] ?? 0);
       return batch;
     },
     // Later failures of a run are usually consequences of the first.
@@ -95,12 +113,16 @@ export async function runCampaign(
   const { runs, failed, events, simulatedNanos } = totals[0]!;
   const failures: Partial<Record<string, number>> = {};
   for (const { first } of failed) failures[first.name] = (failures[first.name] ?? 0) + 1;
+  const faults = faultCoverage(campaign, model, injected);
   return {
     campaign,
     runs,
     failedRuns: failed.length,
     failures,
     marks,
+    faults,
+    succeeded,
+    outcome: outcomeOf(campaign, model, faults, { failedRuns: failed.length, succeeded }),
     events,
     simulatedNanos,
     settledNanosMax,

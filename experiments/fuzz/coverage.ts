@@ -3,6 +3,7 @@
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { type CampaignFault, FAULT_KINDS } from "../../models/system/fuzz/fault-kinds.ts";
 import type { FaultModel } from "../../models/system/fuzz/fuzzing.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
 
 export type RunsByFault = Partial<Record<CampaignFault, number>>;
 
@@ -25,13 +26,17 @@ export interface FaultCoverage {
  */
 export type CampaignOutcome = "passed" | "incomplete" | "untested" | "failed";
 
+/** Returns the fault model that a campaign starts from. Throws if the system's declaration is invalid. */
+export const faultModelOf = ({ fuzz }: FuzzTarget, { calm, given }: Campaign): FaultModel =>
+  calm ? { byDefault: [], declared: [], unavailable: {} } : fuzz.faultModel(given);
+
 export function faultCoverage(campaign: Campaign, model: FaultModel, runs: RunsByFault): FaultCoverage {
   const { calm, faults = [], scenarioFaults = [] } = campaign;
   const declared = calm ? [] : [...model.declared, ...faults, ...scenarioFaults];
-  const absent = FAULT_KINDS.filter((kind) => runs[kind] === undefined);
+  const absent = FAULT_KINDS.filter((kind) => !runs[kind]);
   // `disk` includes slow disks.
   const implied = declared.includes("disk") ? ["slowDisk"] : [];
-  const enabled = calm ? [] : [...model.byDefault, ...declared, ...implied];
+  const enabled = [...model.byDefault, ...declared, ...implied];
   return {
     injected: Object.fromEntries(FAULT_KINDS.flatMap((kind) => (runs[kind] ? [[kind, runs[kind]]] : []))),
     leftOut: absent.filter((kind) => !enabled.includes(kind)),

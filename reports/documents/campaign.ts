@@ -9,6 +9,7 @@ import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
 import { formatCount, formatNanos, formatShare } from "../render/format.ts";
 import { numberColumn, tableOf, textColumn } from "../render/table-description.ts";
 import { type Colours, paragraph, textTable } from "../render/text-table.ts";
+import { campaignVerdict, faultSummary } from "./campaign-verdict.ts";
 
 /**
  * Renders the report. `files` has the `bokisim run` arguments that replay each finding, or undefined where
@@ -24,7 +25,8 @@ export function renderCampaign(
     facts(result, colours),
     marksTable(result, colours),
     ...result.findings.map((finding, i) => findingText(result.campaign, finding, files[i], colours)),
-    verdict(result, colours),
+    faultSummary(result, colours),
+    campaignVerdict(result, colours),
   ];
   return `${sections.join("\n\n")}\n`;
 }
@@ -75,12 +77,4 @@ function findingText(
     ),
     ...(file === undefined ? [] : [`  replay: bokisim run ${file}`]),
   ].join("\n");
-}
-
-function verdict(result: CampaignTotals, colours: Colours): string {
-  const { failedRuns, runs, stopped } = result;
-  const early = stopped ? " (stopped early)" : "";
-  return failedRuns === 0
-    ? colours.green(`No failures in ${formatCount(runs)} runs${early}.`)
-    : colours.red(`${formatCount(failedRuns)} of ${formatCount(runs)} runs failed${early}.`);
 }

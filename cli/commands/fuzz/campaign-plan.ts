@@ -4,6 +4,7 @@ import { type CampaignResult, type Finding, runCampaign } from "../../../experim
 import { caseHeading } from "../../../experiments/fuzz/heading.ts";
 import { findFuzzTarget, fuzzTargetNames, fuzzTargetOf } from "../../../models/registry.ts";
 import type { Campaign, Case, Given } from "../../../models/system/fuzz/case.ts";
+import { kindsPlanned } from "../../../models/system/fuzz/fault-kinds.ts";
 import type { FuzzTarget } from "../../../models/system/system.ts";
 import { formatCase } from "../../../scenarios/cases/case-file.ts";
 import { downgraded } from "../../../scenarios/cases/layout.ts";
@@ -48,6 +49,7 @@ export function campaignPlan(
       const diagram = caseDiagram(system, finding.case, file);
       if (diagram !== undefined) await drawSpaceTime(diagram, file.replace(/\.yaml$/, ""));
     },
+    isUntested: ({ outcome }) => outcome === "untested",
     json: (result, files) => resultJson(result, files, options.profile === "published"),
     async report(result, replayArguments) {
       const { renderCampaign } = await loadReports();
@@ -96,7 +98,20 @@ function campaignOf(
     ...released,
     ...(switched.length > 0 && { defects: switched }),
   };
-  return { system: name, seed, mutation: bug, calm: faults === false, given };
+  for (const kind of faults || []) {
+    const reason = system.fuzz.faultModel(given).unavailable[kind];
+    if (reason !== undefined) throw new InputError(`--faults ${kind}: ${reason}`);
+  }
+  const scenarioFaults = loaded === undefined ? [] : kindsPlanned(loaded.faults.plan);
+  return {
+    system: name,
+    seed,
+    mutation: bug,
+    calm: faults === false,
+    given,
+    ...(faults && { faults }),
+    ...(scenarioFaults.length > 0 && { scenarioFaults }),
+  };
 }
 
 /** Finds a bug by name or number, such as `deadWorkerRuns`, `4` or `B4`. Unnumbered bugs count from 1. */

@@ -2,9 +2,14 @@
 
 import { join } from "node:path";
 import { type Command, InvalidArgumentError, Option } from "@commander-js/extra-typings";
+import {
+  isOptionalFault,
+  OPTIONAL_FAULTS,
+  type OptionalFault,
+} from "../../../models/system/fuzz/fault-kinds.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
-import { EXIT_CODES_HELP } from "../../exit-codes.ts";
+import { FUZZ_EXIT_CODES_HELP } from "../../exit-codes.ts";
 import { scenarioFile } from "../../scenario-file.ts";
 import type { Services } from "../../services.ts";
 import { readInput } from "../../text.ts";
@@ -39,7 +44,8 @@ Examples:
   bokisim fuzz --system nightcore --runs 10000
   bokisim fuzz --system nightcore --mutation B4
   bokisim fuzz --system my-log --load my-log.ts
-${EXIT_CODES_HELP}`;
+  bokisim fuzz --system my-log --load my-log.ts --faults duplicate,clock,disk
+${FUZZ_EXIT_CODES_HELP}`;
 
 export function addFuzz(program: Command, services: Services, finish: (status: number) => void): void {
   program
@@ -68,6 +74,7 @@ export function addFuzz(program: Command, services: Services, finish: (status: n
     )
     .option("--mutation <id>", "inject a known bug, by name or number")
     .option("--defect <id>", "enable a defect of the released code; can be repeated", collect)
+    .option("--faults <kinds>", `also inject these kinds of fault: ${OPTIONAL_FAULTS.join(", ")}`, faultKinds)
     .option("--no-faults", "generate workloads only, without faults or reconfigurations")
     .addOption(new Option("--calm").implies({ faults: false }).hideHelp())
     .option("--out <directory>", "directory for failing cases", parseDirectory, join("out", "fuzz"))
@@ -122,6 +129,17 @@ function profile(text: string): string {
     throw new InvalidArgumentError("Expected intended or published.");
   }
   return text;
+}
+
+/** Parses a comma-separated list. The option can be repeated. */
+function faultKinds(text: string, previous: FuzzOptions["faults"]): readonly OptionalFault[] {
+  const kinds = text.split(",").map((each) => each.trim());
+  if (!kinds.every(isOptionalFault)) {
+    throw new InvalidArgumentError(
+      `Expected a comma-separated list of ${OPTIONAL_FAULTS.join(", ")}. These are added to the system's usual faults. A system declares crashes with mayCrash.`,
+    );
+  }
+  return [...new Set([...(previous || []), ...kinds])];
 }
 
 const collect = (id: string, previous: readonly string[] = []): readonly string[] => [...previous, id];

@@ -1,5 +1,6 @@
 /** The options of `bokisim fuzz`, and the command line that reproduces a campaign. */
 
+import type { OptionalFault } from "../../../models/system/fuzz/fault-kinds.ts";
 import { DEFAULT_SYSTEM } from "../../../scenarios/format/defaults.ts";
 import { shellWord } from "../../../scenarios/format/shell-word.ts";
 
@@ -14,7 +15,8 @@ export interface FuzzOptions {
   readonly profile?: string | undefined;
   readonly mutation?: string | undefined;
   readonly defect?: readonly string[] | undefined;
-  readonly faults?: boolean;
+  /** The kinds that `--faults` adds, or false for `--no-faults`. */
+  readonly faults?: readonly OptionalFault[] | false | undefined;
   readonly out: string;
   readonly shrink?: number | undefined;
   readonly json?: true | undefined;
@@ -42,6 +44,7 @@ export function commandOf(
     ...(profile === undefined ? [] : [`--profile ${profile}`]),
     ...(mutation === undefined ? [] : [`--mutation ${mutation}`]),
     ...(faults === false ? ["--no-faults"] : []),
+    ...(faults ? [`--faults ${faults.join(",")}`] : []),
     ...defect.map((id) => `--defect ${id}`),
     ...loadWords(options),
   ].join(" ");

@@ -60,6 +60,10 @@ export function scenarioPlan(
 /** Rejects options that only apply to campaigns, and scenarios in which nothing could fail. */
 function checkOptions(scenario: AnyScenario, name: string, options: FuzzOptions): void {
   const { mutation, profile, defect, faults } = options;
+  if (faults)
+    throw new InputError(
+      `--faults applies only when fuzzing a system, but ${name} is a scenario that runs functions. List the faults in its \`faults\` field instead.`,
+    );
   const given = Object.entries({
     mutation,
     profile,

@@ -6,7 +6,7 @@
 import { CaseLost, type DriverOptions } from "../../../experiments/fuzz/driver.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import { shellWord } from "../../../scenarios/format/shell-word.ts";
-import { EXIT_FAILED, EXIT_INTERRUPTED, EXIT_OK } from "../../exit-codes.ts";
+import { EXIT_FAILED, EXIT_INTERRUPTED, EXIT_OK, EXIT_UNTESTED } from "../../exit-codes.ts";
 import { interruptSignal } from "../../interrupt.ts";
 import { prepareDirectory, printJson, printReport } from "../../output.ts";
 import { progressStyle } from "../../progress.ts";
@@ -36,6 +36,8 @@ export interface FuzzPlan<Finding, Result extends { readonly findings: readonly 
   lostCaseFile(error: CaseLost): Promise<CaseFile>;
   /** Writes further files, such as diagrams, next to a finding's case file. */
   illustrate?(finding: Finding, file: string): Promise<void>;
+  /** Whether a result without findings tested too little to count as a success. Default: false. */
+  isUntested?(result: Result): boolean;
   json(result: Result, files: FindingFiles): object;
   /** `replayArguments` has the arguments of `bokisim run` for each finding. */
   report(result: Result, replayArguments: FindingFiles): Promise<(colour: boolean) => string>;
@@ -110,5 +112,6 @@ export async function runFuzzSession<Finding, Result extends { readonly findings
   if (writeErrors.length > 0) throw writeErrors[0];
   if (!signal.aborted) await cache?.remove();
   if (result.findings.length > 0) return EXIT_FAILED;
-  return signal.aborted ? EXIT_INTERRUPTED : EXIT_OK;
+  if (signal.aborted) return EXIT_INTERRUPTED;
+  return plan.isUntested?.(result) ? EXIT_UNTESTED : EXIT_OK;
 }
