@@ -31,7 +31,7 @@ export {
   type ValuesOf,
   type WatchedRun,
 } from "../models/deprecated.ts";
-export type { Checks, InputContext } from "../models/system/definition.ts";
+export type { Checks, FaultDeclaration, InputContext } from "../models/system/definition.ts";
 export {
   always,
   eventually,

@@ -1,0 +1,138 @@
+/** End-to-end tests of fault models, `fuzz --faults`, and campaigns that test nothing. */
+
+import { execFile } from "node:child_process";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, expect, test } from "vitest";
+import { builtCommand } from "../../../package/built.ts";
+
+const PROGRAM = builtCommand();
+const directory = mkdtempSync(join(tmpdir(), "bokisim-faults-"));
+afterAll(() => rmSync(directory, { recursive: true }));
+
+const bokisim = (line: string): Promise<{ status: number; out: string; err: string }> =>
+  new Promise((resolve) => {
+    execFile(process.execPath, [PROGRAM, ...line.split(" ")], { cwd: directory }, (error, out, err) => {
+      resolve({ status: error === null ? 0 : Number(error.code), out, err });
+    });
+  });
+
+/** Writes a system whose server applies a duplicated request twice. `members` override its declaration. */
+function program(file: string, members = "") {
+  writeFileSync(
+    join(directory, file),
+    `import { ask, defineSystem, failed, ok, replyTo, unknown } from "bokisim/system";
+const server = {
+  start: () => ({}),
+  receive(state, from, message, out) {
+    out.observe?.({ kind: "charged", id: message.id });
+    out.send(from, replyTo(message, { kind: "done" }));
+  },
+  timeout() {},
+};
+export default defineSystem({
+  name: "till",
+  summary: "Charges a card",
+  settings: {},
+  build: ({ add }) => add("server", { machine: server, config: undefined }),
+  operations: {
+    charge: {
+      description: "Charge once.",
+      *run({ topology, id }) {
+        return (yield* ask(topology, { kind: "charge", id }, 20_000_000)) ? ok() : unknown();
+      },
+    },
+  },
+  invariants: { once: "no request is charged twice" },
+  check({ reportViolation }) {
+    const seen = new Set();
+    return { observe: (_, { id }) => (seen.has(id) ? reportViolation("once", "charged twice") : seen.add(id)) };
+  },
+  ...{ ${members} },
+});`,
+  );
+  return `--load ${file}`;
+}
+
+async function fuzz(options: string) {
+  const { status, out } = await bokisim(`fuzz --system till --jobs 1 --shrink 100 --json --quiet ${options}`);
+  return { status, ...JSON.parse(out) };
+}
+
+test("a campaign lists the kinds that it injected and left out", async () => {
+  const options = `${program("plain.mjs")} --runs 60`;
+  const { status, outcome, faults } = await fuzz(options);
+  expect({ status, outcome }).toEqual({ status: 0, outcome: "passed" });
+  expect(Object.keys(faults.injected)).toEqual([
+    "clientCrash",
+    "pause",
+    "partition",
+    "reset",
+    "loss",
+    "delay",
+  ]);
+  expect(faults.leftOut).toEqual(expect.arrayContaining(["crash", "duplicate", "clock", "disk"]));
+  const { out } = await bokisim(`fuzz --system till --jobs 1 ${options}`);
+  expect(out).toContain("--faults duplicate");
+});
+
+test("--faults finds a bug that needs duplicates, and its case replays", async () => {
+  const load = program("flag.mjs");
+  const { status, findings } = await fuzz(`${load} --runs 30 --faults duplicate`);
+  expect(status).toBe(1);
+  expect(findings[0].case.faults.timed).toMatchObject([
+    { fault: { rule: { duplicateShare: expect.any(Number) } } },
+  ]);
+  expect(readFileSync(join(directory, findings[0].file), "utf8")).toContain("--faults duplicate");
+  expect((await bokisim(`run ${findings[0].file} ${load}`)).status).toBe(1);
+});
+
+test("the declaration and the scenario opt in too, and --no-faults overrides both", async () => {
+  const declared = program("declared.mjs", "faults: { duplicate: true }");
+  expect(await fuzz(`${declared} --runs 30`)).toMatchObject({ status: 1, outcome: "failed" });
+  writeFileSync(
+    join(directory, "till.yaml"),
+    `name: till
+system: till
+duration: 100ms
+workload: [{ name: users, arrival: { poisson: { rate: 1k/s } } }]
+faults: [{ at: 0s, duplicate: { of: servers, share: 10% } }]`,
+  );
+  expect(await fuzz(`till.yaml ${program("listed.mjs")} --runs 30`)).toMatchObject({ status: 1 });
+  expect(await fuzz(`till.yaml ${declared} --runs 30 --no-faults`)).toMatchObject({
+    status: 0,
+    outcome: "passed",
+  });
+});
+
+test("a campaign in which nothing succeeds exits with status 4", async () => {
+  const load = program(
+    "failing.mjs",
+    'operations: { charge: { description: "Fail.", *run() { return failed(); } } }',
+  );
+  expect(await fuzz(`${load} --runs 10`)).toMatchObject({ status: 4, outcome: "untested", succeeded: 0 });
+});
+
+test("a declared fault that never occurs is not a plain success", async () => {
+  expect(await fuzz(`${program("diskless.mjs")} --runs 20 --faults disk`)).toMatchObject({
+    status: 4,
+    outcome: "untested",
+    faults: { missedDeclared: ["disk"] },
+  });
+  // Released command lines keep their status.
+  expect(await fuzz(`${program("short.mjs", "mayCrash: () => ({ server: 1 })")} --runs 1`)).toMatchObject({
+    status: 0,
+    outcome: "incomplete",
+    faults: { missedDeclared: ["crash"] },
+  });
+});
+
+test("unknown roles and kinds exit with status 2", async () => {
+  const typo = await bokisim(
+    `fuzz --system till --runs 1 ${program("typo.mjs", "mayCrash: () => ({ node: 1 })")}`,
+  );
+  expect(typo).toMatchObject({ status: 2, err: expect.stringContaining("server") });
+  expect((await bokisim("fuzz --faults duplicates")).status).toBe(2);
+  expect((await bokisim("fuzz --system nightcore --faults disk")).status).toBe(2);
+});
