@@ -4,6 +4,7 @@
 
 import type { RolldownOptions } from "rolldown";
 import { codeHash } from "../experiments/run/code-version.ts";
+import { prebuiltDebugger } from "./debugger-script.ts";
 import { declarations } from "./declarations.ts";
 import { drawing } from "./drawing.ts";
 import { notices } from "./notices.ts";
@@ -42,7 +43,7 @@ const options: RolldownOptions = {
     // Names and line breaks are kept so that stack traces stay readable.
     minify: { compress: true, mangle: false, codegen: { removeWhitespace: false } },
   },
-  plugins: [drawing(), placed(), stripper(), notices(), declarations()],
+  plugins: [drawing(), prebuiltDebugger(), placed(), stripper(), notices(), declarations()],
 };
 
 export default options;

@@ -96,6 +96,7 @@ describe("the package in an empty folder", { timeout: 300_000 }, () => {
         "@fontsource/inter",
         "@resvg/resvg-wasm",
         "immer",
+        "preact",
         "seedrandom",
         "vega",
         "zod",
