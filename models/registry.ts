@@ -4,6 +4,7 @@
  */
 
 import { BUILT_IN } from "./built-in.ts";
+import { invariantErrorIn } from "./system/defined/invariant-errors.ts";
 import { fromDefinition } from "./system/defined/system.ts";
 import type { AnyDefinition } from "./system/definition.ts";
 import { checkYields } from "./system/missing-yield.ts";
@@ -78,7 +79,7 @@ function errorIn(system: unknown): string | undefined {
   const odd = [operations, settings, invariants, mutations]
     .flatMap((each) => Object.keys(each))
     .find((each) => !WORD.test(each));
-  return odd === undefined
-    ? undefined
-    : `${name}: invalid name "${odd}"; use letters, digits, dashes and underscores`;
+  if (odd !== undefined) return `${name}: invalid name "${odd}"; use letters, digits, dashes and underscores`;
+  const error = invariantErrorIn(system as AnyDefinition);
+  return error === undefined ? undefined : `${name}: ${error}`;
 }

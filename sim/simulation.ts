@@ -578,6 +578,11 @@ export class Simulation {
     this.recorder.resetCounters();
   }
 
+  /** Stops extending the time series, for a run that continues after its measurement. @internal */
+  endSeries(): void {
+    this.registerControl("interval", () => {});
+  }
+
   private closeInterval(): void {
     const interval = this.seriesIntervalNanos;
     if ((this.nowNanos - this.seriesFromNanos) % (interval * this.seriesSteps) === 0) {

@@ -13,7 +13,7 @@ import {
 import { type CollectedPath, PathCollector } from "../../scenarios/tracing/paths.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import type { Traceable } from "../run/replication.ts";
-import { type ReplicationProgress, type ReplicationSpec, runReplication } from "../run/replication.ts";
+import { measureReplication, type ReplicationProgress, type ReplicationSpec } from "../run/replication.ts";
 
 export interface ExplainSpec extends Omit<ReplicationSpec, "history" | "mode"> {
   readonly variant: string;
@@ -48,11 +48,11 @@ export function explain(
       onOperation: (each) => paths.take(tracer, each),
     });
   };
-  const { digest, operations } = runReplication(
+  const { digest, operations } = measureReplication(
     { scenario, seed, replication, mode: "fast" },
     report,
     attach,
-  );
+  ).measured;
   const { paths, names, completed, counts } = collector!;
   if (completed === 0)
     throw new ExplanationError(noSamplesMessage(operation, [...counts.keys()], operations));

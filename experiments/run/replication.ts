@@ -184,15 +184,23 @@ export function buildReplication(spec: ReplicationSpec): Replication {
   return { running, periods, attempts, intervalNanos };
 }
 
+/** The result of a replication without its violations. */
+type Measured = Omit<ReplicationResult, "violations" | "violationCounts">;
+
+/** Runs a replication and checks it. The parameters are those of `measureReplication`. @internal */
+export function runReplication(...args: Parameters<typeof measureReplication>): ReplicationResult {
+  return measureReplication(...args).check();
+}
+
 /**
- * Runs a replication. `prepare` is called before the simulation starts, for example to attach a tracer.
- * @internal
+ * Runs a replication to the end of its duration. `prepare` is called before the simulation starts, for
+ * example to attach a tracer. `check` may continue the simulation, to let the system settle. @internal
  */
-export function runReplication(
+export function measureReplication(
   spec: ReplicationSpec,
   report: (progress: ReplicationProgress) => void = () => {},
   prepare: (running: Traceable, periods: readonly FaultPeriod[]) => void = () => {},
-): ReplicationResult {
+): { readonly measured: Measured; check(): ReplicationResult } {
   const { scenario, seed, replication, history = false } = spec;
   const { warmupNanos, durationNanos } = scenario;
   const totalNanos = warmupNanos + durationNanos;
@@ -219,7 +227,6 @@ export function runReplication(
       stoppedAfterNanos = measuredNanos;
     }
   }
-  invariants?.finish(simulation.nowNanos);
   const killed = killedIn(running, periods);
   const unanswered = unansweredIn(running, killed);
   const unsuccessfulStarts = unsuccessfulStartsOf(running, unanswered);
@@ -236,7 +243,7 @@ export function runReplication(
       })
     : undefined;
   const boundariesNanos = [warmupNanos, ...faultBoundaries(faults?.periods ?? [])];
-  return {
+  const measured: Measured = {
     seed,
     digest: simulation.digest.toString(),
     events: simulation.events,
@@ -251,20 +258,31 @@ export function runReplication(
     },
     places: places.series,
     anatomy,
-    violations: (invariants?.violations ?? []).map(({ invariant, atNanos, message }) => ({
-      invariant,
-      rule: system.invariants![invariant]!,
-      replication,
-      atNanos: atNanos - startUpNanos,
-      message,
-    })),
-    violationCounts: Object.fromEntries(invariants?.counts ?? []),
     faults,
     overdue: overdueIn(running, killed),
     ...unfinished(unanswered, killed),
     slips: running.userCodeWarnings?.() ?? [],
     history: history ? linesOf(system, running) : undefined,
   };
+  const check = (): ReplicationResult => {
+    // Copy the results first, because they refer to counters that settling would change.
+    const result = running.settle === undefined ? measured : structuredClone(measured);
+    const warnings = running.settle?.(periods) ?? [];
+    invariants?.finish(simulation.nowNanos);
+    return {
+      ...result,
+      violations: (invariants?.violations ?? []).map(({ invariant, atNanos, message }) => ({
+        invariant,
+        rule: system.invariants![invariant]!,
+        replication,
+        atNanos: atNanos - startUpNanos,
+        message,
+      })),
+      violationCounts: Object.fromEntries(invariants?.counts ?? []),
+      slips: [...result.slips!, ...warnings],
+    };
+  };
+  return { measured, check };
 }
 
 /** Runs a replication and records the trace that the spec requests. @internal */
@@ -276,8 +294,11 @@ export function runTraced(
   const { name, warmupNanos, durationNanos, faults } = spec.scenario;
   const labelOf = ({ index }: FaultPeriod) => faults.labels[index]!;
   const recorder = traceRecorder({ name, warmupNanos, durationNanos, labelOf }, spec.seed, spec.trace);
-  const result = runReplication(spec, report, recorder.attach);
-  return { ...result, trace: recorder.trace() };
+  const { check } = measureReplication(spec, report, recorder.attach);
+  // The trace ends with the measurement, but the recorder would add the operations that complete afterwards.
+  const trace = recorder.trace();
+  const operations = [...trace.operations];
+  return { ...check(), trace: { ...trace, operations } };
 }
 
 function linesOf(system: System, { simulation: { recorder, processes }, startUpNanos }: Running): string[] {

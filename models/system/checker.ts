@@ -2,7 +2,9 @@
 
 import type { Address } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
+import type { Nanos } from "../../sim/units.ts";
 import type { AnyDefinition, RunView } from "./definition.ts";
+import { describeWait } from "./fuzz/settling.ts";
 import {
   descriptionsOf,
   type LiveProcesses,
@@ -41,11 +43,15 @@ export function viewOf<Values, Topology>(
 
 type View = RunView<Readonly<Record<string, unknown>>, unknown>;
 
-/** Creates the monitor of a simulation that has not started yet. */
+/**
+ * Creates the monitor of a simulation that has not started yet. Faults and load have stopped at `quietNanos`.
+ * A run that ends before then cannot violate an `eventually` invariant.
+ */
 export function monitorDefinition(
   system: AnyDefinition,
   simulation: Simulation,
   view: View,
+  quietNanos: Nanos,
 ): InvariantMonitor {
   const declared = predicatesOf(system.invariants);
   return monitorInvariants(descriptionsOf(system.invariants), ({ report }) => {
@@ -58,12 +64,14 @@ export function monitorDefinition(
       finish(nowNanos) {
         const { history } = simulation.recorder;
         for (const [name, invariant] of declared) {
-          if (invariant.form === "always") continue;
-          const message =
-            invariant.form === "history"
-              ? violationIn(name, invariant.holds(history, view.nameOf))
-              : evaluate(name, invariant, view);
-          if (message !== undefined) reportViolation(name, message);
+          if (invariant.form === "history") {
+            const message = violationIn(name, invariant.holds(history, view.nameOf));
+            if (message !== undefined) reportViolation(name, message);
+          } else if (invariant.form === "eventually" && nowNanos >= quietNanos) {
+            const message = evaluate(name, invariant, view);
+            if (message !== undefined)
+              reportViolation(name, `${message} (${describeWait(nowNanos - quietNanos)})`);
+          }
         }
         checks?.finish?.(history, nowNanos);
       },
@@ -71,11 +79,16 @@ export function monitorDefinition(
   });
 }
 
-/** Returns the names of the `eventually` invariants that are false now. */
-export const unmetIn = (system: AnyDefinition, view: View): string[] =>
-  predicatesOf(system.invariants)
+/** Stands for the `hasSettled` callback in a list of liveness conditions. No invariant can have this name. */
+export const HAS_SETTLED = "hasSettled()";
+
+/** Returns the liveness conditions that are false now: `HAS_SETTLED` and the `eventually` invariants. */
+export const unsettledIn = (system: AnyDefinition, view: View): string[] => [
+  ...((system.hasSettled?.(view) ?? true) ? [] : [HAS_SETTLED]),
+  ...predicatesOf(system.invariants)
     .filter(([name, each]) => each.form === "eventually" && evaluate(name, each, view) !== undefined)
-    .map(([name]) => name);
+    .map(([name]) => name),
+];
 
 /** Reports each change from true to false, so that a violation that persists is reported once. */
 function watchAlways(

@@ -51,8 +51,10 @@ const CLIENTS_MAX = 1_024;
 const laneTimer = (lane: number): `loop ${number}` => `loop ${lane}`;
 const describe = (name: string): string => `the operation ${name}`;
 
+/** Once `isStopped` returns true, no further operation starts. It lets a run settle after its measurement. */
 export function createClient(
   operations: Readonly<Record<string, Operation<unknown>>>,
+  isStopped: () => boolean = () => false,
 ): Machine<ClientConfig, ClientState, Tagged, ClientTimer> {
   const driver = coroutineDriver<InFlightOperation, ClientState, OperationResult>({
     programs: Object.fromEntries(
@@ -86,7 +88,7 @@ export function createClient(
         return;
       }
       const { schedule, config } = state;
-      if (hasStopped(schedule, out.now)) return;
+      if (hasStopped(schedule, out.now) || isStopped()) return;
       if (timer === ARRIVAL) {
         armNextArrival(schedule, out.now, out);
         begin(state, sampleOperation(state, out), NO_LANE, undefined, out);
@@ -130,7 +132,7 @@ export function createClient(
     // Every request got its reply, so the failure is the system's decision and not a sign of overload.
     if (result.outcome === "failed" && !timedOut) out.count(`aborted.${name}`);
     const { schedule } = state;
-    if (lane === NO_LANE || hasStopped(schedule, out.now)) return;
+    if (lane === NO_LANE || hasStopped(schedule, out.now) || isStopped()) return;
     const due = continueLane<ClientTimer>(schedule, lane, laneTimer(lane), out);
     if (due !== undefined) begin(state, sampleOperation(state, out), lane, due, out);
   }

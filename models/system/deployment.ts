@@ -5,7 +5,7 @@ import type { LinkProfile } from "../../sim/network/network.ts";
 import { Simulation } from "../../sim/simulation.ts";
 import type { SimulationOptions } from "../../sim/simulation-options.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { monitorDefinition, unmetIn, viewOf } from "./checker.ts";
+import { monitorDefinition, unsettledIn, viewOf } from "./checker.ts";
 import { type ClientConfig, createClient } from "./client.ts";
 import { CLIENT_COSTS, MESSAGE_COSTS } from "./costs.ts";
 import type { Deployment, SystemDefinition } from "./definition.ts";
@@ -28,6 +28,8 @@ export interface SystemConfig<S extends Settings = Settings>
   /** Whether to check the system's invariants. Checking also records the history. */
   readonly check: boolean;
   readonly history?: boolean;
+  /** When faults and load will have stopped, counted from the start of the simulation. Default: 0. */
+  readonly quietNanos?: Nanos;
 }
 
 export interface SystemDeployment<Topology = unknown> {
@@ -41,8 +43,10 @@ export interface SystemDeployment<Topology = unknown> {
   readonly dynamicRoles: ReadonlyMap<string, () => readonly Address[]>;
   /** The processes that stand for a fault-tolerant service. */
   readonly faultTolerant: readonly Address[];
-  /** Whether the system's background work has finished and its `eventually` invariants hold. */
-  hasSettled(): boolean;
+  /** Returns the system's liveness conditions that are false now. */
+  unsettled(): readonly string[];
+  /** Stops the clients from starting further operations. */
+  stopLoad(): void;
   /** Undefined if nothing is checked. Call `finish` once, at the end of the run. */
   readonly invariants: InvariantMonitor | undefined;
 }
@@ -76,6 +80,7 @@ export function createSystem<S extends Settings, Topology>(
     free = false,
     check,
     history = false,
+    quietNanos = 0,
     ...options
   } = config;
   const between: LinkProfile = {
@@ -192,7 +197,8 @@ export function createSystem<S extends Settings, Topology>(
     },
   };
   const topology = system.build(deployment);
-  const machine = createClient(system.operations as Parameters<typeof createClient>[0]);
+  let isLoadStopped = false;
+  const machine = createClient(system.operations as Parameters<typeof createClient>[0], () => isLoadStopped);
   const clientAddresses = clients.map(({ name, ...client }) =>
     simulation.addProcess({
       name: `client-${name}`,
@@ -209,7 +215,7 @@ export function createSystem<S extends Settings, Topology>(
     }),
   );
   const view = viewOf(simulation, settings, topology);
-  if (check) invariants = monitorDefinition(system, simulation, view);
+  if (check) invariants = monitorDefinition(system, simulation, view, quietNanos);
   return {
     simulation,
     topology,
@@ -218,7 +224,10 @@ export function createSystem<S extends Settings, Topology>(
     clients: clientAddresses,
     dynamicRoles,
     faultTolerant,
-    hasSettled: () => (system.hasSettled?.(view) ?? true) && unmetIn(system, view).length === 0,
+    unsettled: () => unsettledIn(system, view),
+    stopLoad() {
+      isLoadStopped = true;
+    },
     invariants,
   };
 }

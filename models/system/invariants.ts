@@ -9,6 +9,7 @@
 import type { Address, Observed } from "../../sim/machine.ts";
 import { createViolations, type Violation } from "../../sim/metrics/violations.ts";
 import type { Nanos } from "../../sim/units.ts";
+import { suggestion } from "./suggestion.ts";
 import { oneLine, userCodeError } from "./user-code-error.ts";
 
 export type Observer = (at: Address, observation: Observed, nowNanos: Nanos) => void;
@@ -41,7 +42,7 @@ export function monitorInvariants<Name extends string>(
     report(invariant, atNanos, message) {
       if (!Object.hasOwn(rules, invariant))
         throw userCodeError(
-          `the check reported a violation of "${invariant}", which the system's invariants do not declare`,
+          `the check reported a violation of "${invariant}", which the system's invariants do not declare${suggestion(String(invariant), Object.keys(rules), "invariants")}`,
         );
       report(invariant, atNanos, oneLine(message));
     },

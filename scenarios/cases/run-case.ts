@@ -4,16 +4,18 @@
  * must finish within the system's settling time.
  */
 
+import { HAS_SETTLED } from "../../models/system/checker.ts";
 import type { Case } from "../../models/system/fuzz/case.ts";
 import type { Deployed } from "../../models/system/fuzz/fuzzing.ts";
 import type { CaseWatcher } from "../../models/system/fuzz/happening.ts";
-import { pendingIn, settle } from "../../models/system/fuzz/settling.ts";
+import { describeWait, pendingIn, settle } from "../../models/system/fuzz/settling.ts";
 import type { Failure, OutcomeCounts, Verdict } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import type { Fault, FaultPeriod, FaultPlan, TimedFault } from "../../sim/faults/fault.ts";
 import { installFaults } from "../../sim/faults/injector.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
+import { readable, TIME } from "../format/quantity.ts";
 import { describeError } from "./describe-error.ts";
 
 export function runCase<Subject extends Case>(
@@ -61,10 +63,15 @@ export function runCase<Subject extends Case>(
     simulation.start();
     simulation.run(quietNanos);
     settledNanos = settle(simulation, quietNanos, deployed, periods);
-    if (settledNanos === undefined && endless !== undefined)
-      stuck = [endless.name, simulation.nowNanos, describePending(simulation, periods, deployed)];
+    if (settledNanos === undefined && endless !== undefined && isStuck(simulation, periods, deployed))
+      stuck = [endless.name, simulation.nowNanos, describeStuck(simulation, periods, deployed, quietNanos)];
     simulation.run(deployed.lastNanos?.(simulation.nowNanos) ?? simulation.nowNanos);
+    const before = new Map(invariants.counts);
     invariants.finish(simulation.nowNanos);
+    const atEnd = [...invariants.counts]
+      .filter(([name, count]) => count !== before.get(name))
+      .map(([name]) => name);
+    if (stuck !== undefined && atEnd.length > 0) stuck[2] += `; violated at that time: ${atEnd.join(", ")}`;
   } catch (error) {
     fail("exception", simulation.nowNanos, describeError(error));
   }
@@ -133,20 +140,27 @@ function planOf({ faults, healNanos, staysDown }: Case, startUpNanos: Nanos): Fa
     : { timed, repeated, healAtNanos: startUpNanos + healNanos };
 }
 
-/** Returns the message for a liveness failure, which lists the first pending operations. */
-function describePending(
+/** A case that waits only for `eventually` invariants is not stuck: it violates those invariants. */
+const isStuck = (simulation: Simulation, periods: readonly FaultPeriod[], { unsettled }: Deployed): boolean =>
+  unsettled === undefined || unsettled().includes(HAS_SETTLED) || pendingIn(simulation, periods).length > 0;
+
+/** Returns the message for a liveness failure: the false conditions and the first pending operations. */
+function describeStuck(
   simulation: Simulation,
   periods: readonly FaultPeriod[],
-  { settleNanos }: Deployed,
+  { unsettled }: Deployed,
+  quietNanos: Nanos,
 ): string {
   const open = pendingIn(simulation, periods);
   const first = open.slice(0, 3).map(({ name, process, startNanos }) => {
-    const sinceMillis = (simulation.nowNanos - startNanos) / 1e6;
-    return `${name} of ${simulation.processes[process]!.name} for ${sinceMillis.toFixed(1)} ms`;
+    const since = readable(TIME, simulation.nowNanos - startNanos);
+    return `${name} of ${simulation.processes[process]!.name} for ${since}`;
   });
   const doing = first.length === 0 ? "no operation is pending" : `pending: ${first.join(", ")}`;
   const more = open.length > first.length ? `, and ${open.length - first.length} more` : "";
-  return `the system had not settled ${settleNanos / 1e6} ms after all faults healed; ${doing}${more}`;
+  const conditions = unsettled?.() ?? [];
+  const unmet = conditions.length === 0 ? "" : `still false: ${conditions.join(", ")}; `;
+  return `the system had not settled ${describeWait(simulation.nowNanos - quietNanos)}; ${unmet}${doing}${more}`;
 }
 
 function requestsOf({ recorder }: Simulation): OutcomeCounts {

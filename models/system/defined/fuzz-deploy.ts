@@ -1,7 +1,7 @@
 /** Builds the deployment of a case of a `defineSystem` value, with its checks. */
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
-import { FOREVER, type Nanos, SECOND } from "../../../sim/units.ts";
+import { FOREVER } from "../../../sim/units.ts";
 import type { AnyDefinition } from "../definition.ts";
 import { createSystem } from "../deployment.ts";
 import { LATENCY } from "../fuzz/case.ts";
@@ -9,8 +9,8 @@ import type { CaseRun, Deployed } from "../fuzz/fuzzing.ts";
 import { pendingIn } from "../fuzz/settling.ts";
 import type { OutcomeCounts } from "../fuzz/verdict.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../hardware.ts";
-import { predicatesOf } from "../invariant-forms.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
+import { hasEventually, settleNanosOf } from "./settle.ts";
 
 /** Coverage marks: the situations that a campaign should reach, each with a description. */
 export const MARKS = {
@@ -27,24 +27,24 @@ type Mark = keyof typeof MARKS;
 
 /** Stops a run in which a bug causes a livelock. */
 const EVENTS_MAX = 500_000;
-const SETTLE_NANOS: Nanos = 30 * SECOND;
-/** Background work, which `hasSettled` waits for, may need several retries. */
-const SETTLE_BY_ITSELF_NANOS: Nanos = 1_000 * SECOND;
+/** Ends the wait before `EVENTS_MAX`, so that endless retries violate `eventually` and throw no exception. */
+const SETTLE_EVENTS = 300_000;
 
 /** `settings` has every setting, including the defaults that the case omits. */
 export function deploy(
   system: AnyDefinition,
   settings: DefinedCase["settings"],
   { seed, mutation, shuffleTies, costs, network, requests }: DefinedCase,
-  { periods }: Pick<CaseRun, "periods">,
+  { periods, quietNanos }: Pick<CaseRun, "periods" | "quietNanos">,
 ): Deployed {
-  const { simulation, nodes, invariants, hasSettled } = createSystem(system, {
+  const { simulation, nodes, invariants, unsettled } = createSystem(system, {
     seed,
     mode: "fast",
     free: !costs,
     shuffleTies,
     eventsMax: EVENTS_MAX,
     check: true,
+    quietNanos,
     settings,
     mutation: mutation === "none" ? undefined : mutation,
     network: { ...HOST_NETWORK_DEFAULTS, latency: LATENCY, ...network, coresPerHost: 8 },
@@ -54,12 +54,10 @@ export function deploy(
   return {
     simulation,
     invariants: invariants!,
-    settleNanos:
-      system.hasSettled !== undefined ||
-      predicatesOf(system.invariants).some(([, { form }]) => form === "eventually")
-        ? SETTLE_BY_ITSELF_NANOS
-        : SETTLE_NANOS,
-    hasSettled: () => pendingIn(simulation, periods()).length === 0 && hasSettled(),
+    settleNanos: settleNanosOf(system),
+    ...(hasEventually(system) && { settleEvents: SETTLE_EVENTS }),
+    unsettled,
+    hasSettled: () => pendingIn(simulation, periods()).length === 0 && unsettled().length === 0,
     resolve: () => nodes,
     marks: marksOf,
   };

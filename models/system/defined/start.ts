@@ -5,6 +5,7 @@ import type { AnyDefinition } from "../definition.ts";
 import { createSystem } from "../deployment.ts";
 import type { Running, RunOptions } from "../run/running.ts";
 import type { StandardScenario } from "../scenario.ts";
+import { settleRun } from "./settle.ts";
 
 export function startDefined(
   system: AnyDefinition,
@@ -13,7 +14,9 @@ export function startDefined(
 ): Running {
   const { settings, network, disk, mutation, check, warmupNanos, workloads } = scenario;
   const { seed, mode, completions, history, seriesIntervalNanos } = options;
-  const { simulation, nodes, dynamicRoles, invariants, startUpNanos } = createSystem(system, {
+  const endNanos = warmupNanos + scenario.durationNanos;
+  const quietNanos = (system.startUpNanos?.(settings) ?? 0) + Math.max(endNanos, options.calmFromNanos);
+  const deployment = createSystem(system, {
     seed,
     mode,
     completions,
@@ -24,8 +27,16 @@ export function startDefined(
     network,
     disk,
     check,
+    quietNanos,
     mutation: Object.keys(system.mutations ?? {})[mutation - 1],
     clients: workloads.map(({ stopNanos = FOREVER, ...workload }) => ({ ...workload, stopNanos })),
   });
-  return { simulation, startUpNanos, holdersOf: (part) => dynamicRoles.get(part)?.() ?? nodes, invariants };
+  const { simulation, nodes, dynamicRoles, invariants, startUpNanos } = deployment;
+  return {
+    simulation,
+    startUpNanos,
+    holdersOf: (part) => dynamicRoles.get(part)?.() ?? nodes,
+    invariants,
+    ...(check && { settle: (periods) => settleRun(system, deployment, quietNanos, periods) }),
+  };
 }

@@ -145,6 +145,10 @@ export interface Deployed {
   readonly invariants: InvariantMonitor;
   /** The case must settle within this time after `quietNanos`. */
   readonly settleNanos: Nanos;
+  /** The wait also ends at the first poll after the run has executed this many events. */
+  readonly settleEvents?: number;
+  /** Returns the names of the system's own liveness conditions that are false now. */
+  unsettled?(): readonly string[];
   /** Whether the case has settled. Default: no live client has an operation in flight. */
   hasSettled?(): boolean;
   /** The interval at which `hasSettled` is polled. Default: each poll is 25% later than the last. */

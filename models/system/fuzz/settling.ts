@@ -2,7 +2,7 @@
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
-import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { Deployed } from "./fuzzing.ts";
 
 /** The delay of the first poll. Each further poll is 25% later than the one before. */
@@ -22,15 +22,27 @@ export const pendingIn = ({ recorder, processes }: Simulation, periods: readonly
 export function settle(
   simulation: Simulation,
   fromNanos: Nanos,
-  { settleNanos, pollNanos, hasSettled }: Deployed,
+  {
+    settleNanos,
+    settleEvents,
+    pollNanos,
+    hasSettled,
+  }: Pick<Deployed, "settleNanos" | "settleEvents" | "pollNanos" | "hasSettled">,
   periods: readonly FaultPeriod[],
 ): Nanos | undefined {
   const polls = pollNanos === undefined ? growing(settleNanos) : evenly(pollNanos, settleNanos);
   for (const afterNanos of polls) {
     simulation.run(fromNanos + afterNanos);
     if (hasSettled?.() ?? pendingIn(simulation, periods).length === 0) return afterNanos;
+    if (settleEvents !== undefined && simulation.events > settleEvents) break;
   }
   return undefined;
+}
+
+/** Describes how long a system was given to settle: `816 s after the last fault and request`. */
+export function describeWait(nanos: Nanos): string {
+  const [unit, name] = nanos >= SECOND ? [SECOND, "s"] : [MILLISECOND, "ms"];
+  return `${Number((nanos / unit).toPrecision(3))} ${name} after the last fault and request`;
 }
 
 function* growing(withinNanos: Nanos): Generator<Nanos> {

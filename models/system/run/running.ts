@@ -1,5 +1,6 @@
 /** A deployment that a system has built for one run of a scenario. */
 
+import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import type { Address, OperationId } from "../../../sim/machine.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
@@ -26,6 +27,11 @@ export interface Running {
   holdersOf(part: string): readonly Address[];
   /** Undefined unless the scenario has `check: on`. */
   readonly invariants?: InvariantMonitor | undefined;
+  /**
+   * Called after the measurement and before the final checks. Stops the load, continues the simulation until
+   * the system has settled, and returns warnings.
+   */
+  settle?(periods: readonly FaultPeriod[]): readonly string[];
   readonly sections?: ResultSections;
   /**
    * Returns the resource pools in which calls wait outside any station. Pools that others depend on come

@@ -1,10 +1,22 @@
 import { describe, expect, test } from "vitest";
-import { always, ask, defineSystem, eventually, history, ok, replyTo, unknown } from "../../../api/system.ts";
+import {
+  always,
+  ask,
+  count,
+  defineSystem,
+  eventually,
+  history,
+  ok,
+  replyTo,
+  unknown,
+} from "../../../api/system.ts";
+import { runReplication } from "../../../experiments/run/replication.ts";
 import { standardSystem } from "../../../models/deprecated.ts";
 import { fuzzTargetOf, useSystem } from "../../../models/registry.ts";
 import { createSystem } from "../../../models/system/deployment.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../../../models/system/hardware.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
+import { parseScenario } from "../../../scenarios/format/parse.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 
 /** Acknowledges each `add` immediately, and applies it 50 ms later unless `forgets` is set. */
@@ -137,7 +149,17 @@ describe("eventually", () => {
   });
 
   test("fails if it never holds", () => {
-    expect(runFive({ invariants: { applied } }, "forgets").counts.applied).toBe(1);
+    expect(runFive({ invariants: { applied } }, "forgets").counts).toEqual({ applied: 1 });
+  });
+
+  test("fails, and throws no exception, if the system retries forever", () => {
+    const ticker = { ...idle, start: (_, out) => tick(out), timeout: (_, __, out) => void tick(out) };
+    const tick = (out) => out.setTimer("tick", MILLISECOND) ?? {};
+    const build = ({ add }) => {
+      add("ticker", { machine: ticker, config: undefined });
+      return { server: add("server", { machine: server, config: true }) };
+    };
+    expect(runFive({ invariants: { applied }, build }).counts).toEqual({ applied: 1 });
   });
 });
 
@@ -159,4 +181,84 @@ test("check can name processes and read states by role", () => {
     }),
   });
   expect(failures).toMatchObject([{ name: "old", message: "idle-1 5" }]);
+});
+
+/** The same liveness property as `applied`, written with callbacks. */
+const callbacks = {
+  invariants: { applied: "every request is applied" },
+  hasSettled: ({ topology, stateOf }) => backlogOf({ state: stateOf(topology.server) }) === 0,
+  check: ({ topology, stateOf, reportViolation }) => ({
+    finish() {
+      if (backlogOf({ state: stateOf(topology.server) }) > 0) reportViolation("applied", "a backlog remains");
+    },
+  }),
+};
+
+test("a stuck case names its false conditions and the time that it waited", () => {
+  const { failures, settledNanos } = runFive(callbacks, "forgets");
+  const { message, atNanos } = failures.find(({ name }) => name === "stuck");
+  expect(settledNanos).toBeUndefined();
+  for (const part of ["hasSettled", "applied", `${Math.round(atNanos / SECOND)} s`])
+    expect(message).toContain(part);
+});
+
+describe("run", () => {
+  function run(members, fields = "check: on") {
+    useSystem(define(members));
+    const text = `name: t\nsystem: lazy\nwarmup: 0s\nduration: 100ms\nworkload: [{ name: u, arrival: { poisson: { rate: 1k/s } } }]\n${fields}`;
+    return runReplication({ scenario: parseScenario(text, "t.yaml"), seed: 1, replication: 0, mode: "fast" });
+  }
+
+  test.each([{ invariants: { applied } }, callbacks])("settles without changing the results", (members) => {
+    expect(run(members)).toEqual(run(members, ""));
+    expect(run(members, "check: on\nmutation: forgets").violationCounts).toEqual({ applied: 1 });
+  });
+
+  test("checks always and history", () => {
+    const invariants = {
+      none: always("", { server }, ({ server }) => server[0].state.applied === 0),
+      empty: history("", (events) => events.length === 0),
+      complete: history(
+        "",
+        (events) => events.filter(({ type }) => type === "ok").length * 2 === events.length,
+      ),
+    };
+    expect(run({ invariants }).violationCounts).toEqual({ none: 1, empty: 1 });
+  });
+
+  test("waits for a fault that outlasts the run, and only warns if the fault never ends", () => {
+    const paused = (length) =>
+      run({ invariants: { applied } }, `check: on\nfaults: [{ at: 80ms, ${length} pause: server-1 }]`);
+    expect(paused("for: 5s,")).toMatchObject({ violations: [], slips: [] });
+    expect(paused("")).toMatchObject({ violations: [], slips: [expect.stringContaining("applied")] });
+  });
+});
+
+describe("names", () => {
+  const holds = () => true;
+  test.each([
+    [{ invariants: { a: always("", { sevrer: server }, holds) } }, /sevrer.*server/],
+    [{ invariants: { a: eventually("", {}, holds) } }, /no role/],
+    [{ invariants: { a: always("", holds) } }, /invariant a/],
+    [
+      { invariants: { applied }, mutations: { m: { description: "", breaks: ["aplied"] } } },
+      /aplied.*applied/,
+    ],
+  ])("are validated when a system is loaded (%#)", (members, message) => {
+    expect(() => useSystem(define(members))).toThrow(message);
+  });
+
+  test("may include a role that only some settings deploy", () => {
+    const optional = define({
+      settings: { spares: count(0, "") },
+      build: ({ settings, add }) => settings.spares > 0 && add("spare", { machine: idle, config: undefined }),
+      invariants: { a: always("", { spare: idle }, holds) },
+    });
+    expect(() => useSystem(optional)).not.toThrow();
+  });
+
+  test("are validated in reportViolation", () => {
+    const check = ({ reportViolation }) => ({ finish: () => reportViolation("aplied", "") });
+    expect(runFive({ invariants: { applied }, check }).failures[0].message).toMatch(/aplied.*applied/);
+  });
 });

@@ -47,7 +47,7 @@ test.for([bokiFlow, beldi])("$name behaves identically in checked mode", (system
       },
       untilNanos: 2_000 * MILLISECOND,
     });
-  const { violated, digest, hasSettled } = run("fast");
-  expect([violated, hasSettled()]).toEqual([[], true]);
+  const { violated, digest, unsettled } = run("fast");
+  expect([violated, unsettled()]).toEqual([[], []]);
   expect(run("checked").digest).toBe(digest);
 });

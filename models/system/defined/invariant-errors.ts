@@ -1,0 +1,71 @@
+/** Validates the invariants of a user's system: their forms, and the names of roles and invariants. */
+
+import type { AnyDefinition } from "../definition.ts";
+import { predicatesOf } from "../invariant-forms.ts";
+import { defaultsOf, type Settings } from "../settings.ts";
+import { suggestion } from "../suggestion.ts";
+import { rolesIn } from "./processes.ts";
+
+/** The failures that the fuzzer detects in every system. */
+const BUILT_IN = ["stuck", "exception", "determinism"];
+
+/** Returns a message for the first error, if there is one. */
+export function invariantErrorIn(system: AnyDefinition): string | undefined {
+  const { invariants = {}, mutations = {} } = system;
+  const malformed = Object.keys(invariants).find((name) => !isWellFormed(invariants[name]));
+  if (malformed !== undefined)
+    return `the invariant ${malformed} must be a description, always(description, roles, predicate), eventually(description, roles, predicate) or history(description, predicate)`;
+  const names = [...Object.keys(invariants), ...BUILT_IN];
+  for (const [name, bug] of Object.entries(mutations)) {
+    const unknown = typeof bug === "string" ? undefined : bug.breaks?.find((each) => !names.includes(each));
+    if (unknown !== undefined)
+      return `the mutation ${name} breaks "${unknown}", which is not an invariant${suggestion(unknown, names, "invariants")}`;
+  }
+  for (const [name, invariant] of predicatesOf(invariants)) {
+    if (invariant.form === "history") continue;
+    const read = Object.keys(invariant.roles);
+    if (read.length === 0) return `the invariant ${name} reads no role; list its roles as { role: machine }`;
+    const roles = rolesOf(system, read);
+    const unknown = roles && read.find((each) => !roles.includes(each));
+    if (unknown !== undefined)
+      return `the invariant ${name} reads the role "${unknown}", which build does not add${suggestion(unknown, roles!, "roles")}`;
+  }
+  return undefined;
+}
+
+function isWellFormed(invariant: unknown): boolean {
+  if (typeof invariant === "string") return true;
+  const { form, description, roles, holds } = (invariant ?? {}) as Record<string, unknown>;
+  const hasRoles = typeof roles === "object" && roles !== null && !Array.isArray(roles);
+  return (
+    typeof description === "string" &&
+    typeof holds === "function" &&
+    (form === "history" || ((form === "always" || form === "eventually") && hasRoles))
+  );
+}
+
+/**
+ * Returns the roles of the default deployment. A role may exist only with other settings, so while one of
+ * `wanted` is missing, the settings are varied one at a time. Returns undefined if `build` always throws, which is
+ * reported when the system is used.
+ */
+function rolesOf(system: AnyDefinition, wanted: readonly string[]): string[] | undefined {
+  const settings = system.settings as Settings;
+  const changes = Object.entries(settings).flatMap(([name, setting]) => {
+    const { fuzzValues = [], words = [], kind } = setting;
+    const others = kind === "onOff" ? [true, false] : kind === "count" ? [1] : words;
+    return [...fuzzValues, ...others].map((value) => ({ [name]: value }));
+  });
+  let roles: string[] | undefined;
+  for (const change of [{}, ...changes]) {
+    try {
+      roles = [
+        ...new Set([...(roles ?? []), ...rolesIn(system, { ...defaultsOf(settings), ...change }).keys()]),
+      ];
+    } catch {
+      continue;
+    }
+    if (wanted.every((role) => roles!.includes(role))) break;
+  }
+  return roles;
+}

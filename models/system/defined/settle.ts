@@ -1,0 +1,58 @@
+/** How long `run` and `fuzz` wait for a `defineSystem` value to settle before they check liveness. */
+
+import type { FaultPeriod } from "../../../sim/faults/fault.ts";
+import { type Nanos, SECOND } from "../../../sim/units.ts";
+import { HAS_SETTLED } from "../checker.ts";
+import type { AnyDefinition } from "../definition.ts";
+import type { SystemDeployment } from "../deployment.ts";
+import { describeWait, pendingIn, settle } from "../fuzz/settling.ts";
+import { predicatesOf } from "../invariant-forms.ts";
+
+const OPERATIONS_NANOS: Nanos = 30 * SECOND;
+/** Background work may need several retries. */
+const BACKGROUND_NANOS: Nanos = 1_000 * SECOND;
+/** A system that retries forever would make the full wait slow, so a run also limits its number of events. */
+const EVENTS_MIN = 500_000;
+/** An overloaded system can need several times the events of the run to work off its backlog. */
+const BACKLOG_FACTOR = 10;
+
+export const hasEventually = ({ invariants }: AnyDefinition): boolean =>
+  predicatesOf(invariants).some(([, { form }]) => form === "eventually");
+
+export const settleNanosOf = (system: AnyDefinition): Nanos =>
+  system.hasSettled !== undefined || hasEventually(system) ? BACKGROUND_NANOS : OPERATIONS_NANOS;
+
+/**
+ * Stops the load of a measured run and continues until the system has settled. Returns a warning if it did
+ * not, unless a violation will say so. `quietNanos` is infinite if a fault never ends.
+ */
+export function settleRun(
+  system: AnyDefinition,
+  { simulation, stopLoad, unsettled }: SystemDeployment,
+  quietNanos: Nanos,
+  periods: readonly FaultPeriod[],
+): string[] {
+  const { nowNanos: endNanos, events } = simulation;
+  const heals = Number.isFinite(quietNanos);
+  const waitNanos = heals ? Math.max(0, quietNanos - endNanos) : 0;
+  const hasSettled = (): boolean =>
+    simulation.nowNanos >= endNanos + waitNanos &&
+    pendingIn(simulation, periods).length === 0 &&
+    unsettled().length === 0;
+  stopLoad();
+  simulation.endSeries();
+  const limits = {
+    settleNanos: waitNanos + settleNanosOf(system),
+    settleEvents: events + Math.max(EVENTS_MIN, heals ? BACKLOG_FACTOR * events : 0),
+    hasSettled,
+  };
+  if (!hasSettled()) settle(simulation, endNanos, limits, periods);
+  const conditions = unsettled();
+  if (simulation.nowNanos >= quietNanos) {
+    const wait = describeWait(simulation.nowNanos - quietNanos);
+    return conditions.includes(HAS_SETTLED) ? [`${HAS_SETTLED} was still false ${wait}.`] : [];
+  }
+  return conditions.length === 0
+    ? []
+    : [`Liveness is undecided, because a fault had not ended. Still false: ${conditions.join(", ")}.`];
+}
