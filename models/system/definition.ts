@@ -109,10 +109,15 @@ export interface Deployment<Values> {
   ): Address;
   /**
    * Declares a role that moves between processes, such as `leader`, so that faults can target it. `holders`
-   * is called when a fault begins. Its argument returns the state of a process, or undefined while the process
-   * is down.
+   * is called when a fault begins. It reads states with the same two functions as a system's `check`.
    */
-  addDynamicRole(role: string, holders: (stateOf: (address: Address) => unknown) => readonly Address[]): void;
+  addDynamicRole(
+    role: string,
+    holders: (
+      stateOf: (address: Address) => unknown,
+      processesOf: <R extends Roles>(roles: R) => LiveProcesses<R>,
+    ) => readonly Address[],
+  ): void;
   /** @internal */
   readonly lowLevel: LowLevelDeployment;
 }

@@ -152,7 +152,7 @@ export function createSystem<S extends Settings, Topology>(
     addDynamicRole(role, holders) {
       if (!ROLE.test(role) || typeof holders !== "function")
         throw userCodeError('addDynamicRole needs a one-word name, such as "leader", and a function');
-      dynamicRoles.set(role, () => holders((address) => simulation.stateOf(address)));
+      dynamicRoles.set(role, () => holders(view.stateOf, view.processesOf));
     },
     add(
       role,

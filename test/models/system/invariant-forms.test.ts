@@ -16,7 +16,7 @@ import { fuzzTargetOf, useSystem } from "../../../models/registry.ts";
 import { createSystem } from "../../../models/system/deployment.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../../../models/system/hardware.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
-import { parseScenario } from "../../../scenarios/format/parse.ts";
+import { loadAny } from "../../../scenarios/systems/load.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 
 /** Acknowledges each `add` immediately, and applies it 50 ms later unless `forgets` is set. */
@@ -64,8 +64,8 @@ function runFive(members, mutation = "none") {
   return runCase(system, { ...system.fuzz.empty, mutation, requests });
 }
 
-const deploy = (invariants, check = true, mode = "fast") =>
-  createSystem(define({ invariants }), {
+const deploy = (invariants, check = true, mode = "fast", members = {}) =>
+  createSystem(define({ invariants, ...members }), {
     seed: 1,
     mode,
     settings: {},
@@ -206,7 +206,7 @@ describe("run", () => {
   function run(members, fields = "check: on") {
     useSystem(define(members));
     const text = `name: t\nsystem: lazy\nwarmup: 0s\nduration: 100ms\nworkload: [{ name: u, arrival: { poisson: { rate: 1k/s } } }]\n${fields}`;
-    return runReplication({ scenario: parseScenario(text, "t.yaml"), seed: 1, replication: 0, mode: "fast" });
+    return runReplication({ scenario: loadAny(text, "t.yaml"), seed: 1, replication: 0, mode: "fast" });
   }
 
   test.each([{ invariants: { applied } }, callbacks])("settles without changing the results", (members) => {
@@ -232,6 +232,21 @@ describe("run", () => {
     expect(paused("for: 5s,")).toMatchObject({ violations: [], slips: [] });
     expect(paused("")).toMatchObject({ violations: [], slips: [expect.stringContaining("applied")] });
   });
+});
+
+test("a dynamic role can read states by role", () => {
+  const build = ({ add, addDynamicRole }) => {
+    addDynamicRole("first", (_, processesOf) => processesOf({ server }).server.map(({ address }) => address));
+    return {
+      idle: add("idle", { machine: idle }),
+      server: add("server", { machine: server, config: false }),
+    };
+  };
+  const { simulation, dynamicRoles, topology } = deploy({}, false, "fast", { build });
+  simulation.start();
+  expect(dynamicRoles.get("first")()).toEqual([topology.server]);
+  simulation.crash(topology.server);
+  expect(dynamicRoles.get("first")()).toEqual([]);
 });
 
 describe("names", () => {
