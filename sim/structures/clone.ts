@@ -9,6 +9,7 @@
  * from an absent one.
  */
 
+import { isPlain } from "./find-value.ts";
 import { type IntList, IntStore, SharedLists } from "./int-list.ts";
 import { type List, ListStore } from "./list.ts";
 
@@ -22,26 +23,33 @@ export function cloneState<T>(value: T): T {
   return cloneOf(value, new Map()) as T;
 }
 
-function cloneOf(value: unknown, copies: Map<object, object>): unknown {
+/** Like `cloneState`, but the copy shares any value that is not plain data. @internal */
+export function clonePlainParts<T>(value: T): T {
+  return typeof value === "object" ? (cloneOf(value, new Map(), true) as T) : value;
+}
+
+function cloneOf(value: unknown, copies: Map<object, object>, sharesOthers = false): unknown {
+  if (sharesOthers && !isPlain(value)) return value;
   if (typeof value !== "object" || value === null) return plain(value);
   const known = copies.get(value);
   if (known !== undefined) return known;
   if (Array.isArray(value)) {
     const copy: unknown[] = [];
     copies.set(value, copy);
-    for (const each of value) copy.push(cloneOf(each, copies));
+    for (const each of value) copy.push(cloneOf(each, copies, sharesOthers));
     return copy;
   }
   if (value instanceof Map) {
     const copy = new Map<unknown, unknown>();
     copies.set(value, copy);
-    for (const [key, each] of value) copy.set(cloneOf(key, copies), cloneOf(each, copies));
+    for (const [key, each] of value)
+      copy.set(cloneOf(key, copies, sharesOthers), cloneOf(each, copies, sharesOthers));
     return copy;
   }
   if (value instanceof Set) {
     const copy = new Set<unknown>();
     copies.set(value, copy);
-    for (const each of value) copy.add(cloneOf(each, copies));
+    for (const each of value) copy.add(cloneOf(each, copies, sharesOthers));
     return copy;
   }
   if (ArrayBuffer.isView(value)) {
@@ -53,7 +61,7 @@ function cloneOf(value: unknown, copies: Map<object, object>): unknown {
   const copy: Record<string, unknown> = {};
   copies.set(value, copy);
   const fields = fieldsOf(value);
-  for (const key of Object.keys(fields)) copy[key] = cloneOf(fields[key], copies);
+  for (const key of Object.keys(fields)) copy[key] = cloneOf(fields[key], copies, sharesOthers);
   return copy;
 }
 
@@ -173,11 +181,21 @@ export function stateDigest(value: unknown, seed = 0): number {
   return finished(digestOf(value, mixed(0x9e3779b9, seed)));
 }
 
+/** Returns `stateDigest(value)` and its cost: the number of values, plus one for 16 characters. @internal */
+export function measuredDigest(value: unknown): { readonly digest: number; readonly cost: number } {
+  digestCost = 0;
+  const digest = stateDigest(value);
+  return { digest, cost: digestCost };
+}
+let digestCost = 0;
+
 function digestOf(value: unknown, hash: number): number {
+  digestCost = (digestCost + 1) | 0;
   switch (typeof value) {
     case "number":
       return digestOfNumber(value, hash);
     case "string":
+      digestCost = (digestCost + (value.length >> 4)) | 0;
       return digestOfString(value, hash);
     case "object":
       return value === null ? mixed(hash, 3) : digestOfObject(value, hash);

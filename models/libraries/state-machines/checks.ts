@@ -11,12 +11,21 @@ import type { Operation } from "../../../histories/history.ts";
 import type { Model } from "../../../histories/model.ts";
 import type { Address, Observed, OperationId } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
-import { cloneState, stateDigest, stateEquals } from "../../../sim/structures/clone.ts";
+import { clonePlainParts, cloneState, stateDigest, stateEquals } from "../../../sim/structures/clone.ts";
 import type { Checks } from "../../system/definition.ts";
-import { apply, type Command, digestOf, emptyReplica, type Replica, resultOf } from "./commands.ts";
+import {
+  apply,
+  type Command,
+  digestIfDue,
+  digestOf,
+  emptyReplica,
+  type Replica,
+  resultOf,
+} from "./commands.ts";
 import type { INVARIANTS } from "./mutations.ts";
 import type { OperationInput, OperationOutput } from "./operations.ts";
-import type { AnyStateMachine } from "./state-machine.ts";
+import type { ServerState } from "./server-state.ts";
+import { type AnyStateMachine, initialState } from "./state-machine.ts";
 
 type ReportViolation = (invariant: keyof typeof INVARIANTS, message: string) => void;
 
@@ -27,7 +36,7 @@ type Observation =
       readonly position: number;
       readonly command: Command;
       readonly isEffective: boolean;
-      readonly digest: number;
+      readonly digest: number | undefined;
     }
   | { readonly kind: "gap"; readonly position: number; readonly end: number }
   | { readonly kind: "start" }
@@ -45,26 +54,31 @@ interface Effect {
   readonly position: number;
   readonly command: Command;
   readonly result: unknown;
-  /** The digest of the state after the command. */
-  readonly digest: number;
+  /** The digest of the state after the command, if one was due. */
+  readonly digest: number | undefined;
 }
 
-/** The reference replica. Its state has `digests[i]` from the position `from[i]` on. */
+/** The reference replica of one state machine. */
 interface Expected {
   readonly replica: Replica;
-  readonly from: number[];
-  readonly digests: number[];
+  /** The commands that took effect, in order. */
+  readonly history: Effect[];
+  /** The digests that `digestAt` has computed, by the number of commands. */
+  readonly digests: Map<number, number>;
+  /** A state after the first `count` commands, which `digestAt` moves forward. */
+  earlier: { readonly state: unknown; count: number } | undefined;
 }
 
 export function machineChecks(
   machine: AnyStateMachine,
   machines: number,
   reportViolation: ReportViolation,
+  servers: () => readonly (readonly [Address, ServerState | undefined])[] = () => [],
 ): Checks {
-  const expected = Array.from({ length: machines }, (): Expected => {
-    const replica = emptyReplica(machine);
-    return { replica, from: [0], digests: [digestOf(replica.state)] };
-  });
+  const expected = Array.from(
+    { length: machines },
+    (): Expected => ({ replica: emptyReplica(machine), history: [], digests: new Map(), earlier: undefined }),
+  );
   /** Where each command took effect, by its id. */
   const effects = new Map<number, Effect>();
   const kept = new Array<number>(machines).fill(0);
@@ -78,19 +92,52 @@ export function machineChecks(
     if (position !== applied) return;
     applied++;
     for (const command of commands) {
-      const { replica, from, digests } = expected[command.machine]!;
+      const { replica, history } = expected[command.machine]!;
       if (!apply(machine, replica, command)) continue;
-      const digest = digestOf(replica.state);
-      effects.set(command.id, { position, digest, command, result: resultOf(replica, command.id)!.result });
-      from.push(position + 1);
-      digests.push(digest);
+      const { result } = resultOf(replica, command.id)!;
+      const effect = { position, digest: digestIfDue(replica), command, result };
+      effects.set(command.id, effect);
+      history.push(effect);
     }
   }
 
   /** Returns the digest of a state machine after all records below `next`. */
   function digestAt(number: number, next: number): number {
-    const { from, digests } = expected[number]!;
-    return digests[from.findLastIndex((each) => each <= next)]!;
+    const reference = expected[number]!;
+    const { history, digests } = reference;
+    const count = history.findLastIndex(({ position }) => position < next) + 1;
+    const known = history[count - 1]?.digest ?? digests.get(count);
+    if (known !== undefined) return known;
+    // Snapshots mostly come in log order, so this rarely starts again from the initial state.
+    if (reference.earlier === undefined || reference.earlier.count > count)
+      reference.earlier = { state: initialState(machine), count: 0 };
+    const { earlier } = reference;
+    while (earlier.count < count) {
+      const { name, input } = history[earlier.count++]!.command;
+      machine.commands[name]!.apply(earlier.state, clonePlainParts(input));
+    }
+    digests.set(count, digestOf(earlier.state));
+    return digests.get(count)!;
+  }
+
+  function reportDifference(at: Address, when: string): void {
+    reportViolation(
+      returned.has(at) ? "rebuilt" : "agreed",
+      `${when}, the replica on server ${at} differed from a replay of the log`,
+    );
+  }
+
+  /** Compares the large replicas, whose last commands may not have been followed by a digest. */
+  function checkFinalStates(): void {
+    const large = servers().flatMap(([at, server]) =>
+      [...(server?.replicas ?? [])]
+        .filter(([, { digestEvery = 1 }]) => digestEvery > 1)
+        .map(([number, { state, next }]) => ({ at, number, state, next: Math.max(next, server!.applied) })),
+    );
+    for (const { at, number, state, next } of large.sort((a, b) => a.next - b.next)) {
+      if (next <= applied && digestOf(state) !== digestAt(number, next))
+        reportDifference(at, `at the end of the run, at position ${next}`);
+    }
   }
 
   return {
@@ -122,12 +169,8 @@ export function machineChecks(
           const what = `command ${command.name} ${command.id} at position ${position}`;
           if (isEffective && effect !== undefined && effect.position < position) {
             reportViolation("once", `${what} was applied a second time, after position ${effect.position}`);
-          } else if (isEffective && effect?.digest !== digest) {
-            const invariant = returned.has(at) ? "rebuilt" : "agreed";
-            reportViolation(
-              invariant,
-              `after ${what}, the replica on server ${at} differed from a replay of the log`,
-            );
+          } else if (isEffective && (effect === undefined || differ(effect.digest, digest))) {
+            reportDifference(at, `after ${what}`);
           }
           return;
         }
@@ -153,6 +196,7 @@ export function machineChecks(
     },
 
     finish(history) {
+      checkFinalStates();
       const operations = operationsIn(machine, history);
       checkEffects(machine, operations, effects, reportViolation);
       checkOrder(operations, reportViolation);
@@ -168,6 +212,9 @@ export function machineChecks(
     },
   };
 }
+
+const differ = (a: number | undefined, b: number | undefined): boolean =>
+  a !== undefined && b !== undefined && a !== b;
 
 /** Returns the operations that must be linearizable, which excludes stale queries. */
 function operationsIn(
@@ -260,10 +307,10 @@ function checkOrder(operations: readonly Operation[], reportViolation: ReportVio
 const modelOf = ({ name, initial, commands, queries = {} }: AnyStateMachine): Model<unknown> => ({
   name,
   operations: [...Object.keys(commands), ...Object.keys(queries)],
-  initial: () => initial(),
+  initial: () => initialState({ initial }),
   step(state, { name: operation, input: given, output, outcome }) {
     const after = cloneState(state);
-    const { input } = given as OperationInput;
+    const input = clonePlainParts((given as OperationInput).input);
     const result =
       operation in commands
         ? commands[operation]!.apply(after, input)

@@ -3,10 +3,10 @@
  * that it has replayed.
  */
 
-import { cloneState, stateDigest } from "../../../sim/structures/clone.ts";
+import { clonePlainParts, cloneState, measuredDigest, stateDigest } from "../../../sim/structures/clone.ts";
 import { entries, type GrowMap, get, growMap, has, set } from "../../../sim/structures/grow-map.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { type AnyStateMachine, cloneResult } from "./state-machine.ts";
+import { type AnyStateMachine, cloneResult, initialState, ofPlainState } from "./state-machine.ts";
 
 /** A command as it is stored in the log. */
 export interface Command {
@@ -26,6 +26,8 @@ export interface Replica {
   results: GrowMap<number, unknown>;
   /** The previous generation of results. All servers drop it at the same command. */
   olderResults: GrowMap<number, unknown>;
+  /** For checks: a large state is hashed only after every this many commands (`digestIfDue`). Default: 1. */
+  digestEvery?: number;
 }
 
 /** A replica's state after all records below `next`. */
@@ -52,7 +54,7 @@ export const isSnapshot = (item: RecordItem): item is ReplicaSnapshot => "next" 
 const RESULTS_MIN = 50_000;
 
 export const emptyReplica = (machine: AnyStateMachine): Replica => ({
-  state: machine.initial(),
+  state: initialState(machine),
   next: 0,
   results: growMap(),
   olderResults: growMap(),
@@ -61,7 +63,8 @@ export const emptyReplica = (machine: AnyStateMachine): Replica => ({
 /** Applies a command unless it is a duplicate. Returns whether it took effect. */
 export function apply(machine: AnyStateMachine, replica: Replica, { id, name, input }: Command): boolean {
   if (has(replica.results, id) || has(replica.olderResults, id)) return false;
-  const result = cloneResult(machine.commands[name]!.apply(replica.state, input), name);
+  // Every replica gets the same command object, and `apply` may keep or change its input.
+  const result = cloneResult(machine.commands[name]!.apply(replica.state, clonePlainParts(input)), name);
   if (replica.results.size >= RESULTS_MIN) {
     replica.olderResults = replica.results;
     replica.results = growMap();
@@ -84,7 +87,7 @@ export const snapshotOf = (
 ): ReplicaSnapshot => ({
   machine,
   next,
-  state: cloneState(state),
+  state: ofPlainState(state, cloneState),
   results: [...entries(results)],
   olderResults: [...entries(olderResults)],
 });
@@ -97,4 +100,23 @@ export const replicaOf = ({ state, next, results, olderResults }: ReplicaSnapsho
 });
 
 /** Equal states have equal digests. */
-export const digestOf = (state: unknown): number => stateDigest(state);
+export const digestOf = (state: unknown): number => ofPlainState(state, stateDigest);
+
+/** The checks hash at most about this many values per command and replica, on average. */
+const VALUES_PER_COMMAND = 256;
+/** The largest power of two that the number of results reaches. */
+const DIGEST_EVERY_MAX = 2 ** Math.floor(Math.log2(RESULTS_MIN));
+
+/**
+ * Returns the digest of the state after a command, or undefined if none is due. The interval grows with the
+ * state, so the cost per command is constant. Intervals are powers of two, so that replicas with different
+ * intervals still hash after the same commands.
+ */
+export function digestIfDue(replica: Replica): number | undefined {
+  const { digestEvery = 1 } = replica;
+  if (replica.results.size % digestEvery !== 0) return undefined;
+  const { digest, cost } = ofPlainState(replica.state, measuredDigest);
+  const every = Math.min(DIGEST_EVERY_MAX, 2 ** Math.max(0, Math.ceil(Math.log2(cost / VALUES_PER_COMMAND))));
+  if (every !== digestEvery) replica.digestEvery = every;
+  return digest;
+}

@@ -1,10 +1,11 @@
 /** Replays the log on a server, and answers the clients that waited for it. */
 
+import { clonePlainParts } from "../../../sim/structures/clone.ts";
 import { type Requester, reply } from "../../logs/requester.ts";
 import {
   apply,
   type Command,
-  digestOf,
+  digestIfDue,
   isSnapshot,
   type RecordItem,
   type ReplicaSnapshot,
@@ -99,7 +100,7 @@ function applyRecord(
       position: applied,
       command,
       isEffective,
-      digest: digestOf(replica.state),
+      digest: isEffective ? digestIfDue(replica) : undefined,
     });
     const requester = requesters.get(command.id);
     if (requester === undefined) continue;
@@ -119,7 +120,8 @@ export function answerQuery(
   out: Out,
 ): void {
   const replica = state.replicas.get(query.machine)!;
-  const result = cloneResult(machine.queries![query.name]!.evaluate(replica.state, query.input), query.name);
+  const input = clonePlainParts(query.input);
+  const result = cloneResult(machine.queries![query.name]!.evaluate(replica.state, input), query.name);
   sendResult(state, requester, result, Math.max(state.applied, replica.next), out);
 }
 

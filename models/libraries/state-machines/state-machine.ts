@@ -3,7 +3,9 @@
  * depend only on the state and the input.
  */
 
+import { ContractError } from "../../../sim/processes/step-errors.ts";
 import { cloneState } from "../../../sim/structures/clone.ts";
+import { findValue, isPlain } from "../../../sim/structures/find-value.ts";
 import type { InputContext } from "../../system/definition.ts";
 import { userCodeError } from "../../system/user-code-error.ts";
 
@@ -47,9 +49,26 @@ export function cloneResult<Value>(value: Value, by: string): Value {
   try {
     return cloneState(value);
   } catch (error) {
-    throw userCodeError(`${by} must return plain data: ${(error as Error).message}`);
+    throw new ContractError(`${by} must return plain data: ${(error as Error).message}`);
   }
 }
+
+/** Calls a function that needs plain data. If the state is not plain, the error names the field. */
+export function ofPlainState<Result>(state: unknown, compute: (state: unknown) => Result): Result {
+  try {
+    return compute(state);
+  } catch (error) {
+    const found = findValue(state, (value) => !isPlain(value));
+    if (found === undefined) throw error;
+    throw new ContractError(
+      `the state of a state machine must be plain data, but ${found}; use objects, arrays, Map, Set, numbers, strings and booleans`,
+    );
+  }
+}
+
+/** Returns a copy of the initial state, because `initial` may return the same objects every time. */
+export const initialState = (machine: Pick<AnyStateMachine, "initial">): unknown =>
+  ofPlainState(machine.initial(), cloneState);
 
 /** Validates a definition. */
 export function expectMachine({ name, initial, commands, queries = {} }: AnyStateMachine): void {
@@ -60,7 +79,17 @@ export function expectMachine({ name, initial, commands, queries = {} }: AnyStat
     throw userCodeError(
       `the state machine ${name} has both a command and a query named ${both}; rename one of them`,
     );
-  const state: unknown = initial();
+  for (const [operation, code] of [
+    ["initial", initial] as const,
+    ...Object.entries(commands).map(([each, { apply }]) => [`the command ${each}`, apply] as const),
+    ...Object.entries(queries).map(([each, { evaluate }]) => [`the query ${each}`, evaluate] as const),
+  ]) {
+    if (/^(Async|Generator)/.test(code?.constructor.name))
+      throw new ContractError(
+        `${operation} of ${name} must be an ordinary function, not async or a generator`,
+      );
+  }
+  const state = initialState({ initial });
   if (typeof state !== "object" || state === null)
     throw userCodeError(
       `the initial state of ${name} is ${state}, which commands cannot modify in place; use an object, an array or a Map`,

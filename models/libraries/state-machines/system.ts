@@ -12,6 +12,7 @@ import { chosenLog, LOG_REPLIES, LOG_SETTINGS } from "./logs.ts";
 import { INVARIANTS, MUTATIONS, type Mutation } from "./mutations.ts";
 import { operationsOf, type Topology } from "./operations.ts";
 import { createServer } from "./server.ts";
+import type { ServerState } from "./server-state.ts";
 import { snapshots } from "./snapshot-store.ts";
 import { expectMachine, type StateMachine } from "./state-machine.ts";
 
@@ -189,7 +190,10 @@ export function defineStateMachine<State extends object>(
     },
     operations: operationsOf(machine),
     invariants: INVARIANTS,
-    check: ({ topology, reportViolation }) => machineChecks(machine, topology.hosts.length, reportViolation),
+    check: ({ topology, reportViolation, stateOf }) =>
+      machineChecks(machine, topology.hosts.length, reportViolation, () =>
+        [...new Set(topology.hosts.flat())].map((at) => [at, stateOf(at) as ServerState | undefined]),
+      ),
     mutations,
     phases,
     // A server can rebuild its state from the log and the snapshots, so only the log limits crashes of
