@@ -29,8 +29,9 @@ const SLOW = [
   "test/models/nightcore/engine/{concurrency,recovery}.test.ts",
   "test/models/nightcore/worker/runs.test.ts",
   "test/models/retry-settings.test.ts",
+  "test/models/system/mistakes.test.ts",
   "test/scenarios/{cases/steps,format/faults/zones,systems/runtime/applications/runs}.test.ts",
-  "test/sim/{faults/runs,hosts/queueing,snapshot}.test.ts",
+  "test/sim/{faults/runs,hosts/queueing,processes/step-errors,snapshot}.test.ts",
 ];
 
 // Tests share a process, because loading bokisim again for each file would take a fifth of the total time.

@@ -4,6 +4,7 @@ import type { Command } from "@commander-js/extra-typings";
 import { messageOfThrown } from "../scenarios/cases/describe-error.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { guardAgainstPrograms, placeInProgram } from "../scenarios/programs/program-guards.ts";
+import { stepOf } from "../sim/processes/step-errors.ts";
 
 /** For `check`, `--load` loads consistency models rather than systems (see load-models.ts). */
 const MODELS_COMMAND = "check";
@@ -55,7 +56,10 @@ export function describeProgramError(error: unknown): string | undefined {
   if (!(error instanceof Error))
     return `${names} threw ${messageOfThrown(error)}. Throw an Error instead to get a stack trace.`;
   const place = placeInProgram(error);
-  if (place !== undefined) return `uncaught error in ${place} or in code that it calls:\n${error.stack}`;
+  if (place !== undefined) {
+    const step = stepOf(error);
+    return `uncaught error in ${place} or in code that it calls${step === undefined ? "" : ` (in ${step})`}:\n${error.stack}`;
+  }
   if ("code" in error && error.code === "ERR_UNHANDLED_REJECTION") {
     const [, reason = ""] = /with the reason (.*)\.$/s.exec(error.message) ?? [];
     return `${names} caused an unhandled promise rejection: ${reason}`;

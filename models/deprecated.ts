@@ -323,6 +323,7 @@ export function standardSystem(system: System): standard.AnyDefinition {
     withDeprecatedMembers({ ...run, settings: readable(run.settings) } as Members);
   return {
     ...system,
+    isUserDefined: true,
     settings: declared,
     ...(conflicts && {
       conflicts: (values) =>

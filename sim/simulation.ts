@@ -24,6 +24,7 @@ import {
   WAKE_THREAD,
 } from "./events/events.ts";
 import { PROCESSES_MIN, Prefetcher } from "./events/prefetch.ts";
+import { SAMPLE_MASK, StallDetector } from "./events/stall-detector.ts";
 import { TieShuffler } from "./events/ties.ts";
 import type { TimerEntry } from "./events/timer-entry.ts";
 import { timerName, timerOf } from "./events/timer-key.ts";
@@ -50,6 +51,7 @@ import {
   type Process,
   type ProcessOptions,
 } from "./processes/process.ts";
+import { handling, StallError } from "./processes/step-errors.ts";
 import { hookInputs, type StepHook } from "./processes/step-hooks.ts";
 import { type RandomState, streamFor } from "./random/streams.ts";
 import type { SimulationOptions } from "./simulation-options.ts";
@@ -141,6 +143,7 @@ export class Simulation {
   private readonly lazyProcesses: LazyProcesses;
   private readonly shuffler: TieShuffler | undefined;
   private readonly eventsMax: number;
+  private readonly stalls = new StallDetector();
   private readonly names = new Names();
   private readonly hostNames = new Set<string>();
   private readonly snapshotRegistry = new SnapshotRegistry();
@@ -305,9 +308,9 @@ export class Simulation {
       const source = queue.sources[slot]!;
       const meta = queue.metas[slot]!;
       const payload = queue.payloads[slot];
-      if (time === before) this.ties++;
       this.nowNanos = time;
-      if (this.events++ >= eventsMax) throw new RangeError(`the run has more than ${eventsMax} events`);
+      if (time === before && (++this.ties & SAMPLE_MASK) === 0) this.checkProgress(slot);
+      if (this.events++ >= eventsMax) throw this.tooManyEvents(slot);
       digest.event(time, meta, target, source);
       const trace = tracer === undefined ? 0 : tracer.comes(slot, time);
       switch (typeOf(meta)) {
@@ -375,6 +378,34 @@ export class Simulation {
       }
     }
     this.nowNanos = untilNanos;
+  }
+
+  /** Throws if time has stopped advancing. With `eventsMax`, that limit decides instead. */
+  private checkProgress(slot: number): void {
+    const isStalled = this.stalls.sample(this.nowNanos, this.events, this.queue.size + this.processes.length);
+    if (isStalled && this.eventsMax === Number.POSITIVE_INFINITY) throw this.stallError(slot);
+  }
+
+  private tooManyEvents(slot: number): RangeError {
+    return this.stalls.eventsAt(this.nowNanos, this.events) > this.eventsMax / 2
+      ? this.stallError(slot)
+      : new RangeError(`the run has more than ${this.eventsMax} events`);
+  }
+
+  /** Describes a stall by the event in `slot`, which is almost certainly part of the loop. */
+  private stallError(slot: number): StallError {
+    const { queue, nowNanos } = this;
+    const type = typeOf(queue.metas[slot]!);
+    const payload = queue.payloads[slot];
+    const process = this.processes[queue.targets[slot]!]?.name;
+    let latest = "";
+    if (type === DELIVER)
+      latest = ` The latest is in ${handling(process, "message", (payload as Tagged).kind)}.`;
+    if (type === TIMER)
+      latest = ` The latest is in ${handling(process, "timer", (payload as TimerEntry).name)}.`;
+    return new StallError(
+      `simulated time is not advancing: more than ${this.stalls.eventsAt(nowNanos, this.events) - 1} events happen at ${nowNanos / 1e6} ms.${latest} Look for a loop of timers, messages or restarts with no delay.`,
+    );
   }
 
   /**

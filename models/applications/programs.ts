@@ -5,13 +5,20 @@
  */
 
 import type { Effects } from "../../sim/machine.ts";
+import { StallError } from "../../sim/processes/step-errors.ts";
 import { type Program, type Progress, resumeProgram, startProgram } from "../../sim/program.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { type Reply, RequestError, type RequestResult } from "../boki/client/log-api.ts";
 import { handleLocally } from "../boki/client/log-client.ts";
 import { Again, type RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
-import { expectNumbers, USER_CODE_ERROR, userCodeError } from "../system/user-code-error.ts";
+import {
+  expectNumbers,
+  neverWaits,
+  REQUESTS_PER_STEP_MAX,
+  USER_CODE_ERROR,
+  userCodeError,
+} from "../system/user-code-error.ts";
 import { COMMANDS, CPU_TIME, WORKS } from "./costs.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import type { RunningProgram } from "./tasks.ts";
@@ -111,7 +118,7 @@ function runUntilBlocked<Context>(
   let { run } = at.program!;
   let next = first;
   let rounds = 0;
-  for (;;) {
+  for (let requests = 0; ; requests++) {
     let progress: Progress<FunctionRequest, unknown>;
     try {
       progress = next();
@@ -125,7 +132,7 @@ function runUntilBlocked<Context>(
     if (progress.done) {
       if (progress.answer instanceof Again) {
         if (++rounds > INSTANT_ROUNDS_MAX)
-          throw userCodeError(
+          throw new StallError(
             `${step.program} keeps restarting without making a request that takes simulated time`,
           );
         const args = { ...run.args, value: progress.answer.value };
@@ -140,6 +147,7 @@ function runUntilBlocked<Context>(
     }
     let result: RequestResult | undefined;
     try {
+      if (requests > REQUESTS_PER_STEP_MAX) throw neverWaits(step.program);
       result = performRequest(place, progress.request);
     } catch (error) {
       // Throwing the error into the generator lets it point at the line that made the request.

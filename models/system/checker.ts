@@ -14,7 +14,7 @@ import {
   type StateInvariant,
 } from "./invariant-forms.ts";
 import { type InvariantMonitor, monitorInvariants } from "./invariants.ts";
-import { userCodeError } from "./user-code-error.ts";
+import { expectNoDates, userCodeError } from "./user-code-error.ts";
 
 /** Returns the read access that checks have to a deployment. All processes must have been added. */
 export function viewOf<Values, Topology>(
@@ -62,6 +62,7 @@ export function monitorDefinition(
     return {
       observe: (at, observation, nowNanos) => checks?.observe?.(at, observation, nowNanos),
       finish(nowNanos) {
+        if (system.isUserDefined === true) expectNoDates(simulation);
         const { history } = simulation.recorder;
         for (const [name, invariant] of declared) {
           if (invariant.form === "history") {

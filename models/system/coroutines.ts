@@ -14,7 +14,7 @@ import { add, createInFlight, find, type InFlight, remove } from "../../sim/stru
 import type { Nanos } from "../../sim/units.ts";
 import { firstNumber } from "./first-number.ts";
 import type { AnyMessage, ClientRequest, Step } from "./requests.ts";
-import { expectNumbers, notARequest } from "./user-code-error.ts";
+import { expectNumbers, neverWaits, notARequest, REQUESTS_PER_STEP_MAX } from "./user-code-error.ts";
 
 interface Coroutine<Context> {
   readonly name: string;
@@ -128,7 +128,8 @@ export function coroutineDriver<Context, State extends Coroutines<Context>, Resu
     const coroutine = find(state.open, number)!;
     const { name, context, run } = coroutine;
     let progress = first;
-    while (!progress.done) {
+    for (let requests = 0; !progress.done; requests++) {
+      if (requests > REQUESTS_PER_STEP_MAX) throw neverWaits(describe(name));
       const { request } = progress;
       expectNumbers(request, describe(name));
       let result: unknown;

@@ -57,6 +57,8 @@ export interface SystemDefinition<S extends Settings = Settings, Topology = unkn
    * names.
    */
   readonly phases?: PhaseTable;
+  /** Enables checks for mistakes, which built-in systems do not pay for. @internal */
+  readonly isUserDefined?: boolean;
 }
 
 /** For each optional kind of fault, true to inject it into every role, or the roles to inject it into. */

@@ -19,6 +19,7 @@ let unstarted: Map<Steps, string> | undefined;
  * expensive.
  */
 let callSites: Map<Steps, Error> | undefined;
+const TRACED_REQUESTS_MAX = 10_000;
 
 /** Wraps API functions so that the generators they return are tracked. */
 export function withYieldCheck<Functions extends object>(functions: Functions, prefix = ""): Functions {
@@ -82,13 +83,18 @@ function callSiteOf<Result>(
   const others = unstarted;
   const own = new Map<Steps, string>();
   unstarted = own;
-  callSites = new Map();
+  // Stack traces are too expensive for every request of a program that loops.
+  const firstTraced = results.length - TRACED_REQUESTS_MAX;
+  callSites = firstTraced > 0 ? undefined : new Map();
   try {
     const steps = program();
     steps.next(...([] as unknown as [Result]));
-    for (const result of results) steps.next(result);
+    for (const [i, result] of results.entries()) {
+      if (i >= firstTraced) callSites ??= new Map();
+      steps.next(result);
+    }
     const [first] = own.keys();
-    return first === undefined ? [...callSites.values()].at(-1) : callSites.get(first);
+    return first === undefined ? [...callSites!.values()].at(-1) : callSites!.get(first);
   } finally {
     unstarted = others;
     callSites = undefined;

@@ -1,12 +1,12 @@
-/**
- * The prefix of errors that a user's system or function code caused, as opposed to bugs in bokisim. They are
- * recognised by this prefix because an error loses its class when it crosses threads.
- */
+/** Errors that a user's system or function code caused, as opposed to bugs in bokisim. */
 
+import { ContractError, StallError, USER_CODE_ERROR } from "../../sim/processes/step-errors.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { compile } from "../../sim/random/sampling.ts";
+import type { Simulation } from "../../sim/simulation.ts";
+import { findValue } from "../../sim/structures/find-value.ts";
 
-export const USER_CODE_ERROR = "Error in user code: ";
+export { USER_CODE_ERROR };
 
 export const userCodeError = (message: string): Error => new Error(`${USER_CODE_ERROR}${message}`);
 
@@ -77,10 +77,39 @@ function expectDistribution(distribution: Distribution, who: string): void {
 export function expectSteps<Steps extends Generator>(steps: Steps, who: string): Steps {
   if (typeof steps?.next === "function" && Symbol.iterator in steps) return steps;
   if (typeof steps === "object" && steps !== null && ("then" in steps || Symbol.asyncIterator in steps))
-    throw userCodeError(
+    throw new ContractError(
       `${who} is async, but simulated code cannot await promises; write "*run() { ... }" without async`,
     );
-  throw userCodeError(`${who} did not return a generator; write "*run() { ... }", with a star`);
+  throw new ContractError(`${who} did not return a generator; write "*run() { ... }", with a star`);
+}
+
+/** A program that makes more requests than this in one step is taken to loop forever. */
+export const REQUESTS_PER_STEP_MAX = 1_000_000;
+
+export const neverWaits = (who: string): Error =>
+  new StallError(
+    `${who} makes more than ${REQUESTS_PER_STEP_MAX} requests without waiting for a reply or a timer, so simulated time is not advancing`,
+  );
+
+/** Limits the search of each state, which the fuzzer repeats for every case. */
+const VALUES_SEARCHED_MAX = 2_000;
+
+/**
+ * Throws if a state holds a `Date`, which almost always comes from the real clock. Other class instances
+ * work in fast mode, so they are allowed.
+ */
+export function expectNoDates(simulation: Simulation): void {
+  for (const { name, address } of simulation.processes) {
+    const found = findValue(
+      simulation.stateOf(address),
+      (value) => value instanceof Date,
+      VALUES_SEARCHED_MAX,
+    );
+    if (found !== undefined)
+      throw new ContractError(
+        `a state must be plain data, but in ${name}, ${found}; store a time as a number, such as out.now`,
+      );
+  }
 }
 
 /** Returns the error for code that yields a value other than a request. */

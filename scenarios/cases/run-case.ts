@@ -13,6 +13,7 @@ import type { Failure, OutcomeCounts, Verdict } from "../../models/system/fuzz/v
 import type { FuzzTarget } from "../../models/system/system.ts";
 import type { Fault, FaultPeriod, FaultPlan, TimedFault } from "../../sim/faults/fault.ts";
 import { installFaults } from "../../sim/faults/injector.ts";
+import { ContractError, StallError } from "../../sim/processes/step-errors.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { readable, TIME } from "../format/quantity.ts";
@@ -73,6 +74,9 @@ export function runCase<Subject extends Case>(
       .map(([name]) => name);
     if (stuck !== undefined && atEnd.length > 0) stuck[2] += `; violated at that time: ${atEnd.join(", ")}`;
   } catch (error) {
+    // An injected bug may cause a livelock, which is then a failure that the campaign should report.
+    if (error instanceof ContractError || (error instanceof StallError && subject.mutation === "none"))
+      throw error;
     fail("exception", simulation.nowNanos, describeError(error));
   }
   for (const { invariant, atNanos, message } of invariants.violations)

@@ -8,6 +8,7 @@ import { USER_CODE_ERROR } from "../../models/system/user-code-error.ts";
 import { messageOfThrown } from "../cases/describe-error.ts";
 import { InputError } from "../format/input-error.ts";
 import { formatProblems } from "../format/problems.ts";
+import { isOfUser } from "./program-guards.ts";
 
 /**
  * Thrown if a user's program cannot be loaded or is invalid. The message uses the path that the user gave.
@@ -36,7 +37,8 @@ export function loadError(error: unknown, program: Program): ProgramError {
     const place = SYNTAX.exec(stack) ?? (FRAME.test(stack) ? undefined : SYNTAX.exec(parsedAgain(program)));
     if (place) return new ProgramError(syntaxProblem(message, place, program));
   }
-  const [, file, line] = FRAME.exec(error.stack ?? "") ?? [];
+  const frames = [...(error.stack ?? "").matchAll(new RegExp(FRAME, "g"))];
+  const [, file, line] = frames.find(([, each]) => isOfUser(each!)) ?? frames[0] ?? [];
   const at = file === undefined ? "" : ` (${shownFile(file, program)}:${line})`;
   const what = message.replace(USER_CODE_ERROR, "") || error.name;
   return new ProgramError(`${program.path} throws when it is loaded: ${what}${at}`);

@@ -17,7 +17,11 @@ export function placeInProgram({ stack = "" }: Error): string | undefined {
   return file === undefined ? undefined : `${relative(process.cwd(), fileURLToPath(file))}:${line}`;
 }
 
-const isOfUser = (file: string): boolean => !file.startsWith(BOKISIM) && !file.includes("/node_modules/");
+/** `file` is a URL in Node's stack frames, and a path in a test runner's. */
+export const isOfUser = (file: string): boolean =>
+  !file.startsWith(BOKISIM) &&
+  !file.startsWith(fileURLToPath(BOKISIM)) &&
+  !/[/\\]node_modules[/\\]/.test(file);
 
 /** Node keeps 10 frames by default, and bokisim's own frames can push the program's frames beyond those. */
 const FRAMES = 100;

@@ -8,7 +8,9 @@
  */
 
 import { enableMapSet, produce, setAutoFreeze } from "immer";
+import { timerName } from "../events/timer-key.ts";
 import type { Address, Effects, Machine, Tagged, TimerValue } from "../machine.ts";
+import { expectFinished, handling, withStep } from "./step-errors.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: the kernel holds machines of different types.
 export type AnyMachine = Machine<any, any, any, any>;
@@ -43,23 +45,41 @@ const BOUND = {
 };
 
 function createBinding(machine: AnyMachine, mode: Mode): BoundMachine {
-  if (mode === "fast") {
-    return {
-      receive: (cell, from, message, out) => machine.receive(cell[0], from, message, out),
-      timeout: (cell, timer, out) => machine.timeout(cell[0], timer, out),
-    };
-  }
+  const steps = mode === "fast" ? undefined : checkedSteps(machine);
+  return {
+    receive(cell, from, message, out) {
+      try {
+        if (steps !== undefined) return steps.receive(cell, from, message, out);
+        const result: unknown = machine.receive(cell[0], from, message, out);
+        if (result !== undefined) expectFinished(result, "receive", cell[1]);
+      } catch (error) {
+        throw withStep(error, handling(cell[1], "message", message?.kind));
+      }
+    },
+    timeout(cell, timer, out) {
+      try {
+        if (steps !== undefined) return steps.timeout(cell, timer, out);
+        const result: unknown = machine.timeout(cell[0], timer, out);
+        if (result !== undefined) expectFinished(result, "timeout", cell[1]);
+      } catch (error) {
+        throw withStep(error, handling(cell[1], "timer", timerName(timer)));
+      }
+    },
+  };
+}
+
+function checkedSteps(machine: AnyMachine): BoundMachine {
   enableMapSet();
   setAutoFreeze(true);
   return {
     receive(cell, from, message, out) {
       cell[0] = produce(cell[0], (draft: unknown) => {
-        machine.receive(draft, from, message, out);
+        expectFinished(machine.receive(draft, from, message, out), "receive", cell[1]);
       });
     },
     timeout(cell, timer, out) {
       cell[0] = produce(cell[0], (draft: unknown) => {
-        machine.timeout(draft, timer, out);
+        expectFinished(machine.timeout(draft, timer, out), "timeout", cell[1]);
       });
     },
   };

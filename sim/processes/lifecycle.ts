@@ -40,6 +40,7 @@ import type { Tracer } from "../trace/tracer.ts";
 import type { Nanos } from "../units.ts";
 import type { InstantEffects, StepEffects } from "./effects.ts";
 import type { HeldInput, Process } from "./process.ts";
+import { expectFinished, withStep } from "./step-errors.ts";
 import type { StepHook } from "./step-hooks.ts";
 
 /** The scope of a crash. */
@@ -147,7 +148,13 @@ export class Lifecycle {
         if (thread.parallelism !== thread.servers) thread.limitTo(thread.servers, nowNanos);
     }
     const start = (effects: Effects): void => {
-      const state = machine.start(config, effects);
+      let state: unknown;
+      try {
+        state = machine.start(config, effects);
+      } catch (error) {
+        throw withStep(error, `${process.name}, starting`);
+      }
+      expectFinished(state, "start", process.name);
       process.cell[0] = checked ? frozenValue(state) : state;
     };
     if (stepHook === undefined) start(out);

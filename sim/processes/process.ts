@@ -158,7 +158,7 @@ export interface Process extends Endpoint {
   readonly outboxes: readonly Outbox[] | undefined;
   /** The machine bound to its interpreter, possibly wrapped by a hook (step-hooks.ts). @internal */
   bound: BoundMachine;
-  /** Index 0: the state. @internal */
+  /** Index 0: the state. Index 1: the process's name, for error messages. @internal */
   readonly cell: unknown[];
   /** @internal */
   readonly timers: Map<TimerName, TimerEntry>;
@@ -262,7 +262,7 @@ export function createProcess(
     address,
     costs,
     bound: bind(options.machine, mode),
-    cell: [undefined],
+    cell: [undefined, name],
     threads,
     outboxes: loops ? Array.from({ length: poolStations[0]! }, () => new Outbox()) : undefined,
     poolStart,

@@ -7,6 +7,7 @@ import {
   FAULT_METRICS,
   type Metric,
 } from "../../../scenarios/format/scenario.ts";
+import { ContractError, StallError } from "../../../sim/processes/step-errors.ts";
 import { episodesOf, hasNotRecovered } from "../../faults/episodes.ts";
 import { faultsResult, operationResults } from "../../run/aggregate.ts";
 import { evaluateExpectation } from "../../run/expectations.ts";
@@ -53,6 +54,7 @@ export function evaluateTrial(
   try {
     result = runReplication({ scenario, seed: scenario.seed, replication: 0, mode: "fast" });
   } catch (error) {
+    if (error instanceof ContractError || error instanceof StallError) throw error;
     const broken = [{ kind: "error", message: describeError(error) } as const];
     return { broken, faults: [], digest: "", events: 0 };
   }

@@ -56,10 +56,14 @@ export const rulesOf = (system: {
 
 /**
  * Returns the key by which failures are grouped: the name, and for exceptions and aborts also the message
- * with its numbers masked. @internal
+ * with its numbers masked and without the step that threw. @internal
  */
 export const kindOf = ({ name, message }: Failure): string =>
-  name === "exception" || name === "abort" ? `${name}: ${message.replaceAll(/\d+/g, "#")}` : name;
+  name === "exception" || name === "abort"
+    ? `${name}: ${withoutStep(message).replaceAll(/\d+/g, "#")}`
+    : name;
+
+const withoutStep = (message: string): string => message.replace(/(:\d+), in .*\)$/, "$1)");
 
 /** Formats a failure as one line: `R1, at 3.104 ms: readPrev ... returns nothing`. */
 export function describeFailure({ name, atNanos, message }: Failure): string {

@@ -282,6 +282,12 @@ describe("a function program", () => {
         yield call("F.A") as never;
       },
     ],
+    [
+      "it makes more than 1000000 requests without waiting",
+      function* () {
+        for (;;) yield* cpu(0);
+      },
+    ],
   ])("is rejected because %s", ([message, program]) => {
     expect(() => runningProgram(program)).toThrow(`Error in user code: ${message}`);
   });

@@ -3,6 +3,10 @@ import type { Effects, Machine } from "../../../sim/machine.ts";
 import { restoreSimulation, saveSimulation } from "../../../sim/snapshot.ts";
 import { add, constant, costs, simulate } from "../kit.ts";
 
+type Timer = string | { kind: string; [field: string]: unknown };
+type Out = Effects<never, Timer>;
+type State = { fired: unknown[]; peers: number[] };
+
 const DISK = { readLatency: constant(1), syncLatency: constant(50), bytesPerSecond: 1e12 };
 
 describe.each([
@@ -11,9 +15,9 @@ describe.each([
   ["checked", false],
   ["checked", true],
 ] as const)("timers with data in %s mode, with costs: %s", (mode, hasCosts) => {
-  function build(start: (out: Effects<never, any>) => void, timeout = (_state: any, _out: any) => {}) {
+  function build(start: (out: Out) => void, timeout = (_state: State, _out: Out) => {}) {
     const priced: unknown[] = [];
-    const machine: Machine<undefined, { fired: unknown[]; peers: number[] }, never, any> = {
+    const machine: Machine<undefined, State, never, Timer> = {
       start(_config, out) {
         start(out);
         return { fired: [], peers: [1] };
