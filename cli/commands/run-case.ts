@@ -31,24 +31,35 @@ export interface ReplayOptions {
 export async function replay(text: string, file: string, options: ReplayOptions): Promise<number> {
   const { json } = options;
   const request = options.trace?.request;
-  const [{ openCase }, { runWithTimeline }, { traceCase }, { renderTimeline }] = await Promise.all([
-    import("../../scenarios/systems/open-case.ts"),
-    import("../../scenarios/cases/timeline.ts"),
-    import("../../scenarios/cases/trace.ts"),
-    import("../../reports/documents/timeline.ts"),
-  ]);
+  const [{ openCase }, { runWithTimeline }, { traceCase }, { renderTimeline }, determinism] =
+    await Promise.all([
+      import("../../scenarios/systems/open-case.ts"),
+      import("../../scenarios/cases/timeline.ts"),
+      import("../../scenarios/cases/trace.ts"),
+      import("../../reports/documents/timeline.ts"),
+      import("../../scenarios/cases/determinism.ts"),
+    ]);
   const { system, case: subject, expected } = openCase(text, file);
   if (expected?.program !== undefined && expected.program !== system.programHash?.())
     printToStderr(`The module that defines ${subject.system} has changed since ${file} was written.\n`);
+  const wasNondeterministic = expected?.failures.includes(determinism.NONDETERMINISM) === true;
+  const repeats = wasNondeterministic ? determinism.REPEATS_TO_REPRODUCE : 1;
+  // The check runs first, because module-level state may affect only the first execution in a process.
+  const nondeterminism = determinism.nondeterminismIn(
+    determinism.runCheckingDeterminism(system, subject, { repeats }),
+  );
   const tracing = request && traceCase(system, subject, nameOf(file), request);
-  const { verdict, timeline } = runWithTimeline(system, subject, tracing ?? {});
+  const { verdict: ofOneRun, timeline } = runWithTimeline(system, subject, tracing ?? {});
+  const verdict = determinism.withNondeterminism(ofOneRun, nondeterminism);
   if (request?.window !== undefined && request.window.fromNanos >= verdict.simulatedNanos) {
     const length = formatDuration(verdict.simulatedNanos);
     throw new InputError(`--trace-window starts after the end of the case, which lasts ${length}`);
   }
   const names = Object.keys(verdict.counts).sort();
-  const reproduced =
-    expected && verdict.digest === expected.digest && names.join() === [...expected.failures].sort().join();
+  // The digest and the other failures of a nondeterministic case can change with every execution.
+  const reproduced = wasNondeterministic
+    ? nondeterminism !== undefined
+    : expected && verdict.digest === expected.digest && names.join() === [...expected.failures].sort().join();
   if (json) {
     await printJson(
       `${JSON.stringify({ file, reproduced: reproduced ?? null, ...verdict, timeline }, undefined, 2)}\n`,
@@ -61,7 +72,10 @@ export async function replay(text: string, file: string, options: ReplayOptions)
       "",
       `digest ${verdict.digest}`,
     ];
-    if (reproduced === true) lines.push("Reproduced: same digest and same failures as in the file.");
+    if (reproduced === true) {
+      const same = wasNondeterministic ? "nondeterministic," : "same digest and same failures";
+      lines.push(`Reproduced: ${same} as in the file.`);
+    }
     if (reproduced === false) {
       const was = expected!.failures.join(", ") || "no failures";
       lines.push(

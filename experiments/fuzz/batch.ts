@@ -1,19 +1,29 @@
 /** Executes consecutive runs of a campaign on one thread. */
 
 import { fuzzTargetOf } from "../../models/registry.ts";
-import type { Campaign } from "../../models/system/fuzz/case.ts";
+import type { Campaign, Case } from "../../models/system/fuzz/case.ts";
 import { kindsInjected } from "../../models/system/fuzz/fault-kinds.ts";
-import type { Failure } from "../../models/system/fuzz/verdict.ts";
+import type { CaseWatcher } from "../../models/system/fuzz/happening.ts";
+import type { Failure, Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
+import {
+  digestFailure,
+  nondeterminismIn,
+  REPEATS_TO_REPRODUCE,
+  runCheckingDeterminism,
+  withNondeterminism,
+} from "../../scenarios/cases/determinism.ts";
 import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { RunsByFault } from "./coverage.ts";
 import type { Batch } from "./driver.ts";
 
-/** Every tenth run is executed twice, to check that it depends on nothing but its case. */
+/** Every tenth run is executed twice and its digests are compared, to check that it is deterministic. */
 const REPEAT_EVERY = 10;
-/** The name of the failure if the two executions differ. */
-export const NONDETERMINISM = "determinism";
+/** Recording steps is slower, so they are compared only in the first runs and then in every 200th. */
+const COMPARE_STEPS_FIRST = 3;
+const COMPARE_STEPS_EVERY = 200;
 
 export interface FailedRun {
   readonly run: number;
@@ -47,24 +57,35 @@ export function runBatch(campaign: Campaign, from: number, count: number, untilF
   };
   for (let run = from; run < from + count; run++) {
     const subject = drawCase(system, campaign, run);
-    const verdict = runCase(system, subject, { onFaults });
+    const verdict = runAndSometimesRepeat(system, subject, run, { onFaults });
     runs++;
     succeeded += verdict.requests.ok;
     events += verdict.events;
     simulatedNanos += verdict.simulatedNanos;
     settledNanosMax = Math.max(settledNanosMax, verdict.settledNanos ?? 0);
     for (const mark of Object.keys(verdict.marks)) marks[mark] = (marks[mark] ?? 0) + 1;
-    const again = run % REPEAT_EVERY === 0 ? runCase(system, subject).digest : verdict.digest;
-    const names = Object.keys(verdict.counts);
-    let first: Failure | undefined = verdict.failures[0];
-    if (again !== verdict.digest) {
-      const message = `two runs of the same case gave different digests: ${verdict.digest} and ${again}`;
-      first = { name: NONDETERMINISM, atNanos: 0, message };
-      names.unshift(NONDETERMINISM);
-    }
+    const [first] = verdict.failures;
     if (first === undefined) continue;
-    failed.push({ run, first, names });
+    failed.push({ run, first, names: Object.keys(verdict.counts) });
     if (untilFailure) break;
   }
   return { runs, events, simulatedNanos, marks, failed, settledNanosMax, injected, succeeded };
+}
+
+function runAndSometimesRepeat(
+  system: FuzzTarget,
+  subject: Case,
+  run: number,
+  watcher: CaseWatcher,
+): Verdict {
+  if (run < COMPARE_STEPS_FIRST || run % COMPARE_STEPS_EVERY === 0)
+    return runCheckingDeterminism(system, subject, { watcher });
+  const verdict = runCase(system, subject, watcher);
+  if (run % REPEAT_EVERY !== 0) return verdict;
+  const { digest } = runCase(system, subject);
+  if (digest === verdict.digest) return verdict;
+  const located = nondeterminismIn(
+    runCheckingDeterminism(system, subject, { repeats: REPEATS_TO_REPRODUCE }),
+  );
+  return withNondeterminism(verdict, located ?? digestFailure(verdict.digest, digest));
 }

@@ -4,10 +4,11 @@ import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign, Case } from "../../models/system/fuzz/case.ts";
 import { FAULT_KINDS } from "../../models/system/fuzz/fault-kinds.ts";
 import { kindOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
+import { NONDETERMINISM, withNondeterminism } from "../../scenarios/cases/determinism.ts";
 import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
 import type { SmallerCase } from "../../scenarios/cases/shrink-loop.ts";
-import { type CaseBatch, type FailedRun, NONDETERMINISM } from "./batch.ts";
+import type { CaseBatch, FailedRun } from "./batch.ts";
 import { CAMPAIGN, type CampaignTask } from "./campaign-work.ts";
 import {
   type CampaignOutcome,
@@ -94,17 +95,21 @@ export async function runCampaign(
     kindsOf: ({ first }) => [kindOf(first)],
     unshrunk(group) {
       const found = describe(group);
-      return { ...found, case: found.original, verdict: runCase(system, found.original), attempts: 0 };
+      // A single execution cannot show nondeterminism, so that failure comes from the batch.
+      const nondeterminism = found.name === NONDETERMINISM ? group.first.first : undefined;
+      const verdict = withNondeterminism(runCase(system, found.original), nondeterminism);
+      return { ...found, case: found.original, verdict, attempts: 0 };
     },
     async shrink(group, attempts, workers) {
       const found = describe(group);
+      // Shrinking relies on reproducible runs.
+      if (found.name === NONDETERMINISM) return target.unshrunk(group);
       const task: CampaignTask = {
         kind: "shrink",
         campaign,
         run: found.run,
         failure: found.kind,
-        // A nondeterministic case cannot be shrunk. One attempt only computes its verdict.
-        attempts: found.name === NONDETERMINISM ? 1 : attempts,
+        attempts,
       };
       return { ...found, ...((await workers.perform(CAMPAIGN, task)) as SmallerCase<Case, Verdict>) };
     },

@@ -3,6 +3,7 @@
 import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { describeFailure, rulesOf } from "../../models/system/fuzz/verdict.ts";
+import { NONDETERMINISM } from "../../scenarios/cases/determinism.ts";
 import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
 import type { Finding } from "./campaign.ts";
 
@@ -16,13 +17,14 @@ export function caseHeading(
   const sizeIn = (subject: typeof original) => describeSize(sizeOf(system, subject));
   const shown = verdict.failures.filter((failure) => failure.name === name).slice(0, 3);
   const others = Object.keys(verdict.counts).filter((each) => each !== name);
+  const unshrunk = name === NONDETERMINISM ? "not shrunk" : "not shrunk yet";
   return [
     `${name}: ${rulesOf(system)[name]}.`,
     "",
     ...shown.map(describeFailure),
     ...(others.length === 0 ? [] : [`It also violates ${others.join(", ")}.`]),
     "",
-    `Found by \`${command}\`, run ${run}: ${sizeIn(original)}; ${finding.attempts === 0 ? "not shrunk yet" : `shrunk to ${sizeIn(finding.case)}`}.`,
+    `Found by \`${command}\`, run ${run}: ${sizeIn(original)}; ${finding.attempts === 0 ? unshrunk : `shrunk to ${sizeIn(finding.case)}`}.`,
     "Replay it by passing this file to `bokisim run`. Times are in nanoseconds since the deployment came up.",
   ];
 }

@@ -5,6 +5,7 @@ import type { CampaignResult, Finding } from "../../experiments/fuzz/campaign.ts
 import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { describeFailure, rulesOf } from "../../models/system/fuzz/verdict.ts";
+import { NONDETERMINISM } from "../../scenarios/cases/determinism.ts";
 import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
 import { formatCount, formatNanos, formatShare } from "../render/format.ts";
 import { numberColumn, tableOf, textColumn } from "../render/table-description.ts";
@@ -69,12 +70,15 @@ function findingText(
   const { name, run, runs } = finding;
   const system = fuzzTargetOf(campaign);
   const first = finding.verdict.failures.find((failure) => failure.name === name);
+  const size = describeSize(sizeOf(system, finding.case));
+  const extent =
+    name === NONDETERMINISM
+      ? `Only a sample of runs is repeated, and ${formatCount(runs)} of them differed. The case is not shrunk: ${size}.`
+      : `It is the first failure in ${formatCount(runs)} run${runs === 1 ? "" : "s"}. Smallest case: ${size}.`;
   return [
     `${colours.red(name)} ${rulesOf(system)[name]}`,
     ...(first === undefined ? [] : [paragraph(describeFailure(first))]),
-    paragraph(
-      `First seen in run ${run}. It is the first failure in ${formatCount(runs)} run${runs === 1 ? "" : "s"}. Smallest case: ${describeSize(sizeOf(system, finding.case))}.`,
-    ),
+    paragraph(`First seen in run ${run}. ${extent}`),
     ...(file === undefined ? [] : [`  replay: bokisim run ${file}`]),
   ].join("\n");
 }

@@ -129,6 +129,10 @@ export class EffectRecorder {
         }
         return isAccepted;
       },
+      work(kind, amount) {
+        out.work(kind, amount);
+        step.work = { ...step.work, [kind]: (step.work?.[kind] ?? 0) + amount };
+      },
       begin: (name, input, dueNanos) => {
         const id = out.begin(name, input, dueNanos);
         this.operationNames.set(id, name);

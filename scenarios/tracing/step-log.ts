@@ -47,6 +47,8 @@ export interface LoggedStep {
   readonly syncs: readonly string[];
   readonly operations: readonly OperationEvent[];
   readonly observations: readonly Plain[];
+  /** The total amount of each kind of work that the step reported. Absent if it reported none. */
+  readonly work?: Readonly<Record<string, number>>;
   /** The changes to the state of the process. A crash replaces the state with null, and a start replaces null. */
   readonly patches: readonly Patch[];
 }

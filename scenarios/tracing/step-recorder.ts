@@ -28,6 +28,8 @@ export interface StepRange {
   /** The number of steps to log after the first violation. */
   readonly stepsAfterViolation: number;
   readonly limits: StepLimits;
+  /** With false, every state is logged as null, which is much faster. Default: true. */
+  readonly states?: boolean;
 }
 
 /** The simulation to record, which has not started. */
@@ -231,7 +233,7 @@ export class StepRecorder implements StepHook {
   }
 
   private stateOf(address: Address): Plain {
-    return plainOf(this.target.simulation.stateOf(address));
+    return this.range.states === false ? null : plainOf(this.target.simulation.stateOf(address));
   }
 
   private currentStates(): Plain[] {

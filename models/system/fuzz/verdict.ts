@@ -45,7 +45,7 @@ export interface OutcomeCounts {
 /** The rules that hold for every system. */
 const EVERY_RUN = {
   exception: "no role throws an exception or fails an assertion",
-  determinism: "two runs of the same case execute the same events",
+  determinism: "two runs of the same case execute the same steps, with the same values",
 } as const;
 
 /** Returns the rule behind each name that a failure of this system's cases can have. @internal */
