@@ -27,7 +27,7 @@ export function faultSummary({ campaign, faults }: CampaignResult, colours: Colo
             `Left out: ${kinds.join(", ")} (${why ?? `add any with --faults, as in --faults ${kinds[0]}`}).`,
         ),
       ];
-  return [colours.bold("Faults"), ...lines.map((line) => paragraph(line))].join("\n");
+  return [colours.bold("Fault kinds"), ...lines.map((line) => paragraph(line))].join("\n");
 }
 
 /** Returns undefined if `--faults` can add the kind. */

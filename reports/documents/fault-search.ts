@@ -19,6 +19,7 @@ export function renderFaultSearch(
     variantsTable(result, colours),
     faultsTable(result, colours),
     ...result.findings.map((found, i) => findingText(found, commands[i], colours)),
+    kindsText(result, colours),
     verdict(result, colours),
   ];
   return `${sections.filter((each) => each !== "").join("\n\n")}\n`;
@@ -79,13 +80,33 @@ function findingText(found: FoundTrial, command: string | undefined, colours: Co
   ].join("\n");
 }
 
-function verdict({ variants, stopped }: FaultSearchResult, colours: Colours): string {
+function kindsText({ faultKinds: { injected, leftOut } }: FaultSearchResult, colours: Colours): string {
+  return [
+    colours.bold("Fault kinds"),
+    paragraph(`Injected: ${injected.join(", ") || "none"}.`),
+    ...(leftOut.length === 0
+      ? []
+      : [
+          paragraph(
+            `Left out: ${leftOut.join(", ")} (list the faults to inject in the scenario's \`faults\`).`,
+          ),
+        ]),
+  ].join("\n");
+}
+
+function verdict({ variants, stopped, outcome, missed }: FaultSearchResult, colours: Colours): string {
   const [runs, failed] = (["runs", "failedRuns"] as const).map((what) =>
     variants.reduce((sum, each) => sum + each[what], 0),
   ) as [number, number];
   const early = stopped ? " (stopped early)" : "";
   if (runs === 0)
     return colours.yellow("Nothing was tested, because the search stopped before any run finished.");
+  if (outcome === "untested")
+    return colours.yellow(`Nothing was tested: no operation succeeded in ${formatCount(runs)} runs${early}.`);
+  if (outcome === "incomplete")
+    return colours.yellow(
+      `Incomplete: none of ${formatCount(runs)} runs failed${early}, but these faults never hit a target: ${missed.join(", ")}.`,
+    );
   return failed === 0
     ? colours.green(`No failures in ${formatCount(runs)} runs${early}.`)
     : colours.red(`${formatCount(failed)} of ${formatCount(runs)} runs failed${early}.`);

@@ -48,6 +48,7 @@ export function scenarioPlan(
       const title = titleOf(scenario, { space: lost.space, kind: "lost", run }, seed);
       return { name: title, text: scenarioText(lost, title, out, [message]) };
     },
+    isUntested: ({ outcome }) => outcome === "untested",
     json: resultJson,
     async report(result, replayArguments) {
       const { renderFaultSearch } = await loadReport();

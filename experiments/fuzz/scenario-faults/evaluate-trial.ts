@@ -1,5 +1,6 @@
 /** Runs one trial and reports its failures. */
 
+import { type CampaignFault, kindsPlanned } from "../../../models/system/fuzz/fault-kinds.ts";
 import { describeError } from "../../../scenarios/cases/describe-error.ts";
 import {
   type AnyScenario,
@@ -26,8 +27,14 @@ export type TrialFailure =
 
 export interface TrialVerdict {
   readonly broken: readonly TrialFailure[];
-  /** Each fault's label, and whether the fault had a target. */
-  readonly faults: readonly { readonly label: string; readonly struck: boolean }[];
+  /** Each fault's label and kinds, and whether the fault had a target. */
+  readonly faults: readonly {
+    readonly label: string;
+    readonly kinds: readonly CampaignFault[];
+    readonly struck: boolean;
+  }[];
+  /** The number of operations that succeeded in the measured period. */
+  readonly succeeded: number;
   readonly digest: string;
   readonly events: number;
 }
@@ -56,7 +63,7 @@ export function evaluateTrial(
   } catch (error) {
     if (error instanceof ContractError || error instanceof StallError) throw error;
     const broken = [{ kind: "error", message: describeError(error) } as const];
-    return { broken, faults: [], digest: "", events: 0 };
+    return { broken, faults: [], succeeded: 0, digest: "", events: 0 };
   }
   const operations = operationResults([result], scenario.durationNanos / 1e9);
   const faults = faultsResult([result]);
@@ -75,10 +82,12 @@ export function evaluateTrial(
         return [{ kind: "expectation", number, expectation }];
       }),
     ],
-    faults: plan.timed.map(({ atNanos }, i) => ({
+    faults: plan.timed.map(({ atNanos, fault }, i) => ({
       label: labels[i]!,
+      kinds: kindsPlanned({ timed: [{ atNanos, fault }] }),
       struck: faults?.periods.some((each) => each.fault === labels[i] && each.fromNanos === atNanos) === true,
     })),
+    succeeded: operations.reduce((sum, { count }) => sum + count, 0),
     digest: result.digest,
     events: result.events,
   };

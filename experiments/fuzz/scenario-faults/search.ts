@@ -1,8 +1,10 @@
 /** A fault search: fuzzing a user's scenario with generated faults. All variants get the same faults. */
 
+import { type CampaignFault, FAULT_KINDS } from "../../../models/system/fuzz/fault-kinds.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import type { ThreadOptions } from "../../run/replications.ts";
 import { settleWarmup } from "../../run/warmup.ts";
+import type { CampaignOutcome } from "../coverage.ts";
 import {
   type DriverOptions,
   driveFuzzing,
@@ -43,6 +45,16 @@ export interface FaultSearchResult {
     readonly failures: Readonly<Record<string, number>>;
     readonly faults: TrialBatch["faults"];
   }[];
+  /** The kinds of fault that hit a target in some run, and all other kinds. */
+  readonly faultKinds: {
+    readonly injected: readonly CampaignFault[];
+    readonly leftOut: readonly CampaignFault[];
+  };
+  /** The labels of the faults that were generated but never hit a target, in any variant. */
+  readonly missed: readonly string[];
+  /** The number of operations that succeeded, in all runs. */
+  readonly succeeded: number;
+  readonly outcome: CampaignOutcome;
   readonly fromNanos: number;
   readonly healNanos: number;
   readonly events: number;
@@ -86,6 +98,7 @@ export async function searchFaults(
         faults: target.faults,
       };
     }),
+    ...coverageOf(targets, findings.length > 0),
     fromNanos: spaces[0]!.fromNanos,
     healNanos: spaces[0]!.healNanos,
     events: totals.reduce((sum, { events }) => sum + events, 0),
@@ -95,13 +108,32 @@ export async function searchFaults(
   };
 }
 
+function coverageOf(
+  targets: readonly VariantTarget[],
+  hasFailed: boolean,
+): Pick<FaultSearchResult, "faultKinds" | "missed" | "succeeded" | "outcome"> {
+  const injected = FAULT_KINDS.filter((kind) => targets.some(({ seen }) => seen.kinds.has(kind)));
+  const labels = new Set(targets.flatMap(({ faults }) => Object.keys(faults)));
+  const missed = [...labels].filter((label) => targets.every(({ faults }) => !faults[label]?.struck));
+  const succeeded = targets.reduce((sum, { seen }) => sum + seen.succeeded, 0);
+  const withoutFailures = succeeded === 0 ? "untested" : missed.length > 0 ? "incomplete" : "passed";
+  return {
+    faultKinds: { injected, leftOut: FAULT_KINDS.filter((kind) => !injected.includes(kind)) },
+    missed,
+    succeeded,
+    outcome: hasFailed ? "failed" : withoutFailures,
+  };
+}
+
 interface VariantTarget extends SearchTarget<FailedTrial, FoundTrial> {
   /** The fault counts of all batches so far. */
   readonly faults: TrialBatch["faults"];
+  readonly seen: { readonly kinds: Set<CampaignFault>; succeeded: number };
 }
 
 function variantTarget(space: FaultSpace, seed: number): VariantTarget {
   const faults: Record<string, { drawn: number; struck: number }> = {};
+  const seen = { kinds: new Set<CampaignFault>(), succeeded: 0 };
   const unshrunk = ({ kind, runs, first: { run, broken } }: FailureGroup<FailedTrial>): FoundTrial => {
     const trial = generateTrial(space, seed, run);
     const failure = broken.find((each) => kindOf(each) === kind)!;
@@ -109,6 +141,7 @@ function variantTarget(space: FaultSpace, seed: number): VariantTarget {
   };
   return {
     faults,
+    seen,
     // Runs of a scenario take much longer than generated cases.
     batchSize: 4,
     caseOf: (run): LostTrial => ({ space, trial: generateTrial(space, seed, run) }),
@@ -120,6 +153,8 @@ function variantTarget(space: FaultSpace, seed: number): VariantTarget {
         total.drawn += drawn;
         total.struck += struck;
       }
+      for (const kind of batch.kinds) seen.kinds.add(kind);
+      seen.succeeded += batch.succeeded;
       return batch;
     },
     // Expectations are independent of each other, so a run counts towards all that it misses.

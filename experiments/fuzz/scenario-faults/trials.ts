@@ -1,5 +1,6 @@
 /** Executes consecutive trials of a fault search on one thread, and shrinks failing trials. */
 
+import type { CampaignFault } from "../../../models/system/fuzz/fault-kinds.ts";
 import { oneByOne, type Pass, shorter } from "../../../scenarios/cases/pass.ts";
 import { shrinkLoop } from "../../../scenarios/cases/shrink-loop.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
@@ -20,6 +21,9 @@ export interface FailedTrial {
 export interface TrialBatch extends Batch<FailedTrial> {
   /** How often each fault was generated, and how often it found a target. */
   readonly faults: Readonly<Record<string, { readonly drawn: number; readonly struck: number }>>;
+  /** The kinds of the faults that found a target. */
+  readonly kinds: readonly CampaignFault[];
+  readonly succeeded: number;
 }
 
 const baseOf = ({ text, file, overrides }: FaultSpace): AnyScenario => loadAny(text, file, overrides);
@@ -28,15 +32,19 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
   const base = baseOf(space);
   const failed: FailedTrial[] = [];
   const faults: Record<string, { drawn: number; struck: number }> = {};
+  const injected = new Set<CampaignFault>();
   let events = 0;
+  let succeeded = 0;
   for (let run = from; run < from + count; run++) {
     const scenario = scenarioWith(space, base, generateTrial(space, seed, run));
     const verdict = evaluateTrial(scenario, base);
     events += verdict.events;
-    for (const { label, struck } of verdict.faults) {
+    succeeded += verdict.succeeded;
+    for (const { label, kinds, struck } of verdict.faults) {
       faults[label] ??= { drawn: 0, struck: 0 };
       faults[label].drawn++;
       if (struck) faults[label].struck++;
+      if (struck) for (const kind of kinds) injected.add(kind);
     }
     const broken = [
       ...verdict.broken,
@@ -45,7 +53,7 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
     if (broken.length > 0) failed.push({ run, broken });
   }
   const simulatedNanos = count * (base.warmupNanos + base.durationNanos);
-  return { runs: count, events, simulatedNanos, failed, faults };
+  return { runs: count, events, simulatedNanos, failed, faults, kinds: [...injected], succeeded };
 }
 
 function checkDeterminism(scenario: AnyScenario, { digest }: TrialVerdict): TrialFailure[] {

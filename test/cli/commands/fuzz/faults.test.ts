@@ -136,3 +136,38 @@ test("unknown roles and kinds exit with status 2", async () => {
   expect((await bokisim("fuzz --faults duplicates")).status).toBe(2);
   expect((await bokisim("fuzz --system nightcore --faults disk")).status).toBe(2);
 });
+
+test("a search of a scenario that runs functions reports its kinds and outcome too", async () => {
+  writeFileSync(
+    join(directory, "echo.app.yaml"),
+    `name: echo
+functions: { Echo: { language: go, methods: { Say: { steps: [{ cpu: 10us }] } } } }
+requests: { say: { call: Echo.Say } }`,
+  );
+  const search = async (fault: string, options = "") => {
+    writeFileSync(
+      join(directory, "echo.yaml"),
+      `name: echo
+system: nightcore
+application: echo.app.yaml
+warmup: 10ms
+duration: 100ms
+workload: [{ name: users, arrival: { poisson: { rate: 100/s } } }]
+faults: [{ at: 1ms, ${fault} }]
+expect: [request.failed < 1000]`,
+    );
+    const { status, out } = await bokisim(`fuzz echo.yaml --runs 3 --jobs 1 --json --quiet${options}`);
+    return { status, ...JSON.parse(out) };
+  };
+  expect(await search("for: 1ms, pause: gateway")).toMatchObject({
+    status: 0,
+    outcome: "passed",
+    faultKinds: { injected: ["pause"], leftOut: expect.arrayContaining(["crash"]) },
+  });
+  // At this load, a worker is almost never running when the fault begins.
+  expect(await search("crash: any running worker")).toMatchObject({ status: 0, outcome: "incomplete" });
+  expect(await search("crash: any running worker", " --time 0s")).toMatchObject({
+    status: 4,
+    outcome: "untested",
+  });
+});
