@@ -5,6 +5,7 @@ import { defineConfig } from "vitest/config";
  * the same process would try to load the programs again after the files are deleted.
  */
 const LOADING_PROGRAMS = [
+  "test/api/property.test.ts",
   "test/docs/**/*.test.ts",
   "test/experiments/capacity/known-answers.test.ts",
   "test/scenarios/systems/runtime/programs.test.ts",

@@ -32,7 +32,6 @@ export { ProgramError } from "../scenarios/programs/program-error.ts";
 export {
   type CaseOptions,
   type ClusterOptions,
-  cases,
   clusters,
   FAULT_KINDS,
   type FaultOptions,
@@ -49,17 +48,24 @@ export {
   EMPTY_CASE,
   type Failure,
   type FailureName,
-  formatCase,
   generateCase,
   isWithinBudget,
-  parseCase,
-  shrink,
-  sizeOf,
   type Verdict,
 } from "../scenarios/systems/boki/released-cases.ts";
 export { loadSystems } from "../scenarios/systems/load-systems.ts";
 export { type Explanation, ExplanationError } from "../scenarios/tracing/explanation.ts";
 export type { SpaceTime } from "../scenarios/tracing/space-time.ts";
+export { FuzzFailure, fuzz } from "./property/fuzz.ts";
+export { cases, formatCase, parseCase, shrink, sizeOf } from "./property/overloads.ts";
+export type {
+  FailureNameOf,
+  FuzzOptions,
+  FuzzSummary,
+  SystemCase,
+  SystemCaseOptions,
+  SystemVerdict,
+  TestedSystem,
+} from "./property/types.ts";
 export { load, simulate } from "./released.ts";
 
 /** The invariants of Boki's log: a description of each, by ID (docs/reference/invariants.md). */

@@ -7,22 +7,30 @@ import { withFormerNames } from "../models/deprecated.ts";
 import { systemOf } from "../models/registry.ts";
 import type { StandardScenario } from "../models/system/scenario.ts";
 import type { AnyScenario, Loaded } from "../scenarios/format/scenario.ts";
-import { type Case, simulateCase, type Verdict } from "../scenarios/systems/boki/released-cases.ts";
+import type { Case, Verdict } from "../scenarios/systems/boki/released-cases.ts";
 import type { RuntimeScenario } from "../scenarios/systems/runtime/scenario.ts";
+import { simulateCase } from "./property/overloads.ts";
+import type { SystemCase, SystemOption, SystemVerdict, TestedSystem } from "./property/types.ts";
 
 /** Runs a fuzz case under every checker and returns its verdict (docs/guides/fuzzing.md). */
 export function simulate(subject: Case): Verdict;
+/** Runs a case of any system. `system` runs it on another version of its system, such as a fixed one. */
+export function simulate<S extends TestedSystem>(
+  subject: SystemCase<S>,
+  options?: SystemOption,
+): SystemVerdict<S>;
 /** Runs every variant and replication of a scenario. */
 export function simulate(
   source: experiments.ScenarioSource,
   options?: experiments.SimulateOptions,
 ): Promise<ScenarioResult>;
 export function simulate(
-  subject: Case | experiments.ScenarioSource,
-  options?: experiments.SimulateOptions,
-): Verdict | Promise<ScenarioResult> {
-  if (typeof subject === "object" && "calls" in subject) return simulateCase(subject);
-  return experiments.simulate(subject, options);
+  subject: Case | SystemCase | experiments.ScenarioSource,
+  options?: experiments.SimulateOptions | SystemOption,
+): SystemVerdict | Promise<ScenarioResult> {
+  if (typeof subject === "object" && ("calls" in subject || "requests" in subject))
+    return simulateCase(subject, options as SystemOption | undefined);
+  return experiments.simulate(subject, options as experiments.SimulateOptions | undefined);
 }
 
 type ReleasedRuntime = Omit<RuntimeScenario, "nightcore"> & {

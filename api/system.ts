@@ -2,10 +2,17 @@
  * `bokisim/system`: defines a custom system, together with `bokisim/kernel` (docs/guides/custom-protocol.md).
  */
 
-import { fraction, oneOf, type ProcessSpec } from "../models/deprecated.ts";
+import {
+  fraction,
+  oneOf,
+  type ProcessSpec,
+  defineStateMachine as stateMachine,
+  defineSystem as system,
+} from "../models/deprecated.ts";
 import type { InputContext } from "../models/system/definition.ts";
 import { withYieldCheck } from "../models/system/missing-yield.ts";
 import * as requests from "../models/system/requests.ts";
+import { recordingSourceFile } from "../models/system/source-file.ts";
 import type { Tagged } from "../sim/machine.ts";
 
 export {
@@ -13,8 +20,6 @@ export {
   type Conflict,
   count,
   type Deployment,
-  defineStateMachine,
-  defineSystem,
   fraction,
   type Operation,
   oneOf,
@@ -49,6 +54,14 @@ export {
   type Step,
   unknown,
 } from "../models/system/requests.ts";
+
+/** Declares a system. Returns its argument, with the types of the settings and the topology inferred. */
+export const defineSystem: typeof system = recordingSourceFile(system);
+/**
+ * Returns a system that replicates a state machine on a shared log (docs/guides/state-machines.md). It can be
+ * run, compared and fuzzed like any other system. `mutations` replaces the list of injectable server bugs.
+ */
+export const defineStateMachine: typeof stateMachine = recordingSourceFile(stateMachine);
 
 /** The requests of an operation. Call each with `yield*`. */
 export const { ask, askAll, choose, now, recall, remember, sample, sleep } = withYieldCheck(requests);

@@ -44,14 +44,31 @@ export function fuzzTargetOf({ system }: { readonly system: string }): FuzzTarge
 
 /** Registers a user's system. Throws `TypeError` if the definition is invalid. */
 export function useSystem(definition: AnyDefinition, programHash?: () => string | undefined): void {
+  const system = userSystem(definition);
+  systems.set(system.name, { ...system, ...(programHash && { programHash }) });
+}
+
+/** Registers a system only for the duration of a synchronous call. */
+export function withSystem<Result>(system: System, call: () => Result): Result {
+  const before = systems.get(system.name);
+  systems.set(system.name, system);
+  try {
+    return call();
+  } finally {
+    if (before === undefined) systems.delete(system.name);
+    else systems.set(system.name, before);
+  }
+}
+
+/** Converts a user's definition without registering it. Throws `TypeError` if the definition is invalid. */
+export function userSystem(definition: AnyDefinition): FuzzTarget {
   const error = errorIn(definition);
   if (error !== undefined) throw new TypeError(error);
   const operations = Object.entries(definition.operations).map(([name, operation]) => [
     name,
     { ...operation, run: (args: never) => checkYields(`the operation ${name}`, () => operation.run(args)) },
   ]);
-  const system = fromDefinition({ ...definition, operations: Object.fromEntries(operations) });
-  systems.set(system.name, { ...system, ...(programHash && { programHash }) });
+  return fromDefinition({ ...definition, operations: Object.fromEntries(operations) });
 }
 
 function errorIn(system: unknown): string | undefined {

@@ -105,3 +105,6 @@ export const programsHash = (): string | undefined => (hasPrograms() ? loaded.co
 
 /** The hash of the program that defines a system, or undefined for a built-in system. */
 export const programHash = (system: string): string | undefined => definedBy.get(`system ${system}`)?.hash;
+
+/** The path of the program that defines a system, or undefined for a built-in system. */
+export const programFile = (system: string): string | undefined => definedBy.get(`system ${system}`)?.file;

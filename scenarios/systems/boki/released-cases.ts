@@ -66,7 +66,8 @@ const { firstLayout } = BOKI_CASE_SYNTAX;
 const nameOf = (mutation: number): string =>
   Object.entries<number>(Mutation).find(([, number]) => number === mutation)![0];
 
-const present = ({ mutation, ...fields }: Case): LogCase =>
+/** Converts a case to the current layout. @internal */
+export const present = ({ mutation, ...fields }: Case): LogCase =>
   ({ system: "boki", ...upgraded(fields, firstLayout), mutation: nameOf(mutation) }) as LogCase;
 
 const released = ({ mutation, ...fields }: LogCase): Case =>

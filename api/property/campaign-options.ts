@@ -1,0 +1,53 @@
+/** Validates the options of a property test and converts them to a campaign. */
+
+import type { Campaign } from "../../models/system/fuzz/case.ts";
+import { type OptionNames, rejectUnknownOptions } from "../../models/system/option-names.ts";
+import { suggestion } from "../../models/system/suggestion.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
+import { caseSyntaxOf } from "../../scenarios/systems/syntax.ts";
+import type { PropertyOptions } from "./types.ts";
+
+export const PROPERTY_OPTIONS: OptionNames<PropertyOptions> = {
+  settings: true,
+  mutation: true,
+  faults: true,
+  out: true,
+  program: true,
+};
+
+/** `caller` is the public function, for error messages. */
+export function campaignOf(
+  caller: string,
+  target: FuzzTarget,
+  { settings, mutation = "none", faults }: PropertyOptions,
+): Omit<Campaign, "seed"> {
+  if (mutation !== "none" && !Object.hasOwn(target.mutations, mutation)) {
+    const hint = suggestion(String(mutation), Object.keys(target.mutations), "its mutations are");
+    throw new TypeError(`${caller}(): ${target.name} has no mutation "${mutation}"${hint}`);
+  }
+  return {
+    system: target.name,
+    mutation,
+    calm: faults === false,
+    given: settings === undefined ? {} : { settings: validSettings(caller, target, settings) },
+  };
+}
+
+function validSettings(caller: string, target: FuzzTarget, given: object): object {
+  // A fixed setting, such as a replica count, could contradict a generated number of nodes.
+  if (Object.keys(target.fuzz.population).length > 0)
+    throw new TypeError(`${caller}(): the settings of ${target.name} depend on the generated cluster`);
+  const settings = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined));
+  rejectUnknownOptions<object>(`${caller}({ settings })`, settings, target.settings);
+  const [issue] = caseSyntaxOf(target).fields.settings!.safeParse(settings).error?.issues ?? [];
+  if (issue !== undefined) {
+    const name = String(issue.path[0]);
+    throw new TypeError(
+      `${caller}(): the setting ${name} is ${JSON.stringify(settings[name])}, ${issue.message}`,
+    );
+  }
+  const conflict = target.fuzz.validate({ ...target.fuzz.empty, settings });
+  if (conflict !== undefined)
+    throw new TypeError(`${caller}(): ${conflict.path.join(".")}: ${conflict.message}`);
+  return settings;
+}

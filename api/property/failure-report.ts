@@ -1,0 +1,70 @@
+/** Saves the case of a failing property test, and describes it for the test runner's output. */
+
+import { createHash } from "node:crypto";
+import { mkdirSync, writeFileSync } from "node:fs";
+import { join, relative } from "node:path";
+import type { Case } from "../../models/system/fuzz/case.ts";
+import { describeFailure, type Failure, rulesOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
+import { formatCase } from "../../scenarios/cases/case-file.ts";
+import { shellWord } from "../../scenarios/format/shell-word.ts";
+import { sourceOf } from "./target.ts";
+import type { PropertyOptions } from "./types.ts";
+
+export type ReportOptions = Pick<PropertyOptions, "out" | "program">;
+
+export interface FailureReport {
+  readonly text: string;
+  /** Undefined if no file was written. */
+  readonly file: string | undefined;
+}
+
+const TEST_FILE = /\.(test|spec)\.[cm]?[jt]sx?$/;
+
+/** `failures` may be empty, because a test can check more than the system's invariants. */
+export function reportFailure(
+  target: FuzzTarget,
+  subject: Case,
+  verdict: Verdict,
+  failures: readonly Failure[],
+  { out = join("out", "fuzz"), program }: ReportOptions,
+): FailureReport {
+  const firsts = failures.filter(({ name }, i) => failures.findIndex((each) => each.name === name) === i);
+  const violations =
+    firsts.length === 0
+      ? [`No invariant of ${target.name} is violated in this case.`]
+      : firsts.flatMap((failure) => [
+          `VIOLATED ${failure.name}: ${rulesOf(target)[failure.name]}`,
+          `  ${describeFailure(failure)}`,
+        ]);
+  const lines = [...violations, "", formatCase(target, subject, undefined, []).trim(), ""];
+  let file: string | undefined;
+  if (out !== false) {
+    try {
+      const name = `${target.name}-${firsts[0]?.name ?? "case"}`;
+      file = save(out, name, subject, formatCase(target, subject, verdict, violations));
+    } catch (error) {
+      // The violation matters more than the file, so this error must not replace it.
+      lines.push(`The case could not be saved: ${(error as Error).message}`);
+    }
+  }
+  const { isBuiltIn, path } = sourceOf(target);
+  const module = program ?? (path === undefined || TEST_FILE.test(path) ? undefined : relative(".", path));
+  const load = isBuiltIn ? "" : ` --load ${shellWord(module ?? "PROGRAM")}`;
+  lines.push(
+    file === undefined ? "Save the case as case.yaml, and replay it with:" : "Replay it with:",
+    `  npx bokisim replay ${shellWord(file ?? "case.yaml")}${load}`,
+  );
+  if (!isBuiltIn && module === undefined)
+    lines.push("PROGRAM is a module, other than the test file, whose default export is the system.");
+  return { text: lines.join("\n"), file };
+}
+
+/** The name includes a hash of the case, so that tests that fail in parallel keep their own files. */
+function save(directory: string, name: string, subject: Case, text: string): string {
+  const hash = createHash("sha256").update(JSON.stringify(subject)).digest("hex").slice(0, 6);
+  const file = join(directory, `${name}-${hash}.yaml`);
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(file, text);
+  return file;
+}

@@ -1,0 +1,84 @@
+/** The public types of property tests for any system (docs/guides/fuzzing.md). */
+
+import type { Settings, ValuesOf } from "../../models/deprecated.ts";
+import type { CaseOperation } from "../../models/system/defined/fuzz-case.ts";
+import type { Case, CaseRequest } from "../../models/system/fuzz/case.ts";
+import type { Verdict } from "../../models/system/fuzz/verdict.ts";
+
+/** A value that `defineSystem` or `defineStateMachine` returned, or the name of a built-in or loaded system. */
+export type TestedSystem =
+  | string
+  | { readonly name: string; readonly settings: Settings; build(deployment: never): unknown };
+
+type SettingsOf<S> = S extends { readonly settings: infer Declared extends Settings }
+  ? Partial<ValuesOf<Declared>>
+  : Readonly<Record<string, unknown>>;
+
+type LiteralKeys<T> = keyof { [Key in keyof T as string extends Key ? never : Key]: true } & string;
+
+/**
+ * The names that a failure of a system's case can have. Editors suggest the declared invariants. Other strings
+ * are allowed, because a system that extends another one inherits names that the compiler does not know.
+ */
+export type FailureNameOf<S> =
+  | (S extends { readonly invariants?: infer Declared } ? LiteralKeys<NonNullable<Declared>> : never)
+  | "exception"
+  | "determinism"
+  | (string & {});
+
+declare const SYSTEM: unique symbol;
+
+/**
+ * A fuzz case of any system, as plain data with the fields of a case file. Omitted settings have their
+ * defaults.
+ */
+export interface SystemCase<S extends TestedSystem = TestedSystem> extends Case {
+  readonly settings: SettingsOf<S>;
+  readonly requests: readonly (S extends string ? CaseRequest : CaseOperation)[];
+  /** Never set. It lets the compiler infer the system from a case. */
+  readonly [SYSTEM]?: S;
+}
+
+/** The outcome of running a case of any system. */
+export type SystemVerdict<S extends TestedSystem = TestedSystem> = Verdict<FailureNameOf<S>>;
+
+/** Names the system of a case. */
+export interface SystemOption<S extends TestedSystem = TestedSystem> {
+  readonly system: S;
+}
+
+/** The options that `cases({ system })` and `fuzz` share. */
+export interface PropertyOptions<S extends TestedSystem = TestedSystem> {
+  /** Settings that are fixed instead of generated. Times are in nanoseconds. */
+  readonly settings?: SettingsOf<S>;
+  /** The name of a bug to inject, from the system's `mutations`. */
+  readonly mutation?: string;
+  /** `false` disables faults. */
+  readonly faults?: false;
+  /** The directory for the case file of a failure, or `false` to write no file. Default: `out/fuzz`. */
+  readonly out?: string | false;
+  /** The module that the printed command passes to `--load`. Default: the one that defined the system. */
+  readonly program?: string;
+}
+
+/** The options of `cases` for any system. */
+export interface SystemCaseOptions<S extends TestedSystem = TestedSystem>
+  extends PropertyOptions<S>,
+    SystemOption<S> {}
+
+/** The options of `fuzz`. The defaults are those of `bokisim fuzz`. */
+export interface FuzzOptions<S extends TestedSystem = TestedSystem> extends PropertyOptions<S> {
+  /** Default: 1000. */
+  readonly runs?: number;
+  /** The campaign's seed. Default: 1. */
+  readonly seed?: number;
+  /** The maximum number of runs spent on shrinking a failing case. Default: 4000. */
+  readonly shrink?: number;
+}
+
+/** The summary of a campaign that found no failure. */
+export interface FuzzSummary {
+  readonly runs: number;
+  /** The number of runs that reached each coverage mark, including marks that none reached. */
+  readonly marks: Readonly<Record<string, number>>;
+}
