@@ -1,6 +1,7 @@
 /** Validates the options of a property test and converts them to a campaign. */
 
 import type { Campaign } from "../../models/system/fuzz/case.ts";
+import { isOptionalFault, OPTIONAL_FAULTS } from "../../models/system/fuzz/fault-kinds.ts";
 import { type OptionNames, rejectUnknownOptions } from "../../models/system/option-names.ts";
 import { suggestion } from "../../models/system/suggestion.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
@@ -25,12 +26,21 @@ export function campaignOf(
     const hint = suggestion(String(mutation), Object.keys(target.mutations), "its mutations are");
     throw new TypeError(`${caller}(): ${target.name} has no mutation "${mutation}"${hint}`);
   }
-  return {
-    system: target.name,
-    mutation,
-    calm: faults === false,
-    given: settings === undefined ? {} : { settings: validSettings(caller, target, settings) },
-  };
+  const given = settings === undefined ? {} : { settings: validSettings(caller, target, settings) };
+  if (faults === false) return { system: target.name, mutation, calm: true, given };
+  if (faults !== undefined && !Array.isArray(faults))
+    throw new TypeError(`${caller}(): faults must be false, or a list such as ["duplicate", "clock"]`);
+  // This also rejects an invalid declaration, such as a misspelt role in `mayCrash`.
+  const { unavailable } = target.fuzz.faultModel(given);
+  for (const kind of (faults ?? []) as readonly string[]) {
+    if (!isOptionalFault(kind))
+      throw new TypeError(
+        `${caller}(): "${kind}" is not an optional fault kind${suggestion(String(kind), OPTIONAL_FAULTS)}`,
+      );
+    if (unavailable[kind] !== undefined)
+      throw new TypeError(`${caller}(): cannot inject ${kind} faults: ${unavailable[kind]}`);
+  }
+  return { system: target.name, mutation, calm: false, given, faults };
 }
 
 function validSettings(caller: string, target: FuzzTarget, given: object): object {

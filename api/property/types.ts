@@ -3,6 +3,7 @@
 import type { Settings, ValuesOf } from "../../models/deprecated.ts";
 import type { CaseOperation } from "../../models/system/defined/fuzz-case.ts";
 import type { Case, CaseRequest } from "../../models/system/fuzz/case.ts";
+import type { OptionalFault } from "../../models/system/fuzz/fault-kinds.ts";
 import type { Verdict } from "../../models/system/fuzz/verdict.ts";
 
 /** A value that `defineSystem` or `defineStateMachine` returned, or the name of a built-in or loaded system. */
@@ -53,8 +54,8 @@ export interface PropertyOptions<S extends TestedSystem = TestedSystem> {
   readonly settings?: SettingsOf<S>;
   /** The name of a bug to inject, from the system's `mutations`. */
   readonly mutation?: string;
-  /** `false` disables faults. */
-  readonly faults?: false;
+  /** Kinds of fault to inject in addition to the system's fault model, or `false` for no faults at all. */
+  readonly faults?: readonly OptionalFault[] | false;
   /** The directory for the case file of a failure, or `false` to write no file. Default: `out/fuzz`. */
   readonly out?: string | false;
   /** The module that the printed command passes to `--load`. Default: the one that defined the system. */

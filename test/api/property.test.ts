@@ -118,6 +118,14 @@ describe("cases", () => {
     expect(fc.check(property, { seed, path, endOnFailure: true }).counterexample).toEqual(counterexample);
   });
 
+  test("has optional kinds of fault only on request", () => {
+    const hasClockFault = (options) =>
+      fc
+        .sample(cases({ system: fixed, ...options }), { seed: 1, numRuns: 50 })
+        .some(({ faults }) => faults.timed.some(({ fault }) => fault.kind === "clock"));
+    expect([hasClockFault({}), hasClockFault({ faults: ["clock"] })]).toEqual([false, true]);
+  });
+
   test("keeps the given settings, also while shrinking", () => {
     const property = fc.property(cases({ system: fixed, settings: { reads: 5 } }), () => false);
     expect(fc.check(property, { seed: 1 }).counterexample[0].settings).toEqual({ reads: 5 });
@@ -184,6 +192,9 @@ test.each([
   [/"reads"/, () => cases({ system: buggy, settings: { raeds: 1 } })],
   [/from 1 to 5/, () => fuzz(buggy, { settings: { reads: 6 } })],
   [/"noSync"/, () => fuzz(buggy, { mutation: "nosync" })],
+  [/"duplicate"/, () => fuzz(buggy, { faults: ["duplicates"] })],
+  [/a list/, () => cases({ system: buggy, faults: { kinds: ["crash"] } })],
+  [/sever/, () => cases({ system: { ...buggy, name: "typo", mayCrash: () => ({ sever: 1 }) } })],
   [/"runs"/, () => fuzz(buggy, { run: 1 })],
   [/runs/, () => fuzz(buggy, { runs: 0 })],
   [/cluster/, () => cases({ system: buggy, cluster: { nodesMax: 3 } })],
