@@ -1,9 +1,13 @@
 /** Runs a campaign inside a test, on the calling thread. */
 
-import { NONDETERMINISM, runBatch } from "../../experiments/fuzz/batch.ts";
+import { type CaseBatch, runBatch } from "../../experiments/fuzz/batch.ts";
+import { faultCoverage, faultModelOf } from "../../experiments/fuzz/coverage.ts";
 import { withSystem } from "../../models/registry.ts";
+import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { kindOf } from "../../models/system/fuzz/verdict.ts";
 import { rejectUnknownOptions } from "../../models/system/option-names.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
+import { NONDETERMINISM } from "../../scenarios/cases/determinism.ts";
 import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { shrinkCase } from "../../scenarios/cases/shrink.ts";
 import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
@@ -58,7 +62,8 @@ export class FuzzFailure extends Error {
 
 /**
  * Runs the cases that `bokisim fuzz` generates for the same seed, and stops at the first failure. It then
- * shrinks the case, saves it and throws a `FuzzFailure`.
+ * shrinks the case, saves it and throws a `FuzzFailure`. It throws a plain error if no operation succeeded or a
+ * declared kind of fault never occurred.
  *
  *     test("my protocol is safe", () => void fuzz(myProtocol, { runs: 500 }));
  */
@@ -72,10 +77,7 @@ export function fuzz<S extends TestedSystem>(system: S, options: FuzzOptions<NoI
   const campaign = { ...campaignOf("fuzz", target, options), seed };
   const batch = withSystem(target, () => runBatch(campaign, 0, runs, true));
   const [failed] = batch.failed;
-  if (failed === undefined) {
-    const marks = Object.keys(target.fuzz.marks).map((name) => [name, batch.marks[name] ?? 0]);
-    return { runs: batch.runs, marks: Object.fromEntries(marks) };
-  }
+  if (failed === undefined) return summaryOf(target, campaign, batch);
   const { run, first } = failed;
   // A nondeterministic case cannot be shrunk. One attempt only computes its verdict.
   const isDeterministic = first.name !== NONDETERMINISM;
@@ -96,6 +98,24 @@ export function fuzz<S extends TestedSystem>(system: S, options: FuzzOptions<NoI
   // The test runner then shows the user's call, not this line.
   Error.captureStackTrace(error, fuzz);
   throw error;
+}
+
+/** Throws if the campaign was inconclusive, because a passing test is all that most users will see. */
+function summaryOf(target: FuzzTarget, campaign: Campaign, batch: CaseBatch): FuzzSummary {
+  const { runs, succeeded } = batch;
+  const { injected, leftOut, missedDeclared } = faultCoverage(
+    campaign,
+    faultModelOf(target, campaign),
+    batch.injected,
+  );
+  const inconclusive = `The ${runs}-run campaign of ${target.name} is inconclusive`;
+  if (succeeded === 0) throw new Error(`${inconclusive}: no operation succeeded.`);
+  if (missedDeclared.length > 0)
+    throw new Error(
+      `${inconclusive}: these declared faults never occurred: ${missedDeclared.join(", ")}. Try more runs.`,
+    );
+  const marks = Object.keys(target.fuzz.marks).map((name) => [name, batch.marks[name] ?? 0]);
+  return { runs, succeeded, faults: { injected, leftOut }, marks: Object.fromEntries(marks) };
 }
 
 function expectInteger(name: string, value: number, min: number): void {

@@ -3,7 +3,7 @@
 import type { Settings, ValuesOf } from "../../models/deprecated.ts";
 import type { CaseOperation } from "../../models/system/defined/fuzz-case.ts";
 import type { Case, CaseRequest } from "../../models/system/fuzz/case.ts";
-import type { OptionalFault } from "../../models/system/fuzz/fault-kinds.ts";
+import type { CampaignFault, OptionalFault } from "../../models/system/fuzz/fault-kinds.ts";
 import type { Verdict } from "../../models/system/fuzz/verdict.ts";
 
 /** A value that `defineSystem` or `defineStateMachine` returned, or the name of a built-in or loaded system. */
@@ -80,6 +80,14 @@ export interface FuzzOptions<S extends TestedSystem = TestedSystem> extends Prop
 /** The summary of a campaign that found no failure. */
 export interface FuzzSummary {
   readonly runs: number;
+  /** The number of client operations that succeeded, in all runs. */
+  readonly succeeded: number;
+  readonly faults: {
+    /** The number of runs in which each kind of fault occurred. */
+    readonly injected: Readonly<Partial<Record<CampaignFault, number>>>;
+    /** The kinds that the campaign did not enable. */
+    readonly leftOut: readonly CampaignFault[];
+  };
   /** The number of runs that reached each coverage mark, including marks that none reached. */
   readonly marks: Readonly<Record<string, number>>;
 }

@@ -19,7 +19,7 @@ import {
   simulate,
   sizeOf,
 } from "../../api/index.ts";
-import { defineStateMachine } from "../../api/system.ts";
+import { defineStateMachine, failed, sleep } from "../../api/system.ts";
 import { findSystem } from "../../models/registry.ts";
 import buggy, { storeThat } from "./store.ts";
 
@@ -81,6 +81,26 @@ describe("fuzz", () => {
     expect(fuzz(buggy, { runs: failure.run + 1, faults: false }).marks.crashed).toBe(0);
   });
 
+  test("injects optional kinds of fault on request, and lists the kinds that it left out", () => {
+    const { injected, leftOut } = fuzz(fixed, { runs: 60, faults: ["clock"] }).faults;
+    expect(injected.clock).toBeGreaterThan(0);
+    expect(leftOut).toContain("duplicate");
+  });
+
+  test("fails if no operation succeeded, or if a declared fault never occurred", () => {
+    const write = {
+      description: "Always fails.",
+      *run() {
+        yield* sleep(1);
+        return failed();
+      },
+    };
+    expect(() => fuzz({ ...fixed, name: "useless", operations: { write } }, { runs: 3 })).toThrow(
+      /succeeded/,
+    );
+    expect(() => fuzz(fixed, { runs: 1, faults: ["clock", "slowCpu"] })).toThrow(/never occurred/);
+  });
+
   test("still reports the violation if the case cannot be saved", () => {
     const error = thrownBy(() => fuzz(buggy, { out: join(failure.file, "below"), shrink: 1 }));
     expect([error.invariant, error.file]).toEqual(["durable", undefined]);
@@ -93,7 +113,7 @@ describe("fuzz", () => {
       initial: () => ({ sum: 0 }),
       commands: { add: { description: "Adds one.", apply: (state) => ++state.sum } },
     });
-    expect(fuzz(total, { runs: 5 }).runs).toBe(5);
+    expect(fuzz(total, { runs: 3, faults: false }).succeeded).toBeGreaterThan(0);
   });
 });
 
