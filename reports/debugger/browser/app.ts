@@ -19,7 +19,7 @@ const WHOLE_LOG = { from: "", until: "" };
 export function App({ index }: { readonly index: LogIndex }): ComponentChildren {
   const { log } = index;
   const [violation, setViolation] = useState(log.violations[0]);
-  const [wanted, setWanted] = useState(violation ? stepOf(log, violation) : (log.steps[0]?.number ?? 0));
+  const [wanted, setWanted] = useState(violation ? stepOf(log, violation) : firstAfterStartUp(log));
   const [isCausal, setCausal] = useState(false);
   const [bounds, setBounds] = useState(WHOLE_LOG);
   const past = useMemo(() => causalPast(log, violation ? violationSteps(log, violation) : []), [violation]);
@@ -151,6 +151,9 @@ export function App({ index }: { readonly index: LogIndex }): ComponentChildren 
 }
 
 const textOf = (event: Event): string => (event.target as HTMLInputElement).value;
+
+const firstAfterStartUp = (log: StepLog): number =>
+  log.steps.find(({ atNanos }) => atNanos >= 0)?.number ?? 0;
 
 /** Returns the number of the step after which the violation was detected. */
 const stepOf = (log: StepLog, { step, atNanos }: LoggedViolation): number =>

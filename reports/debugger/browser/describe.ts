@@ -98,7 +98,7 @@ export function effectFacts(index: LogIndex, step: LoggedStep): Fact[] {
     ...lossFacts(step),
     ...index.writesOfStep.get(step.number)!.map(writeFact),
     ...step.syncs.map((name): Fact => ({ tone: "disk", text: `requested sync ${name}` })),
-    ...step.sent.map((message) => sentFact(index, message)),
+    ...multicasts(step.sent).map((copies) => sentFact(index, copies)),
     ...step.operations.map(
       ({ name, op, value, outcome }): Fact => ({
         tone: "plain",
@@ -135,6 +135,7 @@ function lossFacts({ input }: LoggedStep): Fact[] {
 
 function writeFact(write: TrackedWrite): Fact {
   const { settledBy, lostBy, value } = write;
+  if (write.rejected) return { tone: "lost", text: `disk rejected write ${cellText(write)} =`, value };
   const text = `wrote ${cellText(write)} =`;
   if (lostBy !== undefined) {
     return { tone: "lost", text, value, note: "later lost", links: link("lost in", lostBy.number) };
@@ -144,14 +145,34 @@ function writeFact(write: TrackedWrite): Fact {
   return { tone: "disk", text, value, links: link(outcome, settledBy.number) };
 }
 
-function sentFact(index: LogIndex, { id, to, name, payload }: SentMessage): Fact {
-  const receivers = index.receivers.get(id) ?? [];
+/** Groups consecutive messages that differ only in their destination. */
+function multicasts(sent: readonly SentMessage[]): SentMessage[][] {
+  const groups: SentMessage[][] = [];
+  let previous: string | undefined;
+  for (const message of sent) {
+    const content = JSON.stringify([message.name, message.payload]);
+    if (content !== previous) groups.push([]);
+    groups.at(-1)!.push(message);
+    previous = content;
+  }
+  return groups;
+}
+
+function sentFact(index: LogIndex, copies: readonly SentMessage[]): Fact {
+  const { name, payload } = copies[0]!;
+  const destinations = copies.map(
+    ({ id, to }) => `${nameOf(index, to)}${index.receivers.has(id) ? "" : " (not received)"}`,
+  );
   return {
     tone: "message",
     text: `sent ${name}`,
     value: payload,
-    suffix: `to ${nameOf(index, to)}`,
-    links: receivers.map(({ number }) => ({ text: "received in", number })),
-    note: receivers.length === 0 ? "not received" : undefined,
+    suffix: `to ${destinations.join(", ")}`,
+    links: copies.flatMap(({ id, to }) =>
+      (index.receivers.get(id) ?? []).map(({ number }) => ({
+        text: copies.length === 1 ? "received in" : `${nameOf(index, to)} in`,
+        number,
+      })),
+    ),
   };
 }

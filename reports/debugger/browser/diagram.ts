@@ -12,7 +12,8 @@ import { Lanes, ROW_PIXELS } from "./lanes.ts";
 import { type LogIndex, unsyncedWrites } from "./log-index.ts";
 import type { Layout, Row } from "./rows.ts";
 
-const GUTTER_PIXELS = 116;
+/** The width of a digit of a step's number or time. */
+const DIGIT_PIXELS = 7;
 const LABEL_PIXELS_MIN = 380;
 const LANE_PIXELS_MIN = 16;
 const LANE_PIXELS_MAX = 56;
@@ -40,7 +41,8 @@ export function Diagram({ index, layout, selected, select }: DiagramProps): Comp
     return () => observer.disconnect();
   }, []);
 
-  const free = view.width - GUTTER_PIXELS;
+  const gutterPixels = gutterWidth(index);
+  const free = view.width - gutterPixels;
   const share = Math.min(free - LABEL_PIXELS_MIN, Math.max(free * 0.3, columns.length * 22));
   const lanePixels = clamp(Math.floor(share / Math.max(columns.length, 1)), LANE_PIXELS_MIN, LANE_PIXELS_MAX);
   const lanesPixels = lanePixels * columns.length;
@@ -70,7 +72,7 @@ export function Diagram({ index, layout, selected, select }: DiagramProps): Comp
   const last = Math.min(rows.length, first + Math.ceil(view.height / ROW_PIXELS) + 2 * OVERSCAN_ROWS);
   const style = {
     "--row": `${ROW_PIXELS}px`,
-    "--gutter": `${GUTTER_PIXELS}px`,
+    "--gutter": `${gutterPixels}px`,
     "--lane": `${lanePixels}px`,
     "--lanes": `${lanesPixels}px`,
     "--label": `${labelPixels}px`,
@@ -101,6 +103,12 @@ export function Diagram({ index, layout, selected, select }: DiagramProps): Comp
         .map((row, at) => h(DiagramRow, { key: first + at, index, row, selected, select })),
     ),
   );
+}
+
+function gutterWidth({ log }: LogIndex): number {
+  const last = log.steps.at(-1);
+  const times = [log.steps[0], last, ...log.violations].map((each) => timeText(each?.atNanos ?? 0).length);
+  return (Math.max(...times) + String(last?.number).length + 4) * DIGIT_PIXELS;
 }
 
 const clamp = (value: number, min: number, max: number): number => Math.min(Math.max(value, min), max);
@@ -140,13 +148,15 @@ function labelLines(index: LogIndex, row: Row): ComponentChildren[] {
   if (row.kind !== "step") {
     return [
       [h("strong", null, row.kind === "fault" ? "Fault: " : "Fault ends: "), showable(row.fault.label)],
+      row.fault.processes.map((process) => nameOf(index, process)).join(", "),
     ];
   }
   const { step } = row;
   const input = inputFact(index, step);
   const earlier = unsyncedWrites(index, step.process, step.number).filter((write) => write.step !== step);
   // Output that is sent before an earlier write is durable is the usual cause of a durability bug.
-  const exposed = step.sent.length > 0 ? (earlier.find(({ lostBy }) => lostBy) ?? earlier.at(-1)) : undefined;
+  const atRisk = earlier.find(({ lostBy }) => lostBy) ?? earlier.find(({ settledBy }) => settledBy);
+  const exposed = step.sent.length > 0 ? atRisk : undefined;
   return [
     [
       h("strong", null, nameOf(index, step.process)),

@@ -44,19 +44,21 @@ export function indexLog(log: StepLog): LogIndex {
       settle(step, step.number);
       for (const { cause, table, key } of input.lostWrites) {
         const candidates = cause === null ? [] : (writesOfStep.get(cause) ?? []);
-        const lost = candidates.findLast((each) => !each.lostBy && each.table === table && each.key === key);
+        const lost = candidates.findLast(
+          (each) => !each.lostBy && !each.rejected && each.table === table && each.key === key,
+        );
         if (lost !== undefined) lost.lostBy = step;
       }
     }
     const writes = step.writes.map((write) => ({ ...write, step }));
     writesOfStep.set(step.number, writes);
-    for (const write of writes) writesOfProcess[step.process]!.push(write);
+    for (const write of writes) if (!write.rejected) writesOfProcess[step.process]!.push(write);
   }
   const byNumber = new Map(log.steps.map((step) => [step.number, step]));
   return { log, byNumber, stepsOfProcess, receivers, writesOfStep, writesOfProcess };
 }
 
-/** Returns a process's writes that no completed sync covers after the step with this number. */
+/** Returns the writes of a process that no completed sync covers after the step with this number. */
 export const unsyncedWrites = (index: LogIndex, process: number, number: number): TrackedWrite[] =>
   index.writesOfProcess[process]!.filter(
     ({ step, settledBy }) => step.number <= number && (settledBy?.number ?? Infinity) > number,

@@ -69,7 +69,11 @@ function factItem(props: PanelProps, fact: Fact): ComponentChildren {
   return h(
     "div",
     { class: "fact" },
-    h("span", { class: tone }, factText(isTree ? { ...fact, value: undefined } : fact)),
+    h(
+      "span",
+      { class: tone },
+      factText(isTree ? { ...fact, text: fact.text.replace(/ =$/, ""), value: undefined } : fact),
+    ),
     links.map(({ text, number }) => stepLink(props, text, number)),
     isTree && h(Tree, { value }),
   );
@@ -103,7 +107,9 @@ function State(props: PanelProps & { readonly process: number }): ComponentChild
   );
   if (!isOpen) return h("div", { class: "process", "data-process": name }, heading);
   const { state, changedBy } = stateAfter(index, process, step.number);
-  const unsynced = unsyncedWrites(index, process, step.number);
+  // Only the latest write to each key is listed.
+  const writes = unsyncedWrites(index, process, step.number);
+  const unsynced = [...new Map(writes.map((write) => [cellText(write), write])).values()];
   const status = changedBy?.input.kind === "crash" ? "down since" : "last changed in";
   return h(
     "div",
@@ -124,7 +130,7 @@ function State(props: PanelProps & { readonly process: number }): ComponentChild
         ),
       ),
     unsynced.length > UNSYNCED_LISTED_MAX &&
-      h("div", { class: "pending disk" }, `and ${unsynced.length - UNSYNCED_LISTED_MAX} earlier writes`),
+      h("div", { class: "pending disk" }, `and ${unsynced.length - UNSYNCED_LISTED_MAX} more keys`),
     state !== null && h(Tree, { value: state, patches: changedBy?.patches ?? [] }),
   );
 }

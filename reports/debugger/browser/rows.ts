@@ -109,7 +109,7 @@ function stepLines(index: LogIndex, rowOf: Layout["rowOf"], end: number): Line[]
       const { input } = step;
       const cause = "cause" in input && input.cause !== null ? index.byNumber.get(input.cause) : undefined;
       if (input.kind === "crash") lines.push(between("down", step, steps[at + 1]));
-      else if (input.kind !== "start" && cause !== undefined && isShown(cause) && isShown(step)) {
+      else if (input.kind !== "start" && cause !== undefined && (isShown(cause) || isShown(step))) {
         lines.push(between(input.kind, cause, step));
       }
       if (!isShown(step)) continue;
