@@ -13,7 +13,7 @@ test("if a batch crashes its process, the campaign isolates the responsible run 
       const { from, count } = task as CampaignTask & { readonly kind: "batch" };
       stretches.push(`${from}+${count}`);
       if (from <= 12 && 12 < from + count) throw new WorkLost("it ended with SIGKILL");
-      const sums = { events: 1, simulatedNanos: 1, settledNanosMax: 0 };
+      const sums = { events: 1, simulatedNanos: 1, settledNanosMax: 0, injected: {}, succeeded: 1 };
       return { runs: count, marks: {}, failed: [], ...sums } as Result;
     },
   };
