@@ -563,6 +563,11 @@ export class Simulation {
 
   // ---- Results --------------------------------------------------------------------------------------------
 
+  /** Whether `run` has thrown because of `eventsMax`. @internal */
+  get isOutOfEvents(): boolean {
+    return this.events > this.eventsMax;
+  }
+
   /** The number of messages that a fault dropped, or whose receiver had crashed or restarted. */
   get lostMessages(): number {
     return this.transport.lostMessages;

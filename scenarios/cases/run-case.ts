@@ -77,7 +77,7 @@ export function runCase<Subject extends Case>(
     // An injected bug may cause a livelock, which is then a failure that the campaign should report.
     if (error instanceof ContractError || (error instanceof StallError && subject.mutation === "none"))
       throw error;
-    fail("exception", simulation.nowNanos, describeError(error));
+    fail("exception", simulation.nowNanos, describeError(error) + whileSettling(deployed, quietNanos));
   }
   for (const { invariant, atNanos, message } of invariants.violations)
     if (isFailure(invariant)) failures.push({ name: invariant, atNanos: atNanos - startUpNanos, message });
@@ -142,6 +142,14 @@ function planOf({ faults, healNanos, staysDown }: Case, startUpNanos: Nanos): Fa
   return staysDown.length > 0 && repeated.length === 0
     ? { timed }
     : { timed, repeated, healAtNanos: startUpNanos + healNanos };
+}
+
+/** Endless retries can reach the event limit before the time limit. The message then says what was awaited. */
+function whileSettling({ simulation, unsettled }: Deployed, quietNanos: Nanos): string {
+  const conditions =
+    simulation.isOutOfEvents && simulation.nowNanos > quietNanos ? (unsettled?.() ?? []) : [];
+  if (conditions.length === 0) return "";
+  return `; still false ${describeWait(simulation.nowNanos - quietNanos)}: ${conditions.join(", ")}`;
 }
 
 /** A case that waits only for `eventually` invariants is not stuck: it violates those invariants. */

@@ -152,7 +152,7 @@ describe("eventually", () => {
     expect(runFive({ invariants: { applied } }, "forgets").counts).toEqual({ applied: 1 });
   });
 
-  test("fails, and throws no exception, if the system retries forever", () => {
+  test("is named, as is hasSettled, if the system retries forever", () => {
     const ticker = { ...idle, start: (_, out) => tick(out), timeout: (_, __, out) => void tick(out) };
     const tick = (out) => out.setTimer("tick", MILLISECOND) ?? {};
     const build = ({ add }) => {
@@ -160,6 +160,7 @@ describe("eventually", () => {
       return { server: add("server", { machine: server, config: true }) };
     };
     expect(runFive({ invariants: { applied }, build }).counts).toEqual({ applied: 1 });
+    expect(runFive({ ...callbacks, build }).failures[0].message).toContain("hasSettled");
   });
 });
 
