@@ -29,17 +29,28 @@ interface RunSelection {
   readonly variant?: string | undefined;
 }
 
+interface RunInput {
+  readonly file: string;
+  readonly text: string;
+}
+
+/** Reads the file that `name` refers to. A pipe can be read only once, so pass the result to `openRun`. */
+export async function readRun(services: Services, name: string): Promise<RunInput> {
+  // An unrelated directory can have the same name as a built-in scenario, so look for result.json in it.
+  const inside = join(name, "result.json");
+  const file = (await isFile(inside)) ? inside : await scenarioFile(services, name);
+  return { file, text: await readInput(file) };
+}
+
 /** Reads a scenario, or a result together with the scenario embedded in it. */
 export async function openRun(
   services: Services,
   name: string,
   { set = [], seed, variant }: RunSelection,
+  input?: RunInput,
 ): Promise<OpenedRun> {
   const { loadAny } = await import("../scenarios/systems/load.ts");
-  // An unrelated directory can have the same name as a built-in scenario, so look for result.json in it.
-  const inside = join(name, "result.json");
-  const file = (await isFile(inside)) ? inside : await scenarioFile(services, name);
-  const text = await readInput(file);
+  const { file, text } = input ?? (await readRun(services, name));
   if (!isResult(text)) {
     const scenario = loadAny(text, file, {
       set,

@@ -1,23 +1,28 @@
-/** `bokisim replay`: prints the state of a process at a given time of a run, and its later changes. */
+/** `bokisim replay`: prints the steps of a case or a run, or the state of one process at a given time. */
 
-import { emitKeypressEvents } from "node:readline";
+import { basename, parse } from "node:path";
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
-import type { States } from "../../experiments/explain/states.ts";
-import type { Progress } from "../../experiments/run/replications.ts";
+import type { TracedRunOptions } from "../../experiments/explain/run-explain.ts";
+import { isCaseText } from "../../scenarios/cases/case-text.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { parseQuantity, TIME } from "../../scenarios/format/quantity.ts";
+import type { StepLog } from "../../scenarios/tracing/step-log.ts";
+import { writeDebuggerPage } from "../debugger-page.ts";
 import { EXIT_INTERRUPTED, EXIT_OK, INSPECTION_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
-import { openRun, warnOfChangedModules, warnOfVersion } from "../load-run.ts";
-import { print, printJson, printReport } from "../output.ts";
+import { type OpenedRun, openRun, readRun, warnOfChangedModules, warnOfVersion } from "../load-run.ts";
+import { defaultDirectory, prepareDirectory, print, printJson, printReport, printToStderr } from "../output.ts";
 import { progressDisplay, progressStyle } from "../progress.ts";
 import type { Services } from "../services.ts";
-import { collectSetting, parseInteger } from "../values.ts";
+import { canStepThrough, stepThrough } from "../step-through.ts";
+import { collectSetting, parseDirectory, parseInteger } from "../values.ts";
 
 interface Options {
-  readonly at: number;
+  readonly at?: number | undefined;
   readonly until?: number | undefined;
-  readonly node: string;
+  readonly node?: string | undefined;
+  readonly changesOnly?: true | undefined;
+  readonly out?: string | undefined;
   readonly step?: true | undefined;
   readonly variant?: string | undefined;
   readonly replication: number;
@@ -28,16 +33,23 @@ interface Options {
 }
 
 const HELP = `
-Reruns the scenario up to --at and prints the state of the process. With --until, it also prints each
-later step: the message or timer that the process handled, and the resulting changes. Times are
-measured from the start of the warm-up. Long lists are truncated. --json prints everything, with
-changes as patches (add, remove or replace at a path).
+Prints numbered steps: the message or timer that a process handled, what it sent, wrote and synced, and
+what changed in its state. Crashes, faults and violations appear in their place. A long log is cut to the
+steps that lead up to the first violation. --out writes the steps as an interactive page instead.
+
+For a run, --at together with --node prints the state of that process, and --until adds its later changes.
+
+Times count from the end of start-up, which for a run is the start of the warm-up. Long values are
+truncated. --json prints them in full, with changes as patches (add, remove or replace at a path).
 
 --step shows one step at a time in a terminal: n or → for the next, p or ← for the previous, q to quit.
 
 Examples:
+  bokisim replay out/fuzz/R1-seed1-run17.yaml --changes-only
+  bokisim replay out/fuzz/R1-seed1-run17.yaml --out out/debug
+  bokisim replay quickstart --at 1s --until 1.002s --out out/debug
   bokisim replay out/quickstart --at 1.2503s --node storage-1
-  bokisim replay out/quickstart --at 1s --until 1.0005s --node sequencer-1
+  bokisim replay out/quickstart --at 1s --until 1.0005s --node sequencer-1 --changes-only
   bokisim replay quickstart --at 1s --until 1.002s --node engine-3 --step
   bokisim replay quickstart --at 1s --node storage-1 --json --quiet | jq '.state | keys'
 ${INSPECTION_EXIT_CODES_HELP}`;
@@ -45,46 +57,102 @@ ${INSPECTION_EXIT_CODES_HELP}`;
 export function addReplay(program: Command, services: Services, finish: (status: number) => void): void {
   program
     .command("replay")
-    .summary("show the state of a process at a given time of a run")
-    .description("Show the state of a process at a given time of a run, and how it changes afterwards.")
-    .argument("<file>", "result.json or its directory, scenario file, or built-in scenario name")
-    .requiredOption("--at <time>", "simulated time, such as 1.2503s", time)
-    .requiredOption("--node <name>", "process to inspect, such as storage-1")
-    .option("--until <time>", "also show every step up to this time", time)
-    .option("--step", "step through the changes interactively")
+    .summary("debug a case or a run step by step")
+    .description("Show the steps of a case or a run, or the state of a process at a given time.")
+    .argument("<file>", 'case saved by "bokisim fuzz", result.json or its directory, scenario file or name')
+    .option("--at <time>", "begin at this simulated time, such as 1.2503s", time)
+    .option("--until <time>", "show the steps up to this time", time)
+    .option("--node <name>", "show only this process, such as storage-1")
+    .option("--changes-only", "show only the steps that change something")
+    .option("--out <directory>", "write the steps as an offline HTML page", parseDirectory)
+    .option("--step", "show one step at a time")
     .option("--variant <name>", "variant to run, if the scenario has several")
     .option("--replication <number>", "replication to run, counted from 0", parseInteger(0), 0)
     .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseInteger(0))
     .option("--set <path=value>", "override a scenario field; can be repeated", collectSetting)
-    .option("--json", "print the complete state and changes as JSON")
+    .option("--json", "print the complete states and steps as JSON")
     .option("--quiet", "hide progress")
     .addHelpText("after", HELP)
-    .action(async (file, options) => finish(await replayStates(services, file, options)));
+    .action(async (file, options) => finish(await replay(services, file, options)));
 }
 
-async function replayStates(services: Services, name: string, options: Options): Promise<number> {
-  const { at: atNanos, until: untilNanos, node, variant, replication } = options;
-  if (untilNanos !== undefined && untilNanos <= atNanos) throw new InputError("--until must be after --at");
-  if (options.step && untilNanos === undefined) {
+async function replay(services: Services, name: string, options: Options): Promise<number> {
+  const { at, until, node, out, variant, replication } = options;
+  if (at !== undefined && until !== undefined && until <= at) throw new InputError("--until must be after --at");
+  if (out !== undefined) {
+    const filters = { "--node": node, "--changes-only": options.changesOnly, "--step": options.step };
+    const filter = firstGiven(filters);
+    if (filter !== undefined) {
+      throw new InputError(`${filter} applies only to the terminal. The page of --out shows all steps.`);
+    }
+    await prepareDirectory(out);
+  }
+  const input = await readRun(services, name);
+  if (isCaseText(input.text)) {
+    return showSteps(await stepsOfCase(name, input.text, options), parse(name).name, options);
+  }
+  const showsState = at !== undefined && node !== undefined;
+  if (showsState && options.step && until === undefined) {
     throw new InputError("--step needs --until, which sets the time of the last step");
   }
-  const opened = await openRun(services, name, options);
-  const [{ reproducesDigest, runStates }, { ExplanationError }] = await Promise.all([
+  const opened = await openRun(services, name, options, input);
+  if (showsState) return showStates(name, opened, { ...options, at, node });
+  const { runStepLog } = await import("../../experiments/explain/run-explain.ts");
+  const request = { fromNanos: at, untilNanos: until, variant, replication };
+  const found = await rerun(name, opened, options, (run) => runStepLog(opened.scenario, request, run));
+  if (found === "interrupted") return EXIT_INTERRUPTED;
+  warnOfVersion(name, opened, found);
+  return showSteps(found.log, basename(defaultDirectory(found.log.title)), options);
+}
+
+/** Returns the name of the first option that has a value. */
+const firstGiven = (options: Readonly<Record<string, unknown>>): string | undefined =>
+  Object.keys(options).find((name) => options[name] !== undefined);
+
+async function stepsOfCase(file: string, text: string, options: Options): Promise<StepLog> {
+  const { at, until, seed, set, variant, replication } = options;
+  const option = firstGiven({
+    "--seed": seed,
+    "--set": set,
+    "--variant": variant,
+    "--replication": replication === 0 ? undefined : replication,
+  });
+  if (option !== undefined) {
+    throw new InputError(
+      `${option} does not apply to ${file}, which is a case saved by "bokisim fuzz". Edit the file instead.`,
+    );
+  }
+  const [{ openCase }, { caseSteps }] = await Promise.all([
+    import("../../scenarios/systems/open-case.ts"),
+    import("../../scenarios/cases/steps.ts"),
+  ]);
+  const { system, case: subject, expected } = openCase(text, file);
+  if (expected?.program !== undefined && expected.program !== system.programHash?.())
+    printToStderr(`The module that defines ${subject.system} has changed since ${file} was written.\n`);
+  const log = caseSteps(system, subject, { file, fromNanos: at, untilNanos: until });
+  const missing = expected?.failures.filter((name) => !log.violations.some(({ invariant }) => invariant === name));
+  if (missing !== undefined && missing.length > 0)
+    printToStderr(`${file} records a violation of ${missing.join(", ")}, which this replay does not reproduce.\n`);
+  return log;
+}
+
+/** Repeats a run with progress output and Ctrl-C handling. */
+async function rerun<Found>(
+  name: string,
+  opened: OpenedRun,
+  { quiet, variant, replication }: Options,
+  run: (options: TracedRunOptions) => Promise<Found>,
+): Promise<Found | "interrupted"> {
+  const [{ reproducesDigest }, { ExplanationError }] = await Promise.all([
     import("../../experiments/explain/run-explain.ts"),
     import("../../scenarios/tracing/explanation.ts"),
   ]);
-  const display = progressDisplay(progressStyle(options.quiet === true, process.stderr), process.stderr);
-  const states = await withInterrupt(async (signal) => {
-    const { scenario } = opened;
-    const runOptions = { onProgress: (progress: Progress) => display.update(progress), signal };
+  const display = progressDisplay(progressStyle(quiet === true, process.stderr), process.stderr);
+  return withInterrupt(async (signal) => {
     try {
-      const found = await runStates(
-        scenario,
-        { node, atNanos, untilNanos, variant, replication },
-        runOptions,
-      );
+      const found = await run({ onProgress: (progress) => display.update(progress), signal });
       await warnOfChangedModules(name, opened, (result) =>
-        reproducesDigest(scenario, { variant, replication }, result, { signal }),
+        reproducesDigest(opened.scenario, { variant, replication }, result, { signal }),
       );
       return found;
     } finally {
@@ -94,54 +162,60 @@ async function replayStates(services: Services, name: string, options: Options):
     if (error instanceof ExplanationError) throw new InputError(`${name}: ${error.message}`);
     throw error;
   });
+}
+
+/** `pageName` is the name of the page's file, without an extension. */
+async function showSteps(log: StepLog, pageName: string, options: Options): Promise<number> {
+  const { node, changesOnly, out, json } = options;
+  const [{ renderSteps, renderStepSummary, selectSteps, stepsText }, { suggestion }] = await Promise.all([
+    import("../../reports/documents/steps.ts"),
+    import("../../scenarios/format/problems.ts"),
+  ]);
+  const names = log.processes.map(({ name }) => name);
+  if (node !== undefined && !names.includes(node))
+    throw new InputError(`no process is named ${node}${suggestion(node, names, "processes")}`);
+  const filter = { process: node === undefined ? undefined : names.indexOf(node), changesOnly };
+  const page = out === undefined ? undefined : await writeDebuggerPage(log, out, pageName);
+  if (json) {
+    await printJson(`${JSON.stringify({ ...log, steps: selectSteps(log, filter) }, undefined, 2)}\n`);
+  } else if (page !== undefined) {
+    await printReport((colour) => `${renderStepSummary(log, colour)}Debugger: ${page}\n`);
+  } else if (options.step && canStepThrough()) {
+    const { heading, entries } = stepsText(log, filter, false);
+    await print(`${heading}\n`);
+    await stepThrough(entries);
+  } else {
+    await printReport((colour) => renderSteps(log, filter, colour));
+  }
+  return EXIT_OK;
+}
+
+async function showStates(
+  name: string,
+  opened: OpenedRun,
+  options: Options & { readonly at: number; readonly node: string },
+): Promise<number> {
+  const { at: atNanos, until: untilNanos, node, changesOnly, variant, replication } = options;
+  if (changesOnly && untilNanos === undefined) {
+    throw new InputError("--changes-only needs --until, which sets the time of the last step");
+  }
+  const { runStates } = await import("../../experiments/explain/run-explain.ts");
+  const request = { node, atNanos, untilNanos, changesOnly, variant, replication };
+  const states = await rerun(name, opened, options, (run) => runStates(opened.scenario, request, run));
   if (states === "interrupted") return EXIT_INTERRUPTED;
   warnOfVersion(name, opened, states);
   if (options.json) {
     await printJson(`${JSON.stringify(states, undefined, 2)}\n`);
     return EXIT_OK;
   }
-  if (options.step && process.stdin.isTTY && process.stdout.isTTY) {
-    await stepInteractively(states);
-    return EXIT_OK;
-  }
-  const { renderStates } = await import("../../reports/documents/states.ts");
-  await printReport((colour) => renderStates(states, colour));
-  return EXIT_OK;
-}
-
-/** Shows one step at a time, until the user presses `q` or the terminal closes. */
-async function stepInteractively(states: States): Promise<void> {
   const { changeLines, renderStates } = await import("../../reports/documents/states.ts");
-  const { changes } = states;
-  const { stdin } = process;
-  await printReport((colour) => renderStates({ ...states, untilNanos: null }, colour));
-  let at = -1;
-  const show = (): void => {
-    const lines = at < 0 ? ["before the first step"] : changeLines(changes[at]!);
-    void print(`\n[${at + 1} of ${changes.length}] ${lines.join("\n")}\n`);
-  };
-  await print("n or → next step, p or ← previous step, q quit\n");
-  show();
-  emitKeypressEvents(stdin);
-  stdin.setRawMode(true);
-  stdin.resume();
-  await new Promise<void>((resolve) => {
-    for (const end of ["end", "error"]) stdin.once(end, () => resolve());
-    stdin.on("keypress", (_, key: { readonly name?: string; readonly ctrl?: boolean }) => {
-      if (key.name === "q" || (key.ctrl === true && (key.name === "c" || key.name === "d"))) {
-        resolve();
-        return;
-      }
-      const by =
-        key.name === "n" || key.name === "right" ? 1 : key.name === "p" || key.name === "left" ? -1 : 0;
-      const next = Math.min(changes.length - 1, Math.max(-1, at + by));
-      if (next === at) return;
-      at = next;
-      show();
-    });
-  });
-  stdin.setRawMode(false);
-  stdin.pause();
+  if (options.step && canStepThrough()) {
+    await printReport((colour) => renderStates({ ...states, untilNanos: null }, colour, changesOnly));
+    await stepThrough(states.changes.map((change) => changeLines(change).join("\n")));
+  } else {
+    await printReport((colour) => renderStates(states, colour, changesOnly));
+  }
+  return EXIT_OK;
 }
 
 function time(text: string): number {

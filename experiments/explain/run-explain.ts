@@ -17,6 +17,9 @@ import { threads } from "../runner/threads.ts";
 import type { Work } from "../runner/workers.ts";
 import type { ExplainSpec } from "./explain.ts";
 import type { States, StatesSpec } from "./states.ts";
+import type { StepsSpec } from "./steps.ts";
+import type { StepLog } from "../../scenarios/tracing/step-log.ts";
+import type { StepRequest } from "../../scenarios/tracing/record-steps.ts";
 
 export interface ExplainRequest {
   readonly operation: string;
@@ -35,6 +38,10 @@ const EXPLANATION: Work<ExplainSpec, Explanation | string, ReplicationProgress> 
 const STATES: Work<StatesSpec, States | string, ReplicationProgress> = {
   name: "states",
   module: new URL("./states-worker.ts", import.meta.url),
+};
+const STEPS: Work<StepsSpec, StepLog | string, ReplicationProgress> = {
+  name: "steps",
+  module: new URL("./steps-worker.ts", import.meta.url),
 };
 
 /** Progress reporting and cancellation for a traced run. */
@@ -156,6 +163,7 @@ export interface StatesRequest {
   readonly node: string;
   readonly atNanos: number;
   readonly untilNanos?: number | undefined;
+  readonly changesOnly?: boolean | undefined;
   readonly variant?: string | undefined;
   readonly replication: number;
 }
@@ -166,7 +174,7 @@ export interface StatesRequest {
  */
 export async function runStates(
   scenario: AnyScenario,
-  { node, atNanos, untilNanos, variant: wanted, replication }: StatesRequest,
+  { node, atNanos, untilNanos, changesOnly, variant: wanted, replication }: StatesRequest,
   options: TracedRunOptions,
 ): Promise<States> {
   const { scenario: settled } = await settleWarmup(scenario, { jobs: 1, ...options });
@@ -180,8 +188,23 @@ export async function runStates(
     node,
     atNanos,
     untilNanos,
+    changesOnly,
   };
   return perform(STATES, spec, options);
+}
+
+/** Returns the step log of a run and the run's identity, or throws an `ExplanationError`. @internal */
+export async function runStepLog(
+  scenario: AnyScenario,
+  { variant: wanted, replication, ...window }: StepRequest & Pick<StatesRequest, "variant" | "replication">,
+  options: TracedRunOptions,
+): Promise<{ readonly log: StepLog; readonly variant: string; readonly seed: number }> {
+  const { scenario: settled } = await settleWarmup(scenario, { jobs: 1, ...options });
+  const { name: variant, scenario: chosen } = chooseVariant(settled, wanted);
+  checkReplication(chosen, replication);
+  const seed = chosen.seed + replication;
+  const log = await perform(STEPS, { ...window, scenario: chosen, variant, seed, replication }, options);
+  return { log, variant, seed };
 }
 
 /**

@@ -1,6 +1,6 @@
 /**
  * Captures the state of one process at a given time, and the changes that each later step makes
- * (docs/guides/reports.md).
+ * (docs/guides/debugger.md).
  */
 
 import { suggestion } from "../../scenarios/format/problems.ts";
@@ -22,6 +22,8 @@ export interface StatesSpec {
   readonly atNanos: Nanos;
   /** The end of the period whose changes are recorded. Undefined records only the snapshot. */
   readonly untilNanos: Nanos | undefined;
+  /** Omits the steps that do not change the state. */
+  readonly changesOnly?: boolean | undefined;
 }
 
 /** One step of a process and the changes that it made. */
@@ -99,7 +101,7 @@ export function statesOf(
       const after = plainOf(cell[0]);
       const patches = patchesBetween(before, after);
       before = after;
-      if (inputs.length === 0 && patches.length === 0) return;
+      if ((inputs.length === 0 || spec.changesOnly === true) && patches.length === 0) return;
       changes.push({ atNanos: simulation.nowNanos - startUpNanos, inputs, patches });
       if (changes.length > STEPS_MAX) {
         throw new ExplanationError(

@@ -13,17 +13,19 @@ const LAST = 3;
 const VALUE_LETTERS_MAX = 90;
 const LINE_LETTERS_MAX = 108;
 
+/** With `changesOnly`, the state itself is omitted. */
 export function renderStates(
   { node, scenario, variant, seed, atNanos, up, state, changes, ...rest }: States,
   colour: boolean,
+  changesOnly = false,
 ): string {
   const colours = pc.createColors(colour);
   const run = [scenario, ...(variant === "base" ? [] : [variant]), `seed ${seed}`].join(", ");
   const heading = `${colours.bold(`${node} at ${moment(atNanos)}`)} ${colours.dim(`(${run}${up ? "" : ", down"})`)}`;
-  const lines = [heading, "", ...stateLines(shortened(state), "  ").map(showable), ""];
+  const lines = changesOnly ? [heading, ""] : [heading, "", ...stateText(state), ""];
   if (rest.untilNanos === null) return `${lines.join("\n")}\n`;
   lines.push(
-    colours.bold(`${formatCount(changes.length)} steps up to ${moment(rest.untilNanos)}`),
+    colours.bold(`${formatCount(changes.length)} steps ${changesOnly ? "with changes " : ""}up to ${moment(rest.untilNanos)}`),
     "",
     ...changes.flatMap((change) => [
       ...changeLines(change).map((line, i) => (i === 0 ? colours.bold(line) : line)),
@@ -44,9 +46,9 @@ export function changeLines({ atNanos, inputs, patches }: StateChange): string[]
 }
 
 /** Formats a patch, such as `live.17: + {…}` or `tail: 3 → 4`. */
-function patchText({ op, path, value, was }: Patch): string {
+export function patchText({ op, path, value, was }: Patch): string {
   const at = path.length === 0 ? "the state" : path.join(".");
-  const text = (each: Plain | undefined): string => (each === undefined ? "" : clipped(inline(each)));
+  const text = (each: Plain | undefined): string => (each === undefined ? "" : valueText(each));
   switch (op) {
     case "add":
       return `${at}: + ${text(value)}`;
@@ -56,6 +58,12 @@ function patchText({ op, path, value, was }: Patch): string {
       return `${at}: ${text(was)} → ${text(value)}`;
   }
 }
+
+/** Formats a whole state as indented lines. */
+export const stateText = (state: Plain): string[] => stateLines(shortened(state), "  ").map(showable);
+
+/** Formats a value on one line of limited length. */
+export const valueText = (value: Plain): string => clipped(inline(value));
 
 const clipped = (text: string): string =>
   text.length <= VALUE_LETTERS_MAX ? text : `${text.slice(0, VALUE_LETTERS_MAX - 1)}…`;
