@@ -35,4 +35,3 @@ export async function stepThrough(entries: readonly string[]): Promise<void> {
   stdin.setRawMode(false);
   stdin.pause();
 }
-

@@ -11,7 +11,14 @@ import { writeDebuggerPage } from "../debugger-page.ts";
 import { EXIT_INTERRUPTED, EXIT_OK, INSPECTION_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
 import { type OpenedRun, openRun, readRun, warnOfChangedModules, warnOfVersion } from "../load-run.ts";
-import { defaultDirectory, prepareDirectory, print, printJson, printReport, printToStderr } from "../output.ts";
+import {
+  defaultDirectory,
+  prepareDirectory,
+  print,
+  printJson,
+  printReport,
+  printToStderr,
+} from "../output.ts";
 import { progressDisplay, progressStyle } from "../progress.ts";
 import type { Services } from "../services.ts";
 import { canStepThrough, stepThrough } from "../step-through.ts";
@@ -78,7 +85,8 @@ export function addReplay(program: Command, services: Services, finish: (status:
 
 async function replay(services: Services, name: string, options: Options): Promise<number> {
   const { at, until, node, out, variant, replication } = options;
-  if (at !== undefined && until !== undefined && until <= at) throw new InputError("--until must be after --at");
+  if (at !== undefined && until !== undefined && until <= at)
+    throw new InputError("--until must be after --at");
   if (out !== undefined) {
     const filters = { "--node": node, "--changes-only": options.changesOnly, "--step": options.step };
     const filter = firstGiven(filters);
@@ -130,9 +138,13 @@ async function stepsOfCase(file: string, text: string, options: Options): Promis
   if (expected?.program !== undefined && expected.program !== system.programHash?.())
     printToStderr(`The module that defines ${subject.system} has changed since ${file} was written.\n`);
   const log = caseSteps(system, subject, { file, fromNanos: at, untilNanos: until });
-  const missing = expected?.failures.filter((name) => !log.violations.some(({ invariant }) => invariant === name));
+  const missing = expected?.failures.filter(
+    (name) => !log.violations.some(({ invariant }) => invariant === name),
+  );
   if (missing !== undefined && missing.length > 0)
-    printToStderr(`${file} records a violation of ${missing.join(", ")}, which this replay does not reproduce.\n`);
+    printToStderr(
+      `${file} records a violation of ${missing.join(", ")}, which this replay does not reproduce.\n`,
+    );
   return log;
 }
 

@@ -6,10 +6,14 @@ import { parse } from "node:path";
 import { describeFailure, rulesOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
 import { formatDuration } from "../../reports/render/format.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
+import { shellWord } from "../../scenarios/format/shell-word.ts";
 import type { TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
+import { tryDebuggerPage } from "../debugger-page.ts";
 import { EXIT_FAILED, EXIT_OK } from "../exit-codes.ts";
+import { programFiles } from "../load-programs.ts";
 import { defaultDirectory, print, printJson, printToStderr } from "../output.ts";
+import { loadWords } from "./fuzz/options.ts";
 import { type TraceFormat, writeTrace } from "./trace-options.ts";
 
 /** Maximum number of failures shown per invariant. */
@@ -17,6 +21,8 @@ const SHOWN_MAX = 3;
 
 export interface ReplayOptions {
   readonly json: boolean;
+  /** The directory for the debugger page. */
+  readonly out: string | undefined;
   /** `directory` defaults to one named after the case. */
   readonly trace:
     | {
@@ -90,7 +96,18 @@ export async function replay(text: string, file: string, options: ReplayOptions)
     const written = await writeTrace(format, tracing!.trace(), run, directory);
     if (!json) await print(`Trace: ${written.file} (${written.note})\n`);
   }
-  return verdict.failures.length === 0 ? EXIT_OK : EXIT_FAILED;
+  const hasFailed = verdict.failures.length > 0;
+  const directory = options.out ?? (options.trace && defaultDirectory(nameOf(file)));
+  // A passing case gets a page only if there is no other reason for `--out`.
+  if (directory !== undefined && (hasFailed || options.trace === undefined)) {
+    const { caseSteps } = await import("../../scenarios/cases/steps.ts");
+    const page = await tryDebuggerPage(() => caseSteps(system, subject, { file }), directory, nameOf(file));
+    if (page !== undefined && !json) await print(`Debugger: ${page}\n`);
+  } else if (hasFailed && !json) {
+    const words = [shellWord(file), ...loadWords({ load: programFiles() })].join(" ");
+    await print(`To see every step: bokisim replay ${words} (add --out DIR for an interactive page)\n`);
+  }
+  return hasFailed ? EXIT_FAILED : EXIT_OK;
 }
 
 const nameOf = (file: string): string => parse(file).name;

@@ -76,7 +76,7 @@ Examples:
   bokisim run scenarios/quickstart.yaml --seed 7 --out out/seed-7
   bokisim run quickstart --set boki.globalCut=100us --set cluster.storages=5
   bokisim run cut-interval --variant "cuts=1ms" --set cluster.storages=5
-  bokisim run out/fuzz/R1-seed1-run17.yaml       replay a case saved by "bokisim fuzz"; --trace works too
+  bokisim run out/fuzz/R1-seed1-run17.yaml       replay a case saved by "bokisim fuzz"; --out and --trace work too
   bokisim run append-clients --history seen.jsonl && bokisim check seen.jsonl --model log
   bokisim run quickstart --trace perfetto --trace-window 1s..1.02s
   bokisim run quickstart --json --quiet | jq '.variants[0].operations[0].pooled.p99Nanos.value'
@@ -130,6 +130,7 @@ async function run(services: Services, name: string, options: Options): Promise<
     rejectCaseOptions(name, options);
     return replay(text, name, {
       json: options.json === true,
+      out: options.out,
       trace: trace && { request: trace, format: options.trace!, directory: options.out },
     });
   }
@@ -218,14 +219,12 @@ async function run(services: Services, name: string, options: Options): Promise<
 /** Rejects options that would alter a saved case, which is always replayed exactly as written. */
 function rejectCaseOptions(
   file: string,
-  { seed, set, variant, out, history, checked, details, trace, png }: Options,
+  { seed, set, variant, history, checked, details, png }: Options,
 ): void {
-  // The only file that a replay writes is its trace, so `--out` requires `--trace`.
   const settings = {
     seed,
     set,
     variant,
-    out: trace && out ? undefined : out,
     history,
     checked,
     details,

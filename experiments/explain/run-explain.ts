@@ -7,6 +7,8 @@ import { suggestion } from "../../scenarios/format/problems.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { findNamed, noVariant, whichVariant } from "../../scenarios/format/variants.ts";
 import { type Explanation, ExplanationError } from "../../scenarios/tracing/explanation.ts";
+import type { StepRequest } from "../../scenarios/tracing/record-steps.ts";
+import type { StepLog } from "../../scenarios/tracing/step-log.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import type { ReplicationProgress } from "../run/replication.ts";
 import { type Progress, runAll } from "../run/replications.ts";
@@ -18,8 +20,6 @@ import type { Work } from "../runner/workers.ts";
 import type { ExplainSpec } from "./explain.ts";
 import type { States, StatesSpec } from "./states.ts";
 import type { StepsSpec } from "./steps.ts";
-import type { StepLog } from "../../scenarios/tracing/step-log.ts";
-import type { StepRequest } from "../../scenarios/tracing/record-steps.ts";
 
 export interface ExplainRequest {
   readonly operation: string;
@@ -163,6 +163,7 @@ export interface StatesRequest {
   readonly node: string;
   readonly atNanos: number;
   readonly untilNanos?: number | undefined;
+  /** Omits the steps that do not change the state. */
   readonly changesOnly?: boolean | undefined;
   readonly variant?: string | undefined;
   readonly replication: number;

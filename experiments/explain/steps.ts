@@ -1,8 +1,8 @@
 /** Records the step log of a run, or of a time window of a run (docs/guides/debugger.md). */
 
 import { systemOf } from "../../models/registry.ts";
-import { describeError } from "../../scenarios/cases/describe-error.ts";
 import type { Failure } from "../../models/system/fuzz/verdict.ts";
+import { describeError } from "../../scenarios/cases/describe-error.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { ExplanationError } from "../../scenarios/tracing/explanation.ts";
 import { type Execution, recordSteps, type StepRequest } from "../../scenarios/tracing/record-steps.ts";
@@ -23,7 +23,10 @@ export interface StepsSpec extends StepRequest {
 class LogComplete extends Error {}
 
 /** Runs a replication as far as its log needs. Throws `ExplanationError` for an invalid window. @internal */
-export function runSteps(spec: StepsSpec, report: (progress: ReplicationProgress) => void = () => {}): StepLog {
+export function runSteps(
+  spec: StepsSpec,
+  report: (progress: ReplicationProgress) => void = () => {},
+): StepLog {
   const { scenario, variant, seed, replication, fromNanos, untilNanos } = spec;
   const endNanos = scenario.warmupNanos + scenario.durationNanos;
   if (fromNanos !== undefined && fromNanos > endNanos) {
@@ -64,7 +67,11 @@ export function runSteps(spec: StepsSpec, report: (progress: ReplicationProgress
       } catch (error) {
         if (recorder?.throwingStep !== undefined) {
           const { simulation, startUpNanos } = recorder.target;
-          thrown.push({ name: "exception", atNanos: simulation.nowNanos - startUpNanos, message: describeError(error) });
+          thrown.push({
+            name: "exception",
+            atNanos: simulation.nowNanos - startUpNanos,
+            message: describeError(error),
+          });
         } else if (!(error instanceof LogComplete)) throw error;
       }
       return { failures: [...recorder!.target.failures(), ...thrown], periods };

@@ -14,18 +14,21 @@ import { campaignVerdict, faultSummary } from "./campaign-verdict.ts";
 
 /**
  * Renders the report. `files` has the `bokisim run` arguments that replay each finding, or undefined where
- * its file could not be written.
+ * its file could not be written. `pages` has the path of each finding's debugger page.
  */
 export function renderCampaign(
   result: CampaignResult,
   files: readonly (string | undefined)[],
   colour: boolean,
+  pages: readonly (string | undefined)[] = [],
 ): string {
   const colours = pc.createColors(colour);
   const sections = [
     facts(result, colours),
     marksTable(result, colours),
-    ...result.findings.map((finding, i) => findingText(result.campaign, finding, files[i], colours)),
+    ...result.findings.map((finding, i) =>
+      findingText(result.campaign, finding, files[i], pages[i], colours),
+    ),
     faultSummary(result, colours),
     campaignVerdict(result, colours),
   ];
@@ -65,6 +68,7 @@ function findingText(
   campaign: Campaign,
   finding: Finding,
   file: string | undefined,
+  page: string | undefined,
   colours: Colours,
 ): string {
   const { name, run, runs } = finding;
@@ -80,5 +84,6 @@ function findingText(
     ...(first === undefined ? [] : [paragraph(describeFailure(first))]),
     paragraph(`First seen in run ${run}. ${extent}`),
     ...(file === undefined ? [] : [`  replay: bokisim run ${file}`]),
+    ...(page === undefined ? [] : [`  debugger: ${page}`]),
   ].join("\n");
 }

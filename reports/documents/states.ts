@@ -25,7 +25,9 @@ export function renderStates(
   const lines = changesOnly ? [heading, ""] : [heading, "", ...stateText(state), ""];
   if (rest.untilNanos === null) return `${lines.join("\n")}\n`;
   lines.push(
-    colours.bold(`${formatCount(changes.length)} steps ${changesOnly ? "with changes " : ""}up to ${moment(rest.untilNanos)}`),
+    colours.bold(
+      `${formatCount(changes.length)} steps ${changesOnly ? "with changes " : ""}up to ${moment(rest.untilNanos)}`,
+    ),
     "",
     ...changes.flatMap((change) => [
       ...changeLines(change).map((line, i) => (i === 0 ? colours.bold(line) : line)),

@@ -29,7 +29,10 @@ const NAMES_SHOWN = 6;
 const ADDRESSES_SHOWN = 16;
 const MARGIN = "    ";
 
-export function selectSteps({ steps, violations }: StepLog, { process, changesOnly }: StepFilter): LoggedStep[] {
+export function selectSteps(
+  { steps, violations }: StepLog,
+  { process, changesOnly }: StepFilter,
+): LoggedStep[] {
   const violating = new Set(violations.map(({ step }) => step));
   const changes = ({ number, patches, writes, input }: LoggedStep): boolean =>
     patches.length > 0 || writes.length > 0 || input.kind === "crash" || violating.has(number);
@@ -82,7 +85,9 @@ function summaryLines(log: StepLog, shown: number, colours: Colours): string[] {
     ({ invariant }, i) => violations.findIndex((other) => other.invariant === invariant) === i,
   );
   return [
-    colours.bold(showable(`${title} (${system}, seed ${seed}): ${count} step${steps.length === 1 ? "" : "s"}`)),
+    colours.bold(
+      showable(`${title} (${system}, seed ${seed}): ${count} step${steps.length === 1 ? "" : "s"}`),
+    ),
     ...firsts.flatMap(({ invariant, description, message, atNanos, step }) => [
       colours.red(showable(`VIOLATED ${invariant}${description === "" ? "" : `: ${description}`}`)),
       showable(`  ${step === null ? "detected" : `in step #${step}`} at ${timeText(atNanos)}: ${message}`),
@@ -113,7 +118,8 @@ function stepDescriber({ processes, steps }: StepLog): (step: LoggedStep) => str
       case "start":
         return ["starts"];
       case "message": {
-        const what = (receivers.get(input.id)![0] === number ? "" : "duplicate ") + withValue(input.name, input.payload);
+        const what =
+          (receivers.get(input.id)![0] === number ? "" : "duplicate ") + withValue(input.name, input.payload);
         return [`receives ${what} from ${nameOf(input.from)}${causeText("sent", input.cause)}`];
       }
       case "timer":
@@ -124,9 +130,13 @@ function stepDescriber({ processes, steps }: StepLog): (step: LoggedStep) => str
         return [
           "CRASHES",
           ...limited(
-            input.lostWrites.map((write) => `LOST     write ${writeText(write)}${causeText("written", write.cause)}`),
+            input.lostWrites.map(
+              (write) => `LOST     write ${writeText(write)}${causeText("written", write.cause)}`,
+            ),
           ),
-          ...(input.lostSyncs.length === 0 ? [] : [`LOST     sync ${namesText(input.lostSyncs)} (not completed)`]),
+          ...(input.lostSyncs.length === 0
+            ? []
+            : [`LOST     sync ${namesText(input.lostSyncs)} (not completed)`]),
           ...(input.lostTimers.length === 0 ? [] : [`LOST     timer ${namesText(input.lostTimers)}`]),
         ];
     }
@@ -137,17 +147,24 @@ function stepDescriber({ processes, steps }: StepLog): (step: LoggedStep) => str
       `#${step.number}  ${timeText(step.atNanos)}  ${nameOf(step.process)}  ${input}`,
       ...lost,
       ...patchLines(step),
-      ...limited(step.writes.map((write) => `write    ${writeText(write)}${write.rejected ? " (rejected by the disk)" : ""}`)),
+      ...limited(
+        step.writes.map(
+          (write) => `write    ${writeText(write)}${write.rejected ? " (rejected by the disk)" : ""}`,
+        ),
+      ),
       ...step.syncs.map((name) => `sync     ${name} requested`),
       ...step.sent.map(
-        ({ id, to, name, payload }) => `send     ${withValue(name, payload)} to ${nameOf(to)} (${fateOf(id)})`,
+        ({ id, to, name, payload }) =>
+          `send     ${withValue(name, payload)} to ${nameOf(to)} (${fateOf(id)})`,
       ),
       ...step.timers.map(({ name, op, afterNanos }) => {
         const delay = afterNanos === undefined ? "" : ` for ${formatDuration(afterNanos)}`;
         return `timer    ${name} ${op === "set" ? `set${delay}` : "cancelled"}`;
       }),
       ...step.operations.map(({ op, name, value, outcome }) =>
-        op === "begin" ? `begin    ${withValue(name, value)}` : `complete ${withValue(`${name}: ${outcome}`, value)}`,
+        op === "begin"
+          ? `begin    ${withValue(name, value)}`
+          : `complete ${withValue(`${name}: ${outcome}`, value)}`,
       ),
       ...limited(step.observations.map((each) => `observe  ${valueText(each)}`)),
     ];
@@ -196,9 +213,11 @@ function violationEntries({ violations, steps }: StepLog, colours: Colours): Ent
 const timeText = (nanos: Nanos): string =>
   Math.abs(nanos) < 1e9 ? `${(nanos / 1e6).toFixed(6)}ms` : `${(nanos / 1e9).toFixed(9)}s`;
 
-const causeText = (verb: string, cause: number | null): string => (cause === null ? "" : ` (${verb} in #${cause})`);
+const causeText = (verb: string, cause: number | null): string =>
+  cause === null ? "" : ` (${verb} in #${cause})`;
 
-const writeText = ({ table, key, value }: DiskWrite): string => `${table}[${valueText(key)}] = ${valueText(value)}`;
+const writeText = ({ table, key, value }: DiskWrite): string =>
+  `${table}[${valueText(key)}] = ${valueText(value)}`;
 
 function withValue(name: string, value: Plain): string {
   const text = valueText(value);

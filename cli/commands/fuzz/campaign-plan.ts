@@ -1,5 +1,6 @@
 /** `bokisim fuzz` for a system: runs generated cases under every checker. */
 
+import { parse } from "node:path";
 import { type CampaignResult, type Finding, runCampaign } from "../../../experiments/fuzz/campaign.ts";
 import { caseHeading } from "../../../experiments/fuzz/heading.ts";
 import { findFuzzTarget, fuzzTargetNames, fuzzTargetOf } from "../../../models/registry.ts";
@@ -14,6 +15,7 @@ import { suggestion } from "../../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { caseSyntaxOf } from "../../../scenarios/systems/syntax.ts";
 import { BOKISIM_VERSION } from "../../../scenarios/version.ts";
+import { tryDebuggerPage } from "../../debugger-page.ts";
 import { preload } from "../../preload.ts";
 import { commandOf, type FuzzOptions } from "./options.ts";
 import type { FindingFiles, FuzzPlan } from "./session.ts";
@@ -28,6 +30,9 @@ export function campaignPlan(
   const system = fuzzTargetOf(campaign);
   const command = commandOf(scenario, options, campaign.system);
   const prefix = caseSyntaxOf(system).omitsSystemInFileName ? "" : `${campaign.system}-`;
+  const pages = new Map<Finding, string | undefined>();
+  const pagesOf = ({ findings }: CampaignResult): FindingFiles =>
+    findings.map((finding) => pages.get(finding));
   return {
     defaults: { runs: 1_000, shrink: 4_000 },
     run(driverOptions) {
@@ -45,15 +50,17 @@ export function campaignPlan(
       text: formatCase(system, subject as Case, undefined, [message]),
     }),
     async illustrate(finding, file) {
-      const { caseDiagram, drawSpaceTime } = await loadReports();
+      const { caseDiagram, caseSteps, drawSpaceTime } = await loadReports();
+      const { dir, name } = parse(file);
+      pages.set(finding, await tryDebuggerPage(() => caseSteps(system, finding.case, { file }), dir, name));
       const diagram = caseDiagram(system, finding.case, file);
       if (diagram !== undefined) await drawSpaceTime(diagram, file.replace(/\.yaml$/, ""));
     },
     isUntested: ({ outcome }) => outcome === "untested",
-    json: (result, files) => resultJson(result, files, options.profile === "published"),
+    json: (result, files) => resultJson(result, files, pagesOf(result), options.profile === "published"),
     async report(result, replayArguments) {
       const { renderCampaign } = await loadReports();
-      return (colour) => renderCampaign(result, replayArguments, colour);
+      return (colour) => renderCampaign(result, replayArguments, colour, pagesOf(result));
     },
   };
 }
@@ -135,6 +142,7 @@ function givenBy(loaded: AnyScenario, scenario: string, name: string, system: Fu
 function resultJson(
   { findings, campaign, ...rest }: CampaignResult,
   files: FindingFiles,
+  pages: FindingFiles,
   isReleased: boolean,
 ): object {
   const system = fuzzTargetOf(campaign);
@@ -157,6 +165,7 @@ function resultJson(
       run,
       name,
       file: files[i],
+      page: pages[i],
       attempts,
       // The JSON format keeps the field names of the first release and identifies bugs by number.
       case: { ...downgraded(subject, firstLayout), mutation: numberOf(subject.mutation) },
@@ -167,10 +176,11 @@ function resultJson(
 
 /** Loaded lazily, because the chart libraries take about 0.3 s to load. */
 const loadReports = preload(async () => {
-  const [{ renderCampaign }, { caseDiagram }, { drawSpaceTime }] = await Promise.all([
+  const [{ renderCampaign }, { caseDiagram }, { caseSteps }, { drawSpaceTime }] = await Promise.all([
     import("../../../reports/documents/campaign.ts"),
     import("../../../scenarios/cases/diagram.ts"),
+    import("../../../scenarios/cases/steps.ts"),
     import("../../../reports/documents/space-time-page.ts"),
   ]);
-  return { renderCampaign, caseDiagram, drawSpaceTime };
+  return { renderCampaign, caseDiagram, caseSteps, drawSpaceTime };
 });
