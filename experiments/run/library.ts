@@ -308,6 +308,7 @@ export async function states(
       node: true,
       atNanos: true,
       untilNanos: true,
+      changesOnly: true,
     },
     SHARED_EXPERIMENT_OPTIONS,
   );

@@ -10,7 +10,10 @@ import { BOKISIM_VERSION } from "../version.ts";
 import type { LoggedFault, LoggedViolation, StepLog, Truncation } from "./step-log.ts";
 import { failureKey, type RecordedSimulation, type StepLimits, StepRecorder } from "./step-recorder.ts";
 
-/** Selects the steps of a log. Times count from the end of start-up, and both ends are included. */
+/**
+ * Selects the steps of a log. Times count from the end of start-up, and both ends are included.
+ * The steps of start-up are logged only if an invariant is violated during start-up.
+ */
 export interface StepRequest {
   readonly fromNanos?: Nanos | undefined;
   readonly untilNanos?: Nanos | undefined;
@@ -37,13 +40,13 @@ const LIMITS: StepLimits = { steps: 10_000, comparedSize: 10_000_000, loggedSize
 const STEPS_AFTER_VIOLATION = 200;
 
 export function recordSteps(execution: Execution, request: StepRequest = {}): StepLog {
-  const { fromNanos = -Infinity, untilNanos = Infinity } = request;
+  const { fromNanos = 0, untilNanos = Infinity } = request;
   const limits = { ...LIMITS, ...request.limits };
   const isAutomatic = request.fromNanos === undefined && request.untilNanos === undefined;
-  const record = (firstStep: number, itsLimits: StepLimits) => {
+  const record = (firstStep: number, itsLimits: StepLimits, from: Nanos) => {
     let recorder!: StepRecorder;
     const stepsAfterViolation = isAutomatic ? STEPS_AFTER_VIOLATION : Infinity;
-    const range = { fromNanos, untilNanos, firstStep, stepsAfterViolation, limits: itsLimits };
+    const range = { fromNanos: from, untilNanos, firstStep, stepsAfterViolation, limits: itsLimits };
     const outcome = execution.run((target) => {
       recorder = new StepRecorder(target, range);
       return recorder;
@@ -51,7 +54,7 @@ export function recordSteps(execution: Execution, request: StepRequest = {}): St
     return { recorder, ...outcome };
   };
 
-  let { recorder, failures, periods } = record(1, limits);
+  let { recorder, failures, periods } = record(1, limits, fromNanos);
   let lastStep = Infinity;
   if (isAutomatic && failures.length > 0) {
     // A violation that is found at the end of the run has no step. Its cause is usually near the last fault.
@@ -59,10 +62,11 @@ export function recordSteps(execution: Execution, request: StepRequest = {}): St
     const affordable = recorder.affordableSteps();
     const stepsAfter = Math.min(STEPS_AFTER_VIOLATION, Math.floor(affordable / 4));
     lastStep = focus + STEPS_AFTER_VIOLATION;
-    if ((recorder.steps.at(-1)?.number ?? 0) < focus) {
+    const failsInStartUp = failures.some(({ atNanos }) => atNanos < 0);
+    if (failsInStartUp || (recorder.steps.at(-1)?.number ?? 0) < focus) {
       // The estimate replaces the size limits, which could end the log before the violation again.
       const steps = { steps: affordable, comparedSize: Infinity, loggedSize: Infinity };
-      ({ recorder, failures, periods } = record(focus + stepsAfter - affordable + 1, steps));
+      ({ recorder, failures, periods } = record(focus + stepsAfter - affordable + 1, steps, failsInStartUp ? -Infinity : 0));
     }
   }
 
