@@ -316,13 +316,14 @@ export async function states(
     node,
     atNanos,
     untilNanos,
+    changesOnly,
     variant,
     replication = 0,
     ...rest
   } = checkOptions(options, "node", "atNanos");
   return runStates(
     load(source, { set: rest.set ?? [], seed: rest.seed }),
-    { node, atNanos, untilNanos, variant, replication },
+    { node, atNanos, untilNanos, changesOnly, variant, replication },
     rest,
   );
 }

@@ -66,7 +66,11 @@ export function recordSteps(execution: Execution, request: StepRequest = {}): St
     if (failsInStartUp || (recorder.steps.at(-1)?.number ?? 0) < focus) {
       // The estimate replaces the size limits, which could end the log before the violation again.
       const steps = { steps: affordable, comparedSize: Infinity, loggedSize: Infinity };
-      ({ recorder, failures, periods } = record(focus + stepsAfter - affordable + 1, steps, failsInStartUp ? -Infinity : 0));
+      ({ recorder, failures, periods } = record(
+        focus + stepsAfter - affordable + 1,
+        steps,
+        failsInStartUp ? -Infinity : 0,
+      ));
     }
   }
 
