@@ -79,8 +79,9 @@ export function inputFact(index: LogIndex, step: LoggedStep): Fact {
     case "timer":
       return {
         tone: "plain",
+        // The name of a timer includes its data.
         text: `timer ${input.name} fired`,
-        value: input.data,
+
         links: link("set in", input.cause),
       };
     case "sync":
@@ -140,7 +141,7 @@ function writeFact(write: TrackedWrite): Fact {
   if (lostBy !== undefined) {
     return { tone: "lost", text, value, note: "later lost", links: link("lost in", lostBy.number) };
   }
-  if (settledBy === undefined) return { tone: "disk", text, value, note: "no sync follows" };
+  if (settledBy === undefined) return { tone: "disk", text, value, note: "not synced in this log" };
   const outcome = settledBy.input.kind === "sync" ? "synced in" : "survived the crash in";
   return { tone: "disk", text, value, links: link(outcome, settledBy.number) };
 }

@@ -22,6 +22,11 @@ import { Tree } from "./tree.ts";
 const EXPANDED_PROCESSES_MAX = 8;
 const FACTS_PAGE_SIZE = 20;
 const UNSYNCED_LISTED_MAX = 5;
+/** These inputs replace the whole state, so no part of it is highlighted. */
+const CHANGE_TEXTS: Readonly<Record<string, string>> = {
+  crash: "down since",
+  start: "unchanged since its start in",
+};
 
 interface PanelProps {
   readonly index: LogIndex;
@@ -93,7 +98,9 @@ function State(props: PanelProps & { readonly process: number }): ComponentChild
   const { index, step, process } = props;
   const { processes } = index.log;
   const [choice, setChoice] = useState<boolean | undefined>(undefined);
-  const isOpen = choice ?? (process === step.process || processes.length <= EXPANDED_PROCESSES_MAX);
+  // A client's state is mostly the bookkeeping of the load generator.
+  const isOfInterest = processes.length <= EXPANDED_PROCESSES_MAX && processes[process]!.role !== "client";
+  const isOpen = choice ?? (process === step.process || isOfInterest);
   const name = nameOf(index, process);
   const heading = h(
     "button",
@@ -110,7 +117,7 @@ function State(props: PanelProps & { readonly process: number }): ComponentChild
   // Only the latest write to each key is listed.
   const writes = unsyncedWrites(index, process, step.number);
   const unsynced = [...new Map(writes.map((write) => [cellText(write), write])).values()];
-  const status = changedBy?.input.kind === "crash" ? "down since" : "last changed in";
+  const status = CHANGE_TEXTS[changedBy?.input.kind ?? ""] ?? "last changed in";
   return h(
     "div",
     { class: "process", "data-process": name },
