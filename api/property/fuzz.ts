@@ -7,8 +7,9 @@ import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { kindOf } from "../../models/system/fuzz/verdict.ts";
 import { rejectUnknownOptions } from "../../models/system/option-names.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
-import { NONDETERMINISM } from "../../scenarios/cases/determinism.ts";
+import { NONDETERMINISM, withNondeterminism } from "../../scenarios/cases/determinism.ts";
 import { drawCase } from "../../scenarios/cases/generate-case.ts";
+import { runCase } from "../../scenarios/cases/run-case.ts";
 import { shrinkCase } from "../../scenarios/cases/shrink.ts";
 import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
 import { campaignOf, PROPERTY_OPTIONS } from "./campaign-options.ts";
@@ -79,15 +80,18 @@ export function fuzz<S extends TestedSystem>(system: S, options: FuzzOptions<NoI
   const [failed] = batch.failed;
   if (failed === undefined) return summaryOf(target, campaign, batch);
   const { run, first } = failed;
-  // A nondeterministic case cannot be shrunk. One attempt only computes its verdict.
+  const original = drawCase(target, campaign, run);
+  // Shrinking relies on reproducible runs. A single execution cannot show nondeterminism, so that failure comes
+  // from the batch.
   const isDeterministic = first.name !== NONDETERMINISM;
-  const { case: subject, verdict } = shrinkCase(target, drawCase(target, campaign, run), kindOf(first), {
-    attempts: isDeterministic ? shrink : 1,
-  });
-  const failures = isDeterministic && verdict.failures.length > 0 ? verdict.failures : [first];
+  const { case: subject, verdict } = isDeterministic
+    ? shrinkCase(target, original, kindOf(first), { attempts: shrink })
+    : { case: original, verdict: withNondeterminism(runCase(target, original), first) };
+  const failures = verdict.failures.length > 0 ? verdict.failures : [first];
   const { text, file } = reportFailure(target, subject, verdict, failures, options);
+  const which = isDeterministic ? "The smallest case found" : "The case cannot be shrunk, and";
   const size = describeSize(sizeOf(target, subject));
-  const heading = `${target.name} failed in run ${run} of seed ${seed}. The smallest case found has ${size}.`;
+  const heading = `${target.name} failed in run ${run} of seed ${seed}. ${which} has ${size}.`;
   const error = new FuzzFailure(`${heading}\n\n${text}\n`, {
     invariant: first.name,
     run,

@@ -19,7 +19,7 @@ import {
   simulate,
   sizeOf,
 } from "../../api/index.ts";
-import { defineStateMachine, failed, sleep } from "../../api/system.ts";
+import { defineStateMachine, failed, ok, sleep } from "../../api/system.ts";
 import { findSystem } from "../../models/registry.ts";
 import buggy, { storeThat } from "./store.ts";
 
@@ -99,6 +99,21 @@ describe("fuzz", () => {
       /succeeded/,
     );
     expect(() => fuzz(fixed, { runs: 1, faults: ["clock", "slowCpu"] })).toThrow(/never occurred/);
+  });
+
+  test("reports nondeterminism, and records it in the case file", () => {
+    let calls = 0;
+    const write = {
+      description: "Counts calls across runs.",
+      *run() {
+        yield* sleep(1);
+        return ok(calls++);
+      },
+    };
+    const system = { ...fixed, name: "counting", operations: { write } };
+    const { invariant, file } = thrownBy(() => fuzz(system, { runs: 1, out }));
+    const { expected } = parseCase(readFileSync(file, "utf8"), file, { system });
+    expect([invariant, expected.failures]).toEqual(["determinism", ["determinism"]]);
   });
 
   test("still reports the violation if the case cannot be saved", () => {
