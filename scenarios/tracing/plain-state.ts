@@ -4,8 +4,10 @@
  */
 
 import { entries, type GrowMap } from "../../sim/structures/grow-map.ts";
+import type { InFlight } from "../../sim/structures/in-flight.ts";
 import { type IntList, IntStore, slice as sliceOfInts } from "../../sim/structures/int-list.ts";
 import { type List, ListStore, slice } from "../../sim/structures/list.ts";
+import type { Abridger } from "./abridger.ts";
 
 /** JSON-like data. Maps become objects with string keys, and sets become arrays. */
 export type Plain = string | number | boolean | null | readonly Plain[] | { readonly [key: string]: Plain };
@@ -21,10 +23,22 @@ export interface Patch {
 }
 
 /** Returns a deep copy of a state as plain data. */
-export const plainOf = (value: unknown): Plain => convert(value, []);
+export const plainOf = (value: unknown): Plain => convert(value, { ancestors: [] });
 
-/** `ancestors` holds the objects that contain `value`, to detect cycles. */
-function convert(value: unknown, ancestors: object[]): Plain {
+/** Like `plainOf`, without the entries that the abridger omits. */
+export function abridgedPlainOf(value: unknown, abridger: Abridger): Plain {
+  const plain = convert(value, { ancestors: [], abridger });
+  abridger.isSelecting = false;
+  return plain;
+}
+
+interface Context {
+  /** The objects that contain the current value, to detect cycles. */
+  readonly ancestors: object[];
+  readonly abridger?: Abridger;
+}
+
+function convert(value: unknown, context: Context): Plain {
   switch (typeof value) {
     case "string":
     case "boolean":
@@ -38,9 +52,10 @@ function convert(value: unknown, ancestors: object[]): Plain {
       return null;
     case "object": {
       if (value === null) return null;
+      const { ancestors } = context;
       if (ancestors.includes(value)) return "(circular)";
       ancestors.push(value);
-      const plain = plainObject(value, ancestors);
+      const plain = plainObject(value, context);
       ancestors.pop();
       return plain;
     }
@@ -49,41 +64,85 @@ function convert(value: unknown, ancestors: object[]): Plain {
   }
 }
 
-function plainObject(value: object, ancestors: object[]): Plain {
-  if (Array.isArray(value)) return listed(value, ancestors);
+function plainObject(value: object, context: Context): Plain {
+  if (Array.isArray(value))
+    return abridged(value, value.length, () => value.entries(), context) ?? listed(value, context);
   const prototype = Object.getPrototypeOf(value) as object | null;
   if (prototype !== Object.prototype && prototype !== null) {
-    if (ArrayBuffer.isView(value)) return listed(value as Float64Array, ancestors);
-    if (value instanceof Map) return named(value, ancestors);
-    if (value instanceof Set) return listed(value, ancestors);
+    if (ArrayBuffer.isView(value)) return listed(value as Float64Array, context);
+    if (value instanceof Map)
+      return abridged(value, value.size, () => value, context) ?? named(value, context);
+    if (value instanceof Set) return listed(value, context);
     return `(${value.constructor.name})`;
   }
   const fields = value as Readonly<Record<string, unknown>>;
-  const { store, root, size } = fields;
-  if (store instanceof ListStore) return listed(slice(value as List<unknown>), ancestors);
-  if (store instanceof IntStore) return sliceOfInts(value as IntList);
+  const { store, root, size, numbers, items, count } = fields;
+  if (store instanceof ListStore || store instanceof IntStore)
+    return plainList(value as List<unknown> | IntList, context);
   if (typeof size === "number" && (root instanceof Map || Array.isArray(root))) {
     // A `GrowMap` iterates in hash order, so sort its keys.
-    const sorted = [...entries(value as GrowMap<string, unknown>)].sort(([a], [b]) => (a < b ? -1 : 1));
-    return named(sorted, ancestors);
+    const unsorted = () => entries(value as GrowMap<string, unknown>);
+    const sorted = () => [...unsorted()].sort(([a], [b]) => (a < b ? -1 : 1));
+    const pairs = context.abridger?.isSelecting ? sorted : unsorted;
+    return abridged(value, size, pairs, context) ?? named(sorted(), context);
+  }
+  if (Array.isArray(numbers) && Array.isArray(items) && typeof count === "number" && isInFlight(fields)) {
+    return named(
+      numbers.flatMap((number, slot) => (number < 0 ? [] : [[number, items[slot]] as const])),
+      context,
+    );
   }
   const plain: Record<string, Plain> = {};
   for (const key of Object.keys(fields)) {
     const each = fields[key];
-    if (each !== undefined) setField(plain, key, convert(each, ancestors));
+    if (each !== undefined) setField(plain, key, convert(each, context));
   }
   return plain;
 }
 
-function listed(values: Iterable<unknown>, ancestors: object[]): Plain {
+/** Tells an `InFlight` table from a user's object that has the same field names. */
+function isInFlight(fields: object): boolean {
+  const { numbers, items, count } = fields as InFlight<unknown>;
+  return (
+    Object.keys(fields).length === 3 &&
+    numbers.length === items.length &&
+    count < numbers.length &&
+    numbers.filter((number) => number === -1).length === numbers.length - count
+  );
+}
+
+function plainList(list: List<unknown> | IntList, context: Context): Plain {
+  const first = context.abridger?.firstIndex(list.store, list.length) ?? 0;
+  const elements =
+    list.store instanceof IntStore
+      ? sliceOfInts(list as IntList, first)
+      : slice(list as List<unknown>, first);
+  if (first === 0) return listed(elements, context);
+  return named([omission(first), ...elements.map((each, i) => [first + i, each] as const)], context);
+}
+
+/** Returns the entries that the abridger shows, by key or index. Returns undefined if it omits none. */
+function abridged(
+  collection: object,
+  size: number,
+  pairs: () => Iterable<readonly [unknown, unknown]>,
+  context: Context,
+): Plain | undefined {
+  const shown = context.abridger?.shown(collection, size, pairs);
+  return shown && named([omission(size - shown.length), ...shown], context);
+}
+
+const omission = (count: number) => ["(omitted)", count] as const;
+
+function listed(values: Iterable<unknown>, context: Context): Plain {
   const plain: Plain[] = [];
-  for (const each of values) plain.push(convert(each, ancestors));
+  for (const each of values) plain.push(convert(each, context));
   return plain;
 }
 
-function named(pairs: Iterable<readonly [unknown, unknown]>, ancestors: object[]): Plain {
+function named(pairs: Iterable<readonly [unknown, unknown]>, context: Context): Plain {
   const plain: Record<string, Plain> = {};
-  for (const [key, each] of pairs) setField(plain, keyText(key), convert(each, ancestors));
+  for (const [key, each] of pairs) setField(plain, keyText(key), convert(each, context));
   return plain;
 }
 

@@ -80,6 +80,7 @@ export function recordSteps(execution: Execution, request: StepRequest = {}): St
   const addressesOf = (names: readonly string[]): number[] =>
     names.flatMap((name) => addresses.get(name) ?? []);
   const steps = recorder.steps.filter(({ number }) => number <= lastStep);
+  const { initialStates } = recorder;
   const truncated = truncationOf(recorder, steps, isAutomatic && failures.length > 0);
   const faults = periods.map(
     (period): LoggedFault => ({
@@ -114,7 +115,7 @@ export function recordSteps(execution: Execution, request: StepRequest = {}): St
     ...(file !== undefined && { file }),
     seed,
     processes,
-    initialStates: recorder.initialStates,
+    initialStates,
     steps,
     faults,
     violations,
@@ -122,21 +123,28 @@ export function recordSteps(execution: Execution, request: StepRequest = {}): St
   };
 }
 
-/** Describes the steps within the requested times that the log omits. */
+/** Describes what the log omits: steps within the requested times, and parts of large states. */
 function truncationOf(
-  { countBeforeRange, countUntilRangeEnd, firstFailingStep }: StepRecorder,
+  { countBeforeRange, countUntilRangeEnd, firstFailingStep, abridgers }: StepRecorder,
   steps: StepLog["steps"],
   followsViolation: boolean,
 ): Truncation | undefined {
-  const [first, last] = [steps[0], steps.at(-1)];
-  if (first === undefined || last === undefined) return undefined;
-  const stepsBefore = first.number - 1 - countBeforeRange;
-  const stepsAfter = countUntilRangeEnd - last.number;
-  if (stepsBefore === 0 && stepsAfter === 0) return undefined;
-  const kept = `steps ${first.number} to ${last.number}`;
-  const focus = firstFailingStep === undefined ? "the last fault or request" : "the first violation";
-  const reason = followsViolation
-    ? `The log is cut to ${kept}, which lead up to ${focus} and end soon after it.`
-    : `The log has reached its size limit and is cut to ${kept}.`;
-  return { reason: `${reason} Use --at and --until to see other steps.`, stepsBefore, stepsAfter };
+  const first = steps[0]?.number ?? countBeforeRange + 1;
+  const last = steps.at(-1)?.number ?? countUntilRangeEnd;
+  const stepsBefore = first - 1 - countBeforeRange;
+  const stepsAfter = countUntilRangeEnd - last;
+  const sentences: string[] = [];
+  if (stepsBefore > 0 || stepsAfter > 0) {
+    const focus = firstFailingStep === undefined ? "the last fault or request" : "the first violation";
+    const why = followsViolation ? `, which lead up to ${focus} and end soon after it` : " by its size limit";
+    sentences.push(
+      `The log is cut to steps ${first} to ${last}${why}. Use --at and --until to see other steps.`,
+    );
+  }
+  if (abridgers.size > 0) {
+    sentences.push(
+      "Large states omit the older entries of long collections, and changes inside those entries.",
+    );
+  }
+  return sentences.length === 0 ? undefined : { reason: sentences.join(" "), stepsBefore, stepsAfter };
 }

@@ -20,7 +20,7 @@ export interface StepLog {
   readonly processes: readonly LoggedProcess[];
   /** The state of each process when the log begins. Null if the process is down or has not started. */
   readonly initialStates: readonly (Plain | null)[];
-  /** In order of execution. Numbers ascend, but the first need not be 1 if the log is `truncated`. */
+  /** In order of execution. Numbers ascend, but count from the boot, so the first need not be 1. */
   readonly steps: readonly LoggedStep[];
   readonly faults: readonly LoggedFault[];
   readonly violations: readonly LoggedViolation[];
@@ -131,7 +131,7 @@ export interface LoggedViolation {
   readonly processes: readonly number[];
 }
 
-/** Describes the steps that were left out to bound the size of the log. */
+/** Describes the steps, or the parts of large states, that were left out to bound the size of the log. */
 export interface Truncation {
   /** A complete sentence for the reader. */
   readonly reason: string;

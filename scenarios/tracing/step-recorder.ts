@@ -6,7 +6,8 @@ import type { Process } from "../../sim/processes/process.ts";
 import type { StepHook, StepTrigger } from "../../sim/processes/step-hooks.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { type Plain, patchesBetween, plainOf, sizeOf } from "./plain-state.ts";
+import { Abridger } from "./abridger.ts";
+import { abridgedPlainOf, type Plain, patchesBetween, plainOf, sizeOf } from "./plain-state.ts";
 import { EffectRecorder, type OpenStep, pendingTimers } from "./step-effects.ts";
 import type { LoggedStep, StepInput } from "./step-log.ts";
 
@@ -46,6 +47,10 @@ type StepId = Pick<LoggedStep, "number" | "process">;
 
 /** The size of a state is measured at every this many steps of its process. */
 const MEASURE_INTERVAL = 16;
+/** A state that is larger than this when the log begins is abridged. */
+const STATE_SIZE_MAX = 5_000;
+/** Checking this many omitted entries takes about as long as copying and comparing one value. */
+const SCANS_PER_VALUE = 4;
 
 /** Identifies a failure across calls of `RecordedSimulation.failures`. */
 export const failureKey = ({ name, atNanos, message }: Failure): string => `${atNanos} ${name} ${message}`;
@@ -67,6 +72,9 @@ export class StepRecorder implements StepHook {
   throwingStep: StepId | undefined;
   /** Whether the log has ended, so that no later step will be added. */
   isClosed = false;
+
+  /** The abridgers of the processes whose states are too large to log in full. */
+  readonly abridgers: Map<Address, Abridger> = new Map();
 
   readonly target: RecordedSimulation;
   private readonly range: StepRange;
@@ -90,7 +98,8 @@ export class StepRecorder implements StepHook {
 
   /** The states before the first logged step. If no step was logged, the states at the time of the range. */
   get initialStates(): readonly Plain[] {
-    return this.initial ?? this.currentStates();
+    this.initial ??= this.firstStates();
+    return this.initial;
   }
 
   step(process: Process, trigger: StepTrigger, out: Effects, run: (out: Effects) => void): void {
@@ -142,8 +151,10 @@ export class StepRecorder implements StepHook {
     const { steps, comparedSize, loggedSize } = this.range.limits;
     let compared = 0;
     for (const [address, count = 0] of this.stepCounts.entries()) {
-      if (count > 0)
-        compared += count * Math.max(sizeOf(this.stateOf(address)), this.stateSizes[address] ?? 0);
+      if (count === 0) continue;
+      const size = Math.max(sizeOf(this.stateOf(address)), this.stateSizes[address] ?? 0);
+      // Abridging makes a large state at least this much cheaper.
+      compared += count * Math.min(size, Math.max(STATE_SIZE_MAX, size / SCANS_PER_VALUE));
     }
     const bySize = this.loggedSize === 0 ? steps : (loggedSize * this.steps.length) / this.loggedSize;
     return Math.max(1, Math.floor(Math.min(steps, (comparedSize * this.count) / compared, bySize)));
@@ -159,7 +170,7 @@ export class StepRecorder implements StepHook {
     if (this.isClosed || this.nowNanos < fromNanos || this.count + 1 < firstStep) return undefined;
     if (this.effects === undefined) {
       this.effects = new EffectRecorder(this.target.simulation);
-      this.initial = this.currentStates();
+      this.initial = this.firstStates();
       this.states = [...this.initial];
     }
     this.isClosed =
@@ -204,12 +215,14 @@ export class StepRecorder implements StepHook {
   private close(step: OpenStep): void {
     const { process } = step;
     const before = this.states[process] ?? null;
+    const abridger = this.abridgers.get(process);
+    if (abridger !== undefined) abridger.scanned = 0;
     const state = this.stateOf(process);
     step.patches = patchesBetween(before, state);
     this.states[process] = state;
     const isStale = before === null || this.stepCounts[process]! % MEASURE_INTERVAL === 0;
     if (isStale || this.stateSizes[process] === undefined) this.stateSizes[process] = sizeOf(state);
-    this.comparedSize += this.stateSizes[process]!;
+    this.comparedSize += this.stateSizes[process]! + (abridger?.scanned ?? 0) / SCANS_PER_VALUE;
     this.loggedSize += sizeOf(step as unknown as Plain);
   }
 
@@ -233,10 +246,19 @@ export class StepRecorder implements StepHook {
   }
 
   private stateOf(address: Address): Plain {
-    return this.range.states === false ? null : plainOf(this.target.simulation.stateOf(address));
+    if (this.range.states === false) return null;
+    const state = this.target.simulation.stateOf(address);
+    const abridger = this.abridgers.get(address);
+    return abridger === undefined ? plainOf(state) : abridgedPlainOf(state, abridger);
   }
 
-  private currentStates(): Plain[] {
-    return this.target.simulation.processes.map((_, address) => this.stateOf(address));
+  /** Returns the states with which the log begins, and decides which of them to abridge. */
+  private firstStates(): Plain[] {
+    return this.target.simulation.processes.map((_, address) => {
+      const state = this.stateOf(address);
+      if (sizeOf(state) <= STATE_SIZE_MAX) return state;
+      this.abridgers.set(address, new Abridger());
+      return this.stateOf(address);
+    });
   }
 }

@@ -1,9 +1,9 @@
 /** `bokisim replay` and `bokisim spacetime`, end to end. */
 
 import { execFile } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { builtCommand } from "../../package/built.ts";
 import { command } from "../command.ts";
@@ -71,7 +71,10 @@ describe("bokisim replay", () => {
   });
 
   test.each([
-    [["--node", "storage-1"], /required option '--at <time>' not specified/],
+    [["--node", "storag-1", "--until", "1ms"], /no process is named storag-1/],
+    [["--at", "1s"], /after the run ends/],
+    [["--node", "storage-1", "--out", "page"], /--node/],
+    [["--at", "20ms", "--node", "storage-1", "--changes-only"], /--changes-only.*--until/],
     [["--at", "soon", "--node", "storage-1"], /--at.*Expected a time/],
     [["--at", "20ms", "--node", "storag-1"], /no process is named storag-1; did you mean "storage-1"/],
     [["--at", "20ms", "--until", "10ms", "--node", "storage-1"], /--until must be after --at/],
@@ -80,6 +83,58 @@ describe("bokisim replay", () => {
     const { status, err } = await command(directory, ["replay", "tiny.yaml", ...args, "--quiet"]);
     expect(status).toBe(2);
     expect(err).toMatch(message);
+  });
+});
+
+describe("bokisim replay, step by step", () => {
+  const replay = (...args: string[]) => command(directory, ["replay", ...args, "--quiet"]);
+  const jsonOf = async (...args: string[]) => JSON.parse((await replay(...args, "--json")).out);
+  const WINDOW = ["tiny.yaml", "--at", "20ms", "--until", "35ms"];
+
+  test("logs a time window of a run, and agrees with the changes of one process", async () => {
+    const log = await jsonOf(...WINDOW);
+    expect(log.steps.every(({ atNanos }) => atNanos >= 20e6 && atNanos <= 35e6)).toBe(true);
+    const node = log.steps.find(({ patches }) => patches.length === 0).process;
+    const steps = log.steps.filter(({ process }) => process === node);
+    const changing = steps.map(({ patches }) => patches).filter((patches) => patches.length > 0);
+    expect(changing.length).toBeGreaterThan(0);
+    const { changes } = await jsonOf(...WINDOW, "--node", log.processes[node].name, "--changes-only");
+    expect(changes.map(({ patches }) => patches)).toEqual(changing);
+    expect((await replay(...WINDOW, "--out", "window")).out).toContain(join("window", "tiny.debugger.html"));
+  });
+
+  test("shows a failing case, whose page fuzz and run also write", async () => {
+    const fuzz = ["fuzz", "--mutation", "1", "--runs", "1", "--shrink", "10", "--jobs", "1", "--json"];
+    const [{ file, page, name }] = JSON.parse((await command(directory, fuzz)).out).findings;
+    expect(readFileSync(join(directory, page), "utf8")).toContain("bokisim-steps-1");
+
+    const log = await jsonOf(file);
+    const { step, invariant } = log.violations[0];
+    expect(invariant).toBe(name);
+    const { status, out } = await replay(file);
+    expect(status).toBe(0);
+    expect(out.match(/^#\d+/gm)).toEqual(log.steps.map(({ number }) => `#${number}`));
+    expect(out).toMatch(new RegExp(`^#${step} .*\\n( {4}.*\\n)*!!.* ${name}`, "m"));
+
+    const node = log.processes[log.violations[0].processes[0]].name;
+    const { steps } = await jsonOf(file, "--node", node, "--changes-only");
+    expect(steps.map(({ number }) => number)).toContain(step);
+    expect(new Set(steps.map(({ process }) => log.processes[process].name))).toEqual(new Set([node]));
+    expect((await replay(file, "--seed", "2")).status).toBe(2);
+
+    const pageOfRun = join("again", basename(page));
+    const run = await command(directory, ["run", file, "--out", "again"]);
+    expect(run).toMatchObject({ status: 1, out: expect.stringContaining(pageOfRun) });
+    expect(existsSync(join(directory, pageOfRun))).toBe(true);
+
+    // A directory in place of the page makes writing it fail.
+    mkdirSync(join(directory, "blocked", basename(page)), { recursive: true });
+    const blocked = await command(directory, [...fuzz, "--out", "blocked"]);
+    const [finding] = JSON.parse(blocked.out).findings;
+    expect(blocked.status).toBe(1);
+    expect(blocked.err).toContain(basename(page));
+    expect(finding.page).toBeUndefined();
+    expect(existsSync(join(directory, finding.file))).toBe(true);
   });
 });
 

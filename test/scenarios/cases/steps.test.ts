@@ -20,6 +20,7 @@ test.each(fuzzTargetNames())("logging a case of %s keeps its digest and reconstr
     return deployed;
   };
   const log = caseSteps({ ...system, fuzz: { ...system.fuzz, deploy } }, subject, {
+    fromNanos: -Infinity,
     limits: { steps: 1_500 },
   });
   expect(simulation.digest.toString()).toBe(runCase(system, subject).digest);

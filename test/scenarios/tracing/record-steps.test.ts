@@ -1,7 +1,10 @@
 import { describe, expect, test } from "vitest";
-import { plainOf } from "../../../scenarios/tracing/plain-state.ts";
+import { Abridger } from "../../../scenarios/tracing/abridger.ts";
+import { abridgedPlainOf, patchesBetween, plainOf } from "../../../scenarios/tracing/plain-state.ts";
 import { recordSteps } from "../../../scenarios/tracing/record-steps.ts";
 import { Simulation } from "../../../sim/simulation.ts";
+import { add, createInFlight } from "../../../sim/structures/in-flight.ts";
+import { append, list } from "../../../sim/structures/list.ts";
 import { finalStates } from "./apply-patches.ts";
 
 const constant = (value) => ({ kind: "constant", value });
@@ -30,12 +33,13 @@ function logOf({
   throwsAt,
   mode = "fast",
   lazy,
+  extraState,
   end = 450,
 } = {}) {
   const run = (attach) => {
     const failures = [];
     const server = {
-      start: (_, out) => ({ pings: out.get("counter", 0) ?? 0 }),
+      start: (_, out) => ({ pings: out.get("counter", 0) ?? 0, ...extraState }),
       receive(state, _from, _message, out) {
         if (++state.pings === throwsAt) throw new Error("broken");
         if (state.pings === violatedAt)
@@ -162,6 +166,13 @@ describe("a step log", () => {
     expect(log.steps.at(-1).atNanos).toBeGreaterThan(10_000);
   });
 
+  test("abridges a large state and says so", () => {
+    const log = logOf({ extraState: { big: new Array(6_000).fill(7) }, request: { fromNanos: 50 } });
+    expect(log.initialStates[1].big["(omitted)"]).toBe(5_992);
+    expect(finalStates(log)[1].pings).toBe(4);
+    expect(log.truncated).toMatchObject({ stepsBefore: 0, stepsAfter: 0 });
+  });
+
   test("keeps the first steps if there is no violation", () => {
     const log = logOf({ end: 10_000, request: { limits: { steps: 40 } } });
     expect(log.steps).toHaveLength(40);
@@ -173,4 +184,26 @@ test("plain data represents cycles, bigints and a key named __proto__", () => {
   const state = { big: 5n, map: new Map([["__proto__", 1]]) };
   state.self = state;
   expect(JSON.stringify(plainOf(state))).toBe('{"big":"5n","map":{"__proto__":1},"self":"(circular)"}');
+});
+
+test("plain data shows an in-flight table by its contents, and leaves a similar object alone", () => {
+  const table = createInFlight();
+  add(table, 12, "call");
+  const similar = { numbers: [1, 2], items: ["a", "b"], count: 1 };
+  expect(plainOf({ table, similar })).toEqual({ table: { 12: "call" }, similar });
+});
+
+test("an abridged state shows recent entries, and entries that are added or replaced later", () => {
+  const numbers = Array.from({ length: 100 }, (_, i) => i);
+  const state = { log: list(numbers), map: new Map(numbers.entries()), short: [1, 2] };
+  const abridger = new Abridger();
+  const before = abridgedPlainOf(state, abridger);
+  expect(before).toMatchObject({ log: { "(omitted)": 92, 92: 92 }, map: { "(omitted)": 92 }, short: [1, 2] });
+  append(state.log, 100);
+  state.map.set(3, "new");
+  expect(patchesBetween(before, abridgedPlainOf(state, abridger))).toEqual([
+    { op: "add", path: ["log", "100"], value: 100 },
+    { op: "replace", path: ["map", "(omitted)"], was: 92, value: 91 },
+    { op: "add", path: ["map", "3"], value: "new" },
+  ]);
 });
