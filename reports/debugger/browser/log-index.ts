@@ -1,6 +1,6 @@
 /** Lookup tables over a step log: the receivers of each message, and the outcome of each disk write. */
 
-import type { DiskWrite, LoggedStep, StepLog } from "../../../scenarios/tracing/step-log.ts";
+import type { DiskWrite, LoggedStep, LostWrite, StepLog } from "../../../scenarios/tracing/step-log.ts";
 
 export interface TrackedWrite extends DiskWrite {
   readonly step: LoggedStep;
@@ -21,6 +21,7 @@ export interface LogIndex {
 }
 
 export function indexLog(log: StepLog): LogIndex {
+  const byNumber = new Map(log.steps.map((step) => [step.number, step]));
   const stepsOfProcess = log.processes.map((): LoggedStep[] => []);
   const writesOfProcess = log.processes.map((): TrackedWrite[] => []);
   /** For each process, the number of its writes that a sync or a crash has settled. */
@@ -35,6 +36,21 @@ export function indexLog(log: StepLog): LogIndex {
     settled[by.process] = at;
   }
 
+  /** A crash lists only the latest lost write to each key. The unsynced writes before it are lost too. */
+  function markLost(crash: LoggedStep, lostWrites: readonly LostWrite[]): void {
+    const cellOf = ({ table, key }: DiskWrite): string => JSON.stringify([table, key]);
+    const causes = new Map(lostWrites.map((write) => [cellOf(write), write.cause]));
+    // The writer can be another process on the same host.
+    const writers = new Set(
+      lostWrites.map(({ cause }) => byNumber.get(cause ?? 0)?.process ?? crash.process),
+    );
+    for (const write of [...writers].flatMap((writer) => writesOfProcess[writer]!)) {
+      const cause = causes.get(cellOf(write));
+      if (cause === undefined) continue;
+      if (cause === write.step.number || (write.settledBy ?? crash) === crash) write.lostBy ??= crash;
+    }
+  }
+
   for (const step of log.steps) {
     const { input } = step;
     stepsOfProcess[step.process]!.push(step);
@@ -42,19 +58,12 @@ export function indexLog(log: StepLog): LogIndex {
     if (input.kind === "sync" && input.cause !== null) settle(step, input.cause);
     if (input.kind === "crash") {
       settle(step, step.number);
-      for (const { cause, table, key } of input.lostWrites) {
-        const candidates = cause === null ? [] : (writesOfStep.get(cause) ?? []);
-        const lost = candidates.findLast(
-          (each) => !each.lostBy && !each.rejected && each.table === table && each.key === key,
-        );
-        if (lost !== undefined) lost.lostBy = step;
-      }
+      markLost(step, input.lostWrites);
     }
     const writes = step.writes.map((write) => ({ ...write, step }));
     writesOfStep.set(step.number, writes);
     for (const write of writes) if (!write.rejected) writesOfProcess[step.process]!.push(write);
   }
-  const byNumber = new Map(log.steps.map((step) => [step.number, step]));
   return { log, byNumber, stepsOfProcess, receivers, writesOfStep, writesOfProcess };
 }
 

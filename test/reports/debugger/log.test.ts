@@ -57,3 +57,12 @@ test("states are reconstructed in any order, without changing the log", () => {
     expect(JSON.stringify(stateAfter(index, 0, number).state)).toBe(texts[number]);
   }
 });
+
+test("a crash also loses the earlier unsynced writes to a key, but not the synced ones", () => {
+  const cell = { table: "t", key: 1, value: 0 };
+  const write = { process: 0, input: { kind: "start" }, writes: [cell] };
+  const sync = { process: 0, input: { kind: "sync", name: "s", cause: 1 } };
+  const crash = { process: 0, input: { kind: "crash", lostWrites: [{ ...cell, cause: 4 }] } };
+  const [writes] = indexLog(logOf(["a"], [write, sync, write, write, crash])).writesOfProcess;
+  expect(writes.map(({ lostBy }) => lostBy?.number)).toEqual([undefined, 5, 5]);
+});
