@@ -141,7 +141,7 @@ function writeFact(write: TrackedWrite): Fact {
   if (lostBy !== undefined) {
     return { tone: "lost", text, value, note: "later lost", links: link("lost in", lostBy.number) };
   }
-  if (settledBy === undefined) return { tone: "disk", text, value, note: "not synced in this log" };
+  if (settledBy === undefined) return { tone: "disk", text, value, note: "no later sync shown" };
   const outcome = settledBy.input.kind === "sync" ? "synced in" : "survived the crash in";
   return { tone: "disk", text, value, links: link(outcome, settledBy.number) };
 }
