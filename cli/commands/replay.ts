@@ -138,13 +138,14 @@ async function stepsOfCase(file: string, text: string, options: Options): Promis
   if (expected?.program !== undefined && expected.program !== system.programHash?.())
     printToStderr(`The module that defines ${subject.system} has changed since ${file} was written.\n`);
   const log = caseSteps(system, subject, { file, fromNanos: at, untilNanos: until });
-  const missing = expected?.failures.filter(
-    (name) => !log.violations.some(({ invariant }) => invariant === name),
-  );
-  if (missing !== undefined && missing.length > 0)
+  for (const name of expected?.failures ?? []) {
+    if (log.violations.some(({ invariant }) => invariant === name)) continue;
     printToStderr(
-      `${file} records a violation of ${missing.join(", ")}, which this replay does not reproduce.\n`,
+      name === "determinism"
+        ? `${file} is nondeterministic, and these are the steps of one run. "bokisim run" shows where two runs differ.\n`
+        : `${file} records a violation of ${name}, which this replay does not reproduce.\n`,
     );
+  }
   return log;
 }
 

@@ -101,7 +101,11 @@ export async function replay(text: string, file: string, options: ReplayOptions)
   // A passing case gets a page only if there is no other reason for `--out`.
   if (directory !== undefined && (hasFailed || options.trace === undefined)) {
     const { caseSteps } = await import("../../scenarios/cases/steps.ts");
-    const page = await tryDebuggerPage(() => caseSteps(system, subject, { file }), directory, nameOf(file));
+    const page = await tryDebuggerPage(
+      () => caseSteps(system, subject, { file, verdict }),
+      directory,
+      nameOf(file),
+    );
     if (page !== undefined && !json) await print(`Debugger: ${page}\n`);
   } else if (hasFailed && !json) {
     const words = [shellWord(file), ...loadWords({ load: programFiles() })].join(" ");

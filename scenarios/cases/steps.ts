@@ -2,7 +2,7 @@
 
 import { parse } from "node:path";
 import type { Case } from "../../models/system/fuzz/case.ts";
-import { rulesOf } from "../../models/system/fuzz/verdict.ts";
+import { rulesOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { Simulation } from "../../sim/simulation.ts";
@@ -10,11 +10,18 @@ import { type Execution, recordSteps, type StepRequest } from "../tracing/record
 import type { StepLog } from "../tracing/step-log.ts";
 import { healedAt, runCase } from "./run-case.ts";
 
-/** Runs a case and returns its step log. `file` is the case's file, after which the log is named. */
+interface CaseStepRequest extends StepRequest {
+  /** The case's file, after which the log is named. */
+  readonly file?: string;
+  /** The case's verdict, if known. It supplies a failure of the determinism check, which takes two runs. */
+  readonly verdict?: Verdict;
+}
+
+/** Runs a case and returns its step log. */
 export function caseSteps<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
-  { file, ...request }: StepRequest & { readonly file?: string } = {},
+  { file, verdict, ...request }: CaseStepRequest = {},
 ): StepLog {
   const startUpNanos = system.fuzz.startUpOf(subject);
   const quietNanos = healedAt(system, subject);
@@ -37,7 +44,8 @@ export function caseSteps<Subject extends Case>(
           periods = all;
         },
       });
-      return { failures, periods };
+      const nondeterminism = verdict?.failures.filter(({ name }) => name === "determinism") ?? [];
+      return { failures: [...failures, ...nondeterminism], periods };
     },
   };
   return recordSteps(execution, request);

@@ -47,7 +47,7 @@ describe("a custom system", () => {
       "",
       `The module that defines register has changed since ${file} was written.\n`,
     ]);
-    expect(changed.out).toBe(replayed.out);
+    expect(changed.out).toBe(replayed.out.replace("--load register.ts", "--load changed.ts"));
   });
 
   test("can be compared and explained with --load", async () => {

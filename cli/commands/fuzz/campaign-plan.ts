@@ -52,7 +52,14 @@ export function campaignPlan(
     async illustrate(finding, file) {
       const { caseDiagram, caseSteps, drawSpaceTime } = await loadReports();
       const { dir, name } = parse(file);
-      pages.set(finding, await tryDebuggerPage(() => caseSteps(system, finding.case, { file }), dir, name));
+      pages.set(
+        finding,
+        await tryDebuggerPage(
+          () => caseSteps(system, finding.case, { file, verdict: finding.verdict }),
+          dir,
+          name,
+        ),
+      );
       const diagram = caseDiagram(system, finding.case, file);
       if (diagram !== undefined) await drawSpaceTime(diagram, file.replace(/\.yaml$/, ""));
     },

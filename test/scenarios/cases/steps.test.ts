@@ -39,3 +39,11 @@ test.each(fuzzTargetNames())("logging a case of %s keeps its digest and reconstr
     expect(finalStates(log)).toEqual(simulation.processes.map((_, i) => plainOf(simulation.stateOf(i))));
   }
 });
+
+test("the log of a case includes the determinism failure of its verdict", () => {
+  const system = fuzzTargetOf({ system: "raft" });
+  const drawn = drawCase(system, { system: "raft", seed: 1, mutation: "none", calm: true, given: {} }, 0);
+  const verdict = { failures: [{ name: "determinism", atNanos: 5, message: "differs" }] };
+  const { violations } = caseSteps(system, { ...drawn, requests: [] }, { verdict });
+  expect(violations).toMatchObject([{ invariant: "determinism", message: "differs", step: null }]);
+});
