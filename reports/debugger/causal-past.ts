@@ -21,7 +21,11 @@ export function causalPast(log: StepLog, stepNumbers: Iterable<number>): Set<num
   return past;
 }
 
-/** Returns the step that violated an invariant, and the latest step of each process that the violation names. */
+/**
+ * Returns the step that violated an invariant, and the latest step of each process that the violation names.
+ * If it names only one process, that process's peers count too, because invariants usually compare the
+ * processes of a role.
+ */
 export function violationSteps(log: StepLog, violation: LoggedViolation): number[] {
   const { step: last, atNanos, processes } = violation;
   const latest = new Map<number, number>();
@@ -29,7 +33,13 @@ export function violationSteps(log: StepLog, violation: LoggedViolation): number
     if (last === null ? step.atNanos > atNanos : step.number > last) break;
     latest.set(step.process, step.number);
   }
-  const numbers = new Set(processes.flatMap((process) => latest.get(process) ?? []));
+  const involved = processes.length === 1 ? peersOf(log, processes[0]!) : processes;
+  const numbers = new Set(involved.flatMap((process) => latest.get(process) ?? []));
   if (last !== null && log.steps.some(({ number }) => number === last)) numbers.add(last);
   return [...numbers];
+}
+
+/** Returns the processes that have the same role as `process`, including itself. */
+function peersOf({ processes }: StepLog, process: number): number[] {
+  return processes.flatMap(({ role }, index) => (role === processes[process]!.role ? [index] : []));
 }

@@ -21,6 +21,17 @@ test("a violation depends on the latest step of each process that it names", () 
   expect(violationSteps(LOST_WRITE, { ...violation, step: null, processes: [] })).toEqual([]);
 });
 
+test("a violation that names one process also depends on the other processes of its role", () => {
+  const [violation] = LOST_WRITE.violations;
+  const withRoles = (...roles) => ({
+    ...LOST_WRITE,
+    processes: LOST_WRITE.processes.map((each, i) => ({ ...each, role: roles[i] })),
+  });
+  const steps = (log) => violationSteps(log, { ...violation, processes: [0] }).sort();
+  expect(steps(withRoles("a", "b", "c"))).toEqual([8]);
+  expect(steps(withRoles("a", "b", "a"))).toEqual([3, 8]);
+});
+
 test("a write is unsynced until its sync completes or a crash loses it, unless it was rejected", () => {
   const index = indexLog(LOST_WRITE);
   const counts = (process) =>

@@ -9,7 +9,7 @@ export const logOf = (names, steps, rest = {}) => ({
   title: "small",
   system: "store",
   seed: 1,
-  processes: names.map((name) => ({ name, role: "role", host: name })),
+  processes: names.map((name) => ({ name, role: name, host: name })),
   initialStates: names.map(() => ({})),
   steps: steps.map((step, at) => ({ ...EMPTY, number: at + 1, atNanos: (at + 1) * 1e6, ...step })),
   faults: [],
