@@ -35,9 +35,8 @@ variants:
       }
     }
     expect(await findCapacity(text, "small.yaml", "0", OPTIONS)).toEqual(result);
-    // A wide interval is printed as its two bounds.
-    const interval = /(±[\d.]+|\([\d.]+ to [\d.]+\))/;
-    const row = new RegExp(`many workers +[\\d.]+ k/s ${interval.source} +\\d+\\.\\d+x`);
+    // The table is wide, so the interval is on a second line. A wide interval is printed as its two bounds.
+    const row = /many workers +[\d.]+ k\/s +\d+\.\d+x.*\n +(±[\d.]+|[\d.]+ to [\d.]+)\n/;
     expect(renderCapacity(result, false)).toMatch(row);
   });
 
