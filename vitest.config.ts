@@ -8,6 +8,7 @@ const LOADING_PROGRAMS = [
   "test/api/property.test.ts",
   "test/docs/**/*.test.ts",
   "test/experiments/capacity/known-answers.test.ts",
+  "test/scenarios/failures.test.ts",
   "test/scenarios/systems/runtime/programs.test.ts",
 ];
 

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { findFuzzTarget, fuzzTargetNames } from "../../../models/registry.ts";
+import { BUILT_IN } from "../../../models/built-in.ts";
+import { findFuzzTarget } from "../../../models/registry.ts";
 import { fromDefinition } from "../../../models/system/defined/system.ts";
 import { kindsPlanned, OPTIONAL_FAULTS } from "../../../models/system/fuzz/fault-kinds.ts";
 import { onOff } from "../../../models/system/settings.ts";
@@ -80,7 +81,10 @@ test("a role that exists only under other settings is valid", () => {
   expect(fuzz.faultModel({}).declared).toEqual(["crash"]);
 });
 
-test.each(fuzzTargetNames())("the cases of %s have only the kinds of its fault model", (name) => {
+// The registry may also hold systems of other test files that ran in this process.
+const TARGETS = BUILT_IN.filter(({ fuzz }) => fuzz !== undefined).map(({ name }) => name);
+
+test.each(TARGETS)("the cases of %s have only the kinds of its fault model", (name) => {
   const system = findFuzzTarget(name);
   const { byDefault, declared } = system.fuzz.faultModel({});
   expect([...byDefault, ...declared]).toEqual(expect.arrayContaining([...kindsIn(casesOf(system, [], 20))]));

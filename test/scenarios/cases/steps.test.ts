@@ -1,12 +1,16 @@
 import { expect, test } from "vitest";
-import { fuzzTargetNames, fuzzTargetOf } from "../../../models/registry.ts";
+import { BUILT_IN } from "../../../models/built-in.ts";
+import { fuzzTargetOf } from "../../../models/registry.ts";
 import { drawCase } from "../../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
 import { caseSteps } from "../../../scenarios/cases/steps.ts";
 import { plainOf } from "../../../scenarios/tracing/plain-state.ts";
 import { finalStates } from "../tracing/apply-patches.ts";
 
-test.each(fuzzTargetNames())("logging a case of %s keeps its digest and reconstructs its states", (name) => {
+// The registry may also hold systems of other test files that ran in this process.
+const TARGETS = BUILT_IN.filter(({ fuzz }) => fuzz !== undefined).map(({ name }) => name);
+
+test.each(TARGETS)("logging a case of %s keeps its digest and reconstructs its states", (name) => {
   const system = fuzzTargetOf({ system: name });
   const campaign = { system: name, seed: 1, mutation: "none", calm: false, given: {} };
   const drawn = Array.from({ length: 30 }, (_, run) => drawCase(system, campaign, run)).find(({ faults }) =>
