@@ -114,6 +114,12 @@ describe("ZooKeeper", () => {
     expect(() => load(text, `{ at: 50ms, crash: ${target} }`)).toThrow(/fault-tolerant/);
   });
 
+  test("survives a crash of a zone that has the name of its host", () => {
+    const zones =
+      "network: { zones: { apart: 50us, members: { east: sequencers, gateway-host: storage-1 } } }\n";
+    expect(struckBy(BOKI + zones, "{ at: 50ms, crash: gateway-host }")).toEqual([["storage-1"]]);
+  });
+
   test("survives a crash of the controller or of all nodes", () => {
     const [controller, nodes] = struckBy(
       kv("boki"),

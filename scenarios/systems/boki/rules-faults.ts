@@ -118,7 +118,9 @@ function zooKeeperSurvives(zones: ZonesFields | undefined, fault: FaultFields, p
   const [first] = targetsOf(fault, path);
   if (fault.crash === undefined || first === undefined) return [];
   const { names = [] } = first.target.selector;
-  if (names.includes("zookeeper") || names.includes(FRONT_HOST)) {
+  // A zone takes precedence over a host of the same name.
+  const isZone = zones !== undefined && zoneNames(zones).includes(FRONT_HOST);
+  if (names.includes("zookeeper") || (names.includes(FRONT_HOST) && !isZone)) {
     const where = names.includes("zookeeper") ? "" : `found "${FRONT_HOST}", which runs ZooKeeper; `;
     const message = `${where}ZooKeeper is modelled as a fault-tolerant ensemble; it can be paused or partitioned, but not crashed`;
     return [{ path: first.path, message }];
