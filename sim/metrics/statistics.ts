@@ -29,8 +29,9 @@ export function estimate(values: readonly number[]): Estimate {
 
 /**
  * Returns the 95% interval of a positive statistic, such as a percentile, from at least two independent sections
- * of the samples. `pooled` is the statistic of all samples, `sections` holds that of each section, and
- * `complements` that of all samples except one section. The logarithmic scale keeps the bounds positive.
+ * of the samples. `pooled` is the statistic over all samples, and `sections` has the statistic of each section.
+ * `complements` has, for each section, the statistic over all other sections. The logarithmic scale keeps the
+ * bounds positive.
  *
  * The variance is the larger of two estimates (Asmussen and Glynn, Stochastic Simulation, chapter III).
  * Sectioning is stable, but too small if most sections are too short to reach the tail. The jackknife remains

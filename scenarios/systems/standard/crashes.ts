@@ -1,7 +1,8 @@
 /**
  * Crashes in the standard scenario syntax. A crash includes the host by default, so unsynced disk writes are
- * lost. Groups and that default spare a process that stands for a fault-tolerant service. An explicit crash
- * of such a process causes a warning. It is not an error, because released versions accepted it.
+ * lost. Some processes, such as ZooKeeper, stand for a fault-tolerant service. Group targets and the default
+ * host crash leave them running. Crashing one explicitly causes a warning rather than an error, because released
+ * scenarios may do that.
  */
 
 import type { FaultFields } from "../../format/faults/resolve.ts";

@@ -68,7 +68,7 @@ describe("a view change", () => {
     });
   });
 
-  test("for a node that returns is told apart from the one for its crash", () => {
+  test("that follows a rejoin is distinguished from the one that follows the crash", () => {
     expect(boki("faults: [{ at: 50ms, for: 200ms, crash: sequencer-1 }]").changes).toEqual([
       ["crash sequencer-1", "failure"],
       ["crash sequencer-1", "rejoin"],
