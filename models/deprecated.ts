@@ -11,6 +11,7 @@ import type * as machines from "./libraries/state-machines/state-machine.ts";
 import * as replication from "./libraries/state-machines/system.ts";
 import type * as bugs from "./system/bugs.ts";
 import type * as standard from "./system/definition.ts";
+import type { ExploreDeclaration } from "./system/explore/declaration.ts";
 import { descriptionsOf, type Invariants } from "./system/invariant-forms.ts";
 import type { OperationResult, Step } from "./system/requests.ts";
 import * as settings from "./system/settings.ts";
@@ -157,7 +158,7 @@ export interface System<
   /** @deprecated Use `invariants`. */
   readonly promises?: Table<string>;
   /** Observes a run and reports violations of `invariants`. */
-  check?(run: WatchedRun<ValuesOf<S>, Topology>): standard.Checks;
+  check?(run: WatchedRun<ValuesOf<S>, Topology>): standard.ChecksWithMemory;
   /** Whether background work has finished. The fuzzer waits for this before it ends a run. Default: true. */
   hasSettled?(run: Omit<WatchedRun<ValuesOf<S>, Topology>, "reportViolation" | "broken">): boolean;
   /** Bugs that `--mutation` can inject to test the checks, each with a description. */
@@ -172,6 +173,8 @@ export interface System<
    * `{ duplicate: true, clock: ["leader"] }`. Default: none.
    */
   readonly faults?: standard.FaultDeclaration;
+  /** Hints for `bokisim explore`: default bounds, timers that are not timeouts, and symmetric roles. */
+  readonly explore?: ExploreDeclaration<ValuesOf<S>>;
 }
 
 /** The failures that the fuzzer detects in every system. */
@@ -189,7 +192,9 @@ interface TypedSystem<
   /** @deprecated Use `invariants`. */
   readonly promises?: Readonly<Record<Former, string>>;
   /** Observes a run and reports violations of `invariants`. */
-  check?(run: NamedRun<ValuesOf<S>, Topology, NoInfer<Names<I, Former>>>): standard.Checks<Observation>;
+  check?(
+    run: NamedRun<ValuesOf<S>, Topology, NoInfer<Names<I, Former>>>,
+  ): standard.ChecksWithMemory<Observation>;
   /** Bugs that `--mutation` can inject to test the checks, each with a description. */
   readonly mutations?: Table<string | Bug<Declared<Breaks, NoInfer<Names<I, Former>> | BuiltInFailure>>>;
 }

@@ -18,7 +18,7 @@ import { expectNoDates, userCodeError } from "./user-code-error.ts";
 
 /** Returns the read access that checks have to a deployment. All processes must have been added. */
 export function viewOf<Values, Topology>(
-  simulation: Simulation,
+  simulation: Pick<Simulation, "processes" | "isUp" | "stateOf">,
   settings: Values,
   topology: Topology,
 ): RunView<Values, Topology> {
@@ -114,14 +114,15 @@ function watchAlways(
   });
 }
 
-const addressesOf = ({ processes }: Simulation, roles: readonly string[]): Address[] =>
+const addressesOf = ({ processes }: Pick<Simulation, "processes">, roles: readonly string[]): Address[] =>
   processes.filter(({ role }) => roles.includes(role)).map(({ address }) => address);
 
-const evaluate = (name: string, { roles, holds }: StateInvariant, view: View): string | undefined =>
+/** Returns the message of the violation, or undefined if the invariant holds. */
+export const evaluate = (name: string, { roles, holds }: StateInvariant, view: View): string | undefined =>
   violationIn(name, holds(view.processesOf(roles)));
 
 /** Returns the message of the violation, or undefined if the predicate held. */
-function violationIn(name: string, result: PredicateResult): string | undefined {
+export function violationIn(name: string, result: PredicateResult): string | undefined {
   if (result === true) return undefined;
   if (result === false || result === "") return "the predicate is false";
   if (typeof result === "string") return result;

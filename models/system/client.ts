@@ -14,10 +14,10 @@ import {
   wakeLane,
 } from "./arrival-scheduler.ts";
 import type { Arrival, Script } from "./arrivals.ts";
+import { beginOperation, completeOperation, operationPrograms } from "./client-operations.ts";
 import { type Coroutines, coroutineDriver, noCoroutines } from "./coroutines.ts";
-import type { ClientArgs, Operation } from "./definition.ts";
+import type { Operation } from "./definition.ts";
 import type { OperationResult } from "./requests.ts";
-import { expectSteps, userCodeError } from "./user-code-error.ts";
 
 export interface ClientConfig {
   readonly topology: unknown;
@@ -47,9 +47,7 @@ type ClientTimer = typeof ARRIVAL | `loop ${number}` | number;
 type ClientEffects = Effects<Tagged, ClientTimer>;
 
 const NO_LANE = -1;
-const CLIENTS_MAX = 1_024;
 const laneTimer = (lane: number): `loop ${number}` => `loop ${lane}`;
-const describe = (name: string): string => `the operation ${name}`;
 
 /** Once `isStopped` returns true, no further operation starts. It lets a run settle after its measurement. */
 export function createClient(
@@ -57,13 +55,7 @@ export function createClient(
   isStopped: () => boolean = () => false,
 ): Machine<ClientConfig, ClientState, Tagged, ClientTimer> {
   const driver = coroutineDriver<InFlightOperation, ClientState, OperationResult>({
-    programs: Object.fromEntries(
-      Object.entries(operations).map(([name, { run }]) => [
-        name,
-        (args: ClientArgs<unknown>) => expectSteps(run(args), describe(name)),
-      ]),
-    ),
-    describe,
+    ...operationPrograms(operations),
     onReturn: complete,
   });
 
@@ -103,17 +95,9 @@ export function createClient(
   };
 
   function begin(state: ClientState, name: string, lane: number, due: Nanos | undefined, out: ClientEffects) {
-    const { topology } = state.config;
     const number = state.next++;
-    // The client's address makes the id unique among all clients of a run.
-    const id = number * CLIENTS_MAX + (out.self % CLIENTS_MAX);
-    const { input: sampleInput } = operations[name]!;
-    const input =
-      sampleInput === undefined
-        ? { id }
-        : sampleInput({ id, topology, choose: (options) => out.choose(options) });
-    const operation = out.begin(name, input, due);
-    driver.start(state, number, name, { topology, id, input }, { operation, lane }, out);
+    const { args, operation } = beginOperation(operations, name, number, state.config.topology, due, out);
+    driver.start(state, number, name, args, { operation, lane }, out);
   }
 
   function complete(
@@ -124,11 +108,7 @@ export function createClient(
     out: ClientEffects,
     timedOut: boolean,
   ): void {
-    if (result?.outcome === undefined)
-      throw userCodeError(
-        `${describe(name)} returned no outcome; it must return ok(), failed() or unknown()`,
-      );
-    out.complete(operation, result.outcome, result.output);
+    completeOperation(operation, result, name, out);
     // Every request got its reply, so the failure is the system's decision and not a sign of overload.
     if (result.outcome === "failed" && !timedOut) out.count(`aborted.${name}`);
     const { schedule } = state;

@@ -9,6 +9,7 @@ import type { Address, CostModel, Machine, Observed, Tagged } from "../../sim/ma
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Bug } from "./bugs.ts";
+import type { ExploreDeclaration } from "./explore/declaration.ts";
 import type { OptionalFault } from "./fuzz/fault-kinds.ts";
 import type { Invariants, LiveProcesses, Roles } from "./invariant-forms.ts";
 import type { LowLevelDeployment } from "./low-level.ts";
@@ -34,7 +35,7 @@ export interface SystemDefinition<S extends Settings = Settings, Topology = unkn
   /** The invariants by name: `always`, `eventually`, `history`, or a description of one that `check` reports. */
   readonly invariants?: Invariants;
   /** Observes a run and reports violations of `invariants`. */
-  check?(run: WatchedRun<ValuesOf<S>, Topology>): Checks;
+  check?(run: WatchedRun<ValuesOf<S>, Topology>): ChecksWithMemory;
   /** Whether background work has finished. The fuzzer waits for this before it ends a run. Default: true. */
   hasSettled?(run: RunView<ValuesOf<S>, Topology>): boolean;
   /**
@@ -57,6 +58,8 @@ export interface SystemDefinition<S extends Settings = Settings, Topology = unkn
    * names.
    */
   readonly phases?: PhaseTable;
+  /** Hints for `bokisim explore`: default bounds, timers that are not timeouts, and symmetric roles. */
+  readonly explore?: ExploreDeclaration<ValuesOf<S>>;
   /** Enables checks for mistakes, which built-in systems do not pay for. @internal */
   readonly isUserDefined?: boolean;
 }
@@ -176,6 +179,15 @@ export interface Checks<Observation extends Tagged = Observed> {
   observe?(at: Address, observation: Observation, nowNanos: Nanos): void;
   /** Called at the end of the run with the complete client history. */
   finish?(history: readonly HistoryEvent[], nowNanos: Nanos): void;
+}
+
+/** `Checks` that exploration can compare. */
+export interface ChecksWithMemory<Observation extends Tagged = Observed> extends Checks<Observation> {
+  /**
+   * Returns all that these callbacks remember, as plain data. With it, exploration merges executions whose
+   * observations differ only in ways that the callbacks have forgotten, such as their order.
+   */
+  memory?(): unknown;
 }
 
 /** Declares a system. Returns its argument, with the types of the settings and the topology inferred. */

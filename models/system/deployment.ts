@@ -23,6 +23,8 @@ export interface SystemConfig<S extends Settings = Settings>
   readonly network: SystemNetwork;
   readonly disk: DiskConfig;
   readonly clients: readonly ({ readonly name: string } & Omit<ClientConfig, "topology">)[];
+  /** Adds clients other than load generators, after the system's processes. @internal */
+  addClients?(simulation: Simulation, topology: unknown): readonly Address[];
   /** Steps use no CPU time. Only links, disks and timers cause delay. */
   readonly free?: boolean;
   /** Whether to check the system's invariants. Checking also records the history. */
@@ -77,6 +79,7 @@ export function createSystem<S extends Settings, Topology>(
     network,
     disk,
     clients,
+    addClients,
     free = false,
     check,
     history = false,
@@ -214,6 +217,7 @@ export function createSystem<S extends Settings, Topology>(
       ...(!free && { costs: CLIENT_COSTS }),
     }),
   );
+  clientAddresses.push(...(addClients?.(simulation, topology) ?? []));
   const view = viewOf(simulation, settings, topology);
   if (check) invariants = monitorDefinition(system, simulation, view, quietNanos);
   return {

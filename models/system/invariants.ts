@@ -40,14 +40,19 @@ export function monitorInvariants<Name extends string>(
   const { list, counts, report } = createViolations<Name>();
   const { observe, finish } = createChecker({
     report(invariant, atNanos, message) {
-      if (!Object.hasOwn(rules, invariant))
-        throw userCodeError(
-          `the check reported a violation of "${invariant}", which the system's invariants do not declare${suggestion(String(invariant), Object.keys(rules), "invariants")}`,
-        );
+      expectDeclared(rules, invariant);
       report(invariant, atNanos, oneLine(message));
     },
   });
   return { observe, finish, violations: list, counts };
+}
+
+/** Throws if a check reports an invariant that the system does not declare. */
+export function expectDeclared(rules: Readonly<Record<string, string>>, invariant: string): void {
+  if (!Object.hasOwn(rules, invariant))
+    throw userCodeError(
+      `the check reported a violation of "${invariant}", which the system's invariants do not declare${suggestion(String(invariant), Object.keys(rules), "invariants")}`,
+    );
 }
 
 /** Combines the observers that are defined into the `observer` option of a simulation. */

@@ -10,7 +10,7 @@
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Bug } from "./bugs.ts";
-import type { Conflict } from "./definition.ts";
+import type { AnyDefinition, Conflict } from "./definition.ts";
 import type { Case } from "./fuzz/case.ts";
 import type { Fuzzing } from "./fuzz/fuzzing.ts";
 import type { Phases } from "./phases.ts";
@@ -79,6 +79,12 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
    * has this member, that command runs the scenario itself under random faults instead of generating cases.
    */
   scenarioFaults?(scenario: S): readonly UntimedFault[];
+
+  /**
+   * The model behind `bokisim explore`. A system that is too large to exhaust gives a core that is built from
+   * its own roles and has its own settings.
+   */
+  readonly explored?: AnyDefinition;
 
   /** Whether a run can depend on programs loaded with `--load`. Default: false. */
   runsUserCode?(scenario: S): boolean;

@@ -29,6 +29,18 @@ export class DiskTables {
     chunk[key % CHUNK] = value;
   }
 
+  entries(): [table: string, key: number, value: unknown][] {
+    return [...this.tables].flatMap(([table, chunks]) =>
+      [...chunks].flatMap(([at, chunk]) =>
+        Object.entries(chunk).map(([place, value]): [string, number, unknown] => [
+          table,
+          at * CHUNK + Number(place),
+          value,
+        ]),
+      ),
+    );
+  }
+
   clear(): void {
     this.tables.clear();
   }

@@ -141,6 +141,11 @@ export class Disk {
     this.tables.set(table, key, value);
   }
 
+  /** Returns the disk's contents, including writes that are not durable yet. @internal */
+  entries(): [table: string, key: number, value: unknown][] {
+    return this.tables.entries();
+  }
+
   /**
    * Starts a sync at `startNanos`, now or later, and returns when all writes so far are durable. @internal
    */

@@ -134,7 +134,8 @@ export class Network {
     return (from.datagrams ?? from.links.get(to.address) ?? this.profileOf(from, to)).keepAliveNanos;
   }
 
-  private profileOf(from: Endpoint, to: Endpoint): LinkProfile {
+  /** Returns the profile that the link between two processes would have. @internal */
+  profileOf(from: Endpoint, to: Endpoint): LinkProfile {
     const profile = this.routing(from, to);
     const moreNanos = profile.local === true ? 0 : (this.distance?.(from, to) ?? 0);
     return moreNanos === 0 ? profile : { ...profile, latency: shifted(profile.latency, moreNanos) };

@@ -50,6 +50,7 @@ export function fromDefinition(definition: AnyDefinition): FuzzTarget<DefinedCas
     ],
     constants: () => ({ costs: {}, sections: { network: HOST_NETWORK_SETTINGS } }),
     fuzz: fuzzingOf(definition),
+    explored: definition,
     runsUserCode: () => true,
   };
 }

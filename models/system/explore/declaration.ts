@@ -1,0 +1,46 @@
+/** The optional hints that a system gives the model checker, and the subject of one exploration. */
+
+import type { Bounds } from "../../../sim/explore/model.ts";
+import type { Address } from "../../../sim/machine.ts";
+
+/** The clients of an exploration. Each performs one operation at a time. */
+export interface Workload {
+  readonly clients: number;
+  /** The number of operations of each client. */
+  readonly operations: number;
+  /** The operations among which a client chooses each time. It can begin one at any moment. */
+  readonly mix: readonly string[];
+  /** Replaces `mix`: from the start, each client performs these operations in order, without a pause. */
+  readonly script?: readonly string[] | undefined;
+}
+
+/** The `explore` field of `defineSystem`. A system can be explored without it. */
+export interface ExploreDeclaration<Values = Readonly<Record<string, unknown>>> {
+  /** The defaults of the command's options, chosen so that exploration ends in seconds. */
+  readonly defaults?: Partial<Bounds & Workload> & { readonly settings?: Partial<Values> };
+  /**
+   * The timers that are not timeouts, by name or `kind`, optionally after a role: `batch`, `leader.batch`.
+   * A `prompt` timer does ordinary work and fires without limit. A `never` timer is left out. Without an
+   * entry, a timer is prompt if its delay is 0, and otherwise a timeout.
+   */
+  readonly timers?: Readonly<Record<string, "prompt" | "timeout" | "never">>;
+  /** The roles whose processes are interchangeable, for the other processes and for the invariants. */
+  readonly symmetric?: readonly string[];
+  /** By role: whether a process ignores a message in this state and in every later one, until it crashes. */
+  // biome-ignore lint/suspicious/noExplicitAny: each role has its own types of state and message.
+  readonly obsolete?: Readonly<Record<string, (state: any, message: any, from: Address) => boolean>>;
+  /** Declares that no step depends on the order of a Map or Set, so that equal contents mean equal states. */
+  readonly unorderedCollections?: boolean;
+  /** Sentences that the result adds to its assumptions, such as the parts of a system that are left out. */
+  readonly assumptions?: readonly string[];
+}
+
+/** Everything besides the bounds that determines the model of a system. A saved counterexample stores it. */
+export interface Subject {
+  /** The values of all settings. */
+  readonly settings: Readonly<Record<string, unknown>>;
+  readonly mutation: string | undefined;
+  readonly workload: Workload;
+  /** The roles that can crash, instead of those in the system's `mayCrash`. */
+  readonly crashRoles?: readonly string[] | undefined;
+}

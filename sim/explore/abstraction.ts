@@ -1,0 +1,23 @@
+/** The values that stand for randomness in an untimed execution. The explorer and replay share them. */
+
+import type { Effects } from "../machine.ts";
+import type { Distribution } from "../random/distribution.ts";
+import { meanOf } from "../random/sampling.ts";
+
+/** `sample()` without a distribution usually decides a branch, so both ends of its range are explored. */
+export const UNIFORM_SAMPLES: readonly number[] = [0, 1 - 2 ** -32];
+
+/** A distribution gives sizes and delays, for which one value is enough. */
+export const typicalSample = (distribution: Distribution): number => Math.round(meanOf(distribution));
+
+/** The effects of an untimed execution have this mark. */
+export interface Untimed {
+  readonly isUntimed?: boolean;
+}
+
+/**
+ * Returns a random integer in [0, options) that affects only timing, such as the offset of a timer. In a
+ * simulation it is `out.choose(options)`. Exploration has no time, so it gets 0 and does not branch.
+ */
+export const jitter = (out: Pick<Effects, "choose">, options: number): number =>
+  (out as Untimed).isUntimed === true ? 0 : out.choose(options);
