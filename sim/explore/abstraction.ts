@@ -3,6 +3,7 @@
 import type { Effects } from "../machine.ts";
 import type { Distribution } from "../random/distribution.ts";
 import { meanOf } from "../random/sampling.ts";
+import type { Nanos } from "../units.ts";
 
 /** `sample()` without a distribution usually decides a branch, so both ends of its range are explored. */
 export const UNIFORM_SAMPLES: readonly number[] = [0, 1 - 2 ** -32];
@@ -21,3 +22,14 @@ export interface Untimed {
  */
 export const jitter = (out: Pick<Effects, "choose">, options: number): number =>
   (out as Untimed).isUntimed === true ? 0 : out.choose(options);
+
+/**
+ * Returns whether `durationNanos` have passed since `sinceNanos`. The clock stands still in exploration, so
+ * both answers are explored there. No bound counts them, so neither answer may start an unbounded loop.
+ */
+export const hasElapsed = (
+  out: Pick<Effects, "now" | "choose">,
+  sinceNanos: Nanos,
+  durationNanos: Nanos,
+): boolean =>
+  (out as Untimed).isUntimed === true ? out.choose(2) === 0 : out.now - sinceNanos >= durationNanos;

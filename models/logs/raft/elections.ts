@@ -10,6 +10,7 @@
  * does not depose a healthy leader.
  */
 
+import { hasElapsed } from "../../../sim/explore/abstraction.ts";
 import type { Address } from "../../../sim/machine.ts";
 import { whenSynced } from "../group-commit.ts";
 import { becomeLeader } from "./leader.ts";
@@ -76,15 +77,14 @@ export function onRequestVote(
   message: Message<"requestVote">,
   out: Out,
 ): void {
-  const { log, term, votedFor, config, heardNanos, leader } = state;
+  const { log, term, votedFor, config } = state;
   const { isPreVote, lastLogIndex, lastLogTerm } = message;
   const ownLastTerm = termAt(log, lastIndex(log));
   const isUpToDate =
     lastLogTerm > ownLastTerm || (lastLogTerm === ownLastTerm && lastLogIndex >= lastIndex(log));
   const isEligible = isUpToDate || config.mutation === "votesForAnybody";
   if (isPreVote) {
-    const hasLiveLeader = leader !== undefined && out.now - heardNanos < config.electionTimeoutNanos;
-    const voteGranted = isEligible && message.term > term && !(hasLiveLeader || state.role === "leader");
+    const voteGranted = isEligible && message.term > term && !hasLiveLeader(state, out);
     out.send(from, { kind: "voteReply", isPreVote, voteGranted, term: voteGranted ? message.term : term });
     return;
   }
@@ -100,6 +100,11 @@ export function onRequestVote(
     { kind: "send", to: from, message: { kind: "voteReply", isPreVote, voteGranted, term } },
     out,
   );
+}
+
+function hasLiveLeader({ role, leader, heardNanos, config }: RaftNodeState, out: Out): boolean {
+  if (role === "leader") return true;
+  return leader !== undefined && !hasElapsed(out, heardNanos, config.electionTimeoutNanos);
 }
 
 export function onVoteReply(

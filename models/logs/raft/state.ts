@@ -3,6 +3,7 @@
  * stepping down.
  */
 
+import { jitter } from "../../../sim/explore/abstraction.ts";
 import type { Address, Effects, Observed } from "../../../sim/machine.ts";
 import type { GrowMap } from "../../../sim/structures/grow-map.ts";
 import { type InFlight, removeAll } from "../../../sim/structures/in-flight.ts";
@@ -131,7 +132,7 @@ export function sendNow(
  */
 export function resetElectionTimer({ config }: RaftNodeState, out: Out): void {
   const { electionTimeoutNanos } = config;
-  out.setTimer("electionTimeout", electionTimeoutNanos + (out.choose(STEPS) * electionTimeoutNanos) / STEPS);
+  out.setTimer("electionTimeout", electionTimeoutNanos + (jitter(out, STEPS) * electionTimeoutNanos) / STEPS);
 }
 const STEPS = 1_000;
 
