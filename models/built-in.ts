@@ -15,6 +15,16 @@ import { nightcore } from "./nightcore/system.ts";
 import { nightcoreBoki } from "./nightcore-boki/system.ts";
 import { fromDefinition } from "./system/defined/system.ts";
 import type { System } from "./system/system.ts";
+import { abd } from "./teaching/abd.ts";
+import { paxos } from "./teaching/paxos.ts";
+import { twoPhaseCommit } from "./teaching/two-phase-commit.ts";
+
+/** Users write these protocols too, so a user's system of the same name replaces the built-in one. */
+export const TEACHING: readonly System[] = [
+  fromDefinition(paxos),
+  fromDefinition(twoPhaseCommit),
+  fromDefinition(abd),
+];
 
 export const BUILT_IN: readonly System[] = [
   boki,
@@ -33,4 +43,5 @@ export const BUILT_IN: readonly System[] = [
   fromDefinition(bokiStore),
   fromDefinition(bokiFlow),
   fromDefinition(beldi),
+  ...TEACHING,
 ];

@@ -3,7 +3,7 @@
  * and cases name their system, so that they stay plain data.
  */
 
-import { BUILT_IN } from "./built-in.ts";
+import { BUILT_IN, TEACHING } from "./built-in.ts";
 import { invariantErrorIn } from "./system/defined/invariant-errors.ts";
 import { fromDefinition } from "./system/defined/system.ts";
 import type { AnyDefinition } from "./system/definition.ts";
@@ -85,7 +85,7 @@ function errorIn(system: unknown): string | undefined {
   } = system as AnyDefinition;
   if (typeof name !== "string" || !NAME.test(name))
     return `a system needs a name of lower-case letters, digits and hyphens, not ${JSON.stringify(name)}`;
-  if (BUILT_IN.some((each) => each.name === name))
+  if (BUILT_IN.some((each) => each.name === name && !TEACHING.includes(each)))
     return `the name ${name} belongs to a built-in system; choose another`;
   if (typeof summary !== "string") return `${name} needs a summary: a description in one line`;
   if (typeof settings !== "object" || settings === null)

@@ -4,6 +4,7 @@
  */
 
 import { fileURLToPath } from "node:url";
+import { TEACHING } from "../../models/built-in.ts";
 import { type System, standardSystem } from "../../models/deprecated.ts";
 import { findFuzzTarget, fuzzTargetNames, userSystem } from "../../models/registry.ts";
 import type { Case } from "../../models/system/fuzz/case.ts";
@@ -38,7 +39,13 @@ export function targetOf(system: TestedSystem): FuzzTarget {
 
 /** Prefers a built-in or loaded system to the values that tests have used. */
 export function findTarget(name: string): FuzzTarget | undefined {
-  return findFuzzTarget(name) ?? onlyOne(name, usedTargets(name));
+  return registeredTarget(name) ?? onlyOne(name, usedTargets(name));
+}
+
+/** Returns a built-in or loaded system, unless it is a teaching system that a test's value replaces. */
+function registeredTarget(name: string): FuzzTarget | undefined {
+  const found = findFuzzTarget(name);
+  return found !== undefined && TEACHING.includes(found) && usedTargets(name).length > 0 ? undefined : found;
 }
 
 const usedTargets = (name: string): FuzzTarget[] =>
@@ -67,7 +74,7 @@ export function ownedBy<Subject extends Case>(target: FuzzTarget, subject: Subje
 export function targetOfCase(subject: Case, system: TestedSystem | undefined): FuzzTarget {
   const owner = owners.get(subject);
   if (system === undefined && owner !== undefined) return owner;
-  const loaded = findFuzzTarget(subject.system);
+  const loaded = registeredTarget(subject.system);
   // A copy of a case may come from a loaded system or from a value with the same name.
   if (system === undefined && loaded !== undefined)
     onlyOne(subject.system, [loaded, ...usedTargets(subject.system)]);

@@ -11,6 +11,9 @@ type Operations = Readonly<Record<string, Operation<unknown>>>;
 const CLIENTS_MAX = 1_024;
 const describe = (name: string): string => `the operation ${name}`;
 
+/** Returns the address of the client that began the operation with this `id`, modulo 1,024. */
+export const clientOf = (id: number): number => id % CLIENTS_MAX;
+
 /** Returns the `programs` and `describe` options of the coroutine driver that runs the operations. */
 export const operationPrograms = (
   operations: Operations,
