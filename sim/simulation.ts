@@ -499,6 +499,11 @@ export class Simulation {
     this.bootAll(addresses);
   }
 
+  /** Gives other effects to every later `start`, for a caller that drives the steps instead of `run`. @internal */
+  bootWith(effects: InstantEffects): void {
+    this.lifecycle.instant = effects;
+  }
+
   /** Like `boot`, for more addresses than fit in an argument list. @internal */
   bootAll(addresses: readonly Address[]): void {
     this.lifecycle.boot(addresses.map((address) => this.processes[address]!));

@@ -34,6 +34,17 @@ export interface Expected {
   readonly program?: string | undefined;
 }
 
+/** @internal */
+export const expectedOf = (
+  { digest, counts }: Pick<Verdict, "digest" | "counts">,
+  programHash: string | undefined,
+): Expected => ({
+  version: BOKISIM_VERSION,
+  digest,
+  failures: Object.keys(counts).sort(),
+  ...(programHash !== undefined && { program: programHash }),
+});
+
 /**
  * Returns the text of a case file. Without a verdict, `expected` is omitted. `heading` is the header comment.
  * @internal
@@ -44,13 +55,7 @@ export function formatCase<Subject extends Case>(
   verdict: Pick<Verdict, "digest" | "counts"> | undefined,
   heading: readonly string[],
 ): string {
-  const hash = programHash?.();
-  const expected: Expected | undefined = verdict && {
-    version: BOKISIM_VERSION,
-    digest: verdict.digest,
-    failures: Object.keys(verdict.counts).sort(),
-    ...(hash !== undefined && { program: hash }),
-  };
+  const expected = verdict && expectedOf(verdict, programHash?.());
   const usual = new Map<string, unknown>(Object.entries(empty));
   const fields = Object.entries(subject).filter(
     ([field, value]) => field === "seed" || JSON.stringify(value) !== JSON.stringify(usual.get(field)),

@@ -13,7 +13,7 @@ export function messageOfThrown(thrown: unknown): string {
 
 const FRAME = /^ +at (?:.*?\()?(.*[/\\]([^/\\]+\.[cm]?[jt]s))(?:\?[^:\s]*)?:(\d+)/gm;
 /** The frames from here on belong to the code that runs the simulation, not to the step. */
-const EVENT_LOOP = /^ +at (?:\w*Simulation\S*\.(?:run|start)|runCase) /m;
+const EVENT_LOOP = /^ +at (?:\w*Simulation\S*\.(?:run|start)|runCase|Replay\.\w+) /m;
 
 /**
  * Returns a one-line message with the file and line, and the step that threw. It prefers a line of the user's

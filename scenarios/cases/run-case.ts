@@ -175,7 +175,8 @@ function describeStuck(
   return `the system had not settled ${describeWait(simulation.nowNanos - quietNanos)}; ${unmet}${doing}${more}`;
 }
 
-function requestsOf({ recorder }: Simulation): OutcomeCounts {
+/** Counts the outcomes of the client requests. @internal */
+export function requestsOf({ recorder }: Simulation): OutcomeCounts {
   const results = recorder.results();
   // Applications record each request twice: as "request" and under its own name.
   const counted = results.filter(({ name }) => name === "request");

@@ -25,6 +25,24 @@ export interface StepLog {
   readonly faults: readonly LoggedFault[];
   readonly violations: readonly LoggedViolation[];
   readonly truncated?: Truncation;
+  /** Present if the log is the replay of a schedule, whose times only order the steps. */
+  readonly schedule?: LoggedSchedule;
+}
+
+/**
+ * A schedule of the model checker. Step k of the schedule covers the times from k * `stepNanos`, and the
+ * processes start in step 0. A power loss is several logged steps, and a lost message is a fault.
+ */
+export interface LoggedSchedule {
+  readonly stepNanos: Nanos;
+  /** The number of steps that were replayed, without ignored deliveries. */
+  readonly length: number;
+  /** The step from which the remaining steps can repeat forever. */
+  readonly cycleFrom?: number;
+  /** The IDs of the messages whose delivery had no effect. Those deliveries are not among the steps. */
+  readonly ignored: readonly number[];
+  /** A sentence that says why the replay stopped early, if the system cannot follow the schedule. */
+  readonly mismatch?: string;
 }
 
 export interface LoggedProcess {

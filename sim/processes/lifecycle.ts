@@ -73,7 +73,8 @@ export class Lifecycle {
   private readonly world: World;
   private readonly incarnations: number[];
   private readonly executor: Executor;
-  private readonly instant: InstantEffects;
+  /** The effects of `start` and of held inputs, for processes without a cost model. */
+  instant: InstantEffects;
   private readonly step: StepEffects;
   /** Separate effects for a lazy process that starts in the middle of another process's step. */
   private readonly late: { readonly instant: InstantEffects; readonly step: StepEffects };

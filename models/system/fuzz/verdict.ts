@@ -42,8 +42,8 @@ export interface OutcomeCounts {
   readonly unknown: number;
 }
 
-/** The rules that hold for every system. */
-const EVERY_RUN = {
+/** The rules that hold for every system. @internal */
+export const EVERY_RUN = {
   exception: "no role throws an exception or fails an assertion",
   determinism: "two runs of the same case execute the same steps, with the same values",
 } as const;

@@ -13,9 +13,15 @@ export function yamlText(value: unknown, heading: readonly string[]): string {
       if ((isSeq(node) || isMap(node)) && depthOf(node.toJSON()) <= 2) node.flow = true;
     },
   });
-  const prose = heading.flatMap((line) => wrapped(line)).map((line) => `# ${line}`.trimEnd());
-  return `${prose.join("\n")}\n\n${document.toString({ lineWidth: LINE_WIDTH, flowCollectionPadding: true })}`;
+  return `${yamlComment(heading)}\n\n${document.toString({ lineWidth: LINE_WIDTH, flowCollectionPadding: true })}`;
 }
+
+/** Formats paragraphs as a word-wrapped comment. @internal */
+export const yamlComment = (paragraphs: readonly string[]): string =>
+  paragraphs
+    .flatMap((paragraph) => wrapped(paragraph))
+    .map((line) => `# ${line}`.trimEnd())
+    .join("\n");
 
 function depthOf(value: unknown): number {
   if (typeof value !== "object" || value === null) return 0;
