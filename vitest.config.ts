@@ -6,6 +6,7 @@ import { defineConfig } from "vitest/config";
  */
 const LOADING_PROGRAMS = [
   "test/api/property.test.ts",
+  "test/cli/commands/run-explored-case.test.ts",
   "test/docs/**/*.test.ts",
   "test/experiments/capacity/known-answers.test.ts",
   "test/scenarios/failures.test.ts",

@@ -3,7 +3,7 @@
 import { basename, parse } from "node:path";
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import type { TracedRunOptions } from "../../experiments/explain/run-explain.ts";
-import { isCaseText } from "../../scenarios/cases/case-text.ts";
+import { commandOfCase, isCaseText, isExploredCaseText } from "../../scenarios/cases/case-text.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { parseQuantity, TIME } from "../../scenarios/format/quantity.ts";
 import type { StepLog } from "../../scenarios/tracing/step-log.ts";
@@ -49,6 +49,8 @@ For a run, --at together with --node prints the state of that process, and --unt
 Times count from the end of start-up, which for a run is the start of the warm-up. Long values are
 truncated. --json prints them in full, with changes as patches (add, remove or replace at a path).
 
+A case saved by "bokisim explore" has numbered steps but no times, so --at and --until do not apply to it.
+
 --step shows one step at a time in a terminal: n or → for the next, p or ← for the previous, q to quit.
 
 Examples:
@@ -66,7 +68,10 @@ export function addReplay(program: Command, services: Services, finish: (status:
     .command("replay")
     .summary("debug a case or a run step by step")
     .description("Show the steps of a case or a run, or the state of a process at a given time.")
-    .argument("<file>", 'case saved by "bokisim fuzz", result.json or its directory, scenario file or name')
+    .argument(
+      "<file>",
+      'case saved by "bokisim fuzz" or "bokisim explore", result.json or its directory, scenario file or name',
+    )
     .option("--at <time>", "begin at this simulated time, such as 1.2503s", time)
     .option("--until <time>", "show the steps up to this time", time)
     .option("--node <name>", "show only this process, such as storage-1")
@@ -127,17 +132,19 @@ async function stepsOfCase(file: string, text: string, options: Options): Promis
   });
   if (option !== undefined) {
     throw new InputError(
-      `${option} does not apply to ${file}, which is a case saved by "bokisim fuzz". Edit the file instead.`,
+      `${option} does not apply to ${file}, which is a case saved by "${commandOfCase(text)}". Edit the file instead.`,
     );
   }
-  const [{ openCase }, { caseSteps }] = await Promise.all([
-    import("../../scenarios/systems/open-case.ts"),
-    import("../../scenarios/cases/steps.ts"),
-  ]);
-  const { system, case: subject, expected } = openCase(text, file);
-  if (expected?.program !== undefined && expected.program !== system.programHash?.())
-    printToStderr(`The module that defines ${subject.system} has changed since ${file} was written.\n`);
-  const log = caseSteps(system, subject, { file, fromNanos: at, untilNanos: until });
+  const timeOption = firstGiven({ "--at": at, "--until": until });
+  if (timeOption !== undefined && isExploredCaseText(text)) {
+    throw new InputError(
+      `${timeOption} does not apply to ${file}. A case saved by "bokisim explore" has steps but no times.`,
+    );
+  }
+  const { system, expected, record } = await openForSteps(file, text, options);
+  const { warnOfChangedProgram } = await import("./run-case.ts");
+  warnOfChangedProgram(system, expected, file);
+  const log = record();
   for (const name of expected?.failures ?? []) {
     if (log.violations.some(({ invariant }) => invariant === name)) continue;
     printToStderr(
@@ -147,6 +154,28 @@ async function stepsOfCase(file: string, text: string, options: Options): Promis
     );
   }
   return log;
+}
+
+/** Reads a case of either kind. `record` replays it. */
+async function openForSteps(file: string, text: string, { at, until }: Options) {
+  if (isExploredCaseText(text)) {
+    const [{ openExploredCase }, { exploredCaseSteps }] = await Promise.all([
+      import("../../scenarios/systems/open-explored-case.ts"),
+      import("../../scenarios/cases/explored-case.ts"),
+    ]);
+    const { system, case: explored, expected } = openExploredCase(text, file);
+    return { system, expected, record: () => exploredCaseSteps(system, explored, { file }) };
+  }
+  const [{ openCase }, { caseSteps }] = await Promise.all([
+    import("../../scenarios/systems/open-case.ts"),
+    import("../../scenarios/cases/steps.ts"),
+  ]);
+  const { system, case: subject, expected } = openCase(text, file);
+  return {
+    system,
+    expected,
+    record: () => caseSteps(system, subject, { file, fromNanos: at, untilNanos: until }),
+  };
 }
 
 /** Repeats a run with progress output and Ctrl-C handling. */

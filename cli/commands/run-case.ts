@@ -4,7 +4,9 @@
 
 import { parse } from "node:path";
 import { describeFailure, rulesOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { System } from "../../models/system/system.ts";
 import { formatDuration } from "../../reports/render/format.ts";
+import type { Expected } from "../../scenarios/cases/case-file.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { shellWord } from "../../scenarios/format/shell-word.ts";
 import type { TraceRequest } from "../../scenarios/tracing/trace.ts";
@@ -46,8 +48,7 @@ export async function replay(text: string, file: string, options: ReplayOptions)
       import("../../scenarios/cases/determinism.ts"),
     ]);
   const { system, case: subject, expected } = openCase(text, file);
-  if (expected?.program !== undefined && expected.program !== system.programHash?.())
-    printToStderr(`The module that defines ${subject.system} has changed since ${file} was written.\n`);
+  warnOfChangedProgram(system, expected, file);
   const wasNondeterministic = expected?.failures.includes(determinism.NONDETERMINISM) === true;
   const repeats = wasNondeterministic ? determinism.REPEATS_TO_REPRODUCE : 1;
   // The check runs first, because module-level state may affect only the first execution in a process.
@@ -61,11 +62,10 @@ export async function replay(text: string, file: string, options: ReplayOptions)
     const length = formatDuration(verdict.simulatedNanos);
     throw new InputError(`--trace-window starts after the end of the case, which lasts ${length}`);
   }
-  const names = Object.keys(verdict.counts).sort();
   // The digest and the other failures of a nondeterministic case can change with every execution.
   const reproduced = wasNondeterministic
     ? nondeterminism !== undefined
-    : expected && verdict.digest === expected.digest && names.join() === [...expected.failures].sort().join();
+    : expected && isReproduced(verdict, expected);
   if (json) {
     await printJson(
       `${JSON.stringify({ file, reproduced: reproduced ?? null, ...verdict, timeline }, undefined, 2)}\n`,
@@ -77,17 +77,8 @@ export async function replay(text: string, file: string, options: ReplayOptions)
       renderTimeline(timeline),
       "",
       `digest ${verdict.digest}`,
+      ...reproductionLines(reproduced, expected, wasNondeterministic),
     ];
-    if (reproduced === true) {
-      const same = wasNondeterministic ? "nondeterministic," : "same digest and same failures";
-      lines.push(`Reproduced: ${same} as in the file.`);
-    }
-    if (reproduced === false) {
-      const was = expected!.failures.join(", ") || "no failures";
-      lines.push(
-        `Not reproduced: version ${expected!.version} recorded digest ${expected!.digest} and ${was}.`,
-      );
-    }
     await print(`${lines.join("\n")}\n`);
   }
   if (options.trace !== undefined) {
@@ -108,10 +99,37 @@ export async function replay(text: string, file: string, options: ReplayOptions)
     );
     if (page !== undefined && !json) await print(`Debugger: ${page}\n`);
   } else if (hasFailed && !json) {
-    const words = [shellWord(file), ...loadWords({ load: programFiles() })].join(" ");
-    await print(`To see every step: bokisim replay ${words} (add --out DIR for an interactive page)\n`);
+    await print(replayHint(file));
   }
   return hasFailed ? EXIT_FAILED : EXIT_OK;
+}
+
+export function warnOfChangedProgram(system: System, expected: Expected | undefined, file: string): void {
+  if (expected?.program !== undefined && expected.program !== system.programHash?.())
+    printToStderr(`The module that defines ${system.name} has changed since ${file} was written.\n`);
+}
+
+export const isReproduced = ({ digest, counts }: Verdict, expected: Expected): boolean =>
+  digest === expected.digest && Object.keys(counts).sort().join() === [...expected.failures].sort().join();
+
+/** Says whether the outcome is the one that the file records. Returns no line if the file records none. */
+export function reproductionLines(
+  reproduced: boolean | undefined,
+  expected: Expected | undefined,
+  wasNondeterministic = false,
+): string[] {
+  if (expected === undefined) return [];
+  if (reproduced) {
+    const same = wasNondeterministic ? "nondeterministic," : "same digest and same failures";
+    return [`Reproduced: ${same} as in the file.`];
+  }
+  const was = expected.failures.join(", ") || "no failures";
+  return [`Not reproduced: version ${expected.version} recorded digest ${expected.digest} and ${was}.`];
+}
+
+export function replayHint(file: string): string {
+  const words = [shellWord(file), ...loadWords({ load: programFiles() })].join(" ");
+  return `To see every step: bokisim replay ${words} (add --out DIR for an interactive page)\n`;
 }
 
 const nameOf = (file: string): string => parse(file).name;

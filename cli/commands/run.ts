@@ -4,7 +4,7 @@ import type { Command } from "@commander-js/extra-typings";
 import type { ScenarioResult } from "../../experiments/run/result.ts";
 import { resultJson } from "../../reports/export/result-json.ts";
 import { formatDuration } from "../../reports/render/format.ts";
-import { isCaseText } from "../../scenarios/cases/case-text.ts";
+import { commandOfCase, isCaseText, isExploredCaseText } from "../../scenarios/cases/case-text.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { EXIT_CODES_HELP, EXIT_FAILED, EXIT_INTERRUPTED, EXIT_OK } from "../exit-codes.ts";
@@ -87,7 +87,10 @@ export function addRun(program: Command, services: Services, finish: (status: nu
     .command("run")
     .summary("simulate a scenario and report the results")
     .description("Simulate a scenario and report the results.")
-    .argument("<file>", 'scenario file, built-in scenario name, or case saved by "bokisim fuzz"')
+    .argument(
+      "<file>",
+      'scenario file, built-in scenario name, or case saved by "bokisim fuzz" or "bokisim explore"',
+    )
     .option("--seed <number>", "seed of the first replication (default: the scenario's)", parseInteger(0))
     .option("--set <path=value>", "override a scenario field; can be repeated", collectSetting)
     .option("--variant <name>", "run only this variant of the scenario")
@@ -126,8 +129,10 @@ async function run(services: Services, name: string, options: Options): Promise<
     throw new InputError("--trace needs an output directory when used with --json. Add --out <directory>.");
   }
   if (isCaseText(text)) {
-    const { replay } = await import("./run-case.ts");
-    rejectCaseOptions(name, options);
+    const replay = isExploredCaseText(text)
+      ? (await import("./run-explored-case.ts")).runExplored
+      : (await import("./run-case.ts")).replay;
+    rejectCaseOptions(name, commandOfCase(text), options);
     return replay(text, name, {
       json: options.json === true,
       out: options.out,
@@ -219,6 +224,7 @@ async function run(services: Services, name: string, options: Options): Promise<
 /** Rejects options that would alter a saved case, which is always replayed exactly as written. */
 function rejectCaseOptions(
   file: string,
+  savedBy: string,
   { seed, set, variant, history, checked, details, png }: Options,
 ): void {
   const settings = {
@@ -233,7 +239,7 @@ function rejectCaseOptions(
   const given = Object.entries(settings).find(([, value]) => value !== undefined);
   if (given === undefined) return;
   throw new InputError(
-    `--${given[0]} does not apply to ${file}, which is a case saved by "bokisim fuzz". Edit the file instead.`,
+    `--${given[0]} does not apply to ${file}, which is a case saved by "${savedBy}". Edit the file instead.`,
   );
 }
 

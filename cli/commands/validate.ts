@@ -1,7 +1,7 @@
 /** `bokisim validate`: checks scenario and application files without running them. */
 
 import type { Command } from "@commander-js/extra-typings";
-import { isCaseText } from "../../scenarios/cases/case-text.ts";
+import { isCaseText, isExploredCaseText } from "../../scenarios/cases/case-text.ts";
 import { isApplicationText } from "../../scenarios/format/application-text.ts";
 import type { Problem } from "../../scenarios/format/input-error.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
@@ -42,7 +42,10 @@ export function addValidate(program: Command, services: Services, finish: (statu
 async function readOne(services: Services, name: string): Promise<readonly Problem[]> {
   const file = await scenarioFile(services, name);
   const text = await readInput(file);
-  if (isCaseText(text)) {
+  if (isExploredCaseText(text)) {
+    const { openExploredCase } = await import("../../scenarios/systems/open-explored-case.ts");
+    openExploredCase(text, file);
+  } else if (isCaseText(text)) {
     const { openCase } = await import("../../scenarios/systems/open-case.ts");
     openCase(text, file);
   } else if (isApplicationText(text)) {

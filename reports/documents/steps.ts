@@ -3,7 +3,14 @@
 import pc from "picocolors";
 import { showable } from "../../scenarios/format/characters.ts";
 import type { Plain } from "../../scenarios/tracing/plain-state.ts";
-import type { DiskWrite, LoggedStep, LoggedViolation, StepLog } from "../../scenarios/tracing/step-log.ts";
+import {
+  type DiskWrite,
+  type LoggedStep,
+  type LoggedViolation,
+  type StepLog,
+  scheduleStepAt,
+  shownNumber,
+} from "../../scenarios/tracing/step-log.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { formatCount, formatDuration } from "../render/format.ts";
 import type { Colours } from "../render/text-table.ts";
@@ -51,6 +58,30 @@ export function renderStepSummary(log: StepLog, colour: boolean): string {
   return `${summaryLines(log, log.steps.length, pc.createColors(colour)).join("\n")}\n`;
 }
 
+/** Renders the outcome of a schedule, and one line for each of its steps. */
+export function renderSchedule(log: StepLog, colour: boolean): string {
+  const colours = pc.createColors(colour);
+  const describe = stepDescriber(log);
+  const steps = log.steps
+    .filter(({ number }) => shownNumber(log, number) > 0)
+    .map((step): Entry => {
+      const lost = step.input.kind === "crash" ? step.input.lostWrites.length : 0;
+      const parts = [
+        describe(step)[0],
+        ...(lost === 0 ? [] : [`loses ${formatCount(lost)} unsynced write${lost === 1 ? "" : "s"}`]),
+        ...step.operations.map(operationText),
+      ];
+      return {
+        atNanos: step.atNanos,
+        order: step.number,
+        text: showable(parts.join("; ")),
+      };
+    });
+  const outcome = [...mismatchLines(log, colours), ...violationLines(log, colours)];
+  const entries = inOrder([...steps, ...faultEntries(log, colours), ...cycleEntries(log, colours)]);
+  return `${[...(outcome.length === 0 ? ["No failures."] : outcome), ...(entries.length === 0 ? [] : ["", ...entries])].join("\n")}\n`;
+}
+
 export function stepsText(log: StepLog, filter: StepFilter, colour: boolean): StepsText {
   const colours = pc.createColors(colour);
   const shown = selectSteps(log, filter);
@@ -66,10 +97,17 @@ export function stepsText(log: StepLog, filter: StepFilter, colour: boolean): St
     const lines = [colours.bold(first), ...rest.map((line) => MARGIN + line)];
     return { atNanos: step.atNanos, order: step.number, text: lines.join("\n") };
   });
-  const entries = [...steps, ...faultEntries(log, colours), ...violationEntries(log, colours)];
-  entries.sort((a, b) => a.atNanos - b.atNanos || a.order - b.order);
-  return { heading: heading.join("\n"), entries: entries.map(({ text }) => text) };
+  const entries = [
+    ...steps,
+    ...faultEntries(log, colours),
+    ...cycleEntries(log, colours),
+    ...violationEntries(log, colours),
+  ];
+  return { heading: heading.join("\n"), entries: inOrder(entries) };
 }
+
+const inOrder = (entries: readonly Entry[]): string[] =>
+  entries.toSorted((a, b) => a.atNanos - b.atNanos || a.order - b.order).map(({ text }) => text);
 
 interface Entry {
   readonly atNanos: Nanos;
@@ -79,21 +117,39 @@ interface Entry {
 }
 
 function summaryLines(log: StepLog, shown: number, colours: Colours): string[] {
-  const { title, system, seed, steps, violations, truncated } = log;
-  const count = `${shown === steps.length ? "" : `${formatCount(shown)} of `}${formatCount(steps.length)}`;
+  const { title, system, seed, steps, truncated, schedule } = log;
+  const length = schedule?.length ?? steps.length;
+  const part = shown === steps.length || schedule !== undefined ? "" : `${formatCount(shown)} of `;
+  const origin = schedule === undefined ? `${system}, seed ${seed}` : system;
+  return [
+    colours.bold(
+      showable(`${title} (${origin}): ${part}${formatCount(length)} step${length === 1 ? "" : "s"}`),
+    ),
+    ...mismatchLines(log, colours),
+    ...violationLines(log, colours),
+    ...(truncated === undefined ? [] : [colours.yellow(truncated.reason)]),
+  ];
+}
+
+const mismatchLines = ({ schedule }: StepLog, colours: Colours): string[] =>
+  schedule?.mismatch === undefined
+    ? []
+    : [colours.yellow(showable(`The schedule no longer applies: ${schedule.mismatch}.`))];
+
+/** Describes the first violation of each invariant. */
+function violationLines(log: StepLog, colours: Colours): string[] {
+  const { violations, schedule } = log;
   const firsts = violations.filter(
     ({ invariant }, i) => violations.findIndex((other) => other.invariant === invariant) === i,
   );
-  return [
-    colours.bold(
-      showable(`${title} (${system}, seed ${seed}): ${count} step${steps.length === 1 ? "" : "s"}`),
-    ),
-    ...firsts.flatMap(({ invariant, description, message, atNanos, step }) => [
+  return firsts.flatMap(({ invariant, description, message, atNanos, step }) => {
+    const where = step === null ? "detected" : `in step #${shownNumber(log, step)}`;
+    const when = schedule === undefined ? ` at ${timeText(atNanos)}` : step === null ? " at the end" : "";
+    return [
       colours.red(showable(`VIOLATED ${invariant}${description === "" ? "" : `: ${description}`}`)),
-      showable(`  ${step === null ? "detected" : `in step #${step}`} at ${timeText(atNanos)}: ${message}`),
-    ]),
-    ...(truncated === undefined ? [] : [colours.yellow(truncated.reason)]),
-  ];
+      showable(`  ${where}${when}: ${message}`),
+    ];
+  });
 }
 
 /** States and payloads refer to processes by address, so small deployments get a legend. */
@@ -103,20 +159,25 @@ function addressLines({ processes }: StepLog): string[] {
 }
 
 /** Returns a function that formats a step: a line for its input, then one line for each effect. */
-function stepDescriber({ processes, steps }: StepLog): (step: LoggedStep) => string[] {
+function stepDescriber(log: StepLog): (step: LoggedStep) => string[] {
+  const { processes, steps, schedule } = log;
+  const numberText = (number: number): string => `#${shownNumber(log, number)}`;
+  const causeText = (verb: string, cause: number | null): string =>
+    cause === null ? "" : ` (${verb} in ${numberText(cause)})`;
   const nameOf = (process: number): string => processes[process]!.name;
   const receivers = new Map<number, number[]>();
   for (const { input, number } of steps) {
     if (input.kind === "message") receivers.set(input.id, [...(receivers.get(input.id) ?? []), number]);
   }
   const fateOf = (id: number): string => {
-    const numbers = receivers.get(id)?.map((number) => `#${number}`);
-    return numbers === undefined ? "not received in this log" : `received in ${numbers.join(" and ")}`;
+    const numbers = receivers.get(id)?.map(numberText);
+    if (numbers !== undefined) return `received in ${numbers.join(" and ")}`;
+    return schedule?.ignored.includes(id) ? "ignored" : "not received in this log";
   };
   const inputLines = ({ input, number }: LoggedStep): string[] => {
     switch (input.kind) {
       case "start":
-        return ["starts"];
+        return [schedule === undefined || shownNumber(log, number) === 0 ? "starts" : "restarts"];
       case "message": {
         const what =
           (receivers.get(input.id)![0] === number ? "" : "duplicate ") + withValue(input.name, input.payload);
@@ -144,7 +205,7 @@ function stepDescriber({ processes, steps }: StepLog): (step: LoggedStep) => str
   return (step) => {
     const [input, ...lost] = inputLines(step);
     return [
-      `#${step.number}  ${timeText(step.atNanos)}  ${nameOf(step.process)}  ${input}`,
+      `${numberText(step.number)}  ${timeColumn(log, step.atNanos)}${nameOf(step.process)}  ${input}`,
       ...lost,
       ...patchLines(step),
       ...limited(
@@ -183,7 +244,14 @@ function fieldLines(prefix: string, state: Plain): string[] {
   return limited(Object.entries(state).map(([name, value]) => `${prefix}${name}: ${valueText(value)}`));
 }
 
-function faultEntries({ faults, steps, processes }: StepLog, colours: Colours): Entry[] {
+function faultEntries({ faults, steps, processes, schedule }: StepLog, colours: Colours): Entry[] {
+  if (schedule !== undefined) {
+    return faults.map(({ label, fromNanos }) => ({
+      atNanos: fromNanos,
+      order: 0,
+      text: colours.yellow(showable(`#${scheduleStepAt(schedule, fromNanos)}  ${label}`)),
+    }));
+  }
   const [fromNanos, untilNanos] = [steps[0]?.atNanos ?? Infinity, steps.at(-1)?.atNanos ?? -Infinity];
   return faults.flatMap((fault) => {
     const ends = fault.untilNanos ?? Infinity;
@@ -199,13 +267,20 @@ function faultEntries({ faults, steps, processes }: StepLog, colours: Colours): 
   });
 }
 
-function violationEntries({ violations, steps }: StepLog, colours: Colours): Entry[] {
+function cycleEntries({ schedule }: StepLog, colours: Colours): Entry[] {
+  if (schedule?.cycleFrom === undefined) return [];
+  const text = colours.yellow("--  CYCLE: the steps from here on can repeat forever");
+  return [{ atNanos: schedule.cycleFrom * schedule.stepNanos, order: -1, text }];
+}
+
+function violationEntries(log: StepLog, colours: Colours): Entry[] {
+  const { violations, steps } = log;
   const times = new Map(steps.map(({ number, atNanos }) => [number, atNanos]));
   const isInLog = ({ step }: LoggedViolation): boolean => step === null || times.has(step);
   return violations.filter(isInLog).map(({ invariant, message, atNanos, step }) => ({
     atNanos: step === null ? atNanos : times.get(step)!,
     order: step === null ? Number.MAX_SAFE_INTEGER : step + 0.5,
-    text: colours.red(showable(`!!  ${timeText(atNanos)}  VIOLATED ${invariant}: ${message}`)),
+    text: colours.red(showable(`!!  ${timeColumn(log, atNanos)}VIOLATED ${invariant}: ${message}`)),
   }));
 }
 
@@ -213,8 +288,14 @@ function violationEntries({ violations, steps }: StepLog, colours: Colours): Ent
 const timeText = (nanos: Nanos): string =>
   Math.abs(nanos) < 1e9 ? `${(nanos / 1e6).toFixed(6)}ms` : `${(nanos / 1e9).toFixed(9)}s`;
 
-const causeText = (verb: string, cause: number | null): string =>
-  cause === null ? "" : ` (${verb} in #${cause})`;
+/** The times of a schedule only order its steps, so they are not shown. */
+const timeColumn = ({ schedule }: StepLog, nanos: Nanos): string =>
+  schedule === undefined ? `${timeText(nanos)}  ` : "";
+
+const operationText = ({ op, name, value, outcome }: LoggedStep["operations"][number]): string =>
+  op === "begin"
+    ? `begins ${withValue(name, value)}`
+    : `completes ${withValue(`${name}: ${outcome}`, value)}`;
 
 const writeText = ({ table, key, value }: DiskWrite): string =>
   `${table}[${valueText(key)}] = ${valueText(value)}`;

@@ -21,6 +21,7 @@ import { formatOf } from "../format/zod-format.ts";
 import { BOKISIM_VERSION } from "../version.ts";
 import type { CaseSyntax } from "./case-fields.ts";
 import { caseFields, expectedFields } from "./case-fields.ts";
+import { SCHEDULE_FORMAT } from "./case-text.ts";
 import { downgradedPath, upgraded } from "./layout.ts";
 
 const FORMAT = "bokisim-case-2";
@@ -100,6 +101,11 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
     return problemAt(source, nearestSpan(place), place.join("."), message);
   };
   const mistake = (path: Path, message: string) => new ScenarioError([problemOf(path, message)]);
+  if (format === SCHEDULE_FORMAT)
+    throw mistake(
+      ["format"],
+      "this is a schedule that `bokisim explore` saved, not a fuzz case; `bokisim run` replays it",
+    );
   if (format !== undefined && format !== FORMAT)
     throw mistake(
       ["format"],
@@ -157,7 +163,8 @@ function unknownTargetIn({ faults }: Case, there: readonly string[]): CaseError 
   return undefined;
 }
 
-function messageOf(issue: z.core.$ZodIssue, content: unknown): string {
+/** Describes a validation error in a case file. @internal */
+export function messageOf(issue: z.core.$ZodIssue, content: unknown): string {
   const found = (issue.path as (string | number)[]).reduce<unknown>(
     (value, step) => (value as Record<string | number, unknown> | undefined)?.[step],
     content,

@@ -1,4 +1,4 @@
-/** Reads and writes the case files of `bokisim explore`, which hold a schedule (docs/guides/fuzzing.md). */
+/** Writes the case files of `bokisim explore`, which hold a schedule (docs/guides/debugger.md). */
 
 import { Document } from "yaml";
 import type { Subject } from "../../models/system/explore/declaration.ts";

@@ -77,7 +77,7 @@ export function exploredCaseSteps(
     steps,
     faults: lost.map(
       ({ from, to, message, atNanos }): LoggedFault => ({
-        label: `${message.kind} from ${log.processes[from]!.name} to ${log.processes[to]!.name} is lost`,
+        label: `message ${message.kind} from ${log.processes[from]!.name} to ${log.processes[to]!.name} is lost`,
         kind: "loss",
         processes: [from, to],
         fromNanos: atNanos,

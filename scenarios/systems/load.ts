@@ -2,7 +2,7 @@
 
 import { basename } from "node:path";
 import { allSystems, findSystem } from "../../models/registry.ts";
-import { isCaseText } from "../cases/case-text.ts";
+import { commandOfCase, isCaseText } from "../cases/case-text.ts";
 import { isApplicationText } from "../format/application-text.ts";
 import { DEFAULT_SYSTEM } from "../format/defaults.ts";
 import { duplicateMessage, isDeprecatedName, spelledAsIn } from "../format/deprecated-names.ts";
@@ -90,7 +90,7 @@ export function loadAny(text: string, file: string, overrides: Overrides = { set
     throw new ScenarioError([problemAt(source, spanAt(source, ["bokisimVersion"], "key"), "", message)]);
   }
   if (isCaseText(text)) {
-    const message = "this is a case that `bokisim fuzz` wrote, not a scenario; `bokisim run` replays it";
+    const message = `this is a case that \`${commandOfCase(text)}\` wrote, not a scenario; \`bokisim run\` replays it`;
     throw new ScenarioError([problemAt(source, spanAt(source, ["case"], "key"), "case", message)]);
   }
   const applications = new NamedFiles(file, overrides.applications);

@@ -158,3 +158,13 @@ export interface Truncation {
   /** The number of steps left out after the last logged step. A lower bound for a run, which stops early. */
   readonly stepsAfter: number;
 }
+
+/** Returns the number of the schedule's step in which something happened. */
+export const scheduleStepAt = ({ stepNanos }: LoggedSchedule, atNanos: Nanos): number =>
+  Math.floor(atNanos / stepNanos);
+
+/** Returns the number that readers see for a logged step. For a schedule, it is the one in the case file. */
+export function shownNumber({ schedule, steps }: StepLog, number: number): number {
+  if (schedule === undefined) return number;
+  return scheduleStepAt(schedule, steps.find((step) => step.number === number)?.atNanos ?? 0);
+}

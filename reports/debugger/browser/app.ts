@@ -3,7 +3,12 @@
 import { type ComponentChildren, Fragment, h } from "preact";
 import { useLayoutEffect, useMemo, useState } from "preact/hooks";
 import { showable } from "../../../scenarios/format/characters.ts";
-import type { LoggedStep, LoggedViolation, StepLog } from "../../../scenarios/tracing/step-log.ts";
+import {
+  type LoggedStep,
+  type LoggedViolation,
+  type StepLog,
+  shownNumber,
+} from "../../../scenarios/tracing/step-log.ts";
 import { causalPast, violationSteps } from "../causal-past.ts";
 import { timeText } from "./describe.ts";
 import { Diagram } from "./diagram.ts";
@@ -105,7 +110,11 @@ export function App({ index }: { readonly index: LogIndex }): ComponentChildren 
       value: position,
       onInput: (event: Event) => moveTo(Number(textOf(event))),
     }),
-    h("span", { id: "shown", class: "quiet" }, `${steps.length} of ${log.steps.length} steps shown`),
+    h(
+      "span",
+      { id: "shown", class: "quiet" },
+      `${countOf(log, steps)} of ${countOf(log, log.steps)} steps shown`,
+    ),
     violation !== undefined &&
       h(
         "label",
@@ -119,15 +128,16 @@ export function App({ index }: { readonly index: LogIndex }): ComponentChildren 
         }),
         "Only the causal past of the violation",
       ),
-    h(
-      "span",
-      null,
-      "Time ",
-      boundInput("from", log.steps[0]),
-      " to ",
-      boundInput("until", log.steps.at(-1)),
-      " ms",
-    ),
+    log.schedule === undefined &&
+      h(
+        "span",
+        null,
+        "Time ",
+        boundInput("from", log.steps[0]),
+        " to ",
+        boundInput("until", log.steps.at(-1)),
+        " ms",
+      ),
   );
   return h(
     Fragment,
@@ -152,6 +162,19 @@ export function App({ index }: { readonly index: LogIndex }): ComponentChildren 
 
 const textOf = (event: Event): string => (event.target as HTMLInputElement).value;
 
+/** Counts steps as a schedule does: a lost message is one, and the first starts are none. */
+function countOf(log: StepLog, steps: readonly LoggedStep[]): number {
+  if (log.schedule === undefined) return steps.length;
+  const numbers = steps.map(({ number }) => shownNumber(log, number)).filter((number) => number > 0);
+  return new Set(numbers).size + log.faults.length;
+}
+
+function placeText(log: StepLog, { step, atNanos }: LoggedViolation): string {
+  if (log.schedule !== undefined)
+    return step === null ? "detected at the end" : `step ${shownNumber(log, step)}`;
+  return `${step === null ? "detected" : `step ${step},`} at ${timeText(atNanos)}`;
+}
+
 const firstAfterStartUp = (log: StepLog): number =>
   log.steps.find(({ atNanos }) => atNanos >= 0)?.number ?? 0;
 
@@ -164,8 +187,9 @@ function header(
   violation: LoggedViolation | undefined,
   show: (violation: LoggedViolation | undefined) => void,
 ): ComponentChildren {
-  const { violations, truncated } = log;
-  const facts = [log.system, log.file, `seed ${log.seed}`, `bokisim ${log.bokisimVersion}`].filter(Boolean);
+  const { violations, truncated, schedule } = log;
+  const seed = schedule === undefined && `seed ${log.seed}`;
+  const facts = [log.system, log.file, seed, `bokisim ${log.bokisimVersion}`].filter(Boolean);
   const chooser =
     violations.length > 1 &&
     h(
@@ -192,13 +216,11 @@ function header(
             h("div", null, showable(violation.description)),
             h("code", null, showable(violation.message)),
           ),
-          h(
-            "button",
-            { class: "link", onClick: () => show(violation) },
-            `${violation.step === null ? "detected" : `step ${violation.step},`} at ${timeText(violation.atNanos)}`,
-          ),
+          h("button", { class: "link", onClick: () => show(violation) }, placeText(log, violation)),
           chooser,
         ),
     truncated !== undefined && h("p", { class: "bad facts" }, showable(truncated.reason)),
+    schedule?.mismatch !== undefined &&
+      h("p", { class: "bad facts" }, showable(`The schedule no longer applies: ${schedule.mismatch}.`)),
   );
 }

@@ -161,9 +161,10 @@ function multicasts(sent: readonly SentMessage[]): SentMessage[][] {
 
 function sentFact(index: LogIndex, copies: readonly SentMessage[]): Fact {
   const { name, payload } = copies[0]!;
-  const destinations = copies.map(
-    ({ id, to }) => `${nameOf(index, to)}${index.receivers.has(id) ? "" : " (not received)"}`,
-  );
+  const destinations = copies.map(({ id, to }) => {
+    if (index.receivers.has(id)) return nameOf(index, to);
+    return `${nameOf(index, to)} (${index.log.schedule?.ignored.includes(id) ? "ignored" : "not received"})`;
+  });
   return {
     tone: "message",
     text: `sent ${name}`,

@@ -6,7 +6,7 @@
 import { type ComponentChildren, h } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { showable } from "../../../scenarios/format/characters.ts";
-import type { LoggedStep } from "../../../scenarios/tracing/step-log.ts";
+import { type LoggedStep, scheduleStepAt } from "../../../scenarios/tracing/step-log.ts";
 import { cellText, effectFacts, factText, inputFact, nameOf, timeText } from "./describe.ts";
 import { Lanes, ROW_PIXELS } from "./lanes.ts";
 import { type LogIndex, unsyncedWrites } from "./log-index.ts";
@@ -14,6 +14,8 @@ import type { Layout, Row } from "./rows.ts";
 
 /** The width of a digit of a step's number or time. */
 const DIGIT_PIXELS = 7;
+/** A schedule has no times, so its gutter only needs room for the heading "Step". */
+const SCHEDULE_GUTTER_DIGITS = 7;
 const LABEL_PIXELS_MIN = 380;
 const LANE_PIXELS_MIN = 16;
 const LANE_PIXELS_MAX = 56;
@@ -83,7 +85,12 @@ export function Diagram({ index, layout, selected, select }: DiagramProps): Comp
     h(
       "div",
       { class: "heads" },
-      h("div", { class: "gutter" }, h("span", null, "Step"), h("span", null, "Time")),
+      h(
+        "div",
+        { class: "gutter" },
+        h("span", null, "Step"),
+        index.log.schedule === undefined && h("span", null, "Time"),
+      ),
       columns.map((process) => {
         const name = nameOf(index, process);
         return h(
@@ -106,6 +113,7 @@ export function Diagram({ index, layout, selected, select }: DiagramProps): Comp
 }
 
 function gutterWidth({ log }: LogIndex): number {
+  if (log.schedule !== undefined) return SCHEDULE_GUTTER_DIGITS * DIGIT_PIXELS;
   const last = log.steps.at(-1);
   const times = [log.steps[0], last, ...log.violations].map((each) => timeText(each?.atNanos ?? 0).length);
   return (Math.max(...times) + String(last?.number).length + 4) * DIGIT_PIXELS;
@@ -128,7 +136,11 @@ function DiagramRow({
       "data-step": step?.number,
       onClick: () => step && select(step.number),
     },
-    h("div", { class: "gutter" }, h("span", null, step?.number), h("span", null, timeText(row.atNanos))),
+    h(
+      "div",
+      { class: "gutter" },
+      gutterTexts(index, row).map((text) => h("span", null, text)),
+    ),
     h(
       "div",
       { class: "label" },
@@ -137,7 +149,14 @@ function DiagramRow({
   );
 }
 
+function gutterTexts({ log: { schedule } }: LogIndex, row: Row): ComponentChildren[] {
+  if (schedule === undefined)
+    return [row.kind === "step" ? row.step.number : undefined, timeText(row.atNanos)];
+  return row.kind === "step" || row.kind === "fault" ? [scheduleStepAt(schedule, row.atNanos)] : [];
+}
+
 function labelLines(index: LogIndex, row: Row): ComponentChildren[] {
+  if (row.kind === "cycle") return [h("strong", null, "Cycle"), "The steps from here on can repeat forever."];
   if (row.kind === "violation") {
     const { invariant, description, message } = row.violation;
     return [

@@ -48,16 +48,18 @@ export function Lanes({ layout, lanePixels, first, last, selected, select }: Lan
     visible.filter(({ kind }) => BARS.includes(kind)).map(path),
     visible.filter(({ kind }) => !BARS.includes(kind)).map(path),
     rows.slice(first, last).flatMap((row, at) =>
-      processesOf(row)
-        .filter((process) => xs.has(process))
-        .map((process) =>
-          marker(row.kind === "step" ? row.step.input.kind : row.kind, xs.get(process)!, y(first + at)),
-        ),
+      row.kind === "cycle"
+        ? []
+        : processesOf(row)
+            .filter((process) => xs.has(process))
+            .map((process) =>
+              marker(row.kind === "step" ? row.step.input.kind : row.kind, xs.get(process)!, y(first + at)),
+            ),
     ),
   );
 }
 
-function processesOf(row: Row): readonly number[] {
+function processesOf(row: Exclude<Row, { kind: "cycle" }>): readonly number[] {
   if (row.kind === "step") return [row.step.process];
   return row.kind === "violation" ? row.violation.processes : row.fault.processes;
 }

@@ -3,7 +3,7 @@
 import { type ComponentChildren, Fragment, h } from "preact";
 import { useState } from "preact/hooks";
 import { showable } from "../../../scenarios/format/characters.ts";
-import type { LoggedStep } from "../../../scenarios/tracing/step-log.ts";
+import { type LoggedStep, shownNumber } from "../../../scenarios/tracing/step-log.ts";
 import {
   cellText,
   effectFacts,
@@ -44,7 +44,7 @@ export function Panel(props: PanelProps): ComponentChildren {
     h(
       "section",
       { class: "card", id: "states" },
-      h("h3", null, `State after step ${step.number}`),
+      h("h3", null, `State after step ${shownNumber(index.log, step.number)}`),
       [step.process, ...others].map((process) => h(State, { ...props, process, key: process })),
     ),
   );
@@ -54,10 +54,11 @@ function Details(props: PanelProps): ComponentChildren {
   const { index, step } = props;
   const [limit, setLimit] = useState(FACTS_PAGE_SIZE);
   const effects = effectFacts(index, step);
+  const time = index.log.schedule === undefined ? ` · ${timeText(step.atNanos)}` : "";
   return h(
     "section",
     { class: "card", id: "details" },
-    h("h3", null, `Step ${step.number} · ${nameOf(index, step.process)} · ${timeText(step.atNanos)}`),
+    h("h3", null, `Step ${shownNumber(index.log, step.number)} · ${nameOf(index, step.process)}${time}`),
     [inputFact(index, step), ...effects.slice(0, limit)].map((fact) => factItem(props, fact)),
     effects.length > limit &&
       h(
@@ -90,7 +91,11 @@ function stepLink({ index, select }: PanelProps, text: string, number: number): 
     Fragment,
     null,
     " ",
-    h("button", { class: "link", disabled, onClick: () => select(number) }, `${text} step ${number}`),
+    h(
+      "button",
+      { class: "link", disabled, onClick: () => select(number) },
+      `${text} step ${shownNumber(index.log, number)}`,
+    ),
   );
 }
 

@@ -1,4 +1,4 @@
-/** Lays a log out as rows (one per step, fault boundary or violation) and the lines that connect them. */
+/** Lays a log out as rows (one per step, fault boundary, cycle or violation) and the lines that connect them. */
 
 import type { LoggedFault, LoggedStep, LoggedViolation } from "../../../scenarios/tracing/step-log.ts";
 import type { LogIndex } from "./log-index.ts";
@@ -6,6 +6,7 @@ import type { LogIndex } from "./log-index.ts";
 export type Row = { readonly atNanos: number } & (
   | { readonly kind: "step"; readonly step: LoggedStep }
   | { readonly kind: "fault" | "recovery"; readonly fault: LoggedFault }
+  | { readonly kind: "cycle" }
   | { readonly kind: "violation"; readonly violation: LoggedViolation }
 );
 
@@ -46,8 +47,7 @@ export function layOut(index: LogIndex, { fromNanos, untilNanos, only }: Filter)
     const isShown = isInWindow && (row.kind !== "step" || (only?.has(row.step.number) ?? true));
     const position = isShown ? rows.push(row) - 1 : rows.length - 0.5;
     if (row.kind === "step") rowOf.set(row.step.number, position);
-    else if (row.kind !== "violation")
-      faultRows.set(row.fault, [...(faultRows.get(row.fault) ?? []), position]);
+    else if ("fault" in row) faultRows.set(row.fault, [...(faultRows.get(row.fault) ?? []), position]);
   }
   const steps = rows.flatMap((row) => (row.kind === "step" ? [row.step] : []));
   const active = new Set(steps.flatMap((step) => [step.process, ...step.sent.map(({ to }) => to)]));
@@ -76,7 +76,9 @@ function allRows({ log, byNumber }: LogIndex): Row[] {
     if (untilNanos === null || untilNanos === fromNanos) return [begins];
     return [begins, { kind: "recovery", fault, atNanos: untilNanos }];
   });
-  const rows = [...faults];
+  const { cycleFrom, stepNanos = 0 } = log.schedule ?? {};
+  const rows: Row[] =
+    cycleFrom === undefined ? [...faults] : [{ kind: "cycle", atNanos: cycleFrom * stepNanos }, ...faults];
   const violationsAt = (number: number | null): Row[] =>
     log.violations
       .filter(({ step }) => (step !== null && byNumber.has(step) ? step : null) === number)

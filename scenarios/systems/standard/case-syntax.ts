@@ -40,14 +40,14 @@ export function standardCaseSyntax(system: System): CaseSyntax {
  * Returns the schema of a setting in a case: a plain number, boolean or word. The default and the
  * `fuzzValues` are always valid.
  */
-function settingOf({
+export function settingOf({
   kind,
   byDefault,
   min = 0,
   max = Number.MAX_SAFE_INTEGER,
   words = [],
   fuzzValues = [],
-}: Setting) {
+}: Setting): z.ZodType {
   const [from, to] = kind === "share" ? [0, 1] : [min, max];
   const isNumber = (value: unknown): boolean =>
     typeof value === "number" &&
