@@ -9,6 +9,7 @@ const LOADING_PROGRAMS = [
   "test/cli/commands/run-explored-case.test.ts",
   "test/docs/**/*.test.ts",
   "test/experiments/capacity/known-answers.test.ts",
+  "test/models/teaching/replaced.test.ts",
   "test/scenarios/failures.test.ts",
   "test/scenarios/systems/runtime/programs.test.ts",
 ];
@@ -33,8 +34,9 @@ const SLOW = [
   "test/models/nightcore/worker/runs.test.ts",
   "test/models/retry-settings.test.ts",
   "test/models/system/mistakes.test.ts",
+  "test/models/teaching/teaching.test.ts",
   "test/scenarios/{cases/steps,format/faults/zones,systems/runtime/applications/runs}.test.ts",
-  "test/sim/{faults/runs,hosts/queueing,processes/step-errors,snapshot}.test.ts",
+  "test/sim/{explore/teaching,faults/runs,hosts/queueing,processes/step-errors,snapshot}.test.ts",
 ];
 
 // Tests share a process, because loading bokisim again for each file would take a fifth of the total time.

@@ -16,7 +16,9 @@ test.each(TARGETS)("logging a case of %s keeps its digest and reconstructs its s
   const drawn = Array.from({ length: 30 }, (_, run) => drawCase(system, campaign, run)).find(({ faults }) =>
     faults.timed.some(({ fault }) => fault.kind === "crash"),
   );
-  const subject = { ...drawn, requests: drawn.requests.slice(0, 5) };
+  // A fault may name any client, so each client keeps a request.
+  const isKept = ({ client }, i, all) => i < 5 || all.findIndex((each) => each.client === client) === i;
+  const subject = { ...drawn, requests: drawn.requests.filter(isKept) };
   let simulation = null;
   const deploy = (...args) => {
     const deployed = system.fuzz.deploy(...args);
