@@ -15,7 +15,8 @@
  * pending timer can fire at any moment, subject to its `TimerClass`. A state is idle if no process is down
  * and no delivery, sync or prompt timer is enabled. In an idle state, a timeout whose step leaves its host
  * exactly as it was, such as a retransmission that sets itself again, fires without counting against
- * `Bounds.timeouts`. The ignored messages that are still in flight are delivered first.
+ * `Bounds.timeouts`. The ignored messages that are still in flight are delivered first. If there are any, the
+ * timeout can also overtake them, and then it counts.
  *
  * Disks. A host's writes are pending until a sync that was requested after them completes. Syncs complete in
  * the order of their requests.

@@ -1,0 +1,108 @@
+/**
+ * Client histories as parts of a state. Two histories are the same if they have the same operations and agree
+ * on which of them precede which. Each distinct history is checked once.
+ */
+
+import type { OperationId } from "../machine.ts";
+import type { HistoryEvent } from "../metrics/recorder.ts";
+import { MICROSECOND } from "../units.ts";
+import type { OperationEvent } from "./effects.ts";
+import type { Interner } from "./interner.ts";
+import type { Violation } from "./model.ts";
+import type { Parts } from "./parts.ts";
+import { violationsOf } from "./violations.ts";
+
+interface History {
+  /** The first order of events that led to this history. */
+  readonly events: readonly OperationEvent[];
+  /** Empty until the history has been reached through a completion. */
+  violations: readonly Violation[];
+  isChecked: boolean;
+  /** By the ID of a step's events. */
+  next: Map<number, number> | undefined;
+}
+
+export class Histories {
+  readonly table: Interner<History>;
+  /** For each operation's name, the outcomes that it has had. */
+  readonly outcomes: Map<string, Set<string>> = new Map();
+  private readonly parts: Parts;
+  private readonly stepEvents: Interner<readonly OperationEvent[]>;
+  private readonly eventIds: Interner<undefined>;
+  private readonly knownEvents = new Map<OperationEvent, number>();
+
+  /** The empty history has the ID 0. */
+  constructor(parts: Parts, stepEvents: Interner<readonly OperationEvent[]>) {
+    this.parts = parts;
+    this.stepEvents = stepEvents;
+    this.table = parts.createInterner();
+    this.eventIds = parts.createInterner();
+    this.idOf([]);
+  }
+
+  /** Returns the history after a step's events. */
+  after(id: number, stepEvents: number): number {
+    const history = this.table.entries[id]!;
+    history.next ??= new Map();
+    let next = history.next.get(stepEvents);
+    if (next === undefined) {
+      const added = this.stepEvents.entries[stepEvents]!;
+      next = this.idOf([...history.events, ...added]);
+      history.next.set(stepEvents, next);
+      if (added.some(({ type }) => type !== "invoke")) this.check(next);
+    }
+    return next;
+  }
+
+  /** Returns the history as a recorder would have it, with times that only give the order. */
+  eventsOf(id: number): HistoryEvent[] {
+    const invoked = new Map<OperationId, { readonly operation: OperationId; readonly name: string }>();
+    return this.table.entries[id]!.events.map((event, index) => {
+      if (event.type === "invoke")
+        invoked.set(event.operation, { operation: invoked.size, name: event.name });
+      const { operation, name } = invoked.get(event.operation)!;
+      const process = event.operation % this.parts.hostOf.length;
+      return {
+        type: event.type,
+        operation,
+        name,
+        process,
+        timeNanos: index * MICROSECOND,
+        value: event.value,
+      };
+    });
+  }
+
+  private check(id: number): void {
+    const history = this.table.entries[id]!;
+    if (history.isChecked) return;
+    history.isChecked = true;
+    const events = this.eventsOf(id);
+    history.violations = violationsOf(this.parts.model.history, events);
+  }
+
+  private idOf(events: readonly OperationEvent[]): number {
+    const completed: number[] = [];
+    const key = events.map((event) => {
+      const id = this.eventId(event, events);
+      if (event.type === "invoke") return [id, ...completed.toSorted((a, b) => a - b)];
+      completed.push(id);
+      return [id];
+    });
+    key.sort(([a], [b]) => a! - b!);
+    return this.table.idOf(key, () => ({ events, violations: [], isChecked: false, next: undefined }));
+  }
+
+  private eventId(event: OperationEvent, events: readonly OperationEvent[]): number {
+    let id = this.knownEvents.get(event);
+    if (id !== undefined) return id;
+    id = this.eventIds.idOf(event, () => undefined);
+    this.knownEvents.set(event, id);
+    for (const invocation of events) {
+      if (invocation.type !== "invoke" || invocation.operation !== event.operation) continue;
+      const outcomes = this.outcomes.get(invocation.name) ?? new Set();
+      this.outcomes.set(invocation.name, event.type === "invoke" ? outcomes : outcomes.add(event.type));
+    }
+    return id;
+  }
+}
