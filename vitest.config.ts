@@ -7,6 +7,7 @@ import { defineConfig } from "vitest/config";
 const LOADING_PROGRAMS = [
   "test/api/property.test.ts",
   "test/cli/commands/run-explored-case.test.ts",
+  "test/cli/commands/explore.test.ts",
   "test/docs/**/*.test.ts",
   "test/experiments/capacity/known-answers.test.ts",
   "test/models/teaching/replaced.test.ts",

@@ -1,6 +1,7 @@
 /**
  * `bokisim`: runs, compares, sweeps and explains scenarios, and writes reports (docs/guides/experiments.md).
- * For property tests it generates, runs and shrinks fuzz cases (docs/guides/fuzzing.md).
+ * For property tests it generates, runs and shrinks fuzz cases (docs/guides/fuzzing.md), and
+ * model-checks systems (docs/guides/explore.md).
  */
 
 import type { SweepResult as InternalSweepResult } from "../experiments/sweep/sweep.ts";
@@ -12,6 +13,7 @@ export { CapacityError } from "../experiments/capacity/options.ts";
 export type { CapacityResult } from "../experiments/capacity/result.ts";
 export { ComparisonError, type ComparisonResult } from "../experiments/compare/comparison.ts";
 export type { States } from "../experiments/explain/states.ts";
+export type { ExplorationResult, ExplorationWarning } from "../experiments/explore/result.ts";
 export {
   capacity,
   compare,
@@ -55,9 +57,11 @@ export {
 export { loadSystems } from "../scenarios/systems/load-systems.ts";
 export { type Explanation, ExplanationError } from "../scenarios/tracing/explanation.ts";
 export type { SpaceTime } from "../scenarios/tracing/space-time.ts";
+export { ExploreFailure, explore } from "./property/explore.ts";
 export { FuzzFailure, fuzz } from "./property/fuzz.ts";
 export { cases, formatCase, parseCase, shrink, sizeOf } from "./property/overloads.ts";
 export type {
+  ExploreOptions,
   FailureNameOf,
   FuzzOptions,
   FuzzSummary,

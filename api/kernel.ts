@@ -7,6 +7,7 @@ import type { Snapshottable } from "../sim/keepers.ts";
 import { createInFlight } from "../sim/structures/in-flight.ts";
 import type { CausalDependency, CausalDependencyOf } from "../sim/trace/search.ts";
 
+export { hasElapsed, jitter } from "../sim/explore/abstraction.ts";
 export { type Damage, type Damaged, damageOf } from "../sim/faults/damage.ts";
 export type {
   DiskRule,

@@ -36,7 +36,13 @@ export {
   type ValuesOf,
   type WatchedRun,
 } from "../models/deprecated.ts";
-export type { Checks, FaultDeclaration, InputContext } from "../models/system/definition.ts";
+export type {
+  Checks,
+  ChecksWithMemory,
+  FaultDeclaration,
+  InputContext,
+} from "../models/system/definition.ts";
+export type { ExploreDeclaration } from "../models/system/explore/declaration.ts";
 export {
   always,
   eventually,
@@ -64,7 +70,7 @@ export const defineSystem: typeof system = recordingSourceFile(system);
 export const defineStateMachine: typeof stateMachine = recordingSourceFile(stateMachine);
 
 /** The requests of an operation. Call each with `yield*`. */
-export const { ask, askAll, choose, now, recall, remember, sample, sleep } = withYieldCheck(requests);
+export const { ask, askAll, choose, jitter, now, recall, remember, sample, sleep } = withYieldCheck(requests);
 
 /** @deprecated Use `now`. */
 export const clock: typeof now = () => now();

@@ -5,7 +5,7 @@ export const EXIT_OK = 0;
 export const EXIT_FAILED = 1;
 /** The command line or an input file is invalid. */
 export const EXIT_INVALID_INPUT = 2;
-/** `bokisim check` reached its limit before it had a verdict. */
+/** `bokisim check` or `explore` reached its limit before it had a verdict. */
 export const EXIT_UNDECIDED = 3;
 /** `bokisim check` or `fuzz` tested nothing: no operation succeeded, or a requested fault never occurred. */
 export const EXIT_UNTESTED = 4;
@@ -31,6 +31,15 @@ export const FUZZ_EXIT_CODES_HELP = helpOf(
   "an expectation or an invariant failed",
   "no operation succeeded, or a fault that --faults or the system's `faults` asks for never occurred",
 );
+
+export const EXPLORE_EXIT_CODES_HELP = `
+Exit status:
+  0    every execution within the bounds was checked, and none violates an invariant
+  1    an invariant is violated
+  2    the command line or the system is invalid, or the system is nondeterministic
+  3    the search stopped at its limit of time or memory
+  70   a bug in bokisim
+  130  interrupted`;
 
 /** For commands that aggregate many runs and do not check expectations. */
 export const EXPERIMENT_EXIT_CODES_HELP = helpOf(

@@ -12,6 +12,7 @@ const COMMANDS = [
   "run",
   "validate",
   "fuzz",
+  "explore",
   "compare",
   "sweep",
   "capacity",

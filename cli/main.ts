@@ -20,6 +20,7 @@ Examples:
   bokisim validate my-scenario.yaml           check a scenario file for errors
   bokisim check store/latest                  check a recorded history for consistency
   bokisim fuzz --runs 1000                    look for schedules that break the protocol
+  bokisim explore --system paxos              check every schedule of a small configuration
   bokisim compare cut-interval --metric append.p99
   bokisim capacity my-scenario.yaml --slo "p99<20ms"
   bokisim explain out/quickstart --op append  break down the latency of slow appends

@@ -46,3 +46,14 @@ export function parseDirectory(text: string): string {
   }
   return text;
 }
+
+const MILLIS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, min: 60_000, h: 3_600_000 };
+
+/** Parses a wall-clock duration and returns milliseconds. */
+export function parseDuration(text: string): number {
+  const [, amount, unit] = /^(\d+(?:\.\d+)?)(s|m|min|h)$/.exec(text) ?? [];
+  if (amount === undefined || unit === undefined) {
+    throw new InvalidArgumentError("Expected a duration such as 30s, 5m or 2h.");
+  }
+  return Number(amount) * MILLIS[unit]!;
+}

@@ -5,7 +5,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { Case } from "../../models/system/fuzz/case.ts";
 import { describeFailure, type Failure, rulesOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
-import type { FuzzTarget } from "../../models/system/system.ts";
+import type { FuzzTarget, System } from "../../models/system/system.ts";
 import { formatCase } from "../../scenarios/cases/case-file.ts";
 import { shellWord } from "../../scenarios/format/shell-word.ts";
 import { sourceOf } from "./target.ts";
@@ -42,26 +42,32 @@ export function reportFailure(
   if (out !== false) {
     try {
       const name = `${target.name}-${firsts[0]?.name ?? "case"}`;
-      file = save(out, name, subject, formatCase(target, subject, verdict, violations));
+      file = saveCase(out, name, subject, formatCase(target, subject, verdict, violations));
     } catch (error) {
       // The violation matters more than the file, so this error must not replace it.
       lines.push(`The case could not be saved: ${(error as Error).message}`);
     }
   }
-  const { isBuiltIn, path } = sourceOf(target);
-  const module = program ?? (path === undefined || TEST_FILE.test(path) ? undefined : relative(".", path));
-  const load = isBuiltIn ? "" : ` --load ${shellWord(module ?? "PROGRAM")}`;
   lines.push(
     file === undefined ? "Save the case as case.yaml, and replay it with:" : "Replay it with:",
-    `  npx bokisim replay ${shellWord(file ?? "case.yaml")}${load}`,
+    ...replayLines(target, file ?? "case.yaml", program),
   );
-  if (!isBuiltIn && module === undefined)
-    lines.push("PROGRAM is a module, other than the test file, whose default export is the system.");
   return { text: lines.join("\n"), file };
 }
 
+/** Returns the command that replays a case file, with a note if the system's module is unknown. */
+export function replayLines(system: System, file: string, program: string | undefined): string[] {
+  const { isBuiltIn, path } = sourceOf(system);
+  const module = program ?? (path === undefined || TEST_FILE.test(path) ? undefined : relative(".", path));
+  const load = isBuiltIn ? "" : ` --load ${shellWord(module ?? "PROGRAM")}`;
+  const command = `  npx bokisim replay ${shellWord(file)}${load}`;
+  return isBuiltIn || module !== undefined
+    ? [command]
+    : [command, "PROGRAM is a module, other than the test file, whose default export is the system."];
+}
+
 /** The name includes a hash of the case, so that tests that fail in parallel keep their own files. */
-function save(directory: string, name: string, subject: Case, text: string): string {
+export function saveCase(directory: string, name: string, subject: object, text: string): string {
   const hash = createHash("sha256").update(JSON.stringify(subject)).digest("hex").slice(0, 6);
   const file = join(directory, `${name}-${hash}.yaml`);
   mkdirSync(directory, { recursive: true });

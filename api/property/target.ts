@@ -89,7 +89,7 @@ export function targetOfCase(subject: Case, system: TestedSystem | undefined): F
 }
 
 /** Returns how a command gets the system: `path` is the module to load, if it is known. */
-export function sourceOf(target: FuzzTarget): {
+export function sourceOf(target: { readonly name: string }): {
   readonly isBuiltIn: boolean;
   readonly path?: string | undefined;
 } {

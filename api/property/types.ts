@@ -91,3 +91,42 @@ export interface FuzzSummary {
   /** The number of runs that reached each coverage mark, including marks that none reached. */
   readonly marks: Readonly<Record<string, number>>;
 }
+
+/** The options of `explore`. The system's `explore.defaults` take precedence over the defaults given here. */
+export interface ExploreOptions<S extends TestedSystem = TestedSystem>
+  extends Pick<PropertyOptions<S>, "mutation" | "program"> {
+  /** Settings that differ from their defaults. Times are in nanoseconds. */
+  readonly settings?: SettingsOf<S>;
+  /** Default: 2. */
+  readonly clients?: number;
+  /** The number of operations of each client. Default: 1, or the length of `script`. */
+  readonly operations?: number;
+  /** The operations among which a client chooses each time. Default: all. */
+  readonly mix?: readonly string[];
+  /** Replaces `mix`: each client performs these operations in order. */
+  readonly script?: readonly string[];
+  /** The number of crashes in one execution. Default: 0, or 1 with `crashRoles`. */
+  readonly crashes?: number;
+  /** The roles that can crash. Default: those in the system's `mayCrash`. */
+  readonly crashRoles?: readonly string[];
+  /** The number of lost messages in one execution. Default: 0. */
+  readonly losses?: number;
+  /** The number of duplicated messages in one execution. Default: 0. */
+  readonly duplicates?: number;
+  /** The number of timeouts that fire in one execution. Default: 1. */
+  readonly timeouts?: number;
+  /** The number of steps in one execution. Default: unlimited. */
+  readonly depth?: number;
+  /** A `choose` with more options than this is explored with its first and last option only. Default: 16. */
+  readonly choices?: number;
+  /** Enables symmetry reduction. Default: true. */
+  readonly symmetry?: boolean;
+  /** Enables partial-order reduction. Default: true. */
+  readonly partialOrder?: boolean;
+  /** The limit on wall-clock time. Default: 60,000. */
+  readonly timeMillis?: number;
+  /** The limit on the resident memory of the whole process. Default: 4 GiB. */
+  readonly memoryBytes?: number;
+  /** The directory for the case file of a counterexample, or `false` to write none. Default: `out/explore`. */
+  readonly out?: string | false;
+}

@@ -6,6 +6,7 @@ import { addCapacity } from "./capacity.ts";
 import { addCheck } from "./check/check.ts";
 import { addCompare } from "./compare.ts";
 import { addExplain } from "./explain.ts";
+import { addExplore } from "./explore/explore.ts";
 import { addFuzz } from "./fuzz/fuzz.ts";
 import { addList } from "./list.ts";
 import { addReplay } from "./replay.ts";
@@ -24,6 +25,7 @@ export const COMMANDS: readonly AddCommand[] = [
   addValidate,
   addCheck,
   addFuzz,
+  addExplore,
   addCompare,
   addSweep,
   addCapacity,

@@ -32,3 +32,15 @@ export const numbersOf = <const Bugs extends Readonly<Record<string, NumberedBug
     ["none", 0],
     ...Object.entries(bugs).map(([name, { number }]) => [name, number]),
   ]) as unknown as Numbers<Bugs>;
+
+/** Finds a bug by name or number, such as `deadWorkerRuns`, `4` or `B4`. Unnumbered bugs count from 1. */
+export function bugNamed(
+  text: string,
+  bugs: Readonly<Record<string, Bug & { readonly number?: number }>>,
+): string | undefined {
+  if (text === "none" || Object.hasOwn(bugs, text)) return text;
+  const number = Number(/^B?(\d+)$/.exec(text)?.[1]);
+  return number === 0
+    ? "none"
+    : Object.keys(bugs).find((name, i) => (bugs[name]!.number ?? i + 1) === number);
+}

@@ -8,6 +8,7 @@
  * `remember`).
  */
 
+import { jitter } from "../../sim/explore/abstraction.ts";
 import type { Effects, Machine, Tagged, TimerName } from "../../sim/machine.ts";
 import { type ProgramRun, type Progress, resumeProgram, startProgram } from "../../sim/program.ts";
 import { add, createInFlight, find, type InFlight, remove } from "../../sim/structures/in-flight.ts";
@@ -153,7 +154,7 @@ export function coroutineDriver<Context, State extends Coroutines<Context>, Resu
           result = out.now;
           break;
         case "choose":
-          result = out.choose(request.options);
+          result = request.isJitter ? jitter(out, request.options) : out.choose(request.options);
           break;
         case "sample":
           result = out.sample(request.distribution);

@@ -34,7 +34,7 @@ export type ClientRequest =
     }
   | { readonly kind: "pause"; readonly nanos: Nanos }
   | { readonly kind: "clock" }
-  | { readonly kind: "choose"; readonly options: number }
+  | { readonly kind: "choose"; readonly options: number; readonly isJitter?: true }
   | { readonly kind: "sample"; readonly distribution: Distribution }
   | { readonly kind: "recall" }
   | { readonly kind: "remember"; readonly value: unknown };
@@ -97,6 +97,11 @@ export function* now(): Step<Nanos> {
 /** Returns a random integer in [0, options). */
 export function* choose(options: number): Step<number> {
   return (yield { kind: "choose", options }) as number;
+}
+
+/** Like `choose`, for a number that affects only timing, such as a backoff. Exploration always gets 0. */
+export function* jitter(options: number): Step<number> {
+  return (yield { kind: "choose", options, isJitter: true }) as number;
 }
 
 /** Returns a sample of a distribution. */

@@ -61,6 +61,13 @@ export function renderStepSummary(log: StepLog, colour: boolean): string {
 /** Renders the outcome of a schedule, and one line for each of its steps. */
 export function renderSchedule(log: StepLog, colour: boolean): string {
   const colours = pc.createColors(colour);
+  const outcome = [...mismatchLines(log, colours), ...violationLines(log, colours)];
+  const entries = scheduleLines(log, colours);
+  return `${[...(outcome.length === 0 ? ["No failures."] : outcome), ...(entries.length === 0 ? [] : ["", ...entries])].join("\n")}\n`;
+}
+
+/** Returns one line for each step of a schedule, for each lost message and for the start of a cycle. */
+export function scheduleLines(log: StepLog, colours: Colours): string[] {
   const describe = stepDescriber(log);
   const steps = log.steps
     .filter(({ number }) => shownNumber(log, number) > 0)
@@ -77,9 +84,7 @@ export function renderSchedule(log: StepLog, colour: boolean): string {
         text: showable(parts.join("; ")),
       };
     });
-  const outcome = [...mismatchLines(log, colours), ...violationLines(log, colours)];
-  const entries = inOrder([...steps, ...faultEntries(log, colours), ...cycleEntries(log, colours)]);
-  return `${[...(outcome.length === 0 ? ["No failures."] : outcome), ...(entries.length === 0 ? [] : ["", ...entries])].join("\n")}\n`;
+  return inOrder([...steps, ...faultEntries(log, colours), ...cycleEntries(log, colours)]);
 }
 
 export function stepsText(log: StepLog, filter: StepFilter, colour: boolean): StepsText {

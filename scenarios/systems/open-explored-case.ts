@@ -54,7 +54,7 @@ const step = z.looseObject({}).superRefine((value, context) => {
 });
 
 /** `--set` can give tables and distributions, which generated fuzz cases never have. */
-function settingValue(setting: Setting): z.ZodType {
+export function settingValue(setting: Setting): z.ZodType {
   if (setting.kind === "counts") return z.record(z.string(), count);
   return setting.kind === "times" || setting.kind === "factors" ? distribution : settingOf(setting);
 }

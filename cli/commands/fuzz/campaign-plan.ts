@@ -4,6 +4,7 @@ import { parse } from "node:path";
 import { type CampaignResult, type Finding, runCampaign } from "../../../experiments/fuzz/campaign.ts";
 import { caseHeading } from "../../../experiments/fuzz/heading.ts";
 import { findFuzzTarget, fuzzTargetNames, fuzzTargetOf } from "../../../models/registry.ts";
+import { bugNamed } from "../../../models/system/bugs.ts";
 import type { Campaign, Case, Given } from "../../../models/system/fuzz/case.ts";
 import { kindsPlanned } from "../../../models/system/fuzz/fault-kinds.ts";
 import type { FuzzTarget } from "../../../models/system/system.ts";
@@ -126,15 +127,6 @@ function campaignOf(
     ...(faults && { faults }),
     ...(scenarioFaults.length > 0 && { scenarioFaults }),
   };
-}
-
-/** Finds a bug by name or number, such as `deadWorkerRuns`, `4` or `B4`. Unnumbered bugs count from 1. */
-function bugNamed(text: string, bugs: FuzzTarget["mutations"]): string | undefined {
-  if (text === "none" || Object.hasOwn(bugs, text)) return text;
-  const number = Number(/^B?(\d+)$/.exec(text)?.[1]);
-  return number === 0
-    ? "none"
-    : Object.keys(bugs).find((name, i) => (bugs[name]!.number ?? i + 1) === number);
 }
 
 /** Returns the settings that a campaign takes from a scenario of its system. */

@@ -13,7 +13,7 @@ import { FUZZ_EXIT_CODES_HELP } from "../../exit-codes.ts";
 import { scenarioFile } from "../../scenario-file.ts";
 import type { Services } from "../../services.ts";
 import { readInput } from "../../text.ts";
-import { collectSetting, parseDirectory, parseInteger } from "../../values.ts";
+import { collectSetting, parseDirectory, parseDuration, parseInteger } from "../../values.ts";
 import { JOBS_HELP, ON_HELP } from "../../workers.ts";
 import type { FuzzOptions } from "./options.ts";
 
@@ -65,7 +65,7 @@ export function addFuzz(program: Command, services: Services, finish: (status: n
     )
     .option("--jobs <number>", JOBS_HELP, parseInteger(1))
     .option("--on [address]", ON_HELP)
-    .option("--time <duration>", "stop starting runs after this time, such as 5m", duration)
+    .option("--time <duration>", "stop starting runs after this time, such as 5m", parseDuration)
     .option("--seed <number>", "seed of the campaign", parseInteger(0), 1)
     .option(
       "--profile <name>",
@@ -112,16 +112,6 @@ async function scenarioNamed(
   const { loadAny } = await import("../../../scenarios/systems/load.ts");
   const file = await scenarioFile(services, name);
   return loadAny(await readInput(file), file, { set, ...(variant !== undefined && { variant }) });
-}
-
-const MILLIS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, min: 60_000, h: 3_600_000 };
-
-function duration(text: string): number {
-  const [, amount, unit] = /^(\d+(?:\.\d+)?)(s|m|min|h)$/.exec(text) ?? [];
-  if (amount === undefined || unit === undefined) {
-    throw new InvalidArgumentError("Expected a duration such as 30s, 5m or 2h.");
-  }
-  return Number(amount) * MILLIS[unit]!;
 }
 
 function profile(text: string): string {

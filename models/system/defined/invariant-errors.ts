@@ -49,7 +49,7 @@ function isWellFormed(invariant: unknown): boolean {
  * `wanted` is missing, the settings are varied one at a time. Returns undefined if `build` always throws, which is
  * reported when the system is used.
  */
-function rolesOf(system: AnyDefinition, wanted: readonly string[]): string[] | undefined {
+export function rolesOf(system: AnyDefinition, wanted: readonly string[]): string[] | undefined {
   const settings = system.settings as Settings;
   const changes = Object.entries(settings).flatMap(([name, setting]) => {
     const { fuzzValues = [], words = [], kind } = setting;
