@@ -15,6 +15,7 @@ import { stateDigest } from "../structures/clone.ts";
 import { type Bytes, FOREVER, type Nanos } from "../units.ts";
 import { typicalSample, UNIFORM_SAMPLES, type Untimed } from "./abstraction.ts";
 import { INCARNATION_NANOS } from "./model.ts";
+import { comparable } from "./replay-states.ts";
 
 /** Says why the system cannot do what the schedule asks for. */
 export class ScheduleMismatch extends Error {}
@@ -49,9 +50,11 @@ export class ReplayEffects extends InstantEffects implements Untimed {
   readonly choices: Map<Address, number[]> = new Map();
   /** The processes that have called `crash` and are still up. */
   readonly crashing: Set<Address> = new Set();
+  /** Whether a choice that the schedule does not give is 0. An ignored delivery may choose, to no effect. */
+  hasDefaultChoices = false;
   /** Kept because the step's code might catch the error. */
   mismatch: ScheduleMismatch | undefined;
-  /** The number of messages, writes and operation events so far. */
+  /** The number of messages, watches, writes and operation events so far. */
   outputs = 0;
   completions = 0;
 
@@ -59,6 +62,7 @@ export class ReplayEffects extends InstantEffects implements Untimed {
   private readonly sentCounts = new Map<string, number>();
   private readonly timerCalls = new Map<Address, Map<TimerName, TimerCall>>();
   private readonly writeLogs = new Map<Disk, WriteLog>();
+  private readonly watchedWhileDown = new Set<Address>();
   private timerCallCount = 0;
 
   constructor(simulation: Simulation) {
@@ -90,8 +94,17 @@ export class ReplayEffects extends InstantEffects implements Untimed {
   }
 
   override watch(peer: Address): void {
-    if (this.simulation.processes[peer]?.up === false) this.post(peer, this.self, CLOSED);
+    if (this.simulation.watches.of(peer).includes(this.self)) return;
+    this.outputs++;
+    if (this.simulation.processes[peer]?.up === false) this.watchedWhileDown.add(peer);
     else super.watch(peer);
+  }
+
+  /** Ends a step: sends `closed` for each peer that it began to watch and that is down. */
+  closeWatches(): void {
+    if (!this.crashing.has(this.self))
+      for (const peer of this.watchedWhileDown) this.post(peer, this.self, CLOSED);
+    this.watchedWhileDown.clear();
   }
 
   override crash(): void {
@@ -139,7 +152,7 @@ export class ReplayEffects extends InstantEffects implements Untimed {
   }
 
   override choose(options: number): number {
-    const choice = this.choices.get(this.self)?.shift();
+    const choice = this.choices.get(this.self)?.shift() ?? (this.hasDefaultChoices ? 0 : undefined);
     if (choice !== undefined && choice < options) return choice;
     const given = choice === undefined ? "no choice" : `the choice ${choice}`;
     this.mismatch ??= new ScheduleMismatch(
@@ -172,6 +185,6 @@ export class ReplayEffects extends InstantEffects implements Untimed {
 
   private output(value: unknown): void {
     this.outputs++;
-    this.simulation.digest.number(stateDigest(value));
+    this.simulation.digest.number(stateDigest(comparable(value)));
   }
 }

@@ -4,9 +4,10 @@
  */
 
 import { timerKey, timerName } from "../events/timer-key.ts";
-import { clonePlainParts, stateDifference, stateEquals } from "../structures/clone.ts";
+import { stateDifference, stateEquals } from "../structures/clone.ts";
 import type { PendingTimer, Replay } from "./replay.ts";
 import { type Envelope, ScheduleMismatch } from "./replay-effects.ts";
+import { comparable } from "./replay-states.ts";
 
 /** Throws unless no process is down, and no delivery, sync or timer of the given kinds is enabled. */
 function expectNothingEnabled(replay: Replay, kinds: readonly PendingTimer["kind"][]): void {
@@ -39,7 +40,7 @@ export class CycleWatcher {
   constructor(replay: Replay) {
     const { simulation } = replay;
     this.replay = replay;
-    this.states = simulation.processes.map(({ address }) => clonePlainParts(simulation.stateOf(address)));
+    this.states = simulation.processes.map(({ address }) => replay.stateOf(address));
     this.inFlight = [...replay.inFlight];
     this.timers = replay.pendingTimers();
     this.down = simulation.processes.filter(({ up }) => !up).map(({ address }) => address);
@@ -48,7 +49,7 @@ export class CycleWatcher {
   afterStep(): void {
     const { simulation } = this.replay;
     for (const [address, state] of this.states.entries())
-      if (!stateEquals(state, simulation.stateOf(address))) this.changed.add(address);
+      if (!stateEquals(state, this.replay.stateOf(address))) this.changed.add(address);
     this.down = this.down.filter((address) => !simulation.isUp(address));
   }
 
@@ -57,7 +58,7 @@ export class CycleWatcher {
     const { replay } = this;
     const { processes } = replay.simulation;
     for (const { address, name } of processes) {
-      const difference = stateDifference(this.states[address], replay.simulation.stateOf(address));
+      const difference = stateDifference(this.states[address], replay.stateOf(address));
       if (difference !== undefined)
         throw new ScheduleMismatch(`the state of ${name} has changed: ${difference}`);
     }
@@ -82,7 +83,8 @@ export class CycleWatcher {
     const { from, to, message } = envelope;
     if (this.replay.blockerOf(envelope) !== undefined) return true;
     const equal = this.inFlight.filter(
-      (each) => each.from === from && each.to === to && stateEquals(each.message, message),
+      (each) =>
+        each.from === from && each.to === to && stateEquals(comparable(each.message), comparable(message)),
     );
     const wasDelivered = equal.some((each) => !this.replay.inFlight.includes(each));
     // A receiver whose state changes may ignore the message at some point of the cycle.

@@ -7,10 +7,11 @@ import { timerKey, timerName, timerOf } from "../events/timer-key.ts";
 import { type Address, CLOSED, type TimerValue } from "../machine.ts";
 import type { Process } from "../processes/process.ts";
 import type { Simulation } from "../simulation.ts";
-import { clonePlainParts, stateDigest, stateEquals } from "../structures/clone.ts";
+import { stateDigest, stateEquals } from "../structures/clone.ts";
 import { MILLISECOND, type Nanos } from "../units.ts";
 import type { Model, TimerClass } from "./model.ts";
 import { type Envelope, ReplayEffects, ScheduleMismatch } from "./replay-effects.ts";
+import { comparable } from "./replay-states.ts";
 import type { MessageId, Schedule, ScheduleStep } from "./schedule.ts";
 
 /** The simulation's clock only orders events: step k happens at k times this. Processes cannot read it. */
@@ -18,6 +19,8 @@ export const STEP_NANOS: Nanos = MILLISECOND;
 
 /** Returns the number of the step in which something happened. The processes start in step 0. */
 export const stepAt = (nanos: Nanos): number => Math.floor(nanos / STEP_NANOS);
+
+type Rules = Pick<Model, "isOrdered" | "timerClass" | "unorderedCollections">;
 
 export interface PendingTimer {
   readonly process: Process;
@@ -36,12 +39,12 @@ export class Replay {
   /** The time at which the latest step or ignored delivery began. */
   beganNanos: Nanos = 0;
 
-  private readonly model: Pick<Model, "isOrdered" | "timerClass">;
+  private readonly model: Rules;
   private readonly out: ReplayEffects;
   private afterCrash: (() => void) | undefined;
 
   /** The simulation must not have started, and its processes must have no cost model. */
-  constructor(simulation: Simulation, model: Pick<Model, "isOrdered" | "timerClass">) {
+  constructor(simulation: Simulation, model: Rules) {
     this.simulation = simulation;
     this.model = model;
     this.out = new ReplayEffects(simulation);
@@ -57,6 +60,11 @@ export class Replay {
   /** The number of operations that have completed. */
   get completions(): number {
     return this.out.completions;
+  }
+
+  /** Returns a copy of the state of a process, for comparisons. */
+  stateOf(address: Address): unknown {
+    return comparable(this.simulation.stateOf(address), this.model.unorderedCollections);
   }
 
   /** Returns the pending syncs, and the pending timers that can fire. */
@@ -137,17 +145,20 @@ export class Replay {
         .join();
     this.tick();
     this.ignoredAtNanos.add(simulation.nowNanos);
-    const before = { state: clonePlainParts(simulation.stateOf(envelope.to)), timers: timers() };
+    const before = { state: this.stateOf(envelope.to), timers: timers() };
     const { outputs } = out;
+    out.hasDefaultChoices = true;
     try {
       this.receive(envelope, choices);
     } catch {
       return false;
+    } finally {
+      out.hasDefaultChoices = false;
     }
     return (
       out.outputs === outputs &&
       timers() === before.timers &&
-      stateEquals(before.state, simulation.stateOf(envelope.to))
+      stateEquals(before.state, this.stateOf(envelope.to))
     );
   }
 
@@ -158,7 +169,7 @@ export class Replay {
     return this.inFlight.find((each) => each.from === from && each.to === to && each.nth < nth);
   }
 
-  remove(envelope: Envelope): void {
+  private remove(envelope: Envelope): void {
     this.out.inFlight = this.inFlight.filter((each) => each !== envelope);
   }
 
@@ -219,7 +230,7 @@ export class Replay {
   private stepOf(process: Process, choices: readonly number[] = [], run: () => void): void {
     this.out.choices.set(process.address, [...choices]);
     this.execute(run);
-    this.note(choices, this.simulation.stateOf(process.address));
+    this.note(choices, this.stateOf(process.address));
   }
 
   private execute(run: () => void): void {
@@ -236,6 +247,7 @@ export class Replay {
           `${simulation.processes[address]!.name} makes fewer choices than the schedule gives`,
         );
     }
+    out.closeWatches();
     for (const address of out.crashing) this.crash(simulation.processes[address]!);
     out.crashing.clear();
   }

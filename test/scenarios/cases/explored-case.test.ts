@@ -1,8 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { fromDefinition } from "../../../models/system/defined/system.ts";
+import { deployExplored } from "../../../models/system/explore/deploy.ts";
 import { exploredCaseSteps, runExploredCase } from "../../../scenarios/cases/explored-case.ts";
 import { INCARNATION_NANOS } from "../../../sim/explore/model.ts";
 import { stepAt } from "../../../sim/explore/replay.ts";
+import { comparable } from "../../../sim/explore/replay-states.ts";
+import { search } from "../../../sim/explore/search.ts";
+import { add, createInFlight } from "../../../sim/structures/in-flight.ts";
 import { ledger } from "./ledger.ts";
 
 const system = fromDefinition(ledger);
@@ -99,6 +103,19 @@ describe("the steps of a schedule", () => {
     expect([log.steps[0].patches[0].value.coin, lastState(log).coin]).toEqual([2, 1]);
   });
 
+  it("need no choices for an ignored delivery", () => {
+    const steps = [
+      { ...append, duplicate: true },
+      { ...append, ignored: true },
+    ];
+    expect(failuresOf(steps, { mutation: "tosses", startChoices: { "server-1": [0] } })).toEqual([]);
+  });
+
+  it("close a watch of a process that is down once", () => {
+    const steps = [{ crash: "server-1" }, closed, { ...closed, nth: 2 }, { ...closed, nth: 3 }];
+    expect(run(steps).mismatch).toMatch(/^step 4 /);
+  });
+
   it("report an exception", () => {
     expect(failuresOf([append], { mutation: "throws" })).toEqual(["exception@1"]);
   });
@@ -191,10 +208,58 @@ describe("a schedule that the system cannot follow", () => {
     ["a dead end with a process down", [{ crash: "server-1" }, closed], { ending: "deadEnd" }, /restart/],
     ["a settled end with a pending operation", [loseAppend], { ending: "settled" }, /pending/],
     ["a cycle that changes a state", [loseAppend, spin], { ...cycle, cycleFrom: 1 }, /spins/],
+    [
+      "a cycle that neglects a message",
+      [{ deliver: "echo", from: "server-1", to: "server-1", nth: 1 }],
+      { mutation: "echoes", ending: "cycle", cycleFrom: 0 },
+      /"append"/,
+    ],
     ["a cycle that neglects a sync", [append, spin, spin], { ...cycle, cycleFrom: 1 }, /"synced"/],
   ])("is not a failure: %s", (_, steps, options, expected) => {
     const { failures, mismatch } = run(steps, options);
     expect(mismatch).toMatch(expected);
     expect(failures).toEqual([]);
   });
+});
+
+it("compares tables by their contents, and sets without their order only if declared", () => {
+  const tableOf = (...numbers) => {
+    const table = createInFlight();
+    for (const number of numbers) add(table, number, "item");
+    return table;
+  };
+  expect(tableOf(1, 9)).not.toEqual(tableOf(9, 1));
+  expect(comparable(tableOf(1, 9))).toEqual(comparable(tableOf(9, 1)));
+  expect(comparable(new Set([1, 2]))).not.toEqual(comparable(new Set([2, 1])));
+  expect(comparable(new Set([1, 2]), true)).toEqual(comparable(new Set([2, 1]), true));
+});
+
+it.each([
+  ["noDeduplication", { duplicates: 1 }, "step"],
+  ["throws", {}, "step"],
+  ["earlyAck", { crashes: 1 }, "deadEnd"],
+  ["tosses", { losses: 1 }, "deadEnd"],
+  ["spins", { losses: 1 }, "cycle"],
+  ["echoes", { losses: 1 }, "cycle"],
+  ["resends", { losses: 1 }, "cycle"],
+])("confirms the search's counterexample for %s", (mutation, faults, ending) => {
+  const explored = caseOf([], { mutation, script: ["append", "count"] });
+  const bounds = {
+    crashes: 0,
+    losses: 0,
+    duplicates: 0,
+    timeouts: 1,
+    depth: Infinity,
+    choices: 16,
+    ...faults,
+  };
+  const { model } = deployExplored(ledger, explored.subject);
+  const { schedule, violations } = search(model, {
+    bounds,
+    symmetry: false,
+    partialOrder: true,
+  }).counterexample;
+  const { counts, mismatch } = runExploredCase(system, { ...explored, schedule });
+  expect({ ending: schedule.ending, mismatch }).toEqual({ ending, mismatch: undefined });
+  expect(Object.keys(counts)).toEqual(expect.arrayContaining(violations.map(({ invariant }) => invariant)));
 });

@@ -6,19 +6,24 @@ import { ask, ok, replyTo } from "../../../models/system/requests.ts";
 import { count, onOff } from "../../../models/system/settings.ts";
 
 const server = {
-  start({ mutation, auditor }, out) {
+  start({ mutation }, out) {
     let entries = 0;
     while (out.get("log", entries) !== undefined) entries++;
     if (mutation === "spins") out.setTimer("spin", 0);
+    if (mutation === "resends") out.setTimer("resend", 1_000);
+    if (mutation === "echoes") out.send(out.self, { kind: "echo" });
     const coin = mutation === "tosses" ? out.choose(3) : 0;
-    return { mutation, auditor, entries, bootedAt: out.now, seen: [], spins: 0, coin };
+    return { mutation, entries, bootedAt: out.now, seen: [], spins: 0, coin };
   },
   receive(state, from, message, out) {
     if (message.kind === "count")
       return out.send(from, replyTo(message, { kind: "counted", entries: state.entries }));
+    if (message.kind === "echo") return out.send(from, message);
+    if (message.kind === "resent") return;
     if (message.kind === "quit") return out.crash(1);
     if (state.mutation === "throws") throw new Error("the ledger is closed");
-    if (state.seen.includes(from) && state.mutation !== "noDeduplication") return;
+    if (state.seen.includes(from) && state.mutation !== "noDeduplication")
+      return void (state.mutation === "tosses" && out.choose(2));
     state.seen.push(from);
     out.put("log", state.entries++, from, 8);
     out.observe?.({ kind: "appended" });
@@ -29,6 +34,9 @@ const server = {
     if (timer === "spin") {
       state.spins = 1 - state.spins;
       out.setTimer("spin", 0);
+    } else if (timer === "resend") {
+      out.send(out.self, { kind: "resent" });
+      out.setTimer("resend", 1_000);
     } else out.send(timer.to, { kind: "appended", request: timer.request });
   },
 };
@@ -36,10 +44,13 @@ const server = {
 const auditor = {
   start({ server }, out) {
     out.watch(server);
-    return { closed: 0 };
+    // A configuration may pass on a function, which is not plain data.
+    return { closed: 0, format: String };
   },
-  receive(state) {
-    state.closed++;
+  receive(state, from, _message, out) {
+    if (++state.closed > 1) return;
+    out.watch(from);
+    out.watch(from);
   },
   timeout() {},
 };
@@ -56,7 +67,9 @@ export const ledger = defineSystem({
     noDeduplication: "appends a duplicate",
     throws: "throws",
     spins: "keeps a timer busy",
-    tosses: "makes a choice at its start",
+    resends: "resends a message that is ignored",
+    echoes: "keeps a message in flight",
+    tosses: "makes choices that do not matter",
   },
   build({ add, mutation, settings, lowLevel }) {
     if (settings.inOrder) lowLevel.route(() => ({ name: "pipe", latency: lowLevel.latency, connections: 1 }));
