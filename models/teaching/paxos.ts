@@ -93,6 +93,7 @@ const server: Machine<Config, Server, Message> = {
         state.ballot = message.ballot;
         return out.send(from, { kind: "promise", ballot: message.ballot, vote: state.vote });
       case "promise": {
+        if (message.ballot !== state.ballot) return;
         state.promises[from] = message.vote;
         if (Object.keys(state.promises).length !== state.quorum) return;
         // An earlier proposal may already be chosen, so it takes precedence over this server's own.
@@ -107,6 +108,7 @@ const server: Machine<Config, Server, Message> = {
         state.vote = { ballot: message.ballot, proposal: message.proposal };
         return out.send(from, { kind: "accepted", ballot: message.ballot });
       case "accepted": {
+        if (message.ballot !== state.ballot) return;
         state.acceptedBy[from] = true;
         if (Object.keys(state.acceptedBy).length < state.quorum) return;
         const proposal = state.proposal!;

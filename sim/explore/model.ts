@@ -19,7 +19,7 @@
  * timeout can also overtake them, and then it counts.
  *
  * Disks. A host's writes are pending until a sync that was requested after them completes. Syncs complete in
- * the order of their requests.
+ * the order of their requests. A sync is also a timer, so cancelling or reusing that timer drops the sync.
  *
  * Crashes. A crash drops the state, timers and watches of a process and the messages in flight to it, and
  * sends `closed` to its watchers. If the host has pending writes or other processes, it can also lose power,
