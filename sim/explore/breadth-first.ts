@@ -53,7 +53,7 @@ export class BreadthFirst {
   /** Loads the next state into `Space.current`. Returns false when none is left, or the traversal has to stop. */
   advance(): boolean {
     if (this.stoppedBy !== undefined || this.index + 1 === this.visited.size) return false;
-    const work = this.index + STEP_WORK * this.space.moves.count;
+    const work = this.index + STEP_WORK * this.space.moves.all.length;
     if (work >= this.nextPoll) {
       this.nextPoll = work + POLL_WORK;
       this.stoppedBy = this.visited.size > STATES_MAX ? "memory" : this.poll(this.progress());

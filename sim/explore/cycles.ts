@@ -67,7 +67,7 @@ function repeatableSteps({ moves, parts, bounds }: Space): Set<StepResult> {
     bounds.timeouts === Number.POSITIVE_INFINITY ||
     !moves.ownInputs(before).some((own) => own.input === input && own.timerClass === "timeout");
   let steps: StepResult[] = [];
-  for (const { results } of moves.all())
+  for (const { results } of moves.all)
     for (const step of results)
       if (step.events === NONE && step.crashed.length === 0 && isFree(step)) steps.push(step);
   for (let before = Number.POSITIVE_INFINITY; steps.length < before; ) {

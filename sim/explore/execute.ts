@@ -12,6 +12,8 @@ import { type HostState, type Input, type Member, NONE, type Parts } from "./par
 
 /** One possible result of an input. */
 export interface StepResult {
+  /** The index of the host. */
+  readonly host: number;
   /** The IDs of the host before and after, and of the input. */
   readonly before: number;
   readonly after: number;
@@ -46,6 +48,8 @@ export class Executor {
   };
   /** Whether a monitor needs the observations. */
   isObserved = false;
+  /** Whether any step has thrown. */
+  hasThrown = false;
   private readonly parts: Parts;
   private readonly optionsMax: number;
 
@@ -93,8 +97,9 @@ export class Executor {
       step = this.run(host, input, choose, (observation) => void list.push(clonePlainParts(observation)));
     } catch (error) {
       if (error === ABANDONED || error instanceof ContractError) throw error;
+      this.hasThrown = true;
       const message = `${parts.model.processes[address]!.name}: ${error instanceof Error ? error.message : error}`;
-      return { ...quietResult(before, parts.hostId({ ...host, error: message }), inputId), choices };
+      return { ...this.quietResult(before, parts.hostId({ ...host, error: message }), inputId), choices };
     }
     const { state, out } = step;
     // This execution's copy of the state is not used again, so it can be stored as it is.
@@ -102,6 +107,7 @@ export class Executor {
     const stepped = { ...this.withMember(host, address, member), disk: out.disk };
     const observations = { at: address, list };
     return {
+      host: host.index,
       before,
       after: parts.hostId(out.crashesItself ? this.stopped(stepped, address) : stepped),
       input: inputId,
@@ -157,7 +163,7 @@ export class Executor {
     for (const each of crashed) host = this.stopped(host, each);
     if (keptWrites !== undefined && host.disk !== undefined)
       host = { ...host, disk: losePower(host.disk, keptWrites) };
-    return { ...quietResult(before, parts.hostId(host), input), crashed };
+    return { ...this.quietResult(before, parts.hostId(host), input), crashed };
   }
 
   private closeWatch(before: number, input: number, address: Address, peer: Address): StepResult {
@@ -168,7 +174,22 @@ export class Executor {
       this.withMember(parts.hosts.entries[before]!, address, { ...member, watches }),
     );
     const closed = parts.inputId({ kind: "message", address, from: peer, message: CLOSED });
-    return { ...quietResult(before, after, input), sent: [parts.flightId([closed])] };
+    return { ...this.quietResult(before, after, input), sent: [parts.flightId([closed])] };
+  }
+
+  private quietResult(before: number, after: number, input: number): StepResult {
+    return {
+      host: this.parts.hosts.entries[before]!.index,
+      before,
+      after,
+      input,
+      choices: NOTHING,
+      sent: NOTHING,
+      events: NONE,
+      observations: NONE,
+      watched: NOTHING,
+      crashed: NOTHING,
+    };
   }
 
   private stopped(host: HostState, address: Address): HostState {
@@ -191,15 +212,3 @@ export const NEW_MEMBER: Member = {
   begun: 0,
   pending: 0,
 };
-
-const quietResult = (before: number, after: number, input: number): StepResult => ({
-  before,
-  after,
-  input,
-  choices: NOTHING,
-  sent: NOTHING,
-  events: NONE,
-  observations: NONE,
-  watched: NOTHING,
-  crashed: NOTHING,
-});

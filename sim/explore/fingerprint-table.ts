@@ -12,6 +12,7 @@ const SLOT = 3;
 const SLOTS_MIN = 4;
 const LOAD_MAX = 0.8;
 const GROWTH = 1.5;
+const SLOT_PER_HASH = 2 ** -32 / SLOT;
 
 export class FingerprintTable {
   size = 0;
@@ -59,7 +60,7 @@ export class FingerprintTable {
 /** Returns the offset of the fingerprint's slot, or of the free slot where it belongs. */
 function slotOf(shard: Int32Array, low: number, high: number): number {
   const { length } = shard;
-  let slot = SLOT * (((low >>> 0) * 2 ** -32 * (length / SLOT)) | 0);
+  let slot = SLOT * (((low >>> 0) * length * SLOT_PER_HASH) | 0);
   while (shard[slot + 2] !== 0 && (shard[slot] !== low || shard[slot + 1] !== high)) {
     slot += SLOT;
     if (slot === length) slot = 0;

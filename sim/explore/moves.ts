@@ -7,6 +7,7 @@ import { ContractError } from "../processes/step-errors.ts";
 import { EMPTY_DISK, persist } from "./disk.ts";
 import { type Executor, NEW_MEMBER, type StepResult } from "./execute.ts";
 import type { TimerClass } from "./model.ts";
+import { PairTable } from "./pair-table.ts";
 import { type HostState, NONE, type Parts, type Write } from "./parts.ts";
 
 /** An input to a host in one state, with its possible results. */
@@ -14,12 +15,6 @@ export interface Move {
   readonly host: number;
   readonly input: number;
   readonly results: readonly StepResult[];
-  /** Whether the input is a message that changes nothing and has no effect. */
-  readonly isIgnored: boolean;
-  /** Whether the model declares that the message will always be ignored. */
-  readonly isObsolete: boolean;
-  /** Whether `Moves.onFirstUse` has seen it. */
-  isUsed: boolean;
 }
 
 /** An input that needs no message: a timer, a sync or a restart. The last two are prompt. */
@@ -28,19 +23,22 @@ export interface OwnInput {
   readonly timerClass: TimerClass;
 }
 
+/** The table holds a move's index and these flags, so that most lookups need not touch the move. */
+const [IGNORED, OBSOLETE, USED, FLAG_BITS] = [1, 2, 4, 3];
+
 interface HostMoves {
-  readonly byInput: Map<number, Move>;
   own: readonly OwnInput[] | undefined;
   crashes: readonly number[] | undefined;
 }
 
 export class Moves {
-  count = 0;
+  readonly all: Move[] = [];
   /** Called when a global state first needs a move. */
   onFirstUse: ((move: Move) => void) | undefined = undefined;
   private readonly parts: Parts;
   private readonly executor: Executor;
   private readonly findsObsolete: boolean;
+  private readonly table = new PairTable();
   /** By the ID of the host's state. */
   private readonly known: HostMoves[] = [];
 
@@ -62,20 +60,37 @@ export class Moves {
   }
 
   use(host: number, input: number): Move {
-    const move = this.find(host, input);
-    if (!move.isUsed) {
-      move.isUsed = true;
-      this.onFirstUse?.(move);
-    }
-    return move;
+    return this.all[this.useEntry(host, input) >> FLAG_BITS]!;
   }
 
+  /** Like `use`, but returns undefined for a message that changes nothing and has no effect. */
+  useUnlessIgnored(host: number, input: number): Move | undefined {
+    const entry = this.useEntry(host, input);
+    return (entry & IGNORED) === 0 ? this.all[entry >> FLAG_BITS] : undefined;
+  }
+
+  /** Whether the model declares that a message will always be ignored. */
+  isObsolete(host: number, input: number): boolean {
+    return (this.useEntry(host, input) & OBSOLETE) !== 0;
+  }
+
+  /** Like `use`, for a move that no global state needs yet. */
   find(host: number, input: number): Move {
-    return this.movesOf(host).byInput.get(input) ?? this.compute(host, input);
+    return this.all[this.entryOf(host, input) >> FLAG_BITS]!;
   }
 
-  *all(): Generator<Move> {
-    for (const { byInput } of this.known) yield* byInput.values();
+  private useEntry(host: number, input: number): number {
+    const entry = this.entryOf(host, input);
+    if ((entry & USED) === 0) {
+      this.table.set(host, input, entry | USED);
+      this.onFirstUse?.(this.all[entry >> FLAG_BITS]!);
+    }
+    return entry;
+  }
+
+  private entryOf(host: number, input: number): number {
+    const entry = this.table.get(host, input);
+    return entry < 0 ? this.compute(host, input) : entry;
   }
 
   ownInputs(host: number): readonly OwnInput[] {
@@ -93,11 +108,11 @@ export class Moves {
 
   private movesOf(host: number): HostMoves {
     const { known } = this;
-    while (known.length <= host) known.push({ byInput: new Map(), own: undefined, crashes: undefined });
+    while (known.length <= host) known.push({ own: undefined, crashes: undefined });
     return known[host]!;
   }
 
-  private compute(host: number, inputId: number): Move {
+  private compute(host: number, inputId: number): number {
     const { parts } = this;
     const input = parts.inputs.entries[inputId]!;
     const results = this.executor.resultsOf(host, inputId);
@@ -112,10 +127,10 @@ export class Moves {
           `explore.obsolete says that ${parts.model.processes[address]!.name} ignores a "${message.kind}" message, but the message has an effect`,
         );
     }
-    const move = { host, input: inputId, results, isIgnored, isObsolete, isUsed: false };
-    this.movesOf(host).byInput.set(inputId, move);
-    this.count++;
-    return move;
+    const entry = (this.all.length << FLAG_BITS) | (isIgnored ? IGNORED : 0) | (isObsolete ? OBSOLETE : 0);
+    this.all.push({ host, input: inputId, results });
+    this.table.set(host, inputId, entry);
+    return entry;
   }
 
   private listOwnInputs({ index, members, disk }: HostState): OwnInput[] {

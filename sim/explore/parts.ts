@@ -90,6 +90,9 @@ export class Parts {
   readonly hostOf: readonly number[];
   readonly slotOf: readonly number[];
   private domains = 0;
+  /** The `state` of every member of every host, and where each host's begin. Checks read them constantly. */
+  private readonly memberStates: number[] = [];
+  private readonly firstStates: number[] = [];
 
   constructor(model: Model) {
     this.model = model;
@@ -115,7 +118,11 @@ export class Parts {
   }
 
   hostId(host: HostState): number {
-    return this.hosts.idOf(host, () => host);
+    return this.hosts.idOf(host, () => {
+      this.firstStates.push(this.memberStates.length);
+      for (const { state } of host.members) this.memberStates.push(state);
+      return host;
+    });
   }
 
   inputId(input: Input): number {
@@ -124,6 +131,11 @@ export class Parts {
 
   memberOf(host: number, address: Address): Member {
     return this.hosts.entries[host]!.members[this.slotOf[address]!]!;
+  }
+
+  /** Returns `memberOf(host, address).state`. */
+  stateIdOf(host: number, address: Address): number {
+    return this.memberStates[this.firstStates[host]! + this.slotOf[address]!]!;
   }
 
   /** Returns the flight of messages that have the same sender and receiver. */

@@ -5,34 +5,38 @@
  * Hot code, guarded by `npm run bench -- --only explore`.
  */
 
+import { PairTable } from "./pair-table.ts";
+
 /** The memo starts again at this many nodes, so that its size does not grow with the number of states. */
-const NODES_MAX = 200_000;
+const NODES_MAX = 250_000;
 const LEAF = -(2 ** 30);
 
-interface Node<Result> {
-  variable: number;
-  children: Map<number, Node<Result>> | undefined;
-  result: Result | undefined;
-}
+type Read = (variable: number) => number;
 
 export class ReadMemo<Result> {
-  private root: Node<Result> = emptyNode();
-  private nodes = 0;
-  private readonly lookUp: (variable: number) => number;
-  private readonly compute: (read: (variable: number) => number) => Result;
+  /** By node, of which 0 is the root. */
+  private variables: number[] = [LEAF];
+  private results: (Result | undefined)[] = [undefined];
+  /** From a node and the value of its variable to the child. */
+  private children = new PairTable();
+  private readonly lookUp: Read;
+  private readonly compute: (read: Read) => Result;
 
   /** `compute` must read every variable through `read`, and must not return undefined. */
-  constructor(lookUp: (variable: number) => number, compute: (read: (variable: number) => number) => Result) {
+  constructor(lookUp: Read, compute: (read: Read) => Result) {
     this.lookUp = lookUp;
     this.compute = compute;
   }
 
   /** Returns the result for the current values of the variables. */
   get(): Result {
-    let node: Node<Result> | undefined = this.root;
-    while (node !== undefined && node.variable !== LEAF)
-      node = node.children!.get(this.lookUp(node.variable));
-    return node?.result ?? this.learn();
+    const { variables, children } = this;
+    let node = 0;
+    while (variables[node] !== LEAF) {
+      node = children.get(node, this.lookUp(variables[node]!));
+      if (node < 0) return this.learn();
+    }
+    return this.results[node] ?? this.learn();
   }
 
   private learn(): Result {
@@ -42,23 +46,22 @@ export class ReadMemo<Result> {
       reads.set(variable, value);
       return value;
     });
-    if (this.nodes > NODES_MAX) {
-      this.root = emptyNode();
-      this.nodes = 0;
+    if (this.variables.length > NODES_MAX) {
+      this.variables = [LEAF];
+      this.results = [undefined];
+      this.children = new PairTable();
     }
-    let node = this.root;
+    let node = 0;
     for (const [variable, value] of reads) {
-      node.variable = variable;
-      node.children ??= new Map();
-      if (!node.children.has(value)) {
-        node.children.set(value, emptyNode());
-        this.nodes++;
+      this.variables[node] = variable;
+      if (this.children.get(node, value) < 0) {
+        this.children.set(node, value, this.variables.length);
+        this.variables.push(LEAF);
+        this.results.push(undefined);
       }
-      node = node.children.get(value)!;
+      node = this.children.get(node, value);
     }
-    node.result = result;
+    this.results[node] = result;
     return result;
   }
 }
-
-const emptyNode = <Result>(): Node<Result> => ({ variable: LEAF, children: undefined, result: undefined });

@@ -137,7 +137,7 @@ function coverageOf({ histories, transitions, executor, moves }: Space, ends: En
     readClock: [...readClock].sort(),
     sampled: [...sampled].sort(),
     wideChoices: [...wideChoices].sort(),
-    localSteps: moves.count,
+    localSteps: moves.all.length,
   };
 }
 

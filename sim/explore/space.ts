@@ -89,7 +89,7 @@ export class Space implements Identity {
   /** Returns the safety properties that the current state violates. */
   unsafe(): readonly Violation[] {
     const { words } = this.current;
-    for (let at = HOSTS; at < this.transitions.flightsAt; at++) {
+    for (let at = HOSTS; this.executor.hasThrown && at < this.transitions.flightsAt; at++) {
       const { error } = this.parts.hosts.entries[words[at]!]!;
       if (error !== undefined) return [{ invariant: EXCEPTION, message: error }];
     }

@@ -55,7 +55,7 @@ export class State {
 /** Returns the ID of a process's state in `Parts.values`, or `NONE` if it is down or there is no such process. */
 export function stateIdOf(parts: Parts, { words }: State, address: Address): number {
   const host = parts.hostOf[address];
-  return host === undefined ? NONE : parts.memberOf(words[HOSTS + host]!, address).state;
+  return host === undefined ? NONE : parts.stateIdOf(words[HOSTS + host]!, address);
 }
 
 /** Returns a view of the processes whose state IDs `read` supplies. */

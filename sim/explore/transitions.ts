@@ -12,7 +12,7 @@ import type { StepResult } from "./execute.ts";
 import type { Histories } from "./histories.ts";
 import type { Bounds } from "./model.ts";
 import type { Monitors } from "./monitors.ts";
-import type { Move, Moves } from "./moves.ts";
+import type { Moves } from "./moves.ts";
 import { NONE, type Parts } from "./parts.ts";
 import { CRASHES, DUPLICATES, HISTORY, HOSTS, LENGTH, LOSSES, MONITOR, State, TIMEOUTS } from "./state.ts";
 
@@ -49,6 +49,7 @@ export class Transitions {
   /** If set, receives every message that a transition sends, before the transition is visited. */
   onSend: ((message: number) => void) | undefined = undefined;
 
+  private hasSeenCrash = false;
   private readonly parts: Parts;
   private readonly moves: Moves;
   private readonly histories: Histories;
@@ -114,13 +115,14 @@ export class Transitions {
   }
 
   private expandDeliveries(state: State, visit: Visit): void {
-    const { next, bounds, flightsAt } = this;
+    const { next, bounds, flightsAt, moves } = this;
     const { words } = state;
     const flights = this.parts.flights.entries;
     for (let at = flightsAt; at < words[LENGTH]!; at++) {
       const { head, host, link } = flights[words[at]!]!;
-      const move = this.moves.use(words[HOSTS + host]!, head);
-      if ((move.isIgnored && link === NONE) || words.indexOf(words[at]!, flightsAt) < at) continue;
+      const receiver = words[HOSTS + host]!;
+      const move = link === NONE ? moves.useUnlessIgnored(receiver, head) : moves.use(receiver, head);
+      if (move === undefined || isRepeated(words, flightsAt, at)) continue;
       this.isIdle = false;
       this.onEnabled?.(head);
       for (const result of move.results) {
@@ -231,7 +233,7 @@ export class Transitions {
   /** Applies the result of a step, which begins in `state`, to `next`. */
   private apply(state: State, result: StepResult): void {
     const { next } = this;
-    const { index } = this.parts.hosts.entries[result.after]!;
+    const index = result.host;
     const firstNew = next.words[LENGTH]!;
     next.words[HOSTS + index] = result.after;
     if (result.events !== NONE)
@@ -248,7 +250,7 @@ export class Transitions {
     const flights = parts.flights.entries;
     const { head, to, link } = flights[id]!;
     this.onSend?.(head);
-    if (this.memberOf(to).status === "down") return;
+    if (this.hasSeenCrash && this.memberOf(to).status === "down") return;
     const { words } = next;
     for (let at = this.flightsAt; link !== NONE && at < words[LENGTH]!; at++) {
       if (flights[words[at]!]!.link !== link) continue;
@@ -263,6 +265,7 @@ export class Transitions {
     const { address } = parts.inputs.entries[input]!;
     for (const peer of watched) if (this.memberOf(peer).status === "down") this.closeWatch(address, peer);
     for (const peer of crashed) {
+      this.hasSeenCrash = true;
       for (let at = next.words[LENGTH]! - 1; at >= this.flightsAt; at--)
         if (parts.flights.entries[next.words[at]!]!.to === peer) next.removeAt(at);
       for (let watcher = 0; watcher < parts.hostOf.length; watcher++)
@@ -286,7 +289,7 @@ export class Transitions {
     for (let at = words[LENGTH]! - 1; at >= this.flightsAt; at--) {
       if (at < firstNew && flights[words[at]!]!.host !== changedHost) continue;
       let id = words[at]!;
-      while (id !== NONE && this.moveOf(id)?.isObsolete === true) {
+      while (id !== NONE && this.isObsolete(id)) {
         id = flights[id]!.rest;
         this.obsoleteMessages++;
       }
@@ -295,15 +298,19 @@ export class Transitions {
     }
   }
 
-  /** Returns the delivery of a flight's first message in `next`, unless its receiver has not started yet. */
-  private moveOf(id: number): Move | undefined {
+  /** Whether a flight's first message is obsolete in `next`. Its receiver may not have started yet. */
+  private isObsolete(id: number): boolean {
     const { head, to, host } = this.parts.flights.entries[id]!;
-    return this.memberOf(to).status === "up"
-      ? this.moves.use(this.next.words[HOSTS + host]!, head)
-      : undefined;
+    return this.memberOf(to).status === "up" && this.moves.isObsolete(this.next.words[HOSTS + host]!, head);
   }
 
   private memberOf(address: Address) {
     return this.parts.memberOf(this.next.words[HOSTS + this.parts.hostOf[address]!]!, address);
   }
+}
+
+/** Whether an equal flight comes earlier. A loop is several times faster than `indexOf` of a typed array. */
+function isRepeated(words: Int32Array, from: number, at: number): boolean {
+  for (let i = from; i < at; i++) if (words[i] === words[at]) return true;
+  return false;
 }
