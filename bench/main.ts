@@ -10,6 +10,7 @@ import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import Table from "cli-table3";
 import { run as boki } from "./boki.ts";
+import { run as explore } from "./explore.ts";
 import { run as floor } from "./floor.ts";
 import { run as fuzz } from "./fuzz.ts";
 import { run as hold } from "./hold.ts";
@@ -43,6 +44,7 @@ const suites: Record<string, Suite> = {
   linearizability,
   transactions,
   fuzz,
+  explore,
   starting,
 };
 
