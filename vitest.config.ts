@@ -28,7 +28,7 @@ const SLOW = [
   "test/models/*/{critical-path,end-to-end,modes}.test.ts",
   "test/models/*/fuzz/**",
   "test/models/applications/small-network.test.ts",
-  "test/models/boki/{latency-formulas,reconfiguration,invariants/*clean}.test.ts",
+  "test/models/boki/{explore,latency-formulas,reconfiguration,invariants/*clean}.test.ts",
   "test/models/libraries/{state-machines/boki,workflows/guarantees,workflows/system}.test.ts",
   "test/models/logs/{clients,corfu/invariants}.test.ts",
   "test/models/nightcore/engine/{concurrency,recovery}.test.ts",

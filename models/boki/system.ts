@@ -10,6 +10,7 @@ import { historyLines } from "./client/history-lines.ts";
 import { COSTS } from "./deployment/costs.ts";
 import { LOG_PHASES } from "./deployment/phases.ts";
 import { startBoki } from "./deployment/start.ts";
+import { BOKI_CORE } from "./explore/core.ts";
 import type { LogCase } from "./fuzz/case.ts";
 import { BOKI_FUZZING } from "./fuzz/fuzzing.ts";
 import { INVARIANTS } from "./invariants/violations.ts";
@@ -65,6 +66,7 @@ export const boki: FuzzTarget<LogCase, BokiScenario> = {
   reconfigurations: (scenario) => scenario.reconfigurations,
   historyLines,
   fuzz: BOKI_FUZZING,
+  explored: BOKI_CORE,
 };
 
 const measuredBy = ({ name, mix, arrival }: WorkloadConfig): string[] =>

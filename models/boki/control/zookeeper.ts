@@ -11,6 +11,7 @@
  * removed from the directory.
  */
 
+import { jitter } from "../../../sim/explore/abstraction.ts";
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import type { NodeId } from "../protocol/identifiers.ts";
@@ -75,7 +76,7 @@ const LATE_FRACTION = 1 / 8;
 export const zooKeeper: Machine<ZooKeeperConfig, ZooKeeperState, BokiMessage> = {
   start(config, out) {
     // The tick's phase is random because ZooKeeper was running before the simulation began.
-    const firstNanos = 1 + out.choose(tickNanos(config));
+    const firstNanos = 1 + jitter(out, tickNanos(config));
     out.setTimer(CHECK, firstNanos);
     return {
       config,

@@ -9,6 +9,7 @@
  * retransmitted with it. If the session expires, the process reconnects and keeps its state.
  */
 
+import { jitter } from "../../../sim/explore/abstraction.ts";
 import type { Address, Effects } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { NodeId } from "./identifiers.ts";
@@ -69,7 +70,7 @@ export function openSession(options: SessionOptions, out: ZooKeeperEffects): Zoo
   };
   connect(session, out);
   // Real processes start at different times, so the first ping has a random phase.
-  out.setTimer(PING, 1 + out.choose(session.pingNanos));
+  out.setTimer(PING, 1 + jitter(out, session.pingNanos));
   return session;
 }
 

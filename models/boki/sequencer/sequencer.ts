@@ -8,6 +8,7 @@
  * so a report must remain a complete account of its sender (docs/models/boki-recovery.md, "Sealing").
  */
 
+import { jitter } from "../../../sim/explore/abstraction.ts";
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import type { MetalogEntry } from "../metalog/entry.ts";
@@ -72,7 +73,7 @@ export const sequencer: Machine<SequencerConfig, SequencerState, BokiMessage> = 
     return {
       ...beforeAnyView("sequencer", config, out),
       config,
-      cutPhaseNanos: out.now + SECOND + out.choose(config.globalCutNanos),
+      cutPhaseNanos: out.now + SECOND + jitter(out, config.globalCutNanos),
       primaries: new Map(),
       backups: new Map(),
       turn: 0,

@@ -8,6 +8,7 @@
  * finalized log is removed from memory once it is fully flushed.
  */
 
+import { jitter } from "../../../sim/explore/abstraction.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { type LogspaceId, type ViewId, viewOf } from "../protocol/identifiers.ts";
 import { evict, flush, retire } from "./database.ts";
@@ -30,7 +31,7 @@ const TABLES = "tables ";
 
 /** Starts creating the database tables of a newly installed view. */
 export function createTables(view: ViewId, out: StorageEffects): void {
-  const afterNanos: Nanos = (1 + out.choose(TABLE_MILLISECONDS_MAX)) * MILLISECOND;
+  const afterNanos: Nanos = (1 + jitter(out, TABLE_MILLISECONDS_MAX)) * MILLISECOND;
   out.setTimer(`${TABLES}${view}`, afterNanos);
 }
 

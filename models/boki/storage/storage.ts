@@ -10,6 +10,7 @@
  * after it has moved to a later view (docs/models/boki-recovery.md).
  */
 
+import { jitter } from "../../../sim/explore/abstraction.ts";
 import type { Machine } from "../../../sim/machine.ts";
 import { removeAll } from "../../../sim/structures/in-flight.ts";
 import { lru, lruPut } from "../../../sim/structures/lru.ts";
@@ -73,8 +74,8 @@ export const storage: Machine<StorageConfig, StorageState, BokiMessage> = {
     return {
       ...beforeAnyView("storage", config, out),
       config,
-      cutPhaseNanos: out.now + SECOND + out.choose(config.localCutNanos),
-      flushPhaseNanos: out.now + FIRST_FLUSH_NANOS + out.choose(config.flushIntervalNanos),
+      cutPhaseNanos: out.now + SECOND + jitter(out, config.localCutNanos),
+      flushPhaseNanos: out.now + FIRST_FLUSH_NANOS + jitter(out, config.flushIntervalNanos),
       logs: new Map(),
       dirtyLogs: [],
       unflushedLogs: [],
