@@ -123,7 +123,7 @@ function consuming(machine: Node, role: string): Node {
   return {
     ...machine,
     receive(state, from, message, out) {
-      if (OBSOLETE[role]?.(state as never, message) === false) out.observe?.({ kind: "received" });
+      if (OBSOLETE[role]?.(state, message, from) === false) out.observe?.({ kind: "received" });
       machine.receive(state, from, message, out);
     },
   };

@@ -3,6 +3,7 @@
  * that states which differ only in such messages are equal.
  */
 
+import type { ExploreDeclaration } from "../../system/explore/declaration.ts";
 import { viewOf } from "../protocol/identifiers.ts";
 import type { BokiMessage } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
@@ -46,7 +47,7 @@ function isObsoleteAtStorage(state: StorageState, message: BokiMessage): boolean
   return state.logs.get(logspace)?.complete === true;
 }
 
-export const OBSOLETE: Readonly<Record<string, (state: never, message: BokiMessage) => boolean>> = {
+export const OBSOLETE: NonNullable<ExploreDeclaration["obsolete"]> = {
   sequencer: isObsoleteAtSequencer,
   storage: isObsoleteAtStorage,
   engine: (_state, { kind }) => kind !== "zkEvents",
