@@ -27,14 +27,17 @@ export function warningsOf(
       "the system has no invariants",
       "Only exceptions and operations that never complete can be detected. Declare invariants with always, eventually or history.",
     );
-  const hasOperations = workload.clients > 0 && workload.operations > 0;
-  if (!Object.values(outcomes).some((each) => each.includes("ok")))
+  if (workload.clients === 0 || workload.operations === 0)
+    warn(
+      "noWorkload",
+      "no operation was run",
+      "The workload is empty, so only background work was explored.",
+    );
+  else if (!Object.values(outcomes).some((each) => each.includes("ok")))
     warn(
       "noSuccess",
-      hasOperations ? "no operation succeeded" : "no operation was run",
-      hasOperations
-        ? `No operation succeeded in any execution, so the invariants may hold trivially. If the system needs timers to make progress, raise ${spell("timeouts")}.`
-        : "The workload is empty, so only the background work of the system was explored.",
+      "no operation succeeded",
+      `No operation succeeded in any explored execution, so the invariants may hold trivially. If the system needs timers to make progress, raise ${spell("timeouts")}.`,
     );
   for (const fault of ["crashes", "losses", "duplicates"] as const) {
     if (bounds[fault] > 0 && !occurred.includes(fault))

@@ -10,6 +10,7 @@ import type { Limits, StopReason } from "./limits.ts";
 export interface ExplorationWarning {
   readonly kind:
     | "noInvariants"
+    | "noWorkload"
     | "noSuccess"
     | "faultNeverOccurred"
     | "cutByDepth"

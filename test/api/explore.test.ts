@@ -92,6 +92,10 @@ describe("warnings", () => {
     expect(result.invariants).not.toHaveProperty("hope");
   });
 
+  test("an empty workload is reported, but is not inconclusive", () => {
+    expect(kindsOf(explore(counter, { clients: 0 }))).toEqual(["noWorkload"]);
+  });
+
   test("executions that the depth cuts are reported", () => {
     expect(kindsOf(explore(counter, { ...SAFE, depth: 4 }))).toEqual(["cutByDepth"]);
   });
