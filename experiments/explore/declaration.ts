@@ -11,6 +11,7 @@ const FIELDS: OptionNames<ExploreDeclaration> = {
   timers: true,
   symmetric: true,
   obsolete: true,
+  finishAnytime: true,
   unorderedCollections: true,
   assumptions: true,
 };
@@ -41,6 +42,7 @@ export function checkDeclaration(definition: AnyDefinition): void {
     timers = {},
     symmetric = [],
     obsolete = {},
+    finishAnytime = false,
     unorderedCollections = false,
     assumptions = [],
   } = definition.explore;
@@ -62,6 +64,7 @@ export function checkDeclaration(definition: AnyDefinition): void {
     expect(typeof obsolete[role] === "function", `.obsolete.${role}`, "a function", obsolete[role]);
   }
 
+  expect(typeof finishAnytime === "boolean", ".finishAnytime", "true or false", finishAnytime);
   const isBoolean = typeof unorderedCollections === "boolean";
   expect(isBoolean, ".unorderedCollections", "true or false", unorderedCollections);
   expect(isListOfStrings(assumptions), ".assumptions", "a list of sentences", assumptions);

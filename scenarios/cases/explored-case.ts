@@ -134,11 +134,14 @@ class CheckedReplay {
   }
 
   failures(): Failure[] {
+    // A schedule that ends with a step proves nothing about liveness, although `finish` checks it.
+    const isUndecided = (invariant: string): boolean =>
+      this.schedule.ending === "step" &&
+      this.deployment.model.eventually.some(({ name }) => name === invariant);
     // At its end, the monitor repeats the checks of histories and of liveness.
     const monitored = this.deployment
-      .invariants!.violations.filter(
-        ({ invariant, atNanos }) => atNanos < this.endNanos || !this.own.has(invariant),
-      )
+      .invariants!.violations.filter(({ invariant }) => !isUndecided(invariant))
+      .filter(({ invariant, atNanos }) => atNanos < this.endNanos || !this.own.has(invariant))
       .map(({ invariant, atNanos, message }) => ({ name: invariant, atNanos, message }));
     return [...this.own.values(), ...monitored]
       .filter(({ atNanos }) => atNanos < this.mismatchNanos)
@@ -202,7 +205,10 @@ class CheckedReplay {
     replay.start(startChoices);
     checkHistory();
     takeAll(ending === "cycle" ? steps.slice(0, cycleFrom) : steps);
-    if (ending === "step") return;
+    if (ending === "step") {
+      if (model.finishAnytime === true) invariants!.finish(simulation.nowNanos);
+      return;
+    }
 
     const unsettled = this.unsettled();
     let cycle: CycleWatcher | undefined;

@@ -137,6 +137,8 @@ export interface Model {
   readonly createMonitor?:
     | ((view: StateView, report: (invariant: string, message: string) => void) => Monitor)
     | undefined;
+  /** Whether the monitor's `finish` checks only safety, and is therefore called in every state. */
+  readonly finishAnytime?: boolean;
 
   /** Whether the order of the entries of a Map or Set never affects a step. */
   readonly unorderedCollections: boolean;

@@ -98,6 +98,8 @@ export class Space implements Identity {
       this.histories.table.entries[words[HISTORY]!]!.violations,
     );
     for (const memo of this.always) violations = joined(violations, memo.get());
+    if (this.parts.model.finishAnytime === true)
+      violations = joined(violations, this.monitors.finish(this.current));
     return violations;
   }
 

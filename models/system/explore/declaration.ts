@@ -31,6 +31,11 @@ export interface ExploreDeclaration<Values = Readonly<Record<string, unknown>>> 
   readonly obsolete?: Readonly<Record<string, (state: any, message: any, from: Address) => boolean>>;
   /** Declares that no step depends on the order of a Map or Set, so that equal contents mean equal states. */
   readonly unorderedCollections?: boolean;
+  /**
+   * Declares that the `finish` callback of `check` reports only safety violations, so that it can be called in
+   * every state. Otherwise it is called only when the system has settled, which can hide a premature reply.
+   */
+  readonly finishAnytime?: boolean;
   /** Sentences that the result adds to its assumptions, such as the parts of a system that are left out. */
   readonly assumptions?: readonly string[];
 }

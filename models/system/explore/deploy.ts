@@ -77,6 +77,7 @@ function modelOf(definition: AnyDefinition, subject: Subject, deployment: System
       ).filter(([role]) => role !== "client"),
     ),
     ...checksOf(definition, settings, deployment),
+    finishAnytime: definition.explore?.finishAnytime ?? false,
     unorderedCollections,
     symmetric: symmetric.map((role) => addressesOf(simulation, role)),
     isObsolete: (to, state, message, from) =>
