@@ -30,7 +30,7 @@ const SLOW = [
   "test/models/applications/small-network.test.ts",
   "test/models/boki/{explore,latency-formulas,reconfiguration,invariants/*clean}.test.ts",
   "test/models/libraries/{state-machines/boki,workflows/guarantees,workflows/system}.test.ts",
-  "test/models/logs/{clients,corfu/invariants}.test.ts",
+  "test/models/logs/{clients,corfu/invariants,explore}.test.ts",
   "test/models/nightcore/engine/{concurrency,recovery}.test.ts",
   "test/models/nightcore/worker/runs.test.ts",
   "test/models/retry-settings.test.ts",

@@ -76,3 +76,7 @@ export function unsuspected(nodes: readonly Address[], suspects: Suspects, now: 
   );
   return others.length > 0 ? others : nodes;
 }
+
+/** The assumption that the clients of all logs add to an exploration, in which the clock stands still. */
+export const NO_OPERATION_TIMEOUT =
+  "Clients never reach `operationTimeout`. A backoff before a retry counts as a timeout.";

@@ -6,7 +6,8 @@
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { Checks } from "../../system/definition.ts";
+import type { ChecksWithMemory } from "../../system/definition.ts";
+import { inKeyOrder } from "../key-order.ts";
 import { checkLog, contentsSeen, LOG_INVARIANTS } from "../log-invariants.ts";
 import type { SlotContent } from "./messages.ts";
 import { chainOf, type Projection } from "./projection.ts";
@@ -36,7 +37,7 @@ interface Stored {
 export function corfuChecks(
   first: Projection,
   reportViolation: (invariant: InvariantName, message: string) => void,
-): Required<Checks> {
+): Required<ChecksWithMemory> {
   const projections: { readonly projection: Projection; readonly atNanos: Nanos }[] = [
     { projection: first, atNanos: 0 },
   ];
@@ -163,6 +164,14 @@ export function corfuChecks(
         observeProjection(observation.projection as Projection, nowNanos);
       }
     },
+
+    memory: () => [
+      [...projections],
+      Array.from(stored, inKeyOrder),
+      inKeyOrder(sealedEpochs),
+      inKeyOrder(trims),
+      inKeyOrder(begun),
+    ],
 
     finish(history: readonly HistoryEvent[]) {
       checkLog(history, reportViolation);

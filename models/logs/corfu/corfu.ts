@@ -21,7 +21,7 @@ import { fitted } from "../../system/provenance.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
 import { inLatestEpoch } from "../latest-epoch.ts";
-import { latestInput, readInput, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
+import { latestInput, NO_OPERATION_TIMEOUT, readInput, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
 import { DETECTION_ATTEMPTS } from "../retry.ts";
 import { CORFU_INVARIANTS, corfuChecks } from "./checks.ts";
 import { manage } from "./manager.ts";
@@ -255,6 +255,28 @@ export const corfu = defineSystem({
   check: ({ topology, reportViolation }) => corfuChecks(topology.first, reportViolation),
   mutations: MUTATIONS,
   phases,
+
+  explore: {
+    defaults: {
+      mix: ["append", "latest"],
+      // With no delay, filling a hole and agreeing on a projection need no timeout.
+      settings: {
+        chains: 1,
+        replicas: 2,
+        spares: 0,
+        sequencers: 1,
+        detectionAttempts: 1,
+        fillWait: 0,
+        agreement: 0,
+      },
+    },
+    finishAnytime: true,
+    assumptions: [
+      NO_OPERATION_TIMEOUT,
+      "Each round of a manager after its first counts as a timeout.",
+      "A reader fills a hole only if `fillWait` is 0.",
+    ],
+  },
 
   // At least one unit of each chain must keep its data. A durable unit keeps it through a crash, unless its
   // disk is lost too.

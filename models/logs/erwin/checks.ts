@@ -5,7 +5,8 @@
 
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { Checks } from "../../system/definition.ts";
+import type { ChecksWithMemory } from "../../system/definition.ts";
+import { inKeyOrder } from "../key-order.ts";
 import {
   checkLog,
   checkOnce,
@@ -59,7 +60,7 @@ export function erwinChecks({
   replicas,
   has,
   reportViolation,
-}: ErwinCheckContext): Required<Checks> {
+}: ErwinCheckContext): Required<ChecksWithMemory> {
   const views = new Map([[first.epoch, first]]);
   /** For each record, the replicas that accepted it, with the epoch and time. */
   const added = new Map<
@@ -146,6 +147,19 @@ export function erwinChecks({
         }
       }
     },
+
+    memory: () => [
+      inKeyOrder(views),
+      // The order of a record's acceptances does not matter, and neither does their number.
+      inKeyOrder(added).map(([id, all]) => [
+        id,
+        [...new Set(all.map(({ at, epoch }) => `${at} ${epoch}`))].sort(),
+      ]),
+      inKeyOrder(next),
+      inKeyOrder(trimmed),
+      Array.from(stored, inKeyOrder),
+      [...stable],
+    ],
 
     finish(history) {
       checkLog(history, reportViolation);

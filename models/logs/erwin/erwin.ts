@@ -21,7 +21,7 @@ import { fitted } from "../../system/provenance.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
 import { inLatestEpoch } from "../latest-epoch.ts";
-import { latestInput, readInput, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
+import { latestInput, NO_OPERATION_TIMEOUT, readInput, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
 import { DETECTION_ATTEMPTS } from "../retry.ts";
 import { ERWIN_INVARIANTS, erwinChecks } from "./checks.ts";
 import { manage } from "./controller.ts";
@@ -284,6 +284,18 @@ export const erwin = defineSystem({
     }),
   mutations: MUTATIONS,
   phases,
+
+  explore: {
+    defaults: {
+      clients: 1,
+      operations: 2,
+      mix: ["place", "latest"],
+      // With no delay, agreeing on a view needs no timeout.
+      settings: { replicas: 2, spares: 1, shards: 1, shardReplicas: 1, detectionAttempts: 1, agreement: 0 },
+    },
+    finishAnytime: true,
+    assumptions: [NO_OPERATION_TIMEOUT, "Each round of the controller after its first counts as a timeout."],
+  },
 
   // A view may shrink to two replicas. Storage servers may crash only if they restart with their data.
   mayCrash: ({ durable, shards, shardReplicas }) => ({

@@ -7,7 +7,8 @@
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { Checks } from "../../system/definition.ts";
+import type { ChecksWithMemory } from "../../system/definition.ts";
+import { inKeyOrder } from "../key-order.ts";
 import { checkLog, checkOnce, contentsSeen, LOG_INVARIANTS, ONCE } from "../log-invariants.ts";
 import type { RaftEntry } from "./messages.ts";
 
@@ -42,7 +43,7 @@ interface Observations {
 export function raftChecks(
   nodes: readonly Address[],
   reportViolation: (invariant: InvariantName, message: string) => void,
-): Required<Checks> {
+): Required<ChecksWithMemory> {
   const leaders = new Map<number, Address>();
   /** Describes the entry at each index and term, together with the term of the preceding entry. */
   const added = new Map<string, string>();
@@ -129,6 +130,8 @@ export function raftChecks(
         | undefined;
       see?.(at, observation, nowNanos);
     },
+
+    memory: () => [inKeyOrder(leaders), inKeyOrder(added), [...committed], inKeyOrder(durable)],
 
     finish(history: readonly HistoryEvent[]) {
       checkLog(history, reportViolation);

@@ -16,12 +16,20 @@ import { defineSystem } from "../../system/definition.ts";
 import { LOG_WORK_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
-import { latestInput, readInput, SUSPECT_TIMEOUTS, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
+import {
+  latestInput,
+  NO_OPERATION_TIMEOUT,
+  readInput,
+  SUSPECT_TIMEOUTS,
+  TIMEOUT_BACKOFF,
+  trimInput,
+} from "../log-clients.ts";
 import { RAFT_INVARIANTS, raftChecks } from "./checks.ts";
 import { ON_DISK } from "./log.ts";
 import type { RaftMessage } from "./messages.ts";
 import { MUTATIONS, type RaftMutation } from "./mutations.ts";
 import { node } from "./node.ts";
+import { isObsolete } from "./obsolete.ts";
 import { append, type RaftTopology, read, tail, trim } from "./operations.ts";
 import { addRaftRoles } from "./roles.ts";
 import type { RaftNodeState } from "./state.ts";
@@ -199,6 +207,17 @@ export const raft = defineSystem({
   check: ({ topology, reportViolation }) => raftChecks(topology.nodes, reportViolation),
   mutations: MUTATIONS,
   phases,
+
+  explore: {
+    // The first election needs no timeout. Allowing one gives millions of states.
+    defaults: { clients: 1, mix: ["append"], timeouts: 0 },
+    obsolete: { node: isObsolete },
+    finishAnytime: true,
+    assumptions: [
+      NO_OPERATION_TIMEOUT,
+      "A leader never steps down because of CheckQuorum, and never probes a follower because of missed heartbeats.",
+    ],
+  },
 
   // Durable nodes recover their state from disk, so all of them may crash. Otherwise a majority must survive.
   mayCrash: ({ nodes, durable }) => ({ node: durable ? nodes : Math.floor((nodes - 1) / 2) }),

@@ -5,7 +5,8 @@
 
 import type { Address, Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { Checks } from "../../system/definition.ts";
+import type { ChecksWithMemory } from "../../system/definition.ts";
+import { inKeyOrder } from "../key-order.ts";
 import { checkLog, checkOnce, contentsSeen, LOG_INVARIANTS, ONCE } from "../log-invariants.ts";
 import { type Cut, orderedIn, positionOffset, trimmedIn } from "./cuts.ts";
 
@@ -34,7 +35,7 @@ type Observation =
 export function scalogChecks(
   shards: readonly (readonly Address[])[],
   reportViolation: (invariant: InvariantName, message: string) => void,
-): Required<Checks> {
+): Required<ChecksWithMemory> {
   const servers = shards.flat();
   /**
    * For each segment and server, the record IDs stored there. `durable` counts how many of them are durable.
@@ -119,6 +120,14 @@ export function scalogChecks(
         }
       }
     },
+
+    // `trims` follows from `cuts`.
+    memory: () => [
+      ids.map((segment) => servers.map((server) => [...segment.get(server)!])),
+      durable.map(inKeyOrder),
+      [...cuts],
+      [...ordered],
+    ],
 
     finish(history) {
       checkLog(history, reportViolation);

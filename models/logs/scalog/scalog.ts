@@ -19,8 +19,16 @@ import { defineSystem } from "../../system/definition.ts";
 import { LOG_WORK_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
-import { latestInput, readInput, SUSPECT_TIMEOUTS, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
+import {
+  latestInput,
+  NO_OPERATION_TIMEOUT,
+  readInput,
+  SUSPECT_TIMEOUTS,
+  TIMEOUT_BACKOFF,
+  trimInput,
+} from "../log-clients.ts";
 import { ON_DISK as NODE_ON_DISK } from "../raft/log.ts";
+import { isObsolete } from "../raft/obsolete.ts";
 import { addRaftRoles } from "../raft/roles.ts";
 import { SCALOG_INVARIANTS, scalogChecks } from "./checks.ts";
 import type { DataServerMessage } from "./messages.ts";
@@ -254,6 +262,17 @@ export const scalog = defineSystem({
   check: ({ topology, reportViolation }) => scalogChecks(topology.shards, reportViolation),
   mutations: MUTATIONS,
   phases,
+
+  explore: {
+    defaults: { clients: 1, mix: ["append"], settings: { shards: 1, replicas: 2, orderers: 1 } },
+    timers: { report: "prompt", cut: "prompt" },
+    obsolete: { orderer: ({ raft }: OrdererState, message) => isObsolete(raft, message) },
+    finishAnytime: true,
+    assumptions: [
+      NO_OPERATION_TIMEOUT,
+      "No shard is finalized, no server abandons a silent leader, and no leader steps down because of CheckQuorum.",
+    ],
+  },
 
   // Durable nodes recover their state from disk, so all of them may crash. Otherwise a storage server may
   // crash only if clients have another shard to move to.
