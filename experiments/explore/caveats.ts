@@ -1,9 +1,11 @@
 /** States what an exploration assumed, and where it covered less than its options suggest. */
 
+import type { Workload } from "../../models/system/explore/declaration.ts";
 import { predicatesOf } from "../../models/system/invariant-forms.ts";
 import { oneLine } from "../../models/system/user-code-error.ts";
 import { readableCount } from "../../scenarios/format/quantity.ts";
 import type { Coverage, SearchResult } from "../../sim/explore/result.ts";
+import { groupBy } from "../../sim/structures/group-by.ts";
 import type { Spelling } from "./choices.ts";
 import type { ExplorePlan } from "./plan.ts";
 import type { ExplorationWarning } from "./result.ts";
@@ -27,13 +29,15 @@ export function warningsOf(
       "the system has no invariants",
       "Only exceptions and operations that never complete can be detected. Declare invariants with always, eventually or history.",
     );
-  if (workload.clients === 0 || workload.operations === 0)
-    warn(
-      "noWorkload",
-      "no operation was run",
-      "The workload is empty, so only background work was explored.",
-    );
-  else if (!Object.values(outcomes).some((each) => each.includes("ok")))
+  if (isEmpty(workload)) {
+    // A system whose default workload is empty creates its own work.
+    if (!isEmpty(definition.explore?.defaults ?? {}))
+      warn(
+        "noWorkload",
+        "no operation was run",
+        "The workload is empty, so only background work was explored.",
+      );
+  } else if (!Object.values(outcomes).some((each) => each.includes("ok")))
     warn(
       "noSuccess",
       "no operation succeeded",
@@ -68,14 +72,18 @@ export function warningsOf(
   return warnings;
 }
 
+const isEmpty = ({ clients, operations }: Partial<Workload>): boolean => clients === 0 || operations === 0;
+
 const statesText = (count: number): string => `${readableCount(count)} state${count === 1 ? "" : "s"}`;
 
 export function assumptionsOf({ definition }: ExplorePlan, { readClock, sampled }: Coverage): string[] {
   const { timers = {}, assumptions = [] } = definition.explore ?? {};
-  const timersOf = (wanted: string): string =>
-    Object.keys(timers)
-      .filter((name) => timers[name] === wanted)
-      .join(", ");
+  const timersOf = (wanted: string): string => {
+    const names = Object.keys(timers).filter((name) => timers[name] === wanted);
+    // Numbered timers, such as one for each thread, are listed once.
+    const stemOf = (name: string): string => name.replace(/\d+$/, "N");
+    return [...groupBy(names, stemOf)].map(([stem, own]) => (own.length > 1 ? stem : own[0])).join(", ");
+  };
   const [prompt, never] = [timersOf("prompt"), timersOf("never")];
   return [
     "There is no time: a message can take arbitrarily long, and a timer can fire at any moment.",

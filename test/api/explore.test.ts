@@ -94,6 +94,7 @@ describe("warnings", () => {
 
   test("an empty workload is reported, but is not inconclusive", () => {
     expect(kindsOf(explore(counter, { clients: 0 }))).toEqual(["noWorkload"]);
+    expect(kindsOf(explore({ ...counter, explore: { defaults: { clients: 0 } } }))).toEqual([]);
   });
 
   test("executions that the depth cuts are reported", () => {
