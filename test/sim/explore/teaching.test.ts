@@ -71,3 +71,13 @@ test.each([
 test("ABD is correct with its defaults", () => {
   expect(explorationOf(abd, abd.explore.defaults).search().outcome).toBe("exhausted");
 });
+
+test.each([
+  ["symmetry", twoPhaseCommit, {}],
+  ["symmetry", abd, {}],
+  ["partialOrder", paxos, paxos.explore.defaults],
+  ["partialOrder", abd, {}],
+])("%s reduces the states of a teaching system (%#)", (reduction, definition, options) => {
+  const { search } = explorationOf(definition, options);
+  expect(search({ [reduction]: true }).states).toBeLessThan(search().states);
+});
