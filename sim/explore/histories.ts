@@ -84,25 +84,34 @@ export class Histories {
   private idOf(events: readonly OperationEvent[]): number {
     const completed: number[] = [];
     const key = events.map((event) => {
-      const id = this.eventId(event, events);
+      const id = this.eventId(event);
       if (event.type === "invoke") return [id, ...completed.toSorted((a, b) => a - b)];
       completed.push(id);
       return [id];
     });
     key.sort(([a], [b]) => a! - b!);
-    return this.table.idOf(key, () => ({ events, violations: [], isChecked: false, next: undefined }));
+    return this.table.idOf(key, () => {
+      this.noteOutcomes(events);
+      return { events, violations: [], isChecked: false, next: undefined };
+    });
   }
 
-  private eventId(event: OperationEvent, events: readonly OperationEvent[]): number {
+  private eventId(event: OperationEvent): number {
     let id = this.knownEvents.get(event);
     if (id !== undefined) return id;
     id = this.eventIds.idOf(event, () => undefined);
     this.knownEvents.set(event, id);
-    for (const invocation of events) {
-      if (invocation.type !== "invoke" || invocation.operation !== event.operation) continue;
-      const outcomes = this.outcomes.get(invocation.name) ?? new Set();
-      this.outcomes.set(invocation.name, event.type === "invoke" ? outcomes : outcomes.add(event.type));
-    }
     return id;
+  }
+
+  /** A completion does not name its operation, so the same event can complete operations of different names. */
+  private noteOutcomes(events: readonly OperationEvent[]): void {
+    const names = new Map<OperationId, string>();
+    for (const event of events) {
+      if (event.type === "invoke") names.set(event.operation, event.name);
+      const name = names.get(event.operation)!;
+      const outcomes = this.outcomes.get(name) ?? new Set();
+      this.outcomes.set(name, event.type === "invoke" ? outcomes : outcomes.add(event.type));
+    }
   }
 }
