@@ -13,6 +13,7 @@ const FIELDS: OptionNames<ExploreDeclaration> = {
   obsolete: true,
   finishAnytime: true,
   unorderedCollections: true,
+  orderedLinks: true,
   assumptions: true,
 };
 

@@ -17,6 +17,7 @@ import {
   type RpcConfig,
 } from "./config.ts";
 import { COSTS } from "./costs.ts";
+import { exploredBaseline } from "./explored.ts";
 import { createLambda, throttlingWarnings } from "./lambda.ts";
 import { createOpenFaas } from "./openfaas.ts";
 import { BASELINE_ROLES, type Baseline, selectBaselineProcesses } from "./role-selectors.ts";
@@ -44,6 +45,7 @@ function baseline(
     settings,
     phases: RUNTIME_PHASES,
     mutations: {},
+    explored: exploredBaseline(name, summary),
     start(scenario, options) {
       const { callTimeoutNanos } = scenario.nightcore;
       const { simulation } = create({ ...deploymentOf(scenario, options), callTimeoutNanos }, scenario);

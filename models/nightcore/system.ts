@@ -5,6 +5,7 @@ import type { FuzzTarget, Scaling, UntimedFault } from "../system/system.ts";
 import { COSTS } from "./deployment/costs.ts";
 import { RUNTIME_PHASES } from "./deployment/phases.ts";
 import { type NightcoreScenario, startNightcore } from "./deployment/start.ts";
+import { nightcoreCore } from "./explore/core.ts";
 import type { RuntimeCase } from "./fuzz/case.ts";
 import { NIGHTCORE_FUZZING } from "./fuzz/fuzzing.ts";
 import { RUNTIME_INVARIANTS } from "./invariants/violations.ts";
@@ -58,6 +59,7 @@ export const nightcore: FuzzTarget<RuntimeCase, NightcoreScenario> = {
   scaling: NIGHTCORE_SCALING,
   warnings: engineAborts,
   fuzz: NIGHTCORE_FUZZING,
+  explored: nightcoreCore,
   scenarioFaults: (scenario) => [
     ...TRANSIENT_FAULTS,
     ...storeFaults(scenario),

@@ -101,6 +101,7 @@ export const bokiStore = defineSystem({
     };
   },
   mutations: MUTATIONS,
+  explore: { defaults: { mix: ["change", "push", "look"], timeouts: 0, choices: 2 } },
 });
 
 function* some(): Step<readonly string[]> {

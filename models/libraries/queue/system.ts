@@ -134,6 +134,10 @@ export const bokiQueue = defineSystem({
   invariants: QUEUE_INVARIANTS,
   check: ({ topology, reportViolation }) => queueChecks(topology.shards, reportViolation),
   mutations: QUEUE_MUTATIONS,
+  explore: {
+    defaults: { mix: ["push", "pop"], operations: 2, timeouts: 0, settings: { rest: 0 } },
+    assumptions: ["Leases never expire, because their expiry compares clocks."],
+  },
 });
 
 type Views = Readonly<Record<number, QueueView>>;

@@ -12,7 +12,7 @@ import type { Model } from "../../../histories/model.ts";
 import type { Address, Observed, OperationId } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import { clonePlainParts, cloneState, stateDigest, stateEquals } from "../../../sim/structures/clone.ts";
-import type { Checks } from "../../system/definition.ts";
+import type { ChecksWithMemory } from "../../system/definition.ts";
 import {
   apply,
   type Command,
@@ -74,7 +74,7 @@ export function machineChecks(
   machines: number,
   reportViolation: ReportViolation,
   servers: () => readonly (readonly [Address, ServerState | undefined])[] = () => [],
-): Checks {
+): ChecksWithMemory {
   const expected = Array.from(
     { length: machines },
     (): Expected => ({ replica: emptyReplica(machine), history: [], digests: new Map(), earlier: undefined }),
@@ -194,6 +194,9 @@ export function machineChecks(
         }
       }
     },
+
+    // The reference replicas follow from the effects.
+    memory: () => ({ effects, kept, returned, gaps, applied }),
 
     finish(history) {
       checkFinalStates();

@@ -6,6 +6,7 @@ import { erwin } from "../../logs/erwin/erwin.ts";
 import { raft } from "../../logs/raft/raft.ts";
 import { scalog } from "../../logs/scalog/scalog.ts";
 import type { Conflict, Deployment, SystemDefinition } from "../../system/definition.ts";
+import type { ExploreDeclaration } from "../../system/explore/declaration.ts";
 import { oneOf, type Setting, type Settings } from "../../system/settings.ts";
 import { bokiLog } from "./boki-log.ts";
 import type { AttachServer, LogClient, SharedLog } from "./log.ts";
@@ -53,6 +54,11 @@ export const LOG_REPLIES = {
   "log: read": ["content"],
   "log: append or read": ["opResult"],
 } as const;
+
+/** How exploration treats the timers of the logs. */
+export const LOG_TIMERS: ExploreDeclaration["timers"] = Object.fromEntries(
+  [raft, corfu, scalog, erwin].flatMap(({ explore }) => Object.entries(explore?.timers ?? {})),
+);
 
 const prefixed = (log: LogName, name: string): string =>
   name in SHARED_SETTINGS ? name : `${log}${name[0]!.toUpperCase()}${name.slice(1)}`;

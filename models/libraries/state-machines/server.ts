@@ -10,6 +10,7 @@
  * A server has one thread, because it applies commands sequentially.
  */
 
+import { jitter } from "../../../sim/explore/abstraction.ts";
 import type { Machine, Tagged } from "../../../sim/machine.ts";
 import { type Requester, requesterOf } from "../../logs/requester.ts";
 import { BY_REQUEST_FIELD, coroutineDriver } from "../../system/coroutines.ts";
@@ -75,7 +76,7 @@ export function createServer(
       if (snapshots !== undefined)
         out.setTimer(
           "snapshot",
-          waitNanos + snapshotEveryNanos + (out.choose(STEPS) * snapshotEveryNanos) / STEPS,
+          waitNanos + snapshotEveryNanos + (jitter(out, STEPS) * snapshotEveryNanos) / STEPS,
         );
       if (out.now > 0 && mutation !== "startsEmpty") snapshotTasks.restore(state, out);
       if (!state.isRestoring && waitNanos === 0) requestTail(state, out);

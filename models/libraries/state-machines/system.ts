@@ -8,7 +8,7 @@ import { defineSystem } from "../../system/definition.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { cost, count, oneOf, size, time } from "../../system/settings.ts";
 import { machineChecks } from "./checks.ts";
-import { chosenLog, LOG_REPLIES, LOG_SETTINGS } from "./logs.ts";
+import { chosenLog, LOG_REPLIES, LOG_SETTINGS, LOG_TIMERS } from "./logs.ts";
 import { INVARIANTS, MUTATIONS, type Mutation } from "./mutations.ts";
 import { operationsOf, type Topology } from "./operations.ts";
 import { createServer } from "./server.ts";
@@ -78,6 +78,16 @@ const OWN_SETTINGS = {
 
 const { log, ...others } = LOG_SETTINGS;
 const settings = { log, ...OWN_SETTINGS, ...others };
+
+/** A single Raft node is the smallest log. Exploring the logs themselves covers their replication. */
+const EXPLORED_SETTINGS = {
+  log: "raft",
+  raftNodes: 1,
+  durable: false,
+  servers: 2,
+  snapshotEvery: 0,
+} as const;
+
 const phases: PhaseTable = {
   update: { way: "request to a server" },
   query: { way: "request to a server" },
@@ -109,6 +119,9 @@ export function defineStateMachine<State extends object>(
   mutations: Readonly<Record<string, Bug>> = MUTATIONS,
 ): SystemDefinition<typeof settings, Topology> {
   expectMachine(machine);
+  // Each further operation multiplies the states, so exploration starts with one command and one query.
+  const [command] = Object.keys(machine.commands);
+  const [query = command] = Object.keys(machine.queries ?? {});
   return defineSystem<typeof settings, Topology>({
     name: machine.name,
     summary: machine.summary,
@@ -201,6 +214,20 @@ export function defineStateMachine<State extends object>(
     mayCrash(values) {
       const inLog = chosenLog(values).mayCrash();
       return { ...inLog, server: inLog.server ?? values.servers, snapshots: 1 };
+    },
+    explore: {
+      defaults: {
+        settings: EXPLORED_SETTINGS,
+        clients: 1,
+        script: [command!, query!],
+        timeouts: 0,
+        choices: 2,
+      },
+      timers: { ...LOG_TIMERS, "server.follow": "never" },
+      assumptions: [
+        "Servers read the log's tail when they start and for queries, but do not poll it.",
+        "The log keeps the assumptions of its own exploration. Operations never give up.",
+      ],
     },
   });
 }

@@ -6,7 +6,7 @@
 import type { Address } from "../../../sim/machine.ts";
 import type { LogRecord } from "../../boki/protocol/messages.ts";
 import type { Tables } from "../../stores/items.ts";
-import type { Checks } from "../../system/definition.ts";
+import type { ChecksWithMemory } from "../../system/definition.ts";
 import type { Appended } from "../queue/log.ts";
 import { INTENT_TABLE } from "./beldi.ts";
 import {
@@ -56,7 +56,7 @@ interface Run extends Pick<Invocation, "instance" | "part" | "caller"> {
   readonly isRepeated: boolean;
 }
 
-export function workflowChecks(seen: SimulationView, reportViolation: ReportViolation): Checks {
+export function workflowChecks(seen: SimulationView, reportViolation: ReportViolation): ChecksWithMemory {
   const { workflows, records, tables } = seen;
   const { library } = workflows;
   const running = new Map<string, Run>();
@@ -106,6 +106,7 @@ export function workflowChecks(seen: SimulationView, reportViolation: ReportViol
       if (observed.kind === "updated") checkVersion(observed, reportViolation);
       else observeWorker(at, observed);
     },
+    memory: () => ({ running, ended, finished }),
     finish() {
       checkSameOutputs(ended, reportViolation);
       // Unfinished workflows have partial effects, which would look like violations.

@@ -161,6 +161,21 @@ function workflowsOn(
       workflowChecks(viewOf(topology, stateOf), reportViolation),
     hasSettled: ({ topology, stateOf }) => isQuiescent(viewOf(topology, stateOf)),
     mayCrash: ({ workers }) => ({ worker: workers, restarter: 1 }),
+    explore: {
+      defaults: {
+        clients: 1,
+        mix: ["buy"],
+        timeouts: 0,
+        // The clock stands still, so a workflow never gets older than 0.
+        settings: { workers: 1, restartAfter: 0, ...(library === "beldi" && { rowCapacity: 1_000 }) },
+      },
+      assumptions: [
+        "The log and the store never fail. Each round of the restarter counts as a timeout.",
+        ...(library === "beldi"
+          ? ["Random row IDs take only two values, so they can collide if a row fills up."]
+          : []),
+      ],
+    },
   });
 }
 

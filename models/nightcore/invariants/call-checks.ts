@@ -16,6 +16,8 @@ type CallObservation =
 export interface CallChecks {
   observe(observation: CallObservation, nowNanos: Nanos): void;
   finish(nowNanos: Nanos): void;
+  /** Returns the checker's state, which exploration compares. */
+  memory(): unknown;
 }
 
 /** The checker's state for one node. */
@@ -69,6 +71,8 @@ export function createCallChecks(violations: Violations, calmFromNanos: Nanos): 
   }
 
   return {
+    memory: () => ({ nodes, lastNanos }),
+
     observe(seen, nowNanos) {
       const node = nodeOf(seen.node);
       lastNanos = nowNanos;

@@ -13,6 +13,8 @@ type File = Extract<FileObservation, { kind: "fileCreated" }> & { readonly madeN
 export interface FileChecks {
   observe(observation: CheckedObservation, nowNanos: Nanos): void;
   finish(nowNanos: Nanos): void;
+  /** Returns the checker's state, which exploration compares. */
+  memory(): unknown;
 }
 
 export function createFileChecks(violations: Violations, calmFromNanos: Nanos): FileChecks {
@@ -24,6 +26,8 @@ export function createFileChecks(violations: Violations, calmFromNanos: Nanos): 
     `node ${node}: the ${direction} file of call ${call}`;
 
   return {
+    memory: () => ({ files, dead, lastNanos }),
+
     observe(seen, nowNanos) {
       if (seen.kind === "engineStarted") {
         // A restarted engine recreates its directory.

@@ -17,6 +17,8 @@ export interface GatewayChecks {
   observe(observation: GatewayObservation, nowNanos: Nanos): void;
   /** Reports the calls that should have ended by the end of the run. */
   finish(nowNanos: Nanos): void;
+  /** Returns the checker's state, which exploration compares. */
+  memory(): unknown;
 }
 
 /** A client operation that has not ended. */
@@ -41,6 +43,8 @@ export function createGatewayChecks(
   let dispatched = false;
 
   return {
+    memory: () => ({ open, ended: [...ended].sort(), lastReceivedNanos, dispatched }),
+
     observe(seen, nowNanos) {
       switch (seen.kind) {
         case "externalReceived":

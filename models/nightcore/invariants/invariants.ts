@@ -40,7 +40,7 @@ export const createRuntimeInvariants = (
 export function createRuntimeChecker(
   violations: Violations,
   { settings, functions, calmFromNanos = 0, pending = () => [] }: RuntimeInvariantOptions,
-): Checker {
+): Checker & { memory(): unknown } {
   const gateway = createGatewayChecks(violations, calmFromNanos, pending);
   const calls = createCallChecks(violations, calmFromNanos);
   const pools = createPoolChecks(settings, (fn) => functions[fn]!, violations);
@@ -94,5 +94,7 @@ export function createRuntimeChecker(
       calls.finish(nowNanos);
       files.finish(nowNanos);
     },
+
+    memory: () => [gateway, calls, pools, files].map((checks) => checks.memory()),
   };
 }

@@ -47,6 +47,8 @@ type Of<Kind extends EngineObservation["kind"]> = Extract<EngineObservation, { k
 
 export interface PoolChecks {
   observe(observation: EngineObservation, nowNanos: Nanos): void;
+  /** Returns the checker's state, which exploration compares. */
+  memory(): unknown;
 }
 
 export function createPoolChecks(
@@ -273,6 +275,8 @@ export function createPoolChecks(
   }
 
   return {
+    memory: () => ({ pools, calls }),
+
     observe(seen, nowNanos) {
       switch (seen.kind) {
         case "callArrived":

@@ -49,6 +49,7 @@ function modelOf(definition: AnyDefinition, subject: Subject, deployment: System
     symmetric = [],
     obsolete = {},
     unorderedCollections = false,
+    orderedLinks = false,
   } = definition.explore ?? {};
   const { crashRoles, settings } = subject;
   return {
@@ -61,7 +62,8 @@ function modelOf(definition: AnyDefinition, subject: Subject, deployment: System
       programs,
     })),
     hosts: hosts.map(({ disk }) => ({ disk: disk?.entries() })),
-    isOrdered: (from, to) => simulation.network.profileOf(processes[from]!, processes[to]!).connections === 1,
+    isOrdered: (from, to) =>
+      orderedLinks || simulation.network.profileOf(processes[from]!, processes[to]!).connections === 1,
     timerClass(address, timer, afterNanos): TimerClass {
       if (timer === BEGIN && clients.includes(address)) return "client";
       const declared = [`${processes[address]!.role}.${timer}`, String(timer)].find((each) =>
