@@ -54,6 +54,10 @@ export function planExploration(system: System, request: ExploreRequest, spell: 
   checkChoices(definition, request, spell);
   if (request.mix !== undefined && request.script !== undefined)
     throw new ExploreOptionError(`${spell("script")} replaces ${spell("mix")}. Give only one of them.`);
+  if (request.clients && Object.keys(definition.operations).length === 0)
+    throw new ExploreOptionError(
+      `${spell("clients")}: the explored part of ${system.name} has no client operations. Its settings determine its work.`,
+    );
   const defaults: Choices = definition.explore?.defaults ?? {};
 
   const settings = {

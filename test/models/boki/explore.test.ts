@@ -1,4 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { ExploreOptionError } from "../../../experiments/explore/choices.ts";
+import { planExploration } from "../../../experiments/explore/plan.ts";
 import { BOKI_CORE } from "../../../models/boki/explore/core.ts";
 import { MUTATIONS } from "../../../models/boki/protocol/mutations.ts";
 import { boki } from "../../../models/boki/system.ts";
@@ -81,6 +83,11 @@ describe("Boki's core with a mutation", () => {
       expect(explore({ mutation, ...RECONFIGURED }).outcome).toBe("exhausted");
     },
   );
+});
+
+test("clients are rejected, because the core has no operations", () => {
+  expect(planExploration(boki, {}, String).subject.workload.clients).toBe(0);
+  expect(() => planExploration(boki, { clients: 2 }, String)).toThrow(ExploreOptionError);
 });
 
 test("a node that ends a log at another position violates S2, and one that aborts violates L1", () => {
