@@ -32,11 +32,12 @@ export function formatExploredCase(
   );
   const lists =
     ending === "cycle" ? { steps: steps.slice(0, cycleFrom), cycle: steps.slice(cycleFrom) } : { steps };
+  const hasMix = workload.script === undefined && workload.mix.length > 0;
   const fields = {
     system: name,
     mutation,
     settings: settings.length === 0 ? undefined : Object.fromEntries(settings),
-    workload: { ...workload, mix: workload.script === undefined ? workload.mix : undefined },
+    workload: { ...workload, mix: hasMix ? workload.mix : undefined },
     crashRoles,
     startChoices: Object.keys(startChoices).length === 0 ? undefined : startChoices,
     ...lists,

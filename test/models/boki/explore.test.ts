@@ -6,7 +6,8 @@ import { MUTATIONS } from "../../../models/boki/protocol/mutations.ts";
 import { boki } from "../../../models/boki/system.ts";
 import { deployExplored } from "../../../models/system/explore/deploy.ts";
 import { defaultsOf } from "../../../models/system/settings.ts";
-import { runExploredCase } from "../../../scenarios/cases/explored-case.ts";
+import { formatExploredCase, runExploredCase } from "../../../scenarios/cases/explored-case.ts";
+import { openExploredCase } from "../../../scenarios/systems/open-explored-case.ts";
 import { lengthOf } from "../../../sim/explore/schedule.ts";
 import { search } from "../../../sim/explore/search.ts";
 
@@ -66,16 +67,21 @@ describe("Boki's core with a mutation", () => {
     ["dirtyClearedUnsent", "L1", 3, { crashes: 0 }],
     ["tokensKept", "L1", 28, { records: 0, laterRecords: 1 }],
     ["futureDropped", "L1", 28, { records: 0, laterRecords: 1 }],
-  ])("%s violates %s in %i steps, also on the kernel", (mutation, invariant, length, options) => {
-    const { subject, counterexample } = explore({ mutation, ...options });
-    const { violations, schedule } = counterexample;
-    expect(violations[0].invariant).toBe(invariant);
-    expect(MUTATIONS[mutation].breaks).toContain(invariant);
-    expect(lengthOf(schedule)).toBe(length);
-    const verdict = runExploredCase(boki, { system: "boki", subject, schedule });
-    expect(verdict.mismatch).toBeUndefined();
-    expect(verdict.counts).toHaveProperty(invariant);
-  });
+  ])(
+    "%s violates %s in %i steps, also when its saved case is replayed",
+    (mutation, invariant, length, options) => {
+      const { subject, counterexample } = explore({ mutation, ...options });
+      const { violations, schedule } = counterexample;
+      expect(violations[0].invariant).toBe(invariant);
+      expect(MUTATIONS[mutation].breaks).toContain(invariant);
+      expect(lengthOf(schedule)).toBe(length);
+      const found = { system: "boki", subject, schedule };
+      const text = formatExploredCase(boki, found, runExploredCase(boki, found), []);
+      const verdict = runExploredCase(boki, openExploredCase(text, "saved.yaml").case);
+      expect(verdict.mismatch).toBeUndefined();
+      expect(verdict.counts).toHaveProperty(invariant);
+    },
+  );
 
   test.each(["acknowledgesTwice", "frozenPrimaryCommits", "reportsReplicatedOnly"])(
     "%s is harmless",
