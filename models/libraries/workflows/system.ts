@@ -170,7 +170,7 @@ function workflowsOn(
         settings: { workers: 1, restartAfter: 0, ...(library === "beldi" && { rowCapacity: 1_000 }) },
       },
       assumptions: [
-        "The log and the store never fail. Each round of the restarter counts as a timeout.",
+        "The log and the store never fail. Each round of the restarter counts as a timeout, so nothing is re-executed without timeouts.",
         ...(library === "beldi"
           ? ["Random row IDs take only two values, so they can collide if a row fills up."]
           : []),
