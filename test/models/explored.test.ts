@@ -60,3 +60,8 @@ test.each([
 ])("%s has no violation", (name, options) => {
   expect(explore(name, options).outcome).toBe("exhausted");
 });
+
+test("a low bound on choices keeps every operation of the mix", () => {
+  const { coverage } = explore("boki-store", { clients: 1, mix: ["push", "add", "look"], choices: 2 });
+  expect(coverage.outcomes).toEqual({ push: ["ok"], add: ["ok"], look: ["ok"] });
+});

@@ -54,9 +54,16 @@ export function createBoundedClient(
     receive: (state, _from, message, out) => void driver.receive(state, message, out),
     timeout(state, timer, out) {
       if (typeof timer === "number") driver.timeout(state, timer, out);
-      else begin(state, mix[mix.length === 1 ? 0 : out.choose(mix.length)]!, out);
+      else begin(state, pick(mix, out), out);
     },
   };
+}
+
+/** Uses binary choices, because `Bounds.choices` would cut one wide choice down to two operations. */
+function pick(mix: readonly string[], out: Effects): string {
+  let index = 0;
+  while (index < mix.length - 1 && out.choose(2) === 1) index++;
+  return mix[index]!;
 }
 
 /** Request numbers only grow, so a reply to an earlier request that is no longer awaited never will be. */
