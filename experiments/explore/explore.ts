@@ -84,7 +84,7 @@ function checkedInvariants({ system, definition }: ExplorePlan): Record<string, 
 
 function confirm(
   { system, subject }: ExplorePlan,
-  { violations, schedule }: Counterexample,
+  { violations, schedule, isShortest }: Counterexample,
   invariants: Readonly<Record<string, string>>,
 ): { readonly counterexample: ConfirmedCounterexample; readonly replayed: Exploration["replayed"] & {} } {
   const explored: ExploredCase = { system: system.name, subject, schedule };
@@ -94,7 +94,7 @@ function confirm(
       `${system.name} is nondeterministic or impure, so the exploration has no verdict. The search saw a violation of ${violations[0]!.invariant} after ${length} steps, but the replay of those steps ${replay}. Look for Math.random, Date.now, module-level variables, or objects that processes share and modify.`,
     );
   const verdict = runExploredCase(system, explored);
-  if (verdict.mismatch !== undefined) throw unconfirmed(`took another course (${verdict.mismatch})`);
+  if (verdict.mismatch !== undefined) throw unconfirmed(`diverged (${verdict.mismatch})`);
   const confirmed = violations.filter(({ invariant }) => Object.hasOwn(verdict.counts, invariant));
   if (confirmed.length === 0) {
     const [other] = verdict.failures;
@@ -109,7 +109,7 @@ function confirm(
     message: verdict.failures.find(({ name }) => name === invariant)!.message,
   }));
   return {
-    counterexample: { violations: described, length, schedule },
+    counterexample: { violations: described, length, isShortest, schedule },
     replayed: { case: explored, verdict },
   };
 }

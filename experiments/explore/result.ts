@@ -22,8 +22,10 @@ export interface ExplorationWarning {
   readonly message: string;
 }
 
-/** A shortest execution that violates an invariant. The simulation kernel has replayed and confirmed it. */
+/** An execution that violates an invariant. The simulation kernel has replayed and confirmed it. */
 export interface ConfirmedCounterexample {
+  /** False if a random walk found it, and the search stopped at a limit before it reached that depth. */
+  readonly isShortest: boolean;
   readonly violations: readonly (Violation & { readonly description: string })[];
   /** The number of steps that have an effect. */
   readonly length: number;

@@ -31,6 +31,7 @@ export function renderExploration(
     counterexample === undefined
       ? verdictLines(result, extras.spell, colours)
       : violationLines(result.system, counterexample, colours),
+    counterexample?.isShortest === false ? [paragraph(walkText(result, extras.spell), "  ")] : [],
     extras.log === undefined ? [] : scheduleLines(extras.log, colours).map((line) => `  ${line}`),
     coverageLines(result, extras.settings),
     extras.footer ?? [],
@@ -41,19 +42,21 @@ export function renderExploration(
 /** The line that heads a counterexample's report and its case file. */
 export function counterexampleTitle(
   system: string,
-  { violations, length, schedule }: ConfirmedCounterexample,
+  { violations, length, isShortest, schedule }: ConfirmedCounterexample,
 ): string {
   const names = violations.map(({ invariant }) => invariant).join(" and ");
   const how =
     schedule.ending === "cycle"
       ? "in an execution that repeats forever. The steps before its cycle are as few as possible."
-      : `in ${counted(length, "step")}. No counterexample within the bounds is shorter.`;
+      : `in ${counted(length, "step")}. ${isShortest ? "No counterexample within the bounds is shorter." : "A shorter counterexample may exist."}`;
   return `${system} violates ${names} ${how}`;
 }
 
 /** Says how far a search got that did not finish. */
-export const partialText = ({ states, depth }: Progress): string =>
-  `No violation in ${counted(states, "state")}, which include all executions of up to ${counted(depth, "step")}.`;
+export const partialText = ({ states, depth, knownLength }: Progress): string =>
+  knownLength === undefined
+    ? `No violation in ${counted(states, "state")}, which include all executions of up to ${counted(depth, "step")}.`
+    : `A random walk had found a counterexample of ${counted(knownLength, "step")}. To see it, set a short time limit instead of interrupting.`;
 
 function violationLines(system: string, counterexample: ConfirmedCounterexample, colours: Colours): string[] {
   return [
@@ -81,6 +84,9 @@ function verdictLines(result: ExplorationResult, spell: Spelling, colours: Colou
   const buts = warnings.map(({ summary }) => summary).join("; ");
   return [colours.yellow(colours.bold(`! ${verdict}, but ${buts}.`)), ...details];
 }
+
+const walkText = (result: ExplorationResult, spell: Spelling): string =>
+  `A random walk found this counterexample. The exhaustive search stopped at ${stopText(result, spell)[0]}, and rules out those of up to ${counted(result.depth, "step")}.`;
 
 function stopText(
   { stoppedBy, limits }: ExplorationResult,

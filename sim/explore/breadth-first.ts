@@ -19,7 +19,8 @@ const STEP_WORK = 64;
 /** State numbers are 32-bit integers. */
 const STATES_MAX = 2 ** 31 - 2 ** 20;
 
-export type Poll = (progress: Progress) => string | undefined;
+/** `work` counts the states that were expanded and, with more weight, the steps that were executed. */
+export type Poll = (progress: Progress, work: number) => string | undefined;
 
 export class BreadthFirst {
   /** The number of the state in `Space.current`, and its distance from an initial state. */
@@ -44,7 +45,7 @@ export class BreadthFirst {
     this.poll = poll;
     for (const { words } of space.transitions.initialStates()) {
       this.add(words);
-      if (this.visited.size % POLL_WORK === 0) this.stoppedBy = poll(this.progress());
+      if (this.visited.size % POLL_WORK === 0) this.stoppedBy = poll(this.progress(), 0);
       if (this.stoppedBy !== undefined) break;
     }
     this.levelEnd = this.visited.size;
@@ -55,8 +56,9 @@ export class BreadthFirst {
     if (this.stoppedBy !== undefined || this.index + 1 === this.visited.size) return false;
     const work = this.index + STEP_WORK * this.space.moves.all.length;
     if (work >= this.nextPoll) {
-      this.nextPoll = work + POLL_WORK;
-      this.stoppedBy = this.visited.size > STATES_MAX ? "memory" : this.poll(this.progress());
+      this.stoppedBy = this.visited.size > STATES_MAX ? "memory" : this.poll(this.progress(), work);
+      // The steps that `poll` itself has executed do not count towards the next one.
+      this.nextPoll = this.index + STEP_WORK * this.space.moves.all.length + POLL_WORK;
       if (this.stoppedBy !== undefined) return false;
     }
     if (++this.index === this.levelEnd) {

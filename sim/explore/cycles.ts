@@ -54,7 +54,7 @@ export function findFairCycle(
   const { first, members, name } = found;
   const violations = graph.get(first)!.unsettled.filter(({ invariant }) => invariant === name);
   const cycle = fairCycleIn(graph, new Set(members), first);
-  return { violations, schedule: scheduleTo(space, traversal, first, "cycle", cycle) };
+  return { violations, schedule: scheduleTo(space, traversal, first, "cycle", cycle), isShortest: true };
 }
 
 /**

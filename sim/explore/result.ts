@@ -12,6 +12,8 @@ export interface SearchOptions {
    * returns a reason. The kernel reads no clock, so limits on time and memory belong to the caller.
    */
   poll?(progress: Progress, bytes: number): string | undefined;
+  /** The amount of work after which random walks begin, for tests of small models. */
+  readonly probeFromWork?: number;
   /** Receives every state that is expanded, for tests that compare the search with a reference. */
   onState?(state: VisitedState): void;
 }
@@ -25,6 +27,8 @@ export interface Progress {
   readonly queued: number;
   /** Every execution of up to this many steps has been checked. */
   readonly depth: number;
+  /** The length of a counterexample that a random walk has found. The search is looking for a shorter one. */
+  readonly knownLength?: number;
 }
 
 /** The parts of a state that tests compare. */
@@ -39,6 +43,8 @@ export interface Counterexample {
   /** At least one. */
   readonly violations: readonly Violation[];
   readonly schedule: Schedule;
+  /** False if a random walk found it, and the search stopped at a limit before it reached that depth. */
+  readonly isShortest: boolean;
 }
 
 /** Facts that a reader needs to judge how much a passing result proves. */

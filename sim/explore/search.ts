@@ -7,23 +7,16 @@
  * Expensive work, such as running a role or checking a history, happens once per distinct value.
  */
 
-import { BreadthFirst } from "./breadth-first.ts";
 import { findFairCycle } from "./cycles.ts";
 import type { Model } from "./model.ts";
 import type { Input } from "./parts.ts";
-import { scheduleTo } from "./path.ts";
-import type {
-  Counterexample,
-  Coverage,
-  Reduction,
-  SearchOptions,
-  SearchResult,
-  VisitedState,
-} from "./result.ts";
-import type { Ending } from "./schedule.ts";
+import { Prober } from "./probe.ts";
+import type { Coverage, Reduction, SearchOptions, SearchResult, VisitedState } from "./result.ts";
+import { lengthOf } from "./schedule.ts";
 import { Space } from "./space.ts";
 import { CRASHES, DUPLICATES, LENGTH, LOSSES, stateIdOf, TIMEOUTS } from "./state.ts";
 import { AsymmetryError, Symmetry } from "./symmetry.ts";
+import { type Ends, traverse } from "./traverse.ts";
 
 const SWITCHED_OFF: Reduction = { applied: false, detail: "switched off" };
 const BOUND_FIELDS = [
@@ -33,7 +26,9 @@ const BOUND_FIELDS = [
   ["timeouts", TIMEOUTS],
 ] as const;
 
-type Ends = { -readonly [Key in "deadEnds" | "cutByTimeouts" | "cutByDepth"]: Coverage[Key] };
+/** Random walks begin after this much work (see `Poll`), and then take these steps at each poll. */
+const PROBE_FROM_WORK = 2_500_000;
+const PROBE_STEPS = 500;
 
 export function search(model: Model, options: SearchOptions): SearchResult {
   if (!options.symmetry) return searchOnce(model, options, SWITCHED_OFF);
@@ -52,11 +47,22 @@ export function search(model: Model, options: SearchOptions): SearchResult {
 
 /** Uses symmetry unless `noSymmetry` gives a reason not to. */
 function searchOnce(model: Model, options: SearchOptions, noSymmetry: Reduction | undefined): SearchResult {
-  const { bounds, partialOrder, poll } = options;
+  const { bounds, partialOrder, poll, onState } = options;
   const space = new Space(model, bounds, partialOrder);
   const symmetry = noSymmetry === undefined ? new Symmetry(space) : undefined;
-  const ends: Ends = { deadEnds: 0, cutByTimeouts: 0, cutByDepth: 0 };
-  let { counterexample, stoppedBy, progress } = traverse(space, symmetry, options, ends);
+  const prober = new Prober(space);
+  const traversed = traverse(space, {
+    identity: symmetry ?? space,
+    onState: onState && ((depth) => onState(visitedState(space, depth))),
+    poll(progress, work) {
+      const { best } = prober;
+      const report = () => poll?.({ ...progress, ...(best && { knownLength: lengthOf(best.schedule) }) }, 0);
+      if (work >= (options.probeFromWork ?? PROBE_FROM_WORK)) prober.run(PROBE_STEPS, report);
+      return report();
+    },
+  });
+  const { progress, ends } = traversed;
+  let { counterexample = prober.best, stoppedBy } = traversed;
   const coverage = coverageOf(space, ends);
   if (counterexample === undefined && stoppedBy === undefined) {
     space.moves.onFirstUse = undefined;
@@ -75,43 +81,6 @@ function searchOnce(model: Model, options: SearchOptions, noSymmetry: Reduction 
       partialOrder: partialOrder ? describePartialOrder(space) : SWITCHED_OFF,
     },
   };
-}
-
-/** Checks safety and dead ends. States are checked when they leave the queue, which is in order of depth. */
-function traverse(
-  space: Space,
-  symmetry: Symmetry | undefined,
-  { poll, onState }: SearchOptions,
-  ends: Ends,
-) {
-  const { transitions, current, bounds } = space;
-  const traversal = new BreadthFirst(space, symmetry ?? space, (progress) => poll?.(progress, 0));
-  let counterexample: Counterexample | undefined;
-  let isCut = false;
-  const follow = (): void => {
-    if (traversal.depth < bounds.depth) traversal.follow();
-    else isCut = true;
-  };
-  while (counterexample === undefined && traversal.advance()) {
-    onState?.(visitedState(space, traversal.depth));
-    let violations = space.unsafe();
-    let ending: Ending = "step";
-    if (violations.length === 0) {
-      isCut = false;
-      transitions.expand(current, follow);
-      if (isCut) ends.cutByDepth++;
-      if (!transitions.isIdle || transitions.hasClientTimer) continue;
-      const unsettled = space.unsettled();
-      ending = transitions.hasTimeout ? "settled" : "deadEnd";
-      if (ending === "deadEnd") ends.deadEnds++;
-      if (ending === "deadEnd" || unsettled.length === 0)
-        violations = [...space.monitors.finish(current), ...unsettled];
-      else if (transitions.isCutByTimeouts) ends.cutByTimeouts++;
-    }
-    if (violations.length > 0)
-      counterexample = { violations, schedule: scheduleTo(space, traversal, traversal.index, ending) };
-  }
-  return { counterexample, stoppedBy: traversal.stoppedBy, progress: traversal.progress() };
 }
 
 function visitedState({ parts, current, transitions }: Space, depth: number): VisitedState {

@@ -20,12 +20,13 @@ export function searchDisplay(style: ProgressStyle, stream: NodeJS.WriteStream):
   const startedMillis = performance.now();
   let shownMillis = startedMillis;
   return {
-    update({ states, queued, depth }) {
+    update({ states, queued, depth, knownLength }) {
       const nowMillis = performance.now();
       if (nowMillis - shownMillis < INTERVAL_MILLIS[style]) return;
       shownMillis = nowMillis;
       const seconds = (nowMillis - startedMillis) / 1_000;
-      const line = `${seconds.toFixed(0)} s: ${formatCount(states)} states, ${formatCount(queued)} queued, depth ${depth}, ${formatBytes(process.memoryUsage.rss())}`;
+      const found = knownLength === undefined ? "" : `; violation in ${knownLength} steps, seeking fewer`;
+      const line = `${seconds.toFixed(0)} s: ${formatCount(states)} states, ${formatCount(queued)} queued, depth ${depth}, ${formatBytes(process.memoryUsage.rss())}${found}`;
       stream.write(style === "bar" ? ERASE_LINE + line : `${line}\n`);
     },
     stop() {

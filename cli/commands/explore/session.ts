@@ -71,8 +71,8 @@ export async function runExploreSession(flags: ExploreFlags): Promise<number> {
   const exploration = abortably(
     limits.timeMillis,
     () =>
-      runExploration(plan, limits, flagOf, ({ states, transitions, queued, depth }) => {
-        reached = { states, transitions, queued, depth };
+      runExploration(plan, limits, flagOf, (progress) => {
+        reached = progress;
         display.update(reached);
       }),
     display.stop,
