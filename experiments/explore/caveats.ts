@@ -87,6 +87,9 @@ export function assumptionsOf({ definition }: ExplorePlan, { readClock, sampled 
   const [prompt, never] = [timersOf("prompt"), timersOf("never")];
   return [
     "There is no time: a message can take arbitrarily long, and a timer can fire at any moment.",
+    ...(definition.explore?.keepsIgnoredMessages === true
+      ? ["A message is never delivered while its receiver would ignore it. This affects only liveness."]
+      : []),
     ...(readClock.length === 0
       ? []
       : [

@@ -12,6 +12,7 @@ const FIELDS: OptionNames<ExploreDeclaration> = {
   symmetric: true,
   obsolete: true,
   finishAnytime: true,
+  keepsIgnoredMessages: true,
   unorderedCollections: true,
   orderedLinks: true,
   assumptions: true,
@@ -44,6 +45,7 @@ export function checkDeclaration(definition: AnyDefinition): void {
     symmetric = [],
     obsolete = {},
     finishAnytime = false,
+    keepsIgnoredMessages = false,
     unorderedCollections = false,
     assumptions = [],
   } = definition.explore;
@@ -65,9 +67,8 @@ export function checkDeclaration(definition: AnyDefinition): void {
     expect(typeof obsolete[role] === "function", `.obsolete.${role}`, "a function", obsolete[role]);
   }
 
-  expect(typeof finishAnytime === "boolean", ".finishAnytime", "true or false", finishAnytime);
-  const isBoolean = typeof unorderedCollections === "boolean";
-  expect(isBoolean, ".unorderedCollections", "true or false", unorderedCollections);
+  for (const [field, value] of Object.entries({ finishAnytime, keepsIgnoredMessages, unorderedCollections }))
+    expect(typeof value === "boolean", `.${field}`, "true or false", value);
   expect(isListOfStrings(assumptions), ".assumptions", "a list of sentences", assumptions);
 }
 

@@ -218,5 +218,7 @@ export const paxos = defineSystem({
   explore: {
     defaults: { clients: 2, operations: 2, script: ["write", "read"], timeouts: 0 },
     obsolete: { server: isObsolete },
+    // A read that a server ignores makes its client time out, which violates nothing.
+    keepsIgnoredMessages: true,
   },
 });

@@ -8,26 +8,19 @@
 import { groupBy } from "../structures/group-by.ts";
 import { BreadthFirst, type Poll } from "./breadth-first.ts";
 import { componentsOf } from "./components.ts";
+import { CycleGraph, type CycleNode } from "./cycle-graph.ts";
 import type { StepResult } from "./execute.ts";
-import type { Violation } from "./model.ts";
 import { NONE } from "./parts.ts";
 import { type Edge, scheduleTo } from "./path.ts";
 import type { Counterexample } from "./result.ts";
 import type { Space } from "./space.ts";
 
-/** An unsettled state with transitions that may lie on a cycle. */
-interface Node {
-  readonly unsettled: readonly Violation[];
-  readonly enabled: readonly number[];
-  readonly edges: readonly Required<Edge>[];
-}
-
-type Graph = ReadonlyMap<number, Node>;
+type Graph = ReadonlyMap<number, CycleNode>;
 
 /** A Map holds about 16 million entries. */
 const NODES_MAX = 16_000_000;
-/** An estimate of the memory that finding components needs for each node. */
-const COMPONENT_BYTES = 300;
+/** An estimate of the memory that a node needs while components are found. */
+const NODE_BYTES = 800;
 
 /** Call it after the space has been exhausted. Returns a string if `poll` stopped the search. */
 export function findFairCycle(
@@ -36,16 +29,19 @@ export function findFairCycle(
 ): Counterexample | string | undefined {
   const repeatable = repeatableSteps(space);
   if (repeatable.size === 0) return undefined;
-  const graph = new Map<number, Node>();
+  const packed = new CycleGraph();
   // Fairness concerns single processes, so this traversal does without symmetry.
-  const traversal = new BreadthFirst(space, space, () => (graph.size > NODES_MAX ? "memory" : poll(0)));
+  const traversal = new BreadthFirst(space, space, () => poll(0));
   while (traversal.advance() && traversal.depth < space.bounds.depth) {
     const node = expand(space, traversal, repeatable);
-    if (node !== undefined) graph.set(traversal.index, node);
+    if (node !== undefined) packed.add(traversal.index, node);
   }
-  const stoppedBy = traversal.stoppedBy ?? poll(graph.size * COMPONENT_BYTES);
+  if (traversal.stoppedBy !== undefined) return traversal.stoppedBy;
+  const nodes = packed.prune(traversal.progress().states);
+  const stoppedBy = nodes > NODES_MAX ? "memory" : poll(nodes * NODE_BYTES);
   if (stoppedBy !== undefined) return stoppedBy;
 
+  const graph = packed.nodes();
   const names = new Set(
     [...graph.values()].flatMap(({ unsettled }) => unsettled.map((each) => each.invariant)),
   );
@@ -88,7 +84,7 @@ function expand(
   space: Space,
   traversal: BreadthFirst,
   repeatable: ReadonlySet<StepResult>,
-): Node | undefined {
+): CycleNode | undefined {
   const { transitions, bounds } = space;
   const enabled: number[] = [];
   const edges: Required<Edge>[] = [];

@@ -7,9 +7,11 @@
  * state, all processes have started, in address order. Every result of `choose` is a separate transition.
  *
  * Messages. Any message in flight can be delivered, but on an ordered link only the oldest. On an unordered
- * link, a delivery that changes nothing and has no effect is not a transition, and the message stays in
- * flight. Within the bounds, a message that could be delivered may instead be lost, or be delivered while a
- * copy stays in flight. A message that is sent to a process that is down is dropped.
+ * link, a message is ignored if its delivery changes nothing and has no effect. It then stays in flight, and
+ * does not count as enabled. Its delivery is a transition only if the message is early, which means that its
+ * receiver ignores it in some state and acts on it in the next. Within the bounds, a message that is enabled
+ * may instead be lost, or be delivered while a copy stays in flight. A message that is sent to a process that
+ * is down is dropped.
  *
  * Time. There is none. A process's clock reads `INCARNATION_NANOS` times its number of restarts, and a
  * pending timer can fire at any moment, subject to its `TimerClass`. A state is idle if no process is down
@@ -139,6 +141,8 @@ export interface Model {
     | undefined;
   /** Whether the monitor's `finish` checks only safety, and is therefore called in every state. */
   readonly finishAnytime?: boolean;
+  /** Whether no message counts as early. That can hide a violation of liveness, but not of safety. */
+  readonly keepsIgnoredMessages?: boolean;
 
   /** Whether the order of the entries of a Map or Set never affects a step. */
   readonly unorderedCollections: boolean;

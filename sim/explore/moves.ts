@@ -74,6 +74,12 @@ export class Moves {
     return (this.useEntry(host, input) & OBSOLETE) !== 0;
   }
 
+  /** Returns undefined if the move has not been computed. */
+  isIgnored(host: number, input: number): boolean | undefined {
+    const entry = this.table.get(host, input);
+    return entry < 0 ? undefined : (entry & IGNORED) !== 0;
+  }
+
   /** Like `use`, for a move that no global state needs yet. */
   find(host: number, input: number): Move {
     return this.all[this.entryOf(host, input) >> FLAG_BITS]!;

@@ -12,6 +12,8 @@ export interface SearchOptions {
    * returns a reason. The kernel reads no clock, so limits on time and memory belong to the caller.
    */
   poll?(progress: Progress, bytes: number): string | undefined;
+  /** Called when the traversal starts again, with all early messages (model.ts) that are known. For tests. */
+  onRestart?(early: readonly Envelope[]): void;
   /** The amount of work after which random walks begin, for tests of small models. */
   readonly probeFromWork?: number;
   /** Receives every state that is expanded, for tests that compare the search with a reference. */
@@ -36,7 +38,13 @@ export interface VisitedState {
   readonly depth: number;
   /** By address. Undefined for a process that is down. */
   readonly states: readonly unknown[];
-  readonly inFlight: readonly { readonly from: number; readonly to: number; readonly message: unknown }[];
+  readonly inFlight: readonly Envelope[];
+}
+
+export interface Envelope {
+  readonly from: number;
+  readonly to: number;
+  readonly message: unknown;
 }
 
 export interface Counterexample {

@@ -8,15 +8,16 @@
  */
 
 import { findFairCycle } from "./cycles.ts";
+import { findEarlyMessages } from "./early-messages.ts";
 import type { Model } from "./model.ts";
 import type { Input } from "./parts.ts";
 import { Prober } from "./probe.ts";
-import type { Coverage, Reduction, SearchOptions, SearchResult, VisitedState } from "./result.ts";
+import type { Coverage, Envelope, Reduction, SearchOptions, SearchResult, VisitedState } from "./result.ts";
 import { lengthOf } from "./schedule.ts";
-import { Space } from "./space.ts";
+import { type Identity, Space } from "./space.ts";
 import { CRASHES, DUPLICATES, LENGTH, LOSSES, stateIdOf, TIMEOUTS } from "./state.ts";
 import { AsymmetryError, Symmetry } from "./symmetry.ts";
-import { type Ends, traverse } from "./traverse.ts";
+import { type Ends, type Traversed, traverse } from "./traverse.ts";
 
 const SWITCHED_OFF: Reduction = { applied: false, detail: "switched off" };
 const BOUND_FIELDS = [
@@ -29,6 +30,9 @@ const BOUND_FIELDS = [
 /** Random walks begin after this much work (see `Poll`), and then take these steps at each poll. */
 const PROBE_FROM_WORK = 2_500_000;
 const PROBE_STEPS = 500;
+/** The search looks for early messages whenever the number of states has grown by this factor. */
+const REVIEW_GROWTH = 3;
+const RESTART = "early messages";
 
 export function search(model: Model, options: SearchOptions): SearchResult {
   if (!options.symmetry) return searchOnce(model, options, SWITCHED_OFF);
@@ -47,20 +51,11 @@ export function search(model: Model, options: SearchOptions): SearchResult {
 
 /** Uses symmetry unless `noSymmetry` gives a reason not to. */
 function searchOnce(model: Model, options: SearchOptions, noSymmetry: Reduction | undefined): SearchResult {
-  const { bounds, partialOrder, poll, onState } = options;
+  const { bounds, partialOrder, poll } = options;
   const space = new Space(model, bounds, partialOrder);
   const symmetry = noSymmetry === undefined ? new Symmetry(space) : undefined;
   const prober = new Prober(space);
-  const traversed = traverse(space, {
-    identity: symmetry ?? space,
-    onState: onState && ((depth) => onState(visitedState(space, depth))),
-    poll(progress, work) {
-      const { best } = prober;
-      const report = () => poll?.({ ...progress, ...(best && { knownLength: lengthOf(best.schedule) }) }, 0);
-      if (work >= (options.probeFromWork ?? PROBE_FROM_WORK)) prober.run(PROBE_STEPS, report);
-      return report();
-    },
-  });
+  const traversed = traverseAll(space, symmetry ?? space, prober, options);
   const { progress, ends } = traversed;
   let { counterexample = prober.best, stoppedBy } = traversed;
   const coverage = coverageOf(space, ends);
@@ -83,15 +78,46 @@ function searchOnce(model: Model, options: SearchOptions, noSymmetry: Reduction 
   };
 }
 
-function visitedState({ parts, current, transitions }: Space, depth: number): VisitedState {
+/** Starts again whenever the steps executed so far reveal further early messages. */
+function traverseAll(space: Space, identity: Identity, prober: Prober, options: SearchOptions): Traversed {
+  const { poll, onState, probeFromWork = PROBE_FROM_WORK } = options;
+  for (;;) {
+    let nextReview = 0;
+    const traversed = traverse(space, {
+      identity,
+      onState: onState && ((depth) => onState(visitedState(space, depth))),
+      poll(progress, work) {
+        if (progress.states > nextReview) {
+          nextReview = REVIEW_GROWTH * progress.states;
+          if (findEarlyMessages(space)) return RESTART;
+        }
+        const { best } = prober;
+        const report = () =>
+          poll?.({ ...progress, ...(best && { knownLength: lengthOf(best.schedule) }) }, 0);
+        if (work >= probeFromWork) prober.run(PROBE_STEPS, report);
+        return report();
+      },
+    });
+    const { stoppedBy } = traversed;
+    if (stoppedBy === undefined ? !findEarlyMessages(space) : stoppedBy !== RESTART) return traversed;
+    options.onRestart?.([...space.transitions.early].map((id) => envelopeOf(space, id)));
+  }
+}
+
+function envelopeOf({ parts }: Space, id: number): Envelope {
+  const { from, address, message } = parts.inputs.entries[id] as Input & { kind: "message" };
+  return { from, to: address, message };
+}
+
+function visitedState(space: Space, depth: number): VisitedState {
+  const { parts, current, transitions } = space;
   const flights = [...current.words.subarray(transitions.flightsAt, current.words[LENGTH])];
   return {
     depth,
     states: parts.hostOf.map((_, address) => parts.values.entries[stateIdOf(parts, current, address)]),
     inFlight: flights
       .flatMap((flight) => parts.flights.entries[flight]!.messages)
-      .map((id) => parts.inputs.entries[id] as Input & { kind: "message" })
-      .map(({ from, address, message }) => ({ from, to: address, message })),
+      .map((id) => envelopeOf(space, id)),
   };
 }
 

@@ -40,6 +40,8 @@ export class Transitions {
   /** Whether the bound on timeouts kept one from firing. */
   isCutByTimeouts = false;
 
+  /** The messages whose delivery is a transition even if they are ignored (early-messages.ts). */
+  readonly early: Set<number> = new Set();
   /** The fields of the bounds that some transition has used. */
   readonly used: Set<number> = new Set();
   /** The number of messages that were removed because they were obsolete. */
@@ -122,6 +124,7 @@ export class Transitions {
       const { head, host, link } = flights[words[at]!]!;
       const receiver = words[HOSTS + host]!;
       const move = link === NONE ? moves.useUnlessIgnored(receiver, head) : moves.use(receiver, head);
+      if (move === undefined && this.early.size > 0 && this.early.has(head)) this.consume(state, at, visit);
       if (move === undefined || isRepeated(words, flightsAt, at)) continue;
       this.isIdle = false;
       this.onEnabled?.(head);
@@ -141,6 +144,13 @@ export class Transitions {
       if (this.dropsObsolete) this.dropObsolete(host, next.words[LENGTH]!);
       visit("lose", head, undefined);
     }
+  }
+
+  /** Delivers a message that is ignored. The state can still be idle, and fairness does not require this. */
+  private consume(state: State, at: number, visit: Visit): void {
+    const { head, host } = this.parts.flights.entries[state.words[at]!]!;
+    this.loadWithout(state, at);
+    visit("step", head, this.moves.use(state.words[HOSTS + host]!, head).results[0]);
   }
 
   private expandOwnInputs(state: State, visit: Visit): void {

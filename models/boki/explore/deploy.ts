@@ -13,7 +13,6 @@ import { Mutation, type MutationName } from "../protocol/mutations.ts";
 import { createView, type View } from "../protocol/view.ts";
 import { PING } from "../protocol/zookeeper-session.ts";
 import { recordSource } from "./engine.ts";
-import { OBSOLETE } from "./obsolete.ts";
 import type { CoreSettings } from "./settings.ts";
 import { type Cluster, FIRST_BIRTH, orderedLog, type Participant, startUpMessage } from "./zookeeper.ts";
 
@@ -42,7 +41,7 @@ export function deployCore(deployment: Deployment<CoreSettings>): undefined {
     defects,
     reconfigurations: [],
     add(role, { name, machine, config, host }) {
-      const started = afterStartUp(consuming(machine as Node, role), cluster, zooKeeper);
+      const started = afterStartUp(machine as Node, cluster, zooKeeper);
       const address = lowLevel.addProcess({ name, role, machine: started, config, host: host! });
       const id = participants.filter((each) => each.role === role).length + 1;
       participants.push({ address, role: role === "controller" ? undefined : (role as Role), id });
@@ -111,20 +110,6 @@ function afterStartUp(machine: Node, cluster: Cluster, zooKeeper: Address): Node
       if (isFirstBoot) machine.receive(state, zooKeeper, startUpMessage(cluster, out.self), out);
       if (!cluster.settings.retransmission) out.cancelTimer(PING);
       return state;
-    },
-  };
-}
-
-/**
- * The explorer keeps a message in flight if its delivery has no effect, which would hide a node that drops a
- * message that it needs later. An observation makes every delivery count, unless the message is obsolete.
- */
-function consuming(machine: Node, role: string): Node {
-  return {
-    ...machine,
-    receive(state, from, message, out) {
-      if (OBSOLETE[role]?.(state, message, from) === false) out.observe?.({ kind: "received" });
-      machine.receive(state, from, message, out);
     },
   };
 }

@@ -36,6 +36,11 @@ export interface ExploreDeclaration<Values = Readonly<Record<string, unknown>>> 
    * every state. Otherwise it is called only when the system has settled, which can hide a premature reply.
    */
   readonly finishAnytime?: boolean;
+  /**
+   * A message that its receiver would ignore always stays in flight. Fewer states remain, but a process that
+   * waits forever for a message that came too early goes unnoticed.
+   */
+  readonly keepsIgnoredMessages?: boolean;
   /** Explores every link as a single FIFO connection, even if it has several. @internal */
   readonly orderedLinks?: boolean;
   /** Sentences that the result adds to its assumptions, such as the parts of a system that are left out. */

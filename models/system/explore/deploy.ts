@@ -79,6 +79,7 @@ function modelOf(definition: AnyDefinition, subject: Subject, deployment: System
       ).filter(([role]) => role !== "client"),
     ),
     ...checksOf(definition, settings, deployment),
+    keepsIgnoredMessages: definition.explore?.keepsIgnoredMessages ?? false,
     finishAnytime: definition.explore?.finishAnytime ?? false,
     unorderedCollections,
     symmetric: symmetric.map((role) => addressesOf(simulation, role)),

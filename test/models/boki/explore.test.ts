@@ -65,7 +65,7 @@ describe("Boki's core with a mutation", () => {
     ["frozenBackupAcks", "S1", 17, RECONFIGURED],
     ["sortedShardOrder", "O1", 8, { engines: 2, records: 1 }],
     ["dirtyClearedUnsent", "L1", 3, { crashes: 0 }],
-    ["tokensKept", "L1", 28, { records: 0, laterRecords: 1 }],
+    ["tokensKept", "L1", 27, { records: 0, laterRecords: 1 }],
     ["futureDropped", "L1", 28, { records: 0, laterRecords: 1 }],
   ])(
     "%s violates %s in %i steps, also when its saved case is replayed",

@@ -134,3 +134,13 @@ describe("limits", () => {
     expect(result.states).toBeGreaterThan(100);
   });
 });
+
+describe("early messages", () => {
+  test("a process that ignores a message which it needs later is stuck", () => {
+    expect(explore(tiny.dropsEarly(), { consumesAll: true })).toMatchObject(failsAfter(2, "deadEnd"));
+  });
+
+  test("keepsIgnoredMessages delays the message until it has an effect", () => {
+    expect(explore(tiny.dropsEarly({ keepsIgnoredMessages: true }))).toMatchObject({ ...PASSES, states: 3 });
+  });
+});

@@ -7,8 +7,11 @@ import { lengthOf } from "../../../sim/explore/schedule.ts";
 import { exploreNaively, keyOf } from "./reference.ts";
 import { explorationOf } from "./subjects.ts";
 
-/** Returns the agreed verdict. Every counterexample has been confirmed on the simulation kernel. */
-export function exploreAndCompare(definition, options) {
+/**
+ * Returns the agreed verdict. Every counterexample has been confirmed on the simulation kernel. With
+ * `consumesAll`, the verdict must also be that of a reference which treats every ignored message as early.
+ */
+export function exploreAndCompare(definition, { consumesAll = false, ...options } = {}) {
   const { model, bounds, subject, search } = explorationOf(definition, options);
   // A client's `context` is an operation ID, which each explorer numbers in its own way.
   const describe = ({ depth, states, inFlight }) =>
@@ -16,9 +19,23 @@ export function exploreAndCompare(definition, options) {
       [depth, states, inFlight.map(({ from, to, message }) => keyOf([from, to, message], true)).sort()],
       model.unorderedCollections,
     ).replaceAll(/context:\d+/g, "");
-  const reference = exploreNaively(model, bounds);
-  const visited = [];
-  const plain = search({ onState: (state) => visited.push(describe(state)) });
+  let visited = [];
+  let early = new Set();
+  const plain = search({
+    onState: (state) => visited.push(describe(state)),
+    onRestart(envelopes) {
+      visited = [];
+      early = new Set(envelopes.map((each) => keyOf(each, true)));
+    },
+  });
+  const reference = exploreNaively(model, bounds, (envelope) => early.has(keyOf(envelope, true)));
+  if (consumesAll) {
+    const literal = exploreNaively(model, bounds, () => true);
+    expect([literal.violated.length > 0, literal.length]).toEqual([
+      reference.violated.length > 0,
+      reference.length,
+    ]);
+  }
 
   if (reference.violated.length === 0 && bounds.depth === Infinity) {
     const expected = reference.states.map(describe);

@@ -90,7 +90,7 @@ function randomExploration(seed: number) {
     explore: { symmetric: ["spoke"], obsolete: { hub: isObsolete, spoke: isObsolete } },
   });
   const fault = ["crashes", "losses", "duplicates", "timeouts"][random.below(4)];
-  return [definition, { clients: random.below(2), timeouts: random.below(2), [fault]: 1 }];
+  return [definition, { clients: random.below(2), timeouts: random.below(2), [fault]: 1, consumesAll: true }];
 }
 
 test("random systems have the same states, verdict and counterexample length", () => {

@@ -44,6 +44,7 @@ interface Transition {
   world: World;
   action?: string;
   threw?: boolean;
+  isIgnored?: boolean;
 }
 
 /** Returns equal strings for equal data. */
@@ -91,7 +92,12 @@ export interface ReferenceResult {
   readonly length?: number;
 }
 
-export function exploreNaively(model: Model, bounds: Bounds): ReferenceResult {
+/** `isEarly` selects the ignored messages whose delivery is a transition. */
+export function exploreNaively(
+  model: Model,
+  bounds: Bounds,
+  isEarly: (envelope) => boolean,
+): ReferenceResult {
   const key = (value) => keyOf(value, model.unorderedCollections);
   const addresses = [...model.processes.keys()];
   const hostOf = (at: number) => model.processes[at].host;
@@ -240,6 +246,8 @@ export function exploreNaively(model: Model, bounds: Bounds): ReferenceResult {
         ).filter((each) => isOrdered || hasEffect(before, each));
       const without = changed(world, (next) => next.inFlight.splice(index, 1));
       const deliveries = deliver(without);
+      if (deliveries.length === 0 && isEarly({ from, to, message }))
+        yield { world: without, isIgnored: true };
       if (deliveries.length === 0) continue;
       yield* named(key(["deliver", from, to, isOrdered || message]), deliveries);
       if (allows(world, "losses")) yield { world: changed(without, (next) => next.used.losses++) };
@@ -360,7 +368,7 @@ export function exploreNaively(model: Model, bounds: Bounds): ReferenceResult {
     const work = [...messageTransitions(world), ...syncTransitions(world)];
     const timers = timersOf(world);
     const isIdle =
-      work.length === 0 &&
+      work.every(({ isIgnored }) => isIgnored) &&
       world.processes.every(({ isUp }) => isUp) &&
       timers.every((timer) => timer.class !== "prompt");
     const transitions = [...work, ...timerTransitions(world, isIdle), ...crashTransitions(world)];

@@ -213,3 +213,23 @@ export const watched = (invariants = holds(always, "watcher", ({ closed }) => cl
     },
     { specs: { neighbour: { colocateWith: 0 } }, mayCrash: () => ({ peer: 1, neighbour: 1 }), invariants },
   );
+
+/** The receiver needs `go`, but ignores it until it has received `ready`. Nothing is retransmitted. */
+export const dropsEarly = (explore = {}) =>
+  system(
+    {
+      sender: machine({
+        start(_config, out) {
+          for (const kind of ["ready", "go"]) out.send(1, { kind });
+          return {};
+        },
+      }),
+      receiver: machine({
+        start: () => ({ seen: "" }),
+        receive(state, _from, { kind }) {
+          if (kind === "ready" || state.seen === "ready") state.seen = kind;
+        },
+      }),
+    },
+    { invariants: holds(eventually, "receiver", ({ seen }) => seen === "go"), explore },
+  );
