@@ -1,5 +1,6 @@
 /** Shows a search's progress on standard error. The search blocks the event loop, so this uses no timers. */
 
+import { writeSync } from "node:fs";
 import { formatBytes, formatCount } from "../../../reports/render/format.ts";
 import type { Progress } from "../../../sim/explore/result.ts";
 import type { ProgressStyle } from "../../progress.ts";
@@ -16,7 +17,7 @@ export interface SearchDisplay {
   stop(): void;
 }
 
-export function searchDisplay(style: ProgressStyle, stream: NodeJS.WriteStream): SearchDisplay {
+export function searchDisplay(style: ProgressStyle): SearchDisplay {
   const startedMillis = performance.now();
   let shownMillis = startedMillis;
   return {
@@ -27,10 +28,19 @@ export function searchDisplay(style: ProgressStyle, stream: NodeJS.WriteStream):
       const seconds = (nowMillis - startedMillis) / 1_000;
       const found = knownLength === undefined ? "" : `; violation in ${knownLength} steps, seeking fewer`;
       const line = `${seconds.toFixed(0)} s: ${formatCount(states)} states, ${formatCount(queued)} queued, depth ${depth}, ${formatBytes(process.memoryUsage.rss())}${found}`;
-      stream.write(style === "bar" ? ERASE_LINE + line : `${line}\n`);
+      write(style === "bar" ? ERASE_LINE + line : `${line}\n`);
     },
     stop() {
-      if (style === "bar") stream.write(ERASE_LINE);
+      if (style === "bar") write(ERASE_LINE);
     },
   };
+}
+
+/** Bypasses the stream, which would never flush again if Ctrl-C aborted the search in the middle of a write. */
+function write(text: string): void {
+  try {
+    writeSync(process.stderr.fd, text);
+  } catch {
+    // A closed or full pipe must not end the search.
+  }
 }

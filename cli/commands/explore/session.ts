@@ -66,7 +66,7 @@ export async function runExploreSession(flags: ExploreFlags): Promise<number> {
     timeMillis: flags.time ?? DEFAULT_LIMITS.timeMillis,
     memoryBytes: flags.memory ?? DEFAULT_LIMITS.memoryBytes,
   };
-  const display = searchDisplay(progressStyle(flags.quiet === true, process.stderr), process.stderr);
+  const display = searchDisplay(progressStyle(flags.quiet === true, process.stderr));
   let reached: Progress = { states: 0, transitions: 0, queued: 0, depth: 0 };
   const exploration = abortably(
     limits.timeMillis,
