@@ -5,11 +5,11 @@
  * Hot code, guarded by `npm run bench -- --only explore`.
  */
 
-import { FingerprintTable } from "./fingerprint-table.ts";
-import { NONE } from "./parts.ts";
 import type { Progress } from "./result.ts";
-import type { Identity, Space } from "./space.ts";
-import { LENGTH, type State } from "./state.ts";
+import type { Identity, Space } from "./space/space.ts";
+import { LENGTH, type State } from "./space/state.ts";
+import { NONE } from "./steps/parts.ts";
+import { FingerprintTable } from "./tables/fingerprint-table.ts";
 
 const CHUNK_BITS = 16;
 const CHUNK = 1 << CHUNK_BITS;

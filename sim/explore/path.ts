@@ -2,12 +2,12 @@
 
 import { nameOfKey, timerOf } from "../events/timer-key.ts";
 import type { BreadthFirst } from "./breadth-first.ts";
-import type { StepResult } from "./execute.ts";
-import type { Input } from "./parts.ts";
 import type { Ending, MessageId, Schedule, ScheduleStep } from "./schedule.ts";
-import type { Space } from "./space.ts";
-import { HOSTS, LENGTH, State } from "./state.ts";
-import type { TransitionKind } from "./transitions.ts";
+import type { Space } from "./space/space.ts";
+import { HOSTS, LENGTH, State } from "./space/state.ts";
+import type { TransitionKind } from "./space/transitions.ts";
+import type { StepResult } from "./steps/execute.ts";
+import type { Input } from "./steps/parts.ts";
 
 /** A transition, by the number of its target. Without `input`, any transition to that state will do. */
 export interface Edge {

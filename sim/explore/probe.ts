@@ -8,13 +8,13 @@
 
 import { streamFor } from "../random/streams.ts";
 import type { Poll } from "./breadth-first.ts";
-import type { StepResult } from "./execute.ts";
-import { avalanche } from "./fingerprint.ts";
 import type { Counterexample } from "./result.ts";
 import { lengthOf } from "./schedule.ts";
-import type { Space } from "./space.ts";
-import { State } from "./state.ts";
-import type { TransitionKind, Visit } from "./transitions.ts";
+import type { Space } from "./space/space.ts";
+import { State } from "./space/state.ts";
+import type { TransitionKind, Visit } from "./space/transitions.ts";
+import type { StepResult } from "./steps/execute.ts";
+import { avalanche } from "./tables/fingerprint.ts";
 import { checkAndExpand, noEnds, type Traversal, traverse } from "./traverse.ts";
 
 const STEPS_MAX = 200;

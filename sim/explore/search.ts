@@ -2,21 +2,21 @@
  * The model checker: visits every state of a model within bounds, breadth-first, so that the first violation
  * that it finds has a shortest schedule (docs/guides/explore.md).
  *
- * Steps are pure, so each is executed once and memoized (moves.ts). States of hosts, messages and histories
- * are interned (parts.ts), which makes a global state a few integers (state.ts) and its fingerprint a sum.
- * Expensive work, such as running a role or checking a history, happens once per distinct value.
+ * Steps are pure, so each is executed once and memoized (steps/). States of hosts, messages and histories are
+ * interned (tables/), which makes a global state a few integers and its fingerprint a sum (space/). Expensive
+ * work, such as running a role or checking a history, happens once per distinct value.
  */
 
-import { findFairCycle } from "./cycles.ts";
-import { findEarlyMessages } from "./early-messages.ts";
+import { findFairCycle } from "./liveness/cycles.ts";
 import type { Model } from "./model.ts";
-import type { Input } from "./parts.ts";
 import { Prober } from "./probe.ts";
 import type { Coverage, Envelope, Reduction, SearchOptions, SearchResult, VisitedState } from "./result.ts";
 import { lengthOf } from "./schedule.ts";
-import { type Identity, Space } from "./space.ts";
-import { CRASHES, DUPLICATES, LENGTH, LOSSES, stateIdOf, TIMEOUTS } from "./state.ts";
-import { AsymmetryError, Symmetry } from "./symmetry.ts";
+import { findEarlyMessages } from "./space/early-messages.ts";
+import { type Identity, Space } from "./space/space.ts";
+import { CRASHES, DUPLICATES, LENGTH, LOSSES, stateIdOf, TIMEOUTS } from "./space/state.ts";
+import { AsymmetryError, Symmetry } from "./space/symmetry.ts";
+import type { Input } from "./steps/parts.ts";
 import { type Ends, type Traversed, traverse } from "./traverse.ts";
 
 const SWITCHED_OFF: Reduction = { applied: false, detail: "switched off" };

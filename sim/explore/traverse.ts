@@ -1,13 +1,13 @@
 /** Checks safety and dead ends, in one state or in all states that a breadth-first traversal finds. */
 
 import { BreadthFirst, type Poll } from "./breadth-first.ts";
-import type { StepResult } from "./execute.ts";
 import type { Violation } from "./model.ts";
 import { scheduleTo } from "./path.ts";
 import type { Counterexample, Coverage, Progress } from "./result.ts";
 import type { Ending } from "./schedule.ts";
-import type { Identity, Space } from "./space.ts";
-import type { TransitionKind, Visit } from "./transitions.ts";
+import type { Identity, Space } from "./space/space.ts";
+import type { TransitionKind, Visit } from "./space/transitions.ts";
+import type { StepResult } from "./steps/execute.ts";
 
 export type Ends = { -readonly [Key in "deadEnds" | "cutByTimeouts" | "cutByDepth"]: Coverage[Key] };
 

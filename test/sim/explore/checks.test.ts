@@ -144,3 +144,8 @@ describe("early messages", () => {
     expect(explore(tiny.dropsEarly({ keepsIgnoredMessages: true }))).toMatchObject({ ...PASSES, states: 3 });
   });
 });
+
+test("exploration branches on choose but not on jitter", () => {
+  const ends = (isJitter) => explore(tiny.drawing(isJitter), { clients: 1 }).coverage.deadEnds;
+  expect([ends(false), ends(true)]).toEqual([5, 1]);
+});

@@ -2,7 +2,7 @@
 
 import { defineSystem } from "../../../models/system/definition.ts";
 import { always, eventually, history } from "../../../models/system/invariant-forms.ts";
-import { ask, ok, replyTo, unknown } from "../../../models/system/requests.ts";
+import { ask, choose, jitter, ok, replyTo, unknown } from "../../../models/system/requests.ts";
 
 const machine = (steps) => ({ start: () => ({}), receive() {}, timeout() {}, ...steps });
 
@@ -232,4 +232,20 @@ export const dropsEarly = (explore = {}) =>
       }),
     },
     { invariants: holds(eventually, "receiver", ({ seen }) => seen === "go"), explore },
+  );
+
+/** An operation returns a random number below 5, from `jitter` or from `choose`. */
+export const drawing = (isJitter: boolean) =>
+  system(
+    {},
+    {
+      operations: {
+        draw: {
+          description: "Draws a number.",
+          *run() {
+            return ok(yield* isJitter ? jitter(5) : choose(5));
+          },
+        },
+      },
+    },
   );

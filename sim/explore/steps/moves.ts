@@ -3,11 +3,11 @@
  * many global states contain it.
  */
 
-import { ContractError } from "../processes/step-errors.ts";
+import { ContractError } from "../../processes/step-errors.ts";
+import type { TimerClass } from "../model.ts";
+import { PairTable } from "../tables/pair-table.ts";
 import { EMPTY_DISK, persist } from "./disk.ts";
 import { type Executor, NEW_MEMBER, type StepResult } from "./execute.ts";
-import type { TimerClass } from "./model.ts";
-import { PairTable } from "./pair-table.ts";
 import { type HostState, NONE, type Parts, type Write } from "./parts.ts";
 
 /** An input to a host in one state, with its possible results. */

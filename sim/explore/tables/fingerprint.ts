@@ -8,10 +8,10 @@
  * Hot code, guarded by `npm run bench -- --only explore`.
  */
 
-import { ContractError } from "../processes/step-errors.ts";
-import type { InFlight } from "../structures/in-flight.ts";
-import { IntStore, SharedLists } from "../structures/int-list.ts";
-import { type List, ListStore } from "../structures/list.ts";
+import { ContractError } from "../../processes/step-errors.ts";
+import type { InFlight } from "../../structures/in-flight.ts";
+import { IntStore, SharedLists } from "../../structures/int-list.ts";
+import { type List, ListStore } from "../../structures/list.ts";
 
 /** Deeper data is almost certainly a cycle. */
 const DEPTH_MAX = 1_000;

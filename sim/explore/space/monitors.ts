@@ -3,13 +3,13 @@
  * states is stored as one sequence of observations that leads there, and rebuilt by repeating them.
  */
 
-import type { Address } from "../machine.ts";
-import type { Executor, StepResult } from "./execute.ts";
+import type { Address } from "../../machine.ts";
+import type { Monitor, StateView, Violation } from "../model.ts";
+import type { Executor, StepResult } from "../steps/execute.ts";
+import { NONE, type Parts } from "../steps/parts.ts";
+import type { Interner } from "../tables/interner.ts";
+import { ReadMemo } from "../tables/read-memo.ts";
 import type { Histories } from "./histories.ts";
-import type { Interner } from "./interner.ts";
-import type { Monitor, StateView, Violation } from "./model.ts";
-import { NONE, type Parts } from "./parts.ts";
-import { ReadMemo } from "./read-memo.ts";
 import { HISTORY, MONITOR, type State, stateIdOf, viewThrough } from "./state.ts";
 import { collect, NO_VIOLATIONS } from "./violations.ts";
 

@@ -1,13 +1,13 @@
 /** Computes what an input does to a host: runs the machine's step on a copy of its state, or crashes it. */
 
-import { nameOfKey, timerOf } from "../events/timer-key.ts";
-import { type Address, CLOSED, type Observed } from "../machine.ts";
-import { ContractError, expectFinished } from "../processes/step-errors.ts";
-import { clonePlainParts } from "../structures/clone.ts";
+import { nameOfKey, timerOf } from "../../events/timer-key.ts";
+import { type Address, CLOSED, type Observed } from "../../machine.ts";
+import { ContractError, expectFinished } from "../../processes/step-errors.ts";
+import { clonePlainParts } from "../../structures/clone.ts";
+import type { Interner } from "../tables/interner.ts";
 import { ABANDONED, type Chooser, forEachChoice, repeating } from "./choices.ts";
 import { cancelSyncs, completeSync, losePower } from "./disk.ts";
 import { type Approximations, CollectedEffects, type OperationEvent } from "./effects.ts";
-import type { Interner } from "./interner.ts";
 import { type HostState, type Input, type Member, NONE, type Parts } from "./parts.ts";
 
 /** One possible result of an input. */

@@ -1,7 +1,7 @@
 /** Runs a model's checks. A check that throws is a violation, as it is in a fuzz run. */
 
-import { ContractError } from "../processes/step-errors.ts";
-import { EXCEPTION, type Violation } from "./model.ts";
+import { ContractError } from "../../processes/step-errors.ts";
+import { EXCEPTION, type Violation } from "../model.ts";
 
 export const NO_VIOLATIONS: readonly Violation[] = [];
 

@@ -3,9 +3,9 @@
  * the flights, in no particular order.
  */
 
-import type { Address } from "../machine.ts";
-import type { StateView } from "./model.ts";
-import { NONE, type Parts } from "./parts.ts";
+import type { Address } from "../../machine.ts";
+import type { StateView } from "../model.ts";
+import { NONE, type Parts } from "../steps/parts.ts";
 
 /** The number of integers in the vector, including this one. */
 export const LENGTH = 0;

@@ -5,15 +5,15 @@
  * memo of steps reveals. Otherwise a second traversal keeps the transitions that consist of such steps.
  */
 
-import { groupBy } from "../structures/group-by.ts";
-import { BreadthFirst, type Poll } from "./breadth-first.ts";
+import { groupBy } from "../../structures/group-by.ts";
+import { BreadthFirst, type Poll } from "../breadth-first.ts";
+import { type Edge, scheduleTo } from "../path.ts";
+import type { Counterexample } from "../result.ts";
+import type { Space } from "../space/space.ts";
+import type { StepResult } from "../steps/execute.ts";
+import { NONE } from "../steps/parts.ts";
 import { componentsOf } from "./components.ts";
 import { CycleGraph, type CycleNode } from "./cycle-graph.ts";
-import type { StepResult } from "./execute.ts";
-import { NONE } from "./parts.ts";
-import { type Edge, scheduleTo } from "./path.ts";
-import type { Counterexample } from "./result.ts";
-import type { Space } from "./space.ts";
 
 type Graph = ReadonlyMap<number, CycleNode>;
 

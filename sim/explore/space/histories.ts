@@ -3,13 +3,13 @@
  * on which of them precede which. Each distinct history is checked once.
  */
 
-import type { OperationId } from "../machine.ts";
-import type { HistoryEvent } from "../metrics/recorder.ts";
-import { MICROSECOND } from "../units.ts";
-import type { OperationEvent } from "./effects.ts";
-import type { Interner } from "./interner.ts";
-import type { Violation } from "./model.ts";
-import type { Parts } from "./parts.ts";
+import type { OperationId } from "../../machine.ts";
+import type { HistoryEvent } from "../../metrics/recorder.ts";
+import { MICROSECOND } from "../../units.ts";
+import type { Violation } from "../model.ts";
+import type { OperationEvent } from "../steps/effects.ts";
+import type { Parts } from "../steps/parts.ts";
+import type { Interner } from "../tables/interner.ts";
 import { violationsOf } from "./violations.ts";
 
 interface History {

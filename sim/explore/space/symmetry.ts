@@ -9,10 +9,10 @@
  * the checks is taken on trust.
  */
 
-import type { Address } from "../machine.ts";
-import type { StepResult } from "./execute.ts";
-import type { Move } from "./moves.ts";
-import type { Input } from "./parts.ts";
+import type { Address } from "../../machine.ts";
+import type { StepResult } from "../steps/execute.ts";
+import type { Move } from "../steps/moves.ts";
+import type { Input } from "../steps/parts.ts";
 import type { Identity, Space } from "./space.ts";
 import { HOSTS, LENGTH } from "./state.ts";
 

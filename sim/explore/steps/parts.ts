@@ -4,12 +4,12 @@
  * A host, not a process, is the unit, because the processes of a host share its disk.
  */
 
-import type { Address, Tagged, TimerName } from "../machine.ts";
-import { clonePlainParts } from "../structures/clone.ts";
-import { findValue, isPlain } from "../structures/find-value.ts";
-import { Fingerprinter } from "./fingerprint.ts";
-import { Interner } from "./interner.ts";
-import type { Model, TimerClass } from "./model.ts";
+import type { Address, Tagged, TimerName } from "../../machine.ts";
+import { clonePlainParts } from "../../structures/clone.ts";
+import { findValue, isPlain } from "../../structures/find-value.ts";
+import type { Model, TimerClass } from "../model.ts";
+import { Fingerprinter } from "../tables/fingerprint.ts";
+import { Interner } from "../tables/interner.ts";
 
 export const NONE = -1;
 

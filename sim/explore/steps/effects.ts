@@ -1,6 +1,6 @@
 /** The effects of one execution of a step during exploration. They are collected instead of applied. */
 
-import { nameOfKey, timerKey } from "../events/timer-key.ts";
+import { nameOfKey, timerKey } from "../../events/timer-key.ts";
 import type {
   Address,
   Effects,
@@ -10,14 +10,14 @@ import type {
   Tagged,
   TimerName,
   TimerValue,
-} from "../machine.ts";
-import { Generators } from "../program.ts";
-import type { Distribution } from "../random/distribution.ts";
-import { clonePlainParts } from "../structures/clone.ts";
-import type { Nanos } from "../units.ts";
-import { typicalSample, UNIFORM_SAMPLES, type Untimed } from "./abstraction.ts";
+} from "../../machine.ts";
+import { Generators } from "../../program.ts";
+import type { Distribution } from "../../random/distribution.ts";
+import { clonePlainParts } from "../../structures/clone.ts";
+import type { Nanos } from "../../units.ts";
+import { typicalSample, UNIFORM_SAMPLES, type Untimed } from "../abstraction.ts";
+import { INCARNATION_NANOS, type TimerClass } from "../model.ts";
 import { cancelSyncs, read } from "./disk.ts";
-import { INCARNATION_NANOS, type TimerClass } from "./model.ts";
 import { type DiskState, type Member, NONE, type Parts } from "./parts.ts";
 
 /** The invocation or the completion of an operation. */

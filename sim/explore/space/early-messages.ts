@@ -4,8 +4,8 @@
  * process may then wait for it forever.
  */
 
-import { groupBy } from "../structures/group-by.ts";
-import { NONE } from "./parts.ts";
+import { groupBy } from "../../structures/group-by.ts";
+import { NONE } from "../steps/parts.ts";
 import type { Space } from "./space.ts";
 
 /** Adds to `Transitions.early` from the steps that are known so far. Returns whether it added any. */

@@ -1,13 +1,13 @@
 /** The state space of a model: its transitions, the fingerprints of its states, and the checks on them. */
 
-import { Executor } from "./execute.ts";
-import { avalanche } from "./fingerprint.ts";
+import { type Bounds, EXCEPTION, type Model, STUCK, type StateProperty, type Violation } from "../model.ts";
+import { Executor } from "../steps/execute.ts";
+import { Moves } from "../steps/moves.ts";
+import { Parts } from "../steps/parts.ts";
+import { avalanche } from "../tables/fingerprint.ts";
+import { ReadMemo } from "../tables/read-memo.ts";
 import { Histories } from "./histories.ts";
-import { type Bounds, EXCEPTION, type Model, STUCK, type StateProperty, type Violation } from "./model.ts";
 import { Monitors } from "./monitors.ts";
-import { Moves } from "./moves.ts";
-import { Parts } from "./parts.ts";
-import { ReadMemo } from "./read-memo.ts";
 import { CRASHES, HISTORY, HOSTS, LENGTH, MONITOR, State, stateIdOf, viewThrough } from "./state.ts";
 import { Transitions } from "./transitions.ts";
 import { NO_VIOLATIONS, violationsOf } from "./violations.ts";

@@ -1,6 +1,6 @@
 /** A disk as plain, immutable state: durable contents, pending writes, and the syncs in progress. */
 
-import type { Address, TimerName } from "../machine.ts";
+import type { Address, TimerName } from "../../machine.ts";
 import { type DiskState, NONE, type Write } from "./parts.ts";
 
 export const EMPTY_DISK: DiskState = { durable: [], pending: [], syncs: [] };

@@ -7,13 +7,13 @@
  * Hot code, guarded by `npm run bench -- --only explore`. Generating a successor allocates nothing.
  */
 
-import type { Address } from "../machine.ts";
-import type { StepResult } from "./execute.ts";
+import type { Address } from "../../machine.ts";
+import type { Bounds } from "../model.ts";
+import type { StepResult } from "../steps/execute.ts";
+import type { Moves } from "../steps/moves.ts";
+import { NONE, type Parts } from "../steps/parts.ts";
 import type { Histories } from "./histories.ts";
-import type { Bounds } from "./model.ts";
 import type { Monitors } from "./monitors.ts";
-import type { Moves } from "./moves.ts";
-import { NONE, type Parts } from "./parts.ts";
 import { CRASHES, DUPLICATES, HISTORY, HOSTS, LENGTH, LOSSES, MONITOR, State, TIMEOUTS } from "./state.ts";
 
 /** `repeat` is a timeout that fires for free in an idle state, after the ignored messages are delivered. */

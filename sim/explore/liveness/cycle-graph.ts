@@ -3,8 +3,8 @@
  * collected as packed integers, and only those from which a cycle can be reached become objects.
  */
 
-import type { Violation } from "./model.ts";
-import type { Edge } from "./path.ts";
+import type { Violation } from "../model.ts";
+import type { Edge } from "../path.ts";
 
 export interface CycleNode {
   readonly unsettled: readonly Violation[];
