@@ -110,7 +110,7 @@ class Walk {
 
   /** Delivers the messages that the search has dropped: all but those in `remaining`. */
   deliverIgnored(remaining: number[]): void {
-    // Of equal messages, the newest remain, because an ordered link delivers the oldest first.
+    // An ordered link delivers the oldest message first, so the newest of equal messages remain.
     const kept = this.inFlight.toReversed().filter(({ message }) => {
       const at = remaining.indexOf(message);
       return at >= 0 && remaining.splice(at, 1).length > 0;

@@ -79,7 +79,7 @@ export interface Coverage {
 
 export interface Reduction {
   readonly applied: boolean;
-  /** What was reduced, or why the reduction does not apply. */
+  /** Describes the reduction, or the reason why it does not apply. */
   readonly detail: string;
 }
 

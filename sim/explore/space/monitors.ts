@@ -43,7 +43,7 @@ export class Monitors {
   /** The arguments of the current call. */
   private state!: State;
   private step!: StepResult;
-  /** What the monitor that is running sees, and where its reports go. */
+  /** The view and the reporter of the monitor that is running. */
   private view: StateView;
   private report: (invariant: string, message: string) => void = () => {};
 
