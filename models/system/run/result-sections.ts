@@ -12,6 +12,14 @@ export interface ResultSections {
   readonly anatomy?: { readonly phases: readonly string[]; readonly appends: readonly (readonly number[])[] };
   /** Worker pools. `sizes` returns their current sizes, in the order of `functions`. */
   readonly pools?: { readonly functions: readonly string[]; sizes(): readonly PoolSize[] };
+  /**
+   * Function instances; absent unless some function has instance settings. `usage` returns one entry for each
+   * of `functions`, in that order, and must not change the simulation's state.
+   */
+  readonly instances?: {
+    readonly functions: readonly string[];
+    usage(nowNanos: Nanos): readonly InstanceUsage[];
+  };
 }
 
 /** The transition from one view to the next. A milestone that was never reached is undefined. */
@@ -32,4 +40,33 @@ export interface PoolSize {
   readonly running: number;
   /** Calls that wait for a worker. */
   readonly waiting: number;
+}
+
+/** The instances of one function, summed over all nodes. Totals count from the boot and survive crashes. */
+export interface InstanceUsage {
+  /** Instances that are starting now. */
+  readonly starting: number;
+  /** Instances that run a call now. */
+  readonly busy: number;
+  /** Instances that are warm and have no call now. */
+  readonly idle: number;
+  /** Total calls, including cold and rejected calls. */
+  readonly calls: number;
+  /** Total calls that waited for an instance to start. */
+  readonly coldCalls: number;
+  readonly rejected: number;
+  /** Total instances started. */
+  readonly started: number;
+  /** Total instances stopped, including evicted instances. */
+  readonly stopped: number;
+  /** Total instances stopped to free memory. */
+  readonly evicted: number;
+  /** The sum of the lifetimes of the stopped instances. */
+  readonly lifetimeSeconds: number;
+  /** Total instance-seconds spent starting or busy, up to `nowNanos`. */
+  readonly busySeconds: number;
+  /** Total instance-seconds spent idle, up to `nowNanos`. */
+  readonly idleSeconds: number;
+  /** The memory of one instance. */
+  readonly memoryBytes: number;
 }
