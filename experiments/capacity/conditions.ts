@@ -3,7 +3,7 @@
 import { parseExpectation } from "../../scenarios/format/expectation-text.ts";
 import { withPlainMetric } from "../../scenarios/format/metric-names.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
-import type { Expectation, Metric } from "../../scenarios/format/scenario.ts";
+import type { Expectation } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import type { LatencyBound } from "../run/early-stop.ts";
 import { CapacityError, type CapacityOptions, overridesOf } from "./options.ts";
@@ -12,7 +12,7 @@ import { CapacityError, type CapacityOptions, overridesOf } from "./options.ts";
 const EVERY = "*";
 /** The operation that covers all requests of an application. */
 export const ALL_REQUESTS = "request";
-const LATENCIES: Partial<Record<Metric, LatencyBound["of"]>> = {
+const LATENCIES: Partial<Record<Expectation["metric"], LatencyBound["of"]>> = {
   p50: 50,
   p75: 75,
   p90: 90,

@@ -107,12 +107,12 @@ export async function runProbe(subject: Subject, request: ProbeRequest, signal: 
   const { stoppedAfterNanos } = run;
   const scenario = { ...planned, durationNanos: stoppedAfterNanos ?? planned.durationNanos };
   const variant = variantResult({ name: subject.variant, settings: {}, scenario }, [run], undefined);
-  const { operations, faults } = variant;
+  const { operations, faults, instances } = variant;
   const names = operations.map(({ operation }) => operation);
   const evaluated = conditions.flatMap((condition) =>
     operationsCovered(condition, names).map((operation) => ({
       operation: operation ?? null,
-      ...evaluateExpectation({ ...condition.expectation, operation }, operations, faults),
+      ...evaluateExpectation({ ...condition.expectation, operation }, operations, faults, instances),
     })),
   );
   const broken: BrokenCondition[] = evaluated

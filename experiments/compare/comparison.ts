@@ -16,7 +16,8 @@ import { settingsAlone } from "../../scenarios/format/variants.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
 import { type Estimate, estimate, relativeDifference } from "../../sim/metrics/statistics.ts";
 import { combinedFailures } from "../run/failures.ts";
-import type { OperationFailures, OperationResult, VariantResult } from "../run/result.ts";
+import { figuresOf, runTotalsOf } from "../run/instances.ts";
+import type { InstanceFigures, OperationFailures, OperationResult, VariantResult } from "../run/result.ts";
 import { runScenario } from "../run/run.ts";
 import { expectSeeds } from "../run/seeds.ts";
 import { operationMissing } from "../run/system-queries.ts";
@@ -107,6 +108,8 @@ export interface ComparedVariant extends Violated {
   readonly failures?: OperationFailures;
   /** The fewest completions of the compared operation in any replication. Absent in results before 0.10.0. */
   readonly samplesMin?: number;
+  /** The cold starts and memory cost of all functions. Absent if no function has instance settings. */
+  readonly instances?: InstanceFigures;
 }
 
 /** A paired comparison of each variant with the first, with 95% confidence intervals. */
@@ -135,6 +138,7 @@ export class ComparisonError extends InputError {
 /** The part of a replication's result that a comparison needs. A full result can take megabytes. */
 interface ReplicationSummary extends Pick<VariantResult, "digests" | "events" | "violationCounts"> {
   readonly isOverloaded: boolean;
+  readonly instances: ReturnType<typeof runTotalsOf> | undefined;
   readonly failures: VariantResult["failures"];
   readonly operations: readonly Omit<OperationResult, "cdf">[];
 }
@@ -304,7 +308,8 @@ async function runRound(
     const alone = [...set, "replications=1", "expect=[]"];
     const scenario = loadAny(text, file, { set: alone, seed, ...applicationsOf(contender.scenario) });
     const result = await runScenario(scenario, { jobs: 1, workers, checked: false, signal });
-    const { digests, events, violationCounts, operations, shortfall, failures } = result.variants[0]!;
+    const { digests, events, violationCounts, operations, shortfall, failures, instances } =
+      result.variants[0]!;
     const summaries = operations.map(({ cdf: _, ...operation }) => operation);
     const isOverloaded = shortfall !== undefined;
     results[which]![before + i] = {
@@ -313,6 +318,7 @@ async function runRound(
       violationCounts,
       operations: summaries,
       isOverloaded,
+      instances: instances && runTotalsOf(instances),
       failures,
     };
     runsDone++;
@@ -394,6 +400,7 @@ function summarise(
       return { operation, metric, value: estimate(values), values, difference };
     }),
     digests: results[which]!.flatMap(({ digests }) => digests),
+    ...instancesIn(results[which]!),
     ...overloadedIn(results[which]!),
     ...unsuccessfulIn(results[which]!, requested.operation),
     samplesMin: Math.min(
@@ -410,6 +417,11 @@ const clampDifference = ({ mean, low, high }: Estimate): Estimate => ({
   low: low === null ? null : Math.max(-1, low),
   high,
 });
+
+function instancesIn(runs: readonly ReplicationSummary[]): Pick<ComparedVariant, "instances"> {
+  const totals = runs.flatMap(({ instances }) => (instances === undefined ? [] : [[instances]]));
+  return totals.length === 0 ? {} : { instances: figuresOf(totals) };
+}
 
 function overloadedIn(runs: readonly ReplicationSummary[]): Pick<ComparedVariant, "overloaded"> {
   const overloaded = runs.filter(({ isOverloaded }) => isOverloaded).length;

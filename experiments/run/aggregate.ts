@@ -178,7 +178,7 @@ export function faultsResult(replications: readonly ReplicationResult[]): Faults
 }
 
 export function seriesResult({ series }: ReplicationResult): SeriesResult {
-  const { intervalNanos, operations, bins, stations, pools } = series;
+  const { intervalNanos, operations, bins, stations, pools, instances } = series;
   const perSecond = 1e9 / intervalNanos;
   return {
     intervalNanos,
@@ -191,6 +191,7 @@ export function seriesResult({ series }: ReplicationResult): SeriesResult {
     ...(bins && { bins: { ...bins, operations: inOrderOf(bins.operations) } }),
     stations,
     ...(pools === undefined ? {} : { pools }),
+    ...(instances && { instances }),
   };
 }
 

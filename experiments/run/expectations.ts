@@ -1,10 +1,18 @@
 /** Evaluates a scenario's expectations against its results. */
 
-import type { Expectation, FaultMetric } from "../../scenarios/format/scenario.ts";
+import { instanceFunctionOf, isInstanceMetric } from "../../scenarios/format/expectation-text.ts";
+import type { Expectation, FaultMetric, InstanceMetric, Metric } from "../../scenarios/format/scenario.ts";
 import { episodesOf, hasNotRecovered } from "../faults/episodes.ts";
 import { missingShare } from "./failures.ts";
 import { latencyOf } from "./latency.ts";
-import type { ExpectationResult, FaultsResult, OperationFailures, OperationResult } from "./result.ts";
+import type {
+  ExpectationResult,
+  FaultsResult,
+  InstanceFigures,
+  InstancesResult,
+  OperationFailures,
+  OperationResult,
+} from "./result.ts";
 
 /**
  * Evaluates all expectations. If no operation ended at all, expectations on `failed` and `unknown` do not
@@ -16,6 +24,7 @@ export function evaluateExpectations(
   operations: readonly OperationResult[],
   faults: FaultsResult | undefined,
   failures: readonly OperationFailures[] = [],
+  instances?: InstancesResult,
 ): ExpectationResult[] {
   const isUnclear =
     operations.every(({ count, failed, unknown }) => count + failed + unknown === 0) &&
@@ -23,7 +32,10 @@ export function evaluateExpectations(
   return expectations.map((each) =>
     isUnclear && (each.metric === "failed" || each.metric === "unknown")
       ? { expression: each.expression, measured: null, held: false }
-      : { ...evaluateExpectation(each, operations, faults), ...sampleOf(each, operations, failures) },
+      : {
+          ...evaluateExpectation(each, operations, faults, instances),
+          ...sampleOf(each, operations, failures),
+        },
   );
 }
 
@@ -55,13 +67,36 @@ export function evaluateExpectation(
   { expression, operation, metric, comparison, value }: Expectation,
   operations: readonly OperationResult[],
   faults?: FaultsResult,
+  instances?: InstancesResult,
 ): ExpectationResult {
   const result = operations.find((each) => each.operation === operation);
   const measured =
     metric === "outage" || metric === "recovery"
       ? measureFaults(faults, metric, operation)
-      : measure(result, metric);
+      : isInstanceMetric(metric)
+        ? measureInstances(instances, metric, instanceFunctionOf(operation))
+        : measure(result, metric);
   return { expression, measured, held: measured !== null && holds(measured, comparison, value) };
+}
+
+const INSTANCE_FIGURES: Readonly<Record<InstanceMetric, keyof InstanceFigures>> = {
+  coldStarts: "coldShare",
+  memory: "memoryGibSeconds",
+  busyMemory: "busyGibSeconds",
+  idleMemory: "idleGibSeconds",
+  started: "started",
+  evicted: "evicted",
+  rejected: "rejected",
+};
+
+function measureInstances(
+  instances: InstancesResult | undefined,
+  metric: InstanceMetric,
+  name: string | undefined,
+): number | null {
+  const figures =
+    name === undefined ? instances?.total : instances?.functions.find((each) => each.name === name);
+  return figures?.[INSTANCE_FIGURES[metric]]?.mean ?? null;
 }
 
 function measureFaults(
@@ -87,10 +122,7 @@ function measureFaults(
   return Math.max(...nanos, ...impacts.map(({ unserved }) => unserved?.nanos ?? 0));
 }
 
-function measure(
-  result: OperationResult | undefined,
-  metric: Exclude<Expectation["metric"], FaultMetric>,
-): number | null {
+function measure(result: OperationResult | undefined, metric: Exclude<Metric, FaultMetric>): number | null {
   if (metric === "count" || metric === "failed" || metric === "unknown") return result?.[metric] ?? 0;
   if (metric === "throughput") return result?.throughputPerSecond.mean ?? 0;
   if (result === undefined || result.count === 0) return null;

@@ -17,9 +17,10 @@ import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
 import { hasMissedBound, type LatencyBound } from "./early-stop.ts";
-import type { PoolSeries, TimeBins, ViolationResult } from "./result.ts";
+import type { InstanceSeries, PoolSeries, TimeBins, ViolationResult } from "./result.ts";
 import { hasFaults } from "./system-queries.ts";
 import { faultBoundaries, timeBins, type UnsuccessfulStarts } from "./time-bins.ts";
+import { type InstanceTotals, watchInstances } from "./watch-instances.ts";
 
 /** @internal */
 export interface ReplicationSpec {
@@ -96,7 +97,10 @@ export interface ReplicationResult {
     }[];
     readonly bins?: TimeBins | undefined;
     readonly pools: PoolSeries | undefined;
+    readonly instances?: InstanceSeries;
   };
+  /** Absent if no function has instance settings. */
+  readonly instances?: readonly InstanceTotals[];
   /** The resource pools, in which calls wait outside any station. */
   readonly places: PlacesSeries;
   /** Phases of sampled appends, in nanoseconds. */
@@ -214,12 +218,15 @@ export function measureReplication(
   simulation.run(startUpNanos);
   const pools = watchPools(running, Math.floor(totalNanos / SLICES));
   const places = watchPlaces(running, Math.floor(totalNanos / SLICES));
+  const instances = watchInstances(running, warmupNanos, Math.floor(totalNanos / SLICES));
+  const runner = instances ?? simulation;
   let stoppedAfterNanos: Nanos | undefined;
   for (let slice = 1; slice <= SLICES && stoppedAfterNanos === undefined; slice++) {
-    simulation.run(startUpNanos + Math.floor((totalNanos * (slice - ((slice * SAMPLE_SHIFT) % 1))) / SLICES));
+    runner.run(startUpNanos + Math.floor((totalNanos * (slice - ((slice * SAMPLE_SHIFT) % 1))) / SLICES));
     places.look();
-    simulation.run(startUpNanos + Math.floor((totalNanos * slice) / SLICES));
+    runner.run(startUpNanos + Math.floor((totalNanos * slice) / SLICES));
     pools?.look();
+    instances?.look();
     report({ simulatedNanos: simulation.nowNanos - startUpNanos, events: simulation.events });
     const measuredNanos = simulation.nowNanos - startUpNanos - warmupNanos;
     const mayStop = slice < SLICES && measuredNanos >= MEASURED_SHARE_MIN * durationNanos;
@@ -255,7 +262,9 @@ export function measureReplication(
     series: {
       ...seriesOf(running, intervalNanos, boundariesNanos, unsuccessfulStarts),
       pools: pools?.series,
+      ...(instances && { instances: instances.series }),
     },
+    ...(instances && { instances: instances.totals() }),
     places: places.series,
     anatomy,
     faults,

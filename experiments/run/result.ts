@@ -129,6 +129,50 @@ export interface PoolSeries {
 }
 
 /**
+ * The mean number of instances of all functions in each state, for each interval from the start of the
+ * warm-up.
+ */
+export interface InstanceSeries {
+  readonly intervalNanos: number;
+  readonly starting: readonly number[];
+  readonly busy: readonly number[];
+  readonly idle: readonly number[];
+}
+
+/** Cold starts and memory cost in the measured time. Each figure is a mean per replication. */
+export interface InstanceFigures {
+  /** Function calls, including nested, cold and rejected calls. */
+  readonly calls: Estimate;
+  /** The calls that waited for an instance to start. */
+  readonly coldCalls: Estimate;
+  /** The cold-start rate, `coldCalls` / `calls`. Null if there were no calls. */
+  readonly coldShare: Estimate | null;
+  /** The calls that were rejected because no instance could take them. */
+  readonly rejected: Estimate;
+  /** The instances that were started, on demand or in advance. */
+  readonly started: Estimate;
+  /** The instances that were stopped to free memory. */
+  readonly evicted: Estimate;
+  /** The instances' memory multiplied by time: the sum of `busyGibSeconds` and `idleGibSeconds`. */
+  readonly memoryGibSeconds: Estimate;
+  /** The memory cost of instances that were starting or running a call. */
+  readonly busyGibSeconds: Estimate;
+  readonly idleGibSeconds: Estimate;
+}
+
+export interface FunctionInstances extends InstanceFigures {
+  readonly name: string;
+  /** The memory of one instance. */
+  readonly memoryBytes: number;
+}
+
+/** The instances of the functions that have instance settings. */
+export interface InstancesResult {
+  readonly total: InstanceFigures;
+  readonly functions: readonly FunctionInstances[];
+}
+
+/**
  * A time series in bins of varying width, which hold enough operations to keep counting noise low. Bins are
  * narrower where the rate changes.
  */
@@ -171,6 +215,8 @@ export interface SeriesResult {
   }[];
   /** Absent if the system has no worker pools. */
   readonly pools?: PoolSeries;
+  /** Absent if no function has instance settings. */
+  readonly instances?: InstanceSeries;
 }
 
 /** The latency breakdown of an operation: the time spent in each phase, in the order of the phases. */
@@ -291,7 +337,10 @@ export interface ExpectationResult {
   readonly withoutSamples?: true;
   /** As written in the scenario: `append.p50 < 2ms`. */
   readonly expression: string;
-  /** The measured value: nanoseconds, a rate per second or a count. Null if there was nothing to measure. */
+  /**
+   * The measured value: nanoseconds, a rate per second, a count, a fraction or GiB-seconds. Null if there was
+   * nothing to measure.
+   */
   readonly measured: number | null;
   readonly held: boolean;
 }
@@ -348,6 +397,8 @@ export interface VariantResult {
    * closed-loop clients.
    */
   readonly shortfall?: { readonly offeredPerSecond: number; readonly servedPerSecond: number };
+  /** Absent if no function has instance settings. */
+  readonly instances?: InstancesResult;
   readonly messages: readonly MessageResult[];
   readonly caches: readonly CacheResult[];
   /** The models' other counters, summed over replications. */

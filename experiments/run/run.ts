@@ -23,6 +23,7 @@ import {
 import { builtVersion } from "./code-version.ts";
 import { evaluateExpectations } from "./expectations.ts";
 import { failureResults, servedCounts } from "./failures.ts";
+import { instancesResult } from "./instances.ts";
 import { measurementResults } from "./measurements.ts";
 import type { ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
@@ -119,6 +120,7 @@ export function variantResult(
   const first = replications[0]!;
   const short = shortfall(scenario, servedCounts(operations, replications), replications.length);
   const failures = failureResults(scenario, operations, replications, faults);
+  const instances = instancesResult(replications);
   return {
     variant,
     settings,
@@ -138,6 +140,7 @@ export function variantResult(
       short,
     }),
     ...(short === undefined ? {} : { shortfall: short }),
+    ...(instances && { instances }),
     messages: messageResults(replications, seconds),
     caches: cacheResults(replications),
     counters: otherCounters(replications),
@@ -147,7 +150,7 @@ export function variantResult(
     ...(scenario.measurements.length > 0 && {
       measurements: measurementResults(scenario.measurements, operations, replications),
     }),
-    expectations: evaluateExpectations(scenario.expectations, operations, faults, failures),
+    expectations: evaluateExpectations(scenario.expectations, operations, faults, failures, instances),
     violations: replications.flatMap(({ violations }) => violations),
     violationCounts: violationCounts(replications),
     warnings: [

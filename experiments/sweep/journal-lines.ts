@@ -76,6 +76,17 @@ const run = z.object({
     .readonly()
     .exactOptional(),
   shortfall: z.object({ offeredPerSecond: z.number(), servedPerSecond: z.number() }).exactOptional(),
+  instances: z
+    .object({
+      calls: count,
+      coldCalls: count,
+      rejected: count,
+      started: count,
+      evicted: count,
+      busyGibSeconds: z.number(),
+      idleGibSeconds: z.number(),
+    })
+    .exactOptional(),
   operations: z
     .array(
       z.object({

@@ -7,6 +7,7 @@ import { ScenarioError } from "../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
+import { runTotalsOf } from "../run/instances.ts";
 import { runScenario } from "../run/run.ts";
 import { measuredHandlers, runInputs } from "../run/run-inputs.ts";
 import { runsUserCode } from "../run/system-queries.ts";
@@ -77,6 +78,7 @@ export async function runOnce(
     ...violatedIn(result.variants),
     ...(variant!.failures && { failures: variant!.failures }),
     ...(variant!.shortfall && { shortfall: variant!.shortfall }),
+    ...(variant!.instances && { instances: runTotalsOf(variant!.instances) }),
     operations: variant!.operations.map(({ operation, count, failed, unknown, ...each }) => ({
       operation,
       count,

@@ -81,6 +81,16 @@ export interface SweepRun extends Violated {
    * versions.
    */
   readonly shortfall?: { readonly offeredPerSecond: number; readonly servedPerSecond: number };
+  /** The totals of all functions' instances. Absent if no function has instance settings. */
+  readonly instances?: {
+    readonly calls: number;
+    readonly coldCalls: number;
+    readonly rejected: number;
+    readonly started: number;
+    readonly evicted: number;
+    readonly busyGibSeconds: number;
+    readonly idleGibSeconds: number;
+  };
   readonly operations: readonly ({
     readonly operation: string;
     readonly count: number;

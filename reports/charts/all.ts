@@ -7,6 +7,7 @@ import { closeUps } from "./close-up.ts";
 import type { Chart } from "./common/chart.ts";
 import { withMostFrequent, withOmissionNote } from "./common/most-frequent.ts";
 import { compareLatency, compareThroughput } from "./compare.ts";
+import { compareInstances, instancesOverTime, latencyAgainstMemory } from "./instances.ts";
 import { latencyCdf, latencyCdfByVariant } from "./latency-cdf.ts";
 import { messagesByKind } from "./messages.ts";
 import { compareOverTime, latencyOverTime, throughputOverTime } from "./over-time.ts";
@@ -32,6 +33,7 @@ export function variantCharts(whole: ScenarioResult, of: VariantResult): readonl
     ...beforeAfter(variant),
     ...closeUps(result, variant),
     viewChanges(variant),
+    instancesOverTime(result, variant),
     poolSizes(result, variant),
     utilisationBars(variant),
     utilisationOverTime(result, variant),
@@ -46,6 +48,8 @@ export function comparisonCharts(whole: ScenarioResult): readonly Chart[] {
   if (whole.variants.length < 2) return [];
   const result = withMostFrequent(whole);
   return present([
+    latencyAgainstMemory(result),
+    compareInstances(result),
     compareThroughput(result),
     compareLatency(result),
     measuredByVariant(result),

@@ -9,7 +9,14 @@ import { tableCard } from "../render/html-table.ts";
 import { escaped } from "../render/html-text.ts";
 import { figures, renderPage } from "../render/page.ts";
 import { type PictureOptions, writeWithPictures } from "../render/pictures.ts";
-import { explanation, metricName, metricTable, otherMetricsTable, verdicts } from "./comparison.ts";
+import {
+  explanation,
+  instanceCostsTable,
+  metricName,
+  metricTable,
+  otherMetricsTable,
+  verdicts,
+} from "./comparison.ts";
 
 /** Writes `comparison.json`, `comparison.html` and `charts/`, and returns the path of the page. */
 export async function writeComparison(
@@ -46,6 +53,7 @@ ${verdicts(result)
 <main>
 ${figures(chartsOf(result), charts)}
 ${tableCard(metricTable(result))}
+${tableCard(instanceCostsTable(result))}
 ${tableCard(otherMetricsTable(result))}
 </main>
 <footer><p class="quiet facts">${escaped(`${files} · bokisim ${bokisimVersion}`)}</p></footer>`;

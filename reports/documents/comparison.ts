@@ -9,12 +9,14 @@ import { estimateNanos, estimatePerSecond } from "../render/format.ts";
 import { estimateCell, numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 import { paragraph, textTable } from "../render/text-table.ts";
 import { failureSentences, failuresCell } from "./failure-rates.ts";
+import { comparedInstancesTable } from "./instances.ts";
 import { isLoadBacklog, overloadSentence } from "./overload.ts";
 import { warmupText } from "./variant.ts";
 
 export function renderComparison(result: ComparisonResult, colour: boolean): string {
   const colours = pc.createColors(colour);
   const others = textTable(otherMetricsTable(result), colours);
+  const instances = textTable(instanceCostsTable(result), colours);
   return [
     colours.bold(`${result.scenario}: ${metricName(result.metric)}`),
     "",
@@ -22,6 +24,7 @@ export function renderComparison(result: ComparisonResult, colour: boolean): str
     "",
     textTable(metricTable(result), colours),
     "",
+    ...(instances === "" ? [] : [instances, ""]),
     ...(others === "" ? [] : [colours.bold("Other metrics"), "", others, ""]),
     colours.dim(paragraph(explanation(result))),
     "",
@@ -31,6 +34,9 @@ export function renderComparison(result: ComparisonResult, colour: boolean): str
 /** The primary metric in each variant. */
 export const metricTable = (result: ComparisonResult): Table =>
   comparedTable(result, metricName(result.metric), [0]);
+
+export const instanceCostsTable = ({ variants }: ComparisonResult): Table =>
+  comparedInstancesTable(variants.map(({ variant, instances }) => ({ variant, total: instances })));
 
 export const otherMetricsTable = (result: ComparisonResult): Table =>
   comparedTable(result, "Other metrics", [...result.variants[0]!.compared.keys()].slice(1));

@@ -1,7 +1,14 @@
 /** Formats the measured value of an expectation with the right unit. */
 
 import type { ExpectationResult } from "../../experiments/run/result.ts";
-import { formatNanos, formatNumber, formatPerSecond, formatShare } from "../render/format.ts";
+import {
+  formatGibSeconds,
+  formatNanos,
+  formatNumber,
+  formatPerSecond,
+  formatShare,
+  formatSmallShare,
+} from "../render/format.ts";
 
 /**
  * A result stores a bare number: nanoseconds, a rate or a fraction. The unit is inferred from the expression
@@ -15,6 +22,8 @@ export function formatMeasured({ expression, measured, withoutSamples }: Expecta
       .split(/[<>=]+/)
       .at(-1)
       ?.trim() ?? "";
+  if (/^\s*instances\b.*\.coldStarts\s*[<>=]/.test(expression)) return formatSmallShare(measured);
+  if (/B[*·-][sh]$/.test(bound)) return `${formatGibSeconds(measured)} GiB·s`;
   if (/\d\s*(ns|us|µs|ms|s|min|h)$/.test(bound)) return formatNanos(measured);
   if (/%$/.test(bound)) return formatShare(measured);
   if (/\/s$/.test(bound) || /throughput|perSecond/i.test(expression)) return formatPerSecond(measured);

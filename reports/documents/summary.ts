@@ -9,6 +9,7 @@ import type { ScenarioResult, VariantResult } from "../../experiments/run/result
 import { expectationCaveats, failureSentences, failuresOf, MISSING_SHARE_MAX } from "./failure-rates.ts";
 import { failureText } from "./failure-text.ts";
 import { faultSentences, longestOutageText } from "./fault-summary.ts";
+import { coldStartSentences } from "./instances.ts";
 
 export interface RunSummary {
   readonly verdict: Verdict;
@@ -67,7 +68,7 @@ export function summaryOf(result: ScenarioResult): RunSummary {
       : others.length === 0
         ? [...faultSentences(only.faults, result.warmupNanos), only.bottleneck]
         : [longestOutageText(result), ...shortfalls(result)].filter((each) => each !== undefined);
-  found.push(...accuracyCaveat(result));
+  found.push(...coldStartSentences(result), ...accuracyCaveat(result));
   const text = verdictText(result, verdict);
   const where = ({ variant }: VariantResult): string => (others.length === 0 ? "" : ` in "${variant}"`);
   const failures = failureSentences(

@@ -255,14 +255,30 @@ const RUNS_AT_A_TIME = 20_000;
 export function sweepBlocks(result: SweepResult): Blocks {
   const { points, seeds } = result;
   const size = Math.max(1, Math.floor(RUNS_AT_A_TIME / seeds.length));
+  // Every block must have the same columns.
+  const withInstances = hasInstances(result);
   return Array.from(
     { length: Math.max(1, Math.ceil(points.length / size)) },
-    (_, i) => () => sweepColumns({ ...result, points: points.slice(i * size, (i + 1) * size) }),
+    (_, i) => () =>
+      sweepColumns({ ...result, points: points.slice(i * size, (i + 1) * size) }, withInstances),
   );
 }
 
+const INSTANCE_COLUMNS = [
+  "calls",
+  "coldCalls",
+  "rejected",
+  "started",
+  "evicted",
+  "busyGibSeconds",
+  "idleGibSeconds",
+] as const;
+
+const hasInstances = ({ points }: SweepResult): boolean =>
+  points.some(({ runs }) => runs.some((run) => run?.instances !== undefined));
+
 /** Returns one row per run and operation. The columns of swept fields are named after their paths. */
-export function sweepColumns(result: SweepResult): Column[] {
+export function sweepColumns(result: SweepResult, withInstances = hasInstances(result)): Column[] {
   const { over, seeds, points } = result;
   const rows = points.flatMap(({ values, runs }) =>
     runs.flatMap((run, i) =>
@@ -304,6 +320,9 @@ export function sweepColumns(result: SweepResult): Column[] {
     ),
     column("p95Nanos", "DOUBLE", ({ operation }) =>
       operation.count === 0 ? null : (operation.p95Nanos ?? null),
+    ),
+    ...(withInstances ? INSTANCE_COLUMNS : []).map((name) =>
+      column(`instances.${name}`, "DOUBLE", ({ run }) => run.instances?.[name] ?? null),
     ),
   ];
 }

@@ -34,7 +34,14 @@ function fittingUnit(units: readonly Unit[], value: number): Unit {
   return units.find((unit) => magnitude >= unit.size) ?? units.at(-1)!;
 }
 
-export const nanosUnit = (nanos: number): Unit => fittingUnit(NANOS_UNITS, nanos);
+const MINUTES: Unit = { size: 60e9, symbol: "min" };
+const HOURS: Unit = { size: 3_600e9, symbol: "h" };
+
+/** Minutes and hours start at 10 min and 3 h, so that an axis gets ticks at whole numbers. */
+export function nanosUnit(nanos: number): Unit {
+  if (Math.abs(nanos) >= 3 * HOURS.size) return HOURS;
+  return Math.abs(nanos) >= 10 * MINUTES.size ? MINUTES : fittingUnit(NANOS_UNITS, nanos);
+}
 export const bytesUnit = (bytes: number): Unit => fittingUnit(BYTES_UNITS, bytes);
 const perSecondUnit = (perSecond: number): Unit => fittingUnit(PER_SECOND_UNITS, perSecond);
 
@@ -59,7 +66,7 @@ function decimalsIn(unit: Unit, shown: number, digits: number): number {
 export const formatNanos = (nanos: number): string => inUnit(nanos, nanosUnit(nanos), 4);
 /** Formats a configured duration without trailing zeros, such as `10 s` or `1.5 ms`. */
 export function formatDuration(nanos: number): string {
-  const unit = nanosUnit(nanos);
+  const unit = nanos > 0 && nanos % HOURS.size === 0 ? HOURS : nanosUnit(nanos);
   return `${Number((nanos / unit.size).toPrecision(6))} ${unit.symbol}`;
 }
 /** Formats a rate, such as `46.13 k/s`. */
@@ -78,6 +85,13 @@ export function formatShare(share: number): string {
   const size = Math.abs(share * 100).toFixed(1);
   return `${share < 0 && size !== "0.0" ? "−" : ""}${size}%`;
 }
+/** Formats a fraction that may be tiny as a percentage with two significant digits or more: `0.043%`, `12.5%`. */
+export const formatSmallShare = (share: number): string =>
+  `${(100 * share).toFixed(percentDecimals(share))}%`;
+const percentDecimals = (share: number): number => Math.max(1, decimalsOf(100 * share, 2));
+/** Formats a memory cost in GiB-seconds, without its unit: `12,345` or `0.250`. */
+export const formatGibSeconds = (cost: number): string =>
+  cost >= 100 ? formatCount(cost) : formatNumber(cost);
 /** Formats a fraction as a signed percentage, such as `+7.5%`. */
 export const formatDifference = (share: number): string => `${share >= 0 ? "+" : ""}${formatShare(share)}`;
 /** Formats a count, such as `12,345,678`. It avoids `toLocaleString`, whose first call takes 15 ms. */
@@ -155,6 +169,14 @@ export function estimatePerSecond(estimate: Estimate): ShownEstimate {
 
 export const estimateShare = (estimate: Estimate): ShownEstimate =>
   shownEstimate(estimate, { size: 0.01, symbol: "%" }, 1);
+
+export const estimateSmallShare = (estimate: Estimate): ShownEstimate =>
+  shownEstimate(estimate, { size: 0.01, symbol: "%" }, percentDecimals(estimate.mean));
+
+export const estimateGibSeconds = (estimate: Estimate): ShownEstimate => ({
+  ...estimateNumber(estimate),
+  mean: formatGibSeconds(estimate.mean),
+});
 
 export const estimateNumber = (estimate: Estimate): ShownEstimate =>
   shownEstimate(estimate, { size: 1, symbol: "" }, Math.min(3, decimalsOf(estimate.mean, 3)));

@@ -6,6 +6,7 @@ import type { Chart } from "../charts/common/chart.ts";
 import { shownWarnings } from "../documents/failure-rates.ts";
 import { comparedCostsTable, costsTable } from "../documents/fault-summary.ts";
 import { faultTables } from "../documents/faults.ts";
+import { instancesTable, variantInstancesTable } from "../documents/instances.ts";
 import { measurementsTable } from "../documents/measurements.ts";
 import { operationsTable, variantsTable } from "../documents/operation-tables.ts";
 import { poolsTable } from "../documents/pools.ts";
@@ -28,6 +29,8 @@ import { figures, renderPage } from "./page.ts";
 const CHARTED_VARIANTS_MAX = 16;
 /** The most stations that the page lists. `result.json` has all of them. */
 const STATIONS_LISTED_MAX = 400;
+/** The most functions in a table of instances. */
+const FUNCTIONS_LISTED_MAX = 20;
 
 /** Renders the page. */
 export function renderHtml(result: ScenarioResult): string {
@@ -79,6 +82,7 @@ function comparisonSection(result: ScenarioResult, charts: Chart[]): string {
     "<h2>Comparison</h2>",
     tableCard(comparedCostsTable(result)),
     tableCard(variantsTable(result, { brief: false })),
+    tableCard(variantInstancesTable(result)),
     figures(comparisonCharts(result), charts),
   ].join("\n");
 }
@@ -106,6 +110,7 @@ function variantBody(result: ScenarioResult, variant: VariantResult, charts: Cha
   return [
     isOnly ? tableCard(costsTable(variant.faults)) : "",
     tableCard(operationsTable(variant)),
+    tableCard(instancesTable(variant, FUNCTIONS_LISTED_MAX)),
     tableCard(violationsTable(variant)),
     isOnly ? "" : warningsList(variant),
     tableCard(expectationsTable(variant)),

@@ -6,6 +6,7 @@ import { showable } from "../../scenarios/format/characters.ts";
 import { shownWarnings } from "../documents/failure-rates.ts";
 import { comparedCostsTable, costsTable } from "../documents/fault-summary.ts";
 import { faultTables } from "../documents/faults.ts";
+import { instancesTable, variantInstancesTable } from "../documents/instances.ts";
 import { formatMeasured } from "../documents/measured.ts";
 import { measurementsTable } from "../documents/measurements.ts";
 import {
@@ -30,6 +31,8 @@ export interface TableOptions {
 
 /** The most rows of a table of faults or messages. */
 const ROWS_SHOWN_MAX = 16;
+/** The most functions in a brief table of instances. */
+const FUNCTIONS_SHOWN_MAX = 5;
 const VIOLATIONS_SHOWN_MAX = 3;
 const FAILURES_SHOWN_MAX = 8;
 
@@ -46,6 +49,8 @@ export function renderTable(result: ScenarioResult, options: TableOptions): stri
   const show = (...tables: Table[]) => sections.push(...tables.map((table) => textTable(table, colours)));
   if (others.length > 0) show(capped(comparedCostsTable(result)), variantsTable(result, { brief: !details }));
   else if (only !== undefined && !details) show(capped(costsTable(only.faults)), briefOperationsTable(only));
+  if (others.length > 0) show(variantInstancesTable(result));
+  else if (only !== undefined && !details) show(instancesTable(only, FUNCTIONS_SHOWN_MAX));
   if (details) {
     for (const variant of result.variants) {
       if (others.length > 0) sections.push(variantTitle(variant, colours), paragraph(variant.bottleneck));
@@ -104,6 +109,7 @@ const detailTables = (result: ScenarioResult, variant: VariantResult): Table[] =
   capped(costsTable(variant.faults)),
   ...narrowOperationsTables(variant),
   ...faultTables(variant.faults).map(capped),
+  instancesTable(variant, ROWS_SHOWN_MAX),
   stationsTable(variant),
   poolsTable(result, variant),
   capped(messagesTable(variant)),

@@ -1,7 +1,8 @@
 /** Cross-field validation rules that apply to scenarios of every system. */
 
-import { isFaultMetric, parseExpectation } from "./expectation-text.ts";
+import { instanceFunctionOf, isFaultMetric, isInstanceMetric, parseExpectation } from "./expectation-text.ts";
 import type { Finding, Path } from "./findings.ts";
+import { suggestion } from "./problems.ts";
 import { WARMUP_AUTO } from "./schema-common.ts";
 
 interface TimedFields {
@@ -52,17 +53,28 @@ export function workloadNamesDiffer({
   });
 }
 
-/** Validates `expect`. `mixes` are the paths of the fields that determine which operations exist. */
+/**
+ * Validates `expect`. `mixes` are the paths of the fields that determine which operations exist.
+ * `withInstances` names the functions that have instance settings.
+ */
 export function expectationErrors(
   expect: readonly string[],
   operations: readonly string[],
   mixes: readonly Path[],
   disturbed: { readonly faults: boolean; readonly reconfigurations: boolean },
+  withInstances: readonly string[] = [],
 ): Finding[] {
   return expect.flatMap((expression, i) => {
     const parsed = parseExpectation(expression, operations);
     if (parsed.ok) {
-      const { metric } = parsed.value;
+      const { operation, metric } = parsed.value;
+      if (isInstanceMetric(metric)) {
+        const reason = missingInstances(instanceFunctionOf(operation), withInstances);
+        if (reason === undefined) return [];
+        return [
+          { path: ["expect", i], related: [["instances"]], message: `found "${expression}"; ${reason}` },
+        ];
+      }
       const nothing = !disturbed.faults && (!disturbed.reconfigurations || metric === "recovery");
       if (!nothing || !isFaultMetric(metric)) return [];
       const message = `found "${expression}"; this metric measures the effect of faults, and the scenario has no faults`;
@@ -72,4 +84,10 @@ export function expectationErrors(
     const related = parseExpectation(expression).ok ? mixes : [];
     return [{ path: ["expect", i], related, message: `found "${expression}"; ${parsed.reason}` }];
   });
+}
+
+function missingInstances(name: string | undefined, withInstances: readonly string[]): string | undefined {
+  if (withInstances.length === 0) return "no function has instance settings, such as coldStart or scaling";
+  if (name === undefined || withInstances.includes(name)) return undefined;
+  return `there is no function "${name}" with instance settings${suggestion(name, withInstances, "functions")}`;
 }

@@ -2,12 +2,14 @@
 
 import { shownMetric, withPlainMetric } from "./metric-names.ts";
 import { suggestion } from "./problems.ts";
-import { type Parsed, parseQuantity, RATE, TIME } from "./quantity.ts";
+import { MEMORY_TIME, type Parsed, parseQuantity, parseShare, RATE, TIME } from "./quantity.ts";
 import {
   COMPARISONS,
   type Comparison,
   type Expectation,
   FAULT_METRICS,
+  INSTANCE_METRICS,
+  type InstanceMetric,
   METRICS,
   type Metric,
 } from "./scenario.ts";
@@ -15,7 +17,12 @@ import {
 const EXPRESSION = /^\s*(?:(\S(?:.*\S)?)\.)?(\w+)\s*(<=|>=|==|<|>|=)\s*(\S.*?)\s*$/;
 const EXAMPLE = '"append.p50 < 2ms"';
 
-/** If `operations` is omitted, any operation name is accepted. */
+const INSTANCES = /^instances(?:\.(.+))?$/;
+
+/** Returns the function in an operation such as `instances.Notes`, or undefined for `instances`. */
+export const instanceFunctionOf = (operation = ""): string | undefined => INSTANCES.exec(operation)?.[1];
+
+/** If `operations` is omitted, any operation name is accepted. The caller checks the names of functions. */
 export function parseExpectation(expression: string, operations?: readonly string[]): Parsed<Expectation> {
   const match = EXPRESSION.exec(withPlainMetric(expression));
   if (match === null) {
@@ -24,6 +31,22 @@ export function parseExpectation(expression: string, operations?: readonly strin
     );
   }
   const [, operation, metric = "", sign = "", limit = ""] = match;
+  const comparison = (sign === "==" ? "=" : sign) as Comparison;
+  const withLimit = (known: Metric | InstanceMetric): Parsed<Expectation> => {
+    const value = parseLimit(known, limit);
+    if (!value.ok) return wrong(`"${limit}" ${value.reason}`);
+    return { ok: true, value: { expression, operation, metric: known, comparison, value: value.value } };
+  };
+  const isOfInstances = INSTANCES.test(operation ?? "");
+  if (isInstanceMetric(metric)) {
+    if (isOfInstances) return withLimit(metric);
+    return wrong(
+      `"${metric}" is a metric of instances; write instances.${metric} or instances.FUNCTION.${metric}`,
+    );
+  }
+  // A custom system may have an operation that is called "instances".
+  if (isOfInstances && !(operations?.includes(operation!) ?? isMetric(metric)))
+    return wrong(`instances have no metric "${metric}"${suggestion(metric, INSTANCE_METRICS, "metrics")}`);
   if (operation === undefined && !isFaultMetric(metric)) {
     return wrong(`${METRIC_ALONE}; "${metric}" needs an operation before it, as in ${EXAMPLE}`);
   }
@@ -34,14 +57,22 @@ export function parseExpectation(expression: string, operations?: readonly strin
   }
   if (!isMetric(metric))
     return wrong(`there is no metric "${metric}"${suggestion(metric, METRICS.map(shownMetric), "metrics")}`);
-  const value = parseLimit(metric, limit);
-  if (!value.ok) return wrong(`"${limit}" ${value.reason}`);
-  const comparison = (sign === "==" ? "=" : sign) as Comparison;
-  return { ok: true, value: { expression, operation, metric, comparison, value: value.value } };
+  return withLimit(metric);
 }
 
-function parseLimit(metric: Metric, limit: string): Parsed<number> {
+function parseLimit(metric: Metric | InstanceMetric, limit: string): Parsed<number> {
   switch (metric) {
+    case "coldStarts":
+      // A bare 1 could mean one cold start, 1% or 100%.
+      if (limit === "0") return { ok: true, value: 0 };
+      return limit.endsWith("%") ? parseShare(limit) : wrong('is not a percentage of calls, such as "1%"');
+    case "memory":
+    case "busyMemory":
+    case "idleMemory":
+      return parseQuantity(MEMORY_TIME, limit);
+    case "started":
+    case "evicted":
+    case "rejected":
     case "failed":
     case "unknown":
     case "count":
@@ -55,5 +86,7 @@ function parseLimit(metric: Metric, limit: string): Parsed<number> {
 
 const METRIC_ALONE = `only ${FAULT_METRICS.join(" and ")} can be used without an operation`;
 export const isFaultMetric = (name: string): boolean => (FAULT_METRICS as readonly string[]).includes(name);
+export const isInstanceMetric = (name: string): name is InstanceMetric =>
+  (INSTANCE_METRICS as readonly string[]).includes(name);
 const isMetric = (name: string): name is Metric => (METRICS as readonly string[]).includes(name);
 const wrong = (reason: string): { readonly ok: false; readonly reason: string } => ({ ok: false, reason });

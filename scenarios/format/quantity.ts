@@ -62,6 +62,17 @@ export const SIZE: QuantityKind = {
   decimals: 0,
 };
 
+/** Memory multiplied by time, in GiB-seconds. */
+export const MEMORY_TIME: QuantityKind = {
+  noun: "a memory cost",
+  units: { "GiB*h": 3_600, "GiB*s": 1, "GB*s": 1e9 / 2 ** 30, "MiB*s": 1 / 1_024 },
+  aliases: { GiB·h: "GiB*h", GiB·s: "GiB*s", "GiB-s": "GiB*s", "GB-s": "GB*s" },
+  hints: ["GiB*s", "GiB*h"],
+  example: "500GiB*s",
+  integer: false,
+  decimals: 3,
+};
+
 /** Per second. */
 export const RATE: QuantityKind = {
   noun: "a rate",

@@ -29,6 +29,21 @@ export type Metric = (typeof METRICS)[number];
 export const FAULT_METRICS = ["outage", "recovery"] as const satisfies readonly Metric[];
 export type FaultMetric = (typeof FAULT_METRICS)[number];
 
+/**
+ * Metrics of function instances. Their expectations have the operation `instances` for all functions, or
+ * `instances.NAME` for one.
+ */
+export const INSTANCE_METRICS = [
+  "coldStarts",
+  "memory",
+  "busyMemory",
+  "idleMemory",
+  "started",
+  "evicted",
+  "rejected",
+] as const;
+export type InstanceMetric = (typeof INSTANCE_METRICS)[number];
+
 export const COMPARISONS = ["<=", ">=", "<", ">", "="] as const;
 export type Comparison = (typeof COMPARISONS)[number];
 
@@ -37,9 +52,9 @@ export interface Expectation {
   readonly expression: string;
   /** Undefined if the expectation applies to every operation. */
   readonly operation: string | undefined;
-  readonly metric: Metric;
+  readonly metric: Metric | InstanceMetric;
   readonly comparison: Comparison;
-  /** In the metric's unit: nanoseconds, operations per second, or a count. */
+  /** In the metric's unit: nanoseconds, operations per second, a count, a fraction or GiB-seconds. */
   readonly value: number;
 }
 

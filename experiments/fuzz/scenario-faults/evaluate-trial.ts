@@ -2,16 +2,12 @@
 
 import { type CampaignFault, kindsPlanned } from "../../../models/system/fuzz/fault-kinds.ts";
 import { describeError } from "../../../scenarios/cases/describe-error.ts";
-import {
-  type AnyScenario,
-  type Expectation,
-  FAULT_METRICS,
-  type Metric,
-} from "../../../scenarios/format/scenario.ts";
+import { type AnyScenario, type Expectation, FAULT_METRICS } from "../../../scenarios/format/scenario.ts";
 import { ContractError, StallError } from "../../../sim/processes/step-errors.ts";
 import { episodesOf, hasNotRecovered } from "../../faults/episodes.ts";
 import { faultsResult, operationResults } from "../../run/aggregate.ts";
 import { evaluateExpectation } from "../../run/expectations.ts";
+import { instancesResult } from "../../run/instances.ts";
 import { type ReplicationResult, runReplication } from "../../run/replication.ts";
 import type { ExpectationResult, FaultsResult } from "../../run/result.ts";
 
@@ -76,7 +72,7 @@ export function evaluateTrial(
         return [{ kind: "invariant", name, rule, message }];
       }),
       ...scenario.expectations.flatMap((each): TrialFailure[] => {
-        const expectation = evaluateExpectation(each, operations, faults);
+        const expectation = evaluateExpectation(each, operations, faults, instancesResult([result]));
         if (expectation.held || isUnmeasurable(each, expectation, faults)) return [];
         const number = 1 + all.findIndex(({ expression }) => expression === each.expression);
         return [{ kind: "expectation", number, expectation }];
@@ -102,6 +98,6 @@ const isUnmeasurable = (
   { measured }: ExpectationResult,
   faults: FaultsResult | undefined,
 ): boolean =>
-  (FAULT_METRICS as readonly Metric[]).includes(metric) &&
+  (FAULT_METRICS as readonly string[]).includes(metric) &&
   measured === null &&
   !episodesOf(faults?.periods ?? []).some(({ operations }) => operations.some(hasNotRecovered));

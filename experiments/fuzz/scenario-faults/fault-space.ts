@@ -6,7 +6,7 @@
 
 import { systemOf } from "../../../models/registry.ts";
 import { formatQuantity, TIME } from "../../../scenarios/format/quantity.ts";
-import { type AnyScenario, FAULT_METRICS, type Metric } from "../../../scenarios/format/scenario.ts";
+import { type AnyScenario, FAULT_METRICS } from "../../../scenarios/format/scenario.ts";
 import { settingsAlone, variantsOf } from "../../../scenarios/format/variants.ts";
 import { loadAny, type Overrides } from "../../../scenarios/systems/load.ts";
 import { rateFields, settingsFor } from "../../capacity/load.ts";
@@ -91,7 +91,7 @@ export function settingsOf(
   // Expectations on outage and recovery time are dropped from a trial without faults.
   const [others, ofFaults] = [false, true].map((isOne) =>
     expectations.flatMap(({ metric, expression }) =>
-      (FAULT_METRICS as readonly Metric[]).includes(metric) === isOne ? expression : [],
+      (FAULT_METRICS as readonly string[]).includes(metric) === isOne ? expression : [],
     ),
   );
   return [

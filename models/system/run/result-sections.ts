@@ -65,6 +65,8 @@ export interface InstanceUsage {
   readonly lifetimeSeconds: number;
   /** Total instance-seconds spent starting or busy, up to `nowNanos`. */
   readonly busySeconds: number;
+  /** The part of `busySeconds` spent starting. */
+  readonly startingSeconds: number;
   /** Total instance-seconds spent idle, up to `nowNanos`. */
   readonly idleSeconds: number;
   /** The memory of one instance. */

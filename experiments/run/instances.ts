@@ -1,0 +1,54 @@
+/** Aggregates the cold starts and memory cost of a variant's replications. */
+
+import { measuredOver, sum } from "./aggregate.ts";
+import type { InstanceFigures, InstancesResult } from "./result.ts";
+import type { InstanceTotals } from "./watch-instances.ts";
+
+type RunTotals = Omit<InstanceTotals, "name" | "memoryBytes">;
+
+/** Returns undefined if no function has instances. @internal */
+export function instancesResult(
+  replications: readonly { readonly instances?: readonly InstanceTotals[] }[],
+): InstancesResult | undefined {
+  const runs = replications.flatMap(({ instances }) => (instances === undefined ? [] : [instances]));
+  if (runs.length === 0) return undefined;
+  return {
+    total: figuresOf(runs),
+    functions: runs[0]!.map(({ name, memoryBytes }, fn) => ({
+      name,
+      memoryBytes,
+      ...figuresOf(runs.map((run) => [run[fn]!])),
+    })),
+  };
+}
+
+/** Sums the functions of each replication, and estimates the mean of those sums. @internal */
+export function figuresOf(runs: readonly (readonly RunTotals[])[]): InstanceFigures {
+  const sums = (of: (totals: RunTotals) => number): number[] => runs.map((run) => sum(run.map(of)));
+  const calls = sums((each) => each.calls);
+  const coldCalls = sums((each) => each.coldCalls);
+  // A call that arrives in the warm-up may be counted as cold only after it.
+  const shares = calls.flatMap((count, i) => (count === 0 ? [] : [Math.min(1, coldCalls[i]! / count)]));
+  return {
+    calls: measuredOver(calls),
+    coldCalls: measuredOver(coldCalls),
+    coldShare: shares.length === 0 ? null : measuredOver(shares),
+    rejected: measuredOver(sums((each) => each.rejected)),
+    started: measuredOver(sums((each) => each.started)),
+    evicted: measuredOver(sums((each) => each.evicted)),
+    memoryGibSeconds: measuredOver(sums((each) => each.busyGibSeconds + each.idleGibSeconds)),
+    busyGibSeconds: measuredOver(sums((each) => each.busyGibSeconds)),
+    idleGibSeconds: measuredOver(sums((each) => each.idleGibSeconds)),
+  };
+}
+
+/** Returns the totals of a result that has a single replication, as plain numbers. @internal */
+export const runTotalsOf = ({ total }: InstancesResult): RunTotals => ({
+  calls: total.calls.mean,
+  coldCalls: total.coldCalls.mean,
+  rejected: total.rejected.mean,
+  started: total.started.mean,
+  evicted: total.evicted.mean,
+  busyGibSeconds: total.busyGibSeconds.mean,
+  idleGibSeconds: total.idleGibSeconds.mean,
+});

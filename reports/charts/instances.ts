@@ -1,0 +1,229 @@
+/** Charts of function instances: their number over time, and the trade-off between latency and memory. */
+
+import { latencyOf } from "../../experiments/run/latency.ts";
+import type { InstanceSeries, ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { mainOperation } from "../documents/variant.ts";
+import { formatNanos, formatSmallShare, type Unit } from "../render/format.ts";
+import type { Chart, Row } from "./common/chart.ts";
+import { colourOf, dashesOf, variantsOf } from "./common/colours.ts";
+import {
+  compact,
+  extentWithIntervals,
+  hoverLayer,
+  INTERVALS,
+  intervalsText,
+  latencyEncoding,
+  scaleWithHeadroom,
+  timeEncoding,
+  timeUnit,
+  warmupLayers,
+} from "./common/parts.ts";
+
+/** From the bottom of the stack to its top. */
+const STATES = ["busy", "starting", "idle"] as const;
+
+const endOf = ({ intervalNanos, idle }: InstanceSeries): number => intervalNanos * idle.length;
+const totalsOf = ({ starting, busy, idle }: InstanceSeries): number[] =>
+  idle.map((count, i) => count + starting[i]! + busy[i]!);
+
+/** Returns a row at the start of each interval, and one more that ends the last step. */
+const steps = (values: readonly number[], intervalNanos: number, unit: Unit): Row[] =>
+  [...values, values.at(-1)!].map((count, i) => ({
+    time: compact((i * intervalNanos) / unit.size),
+    instances: compact(count),
+  }));
+
+const instancesEncoding = (greatest: number) => ({
+  field: "instances",
+  type: "quantitative",
+  scale: scaleWithHeadroom(greatest),
+  axis: { title: "instances", tickCount: 5 },
+});
+
+const columnsOf = (field: string, unit: Unit): Chart["columns"] => [
+  { field, title: field },
+  { field: "time", title: `time (${unit.symbol})` },
+  { field: "instances", title: "instances" },
+];
+
+export function instancesOverTime(
+  { warmupNanos }: ScenarioResult,
+  { series: { instances } }: VariantResult,
+): Chart | undefined {
+  if (instances === undefined || endOf(instances) === 0) return undefined;
+  const unit = timeUnit(endOf(instances));
+  const columns = columnsOf("state", unit);
+  const encoding = {
+    x: timeEncoding("time", unit, endOf(instances)),
+    y: { ...instancesEncoding(Math.max(...totalsOf(instances))), stack: "zero" },
+    color: colourOf("state", STATES, { names: STATES }),
+    order: { field: "level", type: "quantitative" },
+    tooltip: columns,
+  };
+  return {
+    name: "instances",
+    title: "Instances over time",
+    description: `The instances of all functions, stacked by state, in the first replication. Each step is the mean over ${formatNanos(instances.intervalNanos)}.`,
+    columns,
+    rows: STATES.flatMap((state, level) =>
+      steps(instances[state], instances.intervalNanos, unit).map((row) => ({ ...row, state, level })),
+    ),
+    spec: {
+      height: 220,
+      layer: [
+        ...warmupLayers(warmupNanos, unit),
+        { mark: { type: "area", interpolate: "step-after", opacity: 0.85 }, encoding },
+      ],
+    },
+  };
+}
+
+export function compareInstances(result: ScenarioResult): Chart | undefined {
+  const lines = result.variants.flatMap(({ variant, series: { instances } }) =>
+    instances === undefined || endOf(instances) === 0 ? [] : [{ variant, instances }],
+  );
+  if (lines.length === 0) return undefined;
+  const endNanos = Math.max(...lines.map(({ instances }) => endOf(instances)));
+  const unit = timeUnit(endNanos);
+  const columns = columnsOf("variant", unit);
+  const shown = { names: lines.map(({ variant }) => variant), symbol: "stroke" } as const;
+  const x = timeEncoding("time", unit, endNanos);
+  const y = instancesEncoding(Math.max(...lines.map(({ instances }) => Math.max(...totalsOf(instances)))));
+  const color = colourOf("variant", variantsOf(result), shown);
+  const strokeDash = dashesOf("variant", variantsOf(result), shown);
+  return {
+    name: "compare-instances",
+    title: "Instances over time, by variant",
+    description: "The starting, busy and idle instances of all functions together, in the first replication.",
+    columns,
+    rows: lines.flatMap(({ variant, instances }) =>
+      steps(totalsOf(instances), instances.intervalNanos, unit).map((row) => ({ ...row, variant })),
+    ),
+    spec: {
+      height: 220,
+      layer: [
+        ...warmupLayers(result.warmupNanos, unit),
+        { mark: { type: "line", interpolate: "step-after" }, encoding: { x, y, color, strokeDash } },
+        hoverLayer({ x, y, color, tooltip: columns }),
+      ],
+    },
+  };
+}
+
+const HEIGHT_PIXELS = 300;
+const LABEL_PIXELS = 14;
+/** Labels whose points are closer than this fraction of the chart's width may overlap. */
+const LABEL_WIDTH_SHARE = 0.45;
+
+/** Draws the p99 of the main operation against memory cost, with one labelled point for each variant. */
+export function latencyAgainstMemory(result: ScenarioResult): Chart | undefined {
+  const main = mainOperation(result);
+  const candidates = result.variants.filter(({ instances }) => instances !== undefined);
+  const points = candidates.flatMap(({ variant, instances, operations, failures }) => {
+    const operation = operations.find((each) => each.operation === main);
+    const p99 = operation && latencyOf(operation, "p99");
+    if (p99 === undefined) return [];
+    const { memoryGibSeconds: memory, coldShare } = instances!.total;
+    // A variant that rejects requests looks fast and cheap, so its label must say so.
+    const lost = failures?.find((each) => each.operation === main);
+    const details = [
+      ...(coldShare === null ? [] : [`${formatSmallShare(coldShare.mean)} cold`]),
+      ...(lost === undefined ? [] : [`${formatSmallShare(1 - operation!.count / lost.total)} unserved`]),
+    ];
+    return [{ variant, p99, memory, label: `${variant} (${details.join(", ")})` }];
+  });
+  if (points.length === 0) return undefined;
+  const latency = latencyEncoding(
+    extentWithIntervals(
+      points.map(({ p99 }) => p99.mean),
+      points.flatMap(({ p99 }) => [p99.low, p99.high]),
+    ),
+    `${main} p99`,
+    1.4,
+  );
+  const memoryMax = 1.1 * Math.max(...points.map(({ memory }) => memory.high ?? memory.mean)) || 1;
+  const [bottom, top] = latency.scale.domain as [number, number];
+  const offsets = labelOffsets(
+    points.map(({ p99, memory }) => ({
+      across: memory.mean / memoryMax,
+      downPixels: (HEIGHT_PIXELS * Math.log(top / p99.mean)) / Math.log(top / bottom),
+    })),
+  );
+  const rows = points.map(({ variant, p99, memory, label }, i) => ({
+    variant,
+    label,
+    offset: offsets[i]!,
+    p99: Math.round(p99.mean),
+    p99Low: p99.low,
+    p99High: p99.high,
+    memory: compact(memory.mean),
+    memoryLow: memory.low,
+    memoryHigh: memory.high,
+  }));
+  const columns = [
+    { field: "variant", title: "variant" },
+    { field: "memory", title: "memory (GiB·s)" },
+    { field: "p99", title: "p99 (ns)" },
+  ];
+  const x = {
+    field: "memory",
+    type: "quantitative",
+    scale: { domain: [0, memoryMax], nice: false },
+    axis: { title: "memory cost, in use and idle (GiB·s)", tickCount: 6 },
+  };
+  const y = { ...latency, field: "p99" };
+  const color = { field: "variant", type: "nominal", scale: { domain: variantsOf(result) }, legend: null };
+  const isLeft = `datum.memory < ${memoryMax / 2}`;
+  const omitted = candidates.length - points.length;
+  return {
+    name: "p99-memory",
+    title: "p99 latency against memory cost",
+    description: `One point for each variant; lower and further left is better. Labels give the share of function calls that waited for a cold start${intervalsText(rows, "memoryLow", INTERVALS)}.${omitted === 0 ? "" : ` ${omitted} of the variants had too few samples for a p99.`}`,
+    columns,
+    rows,
+    spec: {
+      height: HEIGHT_PIXELS,
+      layer: [
+        {
+          mark: { type: "point", filled: true, size: 90, opacity: 1 },
+          encoding: { x, y, color, tooltip: columns },
+        },
+        {
+          transform: [{ filter: "datum.p99Low !== null" }],
+          mark: "rule",
+          encoding: { x, y: { ...y, field: "p99Low" }, y2: { field: "p99High" }, color },
+        },
+        {
+          transform: [{ filter: "datum.memoryLow !== null" }],
+          mark: "rule",
+          encoding: { x: { ...x, field: "memoryLow" }, x2: { field: "memoryHigh" }, y, color },
+        },
+        {
+          mark: {
+            type: "text",
+            baseline: "middle",
+            align: { expr: `${isLeft} ? 'left' : 'right'` },
+            dx: { expr: `${isLeft} ? 9 : -9` },
+            dy: { expr: "datum.offset" },
+          },
+          encoding: { x, y, color, text: { field: "label" } },
+        },
+      ],
+    },
+  };
+}
+
+/** Returns each label's vertical offset in pixels. A label sits above its point, or lower if that place is taken. */
+function labelOffsets(points: readonly { readonly across: number; readonly downPixels: number }[]): number[] {
+  const placed: { readonly across: number; readonly downPixels: number }[] = [];
+  const offsets: number[] = [];
+  for (const [i, { across, downPixels }] of [...points.entries()].sort(
+    ([, a], [, b]) => a.downPixels - b.downPixels,
+  )) {
+    const near = placed.filter((other) => Math.abs(other.across - across) < LABEL_WIDTH_SHARE);
+    const place = Math.max(downPixels - 10, ...near.map((other) => other.downPixels + LABEL_PIXELS));
+    placed.push({ across, downPixels: place });
+    offsets[i] = Math.round(place - downPixels);
+  }
+  return offsets;
+}
