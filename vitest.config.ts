@@ -38,6 +38,7 @@ const SLOW = [
   "test/models/system/mistakes.test.ts",
   "test/models/teaching/teaching.test.ts",
   "test/scenarios/{cases/steps,format/faults/zones,systems/runtime/applications/runs}.test.ts",
+  "test/scenarios/systems/runtime/applications/measured.test.ts",
   "test/sim/{explore/probe,explore/random,explore/teaching,faults/runs,hosts/queueing,processes/step-errors,snapshot}.test.ts",
 ];
 

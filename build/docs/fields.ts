@@ -77,7 +77,10 @@ how to write one.`,
     "## Commands of stores",
     table(
       ["kind of store", "commands"],
-      Object.entries(COMMANDS).map(([kind, commands]) => [code(kind), codeList(commands)]),
+      [
+        ...Object.entries(COMMANDS).map(([kind, commands]) => [code(kind), codeList(commands)]),
+        [code("generic"), "any name"],
+      ],
     ),
   );
 }

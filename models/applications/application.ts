@@ -94,6 +94,8 @@ export type Instruction =
       readonly requestBytes: Amount;
       readonly replyBytes: Amount;
       readonly arrivalOf?: number;
+      /** For a measured store: replaces the store's latency. */
+      readonly latency?: Duration;
     }
   /** Publishes a message to a queue and waits for the acknowledgement. A consumer processes it later. */
   | { readonly op: "publish"; readonly queue: number; readonly bytes: Amount }
@@ -153,7 +155,9 @@ export type Instruction =
 /** Maps the names that programs use to indices. All steps of an application share one instance. */
 export interface Names {
   readonly methods: Readonly<Record<string, number>>;
-  readonly stores: Readonly<Record<string, { readonly number: number; readonly kind: StoreKind }>>;
+  readonly stores: Readonly<
+    Record<string, { readonly number: number } & Pick<StoreSpec, "kind" | "measured">>
+  >;
   readonly queues: Readonly<Record<string, number>>;
 }
 
@@ -162,6 +166,11 @@ export type Code = readonly Instruction[];
 export interface FunctionSpec {
   readonly name: string;
   readonly language: Language;
+  /**
+   * Set for `language: java`. A Java function has the costs of Go, so its `language` is `go`, but each of its
+   * workers has a dedicated thread.
+   */
+  readonly jvm?: true;
   /**
    * The initial and the maximum number of workers per node (a maximum of 0 means unlimited). Undefined if the
    * configuration omits the field.
@@ -195,9 +204,22 @@ export const STORE_KINDS = [
 ] as const;
 export type StoreKind = (typeof STORE_KINDS)[number];
 
+/** The settings of a store of kind `generic` (measured-store.ts). */
+export interface MeasuredStore {
+  /** The latency that callers see. Undefined if every step gives its own. */
+  readonly latency: Distribution | undefined;
+  /** The number of requests that are served concurrently. Undefined means unlimited. */
+  readonly concurrency: number | undefined;
+}
+
 export interface StoreSpec {
   readonly name: string;
   readonly kind: StoreKind;
+  /**
+   * Set for `kind: generic`. `kind` is then `service` and has no effect, because programs can depend on the
+   * released members of `StoreKind`.
+   */
+  readonly measured?: MeasuredStore;
   /** The host's name. Stores on the same host share its cores and its network interface. */
   readonly machine: string;
   /** The initial number of items in each table, for stores that hold items. */

@@ -6,6 +6,7 @@ import { type Host, Simulation } from "../../sim/simulation.ts";
 import type { SimulationOptions } from "../../sim/simulation-options.ts";
 import { type Processors, processorsOf } from "../system/hardware.ts";
 import type { DeploymentConfig } from "./deployment.ts";
+import { MEASURED_CONNECTIONS } from "./measured-store.ts";
 import type { Endpoint, NetworkConfig, Routing } from "./network.ts";
 
 export interface Builder {
@@ -25,6 +26,8 @@ export interface Builder {
     options: RoleOptions,
     keeps?: Pick<Endpoint, "connections" | "index">,
   ): Address;
+  /** Adds a store whose latency was measured. It gets no link latency, wake-up latency or CPU jitter. */
+  addMeasuredStore(host: Host, options: RoleOptions): Address;
   /**
    * Adds `count` processes that start on demand, each with `connections` connections. A number is appended to
    * each name.
@@ -44,6 +47,8 @@ interface EndpointRange extends Endpoint {
 
 const NO_CONNECTIONS = { connections: 0, index: 0 };
 
+const MEASURED_LINK = { latency: { kind: "constant", value: 0 }, connections: MEASURED_CONNECTIONS } as const;
+
 /** Creates a builder. With `free`, CPU work and data transfer take no simulated time. */
 export function createBuilder(
   { programs, ...options }: Omit<SimulationOptions, "routing"> & Pick<DeploymentConfig, "programs">,
@@ -57,9 +62,15 @@ export function createBuilder(
     return { role, host, connections, index: index + address - first };
   };
   const hosts = new Map<string, Host>();
+  const measured = new Set<Address>();
   const simulation = new Simulation({
     ...options,
-    routing: (from, to) => routing(endpointOf(from), endpointOf(to)),
+    routing(from, to) {
+      const profile = routing(endpointOf(from), endpointOf(to));
+      return measured.has(from.address) || measured.has(to.address)
+        ? { ...profile, ...MEASURED_LINK }
+        : profile;
+    },
   });
   const { bitsPerSecond, wakeLatency, cpuJitter } = network;
   const completed = (role: string, host: Host, { costs, ...rest }: RoleOptions) => {
@@ -86,6 +97,12 @@ export function createBuilder(
     add(role, host, options, { connections, index } = NO_CONNECTIONS) {
       endpoints.push({ role, host: host.index, connections, index, first: endpoints.length });
       return simulation.addProcess(completed(role, host, options));
+    },
+    addMeasuredStore(host, options) {
+      const role = "store";
+      measured.add(endpoints.length);
+      endpoints.push({ role, host: host.index, ...NO_CONNECTIONS, first: endpoints.length });
+      return simulation.addProcess({ ...options, programs, role, host });
     },
     addSleepers(role, host, options, count, connections) {
       const all = { role, host: host.index, connections, index: 0, first: endpoints.length };

@@ -31,7 +31,12 @@ export interface ExecutionHost<Context> {
     execution: Execution,
     task: number,
     step: Pick<StoreStep, "store" | "command" | "arrivalOf"> & { readonly question?: unknown },
-    sizes: { readonly units: number; readonly requestBytes: Bytes; readonly replyBytes: Bytes },
+    sizes: {
+      readonly units: number;
+      readonly requestBytes: Bytes;
+      readonly replyBytes: Bytes;
+      readonly latencyNanos?: Nanos | undefined;
+    },
     out: Effects,
   ): void;
   publish(

@@ -77,6 +77,7 @@ export function advance<Context>(
           units: amountOf(step.units, variables),
           requestBytes: Math.round(amountOf(step.requestBytes, variables)),
           replyBytes: Math.round(amountOf(step.replyBytes, variables)),
+          latencyNanos: step.latency && nanosOf(step.latency, variables, out),
         };
         host.store(context, execution, task, step, sizes, out);
         return false;

@@ -28,7 +28,7 @@ import {
 import { type Bytes, MICROSECOND, type Nanos } from "../../sim/units.ts";
 import type { Reply } from "../boki/client/log-api.ts";
 import { userCodeError } from "../system/user-code-error.ts";
-import type { Amount, Code, StoreKind } from "./application.ts";
+import type { Amount, Code, StoreSpec } from "./application.ts";
 import {
   breakConnections,
   type Connections,
@@ -79,7 +79,7 @@ export interface FrontEndConfig {
     readonly target: number;
     readonly replicas?: number;
   }[];
-  readonly stores: readonly (Upstream & { readonly kind: StoreKind })[];
+  readonly stores: readonly (Upstream & Pick<StoreSpec, "kind" | "measured">)[];
   readonly queues: readonly Upstream[];
   /** A call fails if it has no response after this long. 0 disables the timeout. */
   readonly callTimeoutNanos: Nanos;
@@ -390,8 +390,9 @@ const HOST: ExecutionHost<FrontEndState> = {
     const peer = runtimes.length + store;
     const exchange = state.nextExchange++;
     const connection = occupy(peerOf(state, peer), exchange);
-    out.work(CLIENT_WORK[stores[store]!.kind], sizes.units);
-    const { units, requestBytes, replyBytes } = sizes;
+    const { units, requestBytes, replyBytes, latencyNanos } = sizes;
+    const { kind, measured } = stores[store]!;
+    if (measured === undefined) out.work(CLIENT_WORK[kind], units);
     const common = {
       kind: "storeRequest",
       exchange,
@@ -404,6 +405,7 @@ const HOST: ExecutionHost<FrontEndState> = {
     let message: ApplicationMessage = common;
     if (arrivalOf !== undefined) message = { ...common, request, arrivalOf };
     else if (question !== undefined) message = { ...common, question };
+    if (latencyNanos !== undefined) message = { ...message, latencyNanos };
     sendRequest(state, task, peer, exchange, connection, message, out);
   },
 

@@ -68,6 +68,8 @@ export type StoreMessage =
       readonly arrivalOf?: number;
       /** The command's arguments, for a store that holds data. Their type depends on the kind of store. */
       readonly question?: unknown;
+      /** For a measured store: replaces the store's latency. */
+      readonly latencyNanos?: Nanos;
     }
   | {
       readonly kind: "storeReply";

@@ -228,8 +228,15 @@ function issueRequest<Context>(
     }
     case "store": {
       const { command, units, requestBytes, replyBytes, question } = request;
-      const { number, kind } = lookUp(names.stores, request.store, `${program} sends a request to`, "store");
-      if (!(COMMANDS[kind] as readonly string[]).includes(command))
+      const { number, kind, measured } = lookUp(
+        names.stores,
+        request.store,
+        `${program} sends a request to`,
+        "store",
+      );
+      if (measured !== undefined && measured.latency === undefined)
+        throw userCodeError(`${program} sends a request to ${request.store}, but that store has no latency`);
+      if (measured === undefined && !(COMMANDS[kind] as readonly string[]).includes(command))
         throw userCodeError(
           `${program} sends the command ${command} to ${request.store}, but a ${kind} store has no such command`,
         );

@@ -24,6 +24,7 @@ import {
 } from "./costs.ts";
 import type { ClusterConfig, DeploymentConfig } from "./deployment.ts";
 import { type FrontEndConfig, frontEnd } from "./front-end.ts";
+import { MEASURED_CONNECTIONS, MEASURED_STORE_COSTS, measuredStore } from "./measured-store.ts";
 import type { ServiceAddresses } from "./messages.ts";
 import { queue } from "./queue.ts";
 import { storeCosts, storePools } from "./store-costs.ts";
@@ -61,7 +62,11 @@ export function servicesOf(
 ): Pick<FrontEndConfig, "stores" | "queues" | "reconnectWaitNanos"> {
   const { storeConnections: connections, reconnectWaitNanos } = cluster;
   return {
-    stores: application.stores.map(({ kind }, i) => ({ address: stores[i]!, connections, kind })),
+    stores: application.stores.map(({ kind, measured }, i) =>
+      measured === undefined
+        ? { address: stores[i]!, connections, kind }
+        : { address: stores[i]!, connections: MEASURED_CONNECTIONS, kind, measured },
+    ),
     queues: queues.map((address) => ({ address, connections })),
     reconnectWaitNanos,
   };
@@ -83,7 +88,17 @@ export function addServices(
   const { application, cluster } = config;
   const addresses = serviceAddresses(application, plan.simulation.processes.length).stores;
   const stores = application.stores.map((spec) => {
-    const { name, kind, machine } = spec;
+    const { name, kind, machine, measured } = spec;
+    if (measured !== undefined) {
+      const threads = measured.concurrency ?? 1;
+      return plan.addMeasuredStore(plan.machine(machine, threads), {
+        name: `store-${name}`,
+        machine: measuredStore,
+        config: measured,
+        costs: MEASURED_STORE_COSTS,
+        pools: [{ name: "connections", threads, shared: true }],
+      });
+    }
     const host = serviceMachine(plan, machine);
     return plan.add("store", host, {
       name: `store-${name}`,

@@ -1,6 +1,6 @@
 /**
  * Selects the state machine for a store: a model that holds data if its kind has one (models/stores/), and
- * otherwise the generic store, which only costs time.
+ * otherwise the simple store, which only costs time.
  */
 
 import type { Address, Machine } from "../../sim/machine.ts";

@@ -1,5 +1,5 @@
 /**
- * A generic store, such as Redis or Memcached. It replies to every request and holds no data: the application
+ * A simple store, such as Redis or Memcached. It replies to every request and holds no data: the application
  * expresses hits and misses as probabilities. Its CPU costs are in store-costs.ts.
  *
  * Its only state is a count of the commands that belong to one client request (`arrivalOf`). Applications use
@@ -26,13 +26,26 @@ export const store: Machine<undefined, StoreState, ApplicationMessage> = {
 
   receive(state, from, message, out) {
     if (message.kind !== "storeRequest") throw new Error(`a store cannot handle a ${message.kind} message`);
-    const { exchange, connection, replyBytes, request, arrivalOf } = message;
-    const last = request !== undefined && arrivalOf !== undefined && isLastArrival(state, request, arrivalOf);
-    out.send(from, { kind: "storeReply", exchange, connection, replyBytes, last }, connection);
+    out.send(from, replyTo(state, message), message.connection);
   },
 
   timeout() {},
 };
+
+/** Returns the reply to a request, and counts the request if it is part of a join. */
+export function replyTo(
+  state: StoreState,
+  {
+    exchange,
+    connection,
+    replyBytes,
+    request,
+    arrivalOf,
+  }: Extract<ApplicationMessage, { kind: "storeRequest" }>,
+): Extract<ApplicationMessage, { kind: "storeReply" }> {
+  const last = request !== undefined && arrivalOf !== undefined && isLastArrival(state, request, arrivalOf);
+  return { kind: "storeReply", exchange, connection, replyBytes, last };
+}
 
 /** Counts one arrival for a client request. Returns true if it is the last of `arrivalOf`. */
 function isLastArrival({ arrivals }: StoreState, request: number, arrivalOf: number): boolean {

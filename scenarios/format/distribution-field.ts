@@ -1,6 +1,7 @@
 /** The syntax of distributions: a plain quantity, or one of the kinds in sim/random/distribution.ts. */
 
 import { z } from "zod";
+import { log } from "../../sim/random/deterministic-math.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { choice, decimal, quantity, quantityPattern, scalar, weight, wrong } from "./fields.ts";
 import {
@@ -14,6 +15,8 @@ import {
 
 /** With a larger sigma, samples overflow. */
 const SIGMA_MAX = 50;
+/** The 99th percentile of the standard normal distribution. */
+const NORMAL_P99 = 2.3263478740408408;
 const PERCENT = /^\s*(\d+(?:\.\d+)?)\s*%\s*$/;
 
 /** Returns the schema for a distribution of one kind of quantity. `id` is its name in the JSON Schema. */
@@ -54,14 +57,22 @@ export function distributionKinds(kind: QuantityKind) {
       .optional(),
     lognormal: z
       .strictObject({
-        median: value("Median, excluding the floor."),
+        median: value("Median, excluding the floor. Needs `sigma`.").optional(),
         sigma: decimal(
           { description: "Standard deviation of the logarithm: 0.2 is narrow, 1 has a long tail." },
           SIGMA_MAX,
-        ),
+        ).optional(),
+        p50: value("Median, including the floor. Needs `p99`.").optional(),
+        p99: value("99th percentile, including the floor.").optional(),
         floor,
       })
-      .meta({ description: "Lognormal distribution, a good fit for most delays." })
+      .transform((written, context) =>
+        lognormalOf(written, (message) => context.addIssue({ code: "custom", message })),
+      )
+      .meta({
+        description:
+          "Lognormal distribution, a good fit for most delays. Give either `median` and `sigma`, or `p50` and `p99`.",
+      })
       .optional(),
     quantiles: z
       .record(z.string(), value("The value at this quantile."))
@@ -176,6 +187,32 @@ function simple(written: SimpleDistribution): Distribution {
   if (written.lognormal !== undefined) return { kind: "lognormal", ...written.lognormal };
   if (written.quantiles !== undefined) return { kind: "quantiles", ...written.quantiles };
   return { kind: "constant", value: written.constant! };
+}
+
+function lognormalOf(
+  {
+    median,
+    sigma,
+    p50,
+    p99,
+    floor,
+  }: Partial<Record<"median" | "sigma" | "p50" | "p99" | "floor", number | undefined>>,
+  complain: (message: string) => void,
+): NonNullable<SimpleDistribution["lognormal"]> {
+  const withFloor = floor === undefined ? {} : { floor };
+  const hasTwo = [median, sigma, p50, p99].filter((each) => each !== undefined).length === 2;
+  if (hasTwo && median !== undefined && sigma !== undefined) return { median, sigma, ...withFloor };
+  const low = floor ?? 0;
+  if (!hasTwo || p50 === undefined || p99 === undefined)
+    complain("needs either median and sigma, or p50 and p99");
+  else if (p50 <= low) complain(`p50 must be greater than ${floor === undefined ? "0" : "floor"}`);
+  else if (p99 < p50) complain("p99 must not be less than p50");
+  else {
+    const spread = (log(p99 - low) - log(p50 - low)) / NORMAL_P99;
+    if (spread <= SIGMA_MAX) return { median: p50 - low, sigma: spread, ...withFloor };
+    complain("p99 is too many times greater than p50");
+  }
+  return z.NEVER;
 }
 
 function quantilesOf(

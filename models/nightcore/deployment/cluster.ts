@@ -197,7 +197,8 @@ function addNode(
   for (const [fn, spec] of functions.entries()) {
     const { name, language } = spec;
     const slots = slotsOf(spec);
-    const threads = language === "go" ? Math.floor((slots - 1) / settings.goSlotsPerThread) + 1 : 1;
+    const slotsPerThread = spec.jvm ? 1 : settings.goSlotsPerThread;
+    const threads = language === "go" ? Math.floor((slots - 1) / slotsPerThread) + 1 : 1;
     const connections = language === "cpp" ? 1 : slots;
     // All processes of a function share one options object, because a C++ function can have many.
     const common: Omit<RoleOptions, "name"> = {

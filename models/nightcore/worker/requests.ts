@@ -21,6 +21,7 @@ import {
 } from "../../applications/connections.ts";
 import { CLIENT_WORK } from "../../applications/costs.ts";
 import type { ExecutionHost } from "../../applications/execution-host.ts";
+import { MEASURED_CONNECTIONS } from "../../applications/measured-store.ts";
 import { RECONNECT_NANOS } from "../../applications/messages.ts";
 import { ENGINE_WORK } from "../engine/state.ts";
 import { CHANNELS_PER_PROCESS } from "../protocol/config.ts";
@@ -65,11 +66,12 @@ export const HOST: ExecutionHost<WorkerState> = {
     { request },
     task,
     { store, command, arrivalOf, question },
-    { units, requestBytes, replyBytes },
+    { units, requestBytes, replyBytes, latencyNanos },
     out,
   ) {
     const peer = 1 + store;
-    out.work(CLIENT_WORK[state.config.application.stores[store]!.kind], units);
+    const { kind, measured } = state.config.application.stores[store]!;
+    if (measured === undefined) out.work(CLIENT_WORK[kind], units);
     const exchange = state.nextExchange++;
     const connection = connect(state, peer, exchange, out);
     const common = {
@@ -84,6 +86,7 @@ export const HOST: ExecutionHost<WorkerState> = {
     let message: NightcoreMessage = common;
     if (arrivalOf !== undefined) message = { ...common, request, arrivalOf };
     else if (question !== undefined) message = { ...common, question };
+    if (latencyNanos !== undefined) message = { ...message, latencyNanos };
     sendRequest(state, task, peer, exchange, connection, message, out);
   },
 
@@ -226,7 +229,9 @@ export function noteFileRemoved(
 function connect(state: WorkerState, peer: number, exchange: number, out: Effects): number {
   let connections = state.peers[peer];
   if (connections === undefined) {
-    connections = openConnections(addressOf(state, peer), state.config.connections);
+    const isMeasured = state.config.application.stores[peer - 1]?.measured !== undefined;
+    const count = isMeasured ? MEASURED_CONNECTIONS : state.config.connections;
+    connections = openConnections(addressOf(state, peer), count);
     state.peers[peer] = connections;
     out.watch(connections.peer);
   }

@@ -176,10 +176,14 @@ function startSlot(state: WorkerState, client: ClientId, out: WorkerEffects): vo
   out.send(engine, { kind: "workerHello", client, fn }, client % CHANNELS_PER_PROCESS);
 }
 
-/** Go only: raises the thread count to one per `goSlotsPerThread` workers. It is never lowered. */
+/**
+ * Raises the thread count to one per `goSlotsPerThread` workers in Go, and to one per worker in Java. It is
+ * never lowered.
+ */
 function raiseParallelism(state: WorkerState, out: WorkerEffects): void {
-  const { settings, threads } = state.config;
-  const wanted = Math.min(threads, Math.floor((state.slots.size - 1) / settings.goSlotsPerThread) + 1);
+  const { application, fn, settings, threads } = state.config;
+  const slotsPerThread = application.functions[fn]!.jvm ? 1 : settings.goSlotsPerThread;
+  const wanted = Math.min(threads, Math.floor((state.slots.size - 1) / slotsPerThread) + 1);
   if (wanted <= state.parallelism) return;
   state.parallelism = wanted;
   out.setParallelism(0, wanted);

@@ -11,7 +11,6 @@ import {
   type Code,
   type CompiledLogPlace,
   type Instruction,
-  type Language,
   type LogOperationName,
   type MethodSpec,
   type Names,
@@ -56,6 +55,11 @@ export function compileApplication(fields: ApplicationFields, mix: string | unde
 const numbersOf = (names: readonly string[]): Readonly<Record<string, number>> =>
   Object.fromEntries(names.map((name, number) => [name, number]));
 
+type StoreFields = ApplicationFields["stores"][string];
+
+const kindOf = ({ kind, latency, concurrency }: StoreFields): Pick<StoreSpec, "kind" | "measured"> =>
+  kind === "generic" ? { kind: "service", measured: { latency, concurrency } } : { kind };
+
 class Compiler {
   private readonly fields: ApplicationFields;
   private readonly findings: Finding[] = [];
@@ -67,7 +71,7 @@ class Compiler {
   private readonly callees = new Map<number, { readonly method: number; readonly path: Path }[]>();
   /** The method, language and number of `once` steps of the body that is being compiled. */
   private method = -1;
-  private language: Language | undefined;
+  private language: string | undefined;
   private onces = 0;
   private readonly names: Names;
 
@@ -88,7 +92,7 @@ class Compiler {
     this.names = {
       methods: numbersOf(this.methods.map(({ name }) => name)),
       stores: Object.fromEntries(
-        Object.entries(fields.stores).map(([name, { kind }], number) => [name, { number, kind }]),
+        Object.entries(fields.stores).map(([name, store], number) => [name, { number, ...kindOf(store) }]),
       ),
       queues: numbersOf(this.queues),
     };
@@ -148,7 +152,7 @@ class Compiler {
       name: fields.name,
       functions: functions.map(([name, { language, minWorkers, maxWorkers }]) => ({
         name,
-        language,
+        ...(language === "java" ? { language: "go", jvm: true } : { language }),
         minWorkers,
         maxWorkers,
       })),
@@ -465,24 +469,44 @@ class Compiler {
     };
   }
 
-  private storeSpec(name: string, { kind, machine, items }: ApplicationFields["stores"][string]): StoreSpec {
+  private storeSpec(name: string, store: StoreFields): StoreSpec {
+    const { kind, machine, items } = store;
+    for (const field of ["latency", "concurrency"] as const) {
+      if (kind !== "generic" && store[field] !== undefined)
+        this.report(
+          ["stores", name, field],
+          `${name} is of kind ${kind}, but only a generic store can have a ${field}`,
+        );
+    }
     if (kind !== "dynamodb" && Object.keys(items).length > 0)
       this.report(
         ["stores", name, "items"],
         `${name} is of kind ${kind}, but only a dynamodb store can have items`,
       );
-    return { name, kind, machine, items };
+    return { name, ...kindOf(store), machine: kind === "generic" ? `store-${name}` : machine, items };
   }
 
   private store(
-    { to, command, units, request, reply, arrivalOf }: NonNullable<WrittenStep["store"]>,
+    { to, command, units, request, reply, arrivalOf, latency }: NonNullable<WrittenStep["store"]>,
     path: Path,
   ): Instruction {
     const store = this.stores.indexOf(to);
-    if (store < 0) {
+    const spec = ownOf(this.fields.stores, to);
+    if (spec === undefined) {
       this.report([...path, "to"], `there is no store "${to}"${suggestion(to, this.stores, "there are")}`);
+    } else if (spec.kind === "generic") {
+      if (latency === undefined && spec.latency === undefined)
+        this.report(
+          [...path, "to"],
+          `${to} is a generic store without a latency; add "latency" to the store or to this step`,
+        );
     } else {
-      const { kind } = this.fields.stores[to]!;
+      const { kind } = spec;
+      if (latency !== undefined)
+        this.report(
+          [...path, "latency"],
+          `${to} is of kind ${kind}, but only a request to a generic store can have a latency`,
+        );
       const commands: readonly string[] = COMMANDS[kind];
       if (!commands.includes(command)) {
         this.report(
@@ -498,6 +522,9 @@ class Compiler {
       units: this.amount(units, [...path, "units"]),
       requestBytes: this.amount(request, [...path, "request"]),
       replyBytes: this.amount(reply, [...path, "reply"]),
+      ...(latency && {
+        latency: { nanos: latency.nanos, times: this.amount(latency.times, [...path, "latency"]) },
+      }),
     };
     return arrivalOf === undefined ? common : { ...common, arrivalOf };
   }

@@ -223,6 +223,7 @@ export interface WrittenStore {
   readonly request: WrittenAmount;
   readonly reply: WrittenAmount;
   readonly arrivalOf?: number | undefined;
+  readonly latency?: WrittenDuration | undefined;
 }
 
 export interface WrittenLogStep {
@@ -325,6 +326,9 @@ const step: z.ZodType<WrittenStep> = choice(
           1,
           1_000,
         ).optional(),
+        latency: duration(
+          "For a `generic` store: the latency of this request, which replaces the store's `latency`.",
+        ).optional(),
       })
       .meta({ description: "Sends one request to a stateful service and waits for the reply." }),
     publish: z
@@ -407,7 +411,10 @@ const step: z.ZodType<WrittenStep> = choice(
 ) as z.ZodType<WrittenStep>;
 
 const functionFields = z.strictObject({
-  language: word({ description: "The function's programming language." }, LANGUAGES),
+  language: word({ description: "The function's programming language. `java` has the costs of `go`." }, [
+    ...LANGUAGES,
+    "java",
+  ]),
   minWorkers: count(
     { description: "Minimum number of workers per node.", otherwise: "4 initial workers and no minimum" },
     0,
@@ -447,11 +454,30 @@ export const applicationFields = z
         z.string(),
         z.strictObject({
           kind: word(
-            { description: "The kind of service, which determines its commands and their costs." },
-            STORE_KINDS,
+            {
+              description:
+                "The kind of service, which determines its commands and their costs. A `generic` store accepts any command and has a measured `latency`.",
+            },
+            [...STORE_KINDS, "generic"],
           ),
+          latency: TIMES.meta({
+            description:
+              "For `generic`: the latency that callers measure, including the network. Optional if every step gives its own.",
+          }).optional(),
+          concurrency: count(
+            {
+              description:
+                "For `generic`: the number of requests served concurrently. Further requests queue.",
+              otherwise: "unlimited",
+            },
+            1,
+            10_000,
+          ).optional(),
           machine: text(
-            { description: "Name of the host. Services with the same host name share it." },
+            {
+              description:
+                "Name of the host. Services with the same host name share it. A `generic` store always has a dedicated host.",
+            },
             NAME,
             "cache",
             NO_NAME,
