@@ -1,0 +1,11 @@
+/**
+ * Loads the parsers on first use, so that scenarios without a recording start as fast as before. Reading is
+ * synchronous, which rules out `import()`. The bundler follows `require` only in a CommonJS file.
+ */
+
+exports.csv = () => require("papaparse");
+exports.gzip = () => require("fflate");
+exports.zstd = () => require("fzstd");
+exports.parquetMetadata = () => require("hyparquet/src/metadata.js");
+exports.parquetColumn = () => require("hyparquet/src/column.js");
+exports.parquetConvert = () => require("hyparquet/src/convert.js");

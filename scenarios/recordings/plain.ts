@@ -1,0 +1,159 @@
+/** Reads a plain table: one row per call, or one row per interval with a count or a rate. */
+
+import { shown } from "../format/problems.ts";
+import { findPlainColumns, keyOf, parseHeader } from "./columns.ts";
+import { type NumberReader, numberReader } from "./numbers.ts";
+import type { RecordingOptions, Traffic } from "./recording.ts";
+import { gapsOf, Rows, type SortedRows, startAt } from "./rows.ts";
+import { isMissing, reject, type Table, textAt, warn } from "./table.ts";
+import { timeReader } from "./times.ts";
+import { splitUnit, UNIT_NANOS, unitNamed } from "./units.ts";
+
+type ValueReader = (text: string, line: number) => number;
+
+export function readPlain(table: Table, options: RecordingOptions): Traffic {
+  const columns = findPlainColumns(table, options.columns ?? {});
+  const format = columns.count >= 0 ? "counts" : columns.rate >= 0 ? "rates" : "calls";
+  const column = { counts: columns.count, rates: columns.rate, calls: columns.duration }[format];
+  const numbers = numberReader(table, [columns.time, column], options);
+  const readTime = timeReader(table, columns, numbers, options);
+  const readValue: ValueReader = {
+    calls: () => durationReader(table, column, numbers, options),
+    rates: () => rateReader(table, column, numbers),
+    counts: (): ValueReader => (text, line) => numbers.read(text, line, column),
+  }[format]();
+
+  const rows = new Rows();
+  let missing = 0;
+  table.scan([columns.time, columns.date, columns.request, column], (cells, line) => {
+    const atNanos = readTime(cells, line);
+    const text = column < 0 ? "" : textAt(cells, column);
+    const name = columns.request < 0 ? -1 : rows.indexOf(textAt(cells, columns.request));
+    if (isMissing(text)) {
+      missing++;
+      rows.add(atNanos, name, format === "calls" ? Number.NaN : 0);
+    } else rows.add(atNanos, name, readValue(text, line));
+  });
+  if (rows.length === 0) reject(table.file, undefined, "the file has a header but no rows");
+  const sorted = rows.sorted();
+  const { names, atNanos, name, value } = sorted;
+  startAt(atNanos, atNanos[0]!);
+  if (format === "calls")
+    return { format, names, spanNanos: atNanos.at(-1)!, calls: { atNanos, name, durationNanos: value } };
+
+  if (missing > 0)
+    warn(
+      table,
+      `${shown(table.header[column])} is empty in ${missing} of ${rows.length} rows, which were read as 0.`,
+    );
+  if (columns.duration >= 0)
+    warn(
+      table,
+      `${shown(table.header[columns.duration])} was ignored, because the rows are not single calls.`,
+    );
+  return intervalsOf(table, format, sorted, options.intervalNanos);
+}
+
+function durationReader(
+  table: Table,
+  column: number,
+  numbers: NumberReader,
+  options: RecordingOptions,
+): ValueReader {
+  const header = table.header[column] ?? "";
+  const columnUnit = options.durationUnit ?? parseHeader(header).unit;
+  return (text, line) => {
+    const clock = text.includes(":") ? /^(\d+):([0-5]\d):([0-5]\d(?:[.,]\d+)?)$/.exec(text) : null;
+    if (clock !== null) {
+      return Math.round(
+        (Number(clock[1]) * 3600 + Number(clock[2]) * 60 + Number(clock[3]!.replace(",", "."))) * 1e9,
+      );
+    }
+    const suffixed = splitUnit(text);
+    const value = numbers.read(suffixed?.number ?? text, line, column);
+    const unit = suffixed?.unit ?? columnUnit;
+    if (unit === undefined) {
+      const advice = `Set \`durationUnit\`, or add the unit to the header, as in ${shown(`${header} (ms)`)}.`;
+      reject(table.file, line, `the duration ${shown(text)} has no unit. ${advice}`);
+    }
+    return Math.round(value * UNIT_NANOS[unit]);
+  };
+}
+
+/** Reads a rate as calls per second. */
+function rateReader(table: Table, column: number, numbers: NumberReader): ValueReader {
+  const header = table.header[column]!;
+  const key = keyOf(header);
+  const columnUnit =
+    parseHeader(header).unit ?? (/rpm$/.test(key) ? "min" : /[rqt]ps$/.test(key) ? "s" : undefined);
+  return (text, line) => {
+    const [, number, per] = /^(.*?)\s*\/\s*(\w+)$/.exec(text) ?? [];
+    const cellUnit = unitNamed(per);
+    const unit = cellUnit ?? columnUnit;
+    if (unit === undefined) {
+      warn(
+        table,
+        `${shown(header)} has no unit and was read as calls per second. To state the unit, name the column rps or rpm.`,
+      );
+    }
+    return (
+      numbers.read(cellUnit === undefined ? text : number!, line, column) / (UNIT_NANOS[unit ?? "s"] / 1e9)
+    );
+  };
+}
+
+/**
+ * A rate holds until the next time in the file. A count covers the shortest gap between times, because exports
+ * often omit the intervals without calls.
+ */
+function intervalsOf(
+  table: Table,
+  format: "counts" | "rates",
+  rows: SortedRows,
+  intervalNanos: number | undefined,
+): Traffic {
+  const { names, atNanos, name, value } = rows;
+  const { starts, gaps } = gapsOf(atNanos);
+  if (gaps.length === 0 && intervalNanos === undefined) {
+    reject(
+      table.file,
+      undefined,
+      "all rows have the same time, so the length of the interval is unknown. Set `interval`.",
+    );
+  }
+  const shortest = gaps.reduce((a, b) => Math.min(a, b), Infinity);
+  if (intervalNanos === undefined && format === "counts" && gaps.some((gap) => gap !== shortest)) {
+    warn(
+      table,
+      `the times are unevenly spaced. Each count was taken to cover the shortest gap, ${shortest / 1e9} s. Set \`interval\` to change this.`,
+    );
+  }
+  const repeated = atNanos.findIndex((at, row) => at === atNanos[row - 1] && name[row] === name[row - 1]);
+  if (repeated >= 0) {
+    warn(
+      table,
+      `several rows have the same time and request name, first at ${atNanos[repeated]! / 1e9} s. Their ${format} were added.`,
+    );
+  }
+  const longest = intervalNanos ?? (format === "counts" ? shortest : Infinity);
+  const lengths = starts.map((_, index) => Math.min(longest, gaps[index] ?? intervalNanos ?? gaps.at(-1)!));
+  let interval = 0;
+  const lengthNanos = atNanos.map((at) => {
+    if (at !== starts[interval]) interval++;
+    return lengths[interval]!;
+  });
+  const count = format === "counts" ? value : value.map((rate, row) => rate * (lengthNanos[row]! / 1e9));
+  const hasCalls = (_: number, row: number): boolean => count[row]! > 0;
+  return {
+    format,
+    names,
+    spanNanos: starts.at(-1)! + lengths.at(-1)!,
+    counts: {
+      atNanos: atNanos.filter(hasCalls),
+      lengthNanos: lengthNanos.filter(hasCalls),
+      name: name.filter(hasCalls),
+      count: count.filter(hasCalls),
+      exact: format === "counts" && count.every(Number.isInteger),
+    },
+  };
+}

@@ -1,0 +1,90 @@
+/** Collects rows in typed arrays and puts them in an order that does not depend on the order in the file. */
+
+import type { RecordedCounts } from "./recording.ts";
+
+export interface SortedRows {
+  readonly names: readonly string[];
+  readonly atNanos: Float64Array;
+  readonly name: Int32Array;
+  /** A duration, a count or a rate. */
+  readonly value: Float64Array;
+}
+
+export class Rows {
+  length = 0;
+  private atNanos = new Float64Array(1024);
+  private name = new Int32Array(1024);
+  private value = new Float64Array(1024);
+  private readonly indexes = new Map<string, number>();
+
+  /** Returns the index to pass to `add`, which is -1 for an empty name. */
+  indexOf(name: string): number {
+    if (name === "") return -1;
+    let index = this.indexes.get(name);
+    if (index === undefined) {
+      index = this.indexes.size;
+      this.indexes.set(detached(name), index);
+    }
+    return index;
+  }
+
+  add(atNanos: number, name: number, value: number): void {
+    if (this.length === this.atNanos.length) {
+      this.atNanos = copyInto(new Float64Array(2 * this.length), this.atNanos);
+      this.name = copyInto(new Int32Array(2 * this.length), this.name);
+      this.value = copyInto(new Float64Array(2 * this.length), this.value);
+    }
+    this.atNanos[this.length] = atNanos;
+    this.name[this.length] = name;
+    this.value[this.length++] = value;
+  }
+
+  /** Sorts by time, then name, then value. */
+  sorted(): SortedRows {
+    const { atNanos, value, length } = this;
+    const names = [...this.indexes.keys()].sort();
+    const ranks = new Int32Array(names.length);
+    for (const [rank, text] of names.entries()) ranks[this.indexes.get(text)!] = rank;
+    const name = this.name.subarray(0, length).map((index) => (index < 0 ? -1 : ranks[index]!));
+    const comparable = (row: number): number => (Number.isNaN(value[row]) ? -1 : value[row]!);
+    const order = new Uint32Array(length)
+      .map((_, row) => row)
+      .sort((a, b) => atNanos[a]! - atNanos[b]! || name[a]! - name[b]! || comparable(a) - comparable(b));
+    return {
+      names,
+      atNanos: new Float64Array(length).map((_, row) => atNanos[order[row]!]!),
+      name: new Int32Array(length).map((_, row) => name[order[row]!]!),
+      value: new Float64Array(length).map((_, row) => value[order[row]!]!),
+    };
+  }
+}
+
+/** Copies a cell's text. V8 keeps a substring as a view, which would retain the whole chunk of the file. */
+export function detached(text: string): string {
+  return Buffer.from(text).toString();
+}
+
+function copyInto<T extends Float64Array | Int32Array>(target: T, source: T): T {
+  target.set(source);
+  return target;
+}
+
+/** Subtracts `originNanos` from every time, in place. */
+export function startAt(atNanos: Float64Array, originNanos: number): void {
+  for (let row = 0; row < atNanos.length; row++) atNanos[row]! -= originNanos;
+}
+
+/** Converts rows whose values are counts in intervals of equal length. */
+export function evenCounts({ atNanos, name, value }: SortedRows, intervalNanos: number): RecordedCounts {
+  const lengthNanos = new Float64Array(atNanos.length).fill(intervalNanos);
+  return { atNanos, lengthNanos, name, count: value, exact: value.every(Number.isInteger) };
+}
+
+/** Returns the distinct values of an ascending list of times, and the gaps between them. */
+export function gapsOf(atNanos: Float64Array): {
+  readonly starts: Float64Array;
+  readonly gaps: Float64Array;
+} {
+  const starts = atNanos.filter((at, row) => at !== atNanos[row - 1]);
+  return { starts, gaps: starts.subarray(1).map((at, index) => at - starts[index]!) };
+}

@@ -1,0 +1,39 @@
+/** The view of a CSV or Parquet file that the format readers share: a header and rows of text cells. */
+
+import { ScenarioError } from "../format/problems.ts";
+
+export interface Table {
+  readonly file: string;
+  readonly header: readonly string[];
+  /** The character between cells. Undefined for Parquet. */
+  readonly separator: string | undefined;
+  /** Collects the warnings about this file. Reading the rows twice adds each warning once. */
+  readonly warnings: Set<string>;
+  /**
+   * Streams the data rows from the start, until `visit` returns true. Only the cells in `columns` are
+   * guaranteed to be filled. `visit` may itself call `scan`, to look ahead.
+   */
+  scan(columns: readonly number[], visit: (cells: readonly string[], line: number) => unknown): void;
+}
+
+/** Throws an `InputError`. `line` is 1-based, and counts rows in a Parquet file. */
+export function reject(file: string, line: number | undefined, message: string): never {
+  throw new ScenarioError([{ where: file, ...(line === undefined ? {} : { line }), path: "", message }]);
+}
+
+export function warn(table: Pick<Table, "file" | "warnings">, message: string): void {
+  table.warnings.add(`${table.file}: ${message}`);
+}
+
+const MISSING = /^(?:-|n\/?a|#n\/a|nan|null|none|\\n)$/i;
+
+/** Returns a cell's text without padding. A quote that follows a space is not removed by the CSV parser. */
+export function textAt(cells: readonly string[], column: number): string {
+  const text = cells[column]?.trim() ?? "";
+  return text.length > 1 && text[0] === '"' && text.endsWith('"') ? text.slice(1, -1) : text;
+}
+
+/** Returns true for an empty cell, and for the markers that databases and spreadsheets write for one. */
+export function isMissing(text: string): boolean {
+  return text === "" || (text.length <= 4 && MISSING.test(text));
+}
