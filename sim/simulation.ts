@@ -150,6 +150,7 @@ export class Simulation {
   /** @internal */
   readonly stationReport: StationReport = new StationReport(this.processes);
   private readonly controls = new Map<string, Control>();
+  private readonly crashFollowers: { address: Address; follower(state: unknown): void }[] = [];
   private readonly lifecycleFollowers: LifecycleFollower[] = [];
   private readonly seriesIntervalNanos: Nanos;
   private readonly seriesFromNanos: Nanos;
@@ -449,6 +450,11 @@ export class Simulation {
     for (const process of this.processes) if (!process.asleep) hookInputs(process, hook);
   }
 
+  /** Passes the last state of each of these processes to the follower when it crashes. @internal */
+  followCrashes(addresses: readonly Address[], follower: (state: unknown) => void): void {
+    for (const address of addresses) this.crashFollowers.push({ address, follower });
+  }
+
   /** Calls the follower after every later start or crash. It must not change anything. @internal */
   followLifecycle(follower: LifecycleFollower): void {
     this.lifecycleFollowers.push(follower);
@@ -489,7 +495,10 @@ export class Simulation {
 
   private crashNow(process: Process, options: CrashOptions): void {
     const wereUp = this.lifecycleFollowers.length === 0 ? [] : this.processes.filter(({ up }) => up);
+    const followed = this.crashFollowers.filter(({ address }) => this.isUp(address));
+    const states = followed.map(({ address }) => this.stateOf(address));
     this.lifecycle.crash(process, options);
+    for (const [i, { address, follower }] of followed.entries()) if (!this.isUp(address)) follower(states[i]);
     const crashed = wereUp.map((each) => each.address).filter((each) => !this.isUp(each));
     for (const follower of this.lifecycleFollowers) follower("crash", crashed);
   }

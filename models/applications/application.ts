@@ -9,6 +9,7 @@
  */
 
 import type { Distribution } from "../../sim/random/distribution.ts";
+import type { InstanceSpec } from "../instances/spec.ts";
 
 /** A function's language decides how its calls share processes and threads (docs/models/nightcore.md). */
 export const LANGUAGES = ["cpp", "go", "node", "python"] as const;
@@ -177,6 +178,8 @@ export interface FunctionSpec {
    */
   readonly minWorkers: number | undefined;
   readonly maxWorkers: number | undefined;
+  /** Absent if the function has no instance settings, and so no cold starts. */
+  readonly instances?: InstanceSpec;
 }
 
 export interface MethodSpec {

@@ -212,8 +212,11 @@ export function text(doc: FieldDoc, pattern: RegExp, example: string, wanted: st
   });
 }
 
-/** A tagged union: a mapping in which exactly one field must be set. */
-export function choice<Shape extends z.ZodRawShape>(shape: Shape, doc: FieldDoc & { readonly id?: string }) {
+/** A tagged union: a mapping in which exactly one field must be set. For `switchable`, see `FieldSchema`. */
+export function choice<Shape extends z.ZodRawShape>(
+  shape: Shape,
+  doc: FieldDoc & { readonly id?: string; readonly switchable?: boolean },
+) {
   const names = Object.keys(shape);
   return z
     .strictObject(shape)

@@ -25,6 +25,8 @@ export interface FieldSchema {
   readonly source?: string;
   readonly otherwise?: string;
   readonly hidden?: boolean;
+  /** Marks a choice in which an override of one alternative removes the alternative that was set before. */
+  readonly switchable?: boolean;
   readonly formerName?: string;
   readonly formerValues?: Readonly<Record<string, string>>;
 }
@@ -129,7 +131,15 @@ export type JsonSchema = Readonly<Record<string, unknown>>;
  */
 export const editorSchema = (format: Format): JsonSchema => forEditors(format.described()) as JsonSchema;
 
-const OWN_KEYWORDS = new Set(["kind", "example", "source", "otherwise", "hidden", "formerName"]);
+const OWN_KEYWORDS = new Set([
+  "kind",
+  "example",
+  "source",
+  "otherwise",
+  "hidden",
+  "formerName",
+  "switchable",
+]);
 
 function forEditors(schema: unknown): unknown {
   if (Array.isArray(schema)) return schema.map(forEditors);

@@ -32,7 +32,15 @@ export type Parsed<T> =
 /** In nanoseconds. */
 export const TIME: QuantityKind = {
   noun: "a time",
-  units: { h: 3_600_000_000_000, min: 60_000_000_000, s: 1_000_000_000, ms: 1_000_000, us: 1_000, ns: 1 },
+  units: {
+    d: 86_400_000_000_000,
+    h: 3_600_000_000_000,
+    min: 60_000_000_000,
+    s: 1_000_000_000,
+    ms: 1_000_000,
+    us: 1_000,
+    ns: 1,
+  },
   aliases: { µs: "us", μs: "us" },
   hints: ["us", "ms", "s"],
   example: "300us",

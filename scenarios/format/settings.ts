@@ -4,7 +4,8 @@
 
 import { parseDocument } from "yaml";
 import { showable } from "./characters.ts";
-import type { Path } from "./findings.ts";
+import { type Path, valueAt } from "./findings.ts";
+import type { Format } from "./json-schema.ts";
 import { suggestion } from "./problems.ts";
 
 export type Applied =
@@ -39,6 +40,16 @@ export function applySetting(content: Record<string, unknown>, dotted: string, v
     at = holder[key] as Record<string, unknown> | unknown[];
   }
   return wrong(`"${dotted}" is not the path of a field`);
+}
+
+/** Removes the other alternatives of each switchable choice on the path of a field that was just set. */
+export function dropOtherAlternatives(content: Record<string, unknown>, format: Format, path: Path): void {
+  for (const [i, chosen] of path.entries()) {
+    const parent = path.slice(0, i);
+    if (!format.schemasAt(parent).some(({ switchable }) => switchable)) continue;
+    const choice = valueAt(content, parent) as Record<string, unknown>;
+    for (const name of Object.keys(choice)) if (name !== chosen) delete choice[name];
+  }
 }
 
 /** Splits `path=value` and reads the value as YAML. */

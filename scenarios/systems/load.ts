@@ -15,7 +15,7 @@ import type { Problem } from "../format/input-error.ts";
 import { unusedClockError } from "../format/measured.ts";
 import { ScenarioError, shown, suggestion } from "../format/problems.ts";
 import type { AnyScenario, VariantOf } from "../format/scenario.ts";
-import { type Applied, applySetting, readSetting } from "../format/settings.ts";
+import { type Applied, applySetting, dropOtherAlternatives, readSetting } from "../format/settings.ts";
 import {
   countVariants,
   findNamed,
@@ -70,7 +70,11 @@ function syntaxFor({
 
 /** Sets a field in place, under whichever of its standard and deprecated names the content already uses. */
 function applyOverride(content: Record<string, unknown>, dotted: string, value: unknown): Applied {
-  return applySetting(content, spelledAsIn(content, syntaxFor(content)?.format, dotted), value);
+  const format = syntaxFor(content)?.format;
+  const applied = applySetting(content, spelledAsIn(content, format, dotted), value);
+  if (applied.ok && format !== undefined && value !== null)
+    dropOtherAlternatives(content, format, applied.path);
+  return applied;
 }
 
 /** Returns the paths of the application files that a scenario uses. `file` is the scenario's path. */

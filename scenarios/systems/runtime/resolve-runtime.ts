@@ -28,6 +28,7 @@ import { resolveZones } from "../../format/faults/zones.ts";
 import { resolveMeasured } from "../../format/measured.ts";
 import type { Loaded } from "../../format/scenario.ts";
 import { hostNames } from "./hosts.ts";
+import { withInstances } from "./instances.ts";
 import type { Runtime, RuntimeScenario } from "./scenario.ts";
 import { measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
@@ -47,7 +48,7 @@ export function resolveRuntime(
     ...fields.workflows,
   };
   const { application, clients } = withRestarter(
-    withWorkers(applications[0]!, fields),
+    withInstances(withWorkers(applications[0]!, fields), fields),
     fields.workload.map(
       (workload, i): ClientsConfig => ({
         name: workload.name,

@@ -24,6 +24,7 @@ import { suggestion } from "../../format/problems.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
 import { zoneCanCrash } from "../boki/rules-faults.ts";
 import { hostNames } from "./hosts.ts";
+import { instanceErrors } from "./instances.ts";
 import { resolveNightcore, withWorkers } from "./resolve-runtime.ts";
 import { isNightcore, measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
@@ -44,6 +45,7 @@ export function runtimeErrors(fields: RuntimeFields, application: Application): 
     ...processesFit(fields, application),
     ...connectionsFit(fields),
     ...poolsExist(fields, application),
+    ...instanceErrors(fields, application),
     ...costsExist(fields),
     ...machinesExist(fields, application),
     ...hasBugs(fields),

@@ -31,6 +31,7 @@ import { bokiFields, withReplicas } from "../boki/schema-cluster.ts";
 import { value } from "./applications/schema.ts";
 import { RUNTIMES } from "./scenario.ts";
 import { lambdaFields, openFaasFields, rpcFields } from "./schema-baselines.ts";
+import { instancesSection } from "./schema-instances.ts";
 import { nightcoreFields } from "./schema-nightcore.ts";
 import { workflowFields } from "./schema-workflows.ts";
 
@@ -207,6 +208,7 @@ export const runtimeFields = z
           "Fixed worker pool sizes for individual functions, for example to match a measured deployment.",
       })
       .prefault({}),
+    instances: instancesSection.optional(),
     cluster: sectionOf(
       CLUSTER_SETTINGS,
       "The hosts of the deployment and the connections between them.",

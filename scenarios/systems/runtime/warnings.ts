@@ -41,6 +41,7 @@ const SECTIONS: readonly (readonly [string, readonly Runtime[]])[] = [
   ["log", ["nightcore-boki"]],
   ["boki", ["nightcore-boki"]],
   ["disk", ["nightcore-boki"]],
+  ["instances", ["nightcore", "nightcore-boki", "openfaas", "lambda"]],
   ["rpc", ["rpc"]],
   ["openfaas", ["openfaas"]],
   ["lambda", ["lambda"]],

@@ -21,9 +21,11 @@ import {
 import { COMMANDS, WORKS } from "../../../../models/applications/costs.ts";
 import { AMOUNT_MAX } from "../../../../models/applications/execution.ts";
 import { knownFunctions } from "../../../../models/functions/registry.ts";
+import { limitOf, withInstanceSettings } from "../../../../models/instances/spec.ts";
 import { ownOf } from "../../../../sim/structures/own-property.ts";
 import type { Finding, Path } from "../../../format/findings.ts";
 import { suggestion } from "../../../format/problems.ts";
+import { givenSettings } from "../schema-instances.ts";
 import type { ApplicationFields, WrittenAmount, WrittenCall, WrittenStep } from "./schema.ts";
 
 /** The only edge kind in the call graph. */
@@ -150,11 +152,12 @@ class Compiler {
     if (requests.length === 0) this.report(["requests"], "must have at least one request");
     const application: Application = {
       name: fields.name,
-      functions: functions.map(([name, { language, minWorkers, maxWorkers }]) => ({
+      functions: functions.map(([name, { language, minWorkers, maxWorkers, ...others }]) => ({
         name,
         ...(language === "java" ? { language: "go", jvm: true } : { language }),
         minWorkers,
         maxWorkers,
+        ...withInstanceSettings({}, givenSettings(others)),
       })),
       methods,
       stores: Object.entries(fields.stores).map(([name, each]) => this.storeSpec(name, each)),
@@ -184,6 +187,11 @@ class Compiler {
       if (maxWorkers === 0 || minWorkers <= maxWorkers) continue;
       const path = ["functions", name, "maxWorkers"];
       this.report(path, `found ${maxWorkers}, but minWorkers is ${minWorkers}`);
+    }
+    for (const [name, { minInstances = 0, maxInstances = 0 }] of Object.entries(this.fields.functions)) {
+      if (minInstances <= limitOf(maxInstances)) continue;
+      const path = ["functions", name, "maxInstances"];
+      this.report(path, `found ${maxInstances}, but minInstances is ${minInstances}`);
     }
   }
 

@@ -38,6 +38,7 @@ import type { Format } from "../../../format/json-schema.ts";
 import { shown } from "../../../format/problems.ts";
 import { AMOUNT, type Parsed, parseQuantity, parseShare, SIZE, TIME } from "../../../format/quantity.ts";
 import { formatOf } from "../../../format/zod-format.ts";
+import { instanceFields } from "../schema-instances.ts";
 
 const NAME = /^[A-Za-z][\w-]*$/;
 const METHOD = /^[A-Za-z][\w-]*\.[A-Za-z][\w-]*$/;
@@ -425,6 +426,7 @@ const functionFields = z.strictObject({
     0,
     16_383,
   ).optional(),
+  ...instanceFields,
   methods: z
     .record(
       z.string(),
