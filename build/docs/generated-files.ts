@@ -10,6 +10,7 @@ import { INVARIANTS_PAGE } from "./invariants.ts";
 import { type GeneratedFile, read } from "./markdown.ts";
 import { MUTATIONS_PAGE } from "./mutations.ts";
 import { PROGRAMS_PAGE } from "./programs.ts";
+import { SAMPLE_SERVICE } from "./sample-service.ts";
 import { withSamples } from "./samples.ts";
 import { SCHEMAS } from "./schemas.ts";
 import { VALIDATION_EXAMPLES } from "./validation-examples.ts";
@@ -34,5 +35,6 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
   ...FIELD_PAGES,
   ...VALIDATION_EXAMPLES,
   ...SCHEMAS,
+  ...SAMPLE_SERVICE,
   ...TUTORIALS.map((file) => ({ file, text: () => withSamples(read(file)) })),
 ];

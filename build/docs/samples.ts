@@ -7,6 +7,7 @@
  *     <!-- edit: models/a.ts -->   the next block is a diff; later commands use a copy of bokisim that has it
  *     <!-- run -->                 each line of the next block is a `bokisim` command that must exit with 0
  *     <!-- run: exit 1 -->         the same, with another exit status
+ *     <!-- copy -->                the next block is `cp -r node_modules/bokisim/FOLDER/. .`
  *     <!-- output -->              the next block is what the commands of the last `run` block printed
  *
  * The blocks of a page run in order, in one temporary folder.
@@ -26,7 +27,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ROOT } from "./markdown.ts";
 
-const MARKED_BLOCK = /(<!-- (file|append|edit|run|output)(?:: (.+?))? -->\n```\w*\n)([\s\S]*?)^```$/gm;
+const MARKED_BLOCK = /(<!-- (file|append|edit|copy|run|output)(?:: (.+?))? -->\n```\w*\n)([\s\S]*?)^```$/gm;
 const SOURCES = [
   "package.json",
   "api",
@@ -51,6 +52,7 @@ export function withSamples(page: string): string {
         if (mark === "output") return `${opening}${printed}\n\`\`\``;
         if (mark === "file") writeFileSync(join(folder, argument!), body);
         else if (mark === "append") appendFileSync(join(folder, argument!), body);
+        else if (mark === "copy") cpSync(join(ROOT, copiedFolder(body)), folder, { recursive: true });
         else if (mark === "edit") {
           if (checkout === ROOT) checkout = copyCheckout(join(folder, "bokisim"));
           applyDiff(join(checkout, argument!), body);
@@ -65,6 +67,13 @@ export function withSamples(page: string): string {
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+function copiedFolder(command: string): string {
+  const [, folder] = /^cp -r node_modules\/bokisim\/(\S+)\/\. \.\s/.exec(command) ?? [];
+  if (folder === undefined)
+    throw new Error(`Expected "cp -r node_modules/bokisim/FOLDER/. .", found "${command}".`);
+  return folder;
 }
 
 function copyCheckout(target: string): string {
