@@ -13,6 +13,10 @@ export type LoadFields =
   | { readonly ok: true; readonly fields: readonly RateField[] }
   | { readonly ok: false; readonly reason: string };
 
+/** Explains why a search cannot vary the load of a workload that replays a recording. */
+export const recordingHasNoRate = (workload: string): string =>
+  `workload "${workload}" replays a recording, which has no constant rate to vary; add "sweep: { path: workload.${workload}.arrival.file.scale, values: [1, 2, 4] }" and use \`bokisim run\``;
+
 /** Returns the rate fields of all workloads, given the scenario's `written` form. */
 export function rateFields(written: Readonly<Record<string, unknown>>): LoadFields {
   const workloads = Array.isArray(written.workload) ? (written.workload as unknown[]) : [];
@@ -20,6 +24,7 @@ export function rateFields(written: Readonly<Record<string, unknown>>): LoadFiel
   for (const [i, workload] of workloads.entries()) {
     const { name = String(i), arrival } = workload as { name?: unknown; arrival?: unknown };
     for (const [kind, settings] of Object.entries((arrival ?? {}) as Record<string, unknown>)) {
+      if (kind === "file") return { ok: false, reason: recordingHasNoRate(String(name)) };
       const rate = (settings as { rate?: unknown } | null)?.rate;
       if (rate === undefined) continue;
       const parsed = typeof rate === "string" ? parseQuantity(RATE, rate) : undefined;

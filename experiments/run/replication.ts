@@ -234,6 +234,7 @@ export function measureReplication(
       stoppedAfterNanos = measuredNanos;
     }
   }
+  const drainedNanos = stoppedAfterNanos === undefined ? drain(running, periods, scenario.drainNanos ?? 0) : 0;
   const killed = killedIn(running, periods);
   const unanswered = unansweredIn(running, killed);
   const unsuccessfulStarts = unsuccessfulStartsOf(running, unanswered);
@@ -256,7 +257,7 @@ export function measureReplication(
     events: simulation.events,
     ...(stoppedAfterNanos !== undefined && { stoppedAfterNanos }),
     operations: operationsOf(simulation),
-    stations: stationRows(running, stoppedAfterNanos ?? durationNanos),
+    stations: stationRows(running, stoppedAfterNanos ?? durationNanos + drainedNanos),
     messages: simulation.messageCounts(),
     counters: Object.fromEntries(simulation.recorder.counts()),
     series: {
@@ -292,6 +293,24 @@ export function measureReplication(
     };
   };
   return { measured, check };
+}
+
+/** Continues a run until the operations in flight at its end have completed. Returns the time that it added. */
+function drain(running: Running, periods: readonly FaultPeriod[], nanosMax: Nanos): Nanos {
+  const { simulation } = running;
+  const endNanos = simulation.nowNanos;
+  const isWaiting = (): boolean => {
+    const killed = killedIn(running, periods);
+    return simulation.recorder
+      .pending()
+      .some(({ operation, startNanos }) => startNanos <= endNanos && !killed.has(operation));
+  };
+  let drainedNanos = 0;
+  while (drainedNanos < nanosMax && isWaiting()) {
+    drainedNanos = Math.min(nanosMax, Math.max(MILLISECOND, Math.ceil(1.25 * drainedNanos)));
+    simulation.run(endNanos + drainedNanos);
+  }
+  return drainedNanos;
 }
 
 /** Runs a replication and records the trace that the spec requests. @internal */

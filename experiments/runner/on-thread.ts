@@ -2,6 +2,7 @@
 
 import { setTimeout } from "node:timers/promises";
 import type { MessagePort } from "node:worker_threads";
+import { replaceRecordings, type StoredRecordings } from "../../models/system/replay/recording-store.ts";
 import { userCodeError } from "../../models/system/user-code-error.ts";
 import { guardAgainstPrograms } from "../../scenarios/programs/program-guards.ts";
 import { expectSamePrograms, type LoadedPrograms } from "../../scenarios/programs/programs.ts";
@@ -15,6 +16,8 @@ export interface TaskMessage<Task> {
   readonly code: string | undefined;
   /** The programs that were loaded when the task was submitted. The thread may have started earlier. */
   readonly programs: LoadedPrograms;
+  /** The recordings that the task names. Threads share their memory with the caller. */
+  readonly recordings?: StoredRecordings | undefined;
   /** The port for progress reports. Undefined if the caller wants none. */
   readonly port: MessagePort | undefined;
 }
@@ -28,10 +31,11 @@ export const UPDATED = "bokisim was updated while this command was running; run 
 export function onThread<Task, Result, Progress = never>(
   perform: (task: Task, report: (progress: Progress) => void) => Result | Promise<Result>,
 ): (handed: TaskMessage<Task>) => Promise<Result> {
-  return async ({ task, code, programs, port }) => {
+  return async ({ task, code, programs, recordings = new Map(), port }) => {
     try {
       if (code !== builtVersion()) throw new Error(UPDATED);
       await loadOnThisThread(programs);
+      replaceRecordings(recordings);
       const result = await perform(task, port === undefined ? () => {} : throttled(port));
       if (programs.files.length > 0 && waitsForOutput) await flushOutput();
       return result;

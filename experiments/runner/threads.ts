@@ -3,6 +3,7 @@
 import { setImmediate } from "node:timers/promises";
 import { MessageChannel } from "node:worker_threads";
 import type { Piscina } from "piscina";
+import { recordingsOf } from "../../models/system/replay/recording-store.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { hasPrograms, loadedPrograms } from "../../scenarios/programs/programs.ts";
 import { builtVersion } from "../run/code-version.ts";
@@ -95,7 +96,7 @@ async function perform<Task, Result, Progress>(
   port1?.on("message", onProgress!);
   try {
     const result = await thread.run(
-      { task, code: builtVersion(), programs: loadedPrograms(), port: port2 },
+      { task, code: builtVersion(), programs: loadedPrograms(), recordings: recordingsOf(task), port: port2 },
       {
         ...(port2 && { transferList: [port2 as never] }),
         ...(signal && { signal }),

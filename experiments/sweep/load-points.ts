@@ -4,6 +4,7 @@
  * settings of the variant with the nearest load.
  */
 
+import { recordingHasNoRate } from "../capacity/load.ts";
 import { isDeepStrictEqual } from "node:util";
 import { formatQuantity, parseQuantity, RATE, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario, Measurement, VariantOf } from "../../scenarios/format/scenario.ts";
@@ -115,6 +116,7 @@ function variedWorkloads(variants: readonly VariantOf<AnyScenario>[]): ReadonlyS
 function loadFields(workloads: readonly Workload[]): LoadField[] | string {
   const fields: LoadField[] = [];
   for (const { name, arrival } of workloads) {
+    if ("file" in arrival) return recordingHasNoRate(name);
     const [[kind, { rate, clients, interval }]] = Object.entries(arrival) as [
       [string, Readonly<Record<string, unknown>>],
     ];

@@ -43,16 +43,17 @@ export function isJournalOf({ text, set }: JournalHead, subject: Subject): boole
 }
 
 /**
- * Hashes the loaded programs and the scenario's applications, ignoring comments in the applications. Returns
- * undefined if the scenario uses no application and no user code.
+ * Hashes the loaded programs and the scenario's applications and recordings, ignoring comments in the
+ * applications. Returns undefined if the scenario uses none of them.
  */
 export function applicationsHash(scenario: AnyScenario): string | undefined {
-  const { source } = scenario;
   const ofPrograms = programsHash();
-  if (source?.applications === undefined) return runsUserCode(scenario) ? ofPrograms : undefined;
+  const { applications, recordings } = scenario.source ?? {};
+  if (applications === undefined && recordings === undefined) return runsUserCode(scenario) ? ofPrograms : undefined;
   const hash = createHash("sha256").update(ofPrograms ?? "");
-  for (const text of Object.values(source.applications))
+  for (const text of Object.values(applications ?? {}))
     hash.update(JSON.stringify(readSource(text, "").source.value));
+  for (const { id } of recordings ?? []) hash.update(id);
   return hash.digest("hex").slice(0, 16);
 }
 

@@ -32,6 +32,12 @@ export interface Duration {
 /** The upper bound of every variable, whatever its distribution. */
 export const VARIABLE_MAX = 1e9;
 
+/**
+ * The variable that holds a replayed call's recorded duration, in nanoseconds. An application has it only if a
+ * step uses it. The space keeps the name apart from those of the application's own variables.
+ */
+export const RECORDED_DURATION = "recorded duration";
+
 /** The iteration limit of a `repeat`. Without it, a loop that never waits could hang the simulator. */
 export const ROUNDS_MAX = 1e6;
 

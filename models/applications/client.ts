@@ -25,7 +25,7 @@ import {
   startLanes,
   wakeLane,
 } from "../system/arrival-scheduler.ts";
-import { type Application, variableOf } from "./application.ts";
+import { type Application, RECORDED_DURATION, variableOf } from "./application.ts";
 import { amountOf } from "./execution.ts";
 import { emptyFifo, type Fifo, keepOnly, push, take } from "./fifo.ts";
 import {
@@ -37,7 +37,7 @@ import {
   REQUESTS_PER_COLLECTION,
   STALL_INTERVAL,
 } from "./go-generator.ts";
-import type { Load } from "./load.ts";
+import { connectionCount, type Load } from "./load.ts";
 import { type ApplicationMessage, type CallInput, type HttpStatus, RECONNECT_NANOS } from "./messages.ts";
 
 /** The servers that accept a kind of request, and that kind's number there (`httpRequest.target`). */
@@ -149,7 +149,7 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
       shares: application.mix.map((share) => (sum += share) / total),
     };
     for (const server of state.servers) out.watch(server);
-    const count = load.kind === "closedLoop" ? load.clients : load.connections;
+    const count = load.kind === "replay" ? 0 : connectionCount(load);
     for (let i = 0; i < count; i++) {
       state.connections.push({
         request: NOTHING,
@@ -244,13 +244,27 @@ function pauseForCollection(state: ClientState, out: ClientEffects): void {
 /** Sends the next request of an open loop, or queues it if every connection is busy. */
 function takeArrival(state: ClientState, out: ClientEffects): void {
   const drawn = generateRequest(state, state.nextRequest, out.now, out);
-  const index = take(state.free);
+  const index = take(state.free) ?? openConnection(state);
   if (index !== undefined) send(state, index, drawn, out);
   else {
     out.count("client.connectionAwaited");
     push(state.waiting, drawn);
   }
   armNextArrival(state.schedule, out.now, out);
+}
+
+/** Opens another connection for a replay, whose calls must not wait for earlier ones. Returns its index. */
+function openConnection({ config, connections, servers, lost }: ClientState): number | undefined {
+  const { load, entries } = config;
+  if (load.kind !== "replay") return undefined;
+  // Consecutive connections go to different servers, some of which may be down.
+  for (let tries = 0; tries < servers.length && connections.length < connectionCount(load); tries++) {
+    const index = connections.length;
+    const broken = lost.size > 0 && entries.some(({ targets }) => lost.has(targets[index % targets.length]!));
+    connections.push({ request: NOTHING, server: NOTHING, operation: 0, named: 0, broken });
+    if (!broken) return index;
+  }
+  return undefined;
 }
 
 // ---- Requests ---------------------------------------------------------------------------------------------
@@ -264,12 +278,13 @@ function generateRequest(
 ): GeneratedRequest {
   const { application, index, clients } = state.config;
   const { shares } = state;
-  let kind = 0;
-  if (shares.length > 1) {
+  const { cursor } = state.schedule;
+  let kind = cursor?.operation ?? 0;
+  if (cursor === undefined && shares.length > 1) {
     const drawn = out.sample();
     while (kind < shares.length - 1 && drawn >= shares[kind]!) kind++;
   }
-  const variables = application.variables.map(() => 0);
+  const variables = application.variables.map((name) => (name === RECORDED_DURATION ? (cursor?.durationNanos ?? 0) : 0));
   for (const { variable, value } of application.requests[kind]!.draws) {
     variables[variable] = value.kind === "client" ? number % value.count : variableOf(out.sample(value));
   }

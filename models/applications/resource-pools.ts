@@ -60,13 +60,13 @@ export function functionsCalled(code: Code, { functions, methods }: Application)
   ];
 }
 
-/** Samples the connections of clients whose load has a fixed number of them. Closed loops are skipped. */
+/** Samples the connections of clients whose load has a fixed number of them. Other loads are skipped. */
 function connectionsOf(simulation: SimulationView): () => ResourcePool[] {
   const clients = simulation.processes.filter(({ role }) => role === "client");
   return () =>
     clients.flatMap(({ name, address }): ResourcePool[] => {
       const client = simulation.stateOf(address) as ClientState | undefined;
-      if (client === undefined || client.config.load.kind === "closedLoop") return [];
+      if (client === undefined || !("connections" in client.config.load)) return [];
       const { connections, waiting, schedule } = client;
       const late = connections.map((_, lane) => overdueRequests(schedule, lane, simulation.nowNanos));
       return [

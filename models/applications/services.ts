@@ -6,6 +6,7 @@
  * services gets their future addresses from `serviceAddresses`.
  */
 
+import { connectionCount } from "./load.ts";
 import type { Address } from "../../sim/machine.ts";
 import type { Host } from "../../sim/simulation.ts";
 import { ownOf } from "../../sim/structures/own-property.ts";
@@ -203,7 +204,7 @@ export function addClients(
       entry === "web" ? { targets: webServers, number } : entryOf(method),
   );
   return clients.map(({ name, load, mix, own, stopNanos }, index) => {
-    const connections = load.kind === "closedLoop" ? load.clients : load.connections;
+    const connections = connectionCount(load);
     const config: ClientConfig = {
       ...(own === undefined
         ? { application: mix === undefined ? application : { ...application, mix }, entries }

@@ -14,6 +14,7 @@ import type { Distribution } from "../../sim/random/distribution.ts";
 import { FOREVER, type Nanos, SECOND, toNanos } from "../../sim/units.ts";
 import type { Arrival, ConnectionArrival, Script } from "./arrivals.ts";
 import { momentAfter, type Rate, rateAt } from "./rate.ts";
+import { createCursor, nextCall, type ReplayCursor } from "./replay/replay.ts";
 import {
   dueNanos,
   firstDueNanos,
@@ -52,13 +53,16 @@ export interface Schedule {
   readonly timetable: TimetableLane[];
   /** How many of the pattern's `moments` have been scheduled or missed. */
   moment: number;
+  /** Only for a replay. It describes the call that the `ARRIVAL` timer is set for. */
+  readonly cursor?: ReplayCursor;
 }
 
 /** The gap between Poisson arrivals, measured in requests. A rate converts it to time. */
 const UNIT_GAP: Distribution = { kind: "exponential", mean: 1 };
 
 export function createSchedule(pattern: Pattern, startNanos: Nanos, stopNanos: Nanos): Schedule {
-  return { pattern, startNanos, stopNanos, gap: gapOf(pattern), timetable: [], moment: 0 };
+  const schedule = { pattern, startNanos, stopNanos, gap: gapOf(pattern), timetable: [], moment: 0 };
+  return pattern.kind === "replay" ? { ...schedule, cursor: createCursor(pattern) } : schedule;
 }
 
 function gapOf(pattern: Pattern): Distribution | undefined {
@@ -76,7 +80,12 @@ export function hasStopped({ stopNanos }: Schedule, nowNanos: Nanos): boolean {
 // ---- Open loops -------------------------------------------------------------------------------------------
 
 export function isOpenLoop({ pattern: { kind } }: Schedule): boolean {
-  return kind === "poisson" || kind === "constantRate" || kind === "moments";
+  return kind === "poisson" || kind === "constantRate" || kind === "moments" || kind === "replay";
+}
+
+/** Returns the operation of the replayed call that is due. Call it before `armNextArrival`. */
+export function replayedOperation({ pattern, cursor }: Schedule): string | undefined {
+  return pattern.kind === "replay" ? pattern.operations[cursor!.operation] : undefined;
 }
 
 /** Sets the `ARRIVAL` timer for the start of the load, or for now if the load has already started. */
@@ -101,6 +110,15 @@ function nextArrivalNanos(schedule: Schedule, sinceNanos: Nanos, out: Clock<neve
     // A generator that has restarted skips the arrivals that it missed.
     while (startNanos + pattern.atNanos[schedule.moment]! < out.now) schedule.moment++;
     return startNanos + (pattern.atNanos[schedule.moment++] ?? FOREVER);
+  }
+  if (pattern.kind === "replay") {
+    const cursor = schedule.cursor!;
+    const hasBooted = cursor.endRow === pattern.firstRow;
+    let atNanos: Nanos;
+    // A generator that has restarted skips the calls that it missed. A running one sends late calls immediately.
+    do atNanos = startNanos + nextCall(pattern, cursor, out);
+    while (hasBooted && atNanos < out.now);
+    return atNanos;
   }
   if (!("rate" in pattern)) throw new Error(`${pattern.kind} is not an open loop`);
   const requests = pattern.kind === "poisson" ? out.sample(UNIT_GAP) : 1;

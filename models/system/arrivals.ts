@@ -3,6 +3,7 @@
 import type { Distribution } from "../../sim/random/distribution.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Rate } from "./rate.ts";
+import type { Replay } from "./replay/replay.ts";
 
 /** Each client runs an operation, waits for `think`, and runs the next. */
 export interface ClosedLoop {
@@ -14,6 +15,7 @@ export interface ClosedLoop {
 /** The arrival pattern of a workload. */
 export type Arrival =
   | ClosedLoop
+  | Replay
   /**
    * Each client starts an operation every `intervalNanos` and has one in flight at most. With `together`, the
    * clients of a host start their operations at the same time.

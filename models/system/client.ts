@@ -9,6 +9,7 @@ import {
   continueLane,
   createSchedule,
   hasStopped,
+  replayedOperation,
   type Schedule,
   startLanes,
   wakeLane,
@@ -63,7 +64,7 @@ export function createClient(
     start(config, out) {
       const { arrival, mix, startNanos, stopNanos } = config;
       const schedule = createSchedule(arrival, startNanos, stopNanos);
-      if (arrival.kind === "poisson") armNextArrival(schedule, startNanos, out);
+      if (arrival.kind === "poisson" || arrival.kind === "replay") armNextArrival(schedule, startNanos, out);
       else if (arrival.kind === "constantRate") armAtStart(schedule, out);
       else startLanes<ClientTimer>(schedule, laneTimer, out);
       const names = Object.keys(mix).filter((name) => mix[name]! > 0);
@@ -82,8 +83,9 @@ export function createClient(
       const { schedule, config } = state;
       if (hasStopped(schedule, out.now) || isStopped()) return;
       if (timer === ARRIVAL) {
+        const replayed = replayedOperation(schedule);
         armNextArrival(schedule, out.now, out);
-        begin(state, sampleOperation(state, out), NO_LANE, undefined, out);
+        begin(state, replayed ?? sampleOperation(state, out), NO_LANE, undefined, out);
         return;
       }
       const lane = Number(timer.slice("loop ".length));

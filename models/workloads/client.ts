@@ -22,13 +22,14 @@ import {
   createSchedule,
   hasStopped,
   isOpenLoop,
+  replayedOperation,
   type Schedule,
   startLanes,
   wakeLane,
 } from "../system/arrival-scheduler.ts";
 import { firstNumber } from "../system/first-number.ts";
 import type { WorkloadConfig } from "./config.ts";
-import type { ClientArgs } from "./programs.ts";
+import type { ClientArgs, OnceArgs } from "./programs.ts";
 
 export interface ClientConfig {
   readonly gateway: Address;
@@ -89,6 +90,7 @@ export const client: Machine<ClientConfig, ClientState, BokiMessage> = {
       logBook: { kind: "zipf", count: logBooks.count, exponent: logBooks.zipfExponent },
     };
     if (arrival.kind === "timetable") startLanes(schedule, (lane) => lane, out);
+    else if (arrival.kind === "replay") armNextArrival(schedule, schedule.startNanos, out);
     else armAtStart(schedule, out);
     return state;
   },
@@ -135,7 +137,9 @@ function callOnce(
   out: Effects<BokiMessage>,
 ): void {
   const { programs, workload } = state.config;
-  request(state, programs.once, { workload: workload.name }, index, due, out);
+  const operation = replayedOperation(state.schedule);
+  const args: OnceArgs = operation === undefined ? { workload: workload.name } : { workload: workload.name, operation };
+  request(state, programs.once, args, index, due, out);
 }
 
 function startLoop(state: ClientState, index: number, out: Effects<BokiMessage>): void {

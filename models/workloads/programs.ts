@@ -28,6 +28,7 @@ import {
   OPERATION_NAMES,
   OPERATIONS,
   type Operation,
+  type OperationName,
   type OperationPlan,
   type Steps,
 } from "./operations.ts";
@@ -47,6 +48,8 @@ export interface ClientArgs extends LoopState {
 
 export interface OnceArgs {
   readonly workload: string;
+  /** The operation of a replayed call. Default: sampled from the mix. */
+  readonly operation?: string;
 }
 
 export const PROGRAM_ONCE = "once";
@@ -70,6 +73,8 @@ interface Plan extends OperationPlan {
   readonly cumulative: readonly number[];
   readonly unit: Distribution;
   readonly onlyReads: boolean;
+  /** The operation of a replayed call, which replaces the mix. */
+  readonly only?: OperationName;
   /** The pause after a failed operation, which keeps a loop from spinning on errors. */
   readonly failurePauseNanos: Nanos;
 }
@@ -80,9 +85,11 @@ export function createPrograms(
 ): Readonly<Record<string, LogProgram<never>>> {
   const plans = new Map(workloads.map((config) => [config.name, planOf(config, failurePauseNanos)]));
   const planNamed = (name: string): Plan => plans.get(name)!;
+  const planFor = ({ workload, operation }: OnceArgs): Plan =>
+    operation === undefined ? planNamed(workload) : withOnly(planNamed(workload), operation as OperationName);
   return {
-    [PROGRAM_ONCE]: ({ workload }: OnceArgs) => once(planNamed(workload)),
-    [PROGRAM_NESTED]: ({ workload }: OnceArgs) => nested(planNamed(workload)),
+    [PROGRAM_ONCE]: (args: OnceArgs) => once(planFor(args)),
+    [PROGRAM_NESTED]: (args: OnceArgs) => nested(planFor(args)),
     [PROGRAM_LOOP]: (args: ClientArgs) => round(planNamed(args.workload), args),
   };
 }
@@ -99,6 +106,8 @@ function* nested(plan: Plan): Steps<ProgramEnd> {
   yield* operate(plan, {});
   return { output: null };
 }
+
+const withOnly = (plan: Plan, only: OperationName): Plan => ({ ...plan, only, operations: [OPERATIONS[only]] });
 
 function planOf(config: WorkloadConfig, failurePauseNanos: Nanos): Plan {
   const names = OPERATION_NAMES.filter((operation) => (config.mix[operation] ?? 0) > 0);
@@ -178,9 +187,9 @@ function operateOrNest(plan: Plan, known: LoopState): Steps<LoopState> {
 }
 
 function* operateOrDrawNested(plan: Plan, known: LoopState): Steps<LoopState> {
-  const { config, unit } = plan;
+  const { config, unit, only } = plan;
   if ((yield* sample(unit)) >= config.nestedShare) return yield* operate(plan, known);
-  yield* invoke({ program: PROGRAM_NESTED, args: { workload: config.name } });
+  yield* invoke({ program: PROGRAM_NESTED, args: { workload: config.name, ...(only && { operation: only }) } });
   return known;
 }
 

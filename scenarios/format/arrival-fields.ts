@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { TIMETABLE_THREADS } from "../../models/system/timetable.ts";
+import { fileFields } from "./replay/fields.ts";
 import { TIMES } from "./distribution-fields.ts";
 import { choice, count, onOff, quantity } from "./fields.ts";
 import { RATE, TIME } from "./quantity.ts";
@@ -83,6 +84,7 @@ export const arrivalFields = choice(
         description:
           "The load generator of the papers' experiments. Each connection follows a fixed schedule, and catches up at 1.2 times its rate if it falls behind.",
       }),
+    file: fileFields,
   },
   { description: "The arrival process, which determines when operations start." },
 );

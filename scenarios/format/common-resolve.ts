@@ -2,6 +2,7 @@
 
 import type { z } from "zod";
 import type { Arrival } from "../../models/system/arrivals.ts";
+import type { Replay } from "../../models/system/replay/replay.ts";
 import { TIMETABLE_THREADS } from "../../models/system/timetable.ts";
 import type { arrivalFields } from "./arrival-fields.ts";
 import { parseExpectation } from "./expectation-text.ts";
@@ -16,7 +17,9 @@ export function resolveWarmup({
     : { warmupNanos: warmup, detectWarmup: false };
 }
 
-export function resolveArrival(arrival: z.output<typeof arrivalFields>): Arrival {
+/** `replay` is given if the arrival is a file. */
+export function resolveArrival(arrival: z.output<typeof arrivalFields>, replay: Replay | undefined): Arrival {
+  if (replay !== undefined) return replay;
   const { closedLoop, paced, poisson, constantRate, timetable } = arrival;
   if (closedLoop !== undefined) return { kind: "closedLoop", ...closedLoop };
   if (paced !== undefined) {

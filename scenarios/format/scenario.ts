@@ -66,10 +66,21 @@ export interface ScenarioSource {
   readonly variant?: string;
   /** The text of each application file, by the name that the scenario uses for it. */
   readonly applications?: Readonly<Record<string, string>>;
+  /** The recordings that the scenario replays. */
+  readonly recordings?: readonly RecordingSource[];
   /** In a result: the hash of the user programs that define the system. */
   readonly programs?: string;
   /** In a result from an installed package: the package's version with a hash of its code. */
   readonly code?: string;
+}
+
+export interface RecordingSource {
+  /** The path as the scenario writes it. */
+  readonly path: string;
+  /** The options that affect how the file is read, as JSON. */
+  readonly options: string;
+  /** A hash of the file's content and the options. */
+  readonly id: string;
 }
 
 /** The parts of a scenario that experiments and reports use, and that no system needs. */
@@ -85,6 +96,8 @@ export interface ScenarioFile {
    * True for `warmup: auto`. The length is determined later (warmup.ts), and `warmupNanos` is 0 until then.
    */
   readonly detectWarmup: boolean;
+  /** Only if the run replays whole recordings: how long it may continue for the calls in flight at its end. */
+  readonly drainNanos?: Nanos;
   readonly replications: number;
   /** Undefined if all hosts are in one zone. */
   readonly zones?: Zones;

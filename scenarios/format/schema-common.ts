@@ -9,7 +9,7 @@ const MINUTE_NANOS = 60_000_000_000;
 /** The parsed value of `warmup: auto`. */
 export const WARMUP_AUTO = -1;
 /** Keeps simulated time in nanoseconds well within the range of exact integers. */
-const RUN_NANOS_MAX = 7 * 24 * 60 * MINUTE_NANOS;
+export const RUN_NANOS_MAX = 7 * 24 * 60 * MINUTE_NANOS;
 const ONE_LINE = /^[^\r\n]*$/;
 /** Scenario names are used as file names and chart labels. */
 const SCENARIO_NAME = /^[A-Za-z0-9][\w.-]*$/;
@@ -78,14 +78,14 @@ export const commonFields = {
   ).prefault(1),
   duration: quantity(
     TIME,
-    { description: "Length of the measured period, in simulated time." },
+    { description: "Length of the measured period, in simulated time. If a workload replays a file, the default is the length of the recording." },
     { positive: true, example: "2s", max: [RUN_NANOS_MAX, "7 days"] },
   ),
   warmup: quantity(
     TIME,
     {
       description:
-        "Warm-up period, simulated before `duration` and excluded from the results. With `auto`, a pilot run determines how long the system takes to reach steady state.",
+        "Warm-up period, simulated before `duration` and excluded from the results. With `auto`, a pilot run determines how long the system takes to reach steady state. If a workload replays a file, the default is 0s.",
     },
     { max: [RUN_NANOS_MAX, "7 days"], word: ["auto", WARMUP_AUTO] },
   ).prefault("500ms"),

@@ -4,6 +4,9 @@ import { isDeepStrictEqual } from "node:util";
 import { standardize } from "../format/deprecated-names.ts";
 import type { Path } from "../format/findings.ts";
 import { type Finding, findingsOf, misspeltOf, overlap, valueAt } from "../format/findings.ts";
+import { recordedLoads } from "../format/replay/recorded-load.ts";
+import type { RecordingFiles } from "../format/replay/recording-files.ts";
+import { fitRun } from "../format/replay/run-length.ts";
 import type { AnyScenario } from "../format/scenario.ts";
 import { weightWarnings } from "../format/weights.ts";
 import type { ScenarioOrigin, ScenarioSyntax } from "./scenario-syntax.ts";
@@ -12,16 +15,37 @@ export type Checked =
   | { readonly ok: true; readonly scenario: AnyScenario; readonly remarks: readonly Finding[] }
   | { readonly ok: false; readonly findings: readonly Finding[] };
 
+/** A scenario's file, and the readers of the files that it names. */
+interface ScenarioFiles extends Omit<ScenarioOrigin, "recorded"> {
+  readonly recordings: RecordingFiles;
+}
+
 /** Returns the loaded scenario, or all of its errors. Variants are not expanded. */
 export function check(
   form: ScenarioSyntax,
   written: Readonly<Record<string, unknown>>,
-  from: ScenarioOrigin,
+  from: ScenarioFiles,
 ): Checked {
   const { content, duplicates, asWritten } = standardize(form.format, written);
-  const checked = checkStandardized(form, content, from);
+  const checked = checkWithRecordings(form, content, from);
   if (checked.ok && duplicates.length === 0) return { ...checked, remarks: checked.remarks.map(asWritten) };
   return { ok: false, findings: [...duplicates, ...(checked.ok ? [] : checked.findings.map(asWritten))] };
+}
+
+/** Reads the recordings first, because they determine the default length of the run. */
+function checkWithRecordings(
+  form: ScenarioSyntax,
+  given: Readonly<Record<string, unknown>>,
+  { file, named, recordings }: ScenarioFiles,
+): Checked {
+  const { recorded, findings } = recordedLoads(given, recordings, form.format);
+  if (findings.length > 0) return { ok: false, findings };
+  const { content, drainNanos, errors, warnings } = fitRun(given, recorded);
+  if (errors.length > 0) return { ok: false, findings: errors };
+  const checked = checkStandardized(form, content, { file, named, recorded });
+  if (!checked.ok) return checked;
+  const scenario = drainNanos === undefined ? checked.scenario : { ...checked.scenario, drainNanos };
+  return { ok: true, scenario, remarks: [...checked.remarks, ...warnings] };
 }
 
 function checkStandardized(

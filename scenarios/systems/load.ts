@@ -14,7 +14,8 @@ import { type Finding, overlap, unknownAmong, valueAt } from "../format/findings
 import type { Problem } from "../format/input-error.ts";
 import { unusedClockError } from "../format/measured.ts";
 import { ScenarioError, shown, suggestion } from "../format/problems.ts";
-import type { AnyScenario, VariantOf } from "../format/scenario.ts";
+import { RecordingFiles } from "../format/replay/recording-files.ts";
+import type { AnyScenario, RecordingSource, VariantOf } from "../format/scenario.ts";
 import { type Applied, applySetting, dropOtherAlternatives, readSetting } from "../format/settings.ts";
 import {
   countVariants,
@@ -36,6 +37,8 @@ export interface Overrides {
   readonly variant?: string;
   /** The text of the application files from an earlier load, to use instead of the files on disk. */
   readonly applications?: NamedTexts;
+  /** The recordings from an earlier load in this process, to use instead of the files on disk. */
+  readonly recordings?: readonly RecordingSource[];
 }
 
 /** A field that was set after the file was read. */
@@ -53,11 +56,12 @@ interface CommandLineOverride extends Override {
 }
 
 /**
- * Returns the overrides that pin a scenario's application texts, so that runs stay comparable if the files
+ * Returns the overrides that pin a scenario's application texts and recordings, so that runs stay comparable if the files
  * change meanwhile.
  */
-export function applicationsOf({ source }: AnyScenario): Pick<Overrides, "applications"> {
-  return source?.applications === undefined ? {} : { applications: source.applications };
+export function applicationsOf({ source }: AnyScenario): Pick<Overrides, "applications" | "recordings"> {
+  const { applications, recordings } = source ?? {};
+  return { ...(applications && { applications }), ...(recordings && { recordings }) };
 }
 
 /** Returns the syntax of the system that a file names, or undefined if there is no such system. */
@@ -77,9 +81,9 @@ function applyOverride(content: Record<string, unknown>, dotted: string, value: 
   return applied;
 }
 
-/** Returns the paths of the application files that a scenario uses. `file` is the scenario's path. */
+/** Returns the paths of the applications and recordings that a scenario uses. `file` is the scenario's path. */
 export const applicationFiles = ({ source }: AnyScenario, file: string): string[] =>
-  Object.keys(source?.applications ?? {}).map((name) => fileNamed(name, file));
+  [...Object.keys(source?.applications ?? {}), ...(source?.recordings ?? []).map(({ path }) => path)].map((name) => fileNamed(name, file));
 
 /** Loads a scenario of any system. Throws only `ScenarioError`, which lists every error found. */
 export function loadAny(text: string, file: string, overrides: Overrides = { set: [] }): AnyScenario {
@@ -98,15 +102,17 @@ export function loadAny(text: string, file: string, overrides: Overrides = { set
     throw new ScenarioError([problemAt(source, spanAt(source, ["case"], "key"), "case", message)]);
   }
   const applications = new NamedFiles(file, overrides.applications);
-  const loader = new Loader(source, applications);
+  const recordings = new RecordingFiles(file, overrides.recordings);
+  const loader = new Loader(source, applications, recordings);
   const content = loader.applyCommandLine(overrides);
   const scenario = loader.checkBase(content);
   const checked = loader.withWarnings(loader.checkVariants(content, overrides.variant));
   const variants = loader.onlyWanted(checked, overrides.variant);
   if (loader.problems.length > 0 || scenario === undefined) throw new ScenarioError(loader.problems);
   const named = Object.keys(applications.texts).length > 0 && { applications: applications.texts };
+  const replayed = recordings.sources.length > 0 && { recordings: recordings.sources };
   const remarked = loader.withUnusedClockWarnings({ ...scenario, variants }, checked);
-  return { ...remarked, source: { text, ...overrides, ...named } };
+  return { ...remarked, source: { text, ...overrides, ...named, ...replayed } };
 }
 
 /** A warning about a variant. */
@@ -129,6 +135,7 @@ class Loader {
   readonly problems: Problem[] = [];
   private readonly source: Source;
   private readonly applications: NamedFiles;
+  private readonly recordings: RecordingFiles;
   private readonly commandLine: CommandLineOverride[] = [];
   /** Fields without a value, in the file and on the command line. */
   private readonly empty: Path[];
@@ -138,9 +145,10 @@ class Loader {
   private readonly remarks = new Map<string, readonly VariantWarning[]>();
   private readonly clocks: Clock[] = [];
 
-  constructor(source: Source, applications: NamedFiles) {
+  constructor(source: Source, applications: NamedFiles, recordings: RecordingFiles) {
     this.source = source;
     this.applications = applications;
+    this.recordings = recordings;
     this.empty = [...source.empty];
   }
 
@@ -154,7 +162,7 @@ class Loader {
       return { ok: false, findings: [{ path: ["application"], at: "key", message }] };
     }
     const form = syntaxFor(content);
-    if (form !== undefined) return check(form, content, { file: this.source.file, named: this.applications });
+    if (form !== undefined) return check(form, content, { file: this.source.file, named: this.applications, recordings: this.recordings });
     const found = content.system;
     const systems = allSystems().map(({ name }) => name);
     const near =

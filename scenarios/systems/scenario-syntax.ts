@@ -7,6 +7,7 @@ import type { Scenario } from "../../models/system/scenario.ts";
 import type { NamedFiles } from "../format/files/named-files.ts";
 import type { Finding } from "../format/findings.ts";
 import type { Format } from "../format/json-schema.ts";
+import type { RecordedLoad } from "../format/replay/recorded-load.ts";
 import type { Loaded } from "../format/scenario.ts";
 
 /** `Fields` is the type of a file's content after zod has parsed it. */
@@ -29,6 +30,8 @@ export interface ScenarioSyntax<Fields = unknown, S extends Scenario = Scenario>
 export interface ScenarioOrigin {
   readonly file: string;
   readonly named: NamedFiles;
+  /** By workload: its recording, if its arrival is a file. */
+  readonly recorded: readonly (RecordedLoad | undefined)[];
 }
 
 export type Resolution<S> =

@@ -3,6 +3,7 @@
 import { DEFECT_IDS, type DefectId, PUBLISHED_DEFECTS } from "../../../models/boki/protocol/defects.ts";
 import { Mutation } from "../../../models/boki/protocol/mutations.ts";
 import type { BokiScenario } from "../../../models/boki/scenario.ts";
+import type { Replay } from "../../../models/system/replay/replay.ts";
 import type { WorkloadConfig } from "../../../models/workloads/config.ts";
 import type { ReadPosition } from "../../../models/workloads/operations.ts";
 import {
@@ -24,6 +25,7 @@ export function resolve(
   fields: ScenarioFields,
   file: string,
   written: Readonly<Record<string, unknown>>,
+  replays: readonly (Replay | undefined)[],
 ): Loaded<BokiScenario> {
   const { name, summary, seed, replications, check, profile, cluster, disk, costs } = fields;
   const { zones, ...network } = fields.network;
@@ -45,7 +47,7 @@ export function resolve(
     network,
     disk,
     costs,
-    workloads: fields.workload.map(resolveWorkload),
+    workloads: fields.workload.map((each, i) => resolveWorkload(each, replays[i])),
     ...resolveZones(zones),
     faults: resolveFaults(fields),
     reconfigurations: fields.reconfigure.map(({ at, sequencers }) => ({
@@ -71,11 +73,11 @@ export function tagsPerRecordOf({
   return tagsPerRecord ?? Math.min(1, tags.count);
 }
 
-function resolveWorkload(fields: WorkloadFields): WorkloadConfig {
+function resolveWorkload(fields: WorkloadFields, replay: Replay | undefined): WorkloadConfig {
   const { name, logBooks, tags, recordSize, auxSize, keepRecords, nested, start, stop } = fields;
   return {
     name,
-    arrival: resolveArrival(fields.arrival),
+    arrival: resolveArrival(fields.arrival, replay),
     mix: withoutUndefined(fields.mix),
     logBooks: { count: logBooks.count, zipfExponent: logBooks.zipf },
     tags: { count: tags.count, zipfExponent: tags.zipf },

@@ -20,6 +20,7 @@ import {
 import { SWITCHED } from "../../../models/nightcore/protocol/mutations.ts";
 import type { SharedLogScenario } from "../../../models/nightcore-boki/start.ts";
 import type { Rate } from "../../../models/system/rate.ts";
+import type { Replay } from "../../../models/system/replay/replay.ts";
 import { TIMETABLE_THREADS } from "../../../models/system/timetable.ts";
 import { ownOf } from "../../../sim/structures/own-property.ts";
 import { resolveExpectations, resolveWarmup } from "../../format/common-resolve.ts";
@@ -39,6 +40,7 @@ export function resolveRuntime(
   applications: readonly Application[],
   file: string,
   written: Readonly<Record<string, unknown>>,
+  replays: readonly (Replay | undefined)[],
 ): Loaded<RuntimeScenario> {
   const { system, name, summary, seed, replications, check, profile, cluster, mutation } = fields;
   const { zones, ...network } = fields.network;
@@ -52,7 +54,7 @@ export function resolveRuntime(
     fields.workload.map(
       (workload, i): ClientsConfig => ({
         name: workload.name,
-        load: resolveLoad(workload.arrival),
+        load: replays[i] ?? resolveLoad(workload.arrival),
         mix: applications[i]!.mix,
         ...(workload.stop === undefined ? {} : { stopNanos: workload.stop }),
       }),

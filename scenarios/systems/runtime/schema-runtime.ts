@@ -24,6 +24,7 @@ import {
 import { diskFields, networkOf } from "../../format/hardware-fields.ts";
 import type { Format } from "../../format/json-schema.ts";
 import { FACTOR, FINE_TIME, parseQuantity, RATE, TIME } from "../../format/quantity.ts";
+import { fileFields } from "../../format/replay/fields.ts";
 import { commonFields } from "../../format/schema-common.ts";
 import { sectionOf } from "../../format/setting-fields.ts";
 import { formatOf } from "../../format/zod-format.ts";
@@ -135,6 +136,7 @@ const arrivalFields = choice(
         description:
           "Closed loop: each client sends its next request after it has received the previous response and the think time has passed.",
       }),
+    file: fileFields,
   },
   { description: "The arrival process, which determines when requests start." },
 );
@@ -171,11 +173,12 @@ export const runtimeFields = z
     application: text(
       {
         description: "Path of the application file, relative to this file; see docs/guides/applications.md.",
+        otherwise: "derived from the recording, if every workload replays an Azure file",
       },
       /\S/,
       "apps/guestbook.yaml",
       "is not the path of a file",
-    ),
+    ).optional(),
     variables: z
       .record(z.string(), value({ description: "The variable's fixed value." }))
       .meta({ description: "Fixed values that replace the distributions of the application's variables." })

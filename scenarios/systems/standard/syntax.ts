@@ -21,6 +21,7 @@ import { resolveZones, zoneNames } from "../../format/faults/zones.ts";
 import type { Finding, Path } from "../../format/findings.ts";
 import { measurementErrors, resolveMeasured } from "../../format/measured.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
+import { bindOperations } from "../../format/replay/request-names.ts";
 import type { Loaded } from "../../format/scenario.ts";
 import { timetableWarnings } from "../../format/timetable-warning.ts";
 import { formatOf } from "../../format/zod-format.ts";
@@ -43,7 +44,10 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
     fields,
     format: formatOf(fields),
     warningsFor: (given) => [...timetableWarnings(given), ...checksNothing(system, given)],
-    resolve(given, { file }, written) {
+    resolve(parsed, { file, recorded }, written) {
+      const bound = bindOperations(parsed.workload, recorded, Object.keys(system.operations));
+      if (bound.findings.length > 0) return { findings: bound.findings };
+      const given = { ...parsed, workload: bound.workload };
       const conflicts = (system.conflicts?.(given.settings) ?? []).map(
         ({ field, related = [], message }): Finding => ({
           path: ["settings", field],
@@ -105,9 +109,9 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
         network,
         disk,
         costs: {},
-        workloads: given.workload.map(({ name, arrival, mix, start, stop }) => ({
+        workloads: given.workload.map(({ name, arrival, mix, start, stop }, i) => ({
           name,
-          arrival: resolveArrival(arrival),
+          arrival: resolveArrival(arrival, bound.replays[i]),
           mix: withoutUndefined(mix),
           startNanos: start,
           ...(stop === undefined ? {} : { stopNanos: stop }),

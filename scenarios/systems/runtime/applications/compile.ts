@@ -14,6 +14,7 @@ import {
   type LogOperationName,
   type MethodSpec,
   type Names,
+  RECORDED_DURATION,
   type RequestSpec,
   ROUNDS_MAX,
   type StoreSpec,
@@ -347,6 +348,8 @@ class Compiler {
     } else if (step.cpu !== undefined || step.sleep !== undefined) {
       const op = step.cpu === undefined ? "sleep" : "cpu";
       const { nanos, times } = (step.cpu ?? step.sleep)!;
+      if (times.includes(RECORDED_DURATION) && !this.variables.includes(RECORDED_DURATION))
+        this.variables.push(RECORDED_DURATION);
       code.push({ op, time: { nanos, times: this.amount(times, [...path, op]) } });
     } else if (step.call !== undefined || step.callAsync !== undefined) {
       const op = step.call === undefined ? "callAsync" : "call";

@@ -4,6 +4,7 @@
  */
 
 import { z } from "zod";
+import { RECORDED_DURATION } from "../../../../models/applications/application.ts";
 import {
   type ClientNumber,
   LANGUAGES,
@@ -177,6 +178,10 @@ export interface WrittenDuration {
   readonly times: WrittenAmount;
 }
 
+/** As a time: the duration that the replayed call has in its recording. */
+const RECORDED = "recorded";
+const ONE_NANOSECOND: Distribution = { kind: "constant", value: 1 };
+
 /**
  * Returns the schema of a duration: a time or distribution, or a list of one time and the factors to multiply
  * it by.
@@ -185,6 +190,10 @@ const duration = (description: string): z.ZodType<WrittenDuration> =>
   z
     .union([
       TIMES.transform((nanos): WrittenDuration => ({ nanos, times: [] })),
+      z
+        .literal(RECORDED)
+        .transform((): WrittenDuration => ({ nanos: ONE_NANOSECOND, times: [RECORDED_DURATION] }))
+        .meta({ kind: "word", description: "The duration of the replayed call; see docs/reference/recordings.md." }),
       z
         .array(z.unknown())
         .transform((written, context): WrittenDuration => {
@@ -197,6 +206,10 @@ const duration = (description: string): z.ZodType<WrittenDuration> =>
             if (factor.ok) times.push(factor.value);
             else if (time!.success) nanos.push(time!.data);
             else complain(`found ${shown(each)}, which is not a time, a number or a variable`);
+          }
+          if (nanos.length === 0 && times.includes(RECORDED)) {
+            times[times.indexOf(RECORDED)] = RECORDED_DURATION;
+            nanos.push(ONE_NANOSECOND);
           }
           if (nanos.length !== 1 && context.issues.length === 0) {
             complain(
