@@ -234,7 +234,8 @@ export function measureReplication(
       stoppedAfterNanos = measuredNanos;
     }
   }
-  const drainedNanos = stoppedAfterNanos === undefined ? drain(running, periods, scenario.drainNanos ?? 0) : 0;
+  const drainedNanos =
+    stoppedAfterNanos === undefined ? drain(running, periods, scenario.drainNanos ?? 0) : 0;
   const killed = killedIn(running, periods);
   const unanswered = unansweredIn(running, killed);
   const unsuccessfulStarts = unsuccessfulStartsOf(running, unanswered);

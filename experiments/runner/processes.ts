@@ -5,6 +5,7 @@
 
 import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
+import type { StoredRecordings } from "../../models/system/replay/recording-store.ts";
 import { loadedPrograms } from "../../scenarios/programs/programs.ts";
 import { builtVersion } from "../run/code-version.ts";
 import type { PackedResult, SerializedError } from "./queue/serialize.ts";
@@ -17,6 +18,7 @@ export interface ChildRequest {
   readonly task: unknown;
   readonly code: string | undefined;
   readonly programs: ReturnType<typeof loadedPrograms>;
+  readonly recordings: StoredRecordings | undefined;
 }
 
 /** A message from a child process: progress, and finally a result or an error. */
@@ -35,7 +37,11 @@ export interface Processes {
    * Runs a task of the module. Rejects with the module's error, with `ProcessLost`, or with the signal's
    * reason.
    */
-  run(module: URL, task: unknown, taskOptions: TaskOptions<unknown>): Promise<PackedResult>;
+  run(
+    module: URL,
+    task: unknown,
+    taskOptions: TaskOptions<unknown> & { readonly recordings?: StoredRecordings },
+  ): Promise<PackedResult>;
   /** Stops the idle processes. */
   close(): void;
 }
@@ -49,7 +55,7 @@ export function processes(): Processes {
     return child.connected ? child : take();
   };
   return {
-    run: (module, task, { signal, onProgress }) =>
+    run: (module, task, { signal, onProgress, recordings }) =>
       new Promise((resolve, reject) => {
         const child = take();
         const end = (): void => {
@@ -83,6 +89,7 @@ export function processes(): Processes {
           task,
           code: builtVersion(),
           programs: loadedPrograms(),
+          recordings,
         };
         child.send(order, (error) => {
           // The process was killed before its exit event arrived.

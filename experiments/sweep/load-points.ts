@@ -4,11 +4,11 @@
  * settings of the variant with the nearest load.
  */
 
-import { recordingHasNoRate } from "../capacity/load.ts";
 import { isDeepStrictEqual } from "node:util";
 import { formatQuantity, parseQuantity, RATE, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario, Measurement, VariantOf } from "../../scenarios/format/scenario.ts";
 import { variantsOf, whichVariant } from "../../scenarios/format/variants.ts";
+import { recordingHasNoRate } from "../capacity/load.ts";
 
 /** The load at one point of a load sweep. */
 export interface PointLoad {

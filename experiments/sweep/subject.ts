@@ -49,7 +49,8 @@ export function isJournalOf({ text, set }: JournalHead, subject: Subject): boole
 export function applicationsHash(scenario: AnyScenario): string | undefined {
   const ofPrograms = programsHash();
   const { applications, recordings } = scenario.source ?? {};
-  if (applications === undefined && recordings === undefined) return runsUserCode(scenario) ? ofPrograms : undefined;
+  if (applications === undefined && recordings === undefined)
+    return runsUserCode(scenario) ? ofPrograms : undefined;
   const hash = createHash("sha256").update(ofPrograms ?? "");
   for (const text of Object.values(applications ?? {}))
     hash.update(JSON.stringify(readSource(text, "").source.value));

@@ -284,7 +284,9 @@ function generateRequest(
     const drawn = out.sample();
     while (kind < shares.length - 1 && drawn >= shares[kind]!) kind++;
   }
-  const variables = application.variables.map((name) => (name === RECORDED_DURATION ? (cursor?.durationNanos ?? 0) : 0));
+  const variables = application.variables.map((name) =>
+    name === RECORDED_DURATION ? (cursor?.durationNanos ?? 0) : 0,
+  );
   for (const { variable, value } of application.requests[kind]!.draws) {
     variables[variable] = value.kind === "client" ? number % value.count : variableOf(out.sample(value));
   }

@@ -6,7 +6,6 @@
  * services gets their future addresses from `serviceAddresses`.
  */
 
-import { connectionCount } from "./load.ts";
 import type { Address } from "../../sim/machine.ts";
 import type { Host } from "../../sim/simulation.ts";
 import { ownOf } from "../../sim/structures/own-property.ts";
@@ -25,6 +24,7 @@ import {
 } from "./costs.ts";
 import type { ClusterConfig, DeploymentConfig } from "./deployment.ts";
 import { type FrontEndConfig, frontEnd } from "./front-end.ts";
+import { connectionCount } from "./load.ts";
 import { MEASURED_CONNECTIONS, MEASURED_STORE_COSTS, measuredStore } from "./measured-store.ts";
 import type { ServiceAddresses } from "./messages.ts";
 import { queue } from "./queue.ts";

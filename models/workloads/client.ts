@@ -138,7 +138,8 @@ function callOnce(
 ): void {
   const { programs, workload } = state.config;
   const operation = replayedOperation(state.schedule);
-  const args: OnceArgs = operation === undefined ? { workload: workload.name } : { workload: workload.name, operation };
+  const args: OnceArgs =
+    operation === undefined ? { workload: workload.name } : { workload: workload.name, operation };
   request(state, programs.once, args, index, due, out);
 }
 

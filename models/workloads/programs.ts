@@ -107,7 +107,11 @@ function* nested(plan: Plan): Steps<ProgramEnd> {
   return { output: null };
 }
 
-const withOnly = (plan: Plan, only: OperationName): Plan => ({ ...plan, only, operations: [OPERATIONS[only]] });
+const withOnly = (plan: Plan, only: OperationName): Plan => ({
+  ...plan,
+  only,
+  operations: [OPERATIONS[only]],
+});
 
 function planOf(config: WorkloadConfig, failurePauseNanos: Nanos): Plan {
   const names = OPERATION_NAMES.filter((operation) => (config.mix[operation] ?? 0) > 0);
@@ -189,7 +193,10 @@ function operateOrNest(plan: Plan, known: LoopState): Steps<LoopState> {
 function* operateOrDrawNested(plan: Plan, known: LoopState): Steps<LoopState> {
   const { config, unit, only } = plan;
   if ((yield* sample(unit)) >= config.nestedShare) return yield* operate(plan, known);
-  yield* invoke({ program: PROGRAM_NESTED, args: { workload: config.name, ...(only && { operation: only }) } });
+  yield* invoke({
+    program: PROGRAM_NESTED,
+    args: { workload: config.name, ...(only && { operation: only }) },
+  });
   return known;
 }
 

@@ -2,10 +2,10 @@
 
 import { z } from "zod";
 import { TIMETABLE_THREADS } from "../../models/system/timetable.ts";
-import { fileFields } from "./replay/fields.ts";
 import { TIMES } from "./distribution-fields.ts";
 import { choice, count, onOff, quantity } from "./fields.ts";
 import { RATE, TIME } from "./quantity.ts";
+import { fileFields } from "./replay/fields.ts";
 
 const CLIENTS_MAX = 1_000_000;
 

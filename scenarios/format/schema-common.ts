@@ -78,7 +78,10 @@ export const commonFields = {
   ).prefault(1),
   duration: quantity(
     TIME,
-    { description: "Length of the measured period, in simulated time. If a workload replays a file, the default is the length of the recording." },
+    {
+      description:
+        "Length of the measured period, in simulated time. If a workload replays a file, the default is the length of the recording.",
+    },
     { positive: true, example: "2s", max: [RUN_NANOS_MAX, "7 days"] },
   ),
   warmup: quantity(

@@ -36,7 +36,8 @@ export function applySetting(content: Record<string, unknown>, dotted: string, v
     const next: unknown = Object.hasOwn(holder, key) ? holder[key] : undefined;
     if (next === undefined) holder[key] = {};
     // `file: calls.csv` is short for `file: { path: calls.csv }`.
-    else if (typeof next === "string" && key === "file" && steps[i - 1] === "arrival") holder[key] = { path: next };
+    else if (typeof next === "string" && key === "file" && steps[i - 1] === "arrival")
+      holder[key] = { path: next };
     else if (typeof next !== "object" || next === null)
       return wrong(`${path.join(".")} is a single value and has no fields`);
     at = holder[key] as Record<string, unknown> | unknown[];

@@ -83,7 +83,9 @@ function applyOverride(content: Record<string, unknown>, dotted: string, value: 
 
 /** Returns the paths of the applications and recordings that a scenario uses. `file` is the scenario's path. */
 export const applicationFiles = ({ source }: AnyScenario, file: string): string[] =>
-  [...Object.keys(source?.applications ?? {}), ...(source?.recordings ?? []).map(({ path }) => path)].map((name) => fileNamed(name, file));
+  [...Object.keys(source?.applications ?? {}), ...(source?.recordings ?? []).map(({ path }) => path)].map(
+    (name) => fileNamed(name, file),
+  );
 
 /** Loads a scenario of any system. Throws only `ScenarioError`, which lists every error found. */
 export function loadAny(text: string, file: string, overrides: Overrides = { set: [] }): AnyScenario {
@@ -162,7 +164,12 @@ class Loader {
       return { ok: false, findings: [{ path: ["application"], at: "key", message }] };
     }
     const form = syntaxFor(content);
-    if (form !== undefined) return check(form, content, { file: this.source.file, named: this.applications, recordings: this.recordings });
+    if (form !== undefined)
+      return check(form, content, {
+        file: this.source.file,
+        named: this.applications,
+        recordings: this.recordings,
+      });
     const found = content.system;
     const systems = allSystems().map(({ name }) => name);
     const near =

@@ -7,6 +7,7 @@
 
 import { randomUUID } from "node:crypto";
 import type { Job } from "bullmq";
+import { recordingsOf } from "../../../models/system/replay/recording-store.ts";
 import { QUEUED } from "../../../scenarios/format/defaults.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import { createSpotCheck } from "../spot-check.ts";
@@ -24,6 +25,7 @@ import {
   serverError,
 } from "./connection.ts";
 import { liveWorkers, type WorkerInfo } from "./presence.ts";
+import { recordingUploader } from "./recordings.ts";
 import { freeMemory, RETENTION, startCleaning } from "./retention.ts";
 import { idOf, type JobData, ownCode, queueName, unpack } from "./serialize.ts";
 
@@ -68,6 +70,7 @@ export async function openQueue(
   events.on("error", () => {});
   await events.waitUntilReady();
 
+  const uploadRecordings = recordingUploader(queue);
   const pending = new Map<string, PendingJob>();
   const withdrawn: Promise<unknown>[] = [];
   let finished = 0;
@@ -113,9 +116,13 @@ export async function openQueue(
       else settle(id, ({ reject }) => reject(failureOf(job)));
     } else if (job === undefined) {
       const isWatched = [...entry.waiters].some(({ onProgress }) => onProgress !== undefined);
+      const recordings = recordingsOf(entry.task);
+      if (recordings.size > 0) await uploadRecordings(recordings);
+      // The job may have been withdrawn meanwhile.
+      if (!pending.has(id)) return;
       await queue.add(
         entry.work,
-        { task: entry.task, isWatched },
+        { task: entry.task, isWatched, ...(recordings.size > 0 && { recordings: [...recordings.keys()] }) },
         {
           jobId: id,
           attempts: ATTEMPTS,

@@ -28,7 +28,7 @@ export const RETENTION = { age: 24 * HOUR_SECONDS, count: 2_000 };
  * An expired job leaves its ID in BullMQ's set of finished jobs, and removing that ID later would delete a
  * resubmitted job. The extra hour lets a connected process remove both the job and its ID first.
  */
-const TIME_TO_LIVE_SECONDS = RETENTION.age + HOUR_SECONDS;
+export const TIME_TO_LIVE_SECONDS = RETENTION.age + HOUR_SECONDS;
 const CLEAN_EVERY_MILLIS = 10 * 60_000;
 
 /** BullMQ never cleans an active job whose worker still holds its lock. */

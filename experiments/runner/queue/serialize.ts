@@ -29,7 +29,13 @@ export interface SerializedError {
 
 /** The data of a job: first its task, which the worker then replaces with the result. */
 export type JobData =
-  | { readonly task: unknown; readonly isWatched: boolean; readonly thrown?: SerializedError }
+  | {
+      readonly task: unknown;
+      readonly isWatched: boolean;
+      /** The IDs of the recordings that the task replays (recordings.ts). */
+      readonly recordings?: readonly string[];
+      readonly thrown?: SerializedError;
+    }
   | PackedResult;
 
 /** Hashes a task, so that equal tasks share one result. Pass `code` if the store mixes several versions. */

@@ -19,6 +19,7 @@ import {
   serverError,
 } from "./connection.ts";
 import { startHeartbeat } from "./presence.ts";
+import { recordingDownloader } from "./recordings.ts";
 import { retryWhileFull, setTimeToLive, startCleaning } from "./retention.ts";
 import { type JobData, ownCode, queueName } from "./serialize.ts";
 
@@ -57,6 +58,7 @@ export async function serveQueue(url: string, options: WorkerOptions): Promise<n
   const outdated = new AbortController();
   const stopping = AbortSignal.any([signal, outdated.signal]);
   const children = processes();
+  const downloadRecordings = recordingDownloader(queue);
   let finished = 0;
 
   const execute = async (job: Job<JobData>, token: string | undefined): Promise<void> => {
@@ -72,10 +74,13 @@ export async function serveQueue(url: string, options: WorkerOptions): Promise<n
       reportedMillis = nowMillis;
       job.updateProgress(progress as object).catch(() => {});
     };
-    const made = await children.run(work.module, task, { signal: graceOver.signal, onProgress }).then(
-      (product) => product,
-      (error: Error) => ({ error }),
-    );
+    const recordings = await downloadRecordings(job.data.recordings ?? []);
+    const made = await children
+      .run(work.module, task, { signal: graceOver.signal, onProgress, recordings })
+      .then(
+        (product) => product,
+        (error: Error) => ({ error }),
+      );
     if ("result" in made) {
       await retryWhileFull(() => job.updateData(made));
       await setTimeToLive(queue, job);

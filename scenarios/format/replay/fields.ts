@@ -11,7 +11,10 @@ const path = (description: string, otherwise?: string) =>
   text({ description, ...(otherwise && { otherwise }) }, /\S/, "calls.csv", "is not the path of a file");
 const recordingPath = path("Path of the recording, relative to this file.");
 const companion = (content: string) =>
-  path(`Path of Azure 2019's file of ${content}, relative to this file.`, "found beside the recording").optional();
+  path(
+    `Path of Azure 2019's file of ${content}, relative to this file.`,
+    "found beside the recording",
+  ).optional();
 const column = (content: string) =>
   text(
     { description: `Header of the column with ${content}.`, otherwise: "recognized by its header" },

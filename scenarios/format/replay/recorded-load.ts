@@ -68,7 +68,8 @@ function selectWindow(path: Path, fields: FileFields, recording: OpenedRecording
     if (overlap <= 0) continue;
     if (firstRow < 0) firstRow = row;
     calls[rows.name[row]!]! += rows.kind === "counts" ? overlap * rows.count[row]! : 1;
-    if (rows.kind === "calls" && rows.durationNanos[row]! > longestNanos) longestNanos = rows.durationNanos[row]!;
+    if (rows.kind === "calls" && rows.durationNanos[row]! > longestNanos)
+      longestNanos = rows.durationNanos[row]!;
   }
   if (firstRow < 0) {
     const window = `from ${readable(TIME, from)}${until === FOREVER ? " on" : ` until ${readable(TIME, until)}`}`;
@@ -78,5 +79,13 @@ function selectWindow(path: Path, fields: FileFields, recording: OpenedRecording
   }
   for (const each of rows.durations) longestNanos = Math.max(longestNanos, largest(each));
   const endNanos = Math.min(until, rows.kind === "calls" ? spanNanos + 1 : spanNanos);
-  return { path, fields, recording, firstRow, calls, lengthNanos: Math.ceil((endNanos - from) / speed), longestNanos };
+  return {
+    path,
+    fields,
+    recording,
+    firstRow,
+    calls,
+    lengthNanos: Math.ceil((endNanos - from) / speed),
+    longestNanos,
+  };
 }

@@ -14,7 +14,8 @@ import { fileNamed } from "../files/named-files.ts";
 import type { RecordingSource } from "../scenario.ts";
 import type { FileFields } from "./fields.ts";
 
-export interface OpenedRecording extends Pick<Recording, "names" | "functions" | "spanNanos" | "files" | "warnings"> {
+export interface OpenedRecording
+  extends Pick<Recording, "names" | "functions" | "spanNanos" | "files" | "warnings"> {
   readonly id: string;
   readonly rows: StoredRecording;
 }
@@ -58,7 +59,10 @@ export class RecordingFiles {
       durations: fields.durations && fileNamed(fields.durations, this.file),
       memory: fields.memory && fileNamed(fields.memory, this.file),
     });
-    const id = createHash("sha256").update(JSON.stringify([read.contentHash, parsing])).digest("hex").slice(0, 32);
+    const id = createHash("sha256")
+      .update(JSON.stringify([read.contentHash, parsing]))
+      .digest("hex")
+      .slice(0, 32);
     const { names, functions, spanNanos, files, warnings } = read;
     const rows = byId.get(id)?.rows ?? storedRows(read);
     const recording = { id, rows, names, ...(functions && { functions }), spanNanos, files, warnings };
@@ -86,13 +90,21 @@ function storedRows({ calls, counts, names, functions = [] }: Recording): Stored
   const rows = calls ?? counts;
   const atNanos = shared(rows.atNanos);
   const name = new Int32Array(new SharedArrayBuffer(rows.name.byteLength));
-  for (let row = 0; row < name.length; row++) name[row] = rows.name[row]! < 0 ? names.length : rows.name[row]!;
+  for (let row = 0; row < name.length; row++)
+    name[row] = rows.name[row]! < 0 ? names.length : rows.name[row]!;
   if (calls !== undefined) {
     const durations = medianDurations(calls, name, names.length + 1);
     return { kind: "calls", atNanos, name, durations, durationNanos: shared(calls.durationNanos) };
   }
   const durations = functionDurations(functions);
-  return { kind: "counts", atNanos, name, durations, lengthNanos: shared(counts.lengthNanos), count: shared(counts.count) };
+  return {
+    kind: "counts",
+    atNanos,
+    name,
+    durations,
+    lengthNanos: shared(counts.lengthNanos),
+    count: shared(counts.count),
+  };
 }
 
 function shared(values: Float64Array): Float64Array {
@@ -134,5 +146,8 @@ function functionDurations(functions: readonly RecordedFunction[]): Distribution
 function median(values: Float64Array): Distribution {
   values.sort();
   const middle = (values.length - 1) / 2;
-  return { kind: "constant", value: Math.round((values[Math.floor(middle)]! + values[Math.ceil(middle)]!) / 2) };
+  return {
+    kind: "constant",
+    value: Math.round((values[Math.floor(middle)]! + values[Math.ceil(middle)]!) / 2),
+  };
 }

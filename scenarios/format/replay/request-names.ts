@@ -18,7 +18,8 @@ export interface BoundReplay {
 const UNKNOWN_SHOWN = 3;
 
 /** Whether any call of the load takes its request from the workload's mix. */
-export const usesMix = ({ fields, calls }: RecordedLoad): boolean => fields.requests === "mix" || calls.at(-1)! > 0;
+export const usesMix = ({ fields, calls }: RecordedLoad): boolean =>
+  fields.requests === "mix" || calls.at(-1)! > 0;
 
 /**
  * `weights` is the workload's mix, parallel to `operations`. `noun` is the word for an operation in messages.
@@ -26,7 +27,11 @@ export const usesMix = ({ fields, calls }: RecordedLoad): boolean => fields.requ
  */
 export function bindNames(
   load: RecordedLoad,
-  { operations, weights, noun }: { readonly operations: readonly string[]; readonly weights: readonly number[]; readonly noun: string },
+  {
+    operations,
+    weights,
+    noun,
+  }: { readonly operations: readonly string[]; readonly weights: readonly number[]; readonly noun: string },
   names: readonly string[] = load.recording.names,
 ): BoundReplay {
   const { fields, recording, firstRow, calls } = load;
@@ -48,7 +53,18 @@ export function bindNames(
   const callTotal = sum(calls);
   const unknown = names.filter((_, name) => calls[name]! > 0 && operationOf[name] === FROM_MIX);
   return {
-    replay: { kind: "replay", recording: recording.id, firstRow, fromNanos: from, untilNanos: until, scale, speed, operations, operationOf, mix },
+    replay: {
+      kind: "replay",
+      recording: recording.id,
+      firstRow,
+      fromNanos: from,
+      untilNanos: until,
+      scale,
+      speed,
+      operations,
+      operationOf,
+      mix,
+    },
     shares: expected.map((each) => each / callTotal),
     findings: requests === "mix" ? [] : nameErrors(load, requests, unknown, operations, noun),
   };
@@ -61,7 +77,8 @@ function nameErrors(
   operations: readonly string[],
   noun: string,
 ): Finding[] {
-  const missing = (name: string): string => `there is no ${noun} ${shown(name)}${suggestion(name, operations, "there are")}`;
+  const missing = (name: string): string =>
+    `there is no ${noun} ${shown(name)}${suggestion(name, operations, "there are")}`;
   const findings = Object.entries(requests)
     .filter(([, target]) => !operations.includes(target))
     .map(([name, target]): Finding => ({ path: [...path, "requests", name], message: missing(target) }));
@@ -70,11 +87,16 @@ function nameErrors(
   const more = unmapped.length > UNKNOWN_SHOWN ? ` and ${unmapped.length - UNKNOWN_SHOWN} more` : "";
   const listed = `${unmapped.slice(0, UNKNOWN_SHOWN).map(shown).join(", ")}${more}`;
   const options = `map names with "requests: { NAME: ${operations[0]} }" beside "path", or ignore them with "requests: mix"`;
-  return [...findings, { path, message: `${fields.path} has calls named ${listed} (${options}); ${missing(unmapped[0]!)}` }];
+  return [
+    ...findings,
+    { path, message: `${fields.path} has calls named ${listed} (${options}); ${missing(unmapped[0]!)}` },
+  ];
 }
 
 /** Binds the recordings of workloads whose `mix` gives the weight of each of the system's operations. */
-export function bindOperations<Workload extends { readonly mix: Readonly<Record<string, number | undefined>> }>(
+export function bindOperations<
+  Workload extends { readonly mix: Readonly<Record<string, number | undefined>> },
+>(
   workloads: readonly Workload[],
   recorded: readonly (RecordedLoad | undefined)[],
   operations: readonly string[],
@@ -86,7 +108,9 @@ export function bindOperations<Workload extends { readonly mix: Readonly<Record<
   return {
     workload: workloads.map((workload, i) => {
       const shares = bound[i]?.shares.map((share, index) => [operations[index]!, share] as const);
-      return shares === undefined ? workload : { ...workload, mix: Object.fromEntries(shares.filter(([, share]) => share > 0)) };
+      return shares === undefined
+        ? workload
+        : { ...workload, mix: Object.fromEntries(shares.filter(([, share]) => share > 0)) };
     }),
     replays: bound.map((each) => each?.replay),
     findings: bound.flatMap((each) => each?.findings ?? []),

@@ -33,12 +33,18 @@ export function fitRun(given: Content, recorded: readonly (RecordedLoad | undefi
   if (loads.length === 0) return { content: given, errors: [], warnings: [] };
   const last = loads.reduce((latest, each) => (each.endNanos > latest.endNanos ? each : latest));
   const { endNanos } = last;
-  const about = (field: string, message: string): Finding => ({ path: [field], related: [last.path], message });
+  const about = (field: string, message: string): Finding => ({
+    path: [field],
+    related: [last.path],
+    message,
+  });
   const refused = (error: Finding): FittedRun => ({ content: given, errors: [error], warnings: [] });
   const ends = `the replay of ${last.fields.path} ends after ${readable(TIME, endNanos)}`;
 
   if (given.warmup === "auto")
-    return refused(about("warmup", "found auto, but a recording has no steady state; give warmup a fixed length"));
+    return refused(
+      about("warmup", "found auto, but a recording has no steady state; give warmup a fixed length"),
+    );
   const warmupNanos = timeOf(given.warmup) ?? 0;
   if (warmupNanos > 0 && warmupNanos >= endNanos)
     return refused(about("warmup", `found ${given.warmup}, but ${ends}, so no call would be measured`));
@@ -47,17 +53,30 @@ export function fitRun(given: Content, recorded: readonly (RecordedLoad | undefi
     const message = `${ends}, and a run lasts at most 7 days; select a window with "from" and "until", or set "speed"`;
     return refused({ path: last.path, message });
   }
-  const content = { ...given, warmup: given.warmup ?? "0s", duration: given.duration ?? formatQuantity(TIME, wholeNanos) };
+  const content = {
+    ...given,
+    warmup: given.warmup ?? "0s",
+    duration: given.duration ?? formatQuantity(TIME, wholeNanos),
+  };
   const totalNanos = warmupNanos + (timeOf(given.duration) ?? wholeNanos);
 
-  const warnings = loads.flatMap(({ path, recording }) => recording.warnings.map((message): Finding => ({ path, message })));
+  const warnings = loads.flatMap(({ path, recording }) =>
+    recording.warnings.map((message): Finding => ({ path, message })),
+  );
   const runEnds = `the run ends after ${readable(TIME, totalNanos)}, but ${ends}`;
   if (totalNanos < endNanos) {
-    warnings.push(about("duration", `${runEnds}, so the later calls are not replayed; omit duration to replay all of them`));
+    warnings.push(
+      about(
+        "duration",
+        `${runEnds}, so the later calls are not replayed; omit duration to replay all of them`,
+      ),
+    );
     return { content, errors: [], warnings };
   }
   if (given.duration !== undefined && totalNanos > OUTLAST_FACTOR_MAX * endNanos)
-    warnings.push(about("duration", `${runEnds}, so throughput and utilization include time without recorded traffic`));
+    warnings.push(
+      about("duration", `${runEnds}, so throughput and utilization include time without recorded traffic`),
+    );
   // Other workloads would go on adding calls while the run waits.
   const workload = (given.workload as readonly unknown[]).map((each, i) =>
     recorded[i] === undefined && valueAt(each, ["arrival"]) !== undefined

@@ -26,22 +26,37 @@ export function bindRequests(
     const load = recorded[i];
     const offered = { operations: requests.map(({ name }) => name), weights: mix, noun: "request" };
     // A function without calls in the window has no request, and keeps its recorded name.
-    return load && bindNames(load, offered, load.recording.names.map((name) => derived?.get(name) ?? name));
+    return (
+      load &&
+      bindNames(
+        load,
+        offered,
+        load.recording.names.map((name) => derived?.get(name) ?? name),
+      )
+    );
   });
   const errors = bound.flatMap((each) => each?.findings ?? []);
   const warnings: Finding[] = [];
   const withoutDurations = [...compiled.keys()].filter((i) => !recorded[i]?.recording.rows.durations.length);
   if (isDerived) {
-    const message = 'the recording has no durations, so its functions return immediately; "durations" names the file that has them';
+    const message =
+      'the recording has no durations, so its functions return immediately; "durations" names the file that has them';
     warnings.push(...withoutDurations.map((i) => ({ path: recorded[i]!.path, message })));
   } else if (compiled[0]!.variables.includes(RECORDED_DURATION)) {
     const isFatal = withoutDurations.length === compiled.length;
     const message = `the application has steps that take the "recorded" time, but this workload replays no durations${isFatal ? "; replay a file with a duration column, or give those steps a time" : ", so those steps take no time for its requests"}`;
-    const findings = withoutDurations.map((i) => ({ path: ["workload", i, "arrival"], related: [["application"]], message }));
+    const findings = withoutDurations.map((i) => ({
+      path: ["workload", i, "arrival"],
+      related: [["application"]],
+      message,
+    }));
     (isFatal ? errors : warnings).push(...findings);
   }
   return {
-    applications: compiled.map((application, i) => ({ ...application, mix: bound[i]?.shares ?? application.mix })),
+    applications: compiled.map((application, i) => ({
+      ...application,
+      mix: bound[i]?.shares ?? application.mix,
+    })),
     replays: bound.map((each) => each?.replay),
     errors,
     warnings,

@@ -2,13 +2,13 @@
 
 import type { Finding, Path } from "../../format/findings.ts";
 import { suggestion } from "../../format/problems.ts";
+import { usesMix } from "../../format/replay/request-names.ts";
 import { weightWarnings } from "../../format/weights.ts";
 import { withLeaderAsPrimary } from "../boki/leader.ts";
 import type { ScenarioOrigin, ScenarioSyntax } from "../scenario-syntax.ts";
 import { compileRead, type ReadApplication, readApplication } from "./applications/load.ts";
-import { applicationFormat } from "./applications/schema.ts";
-import { usesMix } from "../../format/replay/request-names.ts";
 import { recordedApplication } from "./applications/recorded.ts";
+import { applicationFormat } from "./applications/schema.ts";
 import { bindRequests } from "./replayed-requests.ts";
 import { resolveRuntime } from "./resolve-runtime.ts";
 import { runtimeErrors } from "./rules-runtime.ts";
@@ -23,7 +23,9 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
   resolve(given, { file, named, recorded }, written) {
     const fields = given.system === "nightcore-boki" ? withLeaderAsPrimary(given) : given;
     const read =
-      fields.application === undefined ? recordedApplication(recorded, file) : named.read(fields.application, readApplication);
+      fields.application === undefined
+        ? recordedApplication(recorded, file)
+        : named.read(fields.application, readApplication);
     if (!read.ok) return { findings: [{ path: ["application"], message: read.reason }] };
     const unknown = namesUnknown(fields, read.content.fields, recorded);
     if (unknown.length > 0) return { findings: unknown };
@@ -31,7 +33,11 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
     // A recording whose calls all have names needs no mix, so any will do.
     const [anyMix] = Object.keys(read.content.fields.mixes);
     const compiled = fields.workload.map(({ mix = anyMix }) => compileRead(read.content, { mix, variables }));
-    const { applications, replays, errors, warnings } = bindRequests(compiled, recorded, fields.application === undefined);
+    const { applications, replays, errors, warnings } = bindRequests(
+      compiled,
+      recorded,
+      fields.application === undefined,
+    );
     const findings = [...errors, ...runtimeErrors(fields, applications[0]!)];
     return findings.length > 0
       ? { findings }
@@ -66,7 +72,9 @@ function namesUnknown(
   const ofMixes = workload.flatMap(({ mix }, i): Finding[] => {
     if (mix === undefined) {
       const message = `the application has several mixes; choose one with "mix": ${mixes.join(", ")}`;
-      return mixes.length > 1 && (recorded[i] === undefined || usesMix(recorded[i])) ? [{ path: ["workload", i], related, message }] : [];
+      return mixes.length > 1 && (recorded[i] === undefined || usesMix(recorded[i]))
+        ? [{ path: ["workload", i], related, message }]
+        : [];
     }
     if (mixes.includes(mix)) return [];
     const message = `the application has no mix "${mix}"${suggestion(mix, mixes, "it has")}`;

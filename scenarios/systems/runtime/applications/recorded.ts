@@ -16,7 +16,9 @@ const HASH = /^[0-9a-f]{16,}$/i;
 /** `recorded` has one entry per workload, and `file` is the scenario's. */
 export function recordedApplication(recorded: Loads, file: string): Named<ReadApplication> {
   if (recorded.some((load) => load?.recording.functions === undefined)) {
-    const exception = recorded.some((load) => load !== undefined) ? " (only Azure recordings need no application)" : "";
+    const exception = recorded.some((load) => load !== undefined)
+      ? " (only Azure recordings need no application)"
+      : "";
     return { ok: false, reason: `is missing${exception}; for example: apps/guestbook.yaml` };
   }
   const names = functionNames(recorded);
@@ -54,9 +56,12 @@ export function functionNames(recorded: Loads): Map<string, string> {
   const names = new Map<string, string>();
   const taken = new Set<string>();
   for (const recordedName of new Set(recorded.flatMap((load) => load?.recording.names ?? []))) {
-    const parts = recordedName.split("/").map((part) => (HASH.test(part) ? part.slice(0, HASH_DIGITS) : part));
+    const parts = recordedName
+      .split("/")
+      .map((part) => (HASH.test(part) ? part.slice(0, HASH_DIGITS) : part));
     const joined = parts.join("-").replaceAll(/[^\w-]+/g, "_");
-    const base = /^[A-Za-z]/.test(joined) && !HASH.test(recordedName.split("/")[0]!) ? joined : `fn-${joined}`;
+    const base =
+      /^[A-Za-z]/.test(joined) && !HASH.test(recordedName.split("/")[0]!) ? joined : `fn-${joined}`;
     let name = base;
     for (let number = 2; taken.has(name); number++) name = `${base}-${number}`;
     taken.add(name);

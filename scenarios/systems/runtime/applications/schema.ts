@@ -4,7 +4,6 @@
  */
 
 import { z } from "zod";
-import { RECORDED_DURATION } from "../../../../models/applications/application.ts";
 import {
   type ClientNumber,
   LANGUAGES,
@@ -12,6 +11,7 @@ import {
   LOG_PLACES,
   type LogOperationName,
   type LogPlace,
+  RECORDED_DURATION,
   STORE_KINDS,
   VARIABLE_MAX,
 } from "../../../../models/applications/application.ts";
@@ -193,7 +193,10 @@ const duration = (description: string): z.ZodType<WrittenDuration> =>
       z
         .literal(RECORDED)
         .transform((): WrittenDuration => ({ nanos: ONE_NANOSECOND, times: [RECORDED_DURATION] }))
-        .meta({ kind: "word", description: "The duration of the replayed call; see docs/reference/recordings.md." }),
+        .meta({
+          kind: "word",
+          description: "The duration of the replayed call; see docs/reference/recordings.md.",
+        }),
       z
         .array(z.unknown())
         .transform((written, context): WrittenDuration => {
