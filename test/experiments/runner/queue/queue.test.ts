@@ -1,7 +1,7 @@
 /** Distributed runs give the same results as local runs, whatever happens to the workers and the server. */
 
 import { execFile } from "node:child_process";
-import { readdirSync, readFileSync, readlinkSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Queue } from "bullmq";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -94,6 +94,20 @@ describe.skipIf(!HAS_SERVER)("with remote workers", () => {
       await running.catch(() => {});
     },
   );
+
+  test("a worker replays a recording without its file, and the server holds one copy", async () => {
+    const server = await startServer();
+    await startWorker(server.address);
+    const file = join(temporaryDirectory(), "calls.csv");
+    writeFileSync(file, "time (s),count\n0,20\n1,5\n2,30\n");
+    const workload = [{ name: "callers", arrival: { file } }];
+    const scenario = loadAny(JSON.stringify({ name: "replay", replications: 3, workload }), "replay.yaml");
+    rmSync(file);
+    const workers = await queueAt(server.address);
+    const remote = await runScenario(scenario, { jobs: 3, workers, checked: false });
+    expect(JSON.stringify(remote)).toBe(JSON.stringify(await runScenario(scenario, { jobs: 1, checked: false })));
+    expect(await server.client().keys("bokisim:*:recording:*")).toHaveLength(1);
+  });
 
   test("a command finishes although the server is cleared while it runs", async () => {
     const { address } = await startServer();
