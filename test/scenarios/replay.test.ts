@@ -36,7 +36,8 @@ function problemsOf(...args) {
 }
 
 const run = (scenario, mode = "fast") => runReplication({ scenario, seed: 1, replication: 0, mode });
-const countsOf = (scenario) => Object.fromEntries(run(scenario).operations.map((each) => [each.operation, each.count]));
+const countsOf = (scenario) =>
+  Object.fromEntries(run(scenario).operations.map((each) => [each.operation, each.count]));
 const latencyOf = (scenario, name) => run(scenario).operations.find(({ operation }) => operation === name);
 
 const application = (name, step) =>
@@ -48,21 +49,44 @@ const application = (name, step) =>
     "mixes: { viewers: { view: 1 }, buyers: { buy: 1 } }",
   );
 const LAMBDA = { system: "lambda", application: application("shop.yaml", "{ sleep: recorded }") };
-const CALLS = write("calls.csv", "time (s),request,duration (ms)", "0,view,100", "1,buy,900", "1,view,300", "2,view,", "4,view,500");
+const CALLS = write(
+  "calls.csv",
+  "time (s),request,duration (ms)",
+  "0,view,100",
+  "1,buy,900",
+  "1,view,300",
+  "2,view,",
+  "4,view,500",
+);
 const FILE = "workload.day.arrival.file";
 
 describe("every system", () => {
-  test.each(["lambda", "openfaas", "rpc", "nightcore", "nightcore-boki"])("%s serves every recorded call", (system) => {
-    const counts = countsOf(load({ ...LAMBDA, system }, CALLS));
-    expect(counts).toMatchObject({ request: 5, "request view": 4, "request buy": 1 });
-  });
+  test.each(["lambda", "openfaas", "rpc", "nightcore", "nightcore-boki"])(
+    "%s serves every recorded call",
+    (system) => {
+      const counts = countsOf(load({ ...LAMBDA, system }, CALLS));
+      expect(counts).toMatchObject({ request: 5, "request view": 4, "request buy": 1 });
+    },
+  );
 
-  const LOG = write("log.csv", "time (s),request", "0,append", "0.01,look", "0.02,append", "0.03,", "0.04,look");
+  const LOG = write(
+    "log.csv",
+    "time (s),request",
+    "0,append",
+    "0.01,look",
+    "0.02,append",
+    "0.03,",
+    "0.04,look",
+  );
   test.each([
     ["boki", "checkTail", { nested: "50%" }],
     ["raft", "tail", {}],
   ])("%s performs the named operations, and the mix for the others", (system, tail, workload) => {
-    const scenario = load({ system }, { path: LOG, requests: { look: tail } }, { mix: { [tail]: 1 }, ...workload });
+    const scenario = load(
+      { system },
+      { path: LOG, requests: { look: tail } },
+      { mix: { [tail]: 1 }, ...workload },
+    );
     expect(countsOf(scenario)).toMatchObject({ append: 2, [tail]: 3 });
     expect(run(scenario, "checked").digest).toBe(run(scenario).digest);
   });
@@ -107,7 +131,12 @@ describe("options", () => {
 describe("length of the run", () => {
   test("a duration that cuts or outlasts the recording causes a warning", () => {
     const warnings = (duration) => load({ ...LAMBDA, duration }, CALLS).remarks?.map(({ path }) => path);
-    expect([undefined, "4.1s", "3s", "1min"].map(warnings)).toEqual([undefined, undefined, ["duration"], ["duration"]]);
+    expect([undefined, "4.1s", "3s", "1min"].map(warnings)).toEqual([
+      undefined,
+      undefined,
+      ["duration"],
+      ["duration"],
+    ]);
     expect(countsOf(load({ ...LAMBDA, duration: "3s" }, CALLS)).request).toBe(4);
   });
 
@@ -117,13 +146,19 @@ describe("length of the run", () => {
       { name: "day", arrival: { file } },
       { name: "steady", arrival: { constantRate: { rate: "1/s" } }, mix: "buyers" },
     ];
-    expect(countsOf(load({ ...LAMBDA, workload }, file))).toMatchObject({ "request view": 2, "request buy": 10 });
+    expect(countsOf(load({ ...LAMBDA, workload }, file))).toMatchObject({
+      "request view": 2,
+      "request buy": 10,
+    });
   });
 });
 
 test("a step takes the recorded duration, or the median of its request", () => {
   const { meanNanos } = latencyOf(load(LAMBDA, CALLS), "request view");
-  const doubled = load({ ...LAMBDA, application: application("twice.yaml", "{ sleep: [recorded, 2] }") }, CALLS);
+  const doubled = load(
+    { ...LAMBDA, application: application("twice.yaml", "{ sleep: [recorded, 2] }") },
+    CALLS,
+  );
   expect((latencyOf(doubled, "request view").meanNanos - meanNanos) / MILLISECOND).toBeCloseTo(300, -1);
 });
 
@@ -139,7 +174,10 @@ describe("Azure files", () => {
   test("each recorded function becomes a function and a request with its durations", () => {
     const [one, other] = ["0", "1"].map((last) => `abcdef${last.repeat(58)}`);
     const rows = ["a,run,3,2", "b,run,9,4", "b,run,20,4", `${one},${one},5,1`, `${one},${other},6,1`];
-    const scenario = load({ system: "lambda" }, write("azure.csv", "app,func,end_timestamp,duration", ...rows));
+    const scenario = load(
+      { system: "lambda" },
+      write("azure.csv", "app,func,end_timestamp,duration", ...rows),
+    );
     expect(countsOf(scenario)).toEqual({
       request: 5,
       "request a-run": 1,
@@ -179,7 +217,10 @@ describe("identity", () => {
 
   test("threads receive the recording, and the result does not contain it", async () => {
     const many = Array.from({ length: 20_000 }, (_, i) => `${i},view,1`);
-    const scenario = load(LAMBDA, { path: write("many.csv", "time (s),request,duration (ms)", ...many), scale: 0.01 });
+    const scenario = load(LAMBDA, {
+      path: write("many.csv", "time (s),request,duration (ms)", ...many),
+      scale: 0.01,
+    });
     expect(JSON.stringify(scenario).length).toBeLessThan(20_000);
     const result = await runScenario(scenario, { jobs: 1, checked: false });
     expect(result.variants[0].digests).toEqual([run(scenario).digest]);

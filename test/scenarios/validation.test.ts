@@ -302,7 +302,7 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     "arrival: { closedLoop: { clients: 32, think: 1ms } }",
     "arrival: { open: {} }",
     [
-      "18:16  workload.writers.arrival.open: unknown field; allowed here: closedLoop, paced, poisson, constantRate, timetable",
+      "18:16  workload.writers.arrival.open: unknown field; allowed here: closedLoop, paced, poisson, constantRate, timetable, file",
     ],
   ],
   [

@@ -21,7 +21,7 @@ function replayOf(rows, options = {}) {
 function generate(rows, options = {}, seed = 1) {
   const replay = replayOf(rows, options);
   const stream = streamFor(seed, "client");
-  const out = { sample: () => stream.next() };
+  const out = { sample: () => stream.uniform() };
   const cursor = createCursor(replay);
   const calls = [];
   for (let at = nextCall(replay, cursor, out); at < FOREVER; at = nextCall(replay, cursor, out))
@@ -47,7 +47,9 @@ const within = (calls, from, until, name = undefined) =>
 
 test("an interval gets exactly its counts, in order, and each name is spread uniformly", () => {
   const calls = generate(COUNTS);
-  expect([within(calls, 0, 60, "a"), within(calls, 0, 60, "b"), within(calls, 120, 180, "b")]).toEqual([3_000, 1_000, 7]);
+  expect([within(calls, 0, 60, "a"), within(calls, 0, 60, "b"), within(calls, 120, 180, "b")]).toEqual([
+    3_000, 1_000, 7,
+  ]);
   expect(calls).toHaveLength(4_007);
   expect(calls).toEqual(calls.toSorted((a, b) => a.at - b.at));
   // Four standard deviations.
@@ -66,7 +68,10 @@ test("a window within an interval replays the calls that fall into it", () => {
 
 test("scale multiplies counts, and rounds them without bias", () => {
   expect(generate(COUNTS, { scale: 3 })).toHaveLength(12_021);
-  const totals = Array.from({ length: 200 }, (_, seed) => generate(COUNTS, { firstRow: 2, scale: 0.1 }, seed).length);
+  const totals = Array.from(
+    { length: 200 },
+    (_, seed) => generate(COUNTS, { firstRow: 2, scale: 0.1 }, seed).length,
+  );
   expect(Math.abs(totals.reduce((sum, each) => sum + each) - 140)).toBeLessThan(26);
 });
 

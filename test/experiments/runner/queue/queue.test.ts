@@ -105,7 +105,9 @@ describe.skipIf(!HAS_SERVER)("with remote workers", () => {
     rmSync(file);
     const workers = await queueAt(server.address);
     const remote = await runScenario(scenario, { jobs: 3, workers, checked: false });
-    expect(JSON.stringify(remote)).toBe(JSON.stringify(await runScenario(scenario, { jobs: 1, checked: false })));
+    expect(JSON.stringify(remote)).toBe(
+      JSON.stringify(await runScenario(scenario, { jobs: 1, checked: false })),
+    );
     expect(await server.client().keys("bokisim:*:recording:*")).toHaveLength(1);
   });
 
