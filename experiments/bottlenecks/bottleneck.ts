@@ -72,6 +72,7 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
     return `No bottleneck. Close to saturation: the ${name}, at ${(bounded.share * 100).toFixed(0)}% utilisation with a maximum of ${readableCount(Math.max(...count))}.`;
   }
   if (busiest === undefined) return "No station did any work.";
+  if (limits.isRecorded) return peakSentence(limits);
   return busiest.utilisation.mean >= NEAR_SATURATION
     ? `No bottleneck. Close to saturation: ${busiest.station} at ${percentOf(busiest)} utilisation${peersOf(busiest, stations)}.`
     : `No bottleneck. Highest utilisation: ${busiest.station} at ${percentOf(busiest)}.`;
@@ -97,6 +98,19 @@ function worstStation({ stations, series, warmupNanos }: BottleneckEvidence) {
     if (worst === undefined || full.waiting > worst.full.waiting) worst = { station, full };
   }
   return worst;
+}
+
+/** Describes the busiest interval of any station. The mean over a recorded day would hide the rush hour. */
+function peakSentence({ series: { stations, intervalNanos }, warmupNanos }: BottleneckEvidence): string {
+  let peak = { station: "", share: 0 };
+  for (const { station, utilisation } of stations) {
+    const share = Math.max(0, ...utilisation.slice(Math.floor(warmupNanos / intervalNanos)));
+    if (share > peak.share) peak = { station, share };
+  }
+  if (peak.share === 0) return "No bottleneck.";
+  const verdict = peak.share >= SATURATION ? "No lasting bottleneck" : "No bottleneck";
+  const percent = peak.share < 0.01 ? "under 1%" : `${(peak.share * 100).toFixed(0)}%`;
+  return `${verdict}. Highest utilisation in any ${readable(TIME, intervalNanos)}: ${peak.station} at ${percent}. Shorter bursts may be higher.`;
 }
 
 function stationSentence({ station, full }: NonNullable<ReturnType<typeof worstStation>>): string {

@@ -14,6 +14,8 @@ export interface BottleneckEvidence {
   readonly warmupNanos: Nanos;
   /** Periods in which a fault kept calls waiting. A pool that fills up during one is not a bottleneck. */
   readonly disturbed: readonly { readonly fromNanos: Nanos; readonly untilNanos: Nanos }[];
+  /** Set if the load is recorded, so that a mean over the run says little about its peaks. */
+  readonly isRecorded?: boolean;
   /** Set if fewer requests were served than offered. */
   readonly short: Service | undefined;
 }

@@ -18,7 +18,7 @@ import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
 import { hasMissedBound, type LatencyBound } from "./early-stop.ts";
 import type { InstanceSeries, PoolSeries, TimeBins, ViolationResult } from "./result.ts";
-import { hasFaults } from "./system-queries.ts";
+import { hasFaults, replaysRecording } from "./system-queries.ts";
 import { faultBoundaries, timeBins, type UnsuccessfulStarts } from "./time-bins.ts";
 import { type InstanceTotals, watchInstances } from "./watch-instances.ts";
 
@@ -237,7 +237,9 @@ export function measureReplication(
   const drainedNanos =
     stoppedAfterNanos === undefined ? drain(running, periods, scenario.drainNanos ?? 0) : 0;
   const killed = killedIn(running, periods);
-  const unanswered = unansweredIn(running, killed);
+  // Cold starts and recorded calls can take many seconds. A drained run has already waited for them.
+  const mayBeSlow = (instances !== undefined || replaysRecording(scenario)) && drainedNanos === 0;
+  const unanswered = unansweredIn(running, killed, mayBeSlow ? longWaitOf(simulation) : STUCK_NANOS);
   const unsuccessfulStarts = unsuccessfulStartsOf(running, unanswered);
   const faults = withFaults
     ? faultsOf(scenario, replication, {
@@ -513,11 +515,19 @@ function killedIn({ simulation, hasForgotten }: Running, periods: readonly Fault
   return new Set(killed.map(({ operation }) => operation));
 }
 
+/** Returns twice the longest latency so far, but at least `STUCK_NANOS`. */
+const longWaitOf = ({ recorder }: Simulation): Nanos =>
+  recorder.results().reduce((longest, { maxNanos }) => Math.max(longest, 2 * maxNanos), STUCK_NANOS);
+
 type Pending = ReturnType<Running["simulation"]["recorder"]["pending"]>;
 
 /** Returns the operations pending at the end that were killed, or have waited too long to be in progress. */
-function unansweredIn({ simulation, loopingSince }: Running, killed: ReadonlySet<OperationId>): Pending {
-  const stuckBeforeNanos = simulation.nowNanos - STUCK_NANOS;
+function unansweredIn(
+  { simulation, loopingSince }: Running,
+  killed: ReadonlySet<OperationId>,
+  stuckNanos: Nanos,
+): Pending {
+  const stuckBeforeNanos = simulation.nowNanos - stuckNanos;
   const looping = new Set(loopingSince?.(stuckBeforeNanos));
   return simulation.recorder
     .pending()

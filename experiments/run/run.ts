@@ -29,7 +29,7 @@ import type { ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
 import { sampleWarnings } from "./sample-warnings.ts";
-import { hasInvariants, runsUserCode } from "./system-queries.ts";
+import { hasInvariants, replaysRecording, runsUserCode } from "./system-queries.ts";
 import { settleWarmup, unsteadyWarnings } from "./warmup.ts";
 import { warningsOf } from "./warnings.ts";
 
@@ -137,6 +137,7 @@ export function variantResult(
       series: first.series,
       places: first.places,
       disturbed: disturbedBy(first.faults),
+      isRecorded: replaysRecording(scenario),
       short,
     }),
     ...(short === undefined ? {} : { shortfall: short }),

@@ -13,6 +13,10 @@ export const reconfigurationsOf = (scenario: AnyScenario) =>
 export const hasFaults = (scenario: AnyScenario): boolean =>
   injectsFaults(scenario) || reconfigurationsOf(scenario).length > 0;
 
+/** Whether a workload replays a recording, whose load is not expected to be steady. */
+export const replaysRecording = ({ written: { workload } }: AnyScenario): boolean =>
+  Array.isArray(workload) && workload.some((each) => each?.arrival?.file !== undefined);
+
 /** Whether `check: on` has anything to check. */
 export const hasInvariants = (scenario: AnyScenario): boolean => systemOf(scenario).invariants !== undefined;
 

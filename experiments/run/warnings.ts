@@ -3,10 +3,11 @@
  */
 
 import { systemOf } from "../../models/registry.ts";
-import type { Scenario } from "../../models/system/scenario.ts";
 import { readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
+import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { counterSums, sum, sumsByName } from "./aggregate.ts";
 import type { ReplicationResult } from "./replication.ts";
+import { replaysRecording } from "./system-queries.ts";
 
 /** In a steady run, the two halves of the measured time differ in median latency by at most this fraction. */
 const DRIFT_MAX = 0.25;
@@ -17,14 +18,14 @@ const DRIFT_COMPLETIONS_MIN = 100;
 const ALL_REQUESTS = "request";
 
 /** Returns warnings about conditions that make the results unreliable. */
-export function warningsOf(scenario: Scenario, replications: readonly ReplicationResult[]): string[] {
+export function warningsOf(scenario: AnyScenario, replications: readonly ReplicationResult[]): string[] {
   const { warmupNanos } = scenario;
   // A warning about user code counts only if every replication raised it. Otherwise the case was merely rare.
   const [first, ...others] = replications.map(({ slips = [] }) => slips);
+  const shouldBeSteady = replications[0]!.faults === undefined && !replaysRecording(scenario);
   return [
     ...first!.filter((warning) => others.every((each) => each.includes(warning))),
-    // A run with faults is not expected to be steady.
-    ...(replications[0]!.faults === undefined ? driftOf(replications[0]!.series, warmupNanos) : []),
+    ...(shouldBeSteady ? driftOf(replications[0]!.series, warmupNanos) : []),
     ...undeliveredOf(replications),
     ...(systemOf(scenario).warnings?.(counterSums(replications)) ?? []),
     ...unfinishedOf(replications),

@@ -24,7 +24,7 @@ import { suggestion } from "../../format/problems.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
 import { zoneCanCrash } from "../boki/rules-faults.ts";
 import { hostNames } from "./hosts.ts";
-import { instanceErrors } from "./instances.ts";
+import { instanceErrors, withInstances } from "./instances.ts";
 import { resolveNightcore, withWorkers } from "./resolve-runtime.ts";
 import { isNightcore, measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
@@ -38,6 +38,9 @@ export function runtimeErrors(fields: RuntimeFields, application: Application): 
   const disturbed = { faults: fields.faults.length > 0, reconfigurations: false };
   const mixes: Path[] = fields.workload.map((_, i) => ["workload", i, "mix"]);
   const whyMissing = missingFrom(fields, application);
+  const scaled = withInstances(application, fields).functions.flatMap(({ name, instances }) =>
+    instances ? name : [],
+  );
   return [
     ...workloadNamesDiffer(fields),
     ...fields.workload.flatMap((workload, i) => workloadFits(fields, workload, ["workload", i])),
@@ -57,7 +60,7 @@ export function runtimeErrors(fields: RuntimeFields, application: Application): 
     ...faultTimeErrors(fields),
     ...timesNeedWarmup(fields),
     ...measurementErrors(fields, measurableOn(fields.system, application), "request.p50"),
-    ...expectationErrors(fields.expect, measurableOn(fields.system, application), mixes, disturbed),
+    ...expectationErrors(fields.expect, measurableOn(fields.system, application), mixes, disturbed, scaled),
   ];
 }
 
