@@ -66,13 +66,16 @@ const BY_ROLE: ReadonlySet<string> = new Set(["callEnded"]);
 
 /** The observation kinds of the runtime. */
 const RUNTIME_KINDS: { readonly [Kind in RuntimeObservation["kind"]]: true } = {
+  callAdmitted: true,
   callArrived: true,
   callBegun: true,
   callDispatched: true,
   callDropped: true,
   callEnded: true,
   callFinished: true,
+  callHeld: true,
   callQueued: true,
+  coldStartBegan: true,
   completionIgnored: true,
   dispatcherSettled: true,
   engineCrashed: true,

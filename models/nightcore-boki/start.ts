@@ -7,6 +7,7 @@ import { createLogChecker } from "../boki/invariants/invariants.ts";
 import { INVARIANTS } from "../boki/invariants/violations.ts";
 import type { BokiConfig, NetworkConfig } from "../boki/protocol/config.ts";
 import type { DefectId } from "../boki/protocol/defects.ts";
+import { instanceSections } from "../instances/usage.ts";
 import { measureHandlers } from "../nightcore/deployment/handler-latency.ts";
 import { poolSizes } from "../nightcore/deployment/pool-sizes.ts";
 import { resourcePoolsOf } from "../nightcore/deployment/resource-pools.ts";
@@ -22,6 +23,7 @@ import type { Running, RunOptions } from "../system/run/running.ts";
 import { injectsFaults } from "../system/scenario.ts";
 import type { NightcoreBokiConfig } from "./cluster.ts";
 import { combinedStartUpOf, createNightcoreBoki, type NightcoreBokiDeployment } from "./cluster.ts";
+import type { CombinedEngineState } from "./engine.ts";
 import { hasForgotten, isLogObservation, logPart, runtimePart } from "./inspect.ts";
 
 /** The configuration of the shared log. Its engines run on the worker nodes. */
@@ -109,6 +111,12 @@ export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: Run
     sections: {
       viewChanges: viewChanges?.changes ?? [],
       pools: { functions, sizes: () => poolSizes(runtimePart(deployment), functions.length) },
+      ...instanceSections(
+        deployment.simulation,
+        application.functions,
+        deployment.nodes.map(({ engine }) => engine),
+        (state: CombinedEngineState) => state.runtime.instances?.pool,
+      ),
     },
   };
 }

@@ -29,16 +29,13 @@ import {
 } from "../../applications/services.ts";
 import { engine } from "../engine/engine.ts";
 import { gateway } from "../gateway/gateway.ts";
-import { CALLS_PER_CONNECTION, INITIAL_WORKERS, type NightcoreConfig } from "../protocol/config.ts";
+import { CALLS_PER_CONNECTION, type NightcoreConfig, slotsOf } from "../protocol/config.ts";
 import { launcher } from "../worker/launcher.ts";
 import type { WorkerConfig } from "../worker/state.ts";
 import { worker } from "../worker/worker.ts";
 import { COSTS, type Costs, engineCosts, gatewayCosts, launcherCosts, workerCosts } from "./costs.ts";
 import { createRouting } from "./network.ts";
 import { startUpOf } from "./start-up.ts";
-
-/** The worker limit of a function without `maxWorkers`. It is more than any host can usefully run. */
-const SLOTS_UNBOUNDED = 64;
 
 export interface NightcoreDeploymentConfig extends DeploymentConfig {
   readonly nightcore: NightcoreConfig;
@@ -225,12 +222,6 @@ function addNode(
     plan.addSleepers("worker", host, named, processes[fn]!.length, connections);
   }
   return { engine: engineAddress, launchers, processes };
-}
-
-/** Returns the maximum number of workers that a function can have on one node. */
-function slotsOf({ minWorkers, maxWorkers }: FunctionSpec): number {
-  const most = maxWorkers === undefined || maxWorkers === 0 ? SLOTS_UNBOUNDED : maxWorkers;
-  return Math.max(1, most, minWorkers ?? INITIAL_WORKERS);
 }
 
 /** Returns the number of processes that a function has on one node. In C++ most of them are dormant. */

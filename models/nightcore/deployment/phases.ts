@@ -35,6 +35,8 @@ type Timer =
   | "callTimeout"
   | "reconnect"
   | "launches"
+  | "coldStart"
+  | "scaling"
   | "probe"
   | "sleep"
   | "retry"
@@ -114,6 +116,14 @@ export const RUNTIME_ROWS: Readonly<
 
   // Sleeps in application code.
   sleep: { way: "function sleeps", step: FUNCTION, waiting: "function sleeps" },
+
+  // Function instances. An engine or a gateway holds the call while its instance starts.
+  coldStart: {
+    way: "cold start",
+    takesUp: ["invoke", "externalCall", "httpRequest"],
+    sends: ["dispatch", "httpRequest"],
+  },
+  scaling: { way: "wait for the autoscaler" },
 
   // Worker life cycle and failures.
   workerHello: { way: WORKERS, ...QUEUED },

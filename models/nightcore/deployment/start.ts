@@ -2,8 +2,10 @@
 
 import type { ApplicationScenario } from "../../applications/hosting/scenario.ts";
 import { deploymentOf, runningApplication } from "../../applications/hosting/start.ts";
+import { instanceSections } from "../../instances/usage.ts";
 import { observerOf } from "../../system/invariants.ts";
 import type { Running, RunOptions } from "../../system/run/running.ts";
+import type { EngineState } from "../engine/state.ts";
 import { createRuntimeInvariants } from "../invariants/invariants.ts";
 import type { NightcoreConfig } from "../protocol/config.ts";
 import { loopingSince } from "../worker/looping-requests.ts";
@@ -42,6 +44,14 @@ export function startNightcore(scenario: NightcoreScenario, options: RunOptions)
     holdersOf: (part) => selectProcesses(part, deployment, functions),
     loopingSince: (nanos) => loopingSince(deployment, nanos),
     invariants,
-    sections: { pools: { functions, sizes: () => poolSizes(deployment, functions.length) } },
+    sections: {
+      pools: { functions, sizes: () => poolSizes(deployment, functions.length) },
+      ...instanceSections(
+        deployment.simulation,
+        application.functions,
+        deployment.nodes.map(({ engine }) => engine),
+        (state: EngineState) => state.instances?.pool,
+      ),
+    },
   };
 }

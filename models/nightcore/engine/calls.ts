@@ -21,6 +21,7 @@ import { Bug } from "../protocol/mutations.ts";
 import type { DropReason, FileDirection, Observation } from "../protocol/observations.ts";
 import { arrive, becomeFree, type Drop } from "./dispatcher.ts";
 import { microsOf } from "./estimator.ts";
+import { requestInstance } from "./instances.ts";
 import { emptyOutput, replyConnection } from "./messages.ts";
 import {
   type CallRecord,
@@ -31,7 +32,7 @@ import {
   type EngineState,
   NO_RECORD,
 } from "./state.ts";
-import { freeRecord, queueingOf, traceArrival, traceEnd } from "./tracer.ts";
+import { freeRecord, type NewCall, queueingOf, traceArrival, traceEnd } from "./tracer.ts";
 import { writeTo } from "./worker-manager.ts";
 
 type MessageOf<Kind> = Extract<NightcoreMessage, { kind: Kind }>;
@@ -71,7 +72,7 @@ export function takeExternalCall(
     parent: 0,
     parentIndex: NO_RECORD,
   };
-  arrive(state, traceArrival(state, arrived, out.now), dropCall, out);
+  accept(state, arrived, out);
 }
 
 /** Fails an external call of an unknown method. The gateway normally rejects such calls itself. */
@@ -124,10 +125,25 @@ export function takeInvoke(
     parent: parentIndex === NO_RECORD ? 0 : parent,
     parentIndex,
   };
-  arrive(state, traceArrival(state, arrived, out.now), dropCall, out);
+  accept(state, arrived, out);
   if (!async) return;
   const output = { bytes: 0, of: call, request: input.request };
   writeTo(caller, { kind: "returned", client, call, ok: true, output, sentNanos: out.now }, out);
+}
+
+/** Records a new call and passes it to its dispatcher, through the instance pool if the node has one. */
+function accept(state: EngineState, arrived: NewCall, out: EngineEffects): void {
+  const recordIndex = traceArrival(state, arrived, out.now);
+  out.observe?.({
+    kind: "callArrived",
+    node: state.config.node,
+    fn: arrived.fn,
+    call: arrived.call,
+    parent: arrived.parent,
+    internal: arrived.caller !== 0,
+  } satisfies Observation);
+  if (state.instances === undefined) arrive(state, recordIndex, dropCall, out);
+  else requestInstance(state, recordIndex, dropCall, out);
 }
 
 /** Returns `recordIndex` if that record holds `call`, and otherwise `NO_RECORD`. */
@@ -214,6 +230,8 @@ function notifiesCaller({ config }: EngineState, reason: DropReason): boolean {
       return failureHandling;
     case "workerLost":
       return workerLost === "fail";
+    case "rejected":
+      return true;
     case "queueingLimit":
       if (config.mutation === Bug.dropSilent) return false;
       return droppedCalls === "fail";

@@ -20,7 +20,6 @@ import { limitOf, littlesLaw, mayGrowNow } from "./concurrency.ts";
 import { microsOf, readAverage } from "./estimator.ts";
 import { dispatchMessage } from "./messages.ts";
 import {
-  type CallRecord,
   type Dispatcher,
   type EngineEffects,
   type EngineState,
@@ -74,7 +73,7 @@ export function arrive(state: EngineState, recordIndex: number, drop: Drop, out:
   const dispatcher = state.dispatchers[record.fn]!;
   const { pending, idle } = dispatcher;
   const limit = currentLimit(state, dispatcher);
-  observeArrival(state, record, dispatcher, limit, out);
+  observeLimit(state, dispatcher, limit, out);
   if (state.config.mutation === Bug.rateLate) traceRate(state, dispatcher, out.now);
   if (dispatcher.running >= limit) {
     enqueue(state, dispatcher, recordIndex, out);
@@ -242,19 +241,11 @@ function shrink(state: EngineState, dispatcher: Dispatcher, out: EngineEffects):
   stopWorker(state, dispatcher, idle.shift()!, out);
 }
 
-function observeArrival(
-  state: EngineState,
-  record: CallRecord,
-  dispatcher: Dispatcher,
-  limit: number,
-  out: EngineEffects,
-): void {
+function observeLimit(state: EngineState, dispatcher: Dispatcher, limit: number, out: EngineEffects): void {
   if (out.observe === undefined) return;
   const { limitTime, averageSamplesMin } = state.config.settings;
   const { fn, rate, runningMicros, processingMicros, min, max } = dispatcher;
   const { node } = state.config;
-  const { call, parent, caller } = record;
-  out.observe({ kind: "callArrived", node, fn, call, parent, internal: caller !== 0 } satisfies Observation);
   const delay = limitTime === "running" ? runningMicros : processingMicros;
   out.observe({
     kind: "limitComputed",

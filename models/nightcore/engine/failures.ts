@@ -13,6 +13,7 @@ import { Bug } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { dropCall, failRunning } from "./calls.ts";
 import { currentLimit, drain } from "./dispatcher.ts";
+import { loseInstances } from "./instances.ts";
 import {
   crash,
   type Dispatcher,
@@ -82,6 +83,7 @@ function loseGateway(state: EngineState, out: EngineEffects): void {
 function loseLauncher(state: EngineState, fn: number, out: EngineEffects): void {
   state.launchers[fn] = undefined;
   out.count("engine.launcherLost");
+  if (state.instances !== undefined) loseInstances(state, fn, dropCall, out);
   if (state.config.mutation === Bug.requestKept) return;
   if (state.config.settings.failureHandling) state.dispatchers[fn]!.requested.clear();
 }

@@ -3,14 +3,15 @@
  * the tracing log, which has a record for each call in flight.
  *
  * Records are pooled in an array, so a lookup is an array access and memory is bounded by the calls in
- * flight. A record's index is held by the worker that runs the call or by the dispatch queue. Anything else
- * that stores an index must also store the call ID, to detect that the record has been reused.
+ * flight. A record's index is held by the worker that runs the call, the dispatch queue or the instance
+ * pool. Anything else that stores an index must also store the call ID, to detect a reuse of the record.
  */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { FunctionSpec } from "../../applications/application.ts";
 import type { CallInput } from "../../applications/messages.ts";
+import type { InstancePool, PoolTimer } from "../../instances/state.ts";
 import { noPendingCalls, type PendingCalls, pendingCount } from "../gateway/pending-calls.ts";
 import { INITIAL_WORKERS, type NightcoreConfig } from "../protocol/config.ts";
 import type { CallId, ClientId, EngineToWorker, LogSession, NightcoreMessage } from "../protocol/messages.ts";
@@ -32,7 +33,7 @@ export interface EngineConfig {
 
 export const RECONNECT = "reconnect";
 export const LAUNCHES = "launches";
-export type EngineTimer = typeof RECONNECT | typeof LAUNCHES;
+export type EngineTimer = typeof RECONNECT | typeof LAUNCHES | PoolTimer;
 
 export type EngineEffects = Effects<NightcoreMessage, EngineTimer>;
 
@@ -95,8 +96,8 @@ export interface Worker {
 /** The dispatch state of one function on one engine. */
 export interface Dispatcher {
   readonly fn: number;
-  /** The bounds of the worker pool. `max` may be Infinity. */
-  readonly min: number;
+  /** The bounds of the worker pool. `max` may be Infinity. Only instances.ts raises `min`. */
+  min: number;
   readonly max: number;
   /** The initial pool size. It has a different default from `min`. */
   readonly initial: number;
@@ -121,6 +122,15 @@ export interface Dispatcher {
   readonly handlerMicros: Average;
   /** The time from arrival to completion, excluding all queueing. */
   readonly processingMicros: Average;
+}
+
+/** The function instances of a node (instances.ts). Calls are identified by their record index. */
+export interface NodeInstances {
+  readonly pool: InstancePool;
+  /** The calls that wait for an instance, and that no dispatcher has seen yet. */
+  readonly held: Set<number>;
+  /** The calls that have ended in the current step. */
+  readonly ended: number[];
 }
 
 export interface EngineState {
@@ -151,6 +161,8 @@ export interface EngineState {
   arriving: LogSession | undefined;
   /** The sessions of calls that have ended, which the combined engine still has to close. */
   readonly ended: LogSession[];
+  /** Undefined if no function has instance settings. */
+  instances: NodeInstances | undefined;
 }
 
 export function emptyEngine(config: EngineConfig): EngineState {
@@ -168,6 +180,7 @@ export function emptyEngine(config: EngineConfig): EngineState {
     launchesArmed: false,
     arriving: undefined,
     ended: [],
+    instances: undefined,
   };
 }
 

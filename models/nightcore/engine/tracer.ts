@@ -88,6 +88,7 @@ export function freeRecord(state: EngineState, recordIndex: number): void {
   record.call = 0;
   record.input = NO_INPUT;
   state.freeRecords.push(recordIndex);
+  state.instances?.ended.push(recordIndex);
 }
 
 /** Returns the queueing time of a call and its finished descendants, in microseconds. */

@@ -15,7 +15,7 @@ type CallObservation =
 
 export interface CallChecks {
   observe(observation: CallObservation, nowNanos: Nanos): void;
-  finish(nowNanos: Nanos): void;
+  finish(nowNanos: Nanos, calmFromNanos: Nanos): void;
   /** Returns the checker's state, which exploration compares. */
   memory(): unknown;
 }
@@ -32,7 +32,7 @@ interface Node {
 
 const REMEMBERED_MAX = 4_096;
 
-export function createCallChecks(violations: Violations, calmFromNanos: Nanos): CallChecks {
+export function createCallChecks(violations: Violations): CallChecks {
   const nodes = new Map<number, Node>();
   let lastNanos: Nanos = 0;
 
@@ -126,7 +126,7 @@ export function createCallChecks(violations: Violations, calmFromNanos: Nanos): 
       }
     },
 
-    finish(nowNanos) {
+    finish(nowNanos, calmFromNanos) {
       const quiet = nowNanos - Math.max(lastNanos, calmFromNanos) > QUIET_NANOS;
       for (const [number, { open }] of nodes) {
         for (const [call, madeNanos] of open) {

@@ -12,12 +12,12 @@ type File = Extract<FileObservation, { kind: "fileCreated" }> & { readonly madeN
 
 export interface FileChecks {
   observe(observation: CheckedObservation, nowNanos: Nanos): void;
-  finish(nowNanos: Nanos): void;
+  finish(nowNanos: Nanos, calmFromNanos: Nanos): void;
   /** Returns the checker's state, which exploration compares. */
   memory(): unknown;
 }
 
-export function createFileChecks(violations: Violations, calmFromNanos: Nanos): FileChecks {
+export function createFileChecks(violations: Violations): FileChecks {
   const files = new Map<string, File>();
   /** The dead workers of each node. Their files may already have been swept when a removal is reported. */
   const dead = new Map<number, Set<ClientId>>();
@@ -64,7 +64,7 @@ export function createFileChecks(violations: Violations, calmFromNanos: Nanos): 
       files.set(name, { ...seen, madeNanos: nowNanos });
     },
 
-    finish(nowNanos) {
+    finish(nowNanos, calmFromNanos) {
       // Calls in flight still need their files, so leaks can be detected only once the system is idle.
       if (nowNanos - Math.max(lastNanos, calmFromNanos) <= QUIET_NANOS) return;
       for (const [name, { madeNanos }] of files) {

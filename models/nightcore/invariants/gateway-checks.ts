@@ -15,8 +15,8 @@ export const QUIET_NANOS: Nanos = 2 * SECOND;
 
 export interface GatewayChecks {
   observe(observation: GatewayObservation, nowNanos: Nanos): void;
-  /** Reports the calls that should have ended by the end of the run. */
-  finish(nowNanos: Nanos): void;
+  /** Reports the calls that should have ended by the end of the run. Deadlines count from `calmFromNanos`. */
+  finish(nowNanos: Nanos, calmFromNanos: Nanos): void;
   /** Returns the checker's state, which exploration compares. */
   memory(): unknown;
 }
@@ -27,10 +27,8 @@ export interface PendingOperation {
   readonly startNanos: Nanos;
 }
 
-/** Creates the checks. `calmFromNanos` is the time at which the last fault has healed. */
 export function createGatewayChecks(
   violations: Violations,
-  calmFromNanos: Nanos,
   pending: () => readonly PendingOperation[],
 ): GatewayChecks {
   const open = new Map<CallId, Nanos>();
@@ -101,7 +99,7 @@ export function createGatewayChecks(
       }
     },
 
-    finish(nowNanos) {
+    finish(nowNanos, calmFromNanos) {
       const quiet = nowNanos - Math.max(lastReceivedNanos, calmFromNanos) > QUIET_NANOS;
       const isLost = (openNanos: Nanos): boolean => openNanos > (quiet ? QUIET_NANOS : STUCK_NANOS);
       for (const { name, startNanos } of pending()) {

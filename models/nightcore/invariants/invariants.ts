@@ -41,10 +41,12 @@ export function createRuntimeChecker(
   violations: Violations,
   { settings, functions, calmFromNanos = 0, pending = () => [] }: RuntimeInvariantOptions,
 ): Checker & { memory(): unknown } {
-  const gateway = createGatewayChecks(violations, calmFromNanos, pending);
-  const calls = createCallChecks(violations, calmFromNanos);
+  const gateway = createGatewayChecks(violations, pending);
+  const calls = createCallChecks(violations);
   const pools = createPoolChecks(settings, (fn) => functions[fn]!, violations);
-  const files = createFileChecks(violations, calmFromNanos);
+  const files = createFileChecks(violations);
+  /** A cold start can delay calls for any length of time, so it postpones liveness deadlines as a fault does. */
+  let deadlinesFromNanos = calmFromNanos;
 
   return {
     observe(_at, observed, nowNanos) {
@@ -72,6 +74,9 @@ export function createRuntimeChecker(
         case "resultTaken":
           calls.observe(seen, nowNanos);
           return;
+        case "coldStartBegan":
+          deadlinesFromNanos = Math.max(deadlinesFromNanos, nowNanos + seen.durationNanos);
+          return;
         case "engineStarted":
           files.observe(seen, nowNanos);
           calls.observe(seen, nowNanos);
@@ -90,9 +95,9 @@ export function createRuntimeChecker(
     },
 
     finish(nowNanos) {
-      gateway.finish(nowNanos);
-      calls.finish(nowNanos);
-      files.finish(nowNanos);
+      gateway.finish(nowNanos, deadlinesFromNanos);
+      calls.finish(nowNanos, deadlinesFromNanos);
+      files.finish(nowNanos, deadlinesFromNanos);
     },
 
     memory: () => [gateway, calls, pools, files].map((checks) => checks.memory()),

@@ -282,6 +282,12 @@ export function createPoolChecks(
         case "callArrived":
           arrived(seen, nowNanos);
           return;
+        case "callHeld":
+          poolOf(seen).waiting.delete(seen.call);
+          return;
+        case "callAdmitted":
+          poolOf(seen).waiting.add(seen.call);
+          return;
         case "limitComputed":
           limited(seen, nowNanos);
           return;

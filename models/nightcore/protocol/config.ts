@@ -5,7 +5,7 @@
 
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
-import type { Language } from "../../applications/application.ts";
+import type { FunctionSpec, Language } from "../../applications/application.ts";
 import { measured } from "../../system/provenance.ts";
 import { flag, ioThreads } from "../../system/released.ts";
 import {
@@ -260,3 +260,12 @@ export const INITIAL_WORKERS = 4;
  * modulo this number.
  */
 export const CHANNELS_PER_PROCESS = 64;
+
+/** The worker limit of a function without `maxWorkers`. It is more than any host can usefully run. */
+const SLOTS_UNBOUNDED = 64;
+
+/** Returns the maximum number of workers that a function can have on one node. */
+export function slotsOf({ minWorkers, maxWorkers }: FunctionSpec): number {
+  const most = maxWorkers === undefined || maxWorkers === 0 ? SLOTS_UNBOUNDED : maxWorkers;
+  return Math.max(1, most, minWorkers ?? INITIAL_WORKERS);
+}

@@ -15,6 +15,8 @@ export const DROP_REASONS = [
   "callerGone",
   /** The call's worker died. */
   "workerLost",
+  /** The function was at its `maxInstances`, and rejects further calls. */
+  "rejected",
 ] as const;
 export type DropReason = (typeof DROP_REASONS)[number];
 
@@ -63,6 +65,11 @@ export type EngineObservation =
    * A call reached its dispatcher. `parent` is the calling call, or 0 for an external or asynchronous call.
    */
   | (OfCall & { readonly kind: "callArrived"; readonly parent: CallId; readonly internal: boolean })
+  /** A call that has just arrived must wait for an instance. */
+  | (OfCall & { readonly kind: "callHeld" })
+  /** A held call got an instance, and goes to its dispatcher. */
+  | (OfCall & { readonly kind: "callAdmitted" })
+  | { readonly kind: "coldStartBegan"; readonly durationNanos: number }
   /** A call entered the dispatch queue, after `behind` other calls. */
   | (OfCall & { readonly kind: "callQueued"; readonly behind: number })
   /**
