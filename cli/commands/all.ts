@@ -8,6 +8,7 @@ import { addCompare } from "./compare.ts";
 import { addExplain } from "./explain.ts";
 import { addExplore } from "./explore/explore.ts";
 import { addFuzz } from "./fuzz/fuzz.ts";
+import { addImport } from "./import.ts";
 import { addList } from "./list.ts";
 import { addReplay } from "./replay.ts";
 import { addRun } from "./run.ts";
@@ -23,6 +24,7 @@ type AddCommand = (program: Command, services: Services, finish: (status: number
 export const COMMANDS: readonly AddCommand[] = [
   addRun,
   addValidate,
+  addImport,
   addCheck,
   addFuzz,
   addExplore,

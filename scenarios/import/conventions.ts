@@ -1,0 +1,61 @@
+/** Interprets the names and attributes of spans, following OpenTelemetry's old and new semantic conventions. */
+
+import type { Span } from "./span.ts";
+
+const first = ({ attributes }: Span, ...keys: string[]): string | undefined =>
+  keys.map((key) => attributes[key]).find((value) => value !== undefined && value !== "");
+
+export const HTTP_VERB: RegExp = /^(?:HTTP )?(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS)(?=$|[\s:])/i;
+
+/** Returns the name of the operation, without the parts that differ between requests. */
+export function operationOf(span: Span): string {
+  const verb = first(span, "http.request.method", "http.method") ?? HTTP_VERB.exec(span.name)?.[1] ?? "";
+  const route = first(span, "http.route");
+  const rpc = first(span, "rpc.method");
+  if (rpc !== undefined) return rpc;
+  if (route !== undefined) return `${verb.toUpperCase()} ${route}`.trim();
+  const isVerbOnly = span.name.replace(HTTP_VERB, "") === "";
+  const path = isVerbOnly ? first(span, "url.path", "http.target", "http.path", "http.url") : undefined;
+  return withoutIds(path === undefined ? span.name : `${verb} ${path.replace(/^\w+:\/\/[^/]*/, "")}`.trim());
+}
+
+/** Removes the query string, and replaces UUIDs, numbers and long tokens that contain digits. */
+const withoutIds = (name: string): string =>
+  name
+    .replace(/\?.*/s, "")
+    .replaceAll(/[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/gi, "{id}")
+    .replaceAll(/[a-z\d]+/gi, (word) =>
+      /^\d+$|^(?=.*\d)[\da-f]{8,}$|^(?=.{8})(\D*\d){4}/i.test(word) ? "{id}" : word,
+    );
+
+export interface DatabaseCall {
+  /** The database system, followed by the database's name if it is known. */
+  readonly store: string;
+  readonly command: string;
+}
+
+/** Returns undefined unless the span is a call to a database. */
+export function databaseCallOf(span: Span): DatabaseCall | undefined {
+  if (span.kind === "server" || span.kind === "consumer") return undefined;
+  const query = first(span, "db.query.text", "db.statement", "sql.query");
+  const system = first(span, "db.system.name", "db.system", "db.type") ?? (query && "database");
+  if (system === undefined) return undefined;
+  const name = first(span, "db.namespace", "db.name", "db.instance");
+  const command = first(span, "db.operation.name", "db.operation") ?? /^\s*([a-z]+)/i.exec(query ?? "")?.[1];
+  // The new conventions prefix some systems with their vendor, as in `aws.dynamodb`.
+  const product = system.toLowerCase().split(".").at(-1)!;
+  return {
+    store: name === undefined ? product : `${product} ${name}`,
+    command: (command ?? /[a-z]+/i.exec(span.name)?.[0] ?? "query").toLowerCase(),
+  };
+}
+
+/** Names the untraced service that a client span calls. */
+export const peerOf = (span: Span): string =>
+  withoutIds(first(span, "peer.service", "server.address", "net.peer.name") ?? operationOf(span));
+
+export const queueOf = (span: Span): string =>
+  withoutIds(
+    first(span, "messaging.destination.name", "messaging.destination", "message_bus.destination") ??
+      span.name,
+  );

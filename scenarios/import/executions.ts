@@ -1,0 +1,137 @@
+/**
+ * Reduces span trees to executions of methods and the calls that they make. A root, a server or consumer span,
+ * or a change of service starts an execution. Other spans are folded into the execution that contains them.
+ */
+
+import { databaseCallOf, operationOf, peerOf, queueOf } from "./conventions.ts";
+import type { Tally } from "./span.ts";
+import type { SpanNode } from "./trees.ts";
+
+export interface Execution {
+  readonly service: string;
+  readonly language: string;
+  readonly operation: string;
+  readonly start: number;
+  readonly end: number;
+  readonly calls: readonly Call[];
+}
+
+/** The interval in which the caller waits, on the caller's clock and within the caller's execution. */
+interface Wait {
+  readonly start: number;
+  readonly end: number;
+}
+
+export type Call = Wait &
+  (
+    | { readonly kind: "call" | "callAsync"; readonly callee: Execution }
+    | { readonly kind: "store"; readonly store: string; readonly command: string }
+    | { readonly kind: "external"; readonly peer: string }
+    | { readonly kind: "publish"; readonly queue: string; readonly consumers: readonly Execution[] }
+  );
+
+export interface RecordedRequest {
+  readonly entry: Execution;
+  readonly root: SpanNode;
+}
+
+export function requestOf(root: SpanNode, notes: Tally): RecordedRequest {
+  const [only, ...others] = root.children;
+  // A load generator or a browser is not part of the application.
+  const isFromClient = root.span.kind === "client" && only?.span.kind === "server" && others.length === 0;
+  const entry = executionOf(isFromClient ? only : root, root.end - root.start, notes);
+  return { entry, root };
+}
+
+/** `limitNanos` is how long the caller waited. Server spans often close after they have sent the response. */
+function executionOf(top: SpanNode, limitNanos: number, notes: Tally): Execution {
+  const { service, language } = top.span;
+  const { start } = top;
+  const end = Math.min(top.end, start + limitNanos);
+  if (end < top.end) notes.add("spans outlast their caller and were shortened");
+  const calls: Call[] = [];
+  const clip = (time: number): number => Math.min(end, Math.max(start, time));
+  const waitOf = (span: Wait): Wait => ({ start: clip(span.start), end: clip(span.end) });
+  /** A small overrun proves nothing, but a caller that ended before the call's midpoint did not wait. */
+  const isAbandoned = (span: Wait): boolean => span.end - end > (span.end - span.start) / 2;
+
+  function addCall(callee: SpanNode, span: Wait, isAsync: boolean): void {
+    const wait = waitOf(span);
+    const waitedNanos = wait.end - wait.start;
+    if (isAsync || isAbandoned(span) || callee.end - callee.start > 2 * waitedNanos) {
+      if (!isAsync) notes.add("calls last far longer than their caller waited, and became asynchronous");
+      const execution = executionOf(callee, Infinity, notes);
+      calls.push({ kind: "callAsync", start: wait.start, end: wait.start, callee: execution });
+    } else calls.push({ kind: "call", ...wait, callee: executionOf(callee, waitedNanos, notes) });
+  }
+
+  function addWait(node: SpanNode, call: Call): void {
+    if (!isAbandoned(node)) calls.push(call);
+    else notes.add("background calls to databases or untraced services were ignored");
+  }
+
+  /** Whether a child starts another execution. A server span within a server span is a framework's layer. */
+  const startsExecution = ({ span }: SpanNode, parent: SpanNode): boolean =>
+    databaseCallOf(span) === undefined &&
+    (span.service !== service ||
+      span.follows ||
+      (span.kind === "server" && parent.span.kind === "client") ||
+      (span.kind === "consumer" && top.span.kind !== "consumer"));
+
+  const isAsync = ({ span }: SpanNode): boolean => span.follows || span.kind === "consumer";
+
+  function visitChildren(parent: SpanNode): void {
+    for (const child of parent.children) {
+      if (child.span.failed) notes.add("spans failed within a successful request and count as ordinary work");
+      if (!startsExecution(child, parent)) visit(child);
+      else addCall(child, isAsync(child) ? child : withoutSkew(child, parent, notes), isAsync(child));
+    }
+  }
+
+  function visit(node: SpanNode): void {
+    const { span, children } = node;
+    const database = databaseCallOf(span);
+    const [only] = children;
+    const isClient = span.kind === "client" || span.kind === undefined;
+    if (database !== undefined) addWait(node, { kind: "store", ...waitOf(node), ...database });
+    else if (span.kind === "producer") {
+      const consumers = consumersOf(node).map((each) => executionOf(each, Infinity, notes));
+      calls.push({ kind: "publish", ...waitOf(node), queue: queueOf(span), consumers });
+    } else if (isClient && children.length === 1 && startsExecution(only!, node)) {
+      addCall(only!, node, isAsync(only!));
+    } else if (span.kind === "client" && !hasCalls(node)) {
+      addWait(node, { kind: "external", ...waitOf(node), peer: peerOf(span) });
+    } else visitChildren(node);
+  }
+
+  if (top.span.kind === "producer" || databaseCallOf(top.span) !== undefined) visit(top);
+  else visitChildren(top);
+  calls.sort((a, b) => a.start - b.start);
+  return { service, language, operation: operationOf(top.span), start, end, calls };
+}
+
+/** Whether a span contains more than internal spans of its own service. */
+const hasCalls = ({ span, children }: SpanNode): boolean =>
+  children.some(
+    (child) =>
+      child.span.service !== span.service ||
+      (child.span.kind ?? "internal") !== "internal" ||
+      hasCalls(child),
+  );
+
+const consumersOf = ({ span, children }: SpanNode): SpanNode[] =>
+  children.flatMap((child) =>
+    child.span.kind === "consumer" || child.span.follows || child.span.service !== span.service
+      ? [child]
+      : consumersOf(child),
+  );
+
+/** Corrects clock skew as Jaeger does: a child that does not fit is centred, and never starts early. */
+function withoutSkew(child: SpanNode, parent: SpanNode, notes: Tally): Wait {
+  if (child.start >= parent.start && child.end <= parent.end) return child;
+  const duration = child.end - child.start;
+  const slack = parent.end - parent.start - duration;
+  const start = slack < 0 ? Math.max(child.start, parent.start) : parent.start + slack / 2;
+  if (start !== child.start) notes.add("spans lie outside their parent and were moved to correct clock skew");
+  return { start, end: start + duration };
+}

@@ -1,0 +1,150 @@
+/** The application that traces describe: named functions, methods with their steps, stores, queues and requests. */
+
+import { groupBy } from "../../sim/structures/group-by.ts";
+import { HTTP_VERB } from "./conventions.ts";
+import type { Call, RecordedRequest } from "./executions.ts";
+import { findMethods, type Method } from "./methods.ts";
+import { capitalized, dashed, Namespace, underscored } from "./names.ts";
+import { ascending } from "./numbers.ts";
+import { type CallKey, inferSteps, type Step, selfNanos } from "./steps.ts";
+import type { Tallies } from "./trees.ts";
+
+interface InferredMethod {
+  readonly name: string;
+  readonly recorded: Method;
+  readonly selfNanos: readonly number[];
+  readonly steps: readonly Step[];
+}
+
+export interface InferredFunction {
+  readonly name: string;
+  readonly service: string;
+  /** The language that the tracer reports, or an empty string. */
+  readonly language: string;
+  readonly methods: readonly InferredMethod[];
+}
+
+export interface InferredRequest {
+  readonly name: string;
+  /** The qualified name of the method that the client calls. */
+  readonly method: string;
+  /** The durations of the root spans, in ascending order. */
+  readonly latencies: readonly number[];
+}
+
+export interface InferredApplication {
+  readonly traces: number;
+  /** The time from the start of the first trace to the start of the last. */
+  readonly periodNanos: number;
+  readonly functions: readonly InferredFunction[];
+  readonly stores: readonly string[];
+  readonly queues: readonly { readonly name: string; readonly steps: readonly Step[] }[];
+  /** In descending order of frequency. */
+  readonly requests: readonly InferredRequest[];
+  /** Returns the qualified method, the store, the queue or the untraced service that a call goes to. */
+  readonly targetOf: (call: Call) => string;
+}
+
+export function inferApplication(
+  recorded: readonly RecordedRequest[],
+  tallies: Tallies,
+): InferredApplication {
+  const methods = findMethods(recorded, tallies);
+  const qualified = new Map<Method, string>();
+  const functionNames = new Namespace("service");
+  const services = [...groupBy(methods.all, ({ service }) => service)].map(([service, own]) => {
+    const name = functionNames.claim(dashed(service));
+    const methodNames = new Namespace("Method");
+    for (const method of own)
+      qualified.set(method, `${name}.${methodNames.claim(capitalized(withoutPackage(method.operation)))}`);
+    return { name, service, own };
+  });
+
+  const calls = methods.all.flatMap(({ executions }) => executions.flatMap((each) => each.calls));
+  const publishes = calls.filter((call) => call.kind === "publish");
+  const stores = namesOf(
+    calls.flatMap((call) => (call.kind === "store" ? [call.store] : [])),
+    "store",
+  );
+  const queues = namesOf(
+    publishes.map(({ queue }) => queue),
+    "queue",
+  );
+  function targetOf(call: Call): string {
+    if ("callee" in call) return qualified.get(methods.of.get(call.callee)!)!;
+    if (call.kind === "external") return call.peer;
+    return call.kind === "store" ? stores.get(call.store)! : queues.get(call.queue)!;
+  }
+  const keyOf: CallKey = (call) =>
+    `${call.kind} ${targetOf(call)} ${call.kind === "store" ? call.command : ""}`;
+
+  const entries = [...groupBy(recorded, ({ entry }) => methods.of.get(entry)!)].sort(
+    ([, a], [, b]) => b.length - a.length,
+  );
+  const requestNames = namesOfRequests(entries.map(([{ operation }]) => withoutPackage(operation)));
+  return {
+    traces: recorded.length,
+    periodNanos: Number(recorded.at(-1)!.root.span.startNanos! - recorded[0]!.root.span.startNanos!),
+    functions: services.map(({ name, service, own }) => ({
+      name,
+      service,
+      language: own.flatMap(({ executions }) => executions).find(({ language }) => language)?.language ?? "",
+      methods: own.map((method) => ({
+        name: qualified.get(method)!.slice(name.length + 1),
+        recorded: method,
+        selfNanos: method.executions.map(selfNanos),
+        steps: inferSteps(
+          method.executions.map((each) => each.calls),
+          keyOf,
+        ),
+      })),
+    })),
+    stores: [...stores.values()],
+    queues: [...groupBy(publishes, targetOf)].map(([name, messages]) => ({
+      name,
+      steps: inferSteps(
+        // The consumers of one message are independent of each other, so their calls form one parallel stage.
+        messages.map(({ consumers }) =>
+          consumers.map((callee): Call => ({ kind: "call", start: 0, end: 1, callee })),
+        ),
+        keyOf,
+      ),
+    })),
+    requests: entries.map(([method, own], i) => ({
+      name: requestNames[i]!,
+      method: qualified.get(method)!,
+      latencies: ascending(own.map(({ root }) => root.end - root.start)),
+    })),
+    targetOf,
+  };
+}
+
+/** `shop.v1.CartService/AddItem` becomes `AddItem`. */
+const withoutPackage = (operation: string): string => operation.replace(/^\/?\w+(\.\w+)+\/(?=\w+$)/, "");
+
+function namesOf(recorded: readonly string[], prefix: string): Map<string, string> {
+  const names = new Namespace(prefix);
+  return new Map([...new Set(recorded)].map((each) => [each, names.claim(dashed(each))]));
+}
+
+/** A request is named after its path, and keeps its HTTP verb only if the path alone would be ambiguous. */
+function namesOfRequests(operations: readonly string[]): string[] {
+  const names = new Namespace("request");
+  const paths = operations.map((operation) =>
+    underscored(operation.replace(HTTP_VERB, "").replace(/^request (?=\w)/, "")),
+  );
+  return paths.map((path, i) => {
+    const isClear = path !== "" && paths.indexOf(path) === paths.lastIndexOf(path);
+    return names.claim(
+      isClear ? path : underscored(operations[i]!.replace(HTTP_VERB, (verb) => verb.toLowerCase())),
+    );
+  });
+}
+
+/** Returns the steps and all steps that are nested in them. */
+export const flatSteps = (steps: readonly Step[]): Step[] =>
+  steps.flatMap((step) => {
+    if (step.kind === "call") return [step];
+    if (step.kind === "parallel") return [step, ...step.lanes.flatMap((lane) => flatSteps(lane.steps))];
+    return [step, ...flatSteps(step.steps), ...(step.kind === "branch" ? flatSteps(step.otherwise) : [])];
+  });

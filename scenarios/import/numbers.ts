@@ -1,0 +1,82 @@
+/** Summarizes recorded values as the rounded times, distributions and shares of a hand-written file. */
+
+import { groupBy } from "../../sim/structures/group-by.ts";
+
+/** Times whose range is within this fraction of their median are written as a constant. */
+const CONSTANT_SPREAD_MAX = 0.05;
+/** A percentile is written only if at least this many samples lie beyond it. */
+const SAMPLES_BEYOND_MIN = 2;
+const LOGNORMAL_SAMPLES_MIN = 200;
+const LOGNORMAL_ERROR_MAX = 0.1;
+/** Quantiles of the standard normal distribution, at which a lognormal fit is checked. */
+const NORMAL = [
+  [0.1, -1.2816],
+  [0.25, -0.6745],
+  [0.75, 0.6745],
+  [0.9, 1.2816],
+] as const;
+const NORMAL_P99 = 2.3263;
+
+export const ascending = (values: readonly number[]): number[] => values.toSorted((a, b) => a - b);
+
+/** Interpolates linearly between the sorted values. */
+export function quantile(sorted: readonly number[], probability: number): number {
+  const at = probability * (sorted.length - 1);
+  const low = sorted[Math.floor(at)]!;
+  return low + (at - Math.floor(at)) * (sorted[Math.ceil(at)]! - low);
+}
+
+export const median = (values: readonly number[]): number => quantile(ascending(values), 0.5);
+export const sum = (values: readonly number[]): number => values.reduce((total, each) => total + each, 0);
+
+/** Rounds to three significant digits, and to whole microseconds. */
+export function timeText(nanos: number): string {
+  const micros = Number(Math.round(nanos / 1e3).toPrecision(3));
+  return micros >= 1e6 ? `${micros / 1e6}s` : micros >= 1e3 ? `${micros / 1e3}ms` : `${micros}us`;
+}
+
+/** Returns a constant, a lognormal distribution if one fits, or else as many quantiles as the samples support. */
+export function distributionText(nanos: readonly number[]): string {
+  const sorted = ascending(nanos);
+  const at = (probability: number): number => quantile(sorted, probability);
+  if (at(1) - at(0) <= Math.max(1e3, CONSTANT_SPREAD_MAX * at(0.5))) return timeText(at(0.5));
+  const sigma = Math.log(at(0.99) / at(0.5)) / NORMAL_P99;
+  const fits = NORMAL.every(
+    ([probability, z]) =>
+      Math.abs((at(0.5) * Math.exp(sigma * z)) / at(probability) - 1) <= LOGNORMAL_ERROR_MAX,
+  );
+  const [p50, p99] = [timeText(at(0.5)), timeText(at(0.99))];
+  if (sorted.length >= LOGNORMAL_SAMPLES_MIN && at(0.5) >= 1e3 && p50 !== p99 && fits)
+    return `{ lognormal: { p50: ${p50}, p99: ${p99} } }`;
+  const points = [0, 25, 50, 75, 90, 99, 100]
+    .filter(
+      (percent) =>
+        percent % 50 === 0 || Math.min(percent, 100 - percent) * sorted.length >= 100 * SAMPLES_BEYOND_MIN,
+    )
+    .map((percent) => `${percent}%: ${timeText(at(percent / 100))}`);
+  return `{ quantiles: { ${points.join(", ")} } }`;
+}
+
+/** Rounds to 0.1%, or more finely if the share would otherwise become 0% or 100%. */
+export function shareText(share: number): string {
+  const rarer = Math.min(share, 1 - share) * 100;
+  const decimals = rarer >= 1 || rarer === 0 ? 1 : Math.min(6, 1 - Math.floor(Math.log10(rarer)));
+  return `${Number((share * 100).toFixed(decimals))}%`;
+}
+
+const WEIGHTED_VALUES_MAX = 8;
+
+/** Returns the distribution of a loop's rounds. */
+export function countsText(counts: readonly number[]): string {
+  const sorted = ascending(counts);
+  const groups = [...groupBy(sorted, (count) => count)];
+  if (groups.length <= WEIGHTED_VALUES_MAX)
+    return `{ weighted: { ${groups.map(([count, all]) => `${count}: ${shareText(all.length / counts.length)}`).join(", ")} } }`;
+  // Variables are rounded down, so each count stands for the interval up to the next integer.
+  const points = [0, 25, 50, 75, 90, 100].map(
+    (percent) => `${percent}%: ${Math.round(quantile(sorted, percent / 100) + percent / 100)}`,
+  );
+  return `{ quantiles: { ${points.join(", ")} } }`;
+}
+
+export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;

@@ -1,0 +1,158 @@
+/** Groups spans into trees. It repairs duplicate records and shared ids, and skips broken traces. */
+
+import { groupBy } from "../../sim/structures/group-by.ts";
+import type { Span, Tally } from "./span.ts";
+
+/** A span in its tree. Times are nanoseconds since the start of the trace, on the span's own clock. */
+export interface SpanNode {
+  readonly span: Span;
+  readonly start: number;
+  readonly end: number;
+  readonly children: SpanNode[];
+}
+
+export interface Tallies {
+  /** Skipped traces, by reason. */
+  readonly skipped: Tally;
+  /** Irregularities that did not cause a trace to be skipped. */
+  readonly notes: Tally;
+}
+
+/** Later stages recurse over the tree. */
+const DEPTH_MAX = 200;
+/** A longer span has a wrong timestamp or unit. */
+const DURATION_MAX_NANOS = 24 * 3600e9;
+
+/** Returns the roots of the usable traces, in order of their start. */
+export function buildTrees(spans: readonly Span[], { skipped, notes }: Tallies): SpanNode[] {
+  const identified = spans.filter(({ trace, id }) => trace !== "" && id !== "");
+  notes.add("spans without an id were ignored", spans.length - identified.length);
+  // bokisim's own export has a span for each simulation step, in addition to the spans of calls.
+  const calls = identified.filter(({ attributes }) => attributes["bokisim.input"] === undefined);
+  notes.add("spans of bokisim's simulation steps were ignored", identified.length - calls.length);
+  const complete: SpanNode[] = [];
+  const partial: SpanNode[] = [];
+  for (const records of groupBy(joinLinkedTraces(calls), ({ trace }) => trace).values()) {
+    const tops = linkSpans(mergeRecords(records, notes), notes);
+    if (typeof tops === "string") {
+      skipped.add(tops);
+      continue;
+    }
+    const roots = tops.filter(({ span }) => span.parent === "" || span.parent === span.id);
+    if (roots.length === tops.length || tops.length === 1) for (const top of tops) complete.push(top);
+    else if (roots.length === 1) partial.push(roots[0]!);
+    else skipped.add(MISSING_PARENT);
+  }
+  // Lost spans look like calls that were not made, so partial traces are used only as a last resort.
+  if (complete.length > 0) skipped.add(MISSING_PARENT, partial.length);
+  else
+    notes.add("traces were used without their orphaned spans, because no trace is complete", partial.length);
+  const usable = complete.length > 0 ? complete : partial;
+  const succeeded = usable.filter(({ span }) => !span.failed);
+  skipped.add("the request failed", usable.length - succeeded.length);
+  return succeeded.sort((a, b) => Number(a.span.startNanos! - b.span.startNanos!));
+}
+
+export const MISSING_PARENT = "a span's parent is missing";
+
+/** Moves a consumer's trace into the trace of the producer that its root links to. */
+function joinLinkedTraces(spans: readonly Span[]): readonly Span[] {
+  if (!spans.some(({ links }) => links.length > 0)) return spans;
+  const kinds = new Map(spans.map(({ trace, id, kind }) => [`${trace}/${id}`, kind]));
+  const movedTo = new Map<string, string>();
+  const home = (trace: string): string => {
+    let found = trace;
+    while (movedTo.has(found)) found = movedTo.get(found)!;
+    return found;
+  };
+  const linked = spans.map((span) => {
+    const link = span.links.find(({ trace, id }) => {
+      const key = `${trace}/${id}`;
+      return kinds.has(key) && (span.kind === "consumer" || kinds.get(key) === "producer");
+    });
+    if (span.parent !== "" || link === undefined) return span;
+    if (home(span.trace) !== home(link.trace)) movedTo.set(home(span.trace), home(link.trace));
+    return { ...span, parent: link.id, follows: true };
+  });
+  return linked.map((span) => ({ ...span, trace: home(span.trace) }));
+}
+
+/** Merges the records of one span: copies from overlapping exports, and the parts that Zipkin reports late. */
+function mergeRecords(records: readonly Span[], notes: Tally): Span[] {
+  const compatible = <T>(a: T | undefined, b: T | undefined) => a === undefined || b === undefined || a === b;
+  const merged = [...groupBy(records, ({ id, service }) => `${id}/${service}`).values()].flatMap((group) => {
+    const spans: Span[] = [];
+    for (const record of group) {
+      const at = spans.findIndex(
+        ({ kind, startNanos }) => compatible(kind, record.kind) && compatible(startNanos, record.startNanos),
+      );
+      const first = spans[at];
+      if (first === undefined) spans.push(record);
+      else {
+        spans[at] = {
+          ...first,
+          parent: first.parent || record.parent,
+          name: first.name || record.name,
+          kind: first.kind ?? record.kind,
+          startNanos: first.startNanos ?? record.startNanos,
+          durationNanos: first.durationNanos ?? record.durationNanos,
+          failed: first.failed || record.failed,
+          attributes: { ...record.attributes, ...first.attributes },
+        };
+      }
+    }
+    return spans;
+  });
+  notes.add("duplicate span records were merged", records.length - merged.length);
+  return merged;
+}
+
+/** Links the spans of one trace. Returns the spans that have no parent in it, or the reason to skip it. */
+function linkSpans(spans: readonly Span[], notes: Tally): SpanNode[] | string {
+  const nodes: SpanNode[] = [];
+  for (const span of spans) {
+    // Zipkin's messaging spans are often points in time.
+    const duration = span.durationNanos ?? (span.kind === "producer" || span.kind === "consumer" ? 0 : NaN);
+    if (span.startNanos === undefined || !(duration >= 0 && duration <= DURATION_MAX_NANOS))
+      return "a span has no valid start or duration";
+    const start = Number(span.startNanos - spans[0]!.startNanos!);
+    nodes.push({ span, start, end: start + duration, children: [] });
+  }
+  const byId = groupBy(nodes, ({ span }) => span.id);
+  const tops: SpanNode[] = [];
+  for (const node of nodes) {
+    const { id, parent: parentId } = node.span;
+    const sameId = byId.get(id)!;
+    const client = sameId.find((other) => isClientHalf(other, node));
+    if (client === undefined && sameId[0] !== node && !sameId.some((other) => isClientHalf(node, other)))
+      notes.add("spans repeat another span's id; their children were assigned by service and time");
+    const parent = client ?? (parentId === id ? undefined : likeliestParent(node, byId.get(parentId) ?? []));
+    (parent?.children ?? tops).push(node);
+  }
+  let reached = 0;
+  for (let level = tops, depth = 0; level.length > 0; level = level.flatMap(({ children }) => children)) {
+    if (++depth > DEPTH_MAX) return `spans are nested more than ${DEPTH_MAX} deep`;
+    reached += level.length;
+  }
+  if (reached < nodes.length) return "the spans' parents form a cycle";
+  for (const { children } of nodes) children.sort((a, b) => a.start - b.start);
+  return tops;
+}
+
+/** Whether two spans with the same id are the two halves of a call. Without kinds, the client is the longer. */
+function isClientHalf(client: SpanNode, server: SpanNode): boolean {
+  const [a, b] = [client.span, server.span];
+  if (a.kind === undefined && b.kind === undefined)
+    return a.parent === b.parent && a.service !== b.service && a.durationNanos! > b.durationNanos!;
+  return a.kind !== b.kind && (a.kind ?? "client") === "client" && (b.kind ?? "server") === "server";
+}
+
+/** Chooses among the spans that have the child's parent id: by service, then by time, then the server half. */
+function likeliestParent(child: SpanNode, candidates: readonly SpanNode[]): SpanNode | undefined {
+  if (candidates.length < 2) return candidates[0];
+  const score = ({ span, start, end }: SpanNode): number =>
+    (span.service === child.span.service ? 4 : 0) +
+    (start <= child.start && child.start <= end ? 2 : 0) +
+    (span.kind === "server" ? 1 : 0);
+  return candidates.reduce((best, each) => (score(each) > score(best) ? each : best));
+}

@@ -1,0 +1,42 @@
+/** Reads Zipkin's v2 JSON: a span, a list of spans, or the list of traces that a search returns. */
+
+import {
+  hasErrorTag,
+  idOf,
+  kindOf,
+  languageOf,
+  listOf,
+  nanosOfMicros,
+  objectOf,
+  type Span,
+  textOf,
+  timestampOf,
+  UNKNOWN_SERVICE,
+} from "./span.ts";
+
+/** Returns undefined if the document is not from Zipkin. */
+export function zipkinSpans(document: unknown): Span[] | undefined {
+  const spans = listOf([document].flat(2));
+  if (!spans.some((span) => "traceId" in span && "id" in span)) return undefined;
+  return spans.map((span): Span => {
+    const tags = Object.fromEntries(
+      Object.entries(objectOf(span.tags)).map(([key, value]) => [key, textOf(value)]),
+    );
+    const peer = textOf(objectOf(span.remoteEndpoint).serviceName);
+    return {
+      trace: idOf(span.traceId),
+      id: idOf(span.id),
+      parent: idOf(span.parentId),
+      follows: false,
+      links: [],
+      service: textOf(objectOf(span.localEndpoint).serviceName) || UNKNOWN_SERVICE,
+      language: languageOf(tags),
+      name: textOf(span.name),
+      kind: kindOf(span.kind) ?? (span.shared === true ? "server" : undefined),
+      startNanos: timestampOf(span.timestamp, 1_000n),
+      durationNanos: nanosOfMicros(span.duration),
+      failed: hasErrorTag(tags),
+      attributes: peer === "" ? tags : { "peer.service": peer, ...tags },
+    };
+  });
+}
