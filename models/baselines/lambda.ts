@@ -2,7 +2,7 @@
  * Builds a deployment like AWS Lambda (docs/models/baselines.md). Internal and external calls both pass
  * through one gateway, and each call runs in a separate execution environment. The internals of the gateway
  * are not public, so it is modelled as a single delay. The gateway also enforces the account's concurrency
- * limit, which all functions share.
+ * limit, which all functions share, and holds the environments of functions that have instance settings.
  */
 
 import type { Address } from "../../sim/machine.ts";
@@ -20,9 +20,12 @@ import {
   serviceAddresses,
   servicesOf,
 } from "../applications/services.ts";
+import type { StartRate } from "../instances/token-bucket.ts";
+import { instanceSections } from "../instances/usage.ts";
+import type { ResultSections } from "../system/run/result-sections.ts";
 import { type BaselineConfig, type LambdaConfig, methodsOf } from "./config.ts";
 import { blackBoxCosts, costsOf, httpCosts } from "./costs.ts";
-import { proxy } from "./proxy.ts";
+import { type ProxyState, proxy } from "./proxy.ts";
 
 export interface LambdaDeployment {
   readonly simulation: Simulation;
@@ -31,6 +34,7 @@ export interface LambdaDeployment {
   readonly workers: readonly Address[];
   readonly webServers: readonly Address[];
   readonly clients: readonly Address[];
+  readonly sections: ResultSections;
 }
 
 /**
@@ -39,6 +43,9 @@ export interface LambdaDeployment {
  */
 const CONNECTIONS_PER_EXECUTION = 4;
 const CONNECTIONS_MIN = 4_000;
+
+/** Each function may add 1,000 environments per 10 s (Lambda Developer Guide, "Scaling behavior"). */
+const SCALING_RATE: StartRate = { burst: 1_000, perSecond: 100 };
 
 export function createLambda(config: BaselineConfig & { readonly lambda: LambdaConfig }): LambdaDeployment {
   const { application, cluster, network, free = false, callTimeoutNanos, lambda } = config;
@@ -60,6 +67,8 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
     ...servicesOf(config, services),
     callTimeoutNanos,
   };
+  const specs = functions.map(({ instances }) => instances);
+  const hasInstances = specs.some((spec) => spec !== undefined);
   plan.add(
     "gateway",
     plan.machine("service", 1),
@@ -72,6 +81,7 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
         delay: lambda.delay,
         reconnectWaitNanos: cluster.reconnectWaitNanos,
         concurrency,
+        ...(hasInstances && { instances: { specs, overflow: "reject", startRate: SCALING_RATE } }),
       },
       costs: blackBoxCosts(),
     },
@@ -95,11 +105,25 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
   const webServers = addWebServers(plan, plan.machine("gateway", gatewayCores, cluster), frontEnds);
   const atGateway = (method: number) => ({ targets: [gatewayAddress], number: method });
   const clients = addClients(plan, webServers, atGateway, 0);
-  return { simulation: plan.simulation, gateway: gatewayAddress, workers, webServers, clients };
+  const { simulation } = plan;
+  const sections = instanceSections(simulation, functions, [gatewayAddress], ({ pool }: ProxyState) => pool);
+  return { simulation, gateway: gatewayAddress, workers, webServers, clients, sections };
 }
 
-/** Names the concurrency limit as the cause of failed or late calls. No station's utilization shows it. */
+/** Names the limits that caused failed or late calls. No station's utilization shows them. */
 export function throttlingWarnings(counters: ReadonlyMap<string, number>): string[] {
+  return [...concurrencyWarnings(counters), ...instanceWarnings(counters)];
+}
+
+function instanceWarnings(counters: ReadonlyMap<string, number>): string[] {
+  const throttled = counters.get("proxy.noInstance") ?? 0;
+  if (throttled === 0) return [];
+  return [
+    `Lambda throttled ${throttled} calls because a function had reached maxInstances or the scaling rate of 1,000 new instances per 10 s. With instances.overflow: queue, such calls wait instead.`,
+  ];
+}
+
+function concurrencyWarnings(counters: ReadonlyMap<string, number>): string[] {
   const rejected = counters.get("proxy.throttled") ?? 0;
   const retries = counters.get("proxy.asyncRetry") ?? 0;
   const effects = [

@@ -10,6 +10,9 @@
  * call counts from the end of its delay until its response, including the time it waits for nested calls.
  * Beyond the limit, a synchronous call fails with 429 and an asynchronous call is retried later.
  *
+ * With `instances`, a call also needs an instance of its upstream's function (models/instances/pool.ts). It
+ * counts against `concurrency` while it waits for one, and is throttled in the same way if the pool rejects it.
+ *
  * Safety: a call stays in `open` until its response arrives or its connection breaks, so it gets exactly one
  * response. If the connection breaks, the proxy responds with 500, because it cannot know how far the call
  * got.
@@ -28,6 +31,15 @@ import {
   reopen,
 } from "../applications/connections.ts";
 import { type ApplicationMessage, type HttpStatus, RECONNECT_NANOS } from "../applications/messages.ts";
+import {
+  admitCall,
+  countRejected,
+  crashInstances,
+  createPool,
+  endCall,
+  poolTimeout,
+} from "../instances/pool.ts";
+import type { InstancePool, PoolConfig, PoolTimer } from "../instances/state.ts";
 
 export interface ProxyConfig {
   readonly upstreams: readonly { readonly address: Address; readonly connections: number }[];
@@ -37,6 +49,8 @@ export interface ProxyConfig {
   readonly delay: Distribution | undefined;
   /** The maximum number of calls that execute at the same time. Default: unlimited. */
   readonly concurrency?: number;
+  /** The instance settings of the function behind each upstream. Default: instances are always warm. */
+  readonly instances?: PoolConfig;
   /** The delay before a broken connection is reopened. Default: `RECONNECT_NANOS`. */
   readonly reconnectWaitNanos?: Nanos;
 }
@@ -49,7 +63,7 @@ interface OpenCall {
   client: Address | undefined;
   readonly request: Request;
   readonly upstream: number;
-  /** `NO_CONNECTION` while the call waits for its delay or for a connection. */
+  /** `NO_CONNECTION` while the call waits for its delay, an instance or a connection. */
   connection: number;
   /** The wait before the next retry, if the call is asynchronous and gets throttled. */
   retryNanos: Nanos;
@@ -63,12 +77,19 @@ export interface ProxyState {
   /** The round-robin position of each method; 0 if absent. */
   readonly turns: Map<number, number>;
   nextExchange: number;
-  /** The number of open calls that have been forwarded or wait for a connection. */
+  /** The number of open calls that have been forwarded or wait for an instance or a connection. */
   executing: number;
+  readonly pool?: InstancePool;
 }
 
-/** A timer below `DELAYS` reconnects to that upstream. Timer `DELAYS + n` ends the delay of exchange n. */
-type ProxyTimer = number;
+/**
+ * A timer below `DELAYS` reconnects to that upstream. Timer `DELAYS + n` ends the delay of exchange n. With
+ * instances that timer has a name instead, by which a critical path separates the delay from a cold start.
+ */
+type ProxyTimer = number | { readonly kind: "gatewayDelay"; readonly exchange: number } | PoolTimer;
+
+const delayTimer = ({ pool }: ProxyState, exchange: number): ProxyTimer =>
+  pool === undefined ? DELAYS + exchange : { kind: "gatewayDelay", exchange };
 type ProxyEffects = Effects<ApplicationMessage, ProxyTimer>;
 
 const DELAYS = 65_536;
@@ -88,6 +109,7 @@ export const proxy: Machine<ProxyConfig, ProxyState, ApplicationMessage, ProxyTi
       // Numbering from the boot time keeps responses to an earlier incarnation from matching.
       nextExchange: Math.max(0, Math.floor(out.now / MICROSECOND)),
       executing: 0,
+      ...(config.instances && { pool: createPool(config.instances, out) }),
     };
   },
 
@@ -108,6 +130,11 @@ export const proxy: Machine<ProxyConfig, ProxyState, ApplicationMessage, ProxyTi
   },
 
   timeout(state, timer, out) {
+    if (typeof timer !== "number") {
+      if (timer.kind === "gatewayDelay") admit(state, timer.exchange, out);
+      else for (const exchange of poolTimeout(state.pool!, timer, out)) forward(state, exchange, out);
+      return;
+    }
     if (timer >= DELAYS) {
       if (state.open.has(timer - DELAYS)) admit(state, timer - DELAYS, out);
       return;
@@ -138,10 +165,10 @@ function takeRequest(state: ProxyState, client: Address, request: Request, out: 
     retryNanos: RETRY_NANOS_MIN,
   });
   if (config.delay === undefined) admit(state, exchange, out);
-  else out.setTimer(DELAYS + exchange, Math.max(0, Math.round(out.sample(config.delay))));
+  else out.setTimer(delayTimer(state, exchange), Math.max(0, Math.round(out.sample(config.delay))));
 }
 
-/** Forwards a call, or throttles it if the concurrency limit has been reached. */
+/** Forwards a call, or throttles it if the concurrency limit has been reached or it can get no instance. */
 function admit(state: ProxyState, exchange: number, out: ProxyEffects): void {
   const call = state.open.get(exchange)!;
   const { concurrency } = state.config;
@@ -150,22 +177,37 @@ function admit(state: ProxyState, exchange: number, out: ProxyEffects): void {
     respondEmpty(call.client, call.request, 200, out);
     call.client = undefined;
   }
-  if (concurrency === undefined || state.executing < concurrency) {
-    forward(state, exchange, call, out);
-  } else if (call.client === undefined) {
-    out.count("proxy.asyncRetry");
-    out.setTimer(DELAYS + exchange, call.retryNanos);
+  const { pool } = state;
+  if (concurrency !== undefined && state.executing >= concurrency) {
+    if (pool !== undefined) countRejected(pool, call.upstream);
+    throttle(state, exchange, call.client === undefined ? "proxy.asyncRetry" : "proxy.throttled", out);
+    return;
+  }
+  const admission = pool === undefined ? "run" : admitCall(pool, call.upstream, exchange, out);
+  if (admission === "rejected") {
+    throttle(state, exchange, "proxy.noInstance", out);
+    return;
+  }
+  state.executing++;
+  if (admission === "run") forward(state, exchange, out);
+}
+
+/** Fails a synchronous call with 429, or retries an asynchronous call later. */
+function throttle(state: ProxyState, exchange: number, counter: string, out: ProxyEffects): void {
+  const call = state.open.get(exchange)!;
+  out.count(counter);
+  if (call.client === undefined) {
+    out.setTimer(delayTimer(state, exchange), call.retryNanos);
     call.retryNanos = Math.min(2 * call.retryNanos, RETRY_NANOS_MAX);
   } else {
-    out.count("proxy.throttled");
     state.open.delete(exchange);
     respondEmpty(call.client, call.request, 429, out);
   }
 }
 
-function forward(state: ProxyState, exchange: number, call: OpenCall, out: ProxyEffects): void {
+function forward(state: ProxyState, exchange: number, out: ProxyEffects): void {
+  const call = state.open.get(exchange)!;
   const peer = state.peers[call.upstream]!;
-  state.executing++;
   const connection = occupy(peer, exchange);
   if (connection === NO_CONNECTION) out.count("proxy.connectionAwaited");
   else sendUpstream(state, exchange, call, connection, out);
@@ -204,6 +246,9 @@ function takeResponse(state: ProxyState, response: Response, out: ProxyEffects):
   state.open.delete(exchange);
   state.executing--;
   releaseConnection(state, state.peers[call.upstream]!, call.connection, out);
+  if (state.pool !== undefined) {
+    for (const next of endCall(state.pool, exchange, out)) forward(state, next, out);
+  }
   if (call.client === undefined) return;
   const { request } = call;
   out.send(
@@ -229,14 +274,18 @@ function respondEmpty(
   );
 }
 
-/** Fails the calls in flight to an upstream. Queued calls keep waiting until the connections are reopened. */
+/**
+ * Fails the calls in flight to an upstream, and those that hold one of its instances, which all stop. Queued
+ * calls keep waiting until the connections are reopened.
+ */
 function takeClosed(state: ProxyState, from: Address, out: ProxyEffects): void {
   const upstream = state.peers.findIndex(({ peer }) => peer === from);
   const wait: Nanos = state.config.reconnectWaitNanos ?? RECONNECT_NANOS;
   breakConnections(state.peers[upstream]!);
   out.setTimer(upstream, wait);
+  const lost = new Set(state.pool && crashInstances(state.pool, upstream, out));
   for (const [exchange, call] of [...state.open]) {
-    if (call.upstream !== upstream || call.connection === NO_CONNECTION) continue;
+    if (call.upstream !== upstream || (call.connection === NO_CONNECTION && !lost.has(exchange))) continue;
     state.open.delete(exchange);
     state.executing--;
     out.count("proxy.callLost");

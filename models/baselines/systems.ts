@@ -1,11 +1,11 @@
 /** The systems that Nightcore is compared with, each as a `System` (docs/models/baselines.md). */
 
-import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { ApplicationScenario } from "../applications/hosting/scenario.ts";
 import { deploymentOf, runningApplication } from "../applications/hosting/start.ts";
 import { hostsApplications, storeFaults } from "../applications/hosting/system.ts";
 import { RUNTIME_PHASES } from "../nightcore/deployment/phases.ts";
+import type { Running } from "../system/run/running.ts";
 import type { System } from "../system/system.ts";
 import {
   type BaselineConfig,
@@ -34,7 +34,7 @@ export interface BaselineScenario extends ApplicationScenario {
 function baseline(
   name: Baseline,
   { summary, settings }: Pick<System, "summary" | "settings">,
-  create: (config: BaselineConfig, scenario: BaselineScenario) => { readonly simulation: Simulation },
+  create: (config: BaselineConfig, scenario: BaselineScenario) => Pick<Running, "simulation" | "sections">,
 ): System<BaselineScenario> {
   // There is only one gateway.
   const targets = BASELINE_ROLES[name].map((role) => (role === "gateway" ? role : `any ${role}`));
@@ -48,9 +48,13 @@ function baseline(
     explored: exploredBaseline(name, summary),
     start(scenario, options) {
       const { callTimeoutNanos } = scenario.nightcore;
-      const { simulation } = create({ ...deploymentOf(scenario, options), callTimeoutNanos }, scenario);
+      const { simulation, sections } = create(
+        { ...deploymentOf(scenario, options), callTimeoutNanos },
+        scenario,
+      );
       return {
         ...runningApplication(simulation, scenario.application),
+        ...(sections && { sections }),
         // The servers are up from the start.
         startUpNanos: 0,
         holdersOf: () => selectBaselineProcesses(simulation, name),

@@ -68,7 +68,7 @@ export interface InstanceSpec {
   readonly nodeMemoryBytes?: Bytes;
 }
 
-const INSTANCE_DEFAULTS: InstanceSpec = {
+export const INSTANCE_DEFAULTS: InstanceSpec = {
   coldStart: { kind: "constant", value: 0 },
   memoryBytes: 128 * MEBIBYTE,
   minInstances: 0,

@@ -37,6 +37,7 @@ type Timer =
   | "launches"
   | "coldStart"
   | "scaling"
+  | "gatewayDelay"
   | "probe"
   | "sleep"
   | "retry"
@@ -120,7 +121,7 @@ export const RUNTIME_ROWS: Readonly<
   // Function instances. An engine or a gateway holds the call while its instance starts.
   coldStart: {
     way: "cold start",
-    takesUp: ["invoke", "externalCall", "httpRequest"],
+    takesUp: ["invoke", "externalCall", "httpRequest", "gatewayDelay"],
     sends: ["dispatch", "httpRequest"],
   },
   scaling: { way: "wait for the autoscaler" },
@@ -151,6 +152,7 @@ export const RUNTIME_ROWS: Readonly<
   "#consumer": { way: FAILED, waiting: FAILED },
   "#queue": { way: FAILED, waiting: FAILED },
   "#gateway": { way: "gateway", waiting: "gateway delay" },
+  gatewayDelay: { way: "gateway", waiting: "gateway delay" },
   "#watchdog": { way: "watchdog", waiting: "watchdog delay" },
   "#server": { way: FAILED, waiting: FAILED },
 

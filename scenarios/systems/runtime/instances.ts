@@ -26,6 +26,14 @@ export function withInstances(application: Application, { system, instances = {}
   return { ...application, functions };
 }
 
+/** Warns about the application's settings on RPC servers. warnings.ts covers the scenario's section. */
+export function instanceWarnings({ system }: Fields, { functions }: Application): Finding[] {
+  const first = functions.find(({ instances }) => instances !== undefined);
+  if (system !== "rpc" || first === undefined) return [];
+  const message = `the instance settings of ${first.name} have no effect: RPC servers are always running`;
+  return [{ path: ["application"], related: [["system"]], message }];
+}
+
 export function instanceErrors(fields: Fields, application: Application): Finding[] {
   const names = application.functions.map(({ name }) => name);
   const unknown = Object.keys(fields.instances?.functions ?? {})

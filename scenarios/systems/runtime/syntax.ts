@@ -9,6 +9,7 @@ import type { ScenarioOrigin, ScenarioSyntax } from "../scenario-syntax.ts";
 import { compileRead, type ReadApplication, readApplication } from "./applications/load.ts";
 import { recordedApplication } from "./applications/recorded.ts";
 import { applicationFormat } from "./applications/schema.ts";
+import { instanceWarnings } from "./instances.ts";
 import { bindRequests } from "./replayed-requests.ts";
 import { resolveRuntime } from "./resolve-runtime.ts";
 import { runtimeErrors } from "./rules-runtime.ts";
@@ -43,7 +44,11 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
       ? { findings }
       : {
           scenario: resolveRuntime(fields, applications, file, written, replays),
-          warnings: [...applicationWarnings(read.content), ...warnings],
+          warnings: [
+            ...applicationWarnings(read.content),
+            ...instanceWarnings(fields, applications[0]!),
+            ...warnings,
+          ],
         };
   },
 };
