@@ -15,7 +15,7 @@ export type LoadFields =
 
 /** Explains why a search cannot vary the load of a workload that replays a recording. */
 export const recordingHasNoRate = (workload: string): string =>
-  `workload "${workload}" replays a recording, which has no constant rate to vary; add "sweep: { path: workload.${workload}.arrival.file.scale, values: [1, 2, 4] }" and use \`bokisim run\``;
+  `workload "${workload}" replays a recording, which has no constant rate to vary; to scale it, use \`bokisim sweep\` with --over workload.${workload}.arrival.file.scale=1,2,4`;
 
 /** Returns the rate fields of all workloads, given the scenario's `written` form. */
 export function rateFields(written: Readonly<Record<string, unknown>>): LoadFields {

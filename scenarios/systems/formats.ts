@@ -12,7 +12,7 @@ export { checkApplication } from "./runtime/applications/load.ts";
 /** Returns one JSON Schema that covers the scenarios of all systems. */
 export function scenarioJsonSchema(): JsonSchema {
   const byDefault = scenarioSyntaxOf(systemOf({ system: DEFAULT_SYSTEM }));
-  const { $schema, title, description, $defs, ...defaultFields } = editorSchema(byDefault.format);
+  const { $schema, title, description, $defs, ...defaultFields } = scenarioSchema(byDefault.format);
   const others = new Map<Format, string[]>();
   for (const system of allSystems()) {
     const { format } = scenarioSyntaxOf(system);
@@ -21,7 +21,7 @@ export function scenarioJsonSchema(): JsonSchema {
   let definitions = ($defs ?? {}) as JsonSchema;
   let known: JsonSchema = defaultFields;
   for (const [format, names] of others) {
-    const { $schema: _, title: __, description: ___, $defs: own = {}, ...fields } = editorSchema(format);
+    const { $schema: _, title: __, description: ___, $defs: own = {}, ...fields } = scenarioSchema(format);
     definitions = merged(definitions, own as JsonSchema);
     known = {
       if: { properties: { system: { enum: names } }, required: ["system"] },
@@ -31,6 +31,28 @@ export function scenarioJsonSchema(): JsonSchema {
     };
   }
   return { $schema, title, description, type: "object", ...withFieldsOnce(known, definitions) };
+}
+
+/** Matches a scenario in which some workload replays a file. */
+const REPLAYS_FILE: JsonSchema = {
+  required: ["workload"],
+  properties: {
+    workload: {
+      type: "array",
+      contains: {
+        type: "object",
+        required: ["arrival"],
+        properties: { arrival: { type: "object", required: ["file"] } },
+      },
+    },
+  },
+};
+
+/** The loader fills in `duration` from a recording, so editors must not require it then. */
+function scenarioSchema(format: Format): JsonSchema {
+  const schema = editorSchema(format);
+  const required = (schema.required as string[]).filter((name) => name !== "duration");
+  return { ...schema, required, anyOf: [{ required: ["duration"] }, REPLAYS_FILE] };
 }
 
 /** A shorter schema is not worth replacing with a `$ref`. */

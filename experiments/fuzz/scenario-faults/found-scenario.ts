@@ -6,14 +6,15 @@ import { relative } from "node:path";
 import { fileNamed } from "../../../scenarios/format/files/named-files.ts";
 import { readSource } from "../../../scenarios/format/files/source.ts";
 import { yamlText } from "../../../scenarios/format/files/yaml-text.ts";
+import { FILE_PATHS } from "../../../scenarios/format/replay/fields.ts";
 import { applySetting, readSetting } from "../../../scenarios/format/settings.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import { settingsOf } from "./fault-space.ts";
 import type { FoundTrial } from "./search.ts";
 
 /**
- * Returns the scenario's YAML. The application's path is made relative to `directory`, where the file will be
- * saved.
+ * Returns the scenario's YAML. The paths of its application and recordings are made relative to `directory`,
+ * where the file will be saved.
  */
 export function scenarioText(
   { space, trial }: Pick<FoundTrial, "space" | "trial">,
@@ -28,7 +29,17 @@ export function scenarioText(
     if (read.ok) applySetting(content, read.path, read.value);
   }
   const { variants, sweep, replications, seed, faults, heal, application, ...rest } = content;
-  const applicationFile = relative(directory, fileNamed(String(application), file));
+  const moved = (path: unknown): string => relative(directory, fileNamed(String(path), file));
+  for (const { arrival } of rest.workload as { arrival: { file?: string | Record<string, unknown> } }[]) {
+    const recording: Record<string, unknown> | undefined =
+      typeof arrival.file === "string" ? { path: arrival.file } : arrival.file;
+    if (recording === undefined) continue;
+    const paths = FILE_PATHS.flatMap((field) =>
+      field in recording ? [[field, moved(recording[field])]] : [],
+    );
+    arrival.file = { ...recording, ...Object.fromEntries(paths) };
+  }
+  const applicationFile = application === undefined ? {} : { application: moved(application) };
   const broken = trial.faults.length === 0 ? {} : { faults, heal };
-  return yamlText({ ...rest, name, seed, application: applicationFile, ...broken }, heading);
+  return yamlText({ ...rest, name, seed, ...applicationFile, ...broken }, heading);
 }

@@ -1,6 +1,6 @@
 /** The members of `System` that are the same for every system that hosts applications. */
 
-import type { OfferedLoad } from "../../system/run/offered-load.ts";
+import { type OfferedLoad, stopOf } from "../../system/run/offered-load.ts";
 import { ALL_REQUESTS, isHandler } from "../../system/run/operation-names.ts";
 import type { Scaling, System, UntimedFault } from "../../system/system.ts";
 import type { Application } from "../application.ts";
@@ -83,7 +83,7 @@ function offeredBy(application: Application, clients: ClientsConfig): OfferedLoa
   const { name, load, stopNanos } = clients;
   const rate = "rate" in load ? load.rate : undefined;
   const steps = typeof rate === "object" ? rate : [{ fromNanos: 0, perSecond: rate }];
-  return { name, steps, stopNanos, requests: requestsOf(application, clients) };
+  return { name, steps, stopNanos: stopOf(load, 0, stopNanos), requests: requestsOf(application, clients) };
 }
 
 /** Returns the operations that measure the clients' requests: all together, then each kind that they make. */

@@ -23,6 +23,8 @@ export interface Replay {
   /** The window, in the recording's time. It excludes `untilNanos`. The load starts at `fromNanos`. */
   readonly fromNanos: Nanos;
   readonly untilNanos: Nanos;
+  /** The simulated time that the replay takes. */
+  readonly lengthNanos: Nanos;
   /** Multiplies the number of calls. */
   readonly scale: number;
   /** Divides the times of the calls. */

@@ -84,6 +84,9 @@ const options = z.strictObject({
 
 export type FileFields = z.output<typeof options>;
 
+/** The options that are paths. */
+export const FILE_PATHS = ["path", "durations", "memory"] as const satisfies (keyof FileFields)[];
+
 export const fileFields = z
   .union([recordingPath.transform((written): FileFields => options.parse({ path: written })), options])
   .meta({

@@ -34,7 +34,7 @@ export function bindNames(
   }: { readonly operations: readonly string[]; readonly weights: readonly number[]; readonly noun: string },
   names: readonly string[] = load.recording.names,
 ): BoundReplay {
-  const { fields, recording, firstRow, calls } = load;
+  const { fields, recording, firstRow, calls, lengthNanos } = load;
   const { from, until = FOREVER, scale, speed, requests = {} } = fields;
   const indexOf = new Map(operations.map((name, index) => [name, index]));
   const operationOf = [...names.keys(), names.length].map((name) => {
@@ -59,6 +59,7 @@ export function bindNames(
       firstRow,
       fromNanos: from,
       untilNanos: until,
+      lengthNanos,
       scale,
       speed,
       operations,

@@ -63,6 +63,11 @@ export function fitRun(given: Content, recorded: readonly (RecordedLoad | undefi
   const warnings = loads.flatMap(({ path, recording }) =>
     recording.warnings.map((message): Finding => ({ path, message })),
   );
+  if (Array.isArray(given.faults) && given.faults.length > 0) {
+    const message =
+      "outage and recovery times assume a steady load, so a lull in the recording can look like the effect of a fault";
+    warnings.push(about("faults", message));
+  }
   const runEnds = `the run ends after ${readable(TIME, totalNanos)}, but ${ends}`;
   if (totalNanos < endNanos) {
     warnings.push(
