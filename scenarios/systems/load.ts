@@ -37,7 +37,7 @@ export interface Overrides {
   readonly variant?: string;
   /** The text of the application files from an earlier load, to use instead of the files on disk. */
   readonly applications?: NamedTexts;
-  /** The recordings from an earlier load in this process, to use instead of the files on disk. */
+  /** The recordings of an earlier load. One that is no longer in memory is read again, and must not have changed. */
   readonly recordings?: readonly RecordingSource[];
 }
 

@@ -5,10 +5,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { rateFields } from "../../experiments/capacity/load.ts";
+import { faultSpacesOf } from "../../experiments/fuzz/scenario-faults/fault-space.ts";
+import { scenarioText } from "../../experiments/fuzz/scenario-faults/found-scenario.ts";
+import { FAULT_SEARCH } from "../../experiments/fuzz/scenario-faults/search-work.ts";
 import { runReplication } from "../../experiments/run/replication.ts";
 import { REPLICATION } from "../../experiments/run/replications.ts";
 import { runScenario } from "../../experiments/run/run.ts";
 import { idOf } from "../../experiments/runner/queue/serialize.ts";
+import { threads } from "../../experiments/runner/threads.ts";
 import { applicationsHash } from "../../experiments/sweep/subject.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
 import { MILLISECOND, SECOND } from "../../sim/units.ts";
@@ -213,6 +217,26 @@ describe("identity", () => {
     for (const [i, key] of keysOf(first).entries()) expect(edited[i]).not.toBe(key);
     // A sweep that is in progress keeps the recording that it began with.
     expect(keysOf(load(LAMBDA, "first.csv", {}, applicationsOf(first)))).toEqual(keysOf(first));
+  });
+
+  test("a stored result cannot be loaded with a recording that has changed", () => {
+    const [recording] = load(LAMBDA, CALLS).source.recordings;
+    expect(problemsOf(LAMBDA, CALLS, {}, { recordings: [{ ...recording, id: "another" }] })).toEqual([FILE]);
+  });
+
+  test("a fault search needs no file on its workers, and saves a scenario that finds the file", async () => {
+    const [space] = faultSpacesOf(load({ ...LAMBDA, system: "nightcore" }, write("search.csv", ...rows(3))));
+    const saved = scenarioText(
+      { space, trial: { seed: 1, faults: [], load: 0.5 } },
+      "found",
+      join(directory, "out"),
+      [],
+    );
+    expect(loadAny(saved, join(directory, "out", "found.yaml")).clients[0].load.scale).toBe(0.5);
+    rmSync(join(directory, "search.csv"));
+    const batch = await threads.perform(FAULT_SEARCH, { kind: "batch", space, seed: 1, from: 0, count: 1 });
+    // Each call counts as a request, and under its own name.
+    expect(batch).toMatchObject({ succeeded: 6, failed: [] });
   });
 
   test("threads receive the recording, and the result does not contain it", async () => {

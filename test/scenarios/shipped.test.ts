@@ -188,8 +188,19 @@ test("the catalogue lists every shipped scenario with one line", () => {
   for (const { summary } of entries) expect(summary).toMatch(/^.{10,100}$/);
 });
 
-test.each(["boki", "raft", "lambda"])("the JSON Schema of %s needs a duration, except for a replay", (system) => {
-  const arrivals = [{ file: "calls.csv" }, { file: { path: "calls.csv", scale: 2 } }, { poisson: { rate: "1/s" } }];
-  const scenarios = arrivals.map((arrival) => ({ system, name: "x", workload: [{ name: "day", arrival }] }));
-  expect(scenarios.map((each) => accepts(each))).toEqual([true, true, false]);
-});
+test.each(["boki", "raft", "lambda"])(
+  "the JSON Schema of %s needs a duration, except for a replay",
+  (system) => {
+    const arrivals = [
+      { file: "calls.csv" },
+      { file: { path: "calls.csv", scale: 2 } },
+      { poisson: { rate: "1/s" } },
+    ];
+    const scenarios = arrivals.map((arrival) => ({
+      system,
+      name: "x",
+      workload: [{ name: "day", arrival }],
+    }));
+    expect(scenarios.map((each) => accepts(each))).toEqual([true, true, false]);
+  },
+);

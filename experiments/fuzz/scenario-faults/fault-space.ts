@@ -5,10 +5,11 @@
  */
 
 import { systemOf } from "../../../models/registry.ts";
+import { valueAt } from "../../../scenarios/format/findings.ts";
 import { formatQuantity, TIME } from "../../../scenarios/format/quantity.ts";
 import { type AnyScenario, FAULT_METRICS } from "../../../scenarios/format/scenario.ts";
 import { settingsAlone, variantsOf } from "../../../scenarios/format/variants.ts";
-import { loadAny, type Overrides } from "../../../scenarios/systems/load.ts";
+import { applicationsOf, loadAny, type Overrides } from "../../../scenarios/systems/load.ts";
 import { rateFields, settingsFor } from "../../capacity/load.ts";
 import { hasInvariants } from "../../run/system-queries.ts";
 
@@ -37,7 +38,7 @@ export interface FaultSpace {
 }
 
 export function faultSpacesOf(scenario: AnyScenario): FaultSpace[] {
-  const { text, set, applications } = scenario.source!;
+  const { text, set } = scenario.source!;
   return variantsOf(scenario).map(({ name, settings, scenario: alone }) => {
     const { warmupNanos, durationNanos, faults, written } = alone;
     const healNanos = faults.plan.healAtNanos ?? warmupNanos + Math.floor(durationNanos / 2);
@@ -55,7 +56,7 @@ export function faultSpacesOf(scenario: AnyScenario): FaultSpace[] {
           // covers.
           ...(hasInvariants(alone) ? ["check=on"] : []),
         ],
-        ...(applications && { applications }),
+        ...applicationsOf(scenario),
       },
       mayFail: withoutTimes(written.faults) ?? systemOf(alone).scenarioFaults?.(alone) ?? [],
       // If `heal` lies within the warm-up, the faults must start there too.
@@ -100,8 +101,17 @@ export function settingsOf(
     `seed=${seed}`,
     `faults=${JSON.stringify(faults)}`,
     `heal=${faults.length === 0 ? "" : formatQuantity(TIME, healNanos)}`,
-    ...(load === 1 ? [] : settingsFor(rates, load)),
+    ...(load === 1
+      ? []
+      : [...settingsFor(rates, load), ...workloads.flatMap((each, i) => scaledReplay(each, i, load))]),
   ];
+}
+
+/** Returns the `--set` value that multiplies the calls of a workload, if it replays a file. */
+function scaledReplay(workload: unknown, index: number, factor: number): string[] {
+  const file = valueAt(workload, ["arrival", "file"]);
+  if (file === undefined) return [];
+  return [`workload.${index}.arrival.file.scale=${factor * Number(valueAt(file, ["scale"]) ?? 1)}`];
 }
 
 export const scenarioWith = (space: FaultSpace, base: AnyScenario, trial: Trial): AnyScenario =>

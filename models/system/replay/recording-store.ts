@@ -14,6 +14,8 @@ export type StoredRecording = {
   readonly name: Int32Array;
   /** By name: the duration of a call that has none in its row. Empty if the recording has no durations. */
   readonly durations: readonly Distribution[];
+  /** The data that the scenario loader needs on a worker that does not have the file. Models do not read it. */
+  readonly summary?: unknown;
 } & (
   | { readonly kind: "calls"; readonly durationNanos: Float64Array }
   | { readonly kind: "counts"; readonly lengthNanos: Float64Array; readonly count: Float64Array }
@@ -27,6 +29,8 @@ let stored = new Map<string, StoredRecording>();
 export function storeRecording(id: string, recording: StoredRecording): void {
   stored.set(id, recording);
 }
+
+export const findRecording = (id: string): StoredRecording | undefined => stored.get(id);
 
 export function storedRecording(id: string): StoredRecording {
   const recording = stored.get(id);

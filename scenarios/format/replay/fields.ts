@@ -37,7 +37,7 @@ const options = z.strictObject({
   scale: decimal(
     { description: "Multiplies the number of calls, by dropping or copying calls at random." },
     FACTOR_MAX,
-    1 / FACTOR_MAX,
+    1e-9,
   ).prefault(1),
   speed: decimal(
     { description: "Replays this many times as fast. The durations of calls do not change." },

@@ -6,11 +6,16 @@
 import { createHash } from "node:crypto";
 import { statSync } from "node:fs";
 import { resolve } from "node:path";
-import { type StoredRecording, storeRecording } from "../../../models/system/replay/recording-store.ts";
+import {
+  findRecording,
+  type StoredRecording,
+  storeRecording,
+} from "../../../models/system/replay/recording-store.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { readRecording } from "../../recordings/read-recording.ts";
 import type { RecordedCalls, RecordedFunction, Recording } from "../../recordings/recording.ts";
 import { fileNamed } from "../files/named-files.ts";
+import { InputError } from "../input-error.ts";
 import type { RecordingSource } from "../scenario.ts";
 import type { FileFields } from "./fields.ts";
 
@@ -20,7 +25,6 @@ export interface OpenedRecording
   readonly rows: StoredRecording;
 }
 
-const byId = new Map<string, OpenedRecording>();
 /** Keyed by path and options. `stamp` reveals whether the files have changed since they were read. */
 const byPath = new Map<string, { readonly recording: OpenedRecording; readonly stamp: string }>();
 
@@ -42,9 +46,12 @@ export class RecordingFiles {
     const options = JSON.stringify({ ...parsingOptions(fields), durations, memory });
     const isSame = (each: RecordingSource): boolean => each.path === path && each.options === options;
     const earlier = this.sources.find(isSame) ?? this.kept.find(isSame);
-    const recording = (earlier && byId.get(earlier.id)) ?? this.read(fields, options);
+    const recording = (earlier && reopen(earlier.id)) ?? this.read(fields, options);
+    if (earlier !== undefined && earlier.id !== recording.id)
+      throw new InputError(`${path} has changed since the scenario was run; run the scenario again`);
     if (!this.sources.some(isSame)) this.sources.push({ path, options, id: recording.id });
-    storeRecording(recording.id, recording.rows);
+    const { rows, ...summary } = recording;
+    storeRecording(recording.id, { ...rows, summary });
     return recording;
   }
 
@@ -64,12 +71,17 @@ export class RecordingFiles {
       .digest("hex")
       .slice(0, 32);
     const { names, functions, spanNanos, files, warnings } = read;
-    const rows = byId.get(id)?.rows ?? storedRows(read);
+    const rows = findRecording(id) ?? storedRows(read);
     const recording = { id, rows, names, ...(functions && { functions }), spanNanos, files, warnings };
-    byId.set(id, recording);
     byPath.set(key, { recording, stamp: stampOf(files) });
     return recording;
   }
+}
+
+/** Returns a recording that this process has read, or has received with a task. */
+function reopen(id: string): OpenedRecording | undefined {
+  const rows = findRecording(id);
+  return rows && { ...(rows.summary as Omit<OpenedRecording, "rows">), rows };
 }
 
 function parsingOptions({ columns, timeUnit, durationUnit, dateOrder, decimal, interval }: FileFields) {
