@@ -32,7 +32,7 @@ export function formatProblems(problems: readonly Problem[], prefix = ""): strin
 const PROBLEMS_SHOWN = 25;
 
 function formatProblem({ where, line, column, source, length, path, message }: Problem): string {
-  const place = line === undefined ? where : `${where}:${line}:${column}`;
+  const place = line === undefined ? where : `${where}:${line}${column === undefined ? "" : `:${column}`}`;
   const head = `${place}  ${path === "" ? "" : `${path}: `}${message}`;
   if (line === undefined || column === undefined || source === undefined) return head;
   const number = String(line);

@@ -6,7 +6,7 @@ import { keyOf } from "./columns.ts";
 import { columnOf } from "./datasets.ts";
 import { numberReader } from "./numbers.ts";
 import type { RecordedFunction, RecordingOptions } from "./recording.ts";
-import { isMissing, reject, type Table, textAt, warn } from "./table.ts";
+import { isMissing, nameAt, reject, type Table, textAt, warn } from "./table.ts";
 
 const INVOCATIONS = "invocations_per_function_md";
 const PUBLISHED_NAMES = { durations: "function_durations_percentiles", memory: "app_memory_percentiles" };
@@ -56,7 +56,7 @@ export function withDurations(
   const indexes = new Map(names.map((name, index) => [name, index]));
   const result = [...functions];
   table.scan([app, func, ...numeric], (cells, line) => {
-    const index = indexes.get(`${textAt(cells, app)}/${textAt(cells, func)}`);
+    const index = indexes.get(`${nameAt(cells, app)}/${nameAt(cells, func)}`);
     // One unusable row among thousands should not make the file unreadable. The warning below counts it.
     const usable = (column: number): boolean =>
       !isMissing(textAt(cells, column)) && !textAt(cells, column).startsWith("-");
@@ -91,7 +91,7 @@ export function withMemory(
   table.scan([app, average], (cells, line) => {
     const text = textAt(cells, average);
     if (!isMissing(text))
-      bytes.set(textAt(cells, app), Math.round(numbers.read(text, line, average) * 2 ** 20));
+      bytes.set(nameAt(cells, app), Math.round(numbers.read(text, line, average) * 2 ** 20));
   });
   const missing = functions.filter(({ application }) => !bytes.has(application)).length;
   if (missing > 0)

@@ -86,9 +86,10 @@ function candidates(header: readonly string[], given: RecordingColumns): Record<
 /** Scores a row as the header of a plain file. */
 export function plainScore(header: readonly string[], given: RecordingColumns): number {
   const found = candidates(header, given);
-  return found.time.length + found.date.length === 0
-    ? 0
-    : ROLES.filter((role) => found[role].length > 0).length;
+  if (found.time.length + found.date.length === 0) return 0;
+  // A row with a number or a date in it is probably data, or a title such as "Date,2026-03-02".
+  if (header.some((cell) => /^\d/.test(cell))) return 0.25;
+  return ROLES.filter((role) => found[role].length > 0).length;
 }
 
 export function findPlainColumns(table: Table, given: RecordingColumns): PlainColumns {

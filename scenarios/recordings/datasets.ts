@@ -5,7 +5,7 @@ import { keyOf } from "./columns.ts";
 import { numberReader } from "./numbers.ts";
 import type { RecordedFunction, RecordingOptions, Traffic } from "./recording.ts";
 import { detached, evenCounts, gapsOf, Rows, startAt } from "./rows.ts";
-import { isMissing, reject, type Table, textAt, warn } from "./table.ts";
+import { isMissing, nameAt, reject, type Table, textAt, warn } from "./table.ts";
 import { UNIT_NANOS } from "./units.ts";
 
 export interface Dataset {
@@ -38,7 +38,7 @@ function numbered(header: readonly string[]): number[] {
 }
 
 function required(table: Table, cells: readonly string[], column: number, line: number): string {
-  const text = textAt(cells, column);
+  const text = nameAt(cells, column);
   return text === ""
     ? reject(table.file, line, `the row has no value in column ${shown(table.header[column])}`)
     : text;

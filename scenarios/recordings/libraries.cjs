@@ -1,5 +1,5 @@
 /**
- * Loads the parsers on first use, so that scenarios without a recording start as fast as before. Reading is
+ * Loads the parsers on first use, so that they do not slow down the start of other scenarios. Reading is
  * synchronous, which rules out `import()`. The bundler follows `require` only in a CommonJS file.
  */
 

@@ -5,7 +5,7 @@ import { findPlainColumns, keyOf, parseHeader } from "./columns.ts";
 import { type NumberReader, numberReader } from "./numbers.ts";
 import type { RecordingOptions, Traffic } from "./recording.ts";
 import { gapsOf, Rows, type SortedRows, startAt } from "./rows.ts";
-import { isMissing, reject, type Table, textAt, warn } from "./table.ts";
+import { isMissing, nameAt, reject, type Table, textAt, warn } from "./table.ts";
 import { timeReader } from "./times.ts";
 import { splitUnit, UNIT_NANOS, unitNamed } from "./units.ts";
 
@@ -28,7 +28,7 @@ export function readPlain(table: Table, options: RecordingOptions): Traffic {
   table.scan([columns.time, columns.date, columns.request, column], (cells, line) => {
     const atNanos = readTime(cells, line);
     const text = column < 0 ? "" : textAt(cells, column);
-    const name = columns.request < 0 ? -1 : rows.indexOf(textAt(cells, columns.request));
+    const name = columns.request < 0 ? -1 : rows.indexOf(nameAt(cells, columns.request));
     if (isMissing(text)) {
       missing++;
       rows.add(atNanos, name, format === "calls" ? Number.NaN : 0);

@@ -2,6 +2,7 @@
 
 import { createHash } from "node:crypto";
 import { accessSync, constants, statSync } from "node:fs";
+import { shown } from "../format/problems.ts";
 import { companionPath, withDurations, withMemory } from "./azure-companions.ts";
 import { plainScore } from "./columns.ts";
 import { type HeaderScore, openCsv } from "./csv-table.ts";
@@ -9,7 +10,7 @@ import { columnOf, datasetOf } from "./datasets.ts";
 import { isParquet, openParquet } from "./parquet-table.ts";
 import { readPlain } from "./plain.ts";
 import type { Recording, RecordingOptions } from "./recording.ts";
-import { reject, type Table } from "./table.ts";
+import { reject, type Table, warn } from "./table.ts";
 import { byteChunks } from "./text-chunks.ts";
 
 /** Reads the whole file. Throws an `InputError` that gives the file, the line and the cause. */
@@ -41,6 +42,8 @@ export function readRecording(file: string, options: RecordingOptions = {}): Rec
   if (!Number.isSafeInteger(traffic.spanNanos))
     reject(file, undefined, "the recording is longer than the limit of 104 days");
 
+  warnOfSimilarNames(table, traffic.names);
+
   if (traffic.format === "azure2019") {
     let functions = traffic.functions!;
     const durations = companionPath(file, "durations", options);
@@ -53,6 +56,18 @@ export function readRecording(file: string, options: RecordingOptions = {}): Rec
     reject(file, undefined, "`durations` and `memory` apply only to the Azure Functions 2019 format");
   }
   return { ...traffic, files, contentHash: hashOf(files), warnings: [...warnings] };
+}
+
+function warnOfSimilarNames(table: Table, names: readonly string[]): void {
+  const seen = new Map<string, string>();
+  for (const name of names) {
+    const key = name.normalize("NFKC").toLowerCase().replace(/\.$/, "");
+    if (seen.has(key)) {
+      warn(table, `${shown(seen.get(key))} and ${shown(name)} were read as different requests.`);
+      return;
+    }
+    seen.set(key, name);
+  }
 }
 
 function azureScore(header: readonly string[]): number {

@@ -2,6 +2,8 @@
 
 import type { RecordedCounts } from "./recording.ts";
 
+const ROWS_PER_BUCKET = 64;
+
 export interface SortedRows {
   readonly names: readonly string[];
   readonly atNanos: Float64Array;
@@ -47,16 +49,48 @@ export class Rows {
     for (const [rank, text] of names.entries()) ranks[this.indexes.get(text)!] = rank;
     const name = this.name.subarray(0, length).map((index) => (index < 0 ? -1 : ranks[index]!));
     const comparable = (row: number): number => (Number.isNaN(value[row]) ? -1 : value[row]!);
-    const order = new Uint32Array(length)
-      .map((_, row) => row)
-      .sort((a, b) => atNanos[a]! - atNanos[b]! || name[a]! - name[b]! || comparable(a) - comparable(b));
-    return {
+    const order = sortedOrder(
+      atNanos.subarray(0, length),
+      (a, b) => atNanos[a]! - atNanos[b]! || name[a]! - name[b]! || comparable(a) - comparable(b),
+    );
+    const sorted = {
       names,
-      atNanos: new Float64Array(length).map((_, row) => atNanos[order[row]!]!),
-      name: new Int32Array(length).map((_, row) => name[order[row]!]!),
-      value: new Float64Array(length).map((_, row) => value[order[row]!]!),
+      atNanos: new Float64Array(length),
+      name: new Int32Array(length),
+      value: new Float64Array(length),
     };
+    for (let row = 0; row < length; row++) {
+      const from = order[row]!;
+      sorted.atNanos[row] = atNanos[from]!;
+      sorted.name[row] = name[from]!;
+      sorted.value[row] = value[from]!;
+    }
+    return sorted;
   }
+}
+
+/**
+ * Bucket sort: returns the row numbers in the order of `compare`, which must order by time first. One call to
+ * `sort` with a comparator would copy all the row numbers onto the heap twice.
+ */
+function sortedOrder(atNanos: Float64Array, compare: (a: number, b: number) => number): Uint32Array {
+  const buckets = Math.ceil(atNanos.length / ROWS_PER_BUCKET);
+  let min = Infinity;
+  let max = -Infinity;
+  for (const at of atNanos) {
+    min = Math.min(min, at);
+    max = Math.max(max, at);
+  }
+  const bucketOf = (at: number): number => Math.floor(((at - min) / (max - min || 1)) * (buckets - 1));
+  // Each entry starts as the beginning of its bucket, and advances to the bucket's end as rows are placed.
+  const next = new Uint32Array(buckets + 1);
+  for (const at of atNanos) next[bucketOf(at) + 1]!++;
+  for (let bucket = 1; bucket < buckets; bucket++) next[bucket]! += next[bucket - 1]!;
+  const order = new Uint32Array(atNanos.length);
+  for (let row = 0; row < atNanos.length; row++) order[next[bucketOf(atNanos[row]!)]!++] = row;
+  for (let bucket = 0; bucket < buckets; bucket++)
+    order.subarray(next[bucket - 1] ?? 0, next[bucket]).sort(compare);
+  return order;
 }
 
 /** Copies a cell's text. V8 keeps a substring as a view, which would retain the whole chunk of the file. */

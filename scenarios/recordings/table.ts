@@ -33,6 +33,11 @@ export function textAt(cells: readonly string[], column: number): string {
   return text.length > 1 && text[0] === '"' && text.endsWith('"') ? text.slice(1, -1) : text;
 }
 
+/** Returns a name in composed Unicode form, so that an accent compares equal however it was typed. */
+export function nameAt(cells: readonly string[], column: number): string {
+  return textAt(cells, column).normalize();
+}
+
 /** Returns true for an empty cell, and for the markers that databases and spreadsheets write for one. */
 export function isMissing(text: string): boolean {
   return text === "" || (text.length <= 4 && MISSING.test(text));

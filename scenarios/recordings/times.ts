@@ -94,12 +94,12 @@ export function timeReader(
   function inferDateOrder(date: string, line: number): "dayFirst" | "monthFirst" {
     let found: "dayFirst" | "monthFirst" | undefined;
     let severalDays = false;
-    let previous = date;
+    let previous: string | undefined;
     table.scan([columns.time, columns.date], (cells) => {
       const other = splitDateTime(textOf(cells)).date;
       if (other === previous) return false;
       previous = other;
-      severalDays = true;
+      severalDays ||= other !== date;
       const { dayFirst, monthFirst } = parseDate(other);
       if (Number.isNaN(dayFirst) !== Number.isNaN(monthFirst))
         found = Number.isNaN(dayFirst) ? "monthFirst" : "dayFirst";
@@ -122,6 +122,14 @@ export function timeReader(
       else {
         dateOrder ??= inferDateOrder(date, line);
         days = readings[dateOrder];
+        if (Number.isNaN(days)) {
+          const part = dateOrder === "dayFirst" ? "day" : "month";
+          reject(
+            file,
+            line,
+            `${shown(date)} is not a valid date, because this file is read with the ${part} first`,
+          );
+        }
       }
       dateDays.set(date, days);
     }
