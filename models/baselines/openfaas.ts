@@ -2,7 +2,7 @@
  * Builds a deployment like OpenFaaS (docs/models/baselines.md). Each function has a watchdog and a function
  * process on every node. The gateway forwards calls to the function's watchdogs round-robin, and a watchdog
  * forwards them to its local process. All hops use HTTP, and internal calls pass through the gateway like
- * external ones.
+ * external ones. If functions have instance settings, the gateway holds one instance pool for all nodes.
  */
 
 import type { Address } from "../../sim/machine.ts";
@@ -21,9 +21,12 @@ import {
   serviceAddresses,
   servicesOf,
 } from "../applications/services.ts";
+import type { InstanceSpec } from "../instances/spec.ts";
+import { instanceSections } from "../instances/usage.ts";
+import type { ResultSections } from "../system/run/result-sections.ts";
 import { type BaselineConfig, methodsOf, type OpenFaasConfig } from "./config.ts";
 import { costsOf, httpCosts, proxyCosts, threadsOf } from "./costs.ts";
-import { proxy } from "./proxy.ts";
+import { type ProxyState, proxy } from "./proxy.ts";
 
 export interface OpenFaasDeployment {
   readonly simulation: Simulation;
@@ -33,6 +36,7 @@ export interface OpenFaasDeployment {
   readonly workers: readonly (readonly Address[])[];
   readonly webServers: readonly Address[];
   readonly clients: readonly Address[];
+  readonly sections: ResultSections;
 }
 
 /**
@@ -71,6 +75,8 @@ export function createOpenFaas(
     callTimeoutNanos,
   };
 
+  const specs = functions.map(({ instances }) => instances && forCluster(instances, nodes));
+  const hasInstances = specs.some((spec) => spec !== undefined);
   const front = plan.machine("gateway", gatewayCores, cluster);
   plan.add(
     "gateway",
@@ -82,6 +88,7 @@ export function createOpenFaas(
         upstreams: watchdogs.flat().map((address) => ({ address, connections: gatewayConnections })),
         routes: methods.map(({ fn }) => pairs[fn]!),
         delay: openfaas.gatewayDelay,
+        ...(hasInstances && { instances: { specs, overflow: "queue" }, upstreamsPerFunction: nodes }),
         reconnectWaitNanos: cluster.reconnectWaitNanos,
       },
       costs: proxyCosts(costs, applicationCosts),
@@ -130,5 +137,18 @@ export function createOpenFaas(
   const webServers = addWebServers(plan, front, frontEnds);
   const atGateway = (method: number) => ({ targets: [gatewayAddress], number: method });
   const clients = addClients(plan, webServers, atGateway, 0);
-  return { simulation: plan.simulation, gateway: gatewayAddress, watchdogs, workers, webServers, clients };
+  const { simulation } = plan;
+  const sections = instanceSections(simulation, functions, [gatewayAddress], ({ pool }: ProxyState) => pool);
+  return { simulation, gateway: gatewayAddress, watchdogs, workers, webServers, clients, sections };
+}
+
+/** Converts the limits of one node to those of a pool that spans all nodes. */
+function forCluster(spec: InstanceSpec, nodes: number): InstanceSpec {
+  const { minInstances, maxInstances, nodeMemoryBytes } = spec;
+  return {
+    ...spec,
+    minInstances: minInstances * nodes,
+    maxInstances: maxInstances * nodes,
+    ...(nodeMemoryBytes !== undefined && { nodeMemoryBytes: nodeMemoryBytes * nodes }),
+  };
 }

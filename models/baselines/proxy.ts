@@ -49,8 +49,13 @@ export interface ProxyConfig {
   readonly delay: Distribution | undefined;
   /** The maximum number of calls that execute at the same time. Default: unlimited. */
   readonly concurrency?: number;
-  /** The instance settings of the function behind each upstream. Default: instances are always warm. */
+  /**
+   * The instance settings of the functions, in the order of their upstreams.
+   * Default: instances are always warm.
+   */
   readonly instances?: PoolConfig;
+  /** The number of consecutive upstreams that share one function's instances. Default: 1. */
+  readonly upstreamsPerFunction?: number;
   /** The delay before a broken connection is reopened. Default: `RECONNECT_NANOS`. */
   readonly reconnectWaitNanos?: Nanos;
 }
@@ -172,24 +177,35 @@ function takeRequest(state: ProxyState, client: Address, request: Request, out: 
 function admit(state: ProxyState, exchange: number, out: ProxyEffects): void {
   const call = state.open.get(exchange)!;
   const { concurrency } = state.config;
-  if (concurrency !== undefined && call.request.async === true) {
+  const { pool } = state;
+  const fn = functionOf(state, call.upstream);
+  if (call.request.async === true && (concurrency !== undefined || pool?.functions[fn] !== undefined)) {
     // The proxy must see when the execution ends, so it acknowledges the call and then acts as the caller.
     respondEmpty(call.client, call.request, 200, out);
     call.client = undefined;
   }
-  const { pool } = state;
   if (concurrency !== undefined && state.executing >= concurrency) {
-    if (pool !== undefined) countRejected(pool, call.upstream);
+    if (pool !== undefined) countRejected(pool, fn);
     throttle(state, exchange, call.client === undefined ? "proxy.asyncRetry" : "proxy.throttled", out);
     return;
   }
-  const admission = pool === undefined ? "run" : admitCall(pool, call.upstream, exchange, out);
+  const admission = pool === undefined ? "run" : admitCall(pool, fn, exchange, out);
   if (admission === "rejected") {
     throttle(state, exchange, "proxy.noInstance", out);
     return;
   }
   state.executing++;
   if (admission === "run") forward(state, exchange, out);
+}
+
+function functionOf({ config }: ProxyState, upstream: number): number {
+  return Math.floor(upstream / (config.upstreamsPerFunction ?? 1));
+}
+
+/** Gives the instance of a call that has ended to a waiting call. */
+function releaseInstance(state: ProxyState, exchange: number, out: ProxyEffects): void {
+  if (state.pool === undefined) return;
+  for (const next of endCall(state.pool, exchange, out)) forward(state, next, out);
 }
 
 /** Fails a synchronous call with 429, or retries an asynchronous call later. */
@@ -246,9 +262,7 @@ function takeResponse(state: ProxyState, response: Response, out: ProxyEffects):
   state.open.delete(exchange);
   state.executing--;
   releaseConnection(state, state.peers[call.upstream]!, call.connection, out);
-  if (state.pool !== undefined) {
-    for (const next of endCall(state.pool, exchange, out)) forward(state, next, out);
-  }
+  releaseInstance(state, exchange, out);
   if (call.client === undefined) return;
   const { request } = call;
   out.send(
@@ -275,20 +289,24 @@ function respondEmpty(
 }
 
 /**
- * Fails the calls in flight to an upstream, and those that hold one of its instances, which all stop. Queued
- * calls keep waiting until the connections are reopened.
+ * Fails the calls in flight to an upstream. If it is its function's only upstream, the function's instances
+ * stop, and the calls that hold one fail too. Queued calls keep waiting until the connections are reopened.
  */
 function takeClosed(state: ProxyState, from: Address, out: ProxyEffects): void {
   const upstream = state.peers.findIndex(({ peer }) => peer === from);
   const wait: Nanos = state.config.reconnectWaitNanos ?? RECONNECT_NANOS;
   breakConnections(state.peers[upstream]!);
   out.setTimer(upstream, wait);
-  const lost = new Set(state.pool && crashInstances(state.pool, upstream, out));
+  const { upstreamsPerFunction = 1 } = state.config;
+  const lost = new Set(
+    state.pool && upstreamsPerFunction === 1 ? crashInstances(state.pool, upstream, out) : [],
+  );
   for (const [exchange, call] of [...state.open]) {
     if (call.upstream !== upstream || (call.connection === NO_CONNECTION && !lost.has(exchange))) continue;
     state.open.delete(exchange);
     state.executing--;
     out.count("proxy.callLost");
+    releaseInstance(state, exchange, out);
     respondEmpty(call.client, call.request, 500, out);
   }
 }

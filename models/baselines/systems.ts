@@ -5,6 +5,7 @@ import type { ApplicationScenario } from "../applications/hosting/scenario.ts";
 import { deploymentOf, runningApplication } from "../applications/hosting/start.ts";
 import { hostsApplications, storeFaults } from "../applications/hosting/system.ts";
 import { RUNTIME_PHASES } from "../nightcore/deployment/phases.ts";
+import { instanceResourcePools } from "../nightcore/deployment/resource-pools.ts";
 import type { Running } from "../system/run/running.ts";
 import type { System } from "../system/system.ts";
 import {
@@ -20,6 +21,7 @@ import { COSTS } from "./costs.ts";
 import { exploredBaseline } from "./explored.ts";
 import { createLambda, throttlingWarnings } from "./lambda.ts";
 import { createOpenFaas } from "./openfaas.ts";
+import type { ProxyState } from "./proxy.ts";
 import { BASELINE_ROLES, type Baseline, selectBaselineProcesses } from "./role-selectors.ts";
 import { createRpc } from "./rpc.ts";
 
@@ -52,8 +54,14 @@ function baseline(
         { ...deploymentOf(scenario, options), callTimeoutNanos },
         scenario,
       );
+      const nodes = name === "lambda" ? 1 : scenario.cluster.nodes;
+      const instances = instanceResourcePools(scenario.application, nodes, () => {
+        // Only OpenFaaS and Lambda have instances, and their gateway is the first process.
+        const pool = (simulation.stateOf(0) as ProxyState | undefined)?.pool;
+        return pool === undefined ? [] : [pool];
+      });
       return {
-        ...runningApplication(simulation, scenario.application),
+        ...runningApplication(simulation, scenario.application, instances),
         ...(sections && { sections }),
         // The servers are up from the start.
         startUpNanos: 0,

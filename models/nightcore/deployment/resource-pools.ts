@@ -1,12 +1,15 @@
 /**
- * The resource pools that calls occupy on Nightcore: each function's workers, and the gateway's admission
- * limit. Callees are listed before their callers, because a caller holds its worker while it waits, so a
- * saturated callee also saturates its callers.
+ * The resource pools that calls occupy on Nightcore: each function's workers and instances, and the gateway's
+ * admission limit. Callees are listed before their callers, because a caller holds its worker while it waits,
+ * so a saturated callee also saturates its callers.
  */
 
 import type { Application, Instruction } from "../../applications/application.ts";
 import { functionsCalled } from "../../applications/resource-pools.ts";
+import { instanceOccupancy } from "../../instances/resource-pools.ts";
+import type { InstancePool } from "../../instances/state.ts";
 import type { PoolTraits, ResourcePool } from "../../system/resource-pools.ts";
+import type { EngineState } from "../engine/state.ts";
 import type { GatewayState } from "../gateway/gateway.ts";
 import { pendingCount } from "../gateway/pending-calls.ts";
 import { poolSizes } from "./pool-sizes.ts";
@@ -17,12 +20,20 @@ export function resourcePoolsOf(deployment: DeploymentView, application: Applica
   const { functions } = application;
   const order = calleesFirst(application);
   const traits = traitsOf(application, deployment.nodes.length);
+  const instancesOf = instanceSampler(application, deployment.nodes.length);
   return () => {
+    const instances = instancesOf(
+      deployment.nodes.flatMap(
+        ({ engine }) =>
+          (deployment.simulation.stateOf(engine) as EngineState | undefined)?.instances?.pool ?? [],
+      ),
+    );
     const sizes = poolSizes(deployment, functions.length);
-    const workers = order.map((fn): ResourcePool => {
+    const workers = order.flatMap((fn): ResourcePool[] => {
       const { workers: count, running: busy, waiting } = sizes[fn]!;
       const { name, kind, countMax, background, calls } = traits[fn]!;
-      return { name, kind, countMax, background, fn: functions[fn]!.name, calls, count, busy, waiting };
+      const pool = { name, kind, countMax, background, fn: functions[fn]!.name, calls, count, busy, waiting };
+      return instances[fn] === undefined ? [pool] : [pool, instances[fn]];
     });
     const gateway = deployment.simulation.stateOf(deployment.gateway) as GatewayState | undefined;
     const most = gateway?.config.settings.maxRunningPerNode ?? 0;
@@ -41,6 +52,41 @@ export function resourcePoolsOf(deployment: DeploymentView, application: Applica
       },
     ];
   };
+}
+
+/**
+ * Returns a function that samples the instances of a system without worker pools, such as a baseline. `nodes`
+ * is the number of times that `maxInstances` applies.
+ */
+export function instanceResourcePools(
+  application: Application,
+  nodes: number,
+  poolsOf: () => readonly InstancePool[],
+): () => ResourcePool[] {
+  if (!hasInstances(application)) return () => [];
+  const order = calleesFirst(application);
+  const instancesOf = instanceSampler(application, nodes);
+  return () => {
+    const instances = instancesOf(poolsOf());
+    return order.flatMap((fn) => instances[fn] ?? []);
+  };
+}
+
+const hasInstances = ({ functions }: Application): boolean =>
+  functions.some(({ instances }) => instances !== undefined);
+
+/** Returns a function that gives the resource pool of each function that has instances, indexed by function. */
+function instanceSampler(
+  application: Application,
+  nodes: number,
+): (pools: readonly InstancePool[]) => (ResourcePool | undefined)[] {
+  if (!hasInstances(application)) return () => [];
+  const traits = traitsOf(application, nodes);
+  return (pools) =>
+    instanceOccupancy(pools, application.functions, nodes).map(
+      (occupancy, fn) =>
+        occupancy && { ...occupancy, background: traits[fn]!.background, calls: traits[fn]!.calls },
+    );
 }
 
 /** Returns the static properties of each function's worker pool. */
