@@ -67,7 +67,7 @@ export const formatNanos = (nanos: number): string => inUnit(nanos, nanosUnit(na
 /** Formats a configured duration without trailing zeros, such as `10 s` or `1.5 ms`. */
 export function formatDuration(nanos: number): string {
   const unit = nanos > 0 && nanos % HOURS.size === 0 ? HOURS : nanosUnit(nanos);
-  return `${Number((nanos / unit.size).toPrecision(6))} ${unit.symbol}`;
+  return `${Number((nanos / unit.size).toPrecision(unit.size < MINUTES.size ? 6 : 4))} ${unit.symbol}`;
 }
 /** Formats a rate, such as `46.13 k/s`. */
 export const formatPerSecond = (perSecond: number): string => {
