@@ -21,6 +21,7 @@ const TUTORIALS = [
   "docs/getting-started.md",
   "docs/guides/metalog-cut.md",
   "docs/guides/fuzzing.md",
+  "docs/guides/your-service.md",
 ];
 
 export const GENERATED_FILES: readonly GeneratedFile[] = [

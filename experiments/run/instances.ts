@@ -1,10 +1,11 @@
 /** Aggregates the cold starts and memory cost of a variant's replications. */
 
+import { SECOND } from "../../sim/units.ts";
 import { measuredOver, sum } from "./aggregate.ts";
 import type { InstanceFigures, InstancesResult } from "./result.ts";
 import type { InstanceTotals } from "./watch-instances.ts";
 
-type RunTotals = Omit<InstanceTotals, "name" | "memoryBytes">;
+type RunTotals = Omit<InstanceTotals, "name" | "memoryBytes" | "startingSeconds">;
 
 /** Returns undefined if no function has instances. @internal */
 export function instancesResult(
@@ -12,8 +13,11 @@ export function instancesResult(
 ): InstancesResult | undefined {
   const runs = replications.flatMap(({ instances }) => (instances === undefined ? [] : [instances]));
   if (runs.length === 0) return undefined;
+  const started = sum(runs.flat().map((each) => each.started));
+  const startingSeconds = sum(runs.flat().map((each) => each.startingSeconds));
   return {
     total: figuresOf(runs),
+    startMeanNanos: started === 0 ? null : Math.round((startingSeconds * SECOND) / started),
     functions: runs[0]!.map(({ name, memoryBytes }, fn) => ({
       name,
       memoryBytes,

@@ -169,6 +169,8 @@ export interface FunctionInstances extends InstanceFigures {
 /** The instances of the functions that have instance settings. */
 export interface InstancesResult {
   readonly total: InstanceFigures;
+  /** The mean time that an instance needed to start. Null if none started. */
+  readonly startMeanNanos: number | null;
   readonly functions: readonly FunctionInstances[];
 }
 

@@ -11,6 +11,7 @@ const GIB = 2 ** 30;
 export interface InstanceTotals
   extends Pick<InstanceUsage, "memoryBytes" | "calls" | "coldCalls" | "rejected" | "started" | "evicted"> {
   readonly name: string;
+  readonly startingSeconds: number;
   readonly busyGibSeconds: number;
   readonly idleGibSeconds: number;
 }
@@ -67,6 +68,7 @@ export function watchInstances(
           rejected: added("rejected"),
           started: added("started"),
           evicted: added("evicted"),
+          startingSeconds: added("startingSeconds"),
           busyGibSeconds: (added("busySeconds") * usage.memoryBytes) / GIB,
           idleGibSeconds: (added("idleSeconds") * usage.memoryBytes) / GIB,
         };

@@ -78,6 +78,16 @@ export function instancesOverTime(
   };
 }
 
+/** Several lines with a step for every interval would hide each other. */
+const MERGED_INTERVALS = 4;
+
+function merged(values: readonly number[]): number[] {
+  return Array.from({ length: Math.ceil(values.length / MERGED_INTERVALS) }, (_, i) => {
+    const part = values.slice(i * MERGED_INTERVALS, (i + 1) * MERGED_INTERVALS);
+    return part.reduce((sum, value) => sum + value, 0) / part.length;
+  });
+}
+
 export function compareInstances(result: ScenarioResult): Chart | undefined {
   const lines = result.variants.flatMap(({ variant, series: { instances } }) =>
     instances === undefined || endOf(instances) === 0 ? [] : [{ variant, instances }],
@@ -94,10 +104,14 @@ export function compareInstances(result: ScenarioResult): Chart | undefined {
   return {
     name: "compare-instances",
     title: "Instances over time, by variant",
-    description: "The starting, busy and idle instances of all functions together, in the first replication.",
+    description:
+      "The mean number of starting, busy and idle instances of all functions together, in the first replication.",
     columns,
     rows: lines.flatMap(({ variant, instances }) =>
-      steps(totalsOf(instances), instances.intervalNanos, unit).map((row) => ({ ...row, variant })),
+      steps(merged(totalsOf(instances)), MERGED_INTERVALS * instances.intervalNanos, unit).map((row) => ({
+        ...row,
+        variant,
+      })),
     ),
     spec: {
       height: 220,

@@ -7,6 +7,7 @@ import {
   estimateSmallShare,
   formatBytes,
   formatCount,
+  formatNanos,
   formatSmallShare,
 } from "../render/format.ts";
 import {
@@ -23,6 +24,8 @@ const NOTE =
   "to start. Memory: instance size multiplied by time, in use (starting or busy) or idle.";
 /** The share of requests that are slower than the p99. */
 const BEYOND_P99 = 0.01;
+const OFTEN_COLD = 0.25;
+const NAMED_MAX = 4;
 
 /** Returns the columns of a table whose rows are `rows`. Evictions and rejections appear only if any occurred. */
 function figureColumns<Row extends InstanceFigures>(rows: readonly Row[]): (ColumnOf<Row> | false)[] {
@@ -87,24 +90,32 @@ export const variantInstancesTable = ({ variants }: ScenarioResult): Table =>
   comparedInstancesTable(variants.map(({ variant, instances }) => ({ variant, total: instances?.total })));
 
 /**
- * Points out that cold starts, and not load, may explain the p99. The result does not record which requests
- * met a cold start, so the number of cold calls serves as an upper bound on the number of those requests.
+ * Whether cold starts can explain a variant's p99. The result does not record which requests met one, so this
+ * checks two necessary conditions: there are enough cold calls, and the p99 exceeds the median by at least half
+ * of a mean start.
  */
+function hasColdTail({ instances, operations, replications }: VariantResult): boolean {
+  const requests = operations.find(({ operation }) => operation === "request");
+  const [p50, p99] = (["p50", "p99"] as const).map((metric) => requests && latencyOf(requests, metric));
+  if (!instances?.startMeanNanos || p50 === undefined || p99 === undefined) return false;
+  const isFrequent = instances.total.coldCalls.mean * replications > BEYOND_P99 * requests!.count;
+  // If many calls are cold, the median may include a cold start too.
+  const warmNanos = (instances.total.coldShare?.mean ?? 0) > OFTEN_COLD ? 0 : p50.mean;
+  return isFrequent && p99.mean - warmNanos >= instances.startMeanNanos / 2;
+}
+
+/** Points out the variants in which cold starts, and not load, probably explain the p99. */
 export function coldStartSentences({ variants }: ScenarioResult): string[] {
-  const affected = variants.flatMap(({ variant, instances, operations, replications }) => {
-    const requests = operations.find(({ operation }) => operation === "request");
-    const { coldShare = null, coldCalls } = instances?.total ?? {};
-    if (coldShare === null || requests === undefined || latencyOf(requests, "p99") === undefined) return [];
-    const isPossible = coldCalls!.mean * replications > BEYOND_P99 * requests.count;
-    return isPossible ? [{ variant, share: coldShare.mean }] : [];
-  });
+  const affected = variants.filter(hasColdTail);
   if (affected.length === 0) return [];
-  const verb = affected.every(({ share }) => share > BEYOND_P99) ? "probably set" : "may set";
   if (variants.length === 1) {
-    const share = formatSmallShare(affected[0]!.share);
-    return [`Cold starts ${verb} the p99: ${share} of function calls waited for an instance to start.`];
+    const { total, startMeanNanos } = affected[0]!.instances!;
+    return [
+      `Cold starts probably set the p99: ${formatSmallShare(total.coldShare?.mean ?? 0)} of function calls waited for an instance to start, and a start took ${formatNanos(startMeanNanos!)} on average.`,
+    ];
   }
   const names = affected.map(({ variant }) => `"${variant}"`).join(", ");
-  const where = affected.length > 4 ? `${affected.length} variants` : names;
-  return [`Cold starts ${verb} the p99 in ${where}: there is more than one cold call per 100 requests.`];
+  return [
+    `Cold starts probably set the p99 in ${affected.length > NAMED_MAX ? `${affected.length} variants` : names}.`,
+  ];
 }

@@ -68,7 +68,8 @@ export function summaryOf(result: ScenarioResult): RunSummary {
       : others.length === 0
         ? [...faultSentences(only.faults, result.warmupNanos), only.bottleneck]
         : [longestOutageText(result), ...shortfalls(result)].filter((each) => each !== undefined);
-  found.push(...coldStartSentences(result), ...accuracyCaveat(result));
+  found.unshift(...coldStartSentences(result));
+  found.push(...accuracyCaveat(result));
   const text = verdictText(result, verdict);
   const where = ({ variant }: VariantResult): string => (others.length === 0 ? "" : ` in "${variant}"`);
   const failures = failureSentences(

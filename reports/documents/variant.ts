@@ -79,7 +79,11 @@ export const stoppedText = ({ stopped }: ScenarioResult): string =>
 
 /** Describes the measured duration and the warm-up. */
 export function measuredText({ durationNanos, warmupNanos, settled, variants }: ScenarioResult): string {
-  const text = `${formatDuration(durationNanos)} measured after ${warmupText({ nanos: warmupNanos, settled: settled ?? [] })}`;
+  const warmup =
+    warmupNanos === 0 && settled === undefined
+      ? "without warm-up"
+      : `after ${warmupText({ nanos: warmupNanos, settled: settled ?? [] })}`;
+  const text = `${formatDuration(durationNanos)} measured ${warmup}`;
   const own = variants.filter(({ settings }) => "duration" in settings || "warmup" in settings).length;
   return own === 0 || variants.length === 1 ? text : `${text} (overridden in ${own} of the variants)`;
 }

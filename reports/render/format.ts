@@ -173,10 +173,13 @@ export const estimateShare = (estimate: Estimate): ShownEstimate =>
 export const estimateSmallShare = (estimate: Estimate): ShownEstimate =>
   shownEstimate(estimate, { size: 0.01, symbol: "%" }, percentDecimals(estimate.mean));
 
-export const estimateGibSeconds = (estimate: Estimate): ShownEstimate => ({
-  ...estimateNumber(estimate),
-  mean: formatGibSeconds(estimate.mean),
-});
+export function estimateGibSeconds(estimate: Estimate): ShownEstimate {
+  const { interval } = estimateNumber(estimate);
+  return {
+    mean: formatGibSeconds(estimate.mean),
+    interval: interval?.replaceAll(/(?<![.\d])\d{4,}/g, (digits) => formatCount(Number(digits))) ?? null,
+  };
+}
 
 export const estimateNumber = (estimate: Estimate): ShownEstimate =>
   shownEstimate(estimate, { size: 1, symbol: "" }, Math.min(3, decimalsOf(estimate.mean, 3)));

@@ -21,6 +21,7 @@ const totals = (name, fields = {}) => ({
   coldCalls: 10,
   rejected: 0,
   started: 10,
+  startingSeconds: 0.001,
   evicted: 0,
   busyGibSeconds: 100,
   idleGibSeconds: 900,
@@ -135,6 +136,12 @@ test("the summary blames cold starts for the p99 only if more than 1% of request
   expect(coldStartSentences(resultOf(variantWith("base", 300, 0)))).toHaveLength(1);
 });
 
+test("the summary does not blame cold starts for a p99 that is much shorter than a start", () => {
+  const variant = variantWith("base", 300, 0);
+  const instances = { ...variant.instances, startMeanNanos: SECOND };
+  expect(coldStartSentences(resultOf({ ...variant, instances }))).toEqual([]);
+});
+
 test("the charts have a point for each variant, with labels apart, and the instances in each state", async () => {
   const result = resultOf(variantWith("short", 300, 900), variantWith("long", 20, 1000));
   const [tradeOff, compared] = comparisonCharts(result);
@@ -143,7 +150,7 @@ test("the charts have a point for each variant, with labels apart, and the insta
     { variant: "long", memory: 1100 },
   ]);
   expect(Math.abs(tradeOff.rows[0].offset - tradeOff.rows[1].offset)).toBeGreaterThan(11);
-  expect(compared.rows.slice(0, 4).map((row) => row.instances)).toEqual([2, 5, 5, 1]);
+  expect(compared.rows[0].instances).toBe((2 + 5 + 5 + 1) / 4);
   const stacked = variantCharts(result, result.variants[0]).find(({ name }) => name === "instances");
   expect(stacked.rows).toContainEqual(expect.objectContaining({ state: "idle", time: 2, instances: 4 }));
   for (const chart of [tradeOff, compared, stacked]) expectWellFormed(await chartSvg(chart));
