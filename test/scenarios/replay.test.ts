@@ -192,6 +192,29 @@ describe("Azure files", () => {
     expect(latencyOf(scenario, "request b-run").meanNanos / SECOND).toBeCloseTo(4, 0);
   });
 
+  test("companion files give the functions their durations and memory, and instances their cold starts", () => {
+    const minutes = Array.from({ length: 1_440 }, (_, i) => i + 1);
+    const file = {
+      path: write(
+        "hourly.csv",
+        `HashOwner,HashApp,HashFunction,Trigger,${minutes}`,
+        `o,shop,tidy,timer,${minutes.map((minute) => Number(minute % 60 === 0))}`,
+      ),
+      durations: write(
+        "durations.csv",
+        "HashOwner,HashApp,HashFunction,Average,percentile_Average_0,percentile_Average_50,percentile_Average_100",
+        "o,shop,tidy,2500,2000,2500,3000",
+      ),
+      memory: write("memory.csv", "HashOwner,HashApp,AverageAllocatedMb", "o,shop,300"),
+    };
+    const [short, long] = ["10min", "2h"].map((keepAlive) =>
+      run(load({ system: "lambda", instances: { coldStart: "1ms", scaling: { keepAlive } } }, file)),
+    );
+    expect(short.instances).toMatchObject([{ calls: 24, coldCalls: 24, memoryBytes: 300 * 2 ** 20 }]);
+    expect(long.instances).toMatchObject([{ calls: 24, coldCalls: 1 }]);
+    expect(long.operations[0].meanNanos / SECOND).toBeCloseTo(2.5, 0);
+  });
+
   test("counts per minute are replayed exactly, also in checked mode", () => {
     const minutes = Array.from({ length: 1_440 }, (_, i) => i + 1);
     const file = write(

@@ -85,13 +85,16 @@ function nameErrors(
     .map(([name, target]): Finding => ({ path: [...path, "requests", name], message: missing(target) }));
   const unmapped = unknown.filter((name) => !Object.hasOwn(requests, name));
   if (unmapped.length === 0) return findings;
-  const more = unmapped.length > UNKNOWN_SHOWN ? ` and ${unmapped.length - UNKNOWN_SHOWN} more` : "";
-  const listed = `${unmapped.slice(0, UNKNOWN_SHOWN).map(shown).join(", ")}${more}`;
-  const options = `map names with "requests: { NAME: ${operations[0]} }" beside "path", or ignore them with "requests: mix"`;
-  return [
-    ...findings,
-    { path, message: `${fields.path} has calls named ${listed} (${options}); ${missing(unmapped[0]!)}` },
+  const [first, ...others] = unmapped as [string, ...string[]];
+  const more = others.length > UNKNOWN_SHOWN ? ` and ${others.length - UNKNOWN_SHOWN} more` : "";
+  const sentences = [
+    `${fields.path} has calls named ${shown(first)}, but ${missing(first)}`,
+    ...(others.length > 0
+      ? [`Also unknown: ${others.slice(0, UNKNOWN_SHOWN).map(shown).join(", ")}${more}`]
+      : []),
+    `To map the names, write "file: { path: ${fields.path}, requests: { NAME: ${operations[0]} } }"; to ignore them, use "requests: mix"`,
   ];
+  return [...findings, { path, message: sentences.join(". ").replace("?. ", "? ") }];
 }
 
 /** Binds the recordings of workloads whose `mix` gives the weight of each of the system's operations. */
