@@ -30,7 +30,7 @@ const SLOW = [
   "test/models/applications/small-network.test.ts",
   "test/models/boki/{explore,latency-formulas,reconfiguration,invariants/*clean}.test.ts",
   "test/models/explored.test.ts",
-  "test/models/instances/platforms.test.ts",
+  "test/models/instances/{platforms,validation}.test.ts",
   "test/models/libraries/{state-machines/boki,workflows/guarantees,workflows/system}.test.ts",
   "test/models/logs/{clients,corfu/invariants,explore}.test.ts",
   "test/models/nightcore/engine/{concurrency,recovery}.test.ts",

@@ -61,7 +61,7 @@ export interface InstanceSpec {
   readonly maxInstances: number;
   /** The calls that one instance serves at the same time. 0 means unlimited. */
   readonly concurrency: number;
-  /** What happens to a call beyond `maxInstances`. If absent, the platform decides. */
+  /** Whether a call beyond `maxInstances` queues or fails. If absent, the platform decides. */
   readonly overflow?: Overflow;
   readonly scaling: ScalingSpec;
   /** The memory that the instances of all functions share, so it is the same for all. Default: unlimited. */

@@ -31,7 +31,7 @@ interface Active {
   panic: { readonly atNanos: Nanos; readonly count: number } | undefined;
   /** The counts within the scale-down delay that no later count has reached, so the first is the largest. */
   delayed: readonly { readonly atNanos: Nanos; readonly count: number }[];
-  /** When more than one instance was last wanted. The activator is assumed to route calls from then on. */
+  /** When the function was last above its lowest scale. The activator is assumed to route calls since. */
   activatorSinceNanos: Nanos;
 }
 
@@ -55,7 +55,7 @@ export function decideByKnative(
     active.tickAtNanos += TICK_NANOS * (1 + Math.floor((nowNanos - active.tickAtNanos) / TICK_NANOS));
     const target = (spec.target ?? (instances.concurrency || UNLIMITED_TARGET)) * spec.utilization;
     const count = delayScaleDown(active, spec, nowNanos, recommend(active, spec, target, nowNanos, ready));
-    if (active.wanted > 1) active.activatorSinceNanos = nowNanos;
+    if (active.wanted > Math.max(1, instances.minInstances)) active.activatorSinceNanos = nowNanos;
     const mayRest =
       nowNanos - active.lastBusyNanos >= spec.stableWindowNanos &&
       nowNanos - active.activatorSinceNanos >= spec.scaleToZeroGraceNanos;
