@@ -23,6 +23,10 @@ const result = z.object({
     seed: z.int().exactOptional(),
     variant: z.string().exactOptional(),
     applications: z.record(z.string(), z.string()).exactOptional(),
+    recordings: z
+      .array(z.object({ path: z.string(), options: z.string(), id: z.string() }))
+      .readonly()
+      .exactOptional(),
     programs: z.string().exactOptional(),
     code: z.string().exactOptional(),
   }),

@@ -11,6 +11,7 @@ import { FAULT_SEARCH } from "../../experiments/fuzz/scenario-faults/search-work
 import { runReplication } from "../../experiments/run/replication.ts";
 import { REPLICATION } from "../../experiments/run/replications.ts";
 import { runScenario } from "../../experiments/run/run.ts";
+import { readResult } from "../../experiments/run/stored-result.ts";
 import { idOf } from "../../experiments/runner/queue/serialize.ts";
 import { threads } from "../../experiments/runner/threads.ts";
 import { applicationsHash } from "../../experiments/sweep/subject.ts";
@@ -271,5 +272,8 @@ describe("identity", () => {
     expect(JSON.stringify(scenario).length).toBeLessThan(20_000);
     const result = await runScenario(scenario, { jobs: 1, checked: false });
     expect(result.variants[0].digests).toEqual([run(scenario).digest]);
+    expect(readResult(JSON.stringify(result), "result.json").source.recordings).toEqual(
+      scenario.source.recordings,
+    );
   });
 });
