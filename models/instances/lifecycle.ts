@@ -30,8 +30,11 @@ export function tryStart(pool: InstancePool, fn: number, isAwaited: boolean, out
   if (state.size >= limitOf(maxInstances) || isRateLimited(pool, state, out.now)) return false;
   const neededBytes = memoryBytes - (pool.freeBytes ?? Infinity);
   if (neededBytes > 0 && !(isAwaited && evict(pool, neededBytes, out.now))) {
-    if (isAwaited) pool.needMemory.add(fn);
-    return false;
+    if (!isAwaited) return false;
+    if (!state.spec.overcommits || state.size > 0) {
+      pool.needMemory.add(fn);
+      return false;
+    }
   }
   if (pool.startRate !== undefined) takeToken(state.tokens, pool.startRate, out.now);
   const instance = addInstance(pool, fn, out.now);

@@ -66,6 +66,11 @@ export interface InstanceSpec {
   readonly scaling: ScalingSpec;
   /** The memory that the instances of all functions share, so it is the same for all. Default: unlimited. */
   readonly nodeMemoryBytes?: Bytes;
+  /**
+   * Set if the node's memory is limited and other functions wait for this one. Its first instance may then
+   * exceed the memory, because callers that fill the node would otherwise wait forever.
+   */
+  readonly overcommits?: true;
 }
 
 export const INSTANCE_DEFAULTS: InstanceSpec = {

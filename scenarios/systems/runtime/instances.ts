@@ -1,6 +1,7 @@
 /** Combines the instance settings of a scenario with those of its application, and validates the result. */
 
 import type { Application, FunctionSpec } from "../../../models/applications/application.ts";
+import { functionsCalled } from "../../../models/applications/resource-pools.ts";
 import { limitOf, withInstanceSettings } from "../../../models/instances/spec.ts";
 import { ownOf } from "../../../sim/structures/own-property.ts";
 import type { Finding, Path } from "../../format/findings.ts";
@@ -18,12 +19,23 @@ export function withInstances(application: Application, { system, instances = {}
     ...givenSettings(instances),
     ...(nodeMemory !== undefined && { nodeMemoryBytes: nodeMemory }),
   };
+  const callees = nodeMemory === undefined ? new Set() : calleesOf(application);
   const functions = application.functions.map((each): FunctionSpec => {
     const { instances: _, ...rest } = each;
-    const given = { ...common, ...givenSettings(ownOf(overrides, each.name) ?? {}) };
+    const given = {
+      ...common,
+      ...givenSettings(ownOf(overrides, each.name) ?? {}),
+      ...(callees.has(each.name) && { overcommits: true as const }),
+    };
     return system === "rpc" ? rest : { ...rest, ...withInstanceSettings(each, given) };
   });
   return { ...application, functions };
+}
+
+/** Returns the functions that other functions call synchronously. A program may call any function. */
+function calleesOf(application: Application): Set<string> {
+  const code = application.methods.flatMap((method) => method.code);
+  return new Set(functionsCalled(code, application) ?? application.functions.map(({ name }) => name));
 }
 
 /** Warns about the application's settings on RPC servers. warnings.ts covers the scenario's section. */

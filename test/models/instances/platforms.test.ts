@@ -11,7 +11,7 @@ import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 const folder = mkdtempSync(join(tmpdir(), "bokisim-"));
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const NAMES = ["Quick", "Slow", "Outer", "Sender", "Mixed"];
+const NAMES = ["Left", "Right", "Quick", "Slow", "Outer", "Sender", "Mixed"];
 const functionOf = (language: string, ...steps: object[]) => ({ language, methods: { run: { steps } } });
 
 writeFileSync(
@@ -19,6 +19,8 @@ writeFileSync(
   JSON.stringify({
     name: "instances",
     functions: {
+      Left: functionOf("go", { sleep: "10ms" }),
+      Right: functionOf("cpp", { sleep: "10ms" }),
       Quick: functionOf("go", { cpu: "100us" }),
       Slow: functionOf("cpp", { sleep: "100ms" }),
       Outer: functionOf("go", { call: "Quick.run" }),
@@ -100,16 +102,28 @@ describe.each(["nightcore", "openfaas"])("instances on %s", (system) => {
     expect(requests.maxNanos).toBeLessThan(150 * MILLISECOND);
   });
 
+  test("callers that fill the memory do not deadlock with their callee", () => {
+    const { requests, series } = run(system, {
+      duration: "5s",
+      instances: { coldStart: "100ms", memory: "1GiB", nodeMemory: "2GiB" },
+      workload: [{ name: "load", mix: "Outer", arrival: { closedLoop: { clients: 3, think: "100ms" } } }],
+    });
+    expect(requests.count).toBeGreaterThan(30);
+    const { starting, busy, idle } = series.instances!;
+    expect(Math.max(...busy.map((count, i) => count + starting[i]! + idle[i]!))).toBeCloseTo(3, 3);
+  });
+
   test.each(["lru", "greedyDual"])("%s evicts only if the functions do not fit in memory", (evict) => {
     const [small, large] = ["1GiB", "2GiB"].map((nodeMemory) =>
       run(system, {
         duration: "10s",
         instances: { coldStart: "10ms", memory: "1GiB", nodeMemory, scaling: { evict } },
-        workload: [calls("Quick", "1/s"), calls("Slow", "1/s")],
+        workload: [calls("Left", "1/s"), calls("Right", "1/s")],
       }),
     );
-    expect([large!.of("Quick").evicted, large!.of("Quick").coldCalls]).toEqual([0, 1]);
-    expect(small!.of("Quick").evicted + small!.of("Slow").evicted).toBeGreaterThan(15);
+    expect([large!.of("Left").evicted, large!.of("Left").coldCalls]).toEqual([0, 1]);
+    // Both functions are called every second, and only one of them can be warm.
+    expect(small!.of("Left").evicted + small!.of("Right").evicted).toBeGreaterThanOrEqual(9);
     expect(small!.requests.count).toBeGreaterThanOrEqual(large!.requests.count - 1);
   });
 
