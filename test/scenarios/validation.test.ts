@@ -26,14 +26,14 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     "localCut: 300us",
     "localCut: 300lightyears",
     [
-      '10:13  boki.localCut: found "300lightyears", which has the unknown unit "lightyears"; the units of a time are ns, us, ms, s, min, h',
+      '10:13  boki.localCut: found "300lightyears", which has the unknown unit "lightyears"; the units of a time are ns, us, ms, s, min, h, d',
     ],
   ],
   [
     "localCut: 300us",
     "localCut: 300US",
     [
-      '10:13  boki.localCut: found "300US", which has the unknown unit "US"; the units of a time are ns, us, ms, s, min, h; did you mean "300us"?',
+      '10:13  boki.localCut: found "300US", which has the unknown unit "US"; the units of a time are ns, us, ms, s, min, h, d; did you mean "300us"?',
     ],
   ],
   ["localCut: 300us", "localCut: -3us", ['10:13  boki.localCut: found "-3us", but it must not be negative']],

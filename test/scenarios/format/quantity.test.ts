@@ -54,7 +54,7 @@ describe("a quantity", () => {
     [RATE, "300", "has no unit; a rate is written as 300/s or 300k/s"],
     [TIME, "", 'is not a time, such as "300us"'],
     [TIME, "us", 'is not a time, such as "300us"'],
-    [TIME, "3 weeks", 'has the unknown unit "weeks"; the units of a time are ns, us, ms, s, min, h'],
+    [TIME, "3 weeks", 'has the unknown unit "weeks"; the units of a time are ns, us, ms, s, min, h, d'],
     [
       SIZE,
       "3constructor",
