@@ -92,7 +92,7 @@ export const variantInstancesTable = ({ variants }: ScenarioResult): Table =>
 /**
  * Whether cold starts can explain a variant's p99. The result does not record which requests met one, so this
  * checks two necessary conditions: there are enough cold calls, and the p99 exceeds the median by at least half
- * of a mean start.
+ * the mean start time.
  */
 function hasColdTail({ instances, operations, replications }: VariantResult): boolean {
   const requests = operations.find(({ operation }) => operation === "request");

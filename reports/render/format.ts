@@ -37,7 +37,7 @@ function fittingUnit(units: readonly Unit[], value: number): Unit {
 const MINUTES: Unit = { size: 60e9, symbol: "min" };
 const HOURS: Unit = { size: 3_600e9, symbol: "h" };
 
-/** Minutes and hours start at 10 min and 3 h, so that an axis gets ticks at whole numbers. */
+/** Minutes and hours start at 10 min and 3 h, so that an axis gets integer ticks. */
 export function nanosUnit(nanos: number): Unit {
   if (Math.abs(nanos) >= 3 * HOURS.size) return HOURS;
   return Math.abs(nanos) >= 10 * MINUTES.size ? MINUTES : fittingUnit(NANOS_UNITS, nanos);
