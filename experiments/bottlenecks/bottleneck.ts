@@ -65,6 +65,12 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
   if (place !== undefined && (station === undefined || lengthOf(place.full) > 2 * lengthOf(station.full)))
     return causeSentences(place, limits);
   if (station !== undefined) return stationSentence(station);
+  // Rejected calls form no queue, so no pool appears saturated.
+  const [rejecting] = (limits.instances?.functions ?? []).toSorted(
+    (a, b) => b.rejected.mean - a.rejected.mean,
+  );
+  if (rejecting !== undefined && rejecting.rejected.mean > 0)
+    return `Instances of ${rejecting.name} were the bottleneck: some of its calls were rejected because no instance could take them.`;
   const busiest = maxBy(stations, ({ utilisation }) => utilisation.mean);
   const bounded = busiestBounded(limits);
   if (bounded !== undefined && bounded.share >= Math.max(NEAR_SATURATION, busiest?.utilisation.mean ?? 0)) {

@@ -2,7 +2,7 @@
 
 import type { Nanos } from "../../sim/units.ts";
 import type { PlacesSeries, ReplicationResult } from "../run/replication.ts";
-import type { StationResult } from "../run/result.ts";
+import type { InstancesResult, StationResult } from "../run/result.ts";
 import type { Service } from "./demand.ts";
 
 export interface BottleneckEvidence {
@@ -14,6 +14,7 @@ export interface BottleneckEvidence {
   readonly warmupNanos: Nanos;
   /** Periods in which a fault kept calls waiting. A pool that fills up during one is not a bottleneck. */
   readonly disturbed: readonly { readonly fromNanos: Nanos; readonly untilNanos: Nanos }[];
+  readonly instances?: InstancesResult | undefined;
   /** Set if the load is recorded, so that a mean over the run says little about its peaks. */
   readonly isRecorded?: boolean;
   /** Set if fewer requests were served than offered. */

@@ -137,6 +137,7 @@ export function variantResult(
       series: first.series,
       places: first.places,
       disturbed: disturbedBy(first.faults),
+      instances,
       isRecorded: replaysRecording(scenario),
       short,
     }),

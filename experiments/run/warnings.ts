@@ -16,6 +16,7 @@ const DRIFT_ERRORS_MIN = 3;
 const DRIFT_COMPLETIONS_MIN = 100;
 /** The operation that covers all requests of an application. A single request type is `request NAME`. */
 const ALL_REQUESTS = "request";
+const COLD_BEGINNING = " If the cold starts at the beginning are not of interest, increase warmup.";
 
 /** Returns warnings about conditions that make the results unreliable. */
 export function warningsOf(scenario: AnyScenario, replications: readonly ReplicationResult[]): string[] {
@@ -35,7 +36,10 @@ export function warningsOf(scenario: AnyScenario, replications: readonly Replica
 /**
  * Warns of operations whose latency drifted. If `request` drifted, the individual request types are omitted.
  */
-function driftOf({ intervalNanos, operations }: ReplicationResult["series"], warmupNanos: number): string[] {
+function driftOf(
+  { intervalNanos, operations, instances }: ReplicationResult["series"],
+  warmupNanos: number,
+): string[] {
   const from = Math.ceil(warmupNanos / intervalNanos);
   const drifting = operations.flatMap(({ operation, p50Nanos, completed }) => {
     const medians = p50Nanos.slice(from).filter((value) => value !== null);
@@ -55,7 +59,8 @@ function driftOf({ intervalNanos, operations }: ReplicationResult["series"], war
     .map(
       ({ operation, before, after }) =>
         `${operation} did not reach a steady state: its median latency ${after > before ? "rose" : "fell"} from ` +
-        `${readable(TIME, before)} in the first half of the run to ${readable(TIME, after)} in the second.`,
+        `${readable(TIME, before)} in the first half of the run to ${readable(TIME, after)} in the second.` +
+        (instances !== undefined && after < before ? COLD_BEGINNING : ""),
     );
 }
 

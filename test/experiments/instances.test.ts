@@ -70,6 +70,17 @@ workload: [{ name: users, arrival: { constantRate: { rate: 1/s } } }]
   expect([variant.failures, variant.warnings]).toEqual([undefined, []]);
 });
 
+test("a function that rejects calls is named as the bottleneck", async () => {
+  const rest = `
+duration: 1s
+instances: { maxInstances: 1 }
+workload: [{ name: users, arrival: { constantRate: { rate: 200/s } } }]
+`;
+  const [variant] = (await simulate(scenario(rest), { jobs: 1 })).variants;
+  expect(variant.instances.total.rejected.mean).toBeGreaterThan(50);
+  expect(variant.bottleneck).toMatch(/Instances of Notes/);
+});
+
 test("a recording whose latency changes is not expected to reach a steady state", async () => {
   const rows = Array.from({ length: 200 }, (_, i) => `${i},${i < 100 ? 10 : 100}`);
   writeFileSync(join(folder, "calls.csv"), `time_s,duration_ms\n${rows.join("\n")}\n`);
