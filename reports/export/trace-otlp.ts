@@ -2,7 +2,8 @@
  * Exports sampled operations as OpenTelemetry spans: an `ExportTraceServiceRequest` in OTLP's JSON encoding,
  * which collectors accept at `/v1/traces` or from a file. Each operation is one trace, with the operation as
  * its root span. The other spans are the steps on its critical path and the steps that it caused. Each span
- * is a child of the step that caused it.
+ * is a child of the step that caused it. A request of an application also has the client and server spans of
+ * its calls, with each function as a service. `bokisim import` reads those.
  *
  * The format is opentelemetry/proto/trace/v1/trace.proto with the rules of "OTLP/HTTP, JSON Protobuf
  * Encoding": IDs in lower-case hexadecimal, 64-bit integers as decimal strings, enums as numbers, and names
@@ -11,16 +12,22 @@
  * Tools expect dates, so simulated time 0 (the start of the warm-up) maps to 1 January 2000, 00:00 UTC.
  */
 
+import type { CallTarget } from "../../models/system/run/call-messages.ts";
+import type { CallSpan } from "../../scenarios/tracing/call-spans.ts";
 import type { SampledOperation, Trace, TracedProcess, TraceStep } from "../../scenarios/tracing/trace.ts";
+import { groupBy } from "../../sim/structures/group-by.ts";
 
 const EPOCH_NANOS = 946_684_800n * 1_000_000_000n;
 const INTERNAL = 1;
 const SERVER = 2;
 const CLIENT = 3;
+const PRODUCER = 4;
 const STATUS_OK = 1;
 const STATUS_ERROR = 2;
 /** Root span IDs start at 2^63, so that they cannot collide with the IDs of steps. */
 const ROOT = 2n ** 63n;
+/** The IDs of call spans start at 2^62. */
+const CALL = 2n ** 62n;
 
 interface Span {
   readonly process: number;
@@ -54,7 +61,58 @@ export function otlpJson(trace: Trace, digest: string, version: string): string 
         scopeSpans: [{ scope: { name: "bokisim", version }, spans }],
       };
     });
-  return `${JSON.stringify({ resourceSpans })}\n`;
+  return `${JSON.stringify({ resourceSpans: [...resourceSpans, ...callResources(trace, digest, version)] })}\n`;
+}
+
+/** Returns one resource for each function, with the spans of its calls. */
+function callResources(trace: Trace, digest: string, version: string): object[] {
+  const spans = trace.operations.flatMap(({ operation, calls = [] }) =>
+    calls.map((call, i) => ({
+      owner: call.owner,
+      span: {
+        traceId: digest + hex(BigInt(operation)),
+        spanId: hex(CALL + BigInt(i)),
+        parentSpanId: hex(call.parent < 0 ? ROOT + BigInt(operation) : CALL + BigInt(call.parent)),
+        name: call.target.operation,
+        kind: callKind(call),
+        startTimeUnixNano: unixNanos(call.startNanos),
+        endTimeUnixNano: unixNanos(call.endNanos),
+        attributes: [
+          text("bokisim.process", trace.processes[call.process]!.name),
+          ...targetAttributes(call.target),
+        ],
+      },
+    })),
+  );
+  return [...groupBy(spans, ({ owner }) => owner.service)].map(([service, own]) => ({
+    resource: {
+      attributes: [
+        text("service.name", service),
+        text("service.namespace", trace.scenario),
+        text("telemetry.sdk.language", own[0]!.owner.technology.replace(/^node$/, "nodejs")),
+        whole("bokisim.seed", trace.seed),
+      ],
+    },
+    scopeSpans: [{ scope: { name: "bokisim.calls", version }, spans: own.map(({ span }) => span) }],
+  }));
+}
+
+const callKind = ({ side, target }: CallSpan): number =>
+  side === "server" ? SERVER : target.kind === "queue" ? PRODUCER : CLIENT;
+
+function targetAttributes({ kind, service, operation, technology }: CallTarget): object[] {
+  switch (kind) {
+    case "method":
+      return [text("rpc.service", service), text("rpc.method", operation)];
+    case "store":
+      return [
+        text("db.system.name", technology),
+        text("db.namespace", service),
+        text("db.operation.name", operation),
+      ];
+    case "queue":
+      return [text("messaging.system", technology), text("messaging.destination.name", service)];
+  }
 }
 
 function spansOf(trace: Trace, operation: SampledOperation, digest: string): Span[] {

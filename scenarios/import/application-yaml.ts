@@ -1,33 +1,21 @@
 /** Writes an inferred application as a YAML file that is meant to be read and edited. */
 
-import type { Call } from "./executions.ts";
+import type { Call, Execution } from "./executions.ts";
 import { flatSteps, type InferredApplication, type InferredFunction } from "./model.ts";
 import { dashed, Namespace } from "./names.ts";
 import { counted, countsText, distributionText, median, shareText, timeText } from "./numbers.ts";
 import type { ImportOptions } from "./options.ts";
-import type { Step } from "./steps.ts";
+import { excessNanos, knownLanguage, PUBLISH_NANOS, STORE_NANOS } from "./overhead.ts";
+import { type Step, selfNanos } from "./steps.ts";
 
-/**
- * The time that `system: rpc` itself takes for a call between two idle functions, and for a publish. Only the
- * recorded time beyond it is written, so that it is not counted twice. A test compares it with the model.
- */
-export const MODELLED_CALL_NANOS = 130_000;
 /** Shorter waits are not worth a line. */
-const WAIT_MIN_NANOS = 20_000;
+const WAIT_MIN_NANOS = 50_000;
 /** A lane's delay is written only if it is at least this fraction of its stage. */
 const DELAY_SHARE_MIN = 0.05;
+/** From this latency on, the caller's overhead is negligible, and a store keeps its recorded numbers. */
+const STORE_EXACT_MIN_NANOS = 1_000_000;
 const CONSUMER_THREADS = 16;
 const LINE_LENGTH = 110;
-
-const LANGUAGES = new Map([
-  ["cpp", "cpp"],
-  ["c++", "cpp"],
-  ["go", "go"],
-  ["java", "java"],
-  ["node", "node"],
-  ["nodejs", "node"],
-  ["python", "python"],
-]);
 
 export interface ApplicationYaml {
   readonly text: string;
@@ -40,7 +28,7 @@ export function applicationYaml(application: InferredApplication, options: Impor
   const writer = new StepWriter(application);
   const concurrent = concurrentlyCalled(application);
   const functionLines = functions.flatMap((each) =>
-    functionYaml(each, writer, options.selfTime, concurrent.has(each.name)),
+    functionYaml(each, writer, options, concurrent.has(each.name)),
   );
   const queueLines = queues.flatMap(({ name, steps }) => [
     `${name}:`,
@@ -61,6 +49,11 @@ export function applicationYaml(application: InferredApplication, options: Impor
     options.selfTime === "cpu"
       ? "# how much of that was waiting. It is assumed to be CPU time, which understates capacity."
       : "# how much of that was CPU time. It is assumed to be waiting, which overstates capacity.",
+    ...(options.system === "rpc"
+      ? [
+          "# If a call's transport took less time than `system: rpc` charges, the difference is taken off the callee.",
+        ]
+      : []),
     `name: ${options.name}`,
     `summary: ${counted(functions.length, "service")}, imported from ${counted(traces, "trace")}`,
     ...section(
@@ -68,7 +61,7 @@ export function applicationYaml(application: InferredApplication, options: Impor
       writer.hasTransport
         ? [
             "# Calls took longer at the caller than at the callee. The steps `sleep: [..., transport]` hold that time,",
-            `# less the ${timeText(MODELLED_CALL_NANOS)} that \`system: rpc\` models. Set this to 0 if a platform replaces the transport.`,
+            "# less the 0.1 to 0.3 ms that `system: rpc` models. Set this to 0 if a platform replaces the transport.",
             "transport: 1",
           ]
         : [],
@@ -96,25 +89,29 @@ export function applicationYaml(application: InferredApplication, options: Impor
 function functionYaml(
   { name, service, language: recorded, methods }: InferredFunction,
   writer: StepWriter,
-  selfTime: ImportOptions["selfTime"],
+  { system, selfTime }: ImportOptions,
   isCalledConcurrently: boolean,
 ): string[] {
-  const known = LANGUAGES.get(recorded);
+  const known = knownLanguage(recorded);
   const hasParallel = methods.some(({ steps }) => flatSteps(steps).some(({ kind }) => kind === "parallel"));
-  let language = known;
+  let language: string | undefined = known;
   if (known === undefined)
     language = `go # assumed; the traces name ${recorded ? printable(recorded) : "no language"}`;
   else if (known === "cpp" && hasParallel)
     language = "go # recorded as cpp, which cannot have parallel steps";
   // Overlapping calls cannot all have been computing on one thread.
   const mustWait = selfTime === "cpu" && isCalledConcurrently && (known === "node" || known === "python");
+  const ownNanos = (execution: Execution): number =>
+    Math.max(0, selfNanos(execution) + (system === "rpc" ? Math.min(0, excessNanos(execution)) : 0));
   const methodLines = methods.flatMap(
-    ({ name: method, recorded: { operation, copy, traces }, selfNanos, steps }) => [
-      `# ${printable(operation) || "Unnamed"}${copy > 0 ? ", called recursively" : ""}: ${counted(selfNanos.length, "call")} in ${counted(traces.size, "trace")}`,
+    ({ name: method, recorded: { operation, copy, traces, executions }, steps }) => [
+      `# ${printable(operation) || "Unnamed"}${copy > 0 ? ", called recursively" : ""}: ${counted(executions.length, "call")} in ${counted(traces.size, "trace")}`,
       `${method}:`,
       ...indented(
         section("steps", [
-          `- ${mustWait ? "sleep" : selfTime}: ${distributionText(selfNanos)}`,
+          `- ${mustWait ? "sleep" : selfTime}: ${distributionText(executions.map(ownNanos))}`,
+          // A request has no steps, so the transport from its client goes here.
+          ...writer.transport(executions.map((each) => (each.caller?.isClient ? excessNanos(each) : 0))),
           ...writer.lines(steps),
         ]),
       ),
@@ -167,17 +164,19 @@ class StepWriter {
     switch (step.kind) {
       case "call":
         return this.call(step.calls);
-      case "branch":
+      case "branch": {
+        const [share, basis] = [shareText(step.taken / step.of), `${step.taken} of ${step.of}`];
+        const steps = this.lines(step.steps);
+        const flow = step.otherwise.length === 0 ? flowList(steps, 40) : undefined;
+        if (flow !== undefined) return [`- branch: { share: ${share}, steps: ${flow} } # ${basis}`];
         return [
           "- branch:",
-          `    share: ${shareText(step.taken / step.of)} # ${step.taken} of ${step.of}`,
+          `    share: ${share} # ${basis}`,
           ...indented(
-            indented([
-              ...section("steps", this.lines(step.steps)),
-              ...section("otherwise", this.lines(step.otherwise)),
-            ]),
+            indented([...section("steps", steps), ...section("otherwise", this.lines(step.otherwise))]),
           ),
         ];
+      }
       case "repeat": {
         const { counts } = step;
         const isFixed = counts.every((count) => count === counts[0]);
@@ -212,16 +211,21 @@ class StepWriter {
       case "callAsync":
         return [`- callAsync: ${target}`];
       case "call":
-        return [...this.transport(calls), `- call: ${target}`];
+        return [
+          ...this.transport(calls.map((call) => ("callee" in call ? excessNanos(call.callee) : 0))),
+          `- call: ${target}`,
+        ];
       case "publish":
-        return [...this.transport(calls), `- publish: { to: ${target} }`];
+        return [...this.transport(waits.map((wait) => wait - PUBLISH_NANOS)), `- publish: { to: ${target} }`];
       case "external":
         return [
           `- sleep: ${distributionText(waits)} # ${basis} to ${printable(target)}, which is not traced`,
         ];
       case "store": {
         const command = new Namespace("command").claim(dashed(first.command));
-        const fields = [`to: ${target}`, `command: ${command}`, `latency: ${distributionText(waits)}`];
+        const overhead = median(waits) < STORE_EXACT_MIN_NANOS ? STORE_NANOS : 0;
+        const latencies = waits.map((wait) => Math.max(0, wait - overhead));
+        const fields = [`to: ${target}`, `command: ${command}`, `latency: ${distributionText(latencies)}`];
         const line = `- store: { ${fields.join(", ")} }`;
         // Steps are indented by at least 10 columns.
         if (line.length + 10 <= LINE_LENGTH) return [`${line} # ${basis}`];
@@ -230,23 +234,24 @@ class StepWriter {
     }
   }
 
-  private transport(calls: readonly Call[]): string[] {
-    const extra = calls.map((call) => {
-      const calleeNanos = "callee" in call ? call.callee.end - call.callee.start : 0;
-      return Math.max(0, call.end - call.start - calleeNanos - MODELLED_CALL_NANOS);
-    });
+  transport(excess: readonly number[]): string[] {
+    const extra = excess.map((nanos) => Math.max(0, nanos));
     if (median(extra) < WAIT_MIN_NANOS) return [];
     this.hasTransport = true;
     return [`- sleep: [${distributionText(extra)}, transport]`];
   }
 }
 
-/** Writes a lane on one line if it is short and has no comments. */
-function laneYaml(lines: readonly string[]): string[] {
-  const flow = `- [${lines.map((line) => `{ ${line.slice(2)} }`).join(", ")}]`;
+/** Writes steps on one line, if they have no comments and fit next to `otherColumns` columns. */
+function flowList(lines: readonly string[], otherColumns: number): string | undefined {
+  const flow = `[${lines.map((line) => `{ ${line.slice(2)} }`).join(", ")}]`;
   const isSimple = lines.every((line) => line.startsWith("- ") && !line.includes("#"));
-  if (isSimple && flow.length + 14 <= LINE_LENGTH) return [flow];
-  return lines.map((line, i) => `${i === 0 ? "-" : " "} ${line}`);
+  return isSimple && flow.length + otherColumns <= LINE_LENGTH ? flow : undefined;
+}
+
+function laneYaml(lines: readonly string[]): string[] {
+  const flow = flowList(lines, 16);
+  return flow === undefined ? lines.map((line, i) => `${i === 0 ? "-" : " "} ${line}`) : [`- ${flow}`];
 }
 
 const indented = (lines: readonly string[]): string[] => lines.map((line) => `  ${line}`);

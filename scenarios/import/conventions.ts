@@ -45,7 +45,7 @@ export function databaseCallOf(span: Span): DatabaseCall | undefined {
   // The new conventions prefix some systems with their vendor, as in `aws.dynamodb`.
   const product = system.toLowerCase().split(".").at(-1)!;
   return {
-    store: name === undefined ? product : `${product} ${name}`,
+    store: name === undefined ? product : name.includes(product) ? name : `${product} ${name}`,
     command: (command ?? /[a-z]+/i.exec(span.name)?.[0] ?? "query").toLowerCase(),
   };
 }

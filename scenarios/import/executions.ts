@@ -14,6 +14,15 @@ export interface Execution {
   readonly start: number;
   readonly end: number;
   readonly calls: readonly Call[];
+  /** Undefined unless the trace shows a caller that waited for this execution. */
+  readonly caller: Caller | undefined;
+}
+
+interface Caller {
+  readonly language: string;
+  readonly waitedNanos: number;
+  /** Whether the caller is a client outside the application. */
+  readonly isClient: boolean;
 }
 
 /** The interval in which the caller waits, on the caller's clock and within the caller's execution. */
@@ -39,15 +48,16 @@ export function requestOf(root: SpanNode, notes: Tally): RecordedRequest {
   const [only, ...others] = root.children;
   // A load generator or a browser is not part of the application.
   const isFromClient = root.span.kind === "client" && only?.span.kind === "server" && others.length === 0;
-  const entry = executionOf(isFromClient ? only : root, root.end - root.start, notes);
+  const client = { language: root.span.language, waitedNanos: root.end - root.start, isClient: true };
+  const entry = isFromClient ? executionOf(only, client, notes) : executionOf(root, undefined, notes);
   return { entry, root };
 }
 
-/** `limitNanos` is how long the caller waited. Server spans often close after they have sent the response. */
-function executionOf(top: SpanNode, limitNanos: number, notes: Tally): Execution {
+function executionOf(top: SpanNode, caller: Caller | undefined, notes: Tally): Execution {
   const { service, language } = top.span;
   const { start } = top;
-  const end = Math.min(top.end, start + limitNanos);
+  // Server spans often close after they have sent the response.
+  const end = Math.min(top.end, start + (caller?.waitedNanos ?? Infinity));
   if (end < top.end) notes.add("spans outlast their caller and were shortened");
   const calls: Call[] = [];
   const clip = (time: number): number => Math.min(end, Math.max(start, time));
@@ -60,9 +70,14 @@ function executionOf(top: SpanNode, limitNanos: number, notes: Tally): Execution
     const waitedNanos = wait.end - wait.start;
     if (isAsync || isAbandoned(span) || callee.end - callee.start > 2 * waitedNanos) {
       if (!isAsync) notes.add("calls last far longer than their caller waited, and became asynchronous");
-      const execution = executionOf(callee, Infinity, notes);
+      const execution = executionOf(callee, undefined, notes);
       calls.push({ kind: "callAsync", start: wait.start, end: wait.start, callee: execution });
-    } else calls.push({ kind: "call", ...wait, callee: executionOf(callee, waitedNanos, notes) });
+    } else
+      calls.push({
+        kind: "call",
+        ...wait,
+        callee: executionOf(callee, { language, waitedNanos, isClient: false }, notes),
+      });
   }
 
   function addWait(node: SpanNode, call: Call): void {
@@ -95,7 +110,7 @@ function executionOf(top: SpanNode, limitNanos: number, notes: Tally): Execution
     const isClient = span.kind === "client" || span.kind === undefined;
     if (database !== undefined) addWait(node, { kind: "store", ...waitOf(node), ...database });
     else if (span.kind === "producer") {
-      const consumers = consumersOf(node).map((each) => executionOf(each, Infinity, notes));
+      const consumers = consumersOf(node).map((each) => executionOf(each, undefined, notes));
       calls.push({ kind: "publish", ...waitOf(node), queue: queueOf(span), consumers });
     } else if (isClient && children.length === 1 && startsExecution(only!, node)) {
       addCall(only!, node, isAsync(only!));
@@ -107,7 +122,7 @@ function executionOf(top: SpanNode, limitNanos: number, notes: Tally): Execution
   if (top.span.kind === "producer" || databaseCallOf(top.span) !== undefined) visit(top);
   else visitChildren(top);
   calls.sort((a, b) => a.start - b.start);
-  return { service, language, operation: operationOf(top.span), start, end, calls };
+  return { service, language, operation: operationOf(top.span), start, end, calls, caller };
 }
 
 /** Whether a span contains more than internal spans of its own service. */

@@ -6,13 +6,12 @@ import type { Call, RecordedRequest } from "./executions.ts";
 import { findMethods, type Method } from "./methods.ts";
 import { capitalized, dashed, Namespace, underscored } from "./names.ts";
 import { ascending } from "./numbers.ts";
-import { type CallKey, inferSteps, type Step, selfNanos } from "./steps.ts";
+import { type CallKey, inferSteps, type Step } from "./steps.ts";
 import type { Tallies } from "./trees.ts";
 
 interface InferredMethod {
   readonly name: string;
   readonly recorded: Method;
-  readonly selfNanos: readonly number[];
   readonly steps: readonly Step[];
 }
 
@@ -92,7 +91,6 @@ export function inferApplication(
       methods: own.map((method) => ({
         name: qualified.get(method)!.slice(name.length + 1),
         recorded: method,
-        selfNanos: method.executions.map(selfNanos),
         steps: inferSteps(
           method.executions.map((each) => each.calls),
           keyOf,
@@ -130,9 +128,7 @@ function namesOf(recorded: readonly string[], prefix: string): Map<string, strin
 /** A request is named after its path, and keeps its HTTP verb only if the path alone would be ambiguous. */
 function namesOfRequests(operations: readonly string[]): string[] {
   const names = new Namespace("request");
-  const paths = operations.map((operation) =>
-    underscored(operation.replace(HTTP_VERB, "").replace(/^request (?=\w)/, "")),
-  );
+  const paths = operations.map((operation) => underscored(operation.replace(HTTP_VERB, "")));
   return paths.map((path, i) => {
     const isClear = path !== "" && paths.indexOf(path) === paths.lastIndexOf(path);
     return names.claim(

@@ -5,9 +5,10 @@ import { groupBy } from "../../sim/structures/group-by.ts";
 /** Times whose range is within this fraction of their median are written as a constant. */
 const CONSTANT_SPREAD_MAX = 0.05;
 /** A percentile is written only if at least this many samples lie beyond it. */
-const SAMPLES_BEYOND_MIN = 2;
+const SAMPLES_BEYOND_MIN = 1;
 const LOGNORMAL_SAMPLES_MIN = 200;
-const LOGNORMAL_ERROR_MAX = 0.1;
+/** A lognormal, or the interpolation that replaces a quantile, may be off by this fraction. */
+const FIT_ERROR_MAX = 0.1;
 /** Quantiles of the standard normal distribution, at which a lognormal fit is checked. */
 const NORMAL = [
   [0.1, -1.2816],
@@ -42,18 +43,23 @@ export function distributionText(nanos: readonly number[]): string {
   if (at(1) - at(0) <= Math.max(1e3, CONSTANT_SPREAD_MAX * at(0.5))) return timeText(at(0.5));
   const sigma = Math.log(at(0.99) / at(0.5)) / NORMAL_P99;
   const fits = NORMAL.every(
-    ([probability, z]) =>
-      Math.abs((at(0.5) * Math.exp(sigma * z)) / at(probability) - 1) <= LOGNORMAL_ERROR_MAX,
+    ([probability, z]) => Math.abs((at(0.5) * Math.exp(sigma * z)) / at(probability) - 1) <= FIT_ERROR_MAX,
   );
   const [p50, p99] = [timeText(at(0.5)), timeText(at(0.99))];
   if (sorted.length >= LOGNORMAL_SAMPLES_MIN && at(0.5) >= 1e3 && p50 !== p99 && fits)
     return `{ lognormal: { p50: ${p50}, p99: ${p99} } }`;
-  const points = [0, 25, 50, 75, 90, 99, 100]
-    .filter(
-      (percent) =>
-        percent % 50 === 0 || Math.min(percent, 100 - percent) * sorted.length >= 100 * SAMPLES_BEYOND_MIN,
-    )
-    .map((percent) => `${percent}%: ${timeText(at(percent / 100))}`);
+  const supported = [0, 25, 50, 75, 90, 95, 99, 99.9, 100].filter(
+    (percent) =>
+      percent % 50 === 0 || Math.min(percent, 100 - percent) * sorted.length >= 100 * SAMPLES_BEYOND_MIN,
+  );
+  const kept: number[] = [];
+  for (const [i, percent] of supported.entries()) {
+    const [low = 0, high = 100] = [kept.at(-1), supported[i + 1]];
+    const interpolated = at(low / 100) + ((at(high / 100) - at(low / 100)) * (percent - low)) / (high - low);
+    if (percent % 50 === 0 || Math.abs(interpolated / at(percent / 100) - 1) > FIT_ERROR_MAX)
+      kept.push(percent);
+  }
+  const points = kept.map((percent) => `${percent}%: ${timeText(at(percent / 100))}`);
   return `{ quantiles: { ${points.join(", ")} } }`;
 }
 

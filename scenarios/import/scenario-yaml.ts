@@ -11,6 +11,9 @@ const RATE_MAX = 10;
 const REQUESTS = 3_000;
 const REQUESTS_MIN = 100;
 const CALLS_MAX = 40_000;
+/** With the pause at the end, the run must stay within the 7 days that a scenario allows. */
+const SECONDS_MAX = 100_000;
+const CALL_TIMEOUT_SECONDS = 30;
 const CORES_DEFAULT = 8;
 const CORES_MAX = 256;
 
@@ -27,9 +30,11 @@ export function scenarioYaml(
     const own = each.methods.flatMap(({ recorded }) => recorded.executions);
     return Math.max(most, sum(own.map(({ start, end }) => end - start)) / traces / 1e9);
   }, 0);
-  const rate = roundedDown(Math.min(RATE_MAX, CONCURRENCY / busySeconds));
+  const rate = roundedDown(
+    Math.min(RATE_MAX, Math.max(REQUESTS_MIN / SECONDS_MAX, CONCURRENCY / busySeconds)),
+  );
   const requests = Math.max(REQUESTS_MIN, Math.min(REQUESTS, CALLS_MAX / callsPerTrace));
-  const seconds = Number((requests / rate).toPrecision(1));
+  const seconds = Math.min(SECONDS_MAX, Number((requests / rate).toPrecision(1)));
   const longestSeconds = executions.reduce((most, { start, end }) => Math.max(most, end - start), 0) / 1e9;
   // Without a pause at the end, a slow request that is still in progress would be reported as stuck.
   const drainSeconds = longestSeconds < 0.2 ? 0 : Math.ceil(5 * longestSeconds);
@@ -57,6 +62,9 @@ export function scenarioYaml(
     "# The recorded times already include hyperthreading and CPU noise, so the model does not add them again.",
     `cluster: { ${cores}siblingSlowdown: 1, neighbourNoise: 0 }`,
     "network: { cpuJitter: 1 }",
+    ...(drainSeconds > CALL_TIMEOUT_SECONDS
+      ? ["nightcore: { callTimeout: 0s } # on every system; recorded calls come close to the default timeout"]
+      : []),
     "warmup: 1s",
     `duration: ${seconds + drainSeconds}s`,
     "replications: 1",

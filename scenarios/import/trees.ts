@@ -50,7 +50,14 @@ export function buildTrees(spans: readonly Span[], { skipped, notes }: Tallies):
   const usable = complete.length > 0 ? complete : partial;
   const succeeded = usable.filter(({ span }) => !span.failed);
   skipped.add("the request failed", usable.length - succeeded.length);
-  return succeeded.sort((a, b) => Number(a.span.startNanos! - b.span.startNanos!));
+  const withCalls = succeeded.filter(
+    ({ span, children }) => children.length > 0 || !("bokisim.outcome" in span.attributes),
+  );
+  skipped.add(
+    "a bokisim operation without calls, such as the total `request`",
+    succeeded.length - withCalls.length,
+  );
+  return withCalls.sort((a, b) => Number(a.span.startNanos! - b.span.startNanos!));
 }
 
 export const MISSING_PARENT = "a span's parent is missing";

@@ -4,12 +4,14 @@
  * run's length.
  */
 
+import type { DescribeCall } from "../../models/system/run/call-messages.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { OperationId, Outcome } from "../../sim/machine.ts";
 import { followPath } from "../../sim/trace/critical-path.ts";
 import type { InputId, Moment, TracedInput, TracedOperation } from "../../sim/trace/records.ts";
 import type { Tracer } from "../../sim/trace/tracer.ts";
 import type { Nanos } from "../../sim/units.ts";
+import { CallLog, type CallSpan } from "./call-spans.ts";
 import { causalDependenciesOf, type PhasedRun, phaseOf } from "./paths.ts";
 
 /** Selects the content of a trace. Times count from the start of the warm-up. */
@@ -59,6 +61,8 @@ export interface SampledOperation {
    * it ended, oldest first. At most `OPERATION_STEPS_MAX` are kept, with priority for the critical path.
    */
   readonly steps: readonly TraceStep[];
+  /** In a trace of operations, for a request of an application: its calls. */
+  readonly calls?: readonly CallSpan[];
 }
 
 export interface Trace {
@@ -96,6 +100,7 @@ const RECORDS_MAX = 2 ** 19;
 export interface TracedSystem extends PhasedRun {
   /** The duration of start-up. Times in the trace count from its end. */
   readonly startUpNanos: Nanos;
+  readonly describeCall?: DescribeCall;
 }
 
 /** The metadata of a trace. @internal */
@@ -127,13 +132,18 @@ export function traceRecorder(run: TracedRun, seed: number, request: TraceReques
   const completed = new Map<string, number>();
   let running: TracedSystem | undefined;
   let tracer: Tracer | undefined;
+  let callLog: CallLog | undefined;
   let periods: readonly FaultPeriod[] = [];
 
   const take = (operation: TracedOperation): void => {
     const before = completed.get(operation.name) ?? 0;
     completed.set(operation.name, before + 1);
     if (before % every !== 0) return;
-    sampled.push(sampleOf(running!, tracer!, operation, of === "operations"));
+    const sample = sampleOf(running!, tracer!, operation, of === "operations");
+    // A request also completes as the operation `request`, which would duplicate its calls.
+    const calls =
+      operation.name === "request" ? undefined : callLog?.spansOf(tracer!, operation, running!.startUpNanos);
+    sampled.push(calls === undefined ? sample : { ...sample, calls });
     if (sampled.length <= operationsMax) return;
     const places = new Map<string, number>();
     sampled = sampled.filter(({ name }) => {
@@ -148,12 +158,14 @@ export function traceRecorder(run: TracedRun, seed: number, request: TraceReques
     attach(its, faultPeriods) {
       running = its;
       periods = faultPeriods;
-      const { simulation, startUpNanos, phases } = its;
+      const { simulation, startUpNanos, phases, describeCall } = its;
+      if (of === "operations" && describeCall !== undefined) callLog = new CallLog(describeCall, RECORDS_MAX);
       tracer = simulation.trace({
         fromNanos: startUpNanos + window.fromNanos,
         untilNanos: startUpNanos + window.untilNanos,
         keyOf: phases.keyOf,
         onOperation: take,
+        onMessage: callLog?.add.bind(callLog),
         ...(of === "steps" ? { recordsMax: STEPS_MAX, untilFull: true } : { recordsMax: RECORDS_MAX }),
       });
     },

@@ -109,6 +109,8 @@ export interface TraceOptions {
    * (sim/trace/critical-path.ts). Use opposite signs for two unrelated kinds of key.
    */
   readonly keyOf?: (message: Tagged) => number | undefined;
+  /** Called for every recorded message. @internal */
+  readonly onMessage?: ((id: InputId, message: Tagged, from: Address, to: Address) => void) | undefined;
   /**
    * Called for every completed operation, during the step that completes it, while its records still exist.
    */

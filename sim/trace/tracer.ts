@@ -194,7 +194,9 @@ export class Tracer {
   ): void {
     const id = this.add("message", message.kind, to, from, sentNanos, arrivedNanos, true);
     this.mark(slot, id);
-    if (id !== 0) this.keys[this.at(id)] = this.options.keyOf?.(message) ?? Number.NaN;
+    if (id === 0) return;
+    this.keys[this.at(id)] = this.options.keyOf?.(message) ?? Number.NaN;
+    this.options.onMessage?.(id, message, from, to);
   }
 
   /** Records a message that was dropped when it was sent. @internal */

@@ -7,6 +7,7 @@ import type { Running, RunOptions } from "../../system/run/running.ts";
 import type { Application } from "../application.ts";
 import type { DeploymentConfig } from "../deployment.ts";
 import { applicationResourcePools } from "../resource-pools.ts";
+import { describeCalls } from "./call-messages.ts";
 import type { ApplicationScenario } from "./scenario.ts";
 import { tablesNeverWritten } from "./unwritten-tables.ts";
 
@@ -37,12 +38,13 @@ export function runningApplication(
   simulation: Simulation,
   application: Application,
   workers: () => readonly ResourcePool[] = () => [],
-): Pick<Running, "simulation" | "resourcePools" | "poolOf" | "userCodeWarnings"> {
+): Pick<Running, "simulation" | "resourcePools" | "poolOf" | "describeCall" | "userCodeWarnings"> {
   const others = applicationResourcePools(simulation, application);
   return {
     simulation,
     resourcePools: () => [...workers(), ...others()],
     poolOf: runtimePool,
+    describeCall: describeCalls(simulation, application),
     userCodeWarnings: () => tablesNeverWritten(simulation, application),
   };
 }

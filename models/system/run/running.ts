@@ -6,6 +6,7 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { InvariantMonitor } from "../invariants.ts";
 import type { ResourcePool } from "../resource-pools.ts";
+import type { DescribeCall } from "./call-messages.ts";
 import type { ResultSections } from "./result-sections.ts";
 
 export interface RunOptions {
@@ -42,6 +43,8 @@ export interface Running {
    * Returns the result row that a station is merged into: `worker-3.17/main` belongs to `engine-3/workers`.
    */
   poolOf?(station: string, role: string): string | undefined;
+  /** Identifies the requests and replies of calls, for the spans of an exported trace. */
+  readonly describeCall?: DescribeCall;
   /** Whether the process that began an operation has since exited by itself and lost the operation. */
   hasForgotten?(process: Address, operation: OperationId): boolean;
   /** Returns the operations that last as long as the load and have made progress since `nanos`. */

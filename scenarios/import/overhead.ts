@@ -1,0 +1,43 @@
+/**
+ * Keeps the overhead of calls from being counted twice. The recorded times include the network and the RPC
+ * library, and `system: rpc` charges for both again. That charge is taken out of a call's transport time (the
+ * caller's wait minus the callee's duration), and any rest out of the callee's self time.
+ */
+
+import type { Execution } from "./executions.ts";
+
+/**
+ * The median latency of an empty call between two idle functions of one language on `system: rpc`. An empty
+ * request from a client takes about as long. A test compares these times with the model.
+ */
+export const CALL_NANOS = {
+  cpp: 110_000,
+  go: 220_000,
+  java: 220_000,
+  node: 285_000,
+  python: 335_000,
+} as const;
+/** The same for publishing a message. */
+export const PUBLISH_NANOS = 230_000;
+/** The time that a caller's socket calls and wake-up add to the latency of a generic store. */
+export const STORE_NANOS = 30_000;
+
+type Language = keyof typeof CALL_NANOS;
+
+const ALIASES = new Map([
+  ["c++", "cpp"],
+  ["nodejs", "node"],
+]);
+
+/** Translates the language that a tracer reports. Returns undefined if applications do not have it. */
+export function knownLanguage(reported: string): Language | undefined {
+  const name = ALIASES.get(reported) ?? reported;
+  return Object.hasOwn(CALL_NANOS, name) ? (name as Language) : undefined;
+}
+
+/** Returns the transport time of a call minus the model's charge, which is negative if the model is slower. */
+export function excessNanos({ start, end, language, caller }: Execution): number {
+  if (caller === undefined) return 0;
+  const charge = (reported: string): number => CALL_NANOS[knownLanguage(reported) ?? "go"];
+  return caller.waitedNanos - (end - start) - (charge(caller.language) + charge(language)) / 2;
+}

@@ -1,0 +1,145 @@
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect, test } from "vitest";
+import { CALL_NANOS, PUBLISH_NANOS, STORE_NANOS } from "../../../scenarios/import/overhead.ts";
+import {
+  call,
+  jaeger,
+  LIBRARY,
+  otlp,
+  records,
+  server,
+  withFiles,
+  zipkin,
+} from "../../scenarios/import/fixture.ts";
+import { command } from "../command.ts";
+
+async function json(folder, ...args) {
+  const { status, out, err } = await command(folder, [...args, "--json", "--quiet"]);
+  expect({ status, err }).toEqual({ status: 0, err: "" });
+  return JSON.parse(out);
+}
+
+function expectAccurate({ requests, warnings }, count) {
+  expect(requests).toHaveLength(count);
+  expect(warnings).toEqual([]);
+  for (const { request, recorded, simulated } of requests)
+    expect(Math.abs(simulated.p50Nanos / recorded.p50Nanos - 1), request).toBeLessThan(0.15);
+}
+
+test.each(Object.entries({ otlp, jaeger, zipkin }))("reproduces the recorded medians of %s", (_, encode) =>
+  withFiles({ "traces.json": encode(records(LIBRARY)) }, async (folder) => {
+    const summary = await json(folder, "import", "traces.json", "--out", "library");
+    expectAccurate(summary, 2);
+    expect(summary.requests.map(({ recorded }) => recorded.p50Nanos)).toEqual([10e6, 17e6]);
+  }),
+);
+
+const SOCIAL_NETWORK = fileURLToPath(new URL("../../../scenarios/apps/socialnetwork.yaml", import.meta.url));
+
+test.each(["rpc", "nightcore"])("reproduces SocialNetwork from its export on %s", (system) => {
+  const workload = [{ name: "users", mix: "mixed", arrival: { poisson: { rate: "100/s" } } }];
+  const scenario = {
+    name: "social",
+    system,
+    application: SOCIAL_NETWORK,
+    warmup: "500ms",
+    duration: "3s",
+    replications: 1,
+    workload,
+  };
+  return withFiles({ "social.yaml": scenario }, async (folder) => {
+    await json(folder, "run", "social.yaml", "--trace", "otlp", "--trace-sample", "100%", "--out", "run");
+    const summary = await json(folder, "import", "run/trace.otlp.json", "--out", "imported");
+    expectAccurate(summary, 4);
+    expect(summary.functions).toHaveLength(12);
+    expect(summary.queues).toEqual(["write-home-timeline"]);
+  });
+});
+
+test("writes a scenario without warnings for slow requests", () =>
+  withFiles(
+    { "a.json": otlp(records([server("a", "Report", 0, 45_000, [call("b", "Scan", 10, 44_000)])])) },
+    async (folder) => expectAccurate(await json(folder, "import", "a.json", "--out", "slow"), 1),
+  ));
+
+test("keeps edited files unless forced, and the scenario accepts cold starts", () =>
+  withFiles({ "traces.json": otlp(records(LIBRARY)) }, async (folder) => {
+    const file = join(folder, "app.yaml");
+    writeFileSync(file, "edited");
+    expect((await command(folder, ["import", "traces.json", "--out", "."])).status).toBe(2);
+    expect(readFileSync(file, "utf8")).toBe("edited");
+    const forced = await command(folder, ["import", "traces.json", "--out", ".", "--force", "--quiet"]);
+    expect(forced.out).toMatch(/search +4 +10\.00 ms/);
+    expect(existsSync(join(folder, /\$schema=(.*)/.exec(readFileSync(file, "utf8"))[1]))).toBe(true);
+    for (const system of ["lambda", "openfaas"]) {
+      const settings = [`system=${system}`, "instances.coldStart=300ms", "warmup=0s", "duration=20s"];
+      const { variants } = await json(
+        folder,
+        "run",
+        "scenario.yaml",
+        ...settings.flatMap((each) => ["--set", each]),
+      );
+      const { failed, maxNanos } = variants[0].operations[0];
+      expect(failed).toBe(0);
+      expect(maxNanos.mean).toBeGreaterThan(300e6);
+    }
+  }));
+
+test("writes nothing if there is no usable trace", () =>
+  withFiles({ "other.json": { name: "other" } }, async (folder) => {
+    for (const path of [".", "missing"]) {
+      const { status, err } = await command(folder, ["import", path, "--out", "app"]);
+      expect(status).toBe(2);
+      expect(err).toContain(path === "." ? "other.json" : path);
+    }
+    expect(existsSync(join(folder, "app"))).toBe(false);
+  }));
+
+test("subtracts the overheads that the model of RPC servers has", () => {
+  const languages = Object.keys(CALL_NANOS);
+  const tenTimes = (step) => ({ steps: [{ repeat: { times: 10, steps: [step] } }] });
+  const methodsOf = (language) => ({
+    Empty: {},
+    Call: tenTimes({ call: `${language}-callee.Empty` }),
+    Store: tenTimes({ store: { to: "db", command: "get" } }),
+    Publish: tenTimes({ publish: { to: "queue" } }),
+  });
+  const application = {
+    name: "empty",
+    stores: { db: { kind: "generic", latency: "100us" } },
+    queues: { queue: { consumer: { name: "consumer", steps: [] } } },
+    functions: Object.fromEntries(
+      languages.flatMap((language) => [
+        [language, { language, methods: methodsOf(language) }],
+        [`${language}-callee`, { language, methods: { Empty: {} } }],
+      ]),
+    ),
+    requests: Object.fromEntries(
+      languages.flatMap((language) =>
+        Object.keys(methodsOf(language)).map((name) => [language + name, { call: `${language}.${name}` }]),
+      ),
+    ),
+  };
+  const scenario = {
+    name: "empty",
+    system: "rpc",
+    application: "app.yaml",
+    cluster: { siblingSlowdown: 1, neighbourNoise: 0 },
+    network: { cpuJitter: 1 },
+    duration: "100s",
+    replications: 1,
+    workload: [{ name: "users", arrival: { poisson: { rate: "5/s" } } }],
+  };
+  return withFiles({ "app.yaml": application, "empty.yaml": scenario }, async (folder) => {
+    const { operations } = (await json(folder, "run", "empty.yaml")).variants[0];
+    const p50 = (name) => operations.find(({ operation }) => operation === `request ${name}`).p50Nanos.mean;
+    const each = (language, method) => (p50(language + method) - p50(`${language}Empty`)) / 10;
+    for (const language of languages) {
+      expect(Math.abs(each(language, "Call") / CALL_NANOS[language] - 1), language).toBeLessThan(0.1);
+      expect(Math.abs(each(language, "Store") - 100e3 - STORE_NANOS), language).toBeLessThan(15e3);
+    }
+    expect(Math.abs(each("go", "Publish") / PUBLISH_NANOS - 1)).toBeLessThan(0.1);
+  });
+});
