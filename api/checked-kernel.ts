@@ -57,6 +57,7 @@ const TRACE: OptionNames<TraceOptions> = {
   fromNanos: true,
   untilNanos: true,
   keyOf: true,
+  onMessage: true,
   onOperation: true,
   recordsMax: true,
   untilFull: true,

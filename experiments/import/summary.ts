@@ -44,7 +44,9 @@ export function summarizeImport(
 ): ImportSummary {
   const { operations, warnings } = result.variants[0]!;
   const requests = application.requests.map(({ name, method, latencies }): ComparedRequest => {
-    const { count = 0, pooled } = operations.find(({ operation }) => operation === `request ${name}`) ?? {};
+    // Results name the kinds of request only if there are several.
+    const wanted = application.requests.length === 1 ? "request" : `request ${name}`;
+    const { count = 0, pooled } = operations.find(({ operation }) => operation === wanted) ?? {};
     const recordedNanos = quantile(latencies, 0.5);
     const simulatedNanos = pooled?.p50Nanos?.value ?? null;
     return {

@@ -66,7 +66,10 @@ export function otlpJson(trace: Trace, digest: string, version: string): string 
 
 /** Returns one resource for each function, with the spans of its calls. */
 function callResources(trace: Trace, digest: string, version: string): object[] {
-  const spans = trace.operations.flatMap(({ operation, calls = [] }) =>
+  // With several kinds of request, each request also completes as `request`, which would duplicate its calls.
+  const hasKinds = trace.operations.some(({ name }) => name.startsWith("request "));
+  const requests = trace.operations.filter(({ name }) => !hasKinds || name !== "request");
+  const spans = requests.flatMap(({ operation, calls = [] }) =>
     calls.map((call, i) => ({
       owner: call.owner,
       span: {

@@ -140,9 +140,7 @@ export function traceRecorder(run: TracedRun, seed: number, request: TraceReques
     completed.set(operation.name, before + 1);
     if (before % every !== 0) return;
     const sample = sampleOf(running!, tracer!, operation, of === "operations");
-    // A request also completes as the operation `request`, which would duplicate its calls.
-    const calls =
-      operation.name === "request" ? undefined : callLog?.spansOf(tracer!, operation, running!.startUpNanos);
+    const calls = callLog?.spansOf(tracer!, operation, running!.startUpNanos);
     sampled.push(calls === undefined ? sample : { ...sample, calls });
     if (sampled.length <= operationsMax) return;
     const places = new Map<string, number>();

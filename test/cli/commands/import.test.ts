@@ -58,6 +58,28 @@ test.each(["rpc", "nightcore"])("reproduces SocialNetwork from its export on %s"
   });
 });
 
+test("round-trips an application with a single request", () =>
+  withFiles(
+    { "a.json": otlp(records([server("a", "Get", 0, 9, [call("b", "Find", 1, 5)])])) },
+    async (folder) => {
+      await json(folder, "import", "a.json", "--out", "first");
+      await json(
+        folder,
+        "run",
+        "first/scenario.yaml",
+        "--set",
+        "duration=5s",
+        "--trace",
+        "otlp",
+        "--out",
+        "run",
+      );
+      const summary = await json(folder, "import", "run/trace.otlp.json", "--out", "second");
+      expectAccurate(summary, 1);
+      expect(summary.functions).toEqual(["a", "b"]);
+    },
+  ));
+
 test("writes a scenario without warnings for slow requests", () =>
   withFiles(
     { "a.json": otlp(records([server("a", "Report", 0, 45_000, [call("b", "Scan", 10, 44_000)])])) },
