@@ -42,12 +42,11 @@ export {
   type TimerValue,
 } from "../sim/machine.ts";
 export type { Digest } from "../sim/metrics/digest.ts";
-export {
-  type HistoryEvent,
-  type LatencyHistogram,
-  latencyBuckets,
-  type OperationStats,
-  type Recorder,
+export { type LatencyHistogram, latencyBuckets } from "../sim/metrics/histogram.ts";
+export type {
+  HistoryEvent,
+  OperationStats,
+  Recorder,
 } from "../sim/metrics/recorder.ts";
 export { batchMeans, type Estimate, estimate, TimeAverage, warmupEnd } from "../sim/metrics/statistics.ts";
 export { createViolations, type Violation, type Violations } from "../sim/metrics/violations.ts";

@@ -23,6 +23,7 @@ import { run as nightcore } from "./nightcore.ts";
 import { run as nodes } from "./nodes.ts";
 import { run as phold } from "./phold.ts";
 import { run as pholdRaw } from "./phold-raw.ts";
+import { run as recordedDay } from "./recorded-day.ts";
 import { run as socialNetwork } from "./social-network.ts";
 import { run as starting } from "./starting.ts";
 import type { Row, Suite } from "./suite.ts";
@@ -39,6 +40,7 @@ const suites: Record<string, Suite> = {
   nightcore,
   "social-network": socialNetwork,
   "idle-functions": idleFunctions,
+  "recorded-day": recordedDay,
   limits,
   memory,
   linearizability,

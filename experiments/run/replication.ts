@@ -11,14 +11,14 @@ import { type Trace, type TraceRequest, traceRecorder } from "../../scenarios/tr
 import type { FaultAttempt, FaultPeriod, FaultPlan } from "../../sim/faults/fault.ts";
 import { installFaults } from "../../sim/faults/injector.ts";
 import type { OperationId } from "../../sim/machine.ts";
-import { latencyBuckets } from "../../sim/metrics/recorder.ts";
+import { latencyBuckets, withBuckets } from "../../sim/metrics/histogram.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
 import { hasMissedBound, type LatencyBound } from "./early-stop.ts";
 import type { InstanceSeries, PoolSeries, TimeBins, ViolationResult } from "./result.ts";
-import { hasFaults, replaysRecording } from "./system-queries.ts";
+import { hasFaults, hasTimedWaits, replaysRecording } from "./system-queries.ts";
 import { faultBoundaries, timeBins, type UnsuccessfulStarts } from "./time-bins.ts";
 import { type InstanceTotals, watchInstances } from "./watch-instances.ts";
 
@@ -237,8 +237,10 @@ export function measureReplication(
   const drainedNanos =
     stoppedAfterNanos === undefined ? drain(running, periods, scenario.drainNanos ?? 0) : 0;
   const killed = killedIn(running, periods);
-  // Cold starts and recorded calls can take many seconds. A drained run has already waited for them.
-  const mayBeSlow = (instances !== undefined || replaysRecording(scenario)) && drainedNanos === 0;
+  // Cold starts, recorded calls and sleeps can take many seconds. A drained run has already waited for them.
+  const mayBeSlow =
+    (instances !== undefined || replaysRecording(scenario) || (hasTimedWaits(scenario) && !withFaults)) &&
+    drainedNanos === 0;
   const unanswered = unansweredIn(running, killed, mayBeSlow ? longWaitOf(simulation) : STUCK_NANOS);
   const unsuccessfulStarts = unsuccessfulStartsOf(running, unanswered);
   const faults = withFaults
@@ -414,7 +416,7 @@ function intervalFor(totalNanos: Nanos, points: number): Nanos {
 
 function operationsOf(simulation: Simulation): ReplicationResult["operations"] {
   return simulation.recorder.results().map((stats) => {
-    const { latency } = stats;
+    const latency = withBuckets(stats.latency);
     const { latencies, counts } = latencyBuckets(latency);
     // The histogram returns the upper bound of a bucket, which may exceed the largest value.
     const percentile = (percent: number) => Math.min(latency.getValueAtPercentile(percent), stats.maxNanos);

@@ -14,6 +14,8 @@ const DRIFT_MAX = 0.25;
 /** Drift must also exceed this many standard errors, and needs `DRIFT_COMPLETIONS_MIN` completions. */
 const DRIFT_ERRORS_MIN = 3;
 const DRIFT_COMPLETIONS_MIN = 100;
+/** With more operations than this, the threshold rises so that false warnings are no more likely. */
+const DRIFT_TESTS = 10;
 /** The operation that covers all requests of an application. A single request type is `request NAME`. */
 const ALL_REQUESTS = "request";
 const COLD_BEGINNING = " If the cold starts at the beginning are not of interest, increase warmup.";
@@ -41,6 +43,10 @@ function driftOf(
   warmupNanos: number,
 ): string[] {
   const from = Math.ceil(warmupNanos / intervalNanos);
+  // With hundreds of operations, a few would exceed a fixed number of standard errors by chance.
+  const errorsMin = Math.sqrt(
+    DRIFT_ERRORS_MIN ** 2 + 2 * Math.log(Math.max(1, operations.length / DRIFT_TESTS)),
+  );
   const drifting = operations.flatMap(({ operation, p50Nanos, completed }) => {
     const medians = p50Nanos.slice(from).filter((value) => value !== null);
     // Too few samples to detect drift.
@@ -50,7 +56,7 @@ function driftOf(
     const [before, after] = [mean(halves[0]), mean(halves[1])];
     const error = Math.sqrt(sum(halves.map((each) => variance(each) / each.length)));
     const isDrift =
-      Math.abs(after - before) > Math.max(DRIFT_MAX * Math.min(before, after), DRIFT_ERRORS_MIN * error);
+      Math.abs(after - before) > Math.max(DRIFT_MAX * Math.min(before, after), errorsMin * error);
     return isDrift ? [{ operation, before, after }] : [];
   });
   const allDrift = drifting.some(({ operation }) => operation === ALL_REQUESTS);

@@ -24,6 +24,9 @@ type OperationColumn = ColumnOf<Operation>;
 const NO_OPERATIONS = { whenEmpty: "No operation completed in the measured period." };
 /** Beyond this many rows, a brief comparison keeps only the main operation and those with expectations. */
 const COMPARED_ROWS_MAX = 12;
+/** A brief table with more rows than the first number is cut to the second. */
+const BRIEF_ROWS_MAX = 30;
+const BRIEF_ROWS_CUT = 10;
 
 const ALL_LATENCIES = ["mean", "p50", "p75", "p90", "p95", "p99", "p999", "max"] as const;
 type Latency = (typeof ALL_LATENCIES)[number];
@@ -88,14 +91,19 @@ export function narrowOperationsTables(variant: VariantResult): Table[] {
   ];
 }
 
-/** The main figures of each operation, with the main operation first. */
+/** The main figures of each operation, or of the most frequent ones, with the main operation first. */
 export function briefOperationsTable(variant: VariantResult): Table {
   const main = mainOperation({ variants: [variant] });
-  const operations = distinctOperations(variant).toSorted(
-    (a, b) => Number(b.operation === main) - Number(a.operation === main),
-  );
+  const all = distinctOperations(variant);
+  const isCut = all.length > BRIEF_ROWS_MAX;
+  const operations = (isCut ? all.toSorted((a, b) => b.count - a.count) : all)
+    .toSorted((a, b) => Number(b.operation === main) - Number(a.operation === main))
+    .slice(0, isCut ? BRIEF_ROWS_CUT : undefined);
   const columns = [name, failureRate(variant), throughput, ...latencies(operations, ["p50", "p95", "p99"])];
-  return tableOf("Operations", operations, columns, NO_OPERATIONS);
+  const notes = [
+    `These are the ${operations.length} most frequent of ${formatCount(all.length)} operations.`,
+  ];
+  return tableOf("Operations", operations, columns, { ...NO_OPERATIONS, ...(isCut && { notes }) });
 }
 
 /** One row for each variant and operation. */

@@ -65,6 +65,11 @@ export class Station {
   waiting = 0;
   readonly servers: number;
   private limit: number;
+  /**
+   * Servers from this index on have never had a job, so searches skip them. A Lambda function has a thousand
+   * servers and uses a few.
+   */
+  private used = 0;
   /** Whether a wake-up event for the queue is already scheduled. */
   wakePending = false;
   /** Whether each server has its own queue. Queued jobs do not migrate to another server. */
@@ -111,11 +116,13 @@ export class Station {
 
   /** Returns the most recently used idle server, which may still be awake, or -1. */
   idleServer(nowNanos: Nanos): number {
-    const { words, at, servers, limit } = this;
+    const { words, at, servers, limit, used } = this;
     if (limit < servers && this.busyServers(nowNanos) >= limit) return -1;
     let found = -1;
     let since = -1;
-    for (let server = 0; server < servers; server++) {
+    // The unused servers are all alike, so the first stands for all of them.
+    const end = used < servers ? used + 1 : servers;
+    for (let server = 0; server < end; server++) {
       const freeAt = words[at + FREE_AT + server]!;
       if (freeAt <= nowNanos && freeAt > since) {
         found = server;
@@ -168,8 +175,8 @@ export class Station {
 
   /** Returns a core on which such a thread is spinning now, or -1. A spin lasts `leaveNanos`. */
   spinningServer(nowNanos: Nanos, leaveNanos: Nanos): number {
-    const { words, at, servers } = this;
-    for (let core = 0; core < servers; core++) {
+    const { words, at, servers, used } = this;
+    for (let core = 0; core < used; core++) {
       const until = words[at + FREE_AT + 3 * servers + core]!;
       if (nowNanos < until && nowNanos >= until - leaveNanos && words[at + FREE_AT + core] === until)
         return core;
@@ -184,8 +191,8 @@ export class Station {
   }
 
   busyServers(nowNanos: Nanos): number {
-    const { words, at, servers } = this;
-    const end = (at + FREE_AT + servers) | 0;
+    const { words, at, used } = this;
+    const end = (at + FREE_AT + used) | 0;
     let busy = 0;
     // Branch-free, because mispredictions here would cost as much as the rest of the step.
     for (let i = at + FREE_AT; i < end; i++) busy += Number(words[i]! > nowNanos);
@@ -286,6 +293,7 @@ export class Station {
   /** Occupies a server until `endNanos`. Only the last `serviceNanos` count as work. */
   occupy(server: number, endNanos: Nanos, serviceNanos: Nanos): void {
     if (this.onNextJob !== undefined) this.notifyActive();
+    if (server >= this.used) this.used = server + 1;
     const { words, at } = this;
     words[at + FREE_AT + server] = endNanos;
     words[at + FREE_AT + this.servers + server] = serviceNanos;
@@ -308,6 +316,7 @@ export class Station {
 
   /** Reserves a server for a job that is waiting for a core. The wait does not count as work. */
   hold(server: number): void {
+    if (server >= this.used) this.used = server + 1;
     const { words, at, servers } = this;
     words[at + FREE_AT + servers + server] = words[at + FREE_AT + server]!;
     words[at + FREE_AT + server] = FOREVER;
@@ -322,14 +331,15 @@ export class Station {
 
   /** Frees a held server whose job was cancelled. */
   release(server: number, nowNanos: Nanos): void {
+    if (server >= this.used) this.used = server + 1;
     this.words[this.at + FREE_AT + server] = nowNanos;
   }
 
   /** Whether the queue is empty and no server has worked since `nanos`. */
   isIdleSince(nanos: Nanos): boolean {
-    const { words, at, servers, waiting } = this;
+    const { words, at, used, waiting } = this;
     if (waiting > 0) return false;
-    for (let server = 0; server < servers; server++) if (words[at + FREE_AT + server]! > nanos) return false;
+    for (let server = 0; server < used; server++) if (words[at + FREE_AT + server]! > nanos) return false;
     return true;
   }
 
@@ -406,7 +416,7 @@ export class Station {
    */
   private aheadNanos(nowNanos: Nanos): number {
     let ahead = 0;
-    for (let server = 0; server < this.servers; server++) {
+    for (let server = 0; server < this.used; server++) {
       const freeAt = this.freeAtNanos(server);
       if (freeAt <= nowNanos || freeAt === FOREVER) continue;
       ahead += Math.min(freeAt - nowNanos, this.words[this.at + FREE_AT + this.servers + server]!);
@@ -421,12 +431,12 @@ export class Station {
   }
 
   save(): object {
-    const { queueLengthMax, wakePending, limit } = this;
+    const { queueLengthMax, wakePending, limit, used } = this;
     return {
       numbers: this.words.slice(this.at, this.at + this.size),
       waiting: this.queues.map((queue) => queue.toArray()),
       urgent: this.urgentQueues?.map((queue) => queue.toArray()) ?? [],
-      fields: { queueLengthMax, wakePending, limit },
+      fields: { queueLengthMax, wakePending, limit, used },
     };
   }
 

@@ -3,24 +3,19 @@
  * optionally the history of invocations and completions for the checkers (docs/reference/kernel.md).
  */
 
-import { build, type Histogram, type JsHistogram } from "hdr-histogram-js";
 import type { Address, OperationId, Outcome } from "../machine.ts";
 import { add, createInFlight, find, numbersOf, remove, removeAll } from "../structures/in-flight.ts";
 import type { Nanos } from "../units.ts";
+import {
+  copyHistogram,
+  createHistogram,
+  DeferredHistogram,
+  type LatencyHistogram,
+  type WritableHistogram,
+} from "./histogram.ts";
 
-/**
- * Returns a histogram from 1 ns to 100 s with three significant digits, which is a relative error of 0.1%.
- */
-function latencyHistogram(): Histogram {
-  return build({
-    lowestDiscernibleValue: 1,
-    highestTrackableValue: LATENCY_NANOS_MAX,
-    numberOfSignificantValueDigits: 3,
-    bitBucketSize: 32,
-    useWebAssembly: false,
-  });
-}
-const LATENCY_NANOS_MAX: Nanos = 100_000_000_000;
+/** This many operations get their histogram immediately. Further ones are usually rare. */
+const HISTOGRAMS_EAGER = 32;
 
 /**
  * An invocation or a completion in a history. An operation without a completion is pending. Events are in
@@ -34,17 +29,6 @@ export interface HistoryEvent {
   readonly process: Address;
   readonly timeNanos: Nanos;
   readonly value: unknown;
-}
-
-/** A read-only histogram of latencies in nanoseconds, with three significant digits. */
-export interface LatencyHistogram {
-  readonly totalCount: number;
-  readonly maxValue: number;
-  readonly minNonZeroValue: number;
-  readonly mean: number;
-  readonly stdDeviation: number;
-  /** Returns the value at a percentile from 0 to 100. */
-  getValueAtPercentile(percentile: number): number;
 }
 
 /** The statistics of all operations with one name. Counts, sums and the histogram exclude the warm-up. */
@@ -89,7 +73,7 @@ export interface OperationStats {
 
 /** The recorder's own view of the statistics, with a writable histogram. */
 interface RecordedStats extends OperationStats {
-  readonly latency: Histogram;
+  readonly latency: WritableHistogram;
 }
 
 interface Running {
@@ -181,7 +165,7 @@ export class Recorder {
     stats.count++;
     stats.sumNanos += latencyNanos;
     if (latencyNanos > stats.maxNanos) stats.maxNanos = latencyNanos;
-    stats.latency.recordValue(Math.min(latencyNanos, LATENCY_NANOS_MAX));
+    stats.latency.recordValue(latencyNanos);
   }
 
   /** @internal */
@@ -236,7 +220,7 @@ export class Recorder {
     if (stats === undefined) {
       stats = {
         name,
-        latency: latencyHistogram(),
+        latency: this.operations.size < HISTOGRAMS_EAGER ? createHistogram() : new DeferredHistogram(),
         count: 0,
         failed: 0,
         unknown: 0,
@@ -263,7 +247,7 @@ export class Recorder {
       history: [...this.history],
       operations: [...this.operations.values()].map((stats) => ({
         ...stats,
-        latency: copyOf(stats.latency),
+        latency: copyHistogram(stats.latency),
         windowNanos: [...stats.windowNanos],
         completed: [...stats.completed],
         p50Nanos: [...stats.p50Nanos],
@@ -296,7 +280,7 @@ export class Recorder {
     for (const stats of state.operations) {
       this.operations.set(stats.name, {
         ...stats,
-        latency: copyOf(stats.latency),
+        latency: copyHistogram(stats.latency),
         windowNanos: [...stats.windowNanos],
         completed: [...stats.completed],
         p50Nanos: [...stats.p50Nanos],
@@ -331,32 +315,4 @@ function quantilesOf(ascending: Float64Array): Float64Array {
 /** Returns the nearest-rank percentile, or null for an empty sample. */
 function percentileOf(ascending: Float64Array, percent: number): Nanos | null {
   return ascending[Math.ceil((percent * ascending.length) / 100) - 1] ?? null;
-}
-
-/**
- * Returns the non-empty buckets of a histogram: ascending latencies in nanoseconds, and the count of each.
- */
-export function latencyBuckets(histogram: LatencyHistogram): {
-  readonly latencies: number[];
-  readonly counts: number[];
-} {
-  const latencies: number[] = [];
-  const counts: number[] = [];
-  // Without WebAssembly, `build` returns this class. Its iterator is too slow for short runs, because it
-  // computes the value of every bucket and nearly all are empty.
-  const buckets = histogram as JsHistogram;
-  for (let i = 0, left = buckets.totalCount; left > 0; i++) {
-    const count = buckets.getCountAtIndex(i);
-    if (count === 0) continue;
-    latencies.push(buckets.highestEquivalentValue(buckets.valueFromIndex(i)));
-    counts.push(count);
-    left -= count;
-  }
-  return { latencies, counts };
-}
-
-function copyOf(histogram: Histogram): Histogram {
-  const copy = latencyHistogram();
-  copy.add(histogram);
-  return copy;
 }
