@@ -18,7 +18,7 @@ import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
 import { hasMissedBound, type LatencyBound } from "./early-stop.ts";
 import type { InstanceSeries, PoolSeries, TimeBins, ViolationResult } from "./result.ts";
-import { hasFaults, hasTimedWaits, replaysRecording } from "./system-queries.ts";
+import { hasFaults, replaysRecording } from "./system-queries.ts";
 import { faultBoundaries, timeBins, type UnsuccessfulStarts } from "./time-bins.ts";
 import { type InstanceTotals, watchInstances } from "./watch-instances.ts";
 
@@ -238,9 +238,8 @@ export function measureReplication(
     stoppedAfterNanos === undefined ? drain(running, periods, scenario.drainNanos ?? 0) : 0;
   const killed = killedIn(running, periods);
   // Cold starts, recorded calls and sleeps can take many seconds. A drained run has already waited for them.
-  const mayBeSlow =
-    (instances !== undefined || replaysRecording(scenario) || (hasTimedWaits(scenario) && !withFaults)) &&
-    drainedNanos === 0;
+  const sleeps = !withFaults && system.hasTimedWaits?.(scenario) === true;
+  const mayBeSlow = (instances !== undefined || replaysRecording(scenario) || sleeps) && drainedNanos === 0;
   const unanswered = unansweredIn(running, killed, mayBeSlow ? longWaitOf(simulation) : STUCK_NANOS);
   const unsuccessfulStarts = unsuccessfulStartsOf(running, unanswered);
   const faults = withFaults

@@ -1,6 +1,5 @@
 /** Facts about a scenario that experiments derive from its `System`. */
 
-import type { Application } from "../../models/applications/application.ts";
 import { systemOf } from "../../models/registry.ts";
 import { injectsFaults } from "../../models/system/scenario.ts";
 import type { StationKind } from "../../models/system/system.ts";
@@ -17,16 +16,6 @@ export const hasFaults = (scenario: AnyScenario): boolean =>
 /** Whether a workload replays a recording, whose load is not expected to be steady. */
 export const replaysRecording = ({ written: { workload } }: AnyScenario): boolean =>
   Array.isArray(workload) && workload.some((each) => each?.arrival?.file !== undefined);
-
-/** Whether the application's code waits for times that its file gives, which may be long at any load. */
-export function hasTimedWaits(scenario: AnyScenario): boolean {
-  const { application } = scenario as { readonly application?: Application };
-  if (application === undefined) return false;
-  return (
-    application.stores.some(({ measured }) => measured !== undefined) ||
-    application.methods.some(({ code }) => code.some(({ op }) => op === "sleep"))
-  );
-}
 
 /** Whether `check: on` has anything to check. */
 export const hasInvariants = (scenario: AnyScenario): boolean => systemOf(scenario).invariants !== undefined;

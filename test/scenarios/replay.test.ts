@@ -277,3 +277,10 @@ describe("identity", () => {
     );
   });
 });
+
+test("recorded calls that outlast Nightcore's call timeout cause a warning", () => {
+  const warningsWith = (fields) => (load({ ...LAMBDA, ...fields }, CALLS).remarks ?? []).length;
+  expect(warningsWith({ system: "nightcore", nightcore: { callTimeout: "800ms" } })).toBe(1);
+  expect(warningsWith({ system: "nightcore", nightcore: { callTimeout: "0s" } })).toBe(0);
+  expect(warningsWith({ system: "nightcore" })).toBe(0);
+});

@@ -24,6 +24,7 @@ type SharedMembers = Pick<
   | "constants"
   | "scaling"
   | "runsUserCode"
+  | "hasTimedWaits"
 >;
 
 export const HOST_SCALING: Scaling = {
@@ -69,6 +70,9 @@ export function hostsApplications(host: HostingSystem): SharedMembers {
     }),
     scaling: HOST_SCALING,
     runsUserCode,
+    hasTimedWaits: ({ application: { stores, methods } }) =>
+      stores.some(({ measured }) => measured !== undefined) ||
+      methods.some(({ code }) => code.some(({ op }) => op === "sleep")),
   };
 }
 

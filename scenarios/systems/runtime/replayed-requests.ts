@@ -3,9 +3,12 @@
 import { type Application, RECORDED_DURATION } from "../../../models/applications/application.ts";
 import type { Replay } from "../../../models/system/replay/replay.ts";
 import type { Finding } from "../../format/findings.ts";
+import { readable, TIME } from "../../format/quantity.ts";
 import type { RecordedLoad } from "../../format/replay/recorded-load.ts";
 import { bindNames } from "../../format/replay/request-names.ts";
 import { functionNames } from "./applications/recorded.ts";
+import { resolveNightcore } from "./resolve-runtime.ts";
+import type { RuntimeFields } from "./schema-runtime.ts";
 
 export interface ReplayedRequests {
   /** By workload. The mix of a workload that replays a recording is that of the replayed calls. */
@@ -61,4 +64,19 @@ export function bindRequests(
     errors,
     warnings,
   };
+}
+
+/** Warns if Nightcore's gateway would time out recorded calls, which would then be missing from the latencies. */
+export function timeoutWarnings(
+  fields: RuntimeFields,
+  { variables }: Application,
+  recorded: readonly (RecordedLoad | undefined)[],
+): Finding[] {
+  if (!fields.system.startsWith("nightcore") || !variables.includes(RECORDED_DURATION)) return [];
+  const { callTimeoutNanos } = resolveNightcore(fields);
+  return recorded.flatMap((load) => {
+    if (load === undefined || callTimeoutNanos === 0 || load.longestNanos < callTimeoutNanos) return [];
+    const message = `recorded calls take up to ${readable(TIME, load.longestNanos)}, but Nightcore's gateway times out a call after ${readable(TIME, callTimeoutNanos)}; raise nightcore.callTimeout, or set it to 0s for no timeout`;
+    return [{ path: load.path, message }];
+  });
 }

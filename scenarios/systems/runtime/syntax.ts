@@ -10,7 +10,7 @@ import { compileRead, type ReadApplication, readApplication } from "./applicatio
 import { recordedApplication } from "./applications/recorded.ts";
 import { applicationFormat } from "./applications/schema.ts";
 import { instanceWarnings } from "./instances.ts";
-import { bindRequests } from "./replayed-requests.ts";
+import { bindRequests, timeoutWarnings } from "./replayed-requests.ts";
 import { resolveRuntime } from "./resolve-runtime.ts";
 import { runtimeErrors } from "./rules-runtime.ts";
 import type { RuntimeScenario } from "./scenario.ts";
@@ -47,6 +47,7 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
           warnings: [
             ...applicationWarnings(read.content),
             ...instanceWarnings(fields, applications[0]!),
+            ...timeoutWarnings(fields, applications[0]!, recorded),
             ...warnings,
           ],
         };
