@@ -53,8 +53,8 @@ export function buildTrees(spans: readonly Span[], { skipped, notes }: Tallies):
   const withCalls = succeeded.filter(
     ({ span, children }) => children.length > 0 || !("bokisim.outcome" in span.attributes),
   );
-  skipped.add(
-    "a bokisim operation without calls, such as the total `request`",
+  notes.add(
+    "bokisim operations without calls, such as the total `request`, were ignored",
     succeeded.length - withCalls.length,
   );
   return withCalls.sort((a, b) => Number(a.span.startNanos! - b.span.startNanos!));
