@@ -22,6 +22,7 @@ import {
 } from "../output.ts";
 import { preload } from "../preload.ts";
 import { progressDisplay, progressStyle, withStallWarning } from "../progress.ts";
+import { releaseMemory } from "../release-memory.ts";
 import { openResultCache, writeUsingCacheSpace } from "../result-cache.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
@@ -176,6 +177,7 @@ async function run(services: Services, name: string, options: Options): Promise<
   const cache = isCached ? await openResultCache(options, () => report) : undefined;
   const style = progressStyle(options.quiet === true, process.stderr);
   const display = withStallWarning(progressDisplay(style, process.stderr), programFiles(), process.stderr);
+  releaseMemory();
   const result = await withInterrupt((signal) =>
     withWorkers(options, ({ jobs, workers }) =>
       scenario.run({

@@ -13,7 +13,7 @@ import { CPU_TIME, nothing, sizeBytes } from "./costs.ts";
 import type { ApplicationMessage } from "./messages.ts";
 import { replyTo, type StoreState } from "./store.ts";
 
-/** A caller's connections to the store. There are so many that the caller's pool is never the limit. */
+/** A caller's connections to the store. The number is high enough that the pool never runs out. */
 export const MEASURED_CONNECTIONS = 1_000_000;
 
 interface MeasuredStoreState extends StoreState {
