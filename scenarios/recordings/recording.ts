@@ -31,7 +31,7 @@ export interface RecordedCounts {
   readonly exact: boolean;
 }
 
-/** What an Azure file and its companion files record about one function. */
+/** The data about one function from an Azure file and its companion files. */
 export interface RecordedFunction {
   readonly application: string;
   readonly trigger?: string;

@@ -195,6 +195,7 @@ const duration = (description: string): z.ZodType<WrittenDuration> =>
         .transform((): WrittenDuration => ({ nanos: ONE_NANOSECOND, times: [RECORDED_DURATION] }))
         .meta({
           kind: "word",
+          enum: [RECORDED],
           description: "The duration of the replayed call; see docs/reference/recordings.md.",
         }),
       z
