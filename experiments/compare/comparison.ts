@@ -14,10 +14,16 @@ import { suggestion } from "../../scenarios/format/problems.ts";
 import { type AnyScenario, COMPARED_METRICS } from "../../scenarios/format/scenario.ts";
 import { settingsAlone } from "../../scenarios/format/variants.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
-import { type Estimate, estimate, relativeDifference } from "../../sim/metrics/statistics.ts";
+import { estimate, relativeDifference } from "../../sim/metrics/statistics.ts";
 import { combinedFailures } from "../run/failures.ts";
 import { figuresOf, runTotalsOf } from "../run/instances.ts";
-import type { InstanceFigures, OperationFailures, OperationResult, VariantResult } from "../run/result.ts";
+import type {
+  Estimate,
+  InstanceFigures,
+  OperationFailures,
+  OperationResult,
+  VariantResult,
+} from "../run/result.ts";
 import { runScenario } from "../run/run.ts";
 import { expectSeeds } from "../run/seeds.ts";
 import { operationMissing } from "../run/system-queries.ts";
