@@ -4,6 +4,7 @@
 
 import { COMMANDS, WORKS } from "../../models/applications/costs.ts";
 import { allSystems } from "../../models/registry.ts";
+import type { Format } from "../../scenarios/format/json-schema.ts";
 import { commonFields } from "../../scenarios/format/schema-common.ts";
 import { scenarioFormat } from "../../scenarios/systems/boki/schema.ts";
 import { applicationFormat } from "../../scenarios/systems/runtime/applications/schema.ts";
@@ -40,8 +41,17 @@ then those for [applications](#the-scenario-of-an-application). The other system
       sectionOf: (name) => `\`${name}\` of an application's scenario`,
       above: scenarioFormat,
     }),
+    scalingTable(runtimeFormat),
   );
 }
+
+const scalingTable = (format: Format): string =>
+  definitionTable(
+    format,
+    "scaling",
+    "scaling",
+    "A [scaling policy](../models/instances.md) is exactly one of these.",
+  );
 
 function applicationFields(): string {
   return page(
@@ -50,6 +60,7 @@ function applicationFields(): string {
     `This page lists every field of an application file. The [application guide](../guides/applications.md) explains
 how to write one.`,
     ...tablesOf(applicationFormat, { title: "The application" }),
+    scalingTable(applicationFormat),
     definitionTable(
       applicationFormat,
       "step",

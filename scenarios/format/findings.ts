@@ -102,10 +102,12 @@ function findingsOfUnion(
   content: unknown,
   names: FieldNames,
 ): Finding[] {
-  const fitting = branches.filter((issues) =>
-    issues.every(({ code, path: within }) => code !== "invalid_type" || within.length > 0),
-  );
   const found = valueAt(content, path);
+  // A mapping or a list was not meant as a fixed word either.
+  const isMisfit = ({ code, path: within }: Issue): boolean =>
+    within.length === 0 &&
+    (code === "invalid_type" || (code === "invalid_value" && typeof found === "object"));
+  const fitting = branches.filter((issues) => !issues.some(isMisfit));
   const meant = typeof found === "object" ? fitting.at(-1) : fitting[0];
   if (meant === undefined)
     return [{ path, message: `found ${shown(found)}, which is neither a mapping nor a list` }];
