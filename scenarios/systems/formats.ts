@@ -48,11 +48,12 @@ const REPLAYS_FILE: JsonSchema = {
   },
 };
 
-/** The loader fills in `duration` from a recording, so editors must not require it then. */
+/** The loader can derive `duration` and `application` from a recording, so editors must not require them then. */
 function scenarioSchema(format: Format): JsonSchema {
   const schema = editorSchema(format);
   const required = (schema.required as string[]).filter((name) => name !== "duration");
-  return { ...schema, required, anyOf: [{ required: ["duration"] }, REPLAYS_FILE] };
+  const derived = ["duration", "application"].filter((name) => name in (schema.properties as object));
+  return { ...schema, required, anyOf: [{ required: derived }, REPLAYS_FILE] };
 }
 
 /** A shorter schema is not worth replacing with a `$ref`. */
