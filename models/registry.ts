@@ -64,10 +64,10 @@ export function withSystem<Result>(system: System, call: () => Result): Result {
 export function userSystem(definition: AnyDefinition): FuzzTarget {
   const error = errorIn(definition);
   if (error !== undefined) throw new TypeError(error);
-  const operations = Object.entries(definition.operations).map(([name, operation]) => [
-    name,
-    { ...operation, run: (args: never) => checkYields(`the operation ${name}`, () => operation.run(args)) },
-  ]);
+  const operations = Object.entries(definition.operations).map(([name, operation]) => {
+    const who = `the operation ${name}`;
+    return [name, { ...operation, run: (args: never) => checkYields(who, () => operation.run(args)) }];
+  });
   return fromDefinition({ ...definition, operations: Object.fromEntries(operations) });
 }
 

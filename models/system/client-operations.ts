@@ -22,10 +22,10 @@ export const operationPrograms = (
   readonly describe: (name: string) => string;
 } => ({
   programs: Object.fromEntries(
-    Object.entries(operations).map(([name, { run }]) => [
-      name,
-      (args: ClientArgs<unknown>) => expectSteps(run(args), describe(name)),
-    ]),
+    Object.entries(operations).map(([name, { run }]) => {
+      const who = describe(name);
+      return [name, (args: ClientArgs<unknown>) => expectSteps(run(args), who)];
+    }),
   ),
   describe,
 });

@@ -43,12 +43,12 @@ export interface ClientState extends Coroutines<InFlightOperation> {
   readonly schedule: Schedule;
 }
 
+type LaneTimer = `loop ${number}`;
 /** Numbered timers belong to the coroutines. */
-type ClientTimer = typeof ARRIVAL | `loop ${number}` | number;
+type ClientTimer = typeof ARRIVAL | LaneTimer | number;
 type ClientEffects = Effects<Tagged, ClientTimer>;
 
 const NO_LANE = -1;
-const laneTimer = (lane: number): `loop ${number}` => `loop ${lane}`;
 
 /** Once `isStopped` returns true, no further operation starts. It lets a run settle after its measurement. */
 export function createClient(
@@ -59,6 +59,9 @@ export function createClient(
     ...operationPrograms(operations),
     onReturn: complete,
   });
+  // Building, hashing and parsing a timer's name for every operation is slow (`npm run bench -- --only echo`).
+  const laneTimers: LaneTimer[] = [];
+  const lanes = new Map<LaneTimer, number>();
 
   return {
     start(config, out) {
@@ -88,13 +91,22 @@ export function createClient(
         begin(state, replayed ?? sampleOperation(state, out), NO_LANE, undefined, out);
         return;
       }
-      const lane = Number(timer.slice("loop ".length));
+      const lane = lanes.get(timer) ?? Number(timer.slice("loop ".length));
       const { arrival } = config;
       const name =
         arrival.kind === "script" ? arrival.operations[lane]!.operation : sampleOperation(state, out);
       begin(state, name, lane, wakeLane(schedule, lane, out.now), out);
     },
   };
+
+  function laneTimer(lane: number): LaneTimer {
+    const known = laneTimers[lane];
+    if (known !== undefined) return known;
+    const timer: LaneTimer = `loop ${lane}`;
+    laneTimers[lane] = timer;
+    lanes.set(timer, lane);
+    return timer;
+  }
 
   function begin(state: ClientState, name: string, lane: number, due: Nanos | undefined, out: ClientEffects) {
     const number = state.next++;

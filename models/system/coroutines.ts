@@ -6,6 +6,8 @@
  * the coroutine that waits for that number. Replies that are late, duplicated or meant for an earlier
  * incarnation of the process match no number. All coroutines of a process share one memory (`recall`,
  * `remember`).
+ *
+ * Hot code, guarded by `npm run bench -- --only echo`.
  */
 
 import { jitter } from "../../sim/explore/abstraction.ts";
@@ -14,7 +16,7 @@ import { type ProgramRun, type Progress, resumeProgram, startProgram } from "../
 import { add, createInFlight, find, type InFlight, remove } from "../../sim/structures/in-flight.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { firstNumber } from "./first-number.ts";
-import type { AnyMessage, ClientRequest, Step } from "./requests.ts";
+import { type AnyMessage, type ClientRequest, type Step, withRequest } from "./requests.ts";
 import { expectNumbers, neverWaits, notARequest, REQUESTS_PER_STEP_MAX } from "./user-code-error.ts";
 
 interface Coroutine<Context> {
@@ -60,7 +62,7 @@ export interface Correlation {
 
 /** The default: a request and its reply have the same `request` field. */
 export const BY_REQUEST_FIELD: Correlation = {
-  stamp: (message, request) => ({ ...message, request }),
+  stamp: withRequest,
   numberOf: (reply) => (reply as Tagged & { readonly request?: number }).request,
 };
 
@@ -89,8 +91,9 @@ export function coroutineDriver<Context, State extends Coroutines<Context>, Resu
     /** Starts a coroutine. The caller takes `number` from `state.next`. */
     start(state: State, number: number, name: string, args: unknown, context: Context, out: Out): void {
       const run = { id: number, args, results: [] };
-      add(state.open, number, { name, context, run, firstAwaited: 0, replies: [], missing: 0 });
-      advance(state, number, startProgram(programs[name]!, run, out.programs), out);
+      const coroutine = { name, context, run, firstAwaited: 0, replies: [], missing: 0 };
+      add(state.open, number, coroutine);
+      advance(state, coroutine, startProgram(programs[name]!, run, out.programs), out);
     },
 
     /** Delivers a reply. Returns false if no coroutine waits for it. */
@@ -103,7 +106,7 @@ export function coroutineDriver<Context, State extends Coroutines<Context>, Resu
       coroutine.missing--;
       if (coroutine.missing > 0) return true;
       out.cancelTimer(timer ?? owner!);
-      resume(state, owner!, coroutine, out);
+      resume(state, coroutine, out);
       return true;
     },
 
@@ -112,27 +115,32 @@ export function coroutineDriver<Context, State extends Coroutines<Context>, Resu
       const coroutine = find(state.open, number);
       if (coroutine === undefined) return;
       if (coroutine.missing > 0) coroutine.timedOut = true;
-      resume(state, number, coroutine, out);
+      resume(state, coroutine, out);
     },
   };
 
-  function resume(state: State, number: number, coroutine: Coroutine<Context>, out: Out): void {
+  function resume(state: State, coroutine: Coroutine<Context>, out: Out): void {
     const { name, run, firstAwaited, replies } = coroutine;
     // Replies that are still missing are ignored if they arrive later.
-    for (const [i, reply] of replies.entries())
-      if (reply === undefined) remove(state.asked, firstAwaited + i);
-    advance(state, number, resumeProgram(programs[name]!, run, replies, out.programs), out);
+    for (let i = 0; i < replies.length; i++)
+      if (replies[i] === undefined) remove(state.asked, firstAwaited + i);
+    advance(state, coroutine, resumeProgram(programs[name]!, run, replies, out.programs), out);
   }
 
   /** Executes a coroutine's requests until it has to wait or returns. */
-  function advance(state: State, number: number, first: Progress<ClientRequest, Result>, out: Out): void {
-    const coroutine = find(state.open, number)!;
+  function advance(
+    state: State,
+    coroutine: Coroutine<Context>,
+    first: Progress<ClientRequest, Result>,
+    out: Out,
+  ): void {
     const { name, context, run } = coroutine;
+    const number = run.id;
     let progress = first;
     for (let requests = 0; !progress.done; requests++) {
       if (requests > REQUESTS_PER_STEP_MAX) throw neverWaits(describe(name));
       const { request } = progress;
-      expectNumbers(request, describe(name));
+      if (!isValidAsk(request)) expectNumbers(request, describe(name));
       let result: unknown;
       switch (request?.kind) {
         case "ask":
@@ -173,6 +181,13 @@ export function coroutineDriver<Context, State extends Coroutines<Context>, Resu
     remove(state.open, number);
     onReturn(state, context, progress.answer, name, out, coroutine.timedOut === true);
   }
+}
+
+/** A shortcut past `expectNumbers` for the most frequent request. */
+function isValidAsk(request: ClientRequest): boolean {
+  if (request?.kind !== "ask") return false;
+  const { withinNanos } = request;
+  return withinNanos === undefined || (typeof withinNanos === "number" && withinNanos >= 0);
 }
 
 interface SequentialState<Config> extends Coroutines<undefined> {

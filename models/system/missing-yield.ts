@@ -2,6 +2,8 @@
  * Detects a missing `yield*` in user code. Calling `sleep(...)` without `yield*` creates a generator that
  * never runs, so the request silently has no effect. This module tracks the generators that a program has
  * created but not started, and throws if any are left when the program returns.
+ *
+ * Hot code, guarded by `npm run bench -- --only echo`: every request of user code passes through it.
  */
 
 import { errorAt, expectSteps, userCodeError } from "./user-code-error.ts";
@@ -9,26 +11,25 @@ import { errorAt, expectSteps, userCodeError } from "./user-code-error.ts";
 type Steps = Generator<unknown, unknown, unknown>;
 
 /**
- * The generators that the running program has created but not started, with the name of each function.
+ * The generators that the running program has created but not started, oldest first.
  * Undefined while no user program runs. Only the error depends on this state, so steps stay pure.
  */
-let unstarted: Map<Steps, string> | undefined;
+let unstarted: WatchedGenerator[] | undefined;
 
 /**
  * The stack trace of each generator's creation. Set only while locating an error, because stack traces are
  * expensive.
  */
-let callSites: Map<Steps, Error> | undefined;
+let callSites: Map<WatchedGenerator, Error> | undefined;
 const TRACED_REQUESTS_MAX = 10_000;
 
 /** Wraps API functions so that the generators they return are tracked. */
 export function withYieldCheck<Functions extends object>(functions: Functions, prefix = ""): Functions {
-  const watched = Object.entries(functions).map(([name, each]) => [
-    name,
-    typeof each === "function"
-      ? (...given: unknown[]) => watch(each(...given), `${prefix}${name}`)
-      : (each as unknown),
-  ]);
+  const watched = Object.entries(functions).map(([name, each]) => {
+    if (typeof each !== "function") return [name, each as unknown];
+    const fullName = `${prefix}${name}`;
+    return [name, (...given: unknown[]) => watch(each(...given), fullName)];
+  });
   return Object.fromEntries(watched) as Functions;
 }
 
@@ -40,19 +41,10 @@ export function* checkYields<Request, Value, Result>(
   who: string,
   program: () => Generator<Request, Value, Result>,
 ): Generator<Request, Value, Result> {
-  const own = new Map<Steps, string>();
-  const within = <Given>(run: () => Given): Given => {
-    const others = unstarted;
-    unstarted = own;
-    try {
-      return run();
-    } finally {
-      unstarted = others;
-    }
-  };
-  const steps = expectSteps(within(program), who);
+  const own: WatchedGenerator[] = [];
+  const steps = expectSteps(createTracking(own, program), who);
   const results: Result[] = [];
-  let step = within(() => steps.next(...([] as unknown as [Result])));
+  let step = resumeTracking(own, steps, undefined as Result);
   while (step.done !== true) {
     let result: Result;
     try {
@@ -61,15 +53,42 @@ export function* checkYields<Request, Value, Result>(
       throw errorAt(error as Error, callSiteOf(program, results));
     }
     results.push(result);
-    step = within(() => steps.next(result));
+    step = resumeTracking(own, steps, result);
   }
-  const { value } = step;
-  for (const name of own.values())
+  if (own.length > 0)
     throw errorAt(
-      userCodeError(`${who} calls ${name}(...) without "yield*", so the call has no effect`),
+      userCodeError(
+        `${who} calls ${WatchedGenerator.nameOf(own[0]!)}(...) without "yield*", so the call has no effect`,
+      ),
       callSiteOf(program, results),
     );
-  return value;
+  return step.value;
+}
+
+/** Calls a program, and adds the generators that the call leaves unstarted to `own`. */
+function createTracking<Created>(own: WatchedGenerator[], program: () => Created): Created {
+  const others = unstarted;
+  unstarted = own;
+  try {
+    return program();
+  } finally {
+    unstarted = others;
+  }
+}
+
+/** Like `createTracking`, for one step of a program. Separate, so that a step needs no closure. */
+function resumeTracking<Request, Value, Result>(
+  own: WatchedGenerator[],
+  steps: Generator<Request, Value, Result>,
+  result: Result,
+): IteratorResult<Request, Value> {
+  const others = unstarted;
+  unstarted = own;
+  try {
+    return steps.next(result);
+  } finally {
+    unstarted = others;
+  }
 }
 
 /**
@@ -81,7 +100,7 @@ function callSiteOf<Result>(
   results: readonly Result[],
 ): Error | undefined {
   const others = unstarted;
-  const own = new Map<Steps, string>();
+  const own: WatchedGenerator[] = [];
   unstarted = own;
   // Stack traces are too expensive for every request of a program that loops.
   const firstTraced = results.length - TRACED_REQUESTS_MAX;
@@ -93,7 +112,7 @@ function callSiteOf<Result>(
       if (i >= firstTraced) callSites ??= new Map();
       steps.next(result);
     }
-    const [first] = own.keys();
+    const [first] = own;
     return first === undefined ? [...callSites!.values()].at(-1) : callSites!.get(first);
   } finally {
     unstarted = others;
@@ -105,18 +124,56 @@ function watch(steps: unknown, name: string): unknown {
   if (!isSteps(steps)) return isInterface(steps) ? withYieldCheck(steps) : steps;
   const own = unstarted;
   if (own === undefined) return steps;
-  own.set(steps, name);
-  callSites?.set(steps, new Error("requested here"));
-  const { next } = steps;
-  steps.next = (...result) => {
-    own.delete(steps);
-    const step = next.apply(steps, result);
+  const watched = new WatchedGenerator(steps, name, own);
+  own.push(watched);
+  callSites?.set(watched, new Error("requested here"));
+  return watched;
+}
+
+/**
+ * A generator that leaves its program's list of unstarted generators when it starts. A wrapper is much faster
+ * than replacing `next` on each generator object.
+ */
+class WatchedGenerator {
+  readonly #steps: Steps;
+  readonly #name: string;
+  /** Undefined once the generator has started. */
+  #list: WatchedGenerator[] | undefined;
+
+  constructor(steps: Steps, name: string, list: WatchedGenerator[]) {
+    this.#steps = steps;
+    this.#name = name;
+    this.#list = list;
+  }
+
+  static nameOf(watched: WatchedGenerator): string {
+    return watched.#name;
+  }
+
+  next(result: unknown): IteratorResult<unknown> {
+    const list = this.#list;
+    if (list !== undefined) {
+      this.#list = undefined;
+      if (list[list.length - 1] === this) list.pop();
+      else list.splice(list.indexOf(this), 1);
+    }
+    const step = this.#steps.next(result);
     return step.done === true && isInterface(step.value)
       ? { done: true, value: withYieldCheck(step.value) }
       : step;
-  };
-  return steps;
+  }
+
+  throw(error: unknown): IteratorResult<unknown> {
+    return this.#steps.throw(error);
+  }
+
+  return(value: unknown): IteratorResult<unknown> {
+    return this.#steps.return(value);
+  }
 }
+
+// Inherits the rest from generators: `Symbol.iterator`, and the tag by which error messages recognize them.
+Object.setPrototypeOf(WatchedGenerator.prototype, Object.getPrototypeOf(checkYields.prototype));
 
 const isSteps = (value: unknown): value is Steps =>
   typeof (value as Steps | undefined)?.next === "function" && Symbol.iterator in (value as Steps);

@@ -124,5 +124,16 @@ export function* remember(value: unknown): Step<void> {
 /** Builds the reply to a message that was sent with `ask`. The receiving machine sends it to the sender. */
 export function replyTo<Reply extends Tagged>(message: Tagged, reply: Reply): Reply {
   const { request } = message as Tagged & { readonly request?: number };
-  return { ...reply, request };
+  return withRequest(reply, request);
+}
+
+/**
+ * Returns `{ ...message, request }`. On Node 20 that expression gives every copy a new hidden class, which
+ * takes a microsecond and slows down all code that reads the message (`npm run bench -- --only echo`).
+ * @internal
+ */
+export function withRequest<Message extends Tagged>(message: Message, request: number | undefined): Message {
+  const copy: Message & { request?: number | undefined } = Object.assign({}, message);
+  copy.request = request;
+  return copy;
 }

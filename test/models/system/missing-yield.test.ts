@@ -82,3 +82,40 @@ test("a concurrent program's missing yield is not blamed on a correct one", () =
   careful.next(1);
   expect(careful.next(2)).toEqual({ done: true, value: 3 });
 });
+
+test("generators may start in any order, and the oldest unstarted one is named", () => {
+  const forgetful = function* (): Steps<void> {
+    const first = read();
+    write(1);
+    const third = read();
+    begin();
+    yield* first;
+    yield* third;
+  };
+  expect(() => ran(forgetful)).toThrow("calls write(...)");
+});
+
+test("a tracked generator behaves like the generator that it wraps", () => {
+  const functions = {
+    *guarded(): Generator<string, string, unknown> {
+      try {
+        yield "first";
+      } catch (error) {
+        yield `caught ${error}`;
+      } finally {
+        yield "cleanup";
+      }
+      return "end";
+    },
+  };
+  const observe = ({ guarded }: typeof functions): unknown[] => {
+    const steps = guarded();
+    const tag = Object.prototype.toString.call(steps);
+    return [tag, steps.next(), steps.throw("up"), steps.return("early"), steps.next(), [...guarded()]];
+  };
+  // biome-ignore lint/correctness/useYield: the program drives its generators by hand.
+  const tracked = ran(function* () {
+    return observe(withYieldCheck(functions));
+  });
+  expect(tracked).toEqual(observe(functions));
+});
