@@ -167,7 +167,7 @@ function restoreProcess(process: Process, saved: SavedProcess): void {
   process.timers.clear();
   // The saved tickets belong to another queue. A pending timer gets a new one with its event, and a timer
   // that is queued for its thread needs none.
-  for (const entry of saved.timers) process.timers.set(entry.key, entry);
+  for (const entry of saved.timers) process.timers.add(entry);
   process.choices.restore(saved.choices as never);
   process.cpu.restore(saved.cpu as never);
 }

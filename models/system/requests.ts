@@ -130,7 +130,6 @@ export function replyTo<Reply extends Tagged>(message: Tagged, reply: Reply): Re
 /**
  * Returns `{ ...message, request }`. On Node 20 that expression gives every copy a new hidden class, which
  * takes a microsecond and slows down all code that reads the message (`npm run bench -- --only echo`).
- * @internal
  */
 export function withRequest<Message extends Tagged>(message: Message, request: number | undefined): Message {
   const copy: Message & { request?: number | undefined } = Object.assign({}, message);

@@ -51,7 +51,8 @@ export class EffectRecorder {
   /** `simulation` supplies the syncs and operations that are already in progress. */
   constructor({ processes, recorder }: Simulation) {
     for (const { address, timers } of processes) {
-      for (const [key, { sync }] of timers) this.timersOf(address).set(key, { isSync: sync, cause: null });
+      for (const { key, sync } of timers.values())
+        this.timersOf(address).set(key, { isSync: sync, cause: null });
     }
     for (const { operation, name } of recorder.pending()) this.operationNames.set(operation, name);
   }

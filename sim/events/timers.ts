@@ -36,11 +36,13 @@ export class Timers {
   }
 
   arm(process: Process, key: TimerName, atNanos: Nanos, sync = false): void {
-    let entry = process.timers.get(key);
+    const known = process.timers.get(key);
+    let entry = known;
     if (entry?.live) this.disarm(entry);
     if (entry === undefined || entry.waits) {
       entry = { key, name: nameOfKey(key), live: true, waits: false, atNanos, sync, ticket: 0, trace: 0 };
-      process.timers.set(key, entry);
+      if (known === undefined) process.timers.add(entry);
+      else process.timers.replace(entry);
     } else {
       entry.live = true;
       entry.atNanos = atNanos;

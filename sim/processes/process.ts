@@ -1,14 +1,14 @@
 /** Hosts and processes: their options, and the kernel's data for each. */
 
 import { THREADS_MAX } from "../events/events.ts";
-import type { TimerEntry } from "../events/timer-entry.ts";
+import { TimerTable } from "../events/timer-table.ts";
 import type { Clock } from "../faults/clock.ts";
 import { Disk, type DiskProfile } from "../hosts/disk.ts";
 import type { WaitingJob } from "../hosts/job-queue.ts";
 import { Neighbours } from "../hosts/neighbours.ts";
 import { Outbox } from "../hosts/outbox.ts";
 import { Station } from "../hosts/station.ts";
-import type { Address, CostModel, IdleCosts, Machine, Programs, TimerName } from "../machine.ts";
+import type { Address, CostModel, IdleCosts, Machine, Programs } from "../machine.ts";
 import type { Endpoint, Link } from "../network/link.ts";
 import { createLink, type LinkProfile } from "../network/network.ts";
 import { createNic, type Nic } from "../network/nic.ts";
@@ -161,7 +161,7 @@ export interface Process extends Endpoint {
   /** Index 0: the state. Index 1: the process's name, for error messages. @internal */
   readonly cell: unknown[];
   /** @internal */
-  readonly timers: Map<TimerName, TimerEntry>;
+  readonly timers: TimerTable;
   /** @internal */
   readonly generators: Generators;
   /** @internal */
@@ -271,7 +271,7 @@ export function createProcess(
     readers: reading < 0 ? 0 : poolStations[reading]!,
     firstReader: reading < 0 ? 0 : poolStart[reading]!,
     cores: host.cores,
-    timers: new Map(),
+    timers: new TimerTable(),
     generators: new Generators(options.programs, mode),
     urgent,
     choices: streamFor(seed, `choices ${name}`),
