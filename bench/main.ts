@@ -1,7 +1,7 @@
 /**
  * `npm run bench`: runs the benchmark suites and prints one table.
  *
- *     npm run bench -- [--quick] [--only NAME]... [--json FILE]
+ *     npm run bench -- [--quick] [--only NAME]... [--node EXECUTABLE]... [--json FILE]
  *
  * A suite is a module that exports `run` (bench/suite.ts) and is listed below.
  */
@@ -10,6 +10,7 @@ import { writeFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import Table from "cli-table3";
 import { run as boki } from "./boki.ts";
+import { run as echo } from "./echo.ts";
 import { run as explore } from "./explore.ts";
 import { run as floor } from "./floor.ts";
 import { run as fuzz } from "./fuzz.ts";
@@ -35,6 +36,7 @@ const suites: Record<string, Suite> = {
   mm1,
   floor,
   phold,
+  echo,
   boki,
   nodes,
   nightcore,
@@ -54,6 +56,7 @@ const { values } = parseArgs({
   options: {
     quick: { type: "boolean", default: false },
     only: { type: "string", multiple: true, default: Object.keys(suites) },
+    node: { type: "string", multiple: true, default: [] },
     json: { type: "string" },
   },
 });
@@ -67,7 +70,7 @@ if (unknown !== undefined) {
 const rows: Row[] = [];
 for (const name of values.only) {
   console.error(`${name} ...`);
-  rows.push(...(await suites[name]!({ quick: values.quick })));
+  rows.push(...(await suites[name]!({ quick: values.quick, otherNodes: values.node })));
 }
 
 const table = new Table({

@@ -9,7 +9,8 @@ import { join } from "node:path";
 import type { Contender, Round } from "./suite.ts";
 
 const PEERS = join(import.meta.dirname, "peers");
-const BUILD = join(import.meta.dirname, "build");
+export const BUILD: string = join(import.meta.dirname, "build");
+const COMPILER = process.env.CXX ?? "g++";
 
 type Mode = "hold" | "phold" | "mm1";
 
@@ -54,8 +55,35 @@ export function simpy(mode: Mode, pending: number, count: number): Contender {
   };
 }
 
+/** The `echo` program in SimGrid (Debian's libsimgrid-dev), for this many simulated seconds. */
+export function simgrid(seconds: number): Contender {
+  return echoPeer("SimGrid", "echo_simgrid", { header: "simgrid/s4u.hpp", names: ["simgrid"] }, seconds);
+}
+
+/** The `echo` program in ns-3 (Debian's libns3-dev), for this many simulated seconds. */
+export function ns3(seconds: number): Contender {
+  const names = ["core", "network", "internet", "point-to-point"].map((module) => `ns3-${module}`);
+  return echoPeer("ns-3", "echo_ns3", { header: "ns3/core-module.h", names }, seconds);
+}
+
+/** The libraries that a C++ program links with, and a header that shows whether they are installed. */
+interface Libraries {
+  readonly header: string;
+  readonly names: readonly string[];
+}
+
+function echoPeer(program: string, source: string, libraries: Libraries, seconds: number): Contender {
+  return {
+    program,
+    round() {
+      const executable = cppProgram(source, libraries);
+      return executable === undefined ? undefined : roundOf(executable, [String(seconds)]);
+    },
+  };
+}
+
 /** Runs a peer, which prints one line: the count, the CPU seconds and the result to check. */
-function roundOf(program: string, parameters: string[]): Round {
+export function roundOf(program: string, parameters: string[]): Round {
   const { stdout, stderr, status } = spawnSync(program, parameters, { encoding: "utf8" });
   const [count, cpuSeconds, result] = stdout.split(" ").map(Number);
   if (status !== 0 || result === undefined)
@@ -66,15 +94,21 @@ function roundOf(program: string, parameters: string[]): Round {
 const builtCpp = new Map<string, string | undefined>();
 
 /**
- * Compiles a peer with `$CXX` or g++ if its source has changed. Returns undefined if there is no compiler.
+ * Compiles a peer with `$CXX` or g++ if its source has changed. Returns undefined if the compiler or the
+ * libraries are missing.
  */
-function cppProgram(name: string): string | undefined {
+function cppProgram(name: string, libraries?: Libraries): string | undefined {
   if (builtCpp.has(name)) return builtCpp.get(name);
+  if (libraries !== undefined && !hasHeader(libraries.header)) {
+    builtCpp.set(name, undefined);
+    return undefined;
+  }
   const source = join(PEERS, `${name}.cpp`);
   const program = join(BUILD, name);
   if (!existsSync(program) || statSync(program).mtimeMs < statSync(source).mtimeMs) {
     mkdirSync(BUILD, { recursive: true });
-    const { error, status, stderr } = spawnSync(process.env.CXX ?? "g++", ["-O3", "-o", program, source], {
+    const links = (libraries?.names ?? []).map((library) => `-l${library}`);
+    const { error, status, stderr } = spawnSync(COMPILER, ["-O3", "-o", program, source, ...links], {
       encoding: "utf8",
     });
     if (error !== undefined) {
@@ -85,6 +119,11 @@ function cppProgram(name: string): string | undefined {
   }
   builtCpp.set(name, program);
   return program;
+}
+
+function hasHeader(header: string): boolean {
+  const input = `#if !__has_include(<${header}>)\n#error\n#endif\n`;
+  return spawnSync(COMPILER, ["-E", "-x", "c++", "-"], { input }).status === 0;
 }
 
 let foundPython: string | undefined | "untried" = "untried";

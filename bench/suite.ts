@@ -9,6 +9,8 @@
 export interface Options {
   /** Runs fewer and shorter rounds. The results are too noisy to quote. */
   readonly quick: boolean;
+  /** Further Node executables with which the `echo` suite measures bokisim. */
+  readonly otherNodes: readonly string[];
 }
 
 export interface Row {

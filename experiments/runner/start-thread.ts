@@ -12,12 +12,15 @@ import { Piscina } from "piscina";
  * collections copy objects that are about to become garbage.
  */
 const YOUNG_MIB = 32;
+export const YOUNG_GENERATION_FLAGS: readonly string[] = ["max", "min"].map(
+  (end) => `--${end}-semi-space-size=${YOUNG_MIB}`,
+);
 
 /** Starts a thread that runs the module's default export, one call at a time. */
 export function startThread<Task, Result>(module: URL): Piscina<Task, Result> {
   compileFor(module);
   // Uses V8 flags, because a worker's `resourceLimits` can set only the maximum size.
-  for (const end of ["max", "min"]) setFlagsFromString(`--${end}-semi-space-size=${YOUNG_MIB}`);
+  for (const flag of YOUNG_GENERATION_FLAGS) setFlagsFromString(flag);
   return new Piscina<Task, Result>({
     filename: module.href,
     minThreads: 1,
