@@ -44,6 +44,7 @@ export function runCase<Subject extends Case>(
     periods: () => periods,
   });
   const { simulation, invariants } = deployed;
+  simulation.recorder.deferHistograms();
   ({ periods } = installFaults(simulation, planOf(subject, startUpNanos), {
     resolve: (part) => deployed.resolve(part),
   }));

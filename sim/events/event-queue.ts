@@ -137,6 +137,15 @@ export class EventQueue extends EventSlots {
     }
   }
 
+  /**
+   * Whether another event, possibly a cancelled one, has the time of the last popped event. Equal times share
+   * a bucket, so such an event is in the bottom or the ring.
+   */
+  get hasTie(): boolean {
+    const last = this.bottomCount - 1;
+    return this.ring.count > 0 || (last >= 0 && this.bottomTimes[last]! <= this.clock[0]!);
+  }
+
   /** Cancels the event of a ticket. Returns false if it has already fired or been cancelled. */
   cancel(ticket: number): boolean {
     if (!this.kill(ticket)) return false;

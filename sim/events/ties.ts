@@ -58,7 +58,7 @@ export class TieShuffler {
     const { queue, lanes } = this;
     if (lanes.length === 0) {
       const slot = queue.pop(limitNanos);
-      if (slot < 0) return -1;
+      if (slot < 0 || !queue.hasTie) return slot;
       const [target, source, meta] = [queue.targets[slot]!, queue.sources[slot]!, queue.metas[slot]!];
       const payload = queue.payloads[slot];
       const trace = this.tracer?.takeFrom(slot) ?? 0;

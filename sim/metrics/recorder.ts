@@ -111,10 +111,16 @@ export class Recorder {
   private readonly running = createInFlight<Running>();
   private readonly counters = new Map<string, number>();
   private nextOperation: OperationId = 0;
+  private eagerHistograms = HISTOGRAMS_EAGER;
 
   /** @internal */
   constructor(options: RecorderOptions) {
     this.options = options;
+  }
+
+  /** Saves the allocation of histograms in a short run whose latencies are rarely read. @internal */
+  deferHistograms(): void {
+    this.eagerHistograms = 0;
   }
 
   /** @internal */
@@ -220,7 +226,7 @@ export class Recorder {
     if (stats === undefined) {
       stats = {
         name,
-        latency: this.operations.size < HISTOGRAMS_EAGER ? createHistogram() : new DeferredHistogram(),
+        latency: this.operations.size < this.eagerHistograms ? createHistogram() : new DeferredHistogram(),
         count: 0,
         failed: 0,
         unknown: 0,

@@ -99,8 +99,17 @@ export function oldestFirst<Item>(inFlight: InFlight<Item>): Item[] {
 }
 
 /** Returns the numbers of all items in ascending order. */
-export function numbersOf({ numbers }: InFlight<unknown>): number[] {
-  return numbers.filter((number) => number !== FREE).sort((a, b) => a - b);
+export function numbersOf({ numbers, count }: InFlight<unknown>): number[] {
+  const used: number[] = [];
+  let isSorted = true;
+  for (let slot = 0; used.length < count; slot++) {
+    const number = numbers[slot]!;
+    if (number === FREE) continue;
+    if (used.length > 0 && number < used[used.length - 1]!) isSorted = false;
+    used.push(number);
+  }
+  // Consecutive numbers are usually in order already, and `sort` is slow even then.
+  return isSorted ? used : used.sort((a, b) => a - b);
 }
 
 function slotOf({ numbers }: InFlight<unknown>, number: number): number {

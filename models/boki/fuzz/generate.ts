@@ -230,9 +230,12 @@ function drawOperations(draw: Draw, swarm: Swarm, count: number, mayInvoke: bool
   return list;
 }
 
-function logOperation(draw: Draw, swarm: Swarm, wanted?: LogKind): LogOperation {
+function drawLogKind(draw: Draw, swarm: Swarm): LogKind {
   const { sleep: _, all: _all, invoke: _invoke, ...weights } = swarm.weights;
-  const kind = wanted ?? draw.weighted<LogKind>(weights);
+  return draw.weighted<LogKind>(weights);
+}
+
+function logOperation(draw: Draw, swarm: Swarm, kind: LogKind = drawLogKind(draw, swarm)): LogOperation {
   switch (kind) {
     case "append": {
       const tags = draw.some(

@@ -22,13 +22,13 @@ export function drawFrom(stream: RandomStream): Draw {
     chance: (share) => stream.uniform() < share,
     pick: (options) => options[stream.below(options.length)]!,
     weighted(weights) {
-      const entries = Object.entries(weights) as [keyof typeof weights, number][];
-      let left = stream.uniform() * entries.reduce((sum, [, weight]) => sum + weight, 0);
-      for (const [name, weight] of entries) {
-        left -= weight;
+      const names = Object.keys(weights) as (keyof typeof weights)[];
+      let left = stream.uniform() * names.reduce((sum, name) => sum + weights[name], 0);
+      for (const name of names) {
+        left -= weights[name];
         if (left < 0) return name;
       }
-      return entries.findLast(([, weight]) => weight > 0)![0];
+      return names.findLast((name) => weights[name] > 0)!;
     },
     spread(lowNanos, highNanos) {
       const nanos = exp(log(lowNanos) + stream.uniform() * log(highNanos / lowNanos));

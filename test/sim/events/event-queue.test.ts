@@ -106,6 +106,8 @@ function compareUnder(law: Law, size: number, start: number): void {
     if (queue.times[slot] !== expected.time || queue.targets[slot] !== expected.order) {
       expect([queue.times[slot], queue.targets[slot]]).toEqual([expected.time, expected.order]);
     }
+    const hasTie = reference.peek()?.time === expected.time;
+    if (queue.hasTie !== hasTie) expect(queue.hasTie).toBe(hasTie);
   };
   for (let i = 0; i < size; i++) push();
   for (let i = 0; i < 2 * size + 500; i++) {

@@ -5,6 +5,7 @@ import {
   DeferredHistogram,
   latencyBuckets,
 } from "../../../sim/metrics/histogram.ts";
+import { Recorder } from "../../../sim/metrics/recorder.ts";
 import { SECOND } from "../../../sim/units.ts";
 
 const readingsOf = (histogram) => ({
@@ -31,4 +32,15 @@ test.each([0, 7, 10_050])("a deferred histogram of %i latencies equals an ordina
   const copy = copyHistogram(deferred);
   deferred.recordValue(1);
   expect(readingsOf(copy)).toEqual(readingsOf(ordinary));
+});
+
+test("a recorder that defers its histograms reports the same latencies", () => {
+  const [ordinary, deferred] = [false, true].map((defers) => {
+    const recorder = new Recorder({ history: false, seriesIntervalNanos: 0, warmupNanos: 0 });
+    if (defers) recorder.deferHistograms();
+    for (let i = 1; i <= 50; i++) recorder.complete(recorder.begin("get", 0, 0, null), i ** 3, "ok", null);
+    return recorder.results()[0]!.latency;
+  });
+  expect(deferred).toBeInstanceOf(DeferredHistogram);
+  expect(readingsOf(deferred)).toEqual(readingsOf(ordinary));
 });
