@@ -32,6 +32,8 @@ interface ShrinkLoopOptions<Subject, Judged> {
   readonly seeds?: readonly (readonly number[])[];
   /** Rejects candidates whose failure would prove nothing. By default, all are accepted. */
   readonly isMeaningful?: (subject: Subject) => boolean;
+  /** Limits the additional seeds of one candidate, given the best case so far. By default there is no limit. */
+  readonly seedsMax?: (candidate: Subject, best: Subject, verdict: Judged) => number;
 }
 
 export function shrinkLoop<Subject extends { readonly seed: number }, Judged>({
@@ -42,23 +44,26 @@ export function shrinkLoop<Subject extends { readonly seed: number }, Judged>({
   attempts,
   seeds: stages = [SEEDS, MANY_SEEDS, HUNDREDS],
   isMeaningful = () => true,
+  seedsMax = () => Number.POSITIVE_INFINITY,
 }: ShrinkLoopOptions<Subject, Judged>): SmallerCase<Subject, Judged> {
   let best = subject;
   let verdict = run(subject);
   let spent = 1;
-  /** The candidates already tried, as JSON. Passes repeat, and runs are deterministic. */
-  const tried = new Set<string>([JSON.stringify(subject)]);
+  /** The seeds already tried with each candidate. Passes repeat, and runs are deterministic. */
+  const tried = new Map([[keyOf(subject), new Set([subject.seed])]]);
   let seeds: readonly number[] = [];
   /** Makes the candidate the new best case if it still fails. */
   const accept = (candidate: Subject): boolean => {
+    const key = keyOf(candidate);
     // Changing only the seed does not shrink a case.
-    if (JSON.stringify(candidate) === JSON.stringify(best) || !isMeaningful(candidate)) return false;
-    for (const seed of [undefined, ...seeds]) {
+    if (key === keyOf(best) || !isMeaningful(candidate)) return false;
+    const triedSeeds = tried.get(key) ?? new Set();
+    tried.set(key, triedSeeds);
+    for (const seed of [candidate.seed, ...seeds.slice(0, seedsMax(candidate, best, verdict))]) {
       if (spent >= attempts) return false;
-      const seeded = seed === undefined ? candidate : { ...candidate, seed };
-      const text = JSON.stringify(seeded);
-      if (tried.has(text)) continue;
-      tried.add(text);
+      if (triedSeeds.has(seed)) continue;
+      triedSeeds.add(seed);
+      const seeded = { ...candidate, seed };
       spent++;
       const found = run(seeded);
       if (!hasFailed(found)) continue;
@@ -82,3 +87,14 @@ export function shrinkLoop<Subject extends { readonly seed: number }, Judged>({
   while (stages.some(go)) {}
   return { case: best, verdict, attempts: spent };
 }
+
+/**
+ * Identifies a candidate, whatever its seed and the order of its fields. The order changes when a pass removes
+ * a setting and the system's `repair` puts it back.
+ */
+const keyOf = (subject: object): string =>
+  JSON.stringify({ ...subject, seed: undefined }, (_, value: unknown) =>
+    typeof value === "object" && value !== null && !Array.isArray(value)
+      ? Object.fromEntries(Object.entries(value).sort(([a], [b]) => (a < b ? -1 : 1)))
+      : value,
+  );

@@ -16,11 +16,22 @@ import { valueAt } from "../format/findings.ts";
 import { oneByOne, type Pass, shorter } from "./pass.ts";
 import { runCase } from "./run-case.ts";
 import { type SmallerCase, shrinkLoop } from "./shrink-loop.ts";
+import { sizeOf } from "./size.ts";
 
 export interface ShrinkOptions {
   /** The maximum number of runs. */
   readonly attempts: number;
 }
+
+/**
+ * An optimization: most runs go into candidates that pass with every seed, so a case whose run has more than
+ * this many events gets fewer seeds. Events measure the cost, because shrinking must be deterministic.
+ */
+const EXPENSIVE_EVENTS = 1_000;
+/** The seeds for an expensive candidate that has fewer faults, operations or nodes. */
+const SEEDS_IF_SMALLER = 100;
+/** The seeds for an expensive candidate that only has simpler values. */
+const SEEDS_IF_SIMPLER = 30;
 
 /** `kind` is the failure that the shrunk case must still have (`kindOf`). @internal */
 export function shrinkCase<Subject extends Case>(
@@ -31,6 +42,8 @@ export function shrinkCase<Subject extends Case>(
 ): SmallerCase<Subject, Verdict> {
   const survives = (of: Subject): boolean => system.fuzz.survives?.(of) ?? true;
   const withinBudget = survives(subject);
+  const totalSize = (of: Subject): number =>
+    Object.values(sizeOf(system, of)).reduce((sum, count) => sum + count, 0);
   return shrinkLoop({
     subject,
     run: (candidate) => runCase(system, candidate),
@@ -39,6 +52,10 @@ export function shrinkCase<Subject extends Case>(
     attempts,
     // A smaller deployment tolerates fewer faults, and a failure beyond the fault budget proves nothing.
     isMeaningful: (of) => system.fuzz.validate(of) === undefined && (!withinBudget || survives(of)),
+    seedsMax(candidate, best, { events }) {
+      if (events <= EXPENSIVE_EVENTS) return Number.POSITIVE_INFINITY;
+      return totalSize(candidate) < totalSize(best) ? SEEDS_IF_SMALLER : SEEDS_IF_SIMPLER;
+    },
   });
 }
 
@@ -183,7 +200,7 @@ function fewerSettings<Subject extends Case>(
   { population }: Shrinking<Subject>,
   fitting: Fitting<Subject>,
 ): Change<Subject>[] {
-  const sizeOf = (of: Subject): number =>
+  const processesIn = (of: Subject): number =>
     Object.entries(population).reduce(
       (sum, [name, { usual }]) => sum + ((of.population as Record<string, number>)[name] ?? usual),
       0,
@@ -194,7 +211,7 @@ function fewerSettings<Subject extends Case>(
     (of) => {
       const left = Object.entries(of[part]).filter(([name]) => !names.includes(name));
       const candidate = fitting({ ...of, [part]: Object.fromEntries(left) }, of);
-      return candidate === undefined || sizeOf(candidate) > sizeOf(of) ? undefined : candidate;
+      return candidate === undefined || processesIn(candidate) > processesIn(of) ? undefined : candidate;
     };
   return [
     ...parts.map((part) => without(part, Object.keys(subject[part]))),
