@@ -299,6 +299,7 @@ export class Simulation {
     const { queue, digest, processes, incarnations, instant, executor, shuffler, eventsMax, tracer } = this;
     const prefetches = processes.length >= PROCESSES_MIN;
     let untilPrefetch = 1;
+    this.step.renewObserve();
     for (;;) {
       if (prefetches && --untilPrefetch === 0) untilPrefetch = this.prefetcher.prefetch();
       const before = queue.now;

@@ -373,7 +373,9 @@ export function createLink(
   const handsOver = pinned && !sharedWrites && !sharedIo;
   const connections = pinned ? Math.max(1, profile.connections) : profile.connections;
   const size = pinned ? ARRIVALS : connections === 0 ? 0 : threadCount * (ARRIVALS + connections);
-  const lanes = new Array<number>(size).fill(0);
+  // The first `fill` makes V8 store doubles. Otherwise it converts the array when times exceed 2^31 ns, and
+  // recompiles all code that sends messages.
+  const lanes = new Array<number>(size).fill(0.5).fill(0);
   return {
     connections,
     pinned,

@@ -61,7 +61,7 @@ abstract class BaseEffects implements Effects<Tagged, TimerValue> {
   protected readonly world: World;
   protected readonly checked: boolean;
   protected process!: Process;
-  readonly observe: ((observation: Observed) => void) | undefined;
+  observe: ((observation: Observed) => void) | undefined;
   self: Address = 0;
   thread = 0;
   programs!: ProgramCache;
@@ -71,12 +71,21 @@ abstract class BaseEffects implements Effects<Tagged, TimerValue> {
   constructor(world: World) {
     this.world = world;
     this.checked = world.checked;
-    const observer = world.observer;
-    if (observer !== undefined) {
-      this.observe = world.checked
-        ? (observation) => observer(this.self, frozenValue(observation), world.nowNanos)
-        : (observation) => observer(this.self, observation, world.nowNanos);
-    }
+    this.renewObserve();
+  }
+
+  /**
+   * Sets `observe` to a new, equivalent closure. V8 specializes a call site that has seen only one closure, so
+   * a thread's second simulation would discard the compiled code of every step that reports an observation.
+   */
+  renewObserve(): void {
+    const { world } = this;
+    const { observer } = world;
+    if (observer === undefined) return;
+    // `call` keeps V8 from specializing the closure for this observer.
+    this.observe = world.checked
+      ? (observation) => observer(this.self, frozenValue(observation), world.nowNanos)
+      : (observation) => observer.call(undefined, this.self, observation, world.nowNanos);
   }
 
   enter(process: Process, momentNanos: Nanos): void {

@@ -42,6 +42,8 @@ interface Sample {
   position: number;
 }
 
+type Of<Kind> = Extract<Observation, { readonly kind: Kind }>;
+
 const NONE: readonly Sample[] = [];
 
 export interface AppendAnatomy {
@@ -54,115 +56,121 @@ export interface AppendAnatomy {
 export function createAppendAnatomy(every: number, fromNanos: Nanos): AppendAnatomy {
   const appends: (readonly number[])[] = [];
   const byData = new Map<number, Sample>();
-  /** The samples in flight, by `shardKey`. Most shards have none. */
-  const byShard = new Map<number, Sample[]>();
+  /** The samples in flight, by logspace and then by engine. Most shards have none. */
+  const inFlight = new Map<LogspaceId, (Sample[] | undefined)[]>();
   /** The view of the latest cut. No append can be ordered before the first cut sets it. */
   let view: View | undefined;
   let begun = 0;
 
   const samplesOf = (logspace: LogspaceId, engine: NodeId): readonly Sample[] =>
-    byShard.get(shardKey(logspace, engine)) ?? NONE;
+    inFlight.get(logspace)?.[engine] ?? NONE;
 
-  function observe(_at: Address, observed: Observed, nowNanos: Nanos): void {
-    const observation = observed as unknown as Observation;
-    switch (observation.kind) {
-      case "appendBegun":
-        if (nowNanos >= fromNanos && begun++ % every === 0) {
-          byData.set(observation.data, newSample(observation.data, nowNanos));
-        }
-        return;
-      case "appendIssued": {
-        const sample = byData.get(observation.record.data);
-        if (sample === undefined) return;
-        if (sample.issuedNanos > 0) {
-          byData.delete(observation.record.data);
-          return;
-        }
-        const { localid } = observation.record;
-        sample.issuedNanos = nowNanos;
-        sample.counter = positionOf(localid);
-        const key = shardKey(observation.logspace, highOf(localid));
-        const under = byShard.get(key);
-        if (under === undefined) byShard.set(key, [sample]);
-        else under.push(sample);
-        return;
-      }
-      case "stored":
-        for (const sample of samplesOf(observation.logspace, observation.engine)) {
-          if (sample.counter < observation.count && !sample.storedNanos.has(observation.storage)) {
-            sample.storedNanos.set(observation.storage, nowNanos);
-          }
-        }
-        return;
-      case "progressSent":
-        observation.engines.forEach((engine, i) => {
-          for (const sample of samplesOf(observation.logspace, engine)) {
-            if (sample.counter < observation.counts[i]! && !sample.sentNanos.has(observation.storage)) {
-              sample.sentNanos.set(observation.storage, nowNanos);
-            }
-          }
-        });
-        return;
-      case "progressTaken":
-        for (const sample of samplesOf(observation.logspace, observation.engine)) {
-          const covers = sample.counter >= observation.before && sample.counter < observation.count;
-          if (!covers || sample.cutNanos > 0) continue;
-          sample.takenNanos = nowNanos;
-          sample.last = observation.storage;
-        }
-        return;
-      case "cutMade": {
-        const { entry } = observation;
-        view = observation.view;
-        entry.shards.forEach((shard, i) => {
-          const end = vectorAt(entry.starts, shard) + entry.deltas[i]!;
-          for (const sample of samplesOf(entry.logspace, view!.engines[shard]!)) {
-            if (sample.counter >= end || sample.cutNanos > 0) continue;
-            sample.cutNanos = nowNanos;
-            sample.position = entry.position;
-          }
-        });
-        return;
-      }
-      case "propagated": {
-        const { entry } = observation;
-        for (const shard of entry.shards) {
-          if (view === undefined || indexInEntry(entry, shard) < 0) continue;
-          for (const sample of samplesOf(entry.logspace, view.engines[shard]!)) {
-            if (sample.position === entry.position) sample.propagatedNanos = nowNanos;
-          }
-        }
-        return;
-      }
-      case "appendDone": {
-        const sample = byData.get(observation.record.data);
-        if (sample === undefined) return;
-        sample.orderedNanos = nowNanos;
-        const key = shardKey(observation.logspace, observation.engine);
-        const others = samplesOf(observation.logspace, observation.engine).filter((each) => each !== sample);
-        if (others.length === 0) byShard.delete(key);
-        else byShard.set(key, others);
-        return;
-      }
-      case "appendReturned": {
-        const sample = byData.get(observation.data);
-        if (sample === undefined) return;
-        byData.delete(observation.data);
-        const phases = phasesOf(sample, nowNanos);
-        if (phases.every((nanos) => nanos >= 0)) appends.push(phases);
-        return;
-      }
-      default:
-        return;
+  function appendIssued({ record, logspace }: Of<"appendIssued">, nowNanos: Nanos): void {
+    const sample = byData.get(record.data);
+    if (sample === undefined) return;
+    if (sample.issuedNanos > 0) {
+      byData.delete(record.data);
+      return;
+    }
+    sample.issuedNanos = nowNanos;
+    sample.counter = positionOf(record.localid);
+    const shards = inFlight.get(logspace) ?? [];
+    inFlight.set(logspace, shards);
+    (shards[highOf(record.localid)] ??= []).push(sample);
+  }
+
+  function stored({ logspace, engine, count, storage }: Of<"stored">, nowNanos: Nanos): void {
+    for (const sample of samplesOf(logspace, engine)) {
+      if (sample.counter < count && !sample.storedNanos.has(storage))
+        sample.storedNanos.set(storage, nowNanos);
     }
   }
 
-  return { observe, appends };
-}
+  function progressSent({ logspace, engines, counts, storage }: Of<"progressSent">, nowNanos: Nanos): void {
+    const shards = inFlight.get(logspace);
+    if (shards === undefined) return;
+    for (let i = 0; i < engines.length; i++) {
+      for (const sample of shards[engines[i]!] ?? NONE) {
+        if (sample.counter < counts[i]! && !sample.sentNanos.has(storage))
+          sample.sentNanos.set(storage, nowNanos);
+      }
+    }
+  }
 
-/** Packs a logspace and an engine id into one map key. Node ids are below 2^16. */
-function shardKey(logspace: LogspaceId, engine: NodeId): number {
-  return logspace * 0x1_0000 + engine;
+  function progressTaken(
+    { logspace, engine, before, count, storage }: Of<"progressTaken">,
+    nowNanos: Nanos,
+  ): void {
+    for (const sample of samplesOf(logspace, engine)) {
+      const covers = sample.counter >= before && sample.counter < count;
+      if (!covers || sample.cutNanos > 0) continue;
+      sample.takenNanos = nowNanos;
+      sample.last = storage;
+    }
+  }
+
+  function cutMade({ entry, view: current }: Of<"cutMade">, nowNanos: Nanos): void {
+    view = current;
+    for (let i = 0; i < entry.shards.length; i++) {
+      const shard = entry.shards[i]!;
+      for (const sample of samplesOf(entry.logspace, current.engines[shard]!)) {
+        if (sample.cutNanos > 0 || sample.counter >= vectorAt(entry.starts, shard) + entry.deltas[i]!)
+          continue;
+        sample.cutNanos = nowNanos;
+        sample.position = entry.position;
+      }
+    }
+  }
+
+  function propagated({ entry }: Of<"propagated">, nowNanos: Nanos): void {
+    if (view === undefined) return;
+    for (const shard of entry.shards) {
+      for (const sample of samplesOf(entry.logspace, view.engines[shard]!)) {
+        if (sample.position === entry.position && indexInEntry(entry, shard) >= 0)
+          sample.propagatedNanos = nowNanos;
+      }
+    }
+  }
+
+  function appendDone({ record, logspace, engine }: Of<"appendDone">, nowNanos: Nanos): void {
+    const sample = byData.get(record.data);
+    if (sample === undefined) return;
+    sample.orderedNanos = nowNanos;
+    const at = samplesOf(logspace, engine).indexOf(sample);
+    if (at >= 0) inFlight.get(logspace)![engine]!.splice(at, 1);
+  }
+
+  function appendReturned({ data }: Of<"appendReturned">, nowNanos: Nanos): void {
+    const sample = byData.get(data);
+    if (sample === undefined) return;
+    byData.delete(data);
+    const phases = phasesOf(sample, nowNanos);
+    if (phases.every((nanos) => nanos >= 0)) appends.push(phases);
+  }
+
+  function appendBegun({ data }: Of<"appendBegun">, nowNanos: Nanos): void {
+    if (nowNanos >= fromNanos && begun++ % every === 0) byData.set(data, newSample(data, nowNanos));
+  }
+
+  // Hot code. With one function per kind, V8 recompiles only that function when it meets a new case.
+  const handlers = new Map<string, (observation: never, nowNanos: Nanos) => void>(
+    Object.entries({
+      appendBegun,
+      appendIssued,
+      stored,
+      progressSent,
+      progressTaken,
+      cutMade,
+      propagated,
+      appendDone,
+      appendReturned,
+    }),
+  );
+
+  return {
+    observe: (_at, observed, nowNanos) => handlers.get(observed.kind)?.(observed as never, nowNanos),
+    appends,
+  };
 }
 
 function newSample(data: number, begunNanos: Nanos): Sample {

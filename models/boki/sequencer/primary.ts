@@ -167,7 +167,9 @@ function hasRoom({ metalogPosition, replicatedPosition, uncommittedMax }: Primar
 export function cut(state: PrimaryState, directory: Directory, out: Effects<BokiMessage>): void {
   const shards = [...state.dirty].sort((a, b) => a - b);
   // The minimum is taken now, so the cut includes progress reported after a shard became dirty.
-  const deltas = shards.map(
+  // Not `map`, whose result changes its V8 array kind once optimized, which deoptimizes every reader.
+  const deltas = Array.from(
+    shards,
     (shard) => replicatedCount(state, state.stored[shard]!) - vectorAt(state.lastCut, shard),
   );
   state.dirty.clear();
