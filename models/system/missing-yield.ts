@@ -37,57 +37,53 @@ export function withYieldCheck<Functions extends object>(functions: Functions, p
  * Runs a program and throws if it leaves a generator unstarted. An error that is thrown into the program gets
  * the stack trace of the request that caused it. `who` names the program in messages.
  */
-export function* checkYields<Request, Value, Result>(
+export function checkYields<Request, Value, Result>(
   who: string,
   program: () => Generator<Request, Value, Result>,
 ): Generator<Request, Value, Result> {
-  const own: WatchedGenerator[] = [];
-  const steps = expectSteps(createTracking(own, program), who);
-  const results: Result[] = [];
-  let step = resumeTracking(own, steps, undefined as Result);
-  while (step.done !== true) {
-    let result: Result;
+  return new CheckedProgram(who, program) as unknown as Generator<Request, Value, Result>;
+}
+
+/** The generator of `checkYields`. It is a class because another level of generators is slower. */
+class CheckedProgram<Request, Value, Result> {
+  readonly #who: string;
+  readonly #program: () => Generator<Request, Value, Result>;
+  readonly #own: WatchedGenerator[] = [];
+  readonly #results: Result[] = [];
+  #steps: Generator<Request, Value, Result> | undefined;
+
+  constructor(who: string, program: () => Generator<Request, Value, Result>) {
+    this.#who = who;
+    this.#program = program;
+  }
+
+  next(result: Result): IteratorResult<Request, Value> {
+    const own = this.#own;
+    const others = unstarted;
+    let step: IteratorResult<Request, Value>;
+    unstarted = own;
     try {
-      result = yield step.value;
-    } catch (error) {
-      throw errorAt(error as Error, callSiteOf(program, results));
+      if (this.#steps === undefined) this.#steps = expectSteps(this.#program(), this.#who);
+      else this.#results.push(result);
+      step = this.#steps.next(result);
+    } finally {
+      unstarted = others;
     }
-    results.push(result);
-    step = resumeTracking(own, steps, result);
+    if (step.done === true && own.length > 0) {
+      const name = WatchedGenerator.nameOf(own[0]!);
+      this.throw(
+        userCodeError(`${this.#who} calls ${name}(...) without "yield*", so the call has no effect`),
+      );
+    }
+    return step;
   }
-  if (own.length > 0)
-    throw errorAt(
-      userCodeError(
-        `${who} calls ${WatchedGenerator.nameOf(own[0]!)}(...) without "yield*", so the call has no effect`,
-      ),
-      callSiteOf(program, results),
-    );
-  return step.value;
-}
 
-/** Calls a program, and adds the generators that the call leaves unstarted to `own`. */
-function createTracking<Created>(own: WatchedGenerator[], program: () => Created): Created {
-  const others = unstarted;
-  unstarted = own;
-  try {
-    return program();
-  } finally {
-    unstarted = others;
+  throw(error: Error): never {
+    throw errorAt(error, callSiteOf(this.#program, this.#results));
   }
-}
 
-/** Like `createTracking`, for one step of a program. Separate, so that a step needs no closure. */
-function resumeTracking<Request, Value, Result>(
-  own: WatchedGenerator[],
-  steps: Generator<Request, Value, Result>,
-  result: Result,
-): IteratorResult<Request, Value> {
-  const others = unstarted;
-  unstarted = own;
-  try {
-    return steps.next(result);
-  } finally {
-    unstarted = others;
+  return(value: Value): IteratorResult<Request, Value> {
+    return { done: true, value };
   }
 }
 
@@ -173,7 +169,8 @@ class WatchedGenerator {
 }
 
 // Inherits the rest from generators: `Symbol.iterator`, and the tag by which error messages recognize them.
-Object.setPrototypeOf(WatchedGenerator.prototype, Object.getPrototypeOf(checkYields.prototype));
+for (const { prototype } of [CheckedProgram, WatchedGenerator])
+  Object.setPrototypeOf(prototype, Object.getPrototypeOf(function* () {}).prototype);
 
 const isSteps = (value: unknown): value is Steps =>
   typeof (value as Steps | undefined)?.next === "function" && Symbol.iterator in (value as Steps);

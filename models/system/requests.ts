@@ -64,11 +64,8 @@ export function* ask<Reply extends Tagged>(
   message: AnyMessage,
   withinNanos?: Nanos,
 ): Step<Reply | undefined> {
-  const [reply] = (yield { kind: "ask", questions: [{ to, message }], withinNanos, enough: 1 }) as (
-    | Reply
-    | undefined
-  )[];
-  return reply;
+  const replies = yield { kind: "ask", questions: [{ to, message }], withinNanos, enough: 1 };
+  return (replies as (Reply | undefined)[])[0];
 }
 
 /**

@@ -188,7 +188,7 @@ export class Recorder {
 
   private closeIntervalOf(stats: RecordedStats): void {
     // Sorting an interval's few latencies is faster than scanning a histogram's tens of thousands of buckets.
-    const ascending = Float64Array.from(stats.windowNanos).sort();
+    const ascending = new Float64Array(stats.windowNanos).sort();
     stats.completed.push(ascending.length);
     stats.p50Nanos.push(percentileOf(ascending, 50));
     stats.p99Nanos.push(percentileOf(ascending, 99));

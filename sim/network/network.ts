@@ -235,7 +235,8 @@ export class Network {
       const next = lanes[at + CONNECTION]! + 1;
       lanes[at + CONNECTION] = next === connections ? 0 : next;
     }
-    return at + ARRIVALS + lanes[at + CONNECTION]!;
+    // `lanes` holds doubles, and `| 0` keeps the callers' arithmetic in integers.
+    return (at + ARRIVALS + lanes[at + CONNECTION]!) | 0;
   }
 
   /** Returns the number of a slot's connection within the link, counting thread by thread. @internal */
