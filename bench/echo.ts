@@ -36,7 +36,8 @@ export async function run(options: Options): Promise<Row[]> {
 
 /** Bundles bokisim's program as the package is bundled, because Node 20 cannot run TypeScript. */
 async function bundle(): Promise<string> {
-  const dir = join(BUILD, "echo");
+  // The type checker skips folders whose names start with a dot.
+  const dir = join(BUILD, ".echo");
   await build({
     input: join(import.meta.dirname, "echo-bokisim.ts"),
     platform: "node",
