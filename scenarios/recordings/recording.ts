@@ -27,7 +27,7 @@ export interface RecordedCounts {
   readonly name: Int32Array;
   /** The number of calls in the interval. A rate is multiplied by the interval's length. */
   readonly count: Float64Array;
-  /** True if the counts are whole numbers of recorded calls. False if they are expected values, as for rates. */
+  /** True if the counts are exact numbers of recorded calls. False if they are expected values, as for rates. */
   readonly exact: boolean;
 }
 
