@@ -7,7 +7,7 @@
 
 import { exp } from "./deterministic-math.ts";
 import type { Distribution } from "./distribution.ts";
-import type { RandomStream } from "./streams.ts";
+import { fractionOf, type RandomStream } from "./streams.ts";
 import { exponential, normal } from "./ziggurat.ts";
 import type { Draw } from "./zipf.ts";
 import { zipf, zipfMean } from "./zipf.ts";
@@ -81,15 +81,16 @@ export class Sampler {
 
   private drawRandom(stream: RandomStream): number {
     const { kind, floor } = this;
-    // Both log-normal kinds share one call site, so that V8 inlines `exp` and `normal` once.
+    // Both log-normal kinds share one call site, so that V8 inlines `exp` and `normal` once. Without
+    // the unary plus on the results of closures, it would box the results of all branches.
     if (kind >= LOGNORMAL) {
       if (kind === MOSTLY_LOGNORMAL) {
-        const choice = stream.uniform();
-        if (choice >= this.share) return this.rest!(choice, stream);
+        const choice = fractionOf(stream.next32());
+        if (choice >= this.share) return +this.rest!(choice, stream);
       }
       return floor + this.scale * exp(this.sigma * normal(stream));
     }
-    return kind === EXPONENTIAL ? floor + this.scale * exponential(stream) : this.other!(stream);
+    return kind === EXPONENTIAL ? floor + this.scale * exponential(stream) : +this.other!(stream);
   }
 }
 

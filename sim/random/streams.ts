@@ -13,7 +13,6 @@
  */
 
 import alea from "seedrandom/lib/alea.js";
-import { allocate } from "../structures/number-arena.ts";
 
 /** The state of a random stream, as plain data. */
 export interface RandomState {
@@ -24,11 +23,8 @@ export interface RandomState {
 }
 
 const DRAWS_DISCARDED = 16;
-/**
- * The size of a stream's state: s0, s1, s2 and c. The state is aligned to this size, so that `at | 1` can
- * replace `at + 1`, which V8 would check for overflow.
- */
-const WORDS = 4;
+const MULTIPLIER = 2_091_639;
+const TWO_POW_32 = 2 ** 32;
 const TWO_POW_MINUS_32 = 2 ** -32;
 const TWO_POW_MINUS_53 = 2 ** -53;
 
@@ -37,18 +33,18 @@ const TWO_POW_MINUS_53 = 2 ** -53;
  * `Effects.sample`.
  */
 export class RandomStream {
-  // seedrandom only seeds the generator. This class advances it in a typed array, because the package's
-  // closures cost an allocation per sample and five cache lines per stream. A test compares both bit for bit.
-  private readonly words: Float64Array;
-  private readonly at: number;
+  // seedrandom only seeds the generator. This class advances it, because the package's closures cost an
+  // allocation per sample and five cache lines per stream. Alea's fractions are multiples of 2^-32, so they
+  // are stored as 32-bit integers, which V8 does not box. A test compares both bit for bit.
+  private s0 = 0;
+  private s1 = 0;
+  private s2 = 0;
+  private carry = 0;
   /** Defined until the stream is seeded. */
   private seed: string | undefined;
 
   /** Use `streamFor`, which gives each stream a distinct seed. */
   constructor(seed: string) {
-    const { words, at } = allocate(WORDS, WORDS);
-    this.words = words;
-    this.at = at;
     this.seed = seed;
   }
 
@@ -61,21 +57,20 @@ export class RandomStream {
 
   /** Prefetches the state. The return value has no meaning. @internal */
   touch(): number {
-    return this.words[this.at]! < 0.5 ? 1 : 0;
+    return this.s0 & 1;
   }
 
   /** 32 random bits, as a signed integer. Unlike a fraction, V8 returns that without an allocation. */
   next32(): number {
-    const { words, at } = this;
     if (this.seed !== undefined) this.begin();
-    const t = 2_091_639 * words[at]! + words[at | 3]! * TWO_POW_MINUS_32;
-    const carry = t | 0;
-    words[at] = words[at | 1]!;
-    words[at | 1] = words[at | 2]!;
-    const draw = t - carry;
-    words[at | 2] = draw;
-    words[at | 3] = carry;
-    return (draw * 0x100000000) | 0;
+    const { s0, carry } = this;
+    const bits = (Math.imul(MULTIPLIER, s0) + carry) | 0;
+    // The sum is below 2^53, so it is exact.
+    this.carry = ((MULTIPLIER * (s0 >>> 0) + carry) * TWO_POW_MINUS_32) | 0;
+    this.s0 = this.s1;
+    this.s1 = this.s2;
+    this.s2 = bits;
+    return bits;
   }
 
   /**
@@ -83,7 +78,7 @@ export class RandomStream {
    * bits. Use `uniform53` for probabilities below 2^-32 or ranges above 2^32.
    */
   uniform(): number {
-    return (this.next32() >>> 0) * TWO_POW_MINUS_32;
+    return fractionOf(this.next32());
   }
 
   /** In [0, 1), a multiple of 2^-53. Two draws. */
@@ -101,19 +96,22 @@ export class RandomStream {
 
   save(): RandomState {
     if (this.seed !== undefined) this.begin();
-    const { words, at } = this;
-    return { s0: words[at]!, s1: words[at + 1]!, s2: words[at + 2]!, c: words[at + 3]! };
+    return { s0: fractionOf(this.s0), s1: fractionOf(this.s1), s2: fractionOf(this.s2), c: this.carry };
   }
 
   /** Restores the state that `save` returned. */
   restore({ s0, s1, s2, c }: RandomState): void {
-    const { words, at } = this;
     this.seed = undefined;
-    words[at] = s0;
-    words[at + 1] = s1;
-    words[at + 2] = s2;
-    words[at + 3] = c;
+    this.s0 = (s0 * TWO_POW_32) | 0;
+    this.s1 = (s1 * TWO_POW_32) | 0;
+    this.s2 = (s2 * TWO_POW_32) | 0;
+    this.carry = c | 0;
   }
+}
+
+/** Converts the bits of `next32` to the fraction that `uniform` would have returned. @internal */
+export function fractionOf(bits: number): number {
+  return (bits >>> 0) * TWO_POW_MINUS_32;
 }
 
 /**

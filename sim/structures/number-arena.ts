@@ -1,8 +1,8 @@
 /**
- * An arena allocator for the numbers of stations, lines, links and random streams.
+ * An arena allocator for the numbers of stations and lines.
  *
  * The cost of an event is dominated by the cache lines that it touches, and a separate typed array per object
- * would add two. Consecutive allocations are adjacent, so a process's threads and streams share cache lines.
+ * would add two. Consecutive allocations are adjacent, so a process's threads share cache lines.
  */
 
 /** An allocation, which starts at `words[at]`. */
@@ -17,10 +17,9 @@ const WORDS_PER_CHUNK = 8_192;
 let chunk = new Float64Array(WORDS_PER_CHUNK);
 let used = 0;
 
-/** Allocates `count` zeroed numbers, aligned to `multiple`. */
-export function allocate(count: number, multiple = 1): Allocation {
+/** Allocates `count` zeroed numbers. */
+export function allocate(count: number): Allocation {
   if (count > WORDS_PER_CHUNK) return { words: new Float64Array(count), at: 0 };
-  used = Math.ceil(used / multiple) * multiple;
   if (used + count > WORDS_PER_CHUNK) {
     chunk = new Float64Array(WORDS_PER_CHUNK);
     used = 0;
