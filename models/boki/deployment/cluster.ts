@@ -7,7 +7,7 @@
  * share its cores.
  */
 
-import type { Address, Observed } from "../../../sim/machine.ts";
+import type { Address, Observed, Programs } from "../../../sim/machine.ts";
 import { type Host, Simulation } from "../../../sim/simulation.ts";
 import { SharedLists } from "../../../sim/structures/int-list.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
@@ -19,7 +19,7 @@ import { createPrograms, PROGRAM_LOOP, PROGRAM_ONCE } from "../../workloads/prog
 import { gateway } from "../client/gateway.ts";
 import type { LogProgram } from "../client/log-api.ts";
 import { retrySleepsOf } from "../client/log-client.ts";
-import { createWorker } from "../client/worker.ts";
+import { worker } from "../client/worker.ts";
 import type { Reconfiguration } from "../control/operator.ts";
 import { engine } from "../engine/engine.ts";
 import {
@@ -127,7 +127,8 @@ export function createDeployments(config: DeploymentConfig, prefixes: readonly s
     warmupNanos: config.warmupNanos === undefined ? 0 : startUpNanos + config.warmupNanos,
     ...(config.observer === undefined ? {} : { observer: config.observer }),
   });
-  const costs: Costs = { ...COSTS, ...(config.costs as Partial<Costs>) };
+  // Deployments with the default costs share their cost models, for which V8 has then already compiled code.
+  const costs: Costs = Object.keys(config.costs).length === 0 ? COSTS : { ...COSTS, ...config.costs };
   const wakeLatency = config.free === true ? undefined : network.wakeLatency;
   const cpuJitter = config.free === true ? undefined : network.cpuJitter;
   const add = (prefix: string, role: string, options: Parameters<LogPlan["add"]>[1]): Address => {
@@ -152,10 +153,7 @@ export function createDeployments(config: DeploymentConfig, prefixes: readonly s
       bitsPerSecond: network.bitsPerSecond,
       ...(disk ? { disk: config.disk } : {}),
     });
-  const machine = createWorker({
-    ...config.programs,
-    ...createPrograms(config.workloads, config.boki.failurePauseNanos),
-  });
+  const programs = { ...config.programs, ...createPrograms(config.workloads, config.boki.failurePauseNanos) };
   return prefixes.map((prefix) => {
     const plan: LogPlan = {
       cluster,
@@ -174,7 +172,7 @@ export function createDeployments(config: DeploymentConfig, prefixes: readonly s
       host: (name, disk) => host(prefix, name, disk),
       drift: (name) => (config.free === true ? 0 : driftOf(config.seed, `${prefix}${name}`)),
     };
-    return addDeployment(simulation, config, plan, machine);
+    return addDeployment(simulation, config, plan, programs as Programs);
   });
 }
 
@@ -182,7 +180,7 @@ function addDeployment(
   simulation: Simulation,
   config: DeploymentConfig,
   plan: LogPlan,
-  machine: ReturnType<typeof createWorker>,
+  programs: Programs,
 ): Deployment {
   const { boki, costs, mutation, defects, add, host } = plan;
   const { cluster, startUpNanos = START_UP_NANOS } = config;
@@ -219,7 +217,8 @@ function addDeployment(
       numbered(cluster.workersPerEngine).map((number) =>
         add(ROLE_WORKER, {
           name: `worker-${id}.${number}`,
-          machine,
+          machine: worker,
+          programs,
           config: {
             engine: address,
             appendBytesMax: boki.appendBytesMax,

@@ -5,7 +5,15 @@
  */
 
 import type { BokiMessage } from "../../../models/boki/protocol/messages.ts";
-import type { Address, Effects, Observed, OperationId, Outcome, TimerName } from "../../../sim/machine.ts";
+import type {
+  Address,
+  Effects,
+  Observed,
+  OperationId,
+  Outcome,
+  Programs,
+  TimerName,
+} from "../../../sim/machine.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import type { Nanos } from "../../../sim/units.ts";
 
@@ -46,10 +54,12 @@ export function fakeEffects({
   now = 0,
   self = 0,
   choices = [],
+  programs,
 }: {
   now?: Nanos;
   self?: Address;
   choices?: number[];
+  programs?: Programs;
 } = {}): FakeEffects {
   const sent: Sent[] = [];
   const timers = new Map<TimerName, SetTimer>();
@@ -106,7 +116,7 @@ export function fakeEffects({
     count: (counter, amount = 1) => void counters.set(counter, (counters.get(counter) ?? 0) + amount),
     observe: (observation) => void observed.push(observation),
     // Programs are rebuilt from their results at every step, as in checked mode.
-    programs: { get: () => undefined, set: () => {}, delete: () => {} },
+    programs: { known: programs, get: () => undefined, set: () => {}, delete: () => {} },
   };
   return effects;
 }

@@ -5,7 +5,6 @@ import {
   checkTail,
   invoke,
   type LogError,
-  type LogProgram,
   type LogRequest,
   type ProgramEnd,
   type RequestResult,
@@ -14,7 +13,7 @@ import {
   trim,
 } from "../../../../models/boki/client/log-api.ts";
 import { retrySleepsOf } from "../../../../models/boki/client/log-client.ts";
-import { createWorker, type WorkerState } from "../../../../models/boki/client/worker.ts";
+import { type WorkerState, worker } from "../../../../models/boki/client/worker.ts";
 import { BOKI_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import { type Defects, defectsOf, NO_DEFECTS } from "../../../../models/boki/protocol/defects.ts";
 import { join, SEQNUM_MAX, TAG_ALL, TAG_INVALID } from "../../../../models/boki/protocol/identifiers.ts";
@@ -33,8 +32,7 @@ const TIMEOUT_NANOS = 100 * MILLISECOND;
 type Steps = Generator<LogRequest, ProgramEnd, RequestResult>;
 
 function createTest(program: () => Steps, defects: Defects = NO_DEFECTS) {
-  const out = fakeEffects({ self: SELF });
-  const machine = createWorker({ program } as Readonly<Record<string, LogProgram<never>>>);
+  const out = fakeEffects({ self: SELF, programs: { program } });
   const config = {
     engine: ENGINE,
     appendBytesMax: APPEND_BYTES_MAX,
@@ -44,8 +42,8 @@ function createTest(program: () => Steps, defects: Defects = NO_DEFECTS) {
     mutation: Mutation.none,
     defects,
   };
-  const state: WorkerState = machine.start(config, out);
-  const receive = (message: BokiMessage) => machine.receive(state, ENGINE, message, out);
+  const state: WorkerState = worker.start(config, out);
+  const receive = (message: BokiMessage) => worker.receive(state, ENGINE, message, out);
   const input = { program: "program", args: undefined };
   expect(takeSent(out)).toEqual([{ to: ENGINE, message: { kind: "workerStarted" } }]);
   receive({ kind: "call", call: CALL, logBook: 1, input });
@@ -55,7 +53,7 @@ function createTest(program: () => Steps, defects: Defects = NO_DEFECTS) {
     call: (call: number) => receive({ kind: "call", call, logBook: 1, input }),
     expire: (timer: string) => {
       out.timers.delete(timer);
-      machine.timeout(state, timer, out);
+      worker.timeout(state, timer, out);
     },
     invoked: (client: number, output: unknown) =>
       receive({ kind: "invokeResult", client, output, progress: 0 }),
