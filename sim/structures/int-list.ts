@@ -29,6 +29,8 @@ const SMALL_LENGTH_MAX = 64;
 /** The append-only elements that the versions of a list share. It is a class so that Immer ignores it. */
 export class IntStore {
   length = 0;
+  /** The last element's bits, as a signed integer. Replicas compare their appends with it most often. */
+  private newest = 0;
   /** All elements while the list is short, and then null. */
   small: number[] | null = [];
   /** Chunks of `CHUNK_LENGTH` elements. The first one doubles until it reaches that length. */
@@ -36,6 +38,7 @@ export class IntStore {
 
   push(value: number): void {
     const index = this.length++;
+    this.newest = value | 0;
     if (this.small !== null) {
       if (index < SMALL_LENGTH_MAX) {
         this.small.push(value);
@@ -58,10 +61,16 @@ export class IntStore {
     return small !== null ? small[index]! : this.chunks![index >>> CHUNK_BITS]![index & CHUNK_MASK]!;
   }
 
+  /** Whether the element at `index` is `value`. */
+  holds(index: number, value: number): boolean {
+    return index === this.length - 1 ? this.newest === (value | 0) : this.at(index) === value;
+  }
+
   /** Returns a store with the first `length` elements. Full chunks are immutable, so they are shared. */
   prefix(length: number): IntStore {
     const copy = new IntStore();
     copy.length = length;
+    if (length > 0) copy.newest = this.at(length - 1) | 0;
     if (this.small !== null || length <= SMALL_LENGTH_MAX) {
       copy.small = Array.from({ length }, (_, i) => this.at(i));
       return copy;
@@ -127,7 +136,7 @@ export function append(list: IntList, value: number): void {
   list.length = length + 1;
   if (store.length === length) {
     store.push(value);
-  } else if (store.at(length) !== value) {
+  } else if (!store.holds(length, value)) {
     // Another version has appended a different value here, so fork. With the same value, both keep sharing
     // the store.
     const fork = store.prefix(length);

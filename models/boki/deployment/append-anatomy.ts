@@ -8,6 +8,7 @@
  */
 
 import type { Address, Observed } from "../../../sim/machine.ts";
+import { add, createInFlight, find, remove } from "../../../sim/structures/in-flight.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { indexInEntry, vectorAt } from "../metalog/entry.ts";
 import { highOf, type LogspaceId, type NodeId, positionOf } from "../protocol/identifiers.ts";
@@ -55,7 +56,7 @@ export interface AppendAnatomy {
 /** Returns an observer that samples one in `every` of the appends that begin at or after `fromNanos`. */
 export function createAppendAnatomy(every: number, fromNanos: Nanos): AppendAnatomy {
   const appends: (readonly number[])[] = [];
-  const byData = new Map<number, Sample>();
+  const byData = createInFlight<Sample>();
   /** The samples in flight, by logspace and then by engine. Most shards have none. */
   const inFlight = new Map<LogspaceId, (Sample[] | undefined)[]>();
   /** The view of the latest cut. No append can be ordered before the first cut sets it. */
@@ -66,10 +67,10 @@ export function createAppendAnatomy(every: number, fromNanos: Nanos): AppendAnat
     inFlight.get(logspace)?.[engine] ?? NONE;
 
   function appendIssued({ record, logspace }: Of<"appendIssued">, nowNanos: Nanos): void {
-    const sample = byData.get(record.data);
+    const sample = find(byData, record.data);
     if (sample === undefined) return;
     if (sample.issuedNanos > 0) {
-      byData.delete(record.data);
+      remove(byData, record.data);
       return;
     }
     sample.issuedNanos = nowNanos;
@@ -133,7 +134,7 @@ export function createAppendAnatomy(every: number, fromNanos: Nanos): AppendAnat
   }
 
   function appendDone({ record, logspace, engine }: Of<"appendDone">, nowNanos: Nanos): void {
-    const sample = byData.get(record.data);
+    const sample = find(byData, record.data);
     if (sample === undefined) return;
     sample.orderedNanos = nowNanos;
     const at = samplesOf(logspace, engine).indexOf(sample);
@@ -141,36 +142,52 @@ export function createAppendAnatomy(every: number, fromNanos: Nanos): AppendAnat
   }
 
   function appendReturned({ data }: Of<"appendReturned">, nowNanos: Nanos): void {
-    const sample = byData.get(data);
+    const sample = find(byData, data);
     if (sample === undefined) return;
-    byData.delete(data);
+    remove(byData, data);
     const phases = phasesOf(sample, nowNanos);
     if (phases.every((nanos) => nanos >= 0)) appends.push(phases);
   }
 
   function appendBegun({ data }: Of<"appendBegun">, nowNanos: Nanos): void {
-    if (nowNanos >= fromNanos && begun++ % every === 0) byData.set(data, newSample(data, nowNanos));
+    if (nowNanos >= fromNanos && begun++ % every === 0) add(byData, data, newSample(data, nowNanos));
   }
 
   // Hot code. With one function per kind, V8 recompiles only that function when it meets a new case.
-  const handlers = new Map<string, (observation: never, nowNanos: Nanos) => void>(
-    Object.entries({
-      appendBegun,
-      appendIssued,
-      stored,
-      progressSent,
-      progressTaken,
-      cutMade,
-      propagated,
-      appendDone,
-      appendReturned,
-    }),
-  );
+  function observe(_at: Address, observed: Observed, nowNanos: Nanos): void {
+    const observation = observed as unknown as Observation;
+    switch (observation.kind) {
+      case "stored":
+        stored(observation, nowNanos);
+        return;
+      case "progressTaken":
+        progressTaken(observation, nowNanos);
+        return;
+      case "appendBegun":
+        appendBegun(observation, nowNanos);
+        return;
+      case "appendIssued":
+        appendIssued(observation, nowNanos);
+        return;
+      case "appendDone":
+        appendDone(observation, nowNanos);
+        return;
+      case "appendReturned":
+        appendReturned(observation, nowNanos);
+        return;
+      case "progressSent":
+        progressSent(observation, nowNanos);
+        return;
+      case "cutMade":
+        cutMade(observation, nowNanos);
+        return;
+      case "propagated":
+        propagated(observation, nowNanos);
+        return;
+    }
+  }
 
-  return {
-    observe: (_at, observed, nowNanos) => handlers.get(observed.kind)?.(observed as never, nowNanos),
-    appends,
-  };
+  return { observe, appends };
 }
 
 function newSample(data: number, begunNanos: Nanos): Sample {

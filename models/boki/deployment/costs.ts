@@ -130,6 +130,8 @@ export type CostName = keyof Costs;
 
 export const COSTS: Costs = defaultsOf(COST_SETTINGS);
 
+type Kind = BokiMessage["kind"];
+
 const HEADER_BYTES: Bytes = 64;
 const GATEWAY_HEADER_BYTES: Bytes = 16;
 /** Pipe messages have a fixed size. Larger appends go through shared memory. */
@@ -251,8 +253,8 @@ const KERNEL_FRACTION = 2 / 3;
 /** The kernel thread performs one of the three copies of each byte. */
 const KERNEL_FRACTION_OF_BYTES = 1 / 3;
 
-function kernelNanos(costs: Costs, message: BokiMessage): Nanos {
-  switch (message.kind) {
+function kernelNanos(costs: Costs, kind: Kind, bytes: Bytes): Nanos {
+  switch (kind) {
     case "append":
     case "read":
     case "setAux":
@@ -268,27 +270,32 @@ function kernelNanos(costs: Costs, message: BokiMessage): Nanos {
     case "zkExpired":
       return 0;
     default:
-      return (
-        KERNEL_FRACTION * costs.tcpReceive + KERNEL_FRACTION_OF_BYTES * costs.perByte * sizeBytes(message)
-      );
+      return KERNEL_FRACTION * costs.tcpReceive + KERNEL_FRACTION_OF_BYTES * costs.perByte * bytes;
   }
 }
 
 /**
  * Returns the cost model of a server whose I/O threads are event loops and whose messages are read by kernel
  * threads. `receive` returns the total cost of receiving a message, which the model splits between the two
- * threads.
+ * threads. `tcp` is the cost of reading the message from a socket.
  */
-function serverCosts(costs: Costs, receive: (message: BokiMessage) => Nanos): CostModel<BokiMessage> {
+function serverCosts(
+  costs: Costs,
+  receive: (message: BokiMessage, tcp: Nanos) => Nanos,
+): CostModel<BokiMessage> {
   return {
     ...nodeCosts(costs, (message) => {
-      const readNanos = kernelNanos(costs, message);
-      return Math.max(0, receive(message) - readNanos) + (readNanos > 0 ? costs.kernelWorker : 0);
+      const { kind } = message;
+      const bytes = sizeBytes(message);
+      const tcp = costs.tcpReceive + costs.perByte * bytes;
+      const totalNanos = isFromZooKeeper(kind) ? costs.zooKeeperEvent : receive(message, tcp);
+      const readNanos = kernelNanos(costs, kind, bytes);
+      return Math.max(0, totalNanos - readNanos) + (readNanos > 0 ? costs.kernelWorker : 0);
     }),
     writeNanos: () => Math.round(costs.tcpSend),
     writerNanos: (message) =>
       message.kind === "opResult" ? Math.round(KERNEL_FRACTION * costs.pipeWrite) : 0,
-    readNanos: (message) => Math.round(kernelNanos(costs, message)),
+    readNanos: (message) => Math.round(kernelNanos(costs, message.kind, sizeBytes(message))),
   };
 }
 
@@ -300,14 +307,14 @@ function nodeCosts(costs: Costs, receive: (message: BokiMessage) => Nanos): Cost
     workNanos: (kind, amount) => Math.round((costs[kind as CostName] ?? 0) * amount),
     sizeBytes,
     pool: (message: BokiMessage | undefined, timer: TimerName | undefined) => {
-      if (message !== undefined) return isFromZooKeeper(message) ? ZOOKEEPER_POOL : 0;
+      if (message !== undefined) return isFromZooKeeper(message.kind) ? ZOOKEEPER_POOL : 0;
       if (timer === PING) return ZOOKEEPER_POOL;
       return timer === FLUSH || timer === COLLECT ? FLUSH_POOL : 0;
     },
   };
 }
 
-function isFromZooKeeper({ kind }: BokiMessage): boolean {
+function isFromZooKeeper(kind: Kind): boolean {
   switch (kind) {
     case "zkNotified":
     case "zkListed":
@@ -335,16 +342,8 @@ function shared(create: (costs: Costs) => CostModel<BokiMessage>): (costs: Costs
 }
 
 export const engineCosts = shared((costs) =>
-  serverCosts(costs, (message) => {
-    const tcp = costs.tcpReceive + costs.perByte * sizeBytes(message);
+  serverCosts(costs, (message, tcp) => {
     switch (message.kind) {
-      case "zkNotified":
-      case "zkListed":
-      case "zkEvents":
-      case "zkCreated":
-      case "zkPong":
-      case "zkExpired":
-        return costs.zooKeeperEvent;
       case "append":
         return costs.pipeRead + costs.operation + costs.append + costs.perByte * message.dataBytes;
       case "read":
@@ -377,16 +376,8 @@ export const engineCosts = shared((costs) =>
  * cost model does not know which shards the node holds, or how busy each is.
  */
 export const storageCosts = (costs: Costs, storedFraction: number): CostModel<BokiMessage> =>
-  serverCosts(costs, (message) => {
-    const tcp = costs.tcpReceive + costs.perByte * sizeBytes(message);
+  serverCosts(costs, (message, tcp) => {
     switch (message.kind) {
-      case "zkNotified":
-      case "zkListed":
-      case "zkEvents":
-      case "zkCreated":
-      case "zkPong":
-      case "zkExpired":
-        return costs.zooKeeperEvent;
       case "replicate":
         return tcp + costs.storeRecord;
       case "metalogs": {
@@ -405,16 +396,8 @@ export const storageCosts = (costs: Costs, storedFraction: number): CostModel<Bo
   });
 
 export const sequencerCosts = shared((costs) =>
-  serverCosts(costs, (message) => {
-    const tcp = costs.tcpReceive + costs.perByte * sizeBytes(message);
+  serverCosts(costs, (message, tcp) => {
     switch (message.kind) {
-      case "zkNotified":
-      case "zkListed":
-      case "zkEvents":
-      case "zkCreated":
-      case "zkPong":
-      case "zkExpired":
-        return costs.zooKeeperEvent;
       case "shardProgress":
         return tcp + costs.progressCount * message.counts.length;
       case "metalogReplicate":
@@ -426,21 +409,7 @@ export const sequencerCosts = shared((costs) =>
 );
 
 export const gatewayCosts = shared((costs) =>
-  serverCosts(costs, (message) => {
-    switch (message.kind) {
-      case "zkNotified":
-      case "zkListed":
-      case "zkEvents":
-      case "zkCreated":
-      case "zkPong":
-      case "zkExpired":
-        return costs.zooKeeperEvent;
-      case "request":
-        return costs.gatewayRequest;
-      default:
-        return costs.gatewayReply;
-    }
-  }),
+  serverCosts(costs, ({ kind }) => (kind === "request" ? costs.gatewayRequest : costs.gatewayReply)),
 );
 
 /**

@@ -107,7 +107,8 @@ function advance(state: IndexState, out: Effects<BokiMessage>): QueryResult[] {
     metalogPosition: state.indexedMetalog,
     seqnumPosition: state.indexedSeqnum,
   } satisfies Observation);
-  const answers = [...releaseBlocked(state, out), ...releaseWaiting(state, out)];
+  const answers = releaseBlocked(state, out);
+  for (const answer of releaseWaiting(state, out)) answers.push(answer);
   if (state.end !== undefined) answers.push(...completeIfFinal(state, out));
   return answers;
 }

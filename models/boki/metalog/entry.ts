@@ -103,7 +103,8 @@ export function vectorPlus(
 /** Returns the index of a shard in `entry.shards`, or -1 (binary search). */
 export function indexInEntry(entry: CutEntry, shard: number): number {
   const { shards } = entry;
-  let [low, high] = [0, shards.length];
+  let low = 0;
+  let high = shards.length;
   while (low < high) {
     const middle = (low + high) >> 1;
     if (shards[middle]! < shard) low = middle + 1;

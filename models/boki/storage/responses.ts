@@ -34,11 +34,10 @@ export function sendIndexData(
   if (positions.length === 0) return;
   const view = state.views.get(viewOf(logspace))!;
   const indexSet = view.indexSets[view.sequencerPositions.get(sequencerOf(logspace))!]!;
-  const tagCount = countTags(records);
+  const message = { kind: "indexData", logspace, positions, records, tagCount: countTags(records) } as const;
   for (const engine of indexSet) {
     const address = directoryOf(state)?.engine[engine];
-    if (address !== undefined)
-      out.send(address, { kind: "indexData", logspace, positions, records, tagCount });
+    if (address !== undefined) out.send(address, message);
   }
 }
 
