@@ -3,6 +3,7 @@
  * (docs/reference/results.md). At a low rate, most gaps are idle time between requests.
  */
 
+import { sortedNanos } from "../../sim/structures/radix-sort.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Baseline } from "./baseline.ts";
 import { completedWithin, firstAtOrAfter, type Interval, longestGap, type Timeline } from "./timeline.ts";
@@ -111,7 +112,7 @@ function waitsOf(
     else waits.push(waited.untilNanos - waited.fromNanos);
   });
   let ignoredNanos = RARE_WAITS * waits.reduce((sum, each) => sum + each, 0);
-  const usualNanos = new Float64Array(waits).sort().findLast((nanos) => (ignoredNanos -= nanos) < 0);
+  const usualNanos = sortedNanos(waits).findLast((nanos) => (ignoredNanos -= nanos) < 0);
   return { usualNanos: usualNanos ?? 0, hasEndless };
 }
 
@@ -132,9 +133,7 @@ function forEachGap(
   visit: (gap: Gap) => void,
 ): void {
   const startOf = (i: number): Nanos => atNanos[i]! - latenciesNanos[i]!;
-  const starts = new Float64Array(atNanos.length);
-  for (let i = 0; i < starts.length; i++) starts[i] = startOf(i);
-  starts.sort();
+  const starts = sortedNanos(atNanos.map((_, i) => startOf(i)));
   const missStarts = misses.map(({ startNanos }) => startNanos);
   let servedFromNanos = Number.NEGATIVE_INFINITY;
   /** The numbers of operations that began until `servedFromNanos`, and before the end of the gap. Both only grow. */

@@ -3,6 +3,7 @@
 import type { OperationId } from "../../sim/machine.ts";
 import type { Recorder } from "../../sim/metrics/recorder.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
+import { sortedNanos } from "../../sim/structures/radix-sort.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import type { Latencies, Stretch } from "./impact.ts";
 
@@ -96,7 +97,7 @@ export function periodStats(
 }
 
 export function latenciesOf(latenciesNanos: readonly Nanos[]): Latencies {
-  const ascending = new Float64Array(latenciesNanos).sort();
+  const ascending = sortedNanos(latenciesNanos);
   return {
     p50Nanos: percentile(ascending, 0.5),
     p99Nanos: percentile(ascending, 0.99),

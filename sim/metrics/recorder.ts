@@ -5,6 +5,7 @@
 
 import type { Address, OperationId, Outcome } from "../machine.ts";
 import { add, createInFlight, find, numbersOf, remove, removeAll } from "../structures/in-flight.ts";
+import { sortedNanos } from "../structures/radix-sort.ts";
 import type { Nanos } from "../units.ts";
 import {
   copyHistogram,
@@ -191,7 +192,7 @@ export class Recorder {
 
   private closeIntervalOf(stats: RecordedStats): void {
     // Sorting an interval's few latencies is faster than scanning a histogram's tens of thousands of buckets.
-    const ascending = new Float64Array(stats.windowNanos).sort();
+    const ascending = sortedNanos(stats.windowNanos);
     stats.completed.push(ascending.length);
     stats.p50Nanos.push(percentileOf(ascending, 50));
     stats.p99Nanos.push(percentileOf(ascending, 99));
