@@ -228,9 +228,11 @@ describe("if files cannot be written", () => {
 });
 
 describe("an interrupted command keeps an existing report that has more runs:", () => {
+  // The command keeps running until the signal arrives. The existing report has enough seeds that the command
+  // cannot overtake it in that time, even on a busy machine.
   const commands = {
-    comparison: [`compare fails.yaml --set "${VARIANTS}" --precision 0.1%`, "-replications", 3],
-    capacity: ["capacity fails.yaml --slo 'p99<1s' --precision 50%", "seeds", 2],
+    comparison: [`compare fails.yaml --set "${VARIANTS}" --precision 0.1%`, "-replications", 60],
+    capacity: ["capacity fails.yaml --slo 'p99<1s' --precision 50%", "seeds", 20],
   } as const;
 
   for (const [name, [command, amount, few]] of Object.entries(commands)) {
@@ -241,7 +243,7 @@ describe("an interrupted command keeps an existing report that has more runs:", 
       await shell(`${work} ${many(few)}`);
       const file = join(directory, `whole-${name}/${name}.json`);
       const whole = readFileSync(file, "utf8");
-      const untilSecond = "until grep -q 'seed 2' told; do sleep 0.1; done; kill -TERM $!; wait $!";
+      const untilSecond = "until grep -q 'seed 2' told; do sleep 0.02; done; kill -TERM $!; wait $!";
       const { status, out } = await shell(`rm -f told; ${work} ${many(100)} 2> told & ${untilSecond}`);
       expect({ status, out }).toEqual({
         status: 130,
