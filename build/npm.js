@@ -43,7 +43,8 @@ function pack() {
     // Standard output is reserved for `npm pack --json`.
     stdio: ["ignore", "ignore", "inherit"],
   });
-  const { private: _, scripts, devDependencies, allowScripts, exports, ...rest } = readManifest();
+  // The bundler has resolved `imports`.
+  const { private: _, scripts, devDependencies, allowScripts, imports, exports, ...rest } = readManifest();
   const built = Object.entries(exports).map(([name, file]) => [name, builtEntry(file)]);
   const manifest = `${JSON.stringify({ ...rest, exports: Object.fromEntries(built) }, undefined, 2)}\n`;
   // The manifest is replaced first and restored last, so it shows whether any file needs restoring.

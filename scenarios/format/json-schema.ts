@@ -1,6 +1,6 @@
 /** Describes file formats as JSON Schema, which editors, loaders and the reference generator all use. */
 
-import { isDeepStrictEqual } from "node:util";
+import { stateEquals } from "../../sim/structures/compare.ts";
 import type { Path } from "./findings.ts";
 
 /** The subset of JSON Schema that the formats use, plus custom keywords. */
@@ -151,7 +151,7 @@ function forEditors(schema: unknown): unknown {
     if (name === "formerValues") continue;
     if ((value as FieldSchema | null)?.hidden === true) continue;
     // Zod emits this for every record. yaml-language-server would reject numeric YAML keys because of it.
-    if (name === "propertyNames" && isDeepStrictEqual(value, { type: "string" })) continue;
+    if (name === "propertyNames" && stateEquals(value, { type: "string" })) continue;
     // A default is a value, not a schema.
     result[name] = name === "default" ? value : forEditors(value);
   }

@@ -1,6 +1,6 @@
 /** Validates a scenario's content against its system's syntax. */
 
-import { isDeepStrictEqual } from "node:util";
+import { stateEquals } from "../../sim/structures/compare.ts";
 import { standardize } from "../format/deprecated-names.ts";
 import type { Path } from "../format/findings.ts";
 import { type Finding, findingsOf, misspeltOf, overlap, valueAt } from "../format/findings.ts";
@@ -82,7 +82,7 @@ function isChosen(
   if (valueAt(content, path) === undefined) return false;
   const rest = structuredClone(content);
   replace(rest, path, undefined);
-  return !isDeepStrictEqual(valueAt(written, path), valueAt(format.withDefaults(rest), path));
+  return !stateEquals(valueAt(written, path), valueAt(format.withDefaults(rest), path));
 }
 
 /**

@@ -1,13 +1,13 @@
 /** Loads a scenario file: applies overrides, expands variants, and reports every error with its position. */
 
-import { basename } from "node:path";
+import { fileAccess } from "#file-access";
 import { allSystems, findSystem } from "../../models/registry.ts";
 import { commandOfCase, isCaseText } from "../cases/case-text.ts";
 import { isApplicationText } from "../format/application-text.ts";
 import { DEFAULT_SYSTEM } from "../format/defaults.ts";
 import { duplicateMessage, isDeprecatedName, spelledAsIn } from "../format/deprecated-names.ts";
 import type { NamedTexts } from "../format/files/named-files.ts";
-import { fileNamed, NamedFiles } from "../format/files/named-files.ts";
+import { NamedFiles } from "../format/files/named-files.ts";
 import { keyOf, problemAt, readSource, type Source, spanAt } from "../format/files/source.ts";
 import type { Path } from "../format/findings.ts";
 import { type Finding, overlap, unknownAmong, valueAt } from "../format/findings.ts";
@@ -84,7 +84,7 @@ function applyOverride(content: Record<string, unknown>, dotted: string, value: 
 /** Returns the paths of the applications and recordings that a scenario uses. `file` is the scenario's path. */
 export const applicationFiles = ({ source }: AnyScenario, file: string): string[] =>
   [...Object.keys(source?.applications ?? {}), ...(source?.recordings ?? []).map(({ path }) => path)].map(
-    (name) => fileNamed(name, file),
+    (name) => fileAccess.pathOf(name, file),
   );
 
 /** Loads a scenario of any system. Throws only `ScenarioError`, which lists every error found. */
@@ -92,7 +92,7 @@ export function loadAny(text: string, file: string, overrides: Overrides = { set
   const { source, problems } = readSource(text, file);
   if (problems.length > 0) throw new ScenarioError(problems);
   if (isApplicationText(text)) {
-    const message = `this is an application, not a scenario; write a scenario with "application: ${basename(file)}", a duration and a workload (docs/guides/scenarios.md)`;
+    const message = `this is an application, not a scenario; write a scenario with "application: ${fileAccess.baseName(file)}", a duration and a workload (docs/guides/scenarios.md)`;
     throw new ScenarioError([problemAt(source, spanAt(source, ["functions"], "key"), "functions", message)]);
   }
   if ("bokisimVersion" in source.value) {

@@ -3,7 +3,7 @@
  */
 
 import { relative } from "node:path";
-import { fileNamed } from "../../../scenarios/format/files/named-files.ts";
+import { fileNamed } from "../../../scenarios/format/files/paths.ts";
 import { readSource } from "../../../scenarios/format/files/source.ts";
 import { yamlText } from "../../../scenarios/format/files/yaml-text.ts";
 import { FILE_PATHS } from "../../../scenarios/format/replay/fields.ts";

@@ -3,9 +3,8 @@
  * result or a sweep stays reproducible if the files change.
  */
 
-import { dirname, isAbsolute, join } from "node:path";
+import { fileAccess } from "#file-access";
 import { ScenarioError } from "../problems.ts";
-import { readTextFileSync } from "./text-file.ts";
 
 /** The text of each file, by the name that the scenario uses for it. */
 export type NamedTexts = Readonly<Record<string, string>>;
@@ -13,10 +12,6 @@ export type NamedTexts = Readonly<Record<string, string>>;
 export type Named<Content> =
   | { readonly ok: true; readonly content: Content }
   | { readonly ok: false; readonly reason: string };
-
-/** Resolves a name relative to the scenario's file. */
-export const fileNamed = (name: string, scenarioFile: string): string =>
-  isAbsolute(name) ? name : join(dirname(scenarioFile), name);
 
 export class NamedFiles {
   /** The files that have been read so far. */
@@ -35,10 +30,10 @@ export class NamedFiles {
   /** Reads and parses a file once. Errors that `parse` throws pass through. */
   read<Content>(name: string, parse: (text: string, path: string) => Content): Named<Content> {
     if (this.parsed.has(name)) return { ok: true, content: this.parsed.get(name) as Content };
-    const path = fileNamed(name, this.file);
+    const path = fileAccess.pathOf(name, this.file);
     let text: string;
     try {
-      text = Object.hasOwn(this.kept, name) ? this.kept[name]! : readTextFileSync(path);
+      text = Object.hasOwn(this.kept, name) ? this.kept[name]! : fileAccess.readText(path);
     } catch (error) {
       if (error instanceof ScenarioError) throw error;
       const { code = String(error) } = error as { code?: string };

@@ -105,3 +105,24 @@ export const fileFields = z
     description:
       "Open loop that replays a recording: a path, or a `path` with options; see docs/reference/recordings.md.",
   });
+
+/** Returns the fields that affect how a recording is parsed. */
+export function parsingOptions({
+  columns,
+  timeUnit,
+  durationUnit,
+  dateOrder,
+  decimal,
+  interval,
+  resolution,
+}: FileFields) {
+  return {
+    columns,
+    timeUnit,
+    durationUnit,
+    dateOrder,
+    decimal,
+    intervalNanos: interval,
+    resolutionNanos: resolution,
+  };
+}

@@ -2,12 +2,13 @@
 
 import { largest } from "../../../sim/random/distribution.ts";
 import { FOREVER, type Nanos } from "../../../sim/units.ts";
+import type { OpenedRecording } from "../files/file-access.ts";
 import { type Finding, findingsOf, type Path, valueAt } from "../findings.ts";
 import { InputError } from "../input-error.ts";
 import type { Format } from "../json-schema.ts";
 import { RATE, readable, readableCount, TIME } from "../quantity.ts";
 import { type FileFields, fileFields } from "./fields.ts";
-import type { OpenedRecording, RecordingFiles } from "./recording-files.ts";
+import type { RecordingFiles } from "./recording-files.ts";
 
 /** The part of a recording that a workload replays. */
 export interface RecordedLoad {

@@ -1,32 +1,11 @@
-/**
- * Reads the recordings that a scenario names, and puts them in the store from which runs replay them. A process
- * parses each file once, although variants, sweeps and comparisons load the scenario many times.
- */
+/** Opens the recordings that a scenario names, and puts them in the store from which runs replay them. */
 
-import { createHash } from "node:crypto";
-import { statSync } from "node:fs";
-import { resolve } from "node:path";
-import {
-  findRecording,
-  type StoredRecording,
-  storeRecording,
-} from "../../../models/system/replay/recording-store.ts";
-import type { Distribution } from "../../../sim/random/distribution.ts";
-import { readRecording } from "../../recordings/read-recording.ts";
-import type { RecordedCalls, RecordedFunction, Recording } from "../../recordings/recording.ts";
-import { fileNamed } from "../files/named-files.ts";
+import { fileAccess } from "#file-access";
+import { findRecording, storeRecording } from "../../../models/system/replay/recording-store.ts";
+import type { OpenedRecording } from "../files/file-access.ts";
 import { InputError } from "../input-error.ts";
 import type { RecordingSource } from "../scenario.ts";
-import type { FileFields } from "./fields.ts";
-
-export interface OpenedRecording
-  extends Pick<Recording, "names" | "functions" | "spanNanos" | "files" | "description" | "warnings"> {
-  readonly id: string;
-  readonly rows: StoredRecording;
-}
-
-/** Keyed by path and options. `stamp` reveals whether the files have changed since they were read. */
-const byPath = new Map<string, { readonly recording: OpenedRecording; readonly stamp: string }>();
+import { type FileFields, parsingOptions } from "./fields.ts";
 
 export class RecordingFiles {
   /** The recordings that have been opened so far. */
@@ -46,43 +25,12 @@ export class RecordingFiles {
     const options = JSON.stringify({ ...parsingOptions(fields), durations, memory });
     const isSame = (each: RecordingSource): boolean => each.path === path && each.options === options;
     const earlier = this.sources.find(isSame) ?? this.kept.find(isSame);
-    const recording = (earlier && reopen(earlier.id)) ?? this.read(fields, options);
+    const recording = (earlier && reopen(earlier.id)) ?? fileAccess.readRecording(fields, this.file);
     if (earlier !== undefined && earlier.id !== recording.id)
       throw new InputError(`${path} has changed since the scenario was run; run the scenario again`);
     if (!this.sources.some(isSame)) this.sources.push({ path, options, id: recording.id });
     const { rows, ...summary } = recording;
     storeRecording(recording.id, { ...rows, summary });
-    return recording;
-  }
-
-  private read(fields: FileFields, options: string): OpenedRecording {
-    const path = fileNamed(fields.path, this.file);
-    const key = JSON.stringify([resolve(this.file), resolve(path), options]);
-    const cached = byPath.get(key);
-    if (cached !== undefined && cached.stamp === stampOf(cached.recording.files)) return cached.recording;
-    const parsing = parsingOptions(fields);
-    const read = readRecording(path, {
-      ...parsing,
-      durations: fields.durations && fileNamed(fields.durations, this.file),
-      memory: fields.memory && fileNamed(fields.memory, this.file),
-    });
-    const id = createHash("sha256")
-      .update(JSON.stringify([read.contentHash, parsing]))
-      .digest("hex")
-      .slice(0, 32);
-    const { names, functions, spanNanos, files, description, warnings } = read;
-    const rows = findRecording(id) ?? storedRows(read);
-    const recording = {
-      id,
-      rows,
-      names,
-      ...(functions && { functions }),
-      spanNanos,
-      files,
-      description,
-      warnings,
-    };
-    byPath.set(key, { recording, stamp: stampOf(files) });
     return recording;
   }
 }
@@ -96,100 +44,4 @@ export function describeRecordings(sources: readonly RecordingSource[] = []): st
 function reopen(id: string): OpenedRecording | undefined {
   const rows = findRecording(id);
   return rows && { ...(rows.summary as Omit<OpenedRecording, "rows">), rows };
-}
-
-function parsingOptions({
-  columns,
-  timeUnit,
-  durationUnit,
-  dateOrder,
-  decimal,
-  interval,
-  resolution,
-}: FileFields) {
-  return {
-    columns,
-    timeUnit,
-    durationUnit,
-    dateOrder,
-    decimal,
-    intervalNanos: interval,
-    resolutionNanos: resolution,
-  };
-}
-
-function stampOf(files: readonly string[]): string {
-  return files
-    .map((file) => {
-      const stats = statSync(file, { bigint: true, throwIfNoEntry: false });
-      return `${stats?.ino} ${stats?.size} ${stats?.ctimeNs}`;
-    })
-    .join();
-}
-
-/** Copies the rows to shared memory, so that threads need no copies of their own. */
-function storedRows({ calls, counts, names, functions = [] }: Recording): StoredRecording {
-  const rows = calls ?? counts;
-  const atNanos = shared(rows.atNanos);
-  const name = new Int32Array(new SharedArrayBuffer(rows.name.byteLength));
-  for (let row = 0; row < name.length; row++)
-    name[row] = rows.name[row]! < 0 ? names.length : rows.name[row]!;
-  if (calls !== undefined) {
-    const durations = medianDurations(calls, name, names.length + 1);
-    return { kind: "calls", atNanos, name, durations, durationNanos: shared(calls.durationNanos) };
-  }
-  const durations = functionDurations(functions);
-  return {
-    kind: "counts",
-    atNanos,
-    name,
-    durations,
-    lengthNanos: shared(counts.lengthNanos),
-    count: shared(counts.count),
-  };
-}
-
-function shared(values: Float64Array): Float64Array {
-  const copy = new Float64Array(new SharedArrayBuffer(values.byteLength));
-  copy.set(values);
-  return copy;
-}
-
-/** Returns the median duration of each name. A name without any durations gets the median of all calls. */
-function medianDurations({ durationNanos }: RecordedCalls, name: Int32Array, names: number): Distribution[] {
-  const known = durationNanos.filter((nanos) => !Number.isNaN(nanos));
-  if (known.length === 0) return [];
-  const byName = Array.from({ length: names }, (): number[] => []);
-  for (let row = 0; row < name.length; row++) {
-    if (!Number.isNaN(durationNanos[row])) byName[name[row]!]!.push(durationNanos[row]!);
-  }
-  const overall = median(known);
-  return byName.map((each) => (each.length === 0 ? overall : median(Float64Array.from(each))));
-}
-
-/** Returns each function's distribution. A function without one gets the median of the others' means. */
-function functionDurations(functions: readonly RecordedFunction[]): Distribution[] {
-  const means = functions.flatMap(({ meanDurationNanos }) => meanDurationNanos ?? []);
-  if (means.length === 0) return [];
-  const overall = median(Float64Array.from(means));
-  const own = functions.map(({ durationQuantiles = [], meanDurationNanos }): Distribution => {
-    if (durationQuantiles.length < 2)
-      return meanDurationNanos === undefined ? overall : { kind: "constant", value: meanDurationNanos };
-    return {
-      kind: "quantiles",
-      probabilities: durationQuantiles.map(({ quantile }) => quantile),
-      values: durationQuantiles.map(({ nanos }) => nanos),
-    };
-  });
-  return [...own, overall];
-}
-
-/** Sorts `values` in place. */
-function median(values: Float64Array): Distribution {
-  values.sort();
-  const middle = (values.length - 1) / 2;
-  return {
-    kind: "constant",
-    value: Math.round((values[Math.floor(middle)]! + values[Math.ceil(middle)]!) / 2),
-  };
 }
