@@ -28,7 +28,7 @@ const SLOW = [
   "test/experiments/runner/queue/{connection,queue,retention}.test.ts",
   // Commands in processes of their own. test/cli/every-command.test.ts runs each command once in `npm test`.
   "test/cli/{bokisim,cli,damaged,load-programs,output,own-files,own-system}.test.ts",
-  "test/cli/commands/{explain,explore,import,replay,sweep,trace,fuzz/faults,fuzz/fuzz}.test.ts",
+  "test/cli/commands/{explain,explore,import,play,replay,sweep,trace,fuzz/faults,fuzz/fuzz}.test.ts",
   "test/released/{programs,programs-*,stored-*}.test.ts",
   "test/models/teaching/replaced.test.ts",
   "test/reports/render/write.test.ts",

@@ -10,8 +10,10 @@ export function notices(): Plugin {
   return {
     name: "notices",
     generateBundle(_, bundle) {
+      // A prebuilt script stands for the modules that were bundled into it (prebuilt-scripts.ts).
+      const withBundled = (id: string): string[] => [id, ...(this.getModuleInfo(id)?.meta.bundled ?? [])];
       const modules = Object.values(bundle).flatMap((each) =>
-        each.type === "chunk" ? each.moduleIds : each.originalFileNames,
+        each.type === "chunk" ? each.moduleIds.flatMap(withBundled) : each.originalFileNames,
       );
       const folders = new Set(
         modules

@@ -4,11 +4,11 @@
 
 import type { RolldownOptions } from "rolldown";
 import { codeHash } from "../experiments/run/code-version.ts";
-import { prebuiltDebugger } from "./debugger-script.ts";
 import { declarations } from "./declarations.ts";
 import { drawing } from "./drawing.ts";
 import { notices } from "./notices.ts";
 import { placed } from "./placed.ts";
+import { prebuiltScripts } from "./prebuilt-scripts.ts";
 import { stripper } from "./stripper.ts";
 
 const options: RolldownOptions = {
@@ -43,7 +43,7 @@ const options: RolldownOptions = {
     // Names and line breaks are kept so that stack traces stay readable.
     minify: { compress: true, mangle: false, codegen: { removeWhitespace: false } },
   },
-  plugins: [drawing(), prebuiltDebugger(), placed(), stripper(), notices(), declarations()],
+  plugins: [drawing(), prebuiltScripts(), placed(), stripper(), notices(), declarations()],
 };
 
 export default options;

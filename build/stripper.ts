@@ -1,14 +1,15 @@
 /**
- * Shrinks sucrase, which strips types from programs on old versions of Node: drops unused parts and minifies.
+ * Shrinks sucrase, which strips types from programs for the play page and on old versions of Node: drops unused
+ * parts and minifies.
  */
 
 import type { Plugin } from "rolldown";
 import { minifySync } from "rolldown/utils";
 
 const LIBRARY = /\bnode_modules\/sucrase\//;
-/** typescript-hooks.ts does not use JSX, Flow, CommonJS, downlevelling, source maps or option checks. */
+/** bokisim does not use JSX, Flow, downlevelling, source maps or option checks. */
 const LEFT_OUT =
-  /\/(?:(?:CJSImport|JSX|Flow|ReactHotLoader|ReactDisplayName|JestHoist|OptionalChainingNullish)Transformer|CJSImportProcessor|computeSourceMap|formatTokens|Options)\.js$/;
+  /\/(?:(?:JSX|Flow|ReactHotLoader|ReactDisplayName|JestHoist|OptionalChainingNullish)Transformer|computeSourceMap|formatTokens|Options)\.js$/;
 const NOTHING =
   "export default undefined; export const startsWithLowerCase = undefined; export const validateOptions = () => {};";
 

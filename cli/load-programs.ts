@@ -10,6 +10,7 @@ import { stepOf } from "../sim/processes/step-errors.ts";
 const MODELS_COMMAND = "check";
 const COMMANDS = [
   "run",
+  "play",
   "validate",
   "fuzz",
   "explore",

@@ -16,6 +16,7 @@ const HELP = `
 Examples:
   bokisim run quickstart                      simulate a built-in scenario
   bokisim run my-scenario.yaml --seed 7       simulate your own scenario
+  bokisim play                                watch a cluster in a browser, and break it
   bokisim list                                list the built-in scenarios
   bokisim validate my-scenario.yaml           check a scenario file for errors
   bokisim check store/latest                  check a recorded history for consistency

@@ -38,6 +38,7 @@ const SOURCES = [
   "scenarios",
   "experiments",
   "reports",
+  "play",
   "cli",
 ];
 

@@ -10,6 +10,7 @@ import { addExplore } from "./explore/explore.ts";
 import { addFuzz } from "./fuzz/fuzz.ts";
 import { addImport } from "./import.ts";
 import { addList } from "./list.ts";
+import { addPlay } from "./play.ts";
 import { addReplay } from "./replay.ts";
 import { addRun } from "./run.ts";
 import { addSchema } from "./schema.ts";
@@ -23,6 +24,7 @@ type AddCommand = (program: Command, services: Services, finish: (status: number
 
 export const COMMANDS: readonly AddCommand[] = [
   addRun,
+  addPlay,
   addValidate,
   addImport,
   addCheck,

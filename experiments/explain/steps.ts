@@ -1,8 +1,8 @@
 /** Records the step log of a run, or of a time window of a run (docs/guides/debugger.md). */
 
+import { describeError } from "#describe-error";
 import { systemOf } from "../../models/registry.ts";
 import type { Failure } from "../../models/system/fuzz/verdict.ts";
-import { describeError } from "../../scenarios/cases/describe-error.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { ExplanationError } from "../../scenarios/tracing/explanation.ts";
 import { type Execution, recordSteps, type StepRequest } from "../../scenarios/tracing/record-steps.ts";

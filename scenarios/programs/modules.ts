@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 
 const BOKISIM = /^bokisim(\/|$)/;
 /** A line that starts with syntax that CommonJS does not allow. */
-const MODULE_SYNTAX = /^(import|export)\b\s*["'{*\w]/m;
+export const MODULE_SYNTAX: RegExp = /^(import|export)\b\s*["'{*\w]/m;
 
 let isReady = false;
 

@@ -25,6 +25,7 @@ for (const name of [
   "scenarios",
   "experiments",
   "reports",
+  "play",
   "cli",
   "package.json",
   "tsconfig.json",

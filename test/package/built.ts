@@ -11,7 +11,7 @@ import manifest from "../../package.json" with { type: "json" };
 
 const ROOT = join(import.meta.dirname, "../..");
 /** The folders with data files that the package needs. */
-const FOLDERS = ["scenarios", "reports", "docs"];
+const FOLDERS = ["scenarios", "reports", "play", "docs"];
 
 /** Returns the path of the launcher. */
 export function builtCommand(): string {

@@ -94,6 +94,7 @@ describe("the package in an empty folder", { timeout: 300_000 }, () => {
     const names = lines.map((line) => line.split(" ")[0]);
     expect(names).toEqual(
       expect.arrayContaining([
+        "@codemirror/view",
         "@fontsource/inter",
         "@resvg/resvg-wasm",
         "immer",

@@ -30,6 +30,10 @@ duration: 1s
 workload: [{ name: users, arrival: ${arrival} }]
 `;
 
+function noteIfOfNode(found: string[], id: string, importer: string | undefined): void {
+  if (isBuiltin(id) && !importer?.includes("node_modules")) found.push(`${importer}: ${id}`);
+}
+
 const nodeImports: string[] = [];
 let page: { loadAny: typeof loadAny; useFiles: (files: Record<string, string>) => void };
 
@@ -44,7 +48,7 @@ beforeAll(async () => {
       {
         name: "entry",
         resolveId(id, importer) {
-          if (isBuiltin(id) && !importer?.includes("node_modules")) nodeImports.push(`${importer}: ${id}`);
+          noteIfOfNode(nodeImports, id, importer);
           return id === "entry" ? id : undefined;
         },
         load: (id) => (id === "entry" ? ENTRY : undefined),
@@ -62,6 +66,14 @@ beforeAll(async () => {
 describe("the loader and the simulator in a browser", () => {
   it("import no module of Node", () => {
     expect(nodeImports).toEqual([]);
+  });
+
+  it("import no module of Node through the page's worker", async () => {
+    const found: string[] = [];
+    const input = join(ROOT, "play/worker/main.ts");
+    const plugins = [{ name: "node", resolveId: (id, importer) => void noteIfOfNode(found, id, importer) }];
+    await build({ input, platform: "browser", write: false, logLevel: "silent", plugins });
+    expect(found).toEqual([]);
   });
 
   it("read an application from memory", () => {

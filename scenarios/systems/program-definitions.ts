@@ -1,0 +1,33 @@
+/** Interprets what a user's program exports: a system, or function code. This also runs in the play page. */
+
+import { type System, standardFunctions, standardSystem } from "../../models/deprecated.ts";
+import { useFunctions } from "../../models/functions/registry.ts";
+import { useSystem } from "../../models/registry.ts";
+import { warnOfUnknownBreaks } from "../../models/system/defined/invariant-errors.ts";
+import type { Definition } from "../programs/programs.ts";
+
+export interface DefinitionOptions {
+  /** Whether registering a system prints warnings about it. */
+  readonly warns: boolean;
+  /** Returns the hash of the program that defines a system. */
+  readonly programHash?: (system: string) => string | undefined;
+}
+
+export function definitionOf(exported: unknown, { warns, programHash }: DefinitionOptions): Definition {
+  if (typeof exported === "object" && exported !== null && "functions" in exported) {
+    const functions = exported.functions as Parameters<typeof useFunctions>[0];
+    return {
+      names: Object.keys(functions).map((name) => `program ${name}`),
+      register: () => useFunctions(standardFunctions(functions)),
+    };
+  }
+  const system = exported as System;
+  return {
+    names: [`system ${system?.name}`],
+    register() {
+      const definition = standardSystem(system);
+      useSystem(definition, () => programHash?.(system.name));
+      if (warns) warnOfUnknownBreaks(definition);
+    },
+  };
+}
