@@ -154,7 +154,9 @@ export function sumsByName(lists: readonly Readonly<Record<string, number>>[]): 
 }
 
 /** Merges the fault results of all replications. Returns undefined if the scenario has no faults. */
-export function faultsResult(replications: readonly ReplicationResult[]): FaultsResult | undefined {
+export function faultsResult(
+  replications: readonly Pick<ReplicationResult, "faults">[],
+): FaultsResult | undefined {
   const runs = replications.flatMap(({ faults }) => (faults === undefined ? [] : [faults]));
   if (runs.length === 0) return undefined;
   const operations = inOrder(

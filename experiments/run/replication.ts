@@ -189,41 +189,68 @@ export function buildReplication(spec: ReplicationSpec, withFaults = hasFaults(s
   return { running, periods: faultLog.periods, faultLog, intervalNanos };
 }
 
-/** Runs the same seed without the faults until `endNanos` of simulation time, as the baseline for their impact. */
-function runTwin({ scenario, seed, replication }: ReplicationSpec, endNanos: Nanos): Timeline[] {
-  const { running, periods } = buildReplication(
-    { scenario: twinOf(scenario), seed, replication, mode: "fast" },
-    true,
-  );
-  const { simulation, startUpNanos } = running;
-  simulation.start();
-  simulation.run(endNanos);
-  const whole = { fromNanos: startUpNanos, untilNanos: endNanos };
-  return timelinesOf(simulation.recorder, killedIn(running, periods), whole);
+/**
+ * Returns a function that runs the same seed without the faults until a simulation time, as the baseline for
+ * their impact. Later calls continue that run.
+ */
+function twinRunner({ scenario, seed, replication }: ReplicationSpec): (endNanos: Nanos) => Timeline[] {
+  let twin: Replication | undefined;
+  return (endNanos) => {
+    if (twin === undefined) {
+      twin = buildReplication({ scenario: twinOf(scenario), seed, replication, mode: "fast" }, true);
+      twin.running.simulation.start();
+    }
+    const { running, periods } = twin;
+    running.simulation.run(endNanos);
+    const whole = { fromNanos: running.startUpNanos, untilNanos: endNanos };
+    return timelinesOf(running.simulation.recorder, killedIn(running, periods), whole);
+  };
 }
 
 /** The result of a replication without its violations. */
 type Measured = Omit<ReplicationResult, "violations" | "violationCounts">;
 
-/** Runs a replication and checks it. The parameters are those of `measureReplication`. @internal */
-export function runReplication(...args: Parameters<typeof measureReplication>): ReplicationResult {
+/** `check` may continue the simulation, to let the system settle. @internal */
+export interface MeasuredReplication {
+  readonly measured: Measured;
+  check(): ReplicationResult;
+}
+
+/** A replication that has started up. Pausing it between calls does not change its result. @internal */
+export interface StartedReplication extends Replication {
+  /** Runs until a time since the start of the warm-up, but not beyond the end of the duration. */
+  advance(untilNanos: Nanos): void;
+  /** Returns the impact of the faults up to now, or undefined if the scenario has none. */
+  faultsSoFar(): ReplicationFaults | undefined;
+  /** Runs to the end of the duration. Call it once. */
+  finish(): MeasuredReplication;
+}
+
+/** Runs a replication and checks it. The parameters are those of `startReplication`. @internal */
+export function runReplication(...args: Parameters<typeof startReplication>): ReplicationResult {
   return measureReplication(...args).check();
 }
 
+/** Runs a replication to the end of its duration. The parameters are those of `startReplication`. @internal */
+export function measureReplication(...args: Parameters<typeof startReplication>): MeasuredReplication {
+  return startReplication(...args).finish();
+}
+
 /**
- * Runs a replication to the end of its duration. `prepare` is called before the simulation starts, for
- * example to attach a tracer. `check` may continue the simulation, to let the system settle. @internal
+ * Builds a replication and runs its start-up. `prepare` is called before the simulation starts, for example
+ * to attach a tracer. @internal
  */
-export function measureReplication(
+export function startReplication(
   spec: ReplicationSpec,
   report: (progress: ReplicationProgress) => void = () => {},
   prepare: (running: Traceable, periods: readonly FaultPeriod[]) => void = () => {},
-): { readonly measured: Measured; check(): ReplicationResult } {
+): StartedReplication {
   const { scenario, seed, replication, history = false } = spec;
   const { warmupNanos, durationNanos } = scenario;
   const totalNanos = warmupNanos + durationNanos;
   const withFaults = hasFaults(scenario);
-  const { running, periods, faultLog, intervalNanos } = buildReplication(spec);
+  const built = buildReplication(spec);
+  const { running, periods, faultLog, intervalNanos } = built;
   const { simulation, startUpNanos, invariants, sections = {} } = running;
   const { anatomy } = sections;
   const system = systemOf(scenario);
@@ -236,10 +263,23 @@ export function measureReplication(
   const instances = watchInstances(running, warmupNanos, Math.floor(totalNanos / SLICES));
   const runner = instances ?? simulation;
   let stoppedAfterNanos: Nanos | undefined;
-  for (let slice = 1; slice <= SLICES && stoppedAfterNanos === undefined; slice++) {
-    runner.run(startUpNanos + Math.floor((totalNanos * (slice - ((slice * SAMPLE_SHIFT) % 1))) / SLICES));
-    places.look();
-    runner.run(startUpNanos + Math.floor((totalNanos * slice) / SLICES));
+  let slice = 1;
+  let isSampled = false;
+  const runTwin = twinRunner(spec);
+
+  function advance(untilNanos: Nanos): void {
+    while (slice <= SLICES && stoppedAfterNanos === undefined) {
+      const early = isSampled ? 0 : (slice * SAMPLE_SHIFT) % 1;
+      const nextNanos = Math.floor((totalNanos * (slice - early)) / SLICES);
+      runner.run(startUpNanos + Math.min(nextNanos, untilNanos));
+      if (nextNanos > untilNanos) return;
+      if (isSampled) endSlice();
+      else places.look();
+      isSampled = !isSampled;
+    }
+  }
+
+  function endSlice(): void {
     pools?.look();
     instances?.look();
     report({ simulatedNanos: simulation.nowNanos - startUpNanos, events: simulation.events });
@@ -248,50 +288,63 @@ export function measureReplication(
     if (mayStop && spec.stopAtMiss && hasMissedBound(spec.stopAtMiss, simulation.recorder.results())) {
       stoppedAfterNanos = measuredNanos;
     }
+    slice++;
   }
-  const drainedNanos =
-    stoppedAfterNanos === undefined ? drain(running, periods, scenario.drainNanos ?? 0) : 0;
-  const killed = killedIn(running, periods);
-  // Cold starts, recorded calls and sleeps can take many seconds. A drained run has already waited for them.
-  const sleeps = !withFaults && system.hasTimedWaits?.(scenario) === true;
-  const mayBeSlow = (instances !== undefined || replaysRecording(scenario) || sleeps) && drainedNanos === 0;
-  const unanswered = unansweredIn(running, killed, mayBeSlow ? longWaitOf(simulation) : STUCK_NANOS);
-  const unsuccessfulStarts = unsuccessfulStartsOf(running, unanswered);
-  const faults = withFaults
-    ? faultsOf(scenario, replication, {
-        running,
-        faultLog,
-        runTwin: () => runTwin(spec, simulation.nowNanos),
-        killed,
-        unsuccessfulStarts,
-      })
-    : undefined;
-  const boundariesNanos = [warmupNanos, ...faultBoundaries(faults?.periods ?? [])];
-  const measured: Measured = {
-    seed,
-    digest: simulation.digest.toString(),
-    events: simulation.events,
-    ...(stoppedAfterNanos !== undefined && { stoppedAfterNanos }),
-    operations: operationsOf(simulation),
-    inFlightGrowth: inFlightGrowthOf(simulation, killed),
-    stations: stationRows(running, stoppedAfterNanos ?? durationNanos + drainedNanos),
-    messages: simulation.messageCounts(),
-    counters: Object.fromEntries(simulation.recorder.counts()),
-    series: {
-      ...seriesOf(running, intervalNanos, boundariesNanos, unsuccessfulStarts),
-      pools: pools?.series,
-      ...(instances && { instances: instances.series }),
-    },
-    ...(instances && { instances: instances.totals() }),
-    places: places.series,
-    anatomy,
-    faults,
-    overdue: overdueIn(running, killed),
-    ...unfinished(unanswered, killed),
-    slips: running.userCodeWarnings?.() ?? [],
-    history: collector?.lines(startUpNanos),
-  };
-  const check = (): ReplicationResult => {
+
+  const faultsWith = (killed: ReadonlySet<OperationId>, unsuccessfulStarts: UnsuccessfulStarts) =>
+    withFaults
+      ? faultsOf(scenario, replication, {
+          running,
+          faultLog,
+          runTwin: () => runTwin(simulation.nowNanos),
+          killed,
+          unsuccessfulStarts,
+        })
+      : undefined;
+
+  function faultsSoFar(): ReplicationFaults | undefined {
+    const killed = killedIn(running, periods);
+    return faultsWith(killed, unsuccessfulStartsOf(running, unansweredIn(running, killed, STUCK_NANOS)));
+  }
+
+  function measure(): Measured {
+    const drainedNanos =
+      stoppedAfterNanos === undefined ? drain(running, periods, scenario.drainNanos ?? 0) : 0;
+    const killed = killedIn(running, periods);
+    // Cold starts, recorded calls and sleeps can take many seconds. A drained run has already waited for them.
+    const sleeps = !withFaults && system.hasTimedWaits?.(scenario) === true;
+    const mayBeSlow = (instances !== undefined || replaysRecording(scenario) || sleeps) && drainedNanos === 0;
+    const unanswered = unansweredIn(running, killed, mayBeSlow ? longWaitOf(simulation) : STUCK_NANOS);
+    const unsuccessfulStarts = unsuccessfulStartsOf(running, unanswered);
+    const faults = faultsWith(killed, unsuccessfulStarts);
+    const boundariesNanos = [warmupNanos, ...faultBoundaries(faults?.periods ?? [])];
+    return {
+      seed,
+      digest: simulation.digest.toString(),
+      events: simulation.events,
+      ...(stoppedAfterNanos !== undefined && { stoppedAfterNanos }),
+      operations: operationsOf(simulation),
+      inFlightGrowth: inFlightGrowthOf(simulation, killed),
+      stations: stationRows(running, stoppedAfterNanos ?? durationNanos + drainedNanos),
+      messages: simulation.messageCounts(),
+      counters: Object.fromEntries(simulation.recorder.counts()),
+      series: {
+        ...seriesOf(running, intervalNanos, boundariesNanos, unsuccessfulStarts),
+        pools: pools?.series,
+        ...(instances && { instances: instances.series }),
+      },
+      ...(instances && { instances: instances.totals() }),
+      places: places.series,
+      anatomy,
+      faults,
+      overdue: overdueIn(running, killed),
+      ...unfinished(unanswered, killed),
+      slips: running.userCodeWarnings?.() ?? [],
+      history: collector?.lines(startUpNanos),
+    };
+  }
+
+  function check(measured: Measured): ReplicationResult {
     // Copy the results first, because they refer to counters that settling would change.
     const result = running.settle === undefined ? measured : structuredClone(measured);
     const warnings = running.settle?.(periods) ?? [];
@@ -308,8 +361,15 @@ export function measureReplication(
       violationCounts: Object.fromEntries(invariants?.counts ?? []),
       slips: [...result.slips!, ...warnings],
     };
-  };
-  return { measured, check };
+  }
+
+  function finish(): MeasuredReplication {
+    advance(totalNanos);
+    const measured = measure();
+    return { measured, check: () => check(measured) };
+  }
+
+  return { ...built, advance, faultsSoFar, finish };
 }
 
 /** Continues a run until the operations in flight at its end have completed. Returns the time that it added. */

@@ -56,11 +56,11 @@ function changesAfter({ viewChanges }: FaultsResult, episodes: readonly Episode[
   }));
 }
 
-function changesText(changes: readonly FollowingChange[], fault: string): string {
+function changesText(changes: readonly FollowingChange[], fault: string, open: OpenEnds): string {
   const sentences = changes.slice(0, CHANGES_DESCRIBED_MAX).map(({ cause, phases }, i) => {
     const name = changes.length === 1 ? "Reconfiguration" : `Reconfiguration ${i + 1}`;
     const durations = [...phases].map(
-      ([phase, nanos]) => `${phase} ${nanos === null ? "never finished" : formatNanos(nanos)}`,
+      ([phase, nanos]) => `${phase} ${nanos === null ? open.phase : formatNanos(nanos)}`,
     );
     return ` ${name}${cause === fault ? "" : ` (${cause})`}: ${durations.join(", ")}.`;
   });
@@ -76,21 +76,49 @@ const recovered = ({ recoveredNanos }: Cost): string =>
       ? "unknown"
       : shown(recoveredNanos);
 
-/** Describes the impact of the first few faults: the operations affected, how badly, and for how long. */
+/** The words for what is still open, in a run that has ended and in one that is in progress. */
+const OPEN_ENDS = {
+  ended: {
+    fault: "to the end",
+    phase: "never finished",
+    outage: "had not recovered by the end",
+    recovery: "The run ended before the recovery.",
+  },
+  running: {
+    fault: "on",
+    phase: "in progress",
+    outage: "has not recovered yet",
+    recovery: "It is too early to see a recovery.",
+  },
+} as const;
+
+type OpenEnds = (typeof OPEN_ENDS)[keyof typeof OPEN_ENDS];
+
+/** Describes the impact of each fault: the operations affected, how badly, and for how long. */
+export function allFaultSentences(
+  faults: FaultsResult,
+  warmupNanos: number,
+  run: keyof typeof OPEN_ENDS,
+): string[] {
+  const open = OPEN_ENDS[run];
+  return episodeGroups(faults.periods).map(({ fault, episodes }) => {
+    const change = changesText(changesAfter(faults, episodes), fault, open);
+    return `${fault} (${whenOf(episodes, open)}): ${impactText(episodes, warmupNanos, open)}${overlapOf(episodes)}${change}`;
+  });
+}
+
+/** Describes the impact of the first few faults of a run that has ended. */
 export function faultSentences(faults: FaultsResult | undefined, warmupNanos: number): string[] {
   if (faults === undefined) return [];
-  const groups = episodeGroups(faults.periods);
-  const sentences = groups.slice(0, SENTENCES_MAX).map(({ fault, episodes }) => {
-    const change = changesText(changesAfter(faults, episodes), fault);
-    return `${fault} (${whenOf(episodes)}): ${impactText(episodes, warmupNanos)}${overlapOf(episodes)}${change}`;
-  });
-  const more = groups.length - sentences.length;
+  const all = allFaultSentences(faults, warmupNanos, "ended");
+  const sentences = all.slice(0, SENTENCES_MAX);
+  const more = all.length - sentences.length;
   return more === 0
     ? sentences
     : [...sentences, `${more} more fault${more === 1 ? " is" : "s are"} in the table.`];
 }
 
-function whenOf(episodes: readonly Episode[]): string {
+function whenOf(episodes: readonly Episode[], open: OpenEnds): string {
   const { fromNanos } = episodes[0]!.periods[0]!;
   if (episodes.some(({ periods }) => periods[0]!.fromNanos !== fromNanos))
     return `${episodes.reduce((sum, episode) => sum + (isMixed(episode) ? 1 : episode.periods.length), 0)} times`;
@@ -98,7 +126,7 @@ function whenOf(episodes: readonly Episode[]): string {
     (last, each) => Math.max(last, each.untilNanos ?? Number.POSITIVE_INFINITY),
     fromNanos,
   );
-  if (untilNanos === Number.POSITIVE_INFINITY) return `from ${formatDuration(fromNanos)} to the end`;
+  if (untilNanos === Number.POSITIVE_INFINITY) return `from ${formatDuration(fromNanos)} ${open.fault}`;
   return untilNanos === fromNanos
     ? `at ${formatDuration(fromNanos)}`
     : `at ${formatDuration(fromNanos)}, for ${formatDuration(untilNanos - fromNanos)}`;
@@ -111,7 +139,7 @@ function overlapOf(episodes: readonly Episode[]): string {
   return episodes.some(({ periods }) => periods.length > 1) ? " Overlapping occurrences count as one." : "";
 }
 
-function impactText(episodes: readonly Episode[], warmupNanos: number): string {
+function impactText(episodes: readonly Episode[], warmupNanos: number, open: OpenEnds): string {
   const withOtherLoad = episodes.filter(({ operations }) =>
     operations.some(({ loadChanged }) => loadChanged),
   );
@@ -135,7 +163,7 @@ function impactText(episodes: readonly Episode[], warmupNanos: number): string {
       : "";
   const { spared } = unaffectedOf(episodes);
   const others = spared.length === 0 ? "" : ` Not affected: ${spared.join(", ")}.`;
-  return `${costText(worst, episodes)}${also}${others}${rest}`;
+  return `${costText(worst, episodes, open)}${also}${others}${rest}`;
 }
 
 function nothingSeenText(episodes: readonly Episode[]): string {
@@ -146,7 +174,7 @@ function nothingSeenText(episodes: readonly Episode[]): string {
   return spared.length === 1 ? `no effect on ${spared[0]}.` : "no effect on any operation.";
 }
 
-function costText(cost: Cost, episodes: readonly Episode[]): string {
+function costText(cost: Cost, episodes: readonly Episode[], open: OpenEnds): string {
   const {
     operation,
     outageNanos,
@@ -158,7 +186,7 @@ function costText(cost: Cost, episodes: readonly Episode[]): string {
     ...(outageNanos > 0 ? [`was unavailable for ${formatNanos(outageNanos)}`] : []),
     ...unservedParts(cost, episodes),
   ];
-  if (recoveredNanos === "never") parts.push("had not recovered by the end");
+  if (recoveredNanos === "never") parts.push(open.outage);
   else if (recoveredNanos !== "unknown" && recoveredNanos > 0)
     parts.push(`recovered after ${formatNanos(recoveredNanos)}`);
   if (parts.length === 0) parts.push("was slower");
@@ -168,7 +196,7 @@ function costText(cost: Cost, episodes: readonly Episode[]): string {
   const tail = isSlower
     ? `, with a p99 of ${formatNanos(slowNanos)} instead of ${formatNanos(usualNanos)}`
     : "";
-  const inconclusive = recoveredNanos === "unknown" ? " The run ended before the recovery." : "";
+  const inconclusive = recoveredNanos === "unknown" ? ` ${open.recovery}` : "";
   return `${operation} ${listed(parts)}${tail}.${inconclusive}`;
 }
 
