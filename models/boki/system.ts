@@ -69,6 +69,18 @@ export const boki: FuzzTarget<LogCase, BokiScenario> = {
   historyObservations: HISTORY_OBSERVATIONS,
   fuzz: BOKI_FUZZING,
   explored: BOKI_CORE,
+  presentation: {
+    columns: [
+      ["client", "gateway"],
+      ["worker"],
+      ["engine"],
+      ["storage"],
+      ["sequencer"],
+      ["zookeeper", "controller", "operator"],
+    ],
+    leaders: ["primary"],
+    sliders: ["cluster.engines", "cluster.storages", "boki.localCut", "boki.globalCut"],
+  },
 };
 
 const measuredBy = ({ name, mix, arrival }: WorkloadConfig): string[] =>

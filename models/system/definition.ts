@@ -14,6 +14,7 @@ import type { OptionalFault } from "./fuzz/fault-kinds.ts";
 import type { Invariants, LiveProcesses, Roles } from "./invariant-forms.ts";
 import type { LowLevelDeployment } from "./low-level.ts";
 import type { PhaseTable } from "./phases.ts";
+import type { Presentation } from "./presentation.ts";
 import type { OperationResult, Step } from "./requests.ts";
 import type { Settings, ValuesOf } from "./settings.ts";
 
@@ -65,6 +66,8 @@ export interface SystemDefinition<S extends Settings = Settings, Topology = unkn
   readonly phases?: PhaseTable;
   /** Hints for `bokisim explore`: default bounds, timers that are not timeouts, and symmetric roles. */
   readonly explore?: ExploreDeclaration<ValuesOf<S>>;
+  /** Hints for `bokisim play`: the order of the roles in the picture, and the settings that get sliders. */
+  readonly presentation?: Presentation;
   /** Enables checks for mistakes, which built-in systems do not pay for. @internal */
   readonly isUserDefined?: boolean;
 }

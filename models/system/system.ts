@@ -15,6 +15,7 @@ import type { AnyDefinition, Conflict } from "./definition.ts";
 import type { Case } from "./fuzz/case.ts";
 import type { Fuzzing } from "./fuzz/fuzzing.ts";
 import type { Phases } from "./phases.ts";
+import type { Presentation } from "./presentation.ts";
 import type { OfferedLoad } from "./run/offered-load.ts";
 import type { Running, RunOptions } from "./run/running.ts";
 import type { Scenario, SettingValues } from "./scenario.ts";
@@ -89,6 +90,9 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
    * its own roles and has its own settings.
    */
   readonly explored?: AnyDefinition;
+
+  /** Hints for `bokisim play`. */
+  readonly presentation?: Presentation;
 
   /** Whether a run can depend on programs loaded with `--load`. Default: false. */
   runsUserCode?(scenario: S): boolean;

@@ -73,7 +73,7 @@ function syntaxFor({
 }
 
 /** Sets a field in place, under whichever of its standard and deprecated names the content already uses. */
-function applyOverride(content: Record<string, unknown>, dotted: string, value: unknown): Applied {
+export function applyOverride(content: Record<string, unknown>, dotted: string, value: unknown): Applied {
   const format = syntaxFor(content)?.format;
   const applied = applySetting(content, spelledAsIn(content, format, dotted), value);
   if (applied.ok && format !== undefined && value !== null)

@@ -53,6 +53,7 @@ export function fromDefinition(given: AnyDefinition): FuzzTarget<DefinedCase, St
     constants: () => ({ costs: {}, sections: { network: HOST_NETWORK_SETTINGS } }),
     fuzz: fuzzingOf(definition),
     explored: definition,
+    ...(definition.presentation && { presentation: definition.presentation }),
     runsUserCode: () => true,
   };
 }

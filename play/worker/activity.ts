@@ -1,0 +1,120 @@
+/** Measures what the cluster picture shows: the load of each node, the traffic on links, and single messages. */
+
+import type { Process } from "../../sim/processes/process.ts";
+import type { Simulation } from "../../sim/simulation.ts";
+import { MOMENTS } from "../../sim/trace/records.ts";
+import type { Tracer } from "../../sim/trace/tracer.ts";
+import { type Nanos, SECOND } from "../../sim/units.ts";
+import type { LinkTraffic, Transit } from "../protocol.ts";
+import type { Topology } from "../topology.ts";
+
+const SENT = MOMENTS.indexOf("sent");
+const ARRIVED = MOMENTS.indexOf("arrived");
+/** More messages in flight would only clutter the picture. */
+const TRANSITS_MAX = 2_000;
+
+/** The CPU time that a thread pool has used so far. */
+interface Usage {
+  busyNanos: Nanos;
+  servers: number;
+}
+
+/** Reads a simulation without changing it. Times are those of the simulation's clock. */
+export class Activity {
+  /** The averages of the last complete window. */
+  links: LinkTraffic[] = [];
+  utilisations: (number | undefined)[] = [];
+  /** The messages between nodes that have not arrived yet. */
+  transits: Transit[] = [];
+
+  private readonly simulation: Simulation;
+  private readonly topology: Topology;
+  private readonly tracer: Tracer;
+  private readonly windowNanos: Nanos;
+  private windowFromNanos: Nanos;
+  private usages: Map<string, Usage>[];
+  private counts = new Map<number, { sent: number; lost: number }>();
+  private lastInput = 0;
+
+  constructor(simulation: Simulation, topology: Topology, tracer: Tracer, windowNanos: Nanos) {
+    this.simulation = simulation;
+    this.topology = topology;
+    this.tracer = tracer;
+    this.windowNanos = windowNanos;
+    this.windowFromNanos = simulation.nowNanos;
+    this.usages = this.usagesNow();
+  }
+
+  /** Reads the tracer's new records. Call it before the tracer overwrites them. */
+  update(): void {
+    const { tracer, simulation, topology } = this;
+    const { nowNanos } = simulation;
+    this.transits = this.transits.filter(({ arrivedNanos }) => arrivedNanos > nowNanos);
+    for (let id = Math.max(this.lastInput + 1, tracer.oldest); id <= tracer.count; id++) {
+      if (tracer.kindOf(id) !== "message") continue;
+      const from = topology.nodeOf[tracer.fromOf(id)];
+      const to = topology.nodeOf[tracer.processOf(id)];
+      if (from === undefined || to === undefined || from === to) continue;
+      const link = from * topology.nodes.length + to;
+      let count = this.counts.get(link);
+      if (count === undefined) this.counts.set(link, (count = { sent: 0, lost: 0 }));
+      const arrivedNanos = tracer.momentAt(id, ARRIVED);
+      count.sent++;
+      if (Number.isNaN(arrivedNanos)) count.lost++;
+      if (arrivedNanos > nowNanos && this.transits.length < TRANSITS_MAX) {
+        const sentNanos = tracer.momentAt(id, SENT);
+        this.transits.push({ kind: String(tracer.nameOf(id)), from, to, sentNanos, arrivedNanos });
+      }
+    }
+    this.lastInput = tracer.count;
+    if (nowNanos - this.windowFromNanos >= this.windowNanos) this.closeWindow();
+  }
+
+  private closeWindow(): void {
+    const { nowNanos } = this.simulation;
+    const { length } = this.topology.nodes;
+    const elapsedNanos = nowNanos - this.windowFromNanos;
+    this.links = Array.from(this.counts, ([link, { sent, lost }]) => ({
+      from: Math.floor(link / length),
+      to: link % length,
+      perSecond: (sent * SECOND) / elapsedNanos,
+      lostPerSecond: (lost * SECOND) / elapsedNanos,
+    }));
+    const usages = this.usagesNow();
+    this.utilisations = usages.map((pools, node) => {
+      const shares = Array.from(pools, ([pool, { busyNanos, servers }]) => {
+        const before = this.usages[node]!.get(pool)?.busyNanos ?? 0;
+        // The counters restart at the end of the warm-up.
+        return (busyNanos < before ? busyNanos : busyNanos - before) / (servers * elapsedNanos);
+      });
+      return shares.length === 0 ? undefined : Math.min(1, Math.max(...shares));
+    });
+    this.usages = usages;
+    this.counts = new Map();
+    this.windowFromNanos = nowNanos;
+  }
+
+  /** Returns the usage of each node's thread pools, by the pool's name. */
+  private usagesNow(): Map<string, Usage>[] {
+    const { processes, nowNanos } = this.simulation;
+    return this.topology.members.map((addresses) => {
+      const usages = new Map<string, Usage>();
+      for (const address of addresses) {
+        const { pools, poolStart, poolStations, threads, costs, asleep } = processes[address]!;
+        if (costs === undefined) continue;
+        for (const [i, { name, threads: servers }] of pools.entries()) {
+          const usage = usages.get(name) ?? { busyNanos: 0, servers: 0 };
+          usages.set(name, usage);
+          usage.servers += servers;
+          if (asleep) continue;
+          for (const station of threads.slice(poolStart[i], poolStart[i]! + poolStations[i]!))
+            usage.busyNanos += station.counts(nowNanos).busyNanos;
+        }
+      }
+      return usages;
+    });
+  }
+}
+
+export const queuedAt = ({ asleep, held, threads }: Process): number =>
+  asleep ? 0 : threads.reduce((sum, { waiting }) => sum + waiting, held.length);
