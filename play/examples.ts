@@ -3,10 +3,16 @@
 import type { Example } from "./page-data.ts";
 
 const BOKI = `name: boki
-summary: "Boki's shared log: storage nodes keep the records, and sequencers order them"
+summary: Storage nodes keep a shared log, and sequencers order it
 duration: 30s
 warmup: 0s
-cluster: { engines: 3, storages: 3, sequencers: 3, spareStorages: 1, spareSequencers: 1, workersPerEngine: 8 }
+cluster:
+  engines: 3
+  workersPerEngine: 8
+  storages: 3
+  sequencers: 3
+  spareStorages: 1
+  spareSequencers: 1
 boki: { localCut: 1ms, globalCut: 1ms }
 workload:
   - name: users

@@ -54,14 +54,9 @@ export const TOUR: readonly Stop[] = [
   },
   {
     title: "An invariant catches a bug",
-    text: "This primary has an injected bug: it orders a record as soon as one storage node has it, instead of all three. Clients notice nothing yet. An invariant does, stops the run, and opens the debugger at the faulty step.",
+    text: "This primary has an injected bug: it orders a record as soon as one storage node has it, instead of all three. Clients notice nothing. Watch for a few seconds: when a cut overtakes a replica, an invariant stops the run and the debugger opens at that step.",
     example: "boki",
-    fields: {
-      duration: "10s",
-      check: "on",
-      mutation: "cutUsesMax",
-      faults: [{ at: "5s", for: "1s", delay: { of: "engine-1", to: "storage-2", by: "5ms" } }],
-    },
+    fields: { check: "on", mutation: "cutUsesMax" },
     fromNanos: 0,
   },
 ];

@@ -92,4 +92,5 @@ export const lambda: System<BaselineScenario> = {
     createLambda({ ...config, lambda: scenario.lambda }),
   ),
   warnings: throttlingWarnings,
+  presentation: { sliders: ["lambda.concurrency"] },
 };

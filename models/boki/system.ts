@@ -71,8 +71,7 @@ export const boki: FuzzTarget<LogCase, BokiScenario> = {
   explored: BOKI_CORE,
   presentation: {
     columns: [
-      ["client", "gateway"],
-      ["worker"],
+      ["client", "gateway", "worker"],
       ["engine"],
       ["storage"],
       ["sequencer"],

@@ -5,7 +5,7 @@ export interface Presentation {
    * its own. Default: clients first, then the roles in the order of their first process.
    */
   readonly columns?: readonly (readonly string[])[];
-  /** The dynamic roles whose holder is marked, such as `leader`. Default: those with a singular name. */
+  /** The dynamic roles whose holder is marked, such as `leader`. Default: the first with a singular name. */
   readonly leaders?: readonly string[];
   /**
    * The counts and durations that get a slider, as `--set` names them, such as `settings.nodes`. Default: the

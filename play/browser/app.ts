@@ -13,7 +13,7 @@ import { Cluster } from "./cluster.ts";
 import { Editor } from "./editor.ts";
 import { NodePanel } from "./node-panel.ts";
 import type { Player, Shown } from "./player.ts";
-import { costsPanel, endingPanel, journeyPanel } from "./result-panels.ts";
+import { costsPanel, endingPanel, journeyPanel, problemLines } from "./result-panels.ts";
 import { SettingsPanel } from "./settings-panel.ts";
 import { download, linked, linkTo } from "./sharing.ts";
 import { TourPanel, visit } from "./tour-panel.ts";
@@ -59,7 +59,8 @@ export function App({ data: { examples, hasTour, programs }, player }: Props): C
     addEventListener("keydown", (event) => onKey(player, event));
   }, []);
 
-  const error = rejection && h("pre", { id: "error", class: "problem", role: "alert" }, rejection.error);
+  const error =
+    rejection && h("div", { id: "error", class: "problem", role: "alert" }, problemLines(rejection.error));
   if (shown === undefined) return h("div", { class: "starting" }, error ?? "Starting the simulator…");
 
   const { example, text, info, frame } = shown;
@@ -102,10 +103,12 @@ export function App({ data: { examples, hasTour, programs }, player }: Props): C
   );
   const chart = (kind: "throughput" | "latency"): ComponentChildren =>
     h(Chart, { kind, operation, shown, previous: player.previous?.[operation] });
+  // The examples have spare nodes, which the loader calls unused until the first fault.
   const warnings =
-    info.warnings.length > 0 &&
+    (isEditing || !hasTour) &&
     !rejection &&
-    h("pre", { class: "quiet" }, formatProblems(info.warnings, "warning: "));
+    info.warnings.length > 0 &&
+    h("div", { class: "quiet" }, problemLines(formatProblems(info.warnings, "warning: ")));
   const applications = Object.entries(hasDownloaded ? info.applications : {}).map(([name, content]) =>
     h(
       "section",

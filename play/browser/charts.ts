@@ -12,8 +12,10 @@ import {
   PERIOD_COLOUR,
   themeConfig,
 } from "../../reports/charts/common/theme.ts";
+import { formatCount } from "../../reports/render/format.ts";
 import { SECOND } from "../../sim/units.ts";
 import type { Point } from "../protocol.ts";
+import { linearAxis, logAxis } from "./axes.ts";
 import type { Shown } from "./player.ts";
 import { useSize } from "./use-size.ts";
 
@@ -141,26 +143,6 @@ function rowsOf(points: readonly Point[], kind: Kind) {
   );
 }
 
-/** Returns round bounds and ticks, which change only when a value leaves the bounds. */
-function axisOf(values: readonly number[], kind: Kind): { extent: number[]; ticks: number[] } {
-  const round = Array.from({ length: 16 }, (_, i) =>
-    [1, 2, 5].map((digit) => Number(`${digit}e${i - 6}`)),
-  ).flat();
-  const highest = Math.max(...values, kind === "latency" && values.length > 0 ? 0 : 1) * 1.15;
-  if (kind === "throughput") {
-    const step = round.find((each) => 4 * each >= highest)!;
-    const ticks = Array.from({ length: Math.ceil(highest / step) + 1 }, (_, i) => i * step);
-    return { extent: [0, ticks.at(-1)!], ticks };
-  }
-  const low = round.findLast((each) => each <= Math.min(...values, highest / 2) / 1.1) ?? round[0]!;
-  const high = round.find((each) => each >= highest)!;
-  const ticks = round.filter((each) => each >= low && each <= high);
-  return {
-    extent: [low, high],
-    ticks: ticks.length > 6 ? ticks.filter((each) => /1/.test(String(each))) : ticks,
-  };
-}
-
 interface Props {
   readonly kind: Kind;
   readonly operation: string;
@@ -168,13 +150,15 @@ interface Props {
   readonly previous: readonly Point[] | undefined;
 }
 
-function update(view: View, { kind, operation, shown: { info, frame }, previous = [] }: Props): void {
+/** Returns the highest value if the axis is too short for it. */
+function update(
+  view: View,
+  { kind, operation, shown: { info, frame }, previous = [] }: Props,
+): number | undefined {
   const current = rowsOf(frame.series[operation] ?? [], kind);
   const before = rowsOf(previous, kind);
-  const { extent, ticks } = axisOf(
-    [...current, ...before].flatMap(({ value }) => value ?? []),
-    kind,
-  );
+  const values = [...current, ...before].flatMap(({ value }) => value ?? []);
+  const { extent, ticks } = kind === "latency" ? logAxis(values) : linearAxis(values);
   const hasLabels = frame.faults.length <= 6;
   view
     .signal("end", info.endNanos / SECOND)
@@ -188,7 +172,7 @@ function update(view: View, { kind, operation, shown: { info, frame }, previous 
         label: hasLabels ? label : "",
         from: fromNanos / SECOND,
         until: untilNanos / SECOND,
-        top: 12 * (i % 3),
+        top: 3 + 12 * (i % 3),
       })),
     )
     .data(
@@ -196,15 +180,18 @@ function update(view: View, { kind, operation, shown: { info, frame }, previous 
       frame.viewChangesNanos.map((nanos, i) => ({
         label: "new view",
         from: nanos / SECOND,
-        top: 12 + 12 * (i % 3),
+        top: 15 + 12 * (i % 3),
       })),
     );
+  const peak = Math.max(...values);
+  return peak > extent[1] ? peak : undefined;
 }
 
 export function Chart(props: Props): ComponentChildren {
   const { kind, operation, shown, previous } = props;
   const [ref, width, height] = useSize();
   const [isDark, setDark] = useState(DARK.matches);
+  const [peak, setPeak] = useState<number | undefined>(undefined);
   const latest = useRef({ props, width, height });
   latest.current = { props, width, height };
   useEffect(() => {
@@ -221,7 +208,7 @@ export function Chart(props: Props): ComponentChildren {
       const inputs = [props.shown.frame, props.previous, props.operation, width, height];
       if (inputs.every((each, i) => each === drawn[i])) return;
       drawn = inputs;
-      update(view, props);
+      setPeak(update(view, props));
       view.width(Math.max(1, width - PADDING.left - PADDING.right));
       view.height(Math.max(1, height - PADDING.top - PADDING.bottom));
       void view.runAsync();
@@ -244,6 +231,7 @@ export function Chart(props: Props): ComponentChildren {
       "figcaption",
       null,
       h("strong", null, `${operation} ${unit}`),
+      peak !== undefined && h("span", { class: "quiet" }, `peak ${formatCount(Math.round(peak))}`),
       lines.map(
         ({ field, label, colours }) =>
           (field !== "failedPerSecond" || hasFailures) && key(label, colours[+isDark]!),

@@ -189,14 +189,17 @@ export class Player {
     });
   }
 
-  /** Plays the next operation of this name in slow motion. */
+  /** Plays the next operation of this name in slow motion, or else the first. */
   async follow(operation: string): Promise<void> {
     const { shown } = this;
     if (shown === undefined || !this.isLoaded) return;
-    if (shown.frame.ending !== undefined) await this.seek(shown.info.warmupNanos);
-    const journey = await this.simulator.call("follow", operation);
+    let journey = shown.frame.ending ? undefined : await this.simulator.call("follow", operation);
     if (journey === undefined) {
-      this.notice = `No ${operation} completes in the near future, so there is none to follow.`;
+      await this.runTo(0, shown.info);
+      journey = await this.simulator.call("follow", operation);
+    }
+    if (journey === undefined) {
+      this.notice = `No ${operation} succeeds soon after this time or after the start, so there is none to follow.`;
       return this.seek(shown.frame.nowNanos);
     }
     const latencyNanos = journey.endNanos - journey.startNanos;

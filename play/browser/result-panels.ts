@@ -46,7 +46,8 @@ export function costsPanel(player: Player, { frame: { faults, costs } }: Shown):
     "section",
     { id: "costs", "aria-label": "Cost of the faults" },
     h("h2", null, "What the faults cost"),
-    costs.map((sentence) => h("p", null, sentence)),
+    // A number and its unit stay on one line.
+    costs.map((sentence) => h("p", null, sentence.replaceAll(/(?<=\d) (?=[num]?s\b)/g, "\u00a0"))),
     h(
       "div",
       { class: "buttons" },
@@ -88,4 +89,10 @@ export function journeyPanel(journey: Journey, nowNanos: Nanos): ComponentChildr
       ),
     ),
   );
+}
+
+/** Shows the loader's message. Its quotes of the file must not wrap, or the carets would point elsewhere. */
+export function problemLines(message: string): ComponentChildren {
+  const parts = message.split(/\n( +\d+ \| .*\n +\| .*)\n?/);
+  return parts.map((part, i) => part !== "" && h("pre", { class: i % 2 === 1 ? "quote" : "" }, part));
 }

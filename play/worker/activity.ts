@@ -24,7 +24,7 @@ export class Activity {
   /** The averages of the last complete window. */
   links: LinkTraffic[] = [];
   utilisations: (number | undefined)[] = [];
-  /** The messages between nodes that have not arrived yet. */
+  /** The messages between nodes that are in flight or arrive now, so that a step shows its message. */
   transits: Transit[] = [];
 
   private readonly simulation: Simulation;
@@ -49,7 +49,7 @@ export class Activity {
   update(): void {
     const { tracer, simulation, topology } = this;
     const { nowNanos } = simulation;
-    this.transits = this.transits.filter(({ arrivedNanos }) => arrivedNanos > nowNanos);
+    this.transits = this.transits.filter(({ arrivedNanos }) => arrivedNanos >= nowNanos);
     for (let id = Math.max(this.lastInput + 1, tracer.oldest); id <= tracer.count; id++) {
       if (tracer.kindOf(id) !== "message") continue;
       const from = topology.nodeOf[tracer.fromOf(id)];
@@ -61,7 +61,7 @@ export class Activity {
       const arrivedNanos = tracer.momentAt(id, ARRIVED);
       count.sent++;
       if (Number.isNaN(arrivedNanos)) count.lost++;
-      if (arrivedNanos > nowNanos && this.transits.length < TRANSITS_MAX) {
+      if (arrivedNanos >= nowNanos && this.transits.length < TRANSITS_MAX) {
         const sentNanos = tracer.momentAt(id, SENT);
         this.transits.push({ kind: String(tracer.nameOf(id)), from, to, sentNanos, arrivedNanos });
       }

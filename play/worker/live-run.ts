@@ -131,8 +131,8 @@ export class LiveRun {
     const activity = this.trace();
     const eventsMax = simulation.events + FOLLOW_EVENTS_MAX;
     while (this.ending === undefined && simulation.events < eventsMax) {
-      const arrivalNanos =
-        Math.min(...activity.transits.map(({ arrivedNanos }) => arrivedNanos)) - startUpNanos;
+      const arrivals = activity.transits.map(({ arrivedNanos }) => arrivedNanos - startUpNanos);
+      const arrivalNanos = Math.min(...arrivals.filter((nanos) => nanos > this.nowNanos));
       // An event before that arrival may send a message that arrives even earlier.
       let eventNanos = this.endNanos;
       simulation.queue.forEachInOrder((slot) => {
@@ -252,5 +252,5 @@ function leadersOf(scenario: AnyScenario): readonly string[] {
   if (presentation?.leaders !== undefined) return presentation.leaders;
   const { settings } = scenario as { readonly settings?: SettingValues };
   const roles = settings && faultTargets?.(settings).dynamicRoles;
-  return (roles ?? []).filter((role) => !role.endsWith("s"));
+  return (roles ?? []).filter((role) => !role.endsWith("s")).slice(0, 1);
 }

@@ -138,7 +138,7 @@ function truncationOf(
     const focus = firstFailingStep === undefined ? "the last fault or request" : "the first violation";
     const why = followsViolation ? `, which lead up to ${focus} and end soon after it` : " by its size limit";
     sentences.push(
-      `The log is cut to steps ${first} to ${last}${why}. Use --at and --until to see other steps.`,
+      `The log is cut to steps ${first} to ${last}${why}. On the command line, --at and --until select other steps.`,
     );
   }
   if (abridgers.size > 0) {

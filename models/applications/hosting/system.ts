@@ -25,6 +25,7 @@ type SharedMembers = Pick<
   | "scaling"
   | "runsUserCode"
   | "hasTimedWaits"
+  | "presentation"
 >;
 
 export const HOST_SCALING: Scaling = {
@@ -46,6 +47,18 @@ export const HOST_SCALING: Scaling = {
   },
   otherwise: ["cluster.nodes"],
 };
+
+/** The roles in the order in which a request reaches them. */
+const COLUMNS = [
+  ["client"],
+  ["web", "gateway"],
+  ["engine", "launcher"],
+  ["worker"],
+  ["store", "queue", "consumer"],
+  ["storage"],
+  ["sequencer"],
+  ["zookeeper", "controller", "operator"],
+];
 
 export function hostsApplications(host: HostingSystem): SharedMembers {
   return {
@@ -73,6 +86,15 @@ export function hostsApplications(host: HostingSystem): SharedMembers {
     hasTimedWaits: ({ application: { stores, methods } }) =>
       stores.some(({ measured }) => measured !== undefined) ||
       methods.some(({ code }) => code.some(({ op }) => op === "sleep")),
+    presentation: {
+      columns: COLUMNS,
+      leaders: host.hasLog ? ["primary"] : [],
+      sliders: [
+        "cluster.nodes",
+        "cluster.coresPerNode",
+        ...(host.hasLog ? ["boki.localCut", "boki.globalCut"] : ["cluster.gatewayCores"]),
+      ],
+    },
   };
 }
 
