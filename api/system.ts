@@ -52,6 +52,7 @@ export {
   type Situation,
   sometimes,
 } from "../models/system/invariant-forms.ts";
+export type { Presentation } from "../models/system/presentation.ts";
 export {
   type ClientRequest,
   failed,
