@@ -1,4 +1,4 @@
-/** Every file that `npm run docs` writes. A test fails if one of them is stale. */
+/** Every text file that `npm run docs` writes. A test fails if one of them is stale. */
 
 import { API_PAGE } from "./api.ts";
 import { CATALOGUE_PAGE } from "./catalogue.ts";
