@@ -26,9 +26,9 @@ export function tablesNeverWritten(
 ): string[] {
   return stores.flatMap(({ name, kind }) => {
     if (kind !== "dynamodb" && kind !== "mongodb") return [];
-    const { address, boots } = simulation.processes.find((each) => each.name === `store-${name}`)!;
-    // A store that has restarted no longer knows about earlier writes.
-    if (boots > 1) return [];
+    const { address, boots, up } = simulation.processes.find((each) => each.name === `store-${name}`)!;
+    // A store that has crashed no longer knows about earlier writes.
+    if (!up || boots > 1) return [];
     const state = simulation.stateOf(address);
     const { noun, read, written } =
       kind === "dynamodb" ? tablesOf(state as DynamodbState) : collectionsOf(state as MongodbState);

@@ -8,7 +8,9 @@ import { executeCommand, noData } from "../../../../models/stores/mongodb-data.t
 type Simulated = Parameters<typeof tablesNeverWritten>[0];
 
 function said(kind: "dynamodb" | "mongodb", state: unknown, boots = 1): string[] {
-  const processes = [{ name: "store-data", address: 0, boots }] as unknown as Simulated["processes"];
+  const processes = [
+    { name: "store-data", address: 0, boots, up: state !== undefined },
+  ] as unknown as Simulated["processes"];
   const stores = [{ name: "data", kind }] as unknown as Parameters<typeof tablesNeverWritten>[1]["stores"];
   return tablesNeverWritten({ processes, stateOf: () => state }, { stores });
 }
@@ -51,4 +53,8 @@ test("MongoDB collections are reported too", () => {
   for (const collection of ["users", "user"])
     executeCommand(data, "find", { collection, where: { _id: 1 } }, data.time);
   expect(said("mongodb", { data })).toEqual([expect.stringContaining('did you mean "users"?')]);
+});
+
+test("a store that is down at the end of the run gives no warning", () => {
+  for (const kind of ["dynamodb", "mongodb"] as const) expect(said(kind, undefined)).toEqual([]);
 });
