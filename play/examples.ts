@@ -20,10 +20,13 @@ workload:
     mix: { append: 80%, readPrev: 20% }
 `;
 
+/** A built-in application. The example names it without a folder, so that the two downloads work side by side. */
+export const EXAMPLE_APPLICATION = "guestbook.yaml";
+
 const NIGHTCORE = `name: nightcore
 summary: A guestbook on the Nightcore runtime, with two functions and two stores
 system: nightcore
-application: apps/guestbook.yaml
+application: ${EXAMPLE_APPLICATION}
 duration: 30s
 warmup: 0s
 cluster: { nodes: 2 }

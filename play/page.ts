@@ -2,6 +2,7 @@
 
 import { readdirSync, readFileSync } from "node:fs";
 import { inlineCode, inlineJson, interactivePage } from "../reports/render/interactive-page.ts";
+import { EXAMPLE_APPLICATION } from "./examples.ts";
 import type { PageData } from "./page-data.ts";
 import { playScript, workerScript } from "./script.ts";
 
@@ -15,7 +16,9 @@ const POLICY =
 /** `programs` is the result of `embedPrograms`. The page has the built-in applications besides `data.files`. */
 export async function playPage(data: PageData, programs: string): Promise<string> {
   const [page, worker] = await Promise.all([playScript(), workerScript()]);
-  const files = { ...builtInApplications(), ...data.files };
+  const builtIn = builtInApplications();
+  const ofTour = data.hasTour && { [EXAMPLE_APPLICATION]: builtIn[`apps/${EXAMPLE_APPLICATION}`] };
+  const files = { ...builtIn, ...ofTour, ...data.files };
   return interactivePage({
     title: data.hasTour ? "bokisim play" : `${data.examples[0]!.title} · bokisim play`,
     policy: POLICY,

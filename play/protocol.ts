@@ -110,8 +110,8 @@ export interface Frame {
   readonly messages: readonly Transit[];
   readonly faults: readonly FaultStatus[];
   readonly viewChangesNanos: readonly Nanos[];
-  /** A sentence on the cost of each fault. */
-  readonly costs: readonly string[];
+  /** A sentence on the cost of each fault. They take long to measure, so they may be older than the frame. */
+  readonly costs: { readonly sentences: readonly string[]; readonly atNanos: Nanos };
   readonly series: Readonly<Record<string, readonly Point[]>>;
   /** The state of the selected node, if the view asked for it. */
   readonly state: Plain | undefined;
@@ -121,6 +121,8 @@ export interface Frame {
 /** The optional parts of a frame. */
 export interface View {
   readonly withMessages: boolean;
+  /** No further frame may follow, so the costs must be recent. */
+  readonly isPaused: boolean;
   readonly stateOf: number | undefined;
 }
 

@@ -66,7 +66,12 @@ export function App({ data: { examples, hasTour, programs }, player }: Props): C
   const { example, text, info, frame } = shown;
   const operations = [...new Set([...info.operations, ...Object.keys(frame.series)])];
   const operation = operations.find((name) => name === chosen) ?? operations[0] ?? "";
-  const command = ["bokisim run", example.file, ...programs.map((program) => `--load ${program}`)].join(" ");
+  const command = [
+    "bokisim run",
+    example.file,
+    ...programs.map((file) => `--load ${file}`),
+    "--details",
+  ].join(" ");
   const header = h(
     "header",
     null,
@@ -101,6 +106,7 @@ export function App({ data: { examples, hasTour, programs }, player }: Props): C
       "Download scenario",
     ),
   );
+  const isBehind = player.isPlaying && frame.ending === undefined && player.pace < 0.7;
   const chart = (kind: "throughput" | "latency"): ComponentChildren =>
     h(Chart, { kind, operation, shown, previous: player.previous?.[operation] });
   // The examples have spare nodes, which the loader calls unused until the first fault.
@@ -132,7 +138,9 @@ export function App({ data: { examples, hasTour, programs }, player }: Props): C
         "div",
         { class: "card picture" },
         h(Cluster, { player, shown }),
-        player.activity !== undefined && h("div", { id: "activity" }, player.activity),
+        player.activity !== undefined
+          ? h("div", { id: "activity", class: "overlay" }, player.activity)
+          : isBehind && h("div", { class: "overlay" }, "The simulator cannot keep up with this speed"),
         h(Transport, { player, shown, operations, operation, choose }),
       ),
       h("div", { class: "charts" }, chart("throughput"), chart("latency")),

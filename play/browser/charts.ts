@@ -156,7 +156,8 @@ function update(
   { kind, operation, shown: { info, frame }, previous = [] }: Props,
 ): number | undefined {
   const current = rowsOf(frame.series[operation] ?? [], kind);
-  const before = rowsOf(previous, kind);
+  // The previous run has one colour, in which its failures would look like completions.
+  const before = rowsOf(previous, kind).filter(({ line }) => line !== "failed");
   const values = [...current, ...before].flatMap(({ value }) => value ?? []);
   const { extent, ticks } = kind === "latency" ? logAxis(values) : linearAxis(values);
   const hasLabels = frame.faults.length <= 6;

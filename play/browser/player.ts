@@ -17,6 +17,7 @@ const JOURNEY_NANOS = 6_000 * MILLISECOND;
 const TICK_MILLIS_MAX = 250;
 /** Above slow motion nothing moves smoothly, so fewer frames suffice. */
 const FRAME_MILLIS = 50;
+const PACE_FRAMES = 20;
 const WAIT_MILLIS_MAX = 5_000;
 
 export interface Shown {
@@ -49,6 +50,8 @@ export class Player {
   /** Describes slow work in progress. */
   activity: string | undefined;
   notice: string | undefined;
+  /** The recent average of the fraction of `speed` that the simulator achieves. */
+  pace = 1;
   onChange: () => void = () => {};
 
   private readonly simulator: Simulator;
@@ -70,7 +73,7 @@ export class Player {
     >,
   ): void {
     Object.assign(this, change);
-    if ("selected" in change || "showsState" in change)
+    if ("selected" in change || "showsState" in change || change.isPlaying === false)
       this.enqueue(() => this.seek(this.shown?.frame.nowNanos ?? 0));
     this.onChange();
   }
@@ -112,13 +115,17 @@ export class Player {
       toNanos = journey.endNanos;
       this.isPlaying = false;
     }
-    this.show({ ...shown, frame: await this.advance(toNanos, shown.info) });
+    const frame = await this.advance(toNanos, shown.info);
+    const achieved = (frame.nowNanos - nowNanos) / Math.max(1, toNanos - nowNanos);
+    this.pace = frame.ending === undefined ? this.pace + (achieved - this.pace) / PACE_FRAMES : 1;
+    this.show({ ...shown, frame });
   }
 
   private advance(toNanos: Nanos, { nodes }: RunInfo): Promise<Frame> {
     const selected = nodes.findIndex(({ name }) => name === this.selected);
     return this.simulator.call("advance", toNanos, {
       withMessages: this.speed <= SLOW_MOTION || !this.isPlaying,
+      isPaused: !this.isPlaying,
       stateOf: this.showsState && selected >= 0 ? selected : undefined,
     });
   }

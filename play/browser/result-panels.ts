@@ -41,13 +41,14 @@ export function endingPanel(
 }
 
 export function costsPanel(player: Player, { frame: { faults, costs } }: Shown): ComponentChildren {
-  if (faults.length + costs.length === 0) return undefined;
+  const { sentences, atNanos } = costs;
+  if (faults.length + sentences.length === 0) return undefined;
   return h(
     "section",
     { id: "costs", "aria-label": "Cost of the faults" },
-    h("h2", null, "What the faults cost"),
+    h("h2", null, "What the faults cost", h("span", { class: "quiet" }, `as of ${formatNanos(atNanos)}`)),
     // A number and its unit stay on one line.
-    costs.map((sentence) => h("p", null, sentence.replaceAll(/(?<=\d) (?=[num]?s\b)/g, "\u00a0"))),
+    sentences.map((sentence) => h("p", null, sentence.replaceAll(/(?<=\d) (?=[num]?s\b)/g, "\u00a0"))),
     h(
       "div",
       { class: "buttons" },

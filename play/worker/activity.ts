@@ -31,16 +31,25 @@ export class Activity {
   private readonly topology: Topology;
   private readonly tracer: Tracer;
   private readonly windowNanos: Nanos;
+  private readonly warmNanos: Nanos;
   private windowFromNanos: Nanos;
   private usages: Map<string, Usage>[];
   private counts = new Map<number, { sent: number; lost: number }>();
   private lastInput = 0;
 
-  constructor(simulation: Simulation, topology: Topology, tracer: Tracer, windowNanos: Nanos) {
+  /** `warmNanos` is the end of the warm-up. */
+  constructor(
+    simulation: Simulation,
+    topology: Topology,
+    tracer: Tracer,
+    windowNanos: Nanos,
+    warmNanos: Nanos,
+  ) {
     this.simulation = simulation;
     this.topology = topology;
     this.tracer = tracer;
     this.windowNanos = windowNanos;
+    this.warmNanos = warmNanos;
     this.windowFromNanos = simulation.nowNanos;
     this.usages = this.usagesNow();
   }
@@ -81,14 +90,17 @@ export class Activity {
       lostPerSecond: (lost * SECOND) / elapsedNanos,
     }));
     const usages = this.usagesNow();
-    this.utilisations = usages.map((pools, node) => {
-      const shares = Array.from(pools, ([pool, { busyNanos, servers }]) => {
-        const before = this.usages[node]!.get(pool)?.busyNanos ?? 0;
-        // The counters restart at the end of the warm-up.
-        return (busyNanos < before ? busyNanos : busyNanos - before) / (servers * elapsedNanos);
+    // The counters restart at the end of the warm-up, so that window keeps the previous averages.
+    const hasRestarted = this.windowFromNanos < this.warmNanos && this.warmNanos <= nowNanos;
+    if (!hasRestarted) {
+      this.utilisations = usages.map((pools, node) => {
+        const shares = Array.from(pools, ([pool, { busyNanos, servers }]) => {
+          const before = this.usages[node]!.get(pool)?.busyNanos ?? 0;
+          return Math.max(0, busyNanos - before) / (servers * elapsedNanos);
+        });
+        return shares.length === 0 ? undefined : Math.min(1, Math.max(...shares));
       });
-      return shares.length === 0 ? undefined : Math.min(1, Math.max(...shares));
-    });
+    }
     this.usages = usages;
     this.counts = new Map();
     this.windowFromNanos = nowNanos;

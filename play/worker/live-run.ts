@@ -49,7 +49,8 @@ export class LiveRun {
   /** Tracing slows a run down, so it begins only shortly before the first time that is shown. */
   private activity: Activity | undefined;
   private onOperation: ((operation: TracedOperation, tracer: Tracer) => void) | undefined;
-  private costs = { sentences: [] as string[], atNanos: -1, dueMillis: 0 };
+  private costs: Frame["costs"] = { sentences: [], atNanos: 0 };
+  private costsDueMillis = 0;
   /** Checking a finished run may continue it, so its last frame is taken before that. */
   private lastFrame: Frame | undefined;
 
@@ -105,19 +106,21 @@ export class LiveRun {
 
   private trace(): Activity {
     if (this.activity !== undefined) return this.activity;
-    const { simulation } = this.replication.running;
+    const { simulation, startUpNanos } = this.replication.running;
+    const warmNanos = startUpNanos + this.scenario.warmupNanos;
     const tracer: Tracer = simulation.trace({
       recordsMax: RECORDS_MAX,
       keyOf: this.replication.running.phases.keyOf,
       onOperation: (operation) => this.onOperation?.(operation, tracer),
     });
-    return (this.activity = new Activity(simulation, this.topology, tracer, this.windowNanos));
+    return (this.activity = new Activity(simulation, this.topology, tracer, this.windowNanos, warmNanos));
   }
 
   private finish(): void {
-    const frame = this.frame({ withMessages: false, stateOf: undefined }, false);
+    const frame = this.frame({ withMessages: false, isPaused: false, stateOf: undefined }, false);
     const { measured, check } = this.replication.finish();
-    this.lastFrame = { ...frame, costs: this.sentencesOf(measured.faults, "ended") };
+    const costs = { sentences: this.sentencesOf(measured.faults, "ended"), atNanos: this.nowNanos };
+    this.lastFrame = { ...frame, costs };
     const [violation] = check().violations;
     this.ending =
       violation === undefined
@@ -163,13 +166,13 @@ export class LiveRun {
   }
 
   /** With `withCosts`, measures the costs of the faults again if that is due. */
-  frame({ withMessages, stateOf }: View, withCosts: boolean): Frame {
+  frame({ withMessages, isPaused, stateOf }: View, withCosts: boolean): Frame {
     const state = stateOf === undefined ? undefined : this.stateOf(stateOf);
     const { ending } = this;
     if (this.lastFrame !== undefined) return { ...this.lastFrame, state, ending };
     const { running, periods } = this.replication;
     const { startUpNanos, sections } = running;
-    if (withCosts && ending?.kind !== "exception") this.measureCosts();
+    if (withCosts && ending?.kind !== "exception") this.measureCosts(isPaused || ending !== undefined);
     return {
       nowNanos: this.nowNanos,
       nodes: this.statuses(),
@@ -183,20 +186,21 @@ export class LiveRun {
       viewChangesNanos: (sections?.viewChanges ?? []).flatMap(({ nextViewNanos }) =>
         nextViewNanos === undefined ? [] : [nextViewNanos - startUpNanos],
       ),
-      costs: this.costs.sentences,
+      costs: this.costs,
       series: seriesOf(this.replication),
       state,
       ending,
     };
   }
 
-  private measureCosts(): void {
+  private measureCosts(isAtRest: boolean): void {
     const startMillis = performance.now();
-    const isMeasured = this.nowNanos > this.scenario.warmupNanos;
-    if (!isMeasured || this.costs.atNanos === this.nowNanos || startMillis < this.costs.dueMillis) return;
+    const ageNanos = this.nowNanos - Math.max(this.costs.atNanos, this.scenario.warmupNanos);
+    const isDue = startMillis >= this.costsDueMillis || (isAtRest && ageNanos > this.windowNanos / 10);
+    if (ageNanos <= 0 || !isDue) return;
     const sentences = this.sentencesOf(this.replication.faultsSoFar(), "running");
-    const dueMillis = startMillis + Math.max(COSTS_MILLIS_MIN, 10 * (performance.now() - startMillis));
-    this.costs = { sentences, atNanos: this.nowNanos, dueMillis };
+    this.costs = { sentences, atNanos: this.nowNanos };
+    this.costsDueMillis = startMillis + Math.max(COSTS_MILLIS_MIN, 10 * (performance.now() - startMillis));
   }
 
   private sentencesOf(faults: ReplicationFaults | undefined, run: "ended" | "running"): string[] {

@@ -60,7 +60,7 @@ function infoOf(scenario: AnyScenario, { topology: { nodes }, endNanos }: LiveRu
     warmupNanos: scenario.warmupNanos,
     nodes,
     columns: columnsOf(nodes, system.presentation ?? {}),
-    operations: system.measuredOperations(scenario) ?? [],
+    operations: system.measuredOperations(scenario) ?? system.countedOperations(scenario),
     sliders: slidersOf(system, scenario),
     mutations: mutations.map(([id, { description }]) => ({ id, description })),
     mutation: mutations.find(([, { number }], i) => (number ?? i + 1) === scenario.mutation)?.[0],

@@ -50,8 +50,7 @@ export const HOST_SCALING: Scaling = {
 
 /** The roles in the order in which a request reaches them. */
 const COLUMNS = [
-  ["client"],
-  ["web", "gateway"],
+  ["client", "web", "gateway"],
   ["engine", "launcher"],
   ["worker"],
   ["store", "queue", "consumer"],
