@@ -1,0 +1,222 @@
+/** Tests what the page's worker reports, against uninterrupted runs and against loads that are known. */
+
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+import { runReplication } from "../../experiments/run/replication.ts";
+import { withFault, withFields } from "../../play/edits.ts";
+import { EXAMPLES } from "../../play/examples.ts";
+import { TOUR } from "../../play/tour.ts";
+import { createSession } from "../../play/worker/session.ts";
+import { loadAny } from "../../scenarios/systems/load.ts";
+import { FOREVER, MILLISECOND, SECOND } from "../../sim/units.ts";
+
+const VIEW = { withMessages: true, isPaused: true, stateOf: 0 };
+const FILE = "scenarios/apps/example.yaml";
+
+const textOf = (id, fields) =>
+  withFields(
+    EXAMPLES.find((example) => example.id === id).text,
+    Object.entries(fields).map(([path, value]) => [path.split("."), value]),
+  );
+
+function started(text) {
+  const session = createSession();
+  const { info, error } = session.load(text, FILE);
+  expect(error).toBeUndefined();
+  const seek = (toNanos) => {
+    for (;;) {
+      const frame = session.advance(toNanos, VIEW);
+      if (frame.nowNanos >= toNanos || frame.ending !== undefined) return frame;
+    }
+  };
+  return { session, info, seek, nodeOf: (name) => info.nodes.findIndex((node) => node.name === name) };
+}
+
+const FAULTS = [
+  (name) => ({ crash: name }),
+  (name) => ({ pause: name }),
+  (of) => ({ slowCpu: { of, factor: "50x" } }),
+  (of) => ({ partition: { of } }),
+];
+
+describe.each(EXAMPLES.map(({ id }) => id))("the example %s", (id) => {
+  test("has the digest of an uninterrupted run after any faults, seeks, steps and followed operations", () => {
+    const millis = fc.integer({ min: 1, max: 1_900 });
+    const fault = fc.tuple(millis, fc.nat(), fc.constantFrom(...FAULTS), fc.option(millis));
+    const action = fc.oneof(millis, fc.constantFrom("step", "follow"));
+    fc.assert(
+      fc.property(
+        fc.nat(999),
+        fc.constantFrom("0s", "300ms"),
+        fc.array(fault, { maxLength: 3 }),
+        fc.array(action, { maxLength: 5 }),
+        (seed, warmup, faults, actions) => {
+          let text = textOf(id, { seed, warmup, duration: "2s" });
+          const nodes = started(text).info.nodes.filter(({ isPool }) => !isPool);
+          for (const [at, node, entry, length] of faults) {
+            const until = length === null ? {} : { for: `${length}ms` };
+            text = withFault(text, at * MILLISECOND, { ...entry(nodes[node % nodes.length].name), ...until });
+          }
+          const { session, info, seek } = started(text);
+          for (const each of actions) {
+            if (each === "step") session.nextArrival();
+            else if (each === "follow") session.follow(info.operations[0]);
+            else seek(each * MILLISECOND);
+          }
+          const { digest } = runReplication({
+            scenario: loadAny(text, FILE),
+            seed,
+            replication: 0,
+            mode: "fast",
+          });
+          expect(seek(FOREVER).ending).toEqual({ kind: "finished", digest });
+        },
+      ),
+      { numRuns: 10 },
+    );
+  });
+
+  test("runs to its end whichever node stays down", () => {
+    const text = textOf(id, { duration: "200ms" });
+    for (const { name } of started(text).info.nodes.filter(({ isPool }) => !isPool)) {
+      const { ending } = started(withFault(text, 100 * MILLISECOND, { crash: name })).seek(FOREVER);
+      expect(ending, name).toMatchObject({ kind: "finished" });
+    }
+  });
+
+  test("accepts both ends of every slider, or rejects them with a message", () => {
+    const text = textOf(id, {});
+    const { sliders } = started(text).info;
+    expect(sliders.length).toBeGreaterThan(2);
+    for (const { path, values } of sliders) {
+      for (const value of [values[0], values.at(-1)]) {
+        const { info, problems } = createSession().load(withFields(text, [[path, value]]), FILE);
+        if (info === undefined) expect(problems, `${path}: ${value}`).not.toEqual([]);
+        else expect(info.sliders.find((each) => `${each.path}` === `${path}`).value).toBe(value);
+      }
+    }
+  });
+});
+
+test("traffic, utilisation and throughput follow from a constant load", () => {
+  // A replica receives two messages per write. Its utilisation is steady, so it is that of the report.
+  fc.assert(
+    fc.property(
+      fc.integer({ min: 1_000, max: 4_000 }),
+      fc.constantFrom("0s", "1s"),
+      fc.integer({ min: 500, max: 2_000 }),
+      (rate, warmup, atMillis) => {
+        const text = `
+name: load
+system: abd
+warmup: ${warmup}
+duration: 3s
+workload: [{ name: users, arrival: { constantRate: { rate: ${rate}/s } }, mix: { write: 100% } }]
+`;
+        const { seek, nodeOf } = started(text);
+        const { links, nodes, series } = seek(atMillis * MILLISECOND);
+        const [client, replica] = [nodeOf("client-users"), nodeOf("replica-1")];
+        const link = links.find(({ from, to }) => from === client && to === replica);
+        expect(link.perSecond / (2 * rate)).toBeCloseTo(1, 1);
+        expect(link.lostPerSecond).toBe(0);
+        expect(links.some(({ from, to }) => from === replica && to !== client)).toBe(false);
+        const { stations } = runReplication({
+          scenario: loadAny(text, FILE),
+          seed: 1,
+          replication: 0,
+          mode: "fast",
+        });
+        const reported = stations.find(({ station }) => station === "replica-1/io");
+        expect(Math.abs(nodes[replica].utilisation / reported.utilisation - 1)).toBeLessThan(0.2);
+        expect(series.write.at(-1).perSecond / rate).toBeCloseTo(1, 1);
+      },
+    ),
+    { numRuns: 10, examples: [1_000, 1_010, 1_030, 1_050].map((atMillis) => [1_000, "1s", atMillis]) },
+  );
+});
+
+test("a node is down and its fault is active exactly while the scenario says so", () => {
+  const millis = fc.integer({ min: 1, max: 1_000 });
+  fc.assert(
+    fc.property(
+      fc.constantFrom("0s", "400ms"),
+      millis,
+      millis,
+      fc.array(fc.integer({ min: 0, max: 2_000 }), { minLength: 3 }),
+      (warmup, from, length, times) => {
+        const faults = [
+          { at: "2500ms", pause: "node-1" },
+          { at: `${from}ms`, for: `${length}ms`, crash: "node-3" },
+        ];
+        const { seek, nodeOf } = started(textOf("raft", { warmup, faults }));
+        for (const time of [...times, from - 1, from, from + length - 1, from + length]) {
+          const frame = seek(time * MILLISECOND);
+          const isDown = from <= time && time < from + length;
+          expect(frame.nodes[nodeOf("node-3")].up, `at ${time}`).toBe(isDown ? 0 : 1);
+          const active = frame.faults.filter(({ untilNanos }) => untilNanos === undefined);
+          expect(active).toMatchObject(isDown ? [{ entry: 1, nodes: [nodeOf("node-3")] }] : []);
+        }
+      },
+    ),
+    { numRuns: 10 },
+  );
+});
+
+test("a step shows the message that has just arrived", () => {
+  const { session, seek } = started(textOf("raft", {}));
+  let { nowNanos } = seek(2 * SECOND);
+  for (let step = 0; step < 30; step++) {
+    const next = session.nextArrival();
+    expect(next).toBeGreaterThan(nowNanos);
+    expect(seek(next).messages.map(({ arrivedNanos }) => arrivedNanos)).toContain(next);
+    nowNanos = next;
+  }
+});
+
+describe("the tour's claims", () => {
+  const frameAt = (fields, nanos) => started(textOf("boki", fields)).seek(nanos);
+  const lastOf = ({ series }) => series.append.at(-1);
+
+  test("an append travels from its function to the primary and back, without gaps", () => {
+    const { session, seek, info } = started(textOf("boki", TOUR[0].fields));
+    seek(TOUR[0].fromNanos);
+    const { legs, startNanos, endNanos } = session.follow(TOUR[0].follow);
+    expect([...legs.map(({ fromNanos }) => fromNanos), endNanos]).toEqual([
+      startNanos,
+      ...legs.map(({ untilNanos }) => untilNanos),
+    ]);
+    const roles = legs.filter(({ from, to }) => from !== to).map(({ to }) => info.nodes[to].role);
+    expect(roles.join(" ")).toBe("engine storage sequencer sequencer sequencer engine worker");
+  });
+
+  test("a longer cut interval raises the latency", () => {
+    const [slow, fast] = [TOUR[1].fields, TOUR[1].against].map((fields) =>
+      lastOf(frameAt(fields, 3 * SECOND)),
+    );
+    expect(slow.p50Millis).toBeGreaterThan(1.5 * fast.p50Millis);
+  });
+
+  test("the log recovers from the crash, but not on the released code", () => {
+    const [intended, released] = [TOUR[2], TOUR[3]].map(({ fields }) => frameAt(fields, FOREVER));
+    expect(intended.viewChangesNanos).toHaveLength(1);
+    expect(lastOf(intended).perSecond).toBeGreaterThan(0);
+    expect(released.viewChangesNanos).toEqual([]);
+    expect(lastOf(released).perSecond).toBe(0);
+  });
+
+  test("an invariant catches the injected bug within seconds", () => {
+    const { session, seek } = started(textOf("boki", TOUR[4].fields));
+    expect(seek(10 * SECOND).ending).toMatchObject({ kind: "violation", invariant: "A3" });
+    expect(session.stepLog().violations[0].invariant).toBe("A3");
+  });
+});
+
+test.each([
+  ["too many requests", { duration: "10h" }],
+  ["too many nodes", { "cluster.engines": 90 }],
+  ["variants", { variants: [{ name: "a", set: { seed: 2 } }] }],
+])("a scenario with %s points to bokisim run, and the current run continues", (_, fields) => {
+  const { session, seek } = started(textOf("raft", { duration: "1s" }));
+  expect(session.load(textOf("boki", fields), FILE).error).toContain("bokisim run");
+  expect(seek(FOREVER)).toMatchObject({ nowNanos: SECOND, ending: { kind: "finished" } });
+});
