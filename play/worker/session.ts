@@ -18,6 +18,9 @@ import { slidersOf } from "./sliders.ts";
 /** A reply takes about this long at most, so that a click never waits for a long computation. */
 const ADVANCE_MILLIS = 40;
 
+/** The debugger must open promptly, so its log is shorter than that of a command. */
+const STEP_LIMITS = { steps: 600 };
+
 export function createSession(): Requests {
   let scenario: AnyScenario;
   let run: LiveRun;
@@ -46,7 +49,8 @@ export function createSession(): Requests {
     },
     nextArrival: () => run.nextArrival(),
     follow: (operation) => run.follow(operation),
-    stepLog: () => runSteps({ scenario, variant: "base", seed: scenario.seed, replication: 0 }),
+    stepLog: () =>
+      runSteps({ scenario, variant: "base", seed: scenario.seed, replication: 0, limits: STEP_LIMITS }),
   };
 }
 
