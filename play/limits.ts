@@ -6,6 +6,7 @@ import { systemOf } from "../models/registry.ts";
 import { formatCount } from "../reports/render/format.ts";
 import type { AnyScenario } from "../scenarios/format/scenario.ts";
 import { SECOND } from "../sim/units.ts";
+import { hintErrorOf } from "./hints.ts";
 import { topologyOf } from "./topology.ts";
 
 /** Bounds the memory of a run, whose log and latencies grow with its events. */
@@ -23,6 +24,8 @@ export function refusalOf(scenario: AnyScenario): string | undefined {
   if (scenario.detectWarmup)
     return "A page cannot detect the warm-up. Set `warmup` to a time, or use `bokisim run`.";
   if (replaysRecording(scenario)) return "A page cannot replay a recording. Use `bokisim run`.";
+  const hintError = hintErrorOf(scenario);
+  if (hintError !== undefined) return hintError;
   const requests = offeredRequests(scenario);
   if (requests > REQUESTS_MAX)
     return tooLarge(

@@ -9,5 +9,6 @@ const emitted = new Set<string>();
 export function warnOnce(key: string, message: () => string): void {
   if (emitted.has(key)) return;
   emitted.add(key);
-  process.emitWarning(message(), "BokisimWarning");
+  // The worker of `bokisim play` has no `process`.
+  globalThis.process?.emitWarning(message(), "BokisimWarning");
 }

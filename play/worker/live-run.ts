@@ -4,8 +4,6 @@ import { describeError } from "#describe-error";
 import type { ReplicationFaults } from "../../experiments/faults/results.ts";
 import { faultsResult } from "../../experiments/run/aggregate.ts";
 import { type StartedReplication, startReplication } from "../../experiments/run/replication.ts";
-import { systemOf } from "../../models/registry.ts";
-import type { SettingValues } from "../../models/system/scenario.ts";
 import { allFaultSentences } from "../../reports/documents/fault-summary.ts";
 import { formatCount } from "../../reports/render/format.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
@@ -16,6 +14,7 @@ import { selectorsOf } from "../../sim/faults/selector.ts";
 import type { TracedOperation } from "../../sim/trace/records.ts";
 import type { Tracer } from "../../sim/trace/tracer.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import { leadersOf } from "../hints.ts";
 import { EVENTS_MAX, tooLarge } from "../limits.ts";
 import type { Ending, FaultStatus, Frame, Journey, NodeStatus, View } from "../protocol.ts";
 import { type Topology, topologyOf } from "../topology.ts";
@@ -249,12 +248,4 @@ export class LiveRun {
     if (address === undefined) return null;
     return abridgedPlainOf(this.replication.running.simulation.stateOf(address), new Abridger());
   }
-}
-
-function leadersOf(scenario: AnyScenario): readonly string[] {
-  const { presentation, faultTargets } = systemOf(scenario);
-  if (presentation?.leaders !== undefined) return presentation.leaders;
-  const { settings } = scenario as { readonly settings?: SettingValues };
-  const roles = settings && faultTargets?.(settings).dynamicRoles;
-  return (roles ?? []).filter((role) => !role.endsWith("s")).slice(0, 1);
 }

@@ -98,3 +98,16 @@ test.each([
   expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining(reason) });
   expect(existsSync(join(cwd, "out"))).toBe(false);
 });
+
+test.each([
+  ['{ columns: ["server"] }', "list of lists"],
+  ["{ slider: [] }", "`sliders`"],
+  ['{ leaders: ["boss"] }', "addDynamicRole"],
+  ['{ sliders: ["settings.server"] }', "settings.servers"],
+  ['{ sliders: ["servers"] }', "settings.servers"],
+])("the presentation %s is rejected with an explanation", async (presentation, explanation) => {
+  const program = PROGRAM.replace("defineSystem({", `defineSystem({ presentation: ${presentation},`);
+  const cwd = folderWith({ "mine.yaml": SCENARIO, "mine.mts": program });
+  const { status, err } = await bokisim(["play", "mine.yaml", "--load", "mine.mts"], { cwd });
+  expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining(explanation) });
+});
