@@ -26,6 +26,7 @@ import { run as nightcore } from "./nightcore.ts";
 import { run as nodes } from "./nodes.ts";
 import { run as phold } from "./phold.ts";
 import { run as pholdRaw } from "./phold-raw.ts";
+import { run as play } from "./play.ts";
 import { run as recordedDay } from "./recorded-day.ts";
 import { run as socialNetwork } from "./social-network.ts";
 import type { Row, Suite } from "./suite.ts";
@@ -51,6 +52,7 @@ const suites: Record<string, Suite> = {
   fuzz,
   explore,
   commands,
+  play,
 };
 
 const { values } = parseArgs({
