@@ -32,6 +32,9 @@ function started(text) {
   return { session, info, seek, nodeOf: (name) => info.nodes.findIndex((node) => node.name === name) };
 }
 
+/** ZooKeeper is modelled as a fault-tolerant ensemble, so the loader rejects its crash. */
+const canCrash = ({ isPool, role }) => !isPool && role !== "zookeeper";
+
 const FAULTS = [
   (name) => ({ crash: name }),
   (name) => ({ pause: name }),
@@ -77,8 +80,8 @@ describe.each(EXAMPLES.map(({ id }) => id))("the example %s", (id) => {
   });
 
   test("runs to its end whichever node stays down", () => {
-    const text = textOf(id, { duration: "200ms" });
-    for (const { name } of started(text).info.nodes.filter(({ isPool }) => !isPool)) {
+    const text = textOf(id, { duration: "2s" });
+    for (const { name } of started(text).info.nodes.filter(canCrash)) {
       const { ending } = started(withFault(text, 100 * MILLISECOND, { crash: name })).seek(FOREVER);
       expect(ending, name).toMatchObject({ kind: "finished" });
     }
