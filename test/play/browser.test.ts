@@ -70,7 +70,8 @@ describe.skipIf(isMissing(BROWSER_PATH, "chromium"))("the play page", { timeout:
     await click(page, "Crash");
     await nodeOf(page, /^sequencer-1, .*down/).waitFor();
     await nodeOf(page, /^sequencer-[234], primary/).waitFor();
-    await page.locator("#costs", { hasText: /append was unavailable .* recovered after/ }).waitFor();
+    // The time of the click decides which operation the sentence names.
+    await page.locator("#costs", { hasText: /was unavailable .* recovered after/ }).waitFor();
     await page.locator(".chart text", { hasText: "new view" }).first().waitFor();
     const digest = await finish(page);
     expect((await download(page, cwd)).faults).toEqual([{ at: expect.any(String), crash: "sequencer-1" }]);
