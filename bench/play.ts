@@ -97,7 +97,7 @@ function markStart(): void {
 }
 
 async function secondsToStart(page: Page): Promise<number> {
-  // Polling injects a large script, which would delay the start.
+  // Playwright injects a large script to poll the page, which would delay the page's start.
   await page.waitForTimeout(3_000);
   await secondsUntil(page, 0);
   return page.evaluate(() => performance.getEntriesByName("running")[0]!.startTime / 1e3);

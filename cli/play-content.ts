@@ -3,7 +3,7 @@
 import { basename, isAbsolute } from "node:path";
 import { findWarmup, warmupSetting } from "../experiments/run/warmup.ts";
 import { EXAMPLES } from "../play/examples.ts";
-import { refusalOf } from "../play/limits.ts";
+import { rejectionOf } from "../play/limits.ts";
 import type { PageData } from "../play/page-data.ts";
 import { flatten } from "../play/scenario-text.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
@@ -75,6 +75,6 @@ export async function scenarioContent(
 }
 
 function expectPlayable(scenario: AnyScenario, file: string): void {
-  const refusal = refusalOf(scenario);
-  if (refusal !== undefined) throw new InputError(`${file}: ${refusal}`);
+  const rejection = rejectionOf(scenario);
+  if (rejection !== undefined) throw new InputError(`${file}: ${rejection}`);
 }

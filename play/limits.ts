@@ -18,7 +18,7 @@ export const tooLarge = (reason: string): string =>
   `This scenario is too large for a page: ${reason}. Make it smaller, or use \`bokisim run\`.`;
 
 /** Returns the reason why a page cannot run a valid scenario, if there is one. */
-export function refusalOf(scenario: AnyScenario): string | undefined {
+export function rejectionOf(scenario: AnyScenario): string | undefined {
   if (scenario.variants.length > 0)
     return "A page runs one variant. Remove `variants` and `sweep`, or use `bokisim run`.";
   if (scenario.detectWarmup)

@@ -1,6 +1,6 @@
 /**
- * Regenerates the reference pages, the JSON Schemas, the sample output of the tutorials and the README's picture
- * of `bokisim play`.
+ * Regenerates the reference pages, the JSON Schemas and the tutorials' sample output. It also takes the README's
+ * screenshot of the browser simulator.
  *
  *     npm run docs                  everything
  *     npm run docs -- reference/    only the files whose path contains one of the arguments

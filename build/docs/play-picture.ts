@@ -46,7 +46,7 @@ async function openStop(page: Page): Promise<void> {
     await page.getByRole("button", { name: /^(Take the tour|Next)$/ }).click();
     await page.locator("#tour h2", { hasText: title }).waitFor();
   }
-  // The card changes before the stop's run is loaded. The crashed node shows that the run is on the page.
+  // The tour's text changes before its scenario has loaded, so wait until the page shows the crashed node.
   await page.locator(".node.down").waitFor();
 }
 

@@ -156,7 +156,7 @@ function update(
   { kind, operation, shown: { info, frame }, previous = [] }: Props,
 ): number | undefined {
   const current = rowsOf(frame.series[operation] ?? [], kind);
-  // The previous run has one colour, in which its failures would look like completions.
+  // All lines of the previous run are grey, so its failure rate would look like its throughput.
   const before = rowsOf(previous, kind).filter(({ line }) => line !== "failed");
   const values = [...current, ...before].flatMap(({ value }) => value ?? []);
   const { extent, ticks } = kind === "latency" ? logAxis(values) : linearAxis(values);

@@ -17,7 +17,7 @@ const IN_TRANSIT: ReadonlySet<Part> = new Set<Part>([
   "order",
 ]);
 
-/** Call it when the operation completes, while the tracer still has its records. */
+/** Returns an operation's critical path. Call it on completion, before the tracer overwrites the records. */
 export function journeyOf(
   running: Traceable,
   { nodeOf }: Topology,

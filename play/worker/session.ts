@@ -9,7 +9,7 @@ import { systemOf } from "../../models/registry.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { refusalOf } from "../limits.ts";
+import { rejectionOf } from "../limits.ts";
 import type { Requests, RunInfo } from "../protocol.ts";
 import { columnsOf } from "../topology.ts";
 import { LiveRun } from "./live-run.ts";
@@ -28,8 +28,8 @@ export function createSession(): Requests {
     load(text, file) {
       try {
         const loaded = loadAny(text, file);
-        const refusal = refusalOf(loaded);
-        if (refusal !== undefined) return { error: refusal, problems: [] };
+        const rejection = rejectionOf(loaded);
+        if (rejection !== undefined) return { error: rejection, problems: [] };
         run = new LiveRun(loaded);
         scenario = loaded;
         return { info: infoOf(scenario, run) };
