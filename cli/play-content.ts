@@ -65,7 +65,9 @@ export async function scenarioContent(
     text = flatten(text, file, { set: [`application=${JSON.stringify(name)}`], applications });
   }
   const { name } = scenario;
-  const example = { id: name, title: name, file: file === "-" ? "scenario.yaml" : basename(file), text };
+  // The page's edits are YAML, so the download of a JSON scenario is no longer JSON.
+  const download = file === "-" ? "scenario.yaml" : basename(file).replace(/\.json$/i, ".yaml");
+  const example = { id: name, title: name, file: download, text };
   const programs = programFiles().map((program) => basename(program));
   return {
     name,

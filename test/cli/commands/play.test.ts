@@ -111,3 +111,8 @@ test.each([
   const { status, err } = await bokisim(["play", "mine.yaml", "--load", "mine.mts"], { cwd });
   expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining(explanation) });
 });
+
+test("a JSON scenario is offered for download as YAML", async () => {
+  const cwd = folderWith({ "small.json": JSON.stringify(parse(SMALL)), "mine/app.yaml": APPLICATION });
+  expect((await play(cwd, "small.json")).data.examples[0].file).toBe("small.yaml");
+});
