@@ -102,6 +102,8 @@ export interface Effects<Message extends Tagged = Tagged, Timer extends TimerVal
    * but not sending. Reading the clock again would give `now + spentNanos`. It is 0 without a cost model.
    */
   readonly spentNanos: Nanos;
+  /** The factor by which `slowCpu` faults slow this process, for a model whose timers stand for work. @internal */
+  readonly slowdown?: number;
   /** The address of this process. */
   readonly self: Address;
   /**

@@ -2,9 +2,9 @@
  * Generates docs/reference/costs.md from the provenance tags of the constants (models/system/provenance.ts).
  */
 
+import { GENERATOR_CONSTANTS } from "../../models/applications/client/go-generator.ts";
 import { COST_SETTINGS as APPLICATION_COSTS } from "../../models/applications/cost-table.ts";
 import { GARBAGE_CONSTANTS } from "../../models/applications/garbage.ts";
-import { GENERATOR_CONSTANTS } from "../../models/applications/go-generator.ts";
 import { NETWORK_SETTINGS as RUNTIME_NETWORK } from "../../models/applications/network.ts";
 import { LAMBDA_SETTINGS, OPENFAAS_SETTINGS, RPC_SETTINGS } from "../../models/baselines/config.ts";
 import { COST_SETTINGS as BASELINE_COSTS } from "../../models/baselines/costs.ts";

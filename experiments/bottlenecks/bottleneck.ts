@@ -66,11 +66,15 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
     return causeSentences(place, limits);
   if (station !== undefined) return stationSentence(station);
   // Rejected calls form no queue, so no pool appears saturated.
+  if (limits.rejectingLimit !== undefined) return `${limits.rejectingLimit} was the bottleneck.`;
   const [rejecting] = (limits.instances?.functions ?? []).toSorted(
     (a, b) => b.rejected.mean - a.rejected.mean,
   );
   if (rejecting !== undefined && rejecting.rejected.mean > 0)
     return `Instances of ${rejecting.name} were the bottleneck: some of its calls were rejected because no instance could take them.`;
+  const [shedding] = (limits.calls ?? []).toSorted((a, b) => b.rejected - a.rejected);
+  if (shedding !== undefined && shedding.rejected > 0)
+    return `Workers of ${shedding.target} were the bottleneck: some calls were rejected because its queue was full.`;
   const busiest = maxBy(stations, ({ utilisation }) => utilisation.mean);
   const bounded = busiestBounded(limits);
   if (bounded !== undefined && bounded.share >= Math.max(NEAR_SATURATION, busiest?.utilisation.mean ?? 0)) {

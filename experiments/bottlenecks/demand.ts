@@ -30,6 +30,22 @@ export function demandOf(scenario: AnyScenario, loads: readonly OfferedLoad[]): 
   );
 }
 
+/** Returns the total load as steps from time 0, or undefined if a closed loop or a replay has no set rate. */
+export function offeredSteps(
+  scenario: AnyScenario,
+): { readonly fromNanos: Nanos; readonly perSecond: number }[] | undefined {
+  const demand = systemOf(scenario)
+    .countedOperations(scenario)
+    .flatMap((name) => demandFor(scenario, name));
+  if (demand.some(({ perSecond }) => perSecond === undefined)) return undefined;
+  const steps: { readonly fromNanos: Nanos; readonly perSecond: number }[] = [];
+  for (let at = 0; at < scenario.warmupNanos + scenario.durationNanos; at = nextChange(demand, at)) {
+    const active = demand.filter(({ fromNanos, untilNanos }) => fromNanos <= at && at < untilNanos);
+    steps.push({ fromNanos: at, perSecond: active.reduce((total, { perSecond }) => total + perSecond!, 0) });
+  }
+  return steps;
+}
+
 /** Returns the periods between two times in which any load is offered. Adjacent periods are merged. */
 export function activeWithin(
   demand: readonly Demand[],

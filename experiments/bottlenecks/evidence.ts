@@ -2,11 +2,14 @@
 
 import type { Nanos } from "../../sim/units.ts";
 import type { PlacesSeries, ReplicationResult } from "../run/replication.ts";
-import type { InstancesResult, StationResult } from "../run/result.ts";
+import type { CallResult, InstancesResult, StationResult } from "../run/result.ts";
 import type { Service } from "./demand.ts";
 
 export interface BottleneckEvidence {
   /** Aggregated over the measured time and all replications. */
+  /** See `System.rejectingLimit`. */
+  readonly rejectingLimit?: string | undefined;
+  readonly calls?: readonly CallResult[];
   readonly stations: readonly StationResult[];
   /** Time series of the first replication, including the warm-up. */
   readonly series: Pick<ReplicationResult["series"], "intervalNanos" | "stations">;

@@ -2,6 +2,12 @@
  * Aggregates a variant's replications into estimates with confidence intervals and distributions.
  */
 
+import {
+  CALL_EVENTS,
+  type CallEvent,
+  callCounter,
+  targetOfCounter,
+} from "../../models/system/run/call-counters.ts";
 import { byPercentile } from "../../scenarios/format/metrics.ts";
 import { estimate } from "../../sim/metrics/statistics.ts";
 import { inOrder, inOrderOf } from "./operation-order.ts";
@@ -10,6 +16,7 @@ import type { ReplicationResult } from "./replication.ts";
 import type {
   AnatomyResult,
   CacheResult,
+  CallResult,
   Estimate,
   FaultsResult,
   MessageResult,
@@ -129,9 +136,18 @@ export function cacheResults(replications: readonly ReplicationResult[]): CacheR
   });
 }
 
+export function callResults(replications: readonly ReplicationResult[]): CallResult[] {
+  const counters = counterSums(replications);
+  const targets = new Set([...counters.keys()].flatMap((name) => targetOfCounter(name) ?? []));
+  return [...targets].sort().map((target) => {
+    const counts = CALL_EVENTS.map((event) => [event, counters.get(callCounter(event, target)) ?? 0]);
+    return { target, ...(Object.fromEntries(counts) as Record<CallEvent, number>) };
+  });
+}
+
 export function otherCounters(replications: readonly ReplicationResult[]): Record<string, number> {
   const others = [...counterSums(replications)].filter(
-    ([name]) => !name.endsWith(HIT) && !name.endsWith(MISS),
+    ([name]) => !name.endsWith(HIT) && !name.endsWith(MISS) && targetOfCounter(name) === undefined,
   );
   return Object.fromEntries(others.sort(([a], [b]) => (a < b ? -1 : 1)));
 }

@@ -19,6 +19,8 @@ export interface RunHealth extends Violated {
   readonly shortfall?: { readonly offeredPerSecond: number; readonly servedPerSecond: number };
   /** The effect of faults on each operation. Empty without faults, and absent in runs before 0.12.0. */
   readonly service?: readonly ServiceResult[];
+  /** Why the scenario's recordings do not support this load. It continues the words "The load". */
+  readonly extrapolation?: string;
 }
 
 /** Returns the facts about a variant. A variant that has no faults has an empty `service`. */
@@ -27,6 +29,7 @@ export const healthOf = (variant: VariantResult): RunHealth => ({
   ...(variant.failures && { failures: variant.failures }),
   ...(variant.shortfall && { shortfall: variant.shortfall }),
   service: serviceIn(variant.faults),
+  ...(variant.extrapolation !== undefined && { extrapolation: variant.extrapolation }),
 });
 
 /** A finding about the operation that was affected most. */
@@ -47,7 +50,8 @@ export type Finding =
   | { readonly kind: "violation"; readonly invariants: readonly string[] }
   | ServiceFinding
   | { readonly kind: "overload"; readonly offeredPerSecond: number; readonly servedPerSecond: number }
-  | { readonly kind: "failures"; readonly operations: readonly string[] };
+  | { readonly kind: "failures"; readonly operations: readonly string[] }
+  | { readonly kind: "extrapolation"; readonly reason: string };
 
 /** Returns everything that went wrong in the runs of one configuration, worst first. Healthy runs have nothing. */
 export function assess(runs: readonly RunHealth[]): Finding[] {
@@ -57,6 +61,7 @@ export function assess(runs: readonly RunHealth[]): Finding[] {
   const failing = [
     ...new Set(runs.flatMap(({ failures = [] }) => failures.map(({ operation }) => operation))),
   ];
+  const reason = runs.find(({ extrapolation }) => extrapolation !== undefined)?.extrapolation;
   const states = ["slow", "reduced", "failing", "stopped"];
   const findings: (Finding | false | undefined)[] = [
     invariants.length > 0 && { kind: "violation", invariants },
@@ -67,6 +72,7 @@ export function assess(runs: readonly RunHealth[]): Finding[] {
     serviceFinding("slowdown", service, ({ slowdown }) =>
       slowdown === undefined ? 0 : slowdown.degradedP99Nanos / Math.max(1, slowdown.baselineP99Nanos),
     ),
+    reason !== undefined && { kind: "extrapolation", reason },
   ];
   return findings.filter((each) => each !== false && each !== undefined);
 }

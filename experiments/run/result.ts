@@ -188,6 +188,8 @@ export interface TimeBins {
  * Time series of the first replication, with one value per interval of simulated time, including the warm-up.
  */
 export interface SeriesResult {
+  /** The total request rate that the scenario sets, if it changes. Each step lasts until the next. */
+  readonly offered?: readonly { readonly fromNanos: number; readonly perSecond: number }[];
   readonly intervalNanos: number;
   readonly operations: readonly {
     readonly operation: string;
@@ -427,6 +429,10 @@ export interface VariantResult {
   readonly shortfall?: { readonly offeredPerSecond: number; readonly servedPerSecond: number };
   /** Absent if no function has instance settings. */
   readonly instances?: InstancesResult;
+  /** Absent if no call has a timeout or retries, and no service rejected a call. */
+  readonly calls?: readonly CallResult[];
+  /** Why the scenario's recordings do not support this load. It continues the words "The load". */
+  readonly extrapolation?: string;
   readonly messages: readonly MessageResult[];
   readonly caches: readonly CacheResult[];
   /** The models' other counters, summed over replications. */
@@ -475,4 +481,26 @@ export interface ScenarioResult {
   readonly stopped?: { readonly runsDone: number; readonly runs: number };
   /** Whether all expectations and invariants held in all variants. */
   readonly held: boolean;
+}
+
+/**
+ * The calls to one target in the measured time, summed over replications. `rejected` and `wasted` cover all its
+ * calls. The other counts cover those that have a timeout or retries.
+ */
+export interface CallResult {
+  /** A function, `store-NAME`, or `client-NAME` for the requests of a workload. */
+  readonly target: string;
+  readonly calls: number;
+  /** First attempts and retries. */
+  readonly attempts: number;
+  /** The attempts that timed out. */
+  readonly timeouts: number;
+  /** The retries that a budget did not allow. */
+  readonly retriesDenied: number;
+  /** The calls whose last attempt failed or timed out. */
+  readonly failed: number;
+  /** The attempts that found the target's queue full. */
+  readonly rejected: number;
+  /** The attempts that the target finished after their caller, or a caller further up, had timed out. */
+  readonly wasted: number;
 }

@@ -1,16 +1,20 @@
 /** Runs every variant and replication of a scenario in parallel, and combines them into one result. */
 
+import { systemOf } from "../../models/registry.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { variantsOf } from "../../scenarios/format/variants.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import { describeBottleneck } from "../bottlenecks/bottleneck.ts";
+import { offeredSteps } from "../bottlenecks/demand.ts";
 import { disturbedBy } from "../faults/results.ts";
 import { unfiredFaultWarnings } from "../faults/warnings.ts";
 import {
   anatomyResults,
   cacheResults,
+  callResults,
+  counterSums,
   faultsResult,
   messageResults,
   operationResults,
@@ -21,6 +25,7 @@ import {
 } from "./aggregate.ts";
 import { builtVersion } from "./code-version.ts";
 import { evaluateExpectations } from "./expectations.ts";
+import { extrapolationOf } from "./extrapolation.ts";
 import { failureResults, shortfallOf } from "./failures.ts";
 import { instancesResult } from "./instances.ts";
 import { measurementResults } from "./measurements.ts";
@@ -120,6 +125,9 @@ export function variantResult(
   const short = shortfallOf(scenario, operations, replications);
   const failures = failureResults(scenario, operations, replications, faults);
   const instances = instancesResult(replications);
+  const offered = offeredSteps(scenario) ?? [];
+  const calls = callResults(replications);
+  const extrapolation = extrapolationOf(scenario, replications);
   return {
     variant,
     settings,
@@ -137,15 +145,19 @@ export function variantResult(
       places: first.places,
       disturbed: disturbedBy(first.faults),
       instances,
+      calls,
+      rejectingLimit: systemOf(scenario).rejectingLimit?.(counterSums(replications)),
       isRecorded: replaysRecording(scenario),
       short,
     }),
     ...(short === undefined ? {} : { shortfall: short }),
     ...(instances && { instances }),
+    ...(calls.length > 0 && { calls }),
+    ...(extrapolation !== undefined && { extrapolation }),
     messages: messageResults(replications, seconds),
     caches: cacheResults(replications),
     counters: otherCounters(replications),
-    series: seriesResult(first),
+    series: { ...seriesResult(first), ...(offered.length > 1 && { offered }) },
     anatomy: anatomyResults(replications),
     ...(faults === undefined ? {} : { faults }),
     ...(scenario.measurements.length > 0 && {

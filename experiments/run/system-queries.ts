@@ -2,7 +2,7 @@
 
 import { systemOf } from "../../models/registry.ts";
 import { injectsFaults } from "../../models/system/scenario.ts";
-import type { StationKind } from "../../models/system/system.ts";
+import type { ScalingStep, StationKind } from "../../models/system/system.ts";
 import { suggestion } from "../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 
@@ -37,28 +37,22 @@ export function operationMissing(scenarios: readonly AnyScenario[], operation: s
   return `there is no operation "${operation}"${suggestion(operation, names, "operations")}`;
 }
 
-/** A scenario field, as `--set` takes it, with its current and its doubled value. */
-export interface ScalingStep {
-  readonly path: string;
-  readonly from: number;
-  readonly to: number;
-}
-
 /**
  * Returns the changes that may relieve a saturated station, the most direct first. `null` means that none is
  * saturated.
  */
 export function scalingStepsFor(
-  station: { readonly role: string; readonly kind: StationKind } | null,
+  station: { readonly station: string; readonly role: string; readonly kind: StationKind } | null,
   scenario: AnyScenario,
 ): ScalingStep[] {
   const { scaling } = systemOf(scenario);
   const paths =
     (station === null ? scaling?.otherwise : scaling?.stations[station.kind]?.[station.role]) ?? [];
-  return paths.flatMap((path) => {
+  const general = paths.flatMap((path) => {
     const from = path
       .split(".")
       .reduce<unknown>((at, step) => (at as Partial<Record<string, unknown>>)?.[step], scenario.written);
     return typeof from === "number" ? [{ path, from, to: 2 * from }] : [];
   });
+  return [...(systemOf(scenario).scalingSteps?.(scenario, station?.station) ?? []), ...general];
 }

@@ -80,6 +80,7 @@ const run = z.object({
     )
     .readonly()
     .exactOptional(),
+  extrapolation: z.string().exactOptional(),
   shortfall: z.object({ offeredPerSecond: z.number(), servedPerSecond: z.number() }).exactOptional(),
   service: z
     .array(

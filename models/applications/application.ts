@@ -9,6 +9,7 @@
  */
 
 import type { Distribution } from "../../sim/random/distribution.ts";
+import type { Nanos } from "../../sim/units.ts";
 import type { InstanceSpec } from "../instances/spec.ts";
 
 /** A function's language decides how its calls share processes and threads (docs/models/nightcore.md). */
@@ -50,6 +51,31 @@ export interface ClientNumber {
 /** Converts a sample to a variable's value, which is an integer from 0 to `VARIABLE_MAX`. */
 export const variableOf = (drawn: number): number => Math.min(VARIABLE_MAX, Math.max(0, Math.floor(drawn)));
 
+/** When and how often a caller repeats a request that has failed or timed out (call-policy.ts). */
+export interface RetryPolicy {
+  /** The most attempts of one call, including the first. */
+  readonly attempts: number;
+  /** The wait before the first retry. Each further wait is `multiplier` times as long. */
+  readonly backoffNanos: Nanos;
+  readonly multiplier: number;
+  readonly backoffMaxNanos: Nanos;
+  /** Each wait is shortened by a random fraction, up to this one. */
+  readonly jitter: number;
+  /** The retries that each call earns. Default: retries are unlimited. */
+  readonly budget?: number;
+  /** The retries that a budget starts with, and the most that it can save. */
+  readonly budgetReserve: number;
+}
+
+/** The timeout and retries of a call, a store request or a client's request. */
+export interface CallPolicy {
+  /** The callee's name in results, such as `catalog`, `store-db` or `client-users`. */
+  readonly target: string;
+  /** The timeout of each attempt. Default: none. */
+  readonly timeoutNanos?: Nanos;
+  readonly retry?: RetryPolicy;
+}
+
 /** The shared log operations that function code can name (docs/models/boki.md). */
 export const LOG_OPERATIONS = [
   "append",
@@ -85,7 +111,12 @@ export type Instruction =
   /** Waits without using the CPU. */
   | { readonly op: "sleep"; readonly time: Duration }
   /** Calls the method with this index and waits for its result. */
-  | { readonly op: "call"; readonly method: number; readonly inputBytes: Amount }
+  | {
+      readonly op: "call";
+      readonly method: number;
+      readonly inputBytes: Amount;
+      readonly policy?: CallPolicy;
+    }
   /** Calls a method asynchronously. The caller continues as soon as the runtime has accepted the call. */
   | { readonly op: "callAsync"; readonly method: number; readonly inputBytes: Amount }
   /**
@@ -103,9 +134,15 @@ export type Instruction =
       readonly arrivalOf?: number;
       /** For a measured store: replaces the store's latency. */
       readonly latency?: Duration;
+      readonly policy?: CallPolicy;
     }
-  /** Publishes a message to a queue and waits for the acknowledgement. A consumer processes it later. */
-  | { readonly op: "publish"; readonly queue: number; readonly bytes: Amount }
+  /**
+   * Publishes a message to a queue, for a consumer to process later. Waits for the acknowledgement, unless the
+   * message is sent in the `background`.
+   */
+  | { readonly op: "publish"; readonly queue: number; readonly bytes: Amount; readonly background?: true }
+  /** Fails with probability `share`, as if the code had thrown an exception. */
+  | { readonly op: "fail"; readonly share: Amount }
   /**
    * Performs one shared log operation and waits for its result. Needs a runtime with a log
    * (docs/models/nightcore-boki.md). A `tag` of 0 means an untagged append, or a read or trim over all
@@ -170,7 +207,18 @@ export interface Names {
 
 export type Code = readonly Instruction[];
 
-export interface FunctionSpec {
+/** The resources of one function (docs/models/services.md). An absent member leaves the runtime's default. */
+export interface ServiceResources {
+  readonly replicas?: number;
+  /** The CPU limit of each replica, which may be a fraction. */
+  readonly cores?: number;
+  /** The calls that each replica runs concurrently. */
+  readonly workers?: number;
+  /** The calls that may wait for a worker at each replica. Further calls are rejected. */
+  readonly queueLimit?: number;
+}
+
+export interface FunctionSpec extends ServiceResources {
   readonly name: string;
   readonly language: Language;
   /**
@@ -256,6 +304,13 @@ export interface RequestSpec {
   readonly inputBytes: Amount;
 }
 
+/** The loads at which an application's times were measured. Results for higher loads are extrapolations. */
+export interface RecordedLoads {
+  /** Requests per second. Empty if they are unknown. */
+  readonly rates: readonly number[];
+  readonly resources: "assumed" | "fitted" | "known";
+}
+
 export interface Application {
   readonly name: string;
   readonly functions: readonly FunctionSpec[];
@@ -269,4 +324,5 @@ export interface Application {
   readonly logBook?: Amount;
   /** The relative weight of each entry of `requests`. The weights need not sum to 1. */
   readonly mix: readonly number[];
+  readonly recorded?: RecordedLoads;
 }

@@ -181,6 +181,10 @@ export function sizeBytes(message: ApplicationMessage): Bytes {
       return STORE_HEADER_BYTES + message.bytes;
     case "acknowledge":
       return STORE_HEADER_BYTES;
+    case "healthProbe":
+      return HTTP_REQUEST_BYTES;
+    case "healthReply":
+      return HTTP_RESPONSE_BYTES;
     case "closed":
       return 0;
   }

@@ -4,8 +4,8 @@ import type { Address, Observed, Programs } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { PROCESSORS } from "../system/hardware.ts";
 import { count, counts, defaultsOf, time, type ValuesOf } from "../system/settings.ts";
-import type { Application, RequestSpec } from "./application.ts";
-import type { Load } from "./load.ts";
+import type { Application, CallPolicy, RequestSpec } from "./application.ts";
+import type { Load } from "./client/load.ts";
 import { RECONNECT_NANOS } from "./messages.ts";
 import type { NetworkConfig } from "./network.ts";
 
@@ -13,7 +13,10 @@ const CORES = { min: 1, max: 1_024 };
 
 /** Hosts and connection pools. The defaults are the Nightcore paper's setup with one worker node. */
 export const CLUSTER_SETTINGS = {
-  nodes: count(1, "Number of worker nodes. Each node runs every function.", { min: 1, max: 1_000 }),
+  nodes: count(1, "Number of worker nodes. By default, each node runs every function.", {
+    min: 1,
+    max: 1_000,
+  }),
   coresPerNode: count(8, "CPU cores of each worker node.", { source: "c5.2xlarge", ...CORES }),
   ...PROCESSORS,
   gatewayCores: count(8, "CPU cores of the gateway's host, which also runs the web servers.", CORES),
@@ -54,6 +57,8 @@ export interface ClientsConfig {
   readonly own?: RequestSpec;
   /** When the load stops, counted from the end of start-up. Default: never. */
   readonly stopNanos?: Nanos;
+  /** Default: no timeout and no retries. */
+  readonly policy?: CallPolicy;
 }
 
 export interface DeploymentConfig {

@@ -10,21 +10,38 @@
  *
  * A task waits for one result at a time. For an asynchronous call, the result is the runtime's acceptance. A
  * failed result ends the task as an exception would (`fail`): sibling branches run to completion, and then
- * the parent task fails too. All branches of a body share its variables.
+ * the parent task fails too. A step with retries is repeated first (call-policy.ts). All branches of a body
+ * share its variables.
  */
 
-import type { Effects } from "../../sim/machine.ts";
 import { FOREVER, type Nanos } from "../../sim/units.ts";
 import type { RequestResult } from "../boki/client/log-api.ts";
-import { type Amount, type Code, type Duration, ROUNDS_MAX, variableOf } from "./application.ts";
+import {
+  type Amount,
+  type CallPolicy,
+  type Code,
+  type Duration,
+  type Instruction,
+  ROUNDS_MAX,
+  variableOf,
+} from "./application.ts";
+import { beginAttempt, nextBackoff } from "./call-policy.ts";
 import { CPU_TIME } from "./costs.ts";
-import type { ExecutionHost } from "./execution-host.ts";
+import type { ExecutionHost, HostTimer } from "./execution-host.ts";
 import type { CallInput } from "./messages.ts";
 import { answerProgram, beginProgram, replyOf } from "./programs.ts";
-import { ENDED, type Execution, FOR_PROGRAM, freeEndedTasks, newTask, type ProgramStep } from "./tasks.ts";
+import {
+  type CodeEffects,
+  ENDED,
+  type Execution,
+  FOR_PROGRAM,
+  freeEndedTasks,
+  newTask,
+  type ProgramStep,
+} from "./tasks.ts";
 
-export function startExecution({ request, variables, value }: CallInput): Execution {
-  return { request, value, variables, tasks: [newTask(0, -1)], output: undefined };
+export function startExecution({ request, variables, value, deadlineNanos }: CallInput): Execution {
+  return { request, value, deadlineNanos, variables, tasks: [newTask(0, -1)], output: undefined };
 }
 
 /** Amounts are capped at this value, because an overflow to infinity times 0 would give NaN. */
@@ -37,7 +54,7 @@ export function amountOf({ factor, variables: indices }: Amount, variables: read
   return value;
 }
 
-function nanosOf({ nanos, times }: Duration, variables: readonly number[], out: Effects): Nanos {
+function nanosOf({ nanos, times }: Duration, variables: readonly number[], out: CodeEffects): Nanos {
   return Math.min(FOREVER, Math.round(amountOf(times, variables) * Math.max(0, out.sample(nanos))));
 }
 
@@ -48,7 +65,7 @@ export function advance<Context>(
   code: Code,
   host: ExecutionHost<Context>,
   context: Context,
-  out: Effects,
+  out: CodeEffects,
 ): boolean {
   const at = execution.tasks[task]!;
   for (;;) {
@@ -68,7 +85,19 @@ export function advance<Context>(
       case "call":
       case "callAsync": {
         const bytes = Math.round(amountOf(step.inputBytes, execution.variables));
-        host.call(context, execution, task, step.method, bytes, step.op === "callAsync", out);
+        const policy = policyOf(step);
+        if (policy !== undefined) beginAttempt(host.caller(context), policy, at.failures, out);
+        host.call(
+          context,
+          execution,
+          task,
+          step.method,
+          bytes,
+          step.op === "callAsync",
+          out,
+          undefined,
+          policy,
+        );
         return false;
       }
       case "store": {
@@ -79,14 +108,34 @@ export function advance<Context>(
           replyBytes: Math.round(amountOf(step.replyBytes, variables)),
           latencyNanos: step.latency && nanosOf(step.latency, variables, out),
         };
+        if (step.policy !== undefined) beginAttempt(host.caller(context), step.policy, at.failures, out);
         host.store(context, execution, task, step, sizes, out);
         return false;
       }
       case "publish": {
         const bytes = Math.round(amountOf(step.bytes, execution.variables));
-        host.publish(context, execution, task, step.queue, bytes, out);
-        return false;
+        if (step.background !== true) {
+          host.publish(context, execution, task, step.queue, bytes, out);
+          return false;
+        }
+        const { request, variables } = execution;
+        const timer: HostTimer = {
+          kind: "publish",
+          id: host.nextRun(context),
+          queue: step.queue,
+          bytes,
+          request,
+          variables,
+        };
+        out.setTimer(timer, 0);
+        at.pc++;
+        break;
       }
+      case "fail":
+        if (isTaken(amountOf(step.share, execution.variables), out))
+          return fail(execution, task, code, host, context, out);
+        at.pc++;
+        break;
       case "log": {
         const { variables } = execution;
         const amounts = {
@@ -162,7 +211,7 @@ export function resume<Context>(
   code: Code,
   host: ExecutionHost<Context>,
   context: Context,
-  out: Effects,
+  out: CodeEffects,
   result?: RequestResult,
 ): boolean {
   const at = execution.tasks[task]!;
@@ -170,13 +219,14 @@ export function resume<Context>(
   if (step === undefined || step.op === "program")
     return deliverToProgram(execution, task, result ?? replyOf(true), code, host, context, out);
   if (step.op === "store" && step.arrivalOf !== undefined) at.last = last;
+  at.failures = 0;
   at.pc++;
   return advance(execution, task, code, host, context, out);
 }
 
 /**
- * Ends a task whose request has failed, unless the task runs a program that catches the failure. Returns true
- * if the whole body has ended.
+ * Ends a task whose request has failed, unless its step retries or its program catches the failure. Returns
+ * true if the whole body has ended.
  */
 export function fail<Context>(
   execution: Execution,
@@ -184,15 +234,24 @@ export function fail<Context>(
   code: Code,
   host: ExecutionHost<Context>,
   context: Context,
-  out: Effects,
+  out: CodeEffects,
   result?: RequestResult,
 ): boolean {
   const at = execution.tasks[task]!;
   if (at.program !== undefined || at.pc === FOR_PROGRAM)
     return deliverToProgram(execution, task, result ?? replyOf(false), code, host, context, out);
+  const policy = policyOf(code[at.pc]!);
+  const backoffNanos = policy && nextBackoff(host.caller(context), policy, ++at.failures, out);
+  if (backoffNanos !== undefined) {
+    host.backOff(context, task, backoffNanos, out);
+    return false;
+  }
   at.failed = true;
   return end(execution, task, code, host, context, out);
 }
+
+const policyOf = (step: Instruction): CallPolicy | undefined =>
+  step.op === "call" || step.op === "store" ? step.policy : undefined;
 
 /** Delivers a result to the program that requested it. Returns true if the whole body has ended. */
 function deliverToProgram<Context>(
@@ -202,7 +261,7 @@ function deliverToProgram<Context>(
   code: Code,
   host: ExecutionHost<Context>,
   context: Context,
-  out: Effects,
+  out: CodeEffects,
 ): boolean {
   const { pc, parent } = execution.tasks[waiting]!;
   const task = pc === FOR_PROGRAM ? parent : waiting;
@@ -223,7 +282,7 @@ export function hasFailed({ tasks }: Execution): boolean {
 /**
  * A probability of 0 or 1 consumes no random number, so deterministic code leaves the random stream alone.
  */
-function isTaken(share: number, out: Effects): boolean {
+function isTaken(share: number, out: CodeEffects): boolean {
   if (share >= 1) return true;
   return share > 0 && out.sample() < share;
 }
@@ -236,7 +295,7 @@ function split<Context>(
   code: Code,
   host: ExecutionHost<Context>,
   context: Context,
-  out: Effects,
+  out: CodeEffects,
 ): boolean {
   const at = execution.tasks[task]!;
   at.pc = behind;
@@ -259,7 +318,7 @@ function end<Context>(
   code: Code,
   host: ExecutionHost<Context>,
   context: Context,
-  out: Effects,
+  out: CodeEffects,
 ): boolean {
   const at = execution.tasks[task]!;
   if (at.parent < 0) return true;
@@ -278,7 +337,7 @@ function join<Context>(
   code: Code,
   host: ExecutionHost<Context>,
   context: Context,
-  out: Effects,
+  out: CodeEffects,
 ): boolean {
   const { tasks } = execution;
   freeEndedTasks(tasks, task);

@@ -4,10 +4,10 @@
  * tail latency but hardly the mean.
  */
 
-import type { Effects } from "../../sim/machine.ts";
 import { fitted } from "../system/provenance.ts";
 import { count, defaultsOf, factors } from "../system/settings.ts";
 import type { Language } from "./application.ts";
+import type { CodeEffects } from "./tasks.ts";
 
 /** The kind of work for a garbage collection. An amount of 1 is a collection of median size. */
 export const COLLECTION = "collection";
@@ -45,7 +45,7 @@ export const CALLS_PER_COLLECTION: Readonly<Record<Language, number>> = {
  * Charges a collection if one is due. `calls` is the number of calls that the process started before this
  * one.
  */
-export function collectGarbage(callsPerCollection: number, calls: number, out: Effects): void {
+export function collectGarbage(callsPerCollection: number, calls: number, out: CodeEffects): void {
   if (callsPerCollection > 0 && calls % callsPerCollection === callsPerCollection - 1)
     out.work(COLLECTION, out.sample(SIZE));
 }

@@ -34,7 +34,10 @@ export const measuredStore: Machine<MeasuredStore, MeasuredStoreState, Applicati
     const reply = replyTo(state, message);
     if (concurrency === undefined) {
       state.delayed.set(state.nextTimer, { to: from, reply });
-      out.setTimer(state.nextTimer++, latencyNanos);
+      const { slowdown = 1 } = out;
+      // Results count a `slowCpu` fault as effective only if its target used CPU time.
+      if (slowdown !== 1) out.work(CPU_TIME, 1);
+      out.setTimer(state.nextTimer++, latencyNanos * slowdown);
     } else {
       out.work(CPU_TIME, latencyNanos);
       out.send(from, reply, reply.connection);

@@ -14,6 +14,8 @@ export interface CallInput {
   readonly variables: readonly number[];
   /** The argument that a program passes to its callee, if any. */
   readonly value?: unknown;
+  /** When the first of the callers above this call times out; used only to count wasted work. */
+  readonly deadlineNanos?: Nanos;
 }
 
 /** The HTTP statuses that the models distinguish. After 504, it is unknown whether the call was executed. */
@@ -40,6 +42,8 @@ export type HttpMessage =
       readonly bornNanos?: Nanos;
       /** Asks for a response as soon as the call is accepted (`/asyncFunction/`). */
       readonly async?: boolean;
+      /** When the sender times out and closes the connection (`LinkRule.heldUntilNanos`). */
+      readonly expiresNanos?: Nanos | undefined;
     }
   | {
       readonly kind: "httpResponse";
@@ -70,6 +74,8 @@ export type StoreMessage =
       readonly question?: unknown;
       /** For a measured store: replaces the store's latency. */
       readonly latencyNanos?: Nanos;
+      /** As in `httpRequest`. */
+      readonly expiresNanos?: Nanos;
     }
   | {
       readonly kind: "storeReply";
@@ -92,7 +98,10 @@ export type StoreMessage =
   | { readonly kind: "deliver"; readonly delivery: number; readonly input: CallInput; readonly bytes: Bytes }
   | { readonly kind: "acknowledge"; readonly delivery: number };
 
-export type ApplicationMessage = HttpMessage | StoreMessage | Closed;
+/** A load balancer's probe of a replica, and the replica's reply (health-checks.ts). */
+export type HealthMessage = { readonly kind: "healthProbe" } | { readonly kind: "healthReply" };
+
+export type ApplicationMessage = HttpMessage | StoreMessage | HealthMessage | Closed;
 
 /** The addresses of an application's stores and queues. */
 export interface ServiceAddresses {

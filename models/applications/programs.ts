@@ -4,7 +4,6 @@
  * delivered to a task: the step's own task, or one extra task for each of several concurrent requests.
  */
 
-import type { Effects } from "../../sim/machine.ts";
 import { StallError } from "../../sim/processes/step-errors.ts";
 import { type Program, type Progress, resumeProgram, startProgram } from "../../sim/program.ts";
 import type { Nanos } from "../../sim/units.ts";
@@ -22,7 +21,15 @@ import {
 import { COMMANDS, CPU_TIME, WORKS } from "./costs.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import type { RunningProgram } from "./tasks.ts";
-import { ENDED, type Execution, FOR_PROGRAM, freeEndedTasks, newTask, type ProgramStep } from "./tasks.ts";
+import {
+  type CodeEffects,
+  ENDED,
+  type Execution,
+  FOR_PROGRAM,
+  freeEndedTasks,
+  newTask,
+  type ProgramStep,
+} from "./tasks.ts";
 
 /**
  * A program is `waiting` if a result will arrive in a later step, and `failed` if it did not catch a
@@ -51,7 +58,7 @@ export interface ProgramSite<Context> {
   readonly step: ProgramStep;
   readonly host: ExecutionHost<Context>;
   readonly context: Context;
-  readonly out: Effects;
+  readonly out: CodeEffects;
 }
 
 type FunctionCode = Program<RunArguments, FunctionRequest, RequestResult, unknown>;
@@ -98,7 +105,7 @@ export function answerProgram<Context>(
   return results === undefined ? "waiting" : continueProgram(place, results);
 }
 
-function codeOf({ program }: ProgramStep, { programs }: Effects): FunctionCode {
+function codeOf({ program }: ProgramStep, { programs }: CodeEffects): FunctionCode {
   return programs.known![program]!;
 }
 
@@ -277,7 +284,7 @@ function issueRequest<Context>(
 }
 
 /** Returns the time that a program sees, which includes the CPU time spent so far in this step. */
-const clock = (out: Effects): Nanos => out.now + out.spentNanos;
+const clock = (out: CodeEffects): Nanos => out.now + out.spentNanos;
 
 function lookUp<Value>(
   known: Readonly<Record<string, Value>>,

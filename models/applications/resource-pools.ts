@@ -4,7 +4,7 @@ import type { Simulation } from "../../sim/simulation.ts";
 import { overdueRequests } from "../system/arrival-scheduler.ts";
 import type { ResourcePool } from "../system/resource-pools.ts";
 import type { Application, Code } from "./application.ts";
-import type { ClientState } from "./client.ts";
+import type { ClientState } from "./client/state.ts";
 import { fifoLength } from "./fifo.ts";
 import type { QueueState } from "./queue.ts";
 
@@ -66,7 +66,8 @@ function connectionsOf(simulation: SimulationView): () => ResourcePool[] {
   return () =>
     clients.flatMap(({ name, address }): ResourcePool[] => {
       const client = simulation.stateOf(address) as ClientState | undefined;
-      if (client === undefined || !("connections" in client.config.load)) return [];
+      if (client === undefined || !("connections" in client.config.load) || "opensMore" in client.config.load)
+        return [];
       const { connections, waiting, schedule } = client;
       const late = connections.map((_, lane) => overdueRequests(schedule, lane, simulation.nowNanos));
       return [

@@ -12,7 +12,9 @@ import { ownOf } from "../../sim/structures/own-property.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Application } from "./application.ts";
 import type { Builder } from "./builder.ts";
-import { type ClientConfig, client, type Entry } from "./client.ts";
+import { client } from "./client/client.ts";
+import { connectionCount } from "./client/load.ts";
+import type { ClientConfig, Entry } from "./client/state.ts";
 import {
   COSTS,
   type Costs,
@@ -23,8 +25,9 @@ import {
   webServerCosts,
 } from "./costs.ts";
 import type { ClusterConfig, DeploymentConfig } from "./deployment.ts";
-import { type FrontEndConfig, frontEnd } from "./front-end.ts";
-import { connectionCount } from "./load.ts";
+import { frontEnd } from "./front-end/front-end.ts";
+import type { FrontEndConfig } from "./front-end/state.ts";
+import type { HealthCheckConfig } from "./health-checks.ts";
 import { MEASURED_CONNECTIONS, MEASURED_STORE_COSTS, measuredStore } from "./measured-store.ts";
 import type { ServiceAddresses } from "./messages.ts";
 import { queue } from "./queue.ts";
@@ -63,10 +66,10 @@ export function servicesOf(
 ): Pick<FrontEndConfig, "stores" | "queues" | "reconnectWaitNanos"> {
   const { storeConnections: connections, reconnectWaitNanos } = cluster;
   return {
-    stores: application.stores.map(({ kind, measured }, i) =>
+    stores: application.stores.map(({ name, kind, measured }, i) =>
       measured === undefined
-        ? { address: stores[i]!, connections, kind }
-        : { address: stores[i]!, connections: MEASURED_CONNECTIONS, kind, measured },
+        ? { address: stores[i]!, connections, name, kind }
+        : { address: stores[i]!, connections: MEASURED_CONNECTIONS, name, kind, measured },
     ),
     queues: queues.map((address) => ({ address, connections })),
     reconnectWaitNanos,
@@ -190,6 +193,7 @@ export function addClients(
   webServers: readonly Address[],
   entryOf: (method: number) => Entry,
   startNanos: Nanos,
+  healthCheck?: HealthCheckConfig,
 ): Address[] {
   const { clients, application } = plan.config;
   const { requests } = application;
@@ -203,7 +207,7 @@ export function addClients(
     ({ entry, method }, number): Entry =>
       entry === "web" ? { targets: webServers, number } : entryOf(method),
   );
-  return clients.map(({ name, load, mix, own, stopNanos }, index) => {
+  return clients.map(({ name, load, mix, own, stopNanos, policy }, index) => {
     const connections = connectionCount(load);
     const config: ClientConfig = {
       ...(own === undefined
@@ -218,6 +222,8 @@ export function addClients(
       stopNanos: stopNanos === undefined ? undefined : startNanos + stopNanos,
       index,
       clients: clients.length,
+      policy,
+      healthCheck,
       reconnectWaitNanos: plan.config.cluster.reconnectWaitNanos,
     };
     const fewest = Math.min(

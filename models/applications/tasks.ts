@@ -1,11 +1,15 @@
 /** The state of a running body: a tree of tasks, each of which waits for one result (execution.ts). */
 
+import type { Effects, Tagged, TimerValue } from "../../sim/machine.ts";
 import type { ProgramRun } from "../../sim/program.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { RequestResult } from "../boki/client/log-api.ts";
 import type { RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
 import type { Instruction } from "./application.ts";
+
+/** The effects of a process that runs application code, whatever its messages and timers are. */
+export type CodeEffects = Effects<Tagged, TimerValue>;
 
 /** The state of a suspended program. */
 export interface RunningProgram {
@@ -38,6 +42,8 @@ export interface Task {
   last: boolean;
   /** Whether a request of this task or of one of its branches has failed. */
   failed: boolean;
+  /** The failed attempts of the current step. */
+  failures: number;
   /** The remaining iterations of the enclosing loops, innermost last. */
   readonly loops: number[];
   /** The program that the task is running, if any. */
@@ -54,6 +60,8 @@ export interface Execution {
   readonly request: number;
   /** The argument that the calling program passed. */
   readonly value: unknown;
+  /** See `CallInput`. */
+  readonly deadlineNanos: Nanos | undefined;
   variables: readonly number[];
   readonly tasks: Task[];
   /** The return value of the last program that ran, which is passed back to the caller. */
@@ -63,7 +71,7 @@ export interface Execution {
 export type ProgramStep = Extract<Instruction, { op: "program" }>;
 
 export function newTask(pc: number, parent: number): Task {
-  return { pc, parent, open: 0, last: false, failed: false, loops: [], program: undefined };
+  return { pc, parent, open: 0, last: false, failed: false, failures: 0, loops: [], program: undefined };
 }
 
 /** Removes ended tasks from the end of the list, stopping at `task`. */

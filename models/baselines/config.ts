@@ -1,12 +1,13 @@
 /** The settings of the baselines that Nightcore is compared with (docs/models/baselines.md). */
 
-import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import { MEBIBYTE, MILLISECOND, type Nanos } from "../../sim/units.ts";
 import type { Application } from "../applications/application.ts";
 import type { DeploymentConfig } from "../applications/deployment.ts";
-import type { FrontEndConfig } from "../applications/front-end.ts";
+import type { FrontEndConfig } from "../applications/front-end/state.ts";
 import { CALLS_PER_COLLECTION } from "../applications/garbage.ts";
+import type { HealthCheckConfig } from "../applications/health-checks.ts";
 import { fitted, fromSource } from "../system/provenance.ts";
-import { count, times, type ValuesOf } from "../system/settings.ts";
+import { count, size, times, type ValuesOf } from "../system/settings.ts";
 
 const SETTINGS_FILE = "The settings file of the ported Thrift services.";
 
@@ -58,21 +59,32 @@ export const LAMBDA_SETTINGS = {
     min: 1,
     max: 10_000,
   }),
+  memoryPerCoreBytes: size(
+    1_769 * MEBIBYTE,
+    "The memory that gives a function one full core. A function whose `memory` is lower computes proportionally more slowly.",
+    { ...fromSource("The Lambda Developer Guide, on configuring a function's memory."), min: MEBIBYTE },
+  ),
 };
-export type LambdaConfig = ValuesOf<typeof LAMBDA_SETTINGS>;
+/** The scenario loader turns `memoryPerCore` into the `cores` of each function. */
+export type LambdaConfig = Omit<ValuesOf<typeof LAMBDA_SETTINGS>, "memoryPerCoreBytes">;
 
 export interface BaselineConfig extends DeploymentConfig {
   /** A call fails if it has no response after this long. 0 disables the timeout. */
   readonly callTimeoutNanos: Nanos;
+  /** Default: replicas are not checked. */
+  readonly healthCheck?: HealthCheckConfig | undefined;
 }
 
 /** Returns the front end configuration for a server that runs the methods of function `fn`. */
 export function methodsOf(
   { functions, methods }: Application,
   fn: number,
-): Pick<FrontEndConfig, "codes" | "outputs" | "callsPerCollection"> {
+): Pick<FrontEndConfig, "codes" | "outputs" | "callsPerCollection" | "service" | "admission"> {
+  const { name, language, workers, queueLimit } = functions[fn]!;
   return {
-    callsPerCollection: CALLS_PER_COLLECTION[functions[fn]!.language],
+    service: name,
+    ...(workers !== undefined && { admission: { workers, queueLimit } }),
+    callsPerCollection: CALLS_PER_COLLECTION[language],
     codes: methods.map((method) => (method.fn === fn ? method.code : undefined)),
     outputs: methods.map(({ outputBytes }) => outputBytes),
   };

@@ -5,7 +5,7 @@
 
 import type { CostModel } from "../../sim/machine.ts";
 import type { Pool } from "../../sim/processes/process.ts";
-import type { Language } from "../applications/application.ts";
+import type { FunctionSpec, Language } from "../applications/application.ts";
 import {
   type Costs as ApplicationCosts,
   applicationNanos,
@@ -13,8 +13,9 @@ import {
   sizeBytes,
 } from "../applications/costs.ts";
 import type { DeploymentConfig } from "../applications/deployment.ts";
-import { isHandedBack } from "../applications/hand-offs.ts";
+import { isFreed, isHandedBack } from "../applications/front-end/hand-offs.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";
+import { threadsWithin, withinCores } from "../applications/resources.ts";
 import { assumed, fitted, measured } from "../system/provenance.ts";
 import { cost, defaultsOf } from "../system/settings.ts";
 import type { RpcConfig } from "./config.ts";
@@ -98,13 +99,31 @@ export function handsOver(language: Language): boolean {
 const HANDLERS = 0;
 const IO_THREADS = 1;
 
-export function serverThreads(
-  language: Language,
-  { handlers, ioThreads }: RpcConfig,
-  cores: number,
-): readonly Pool[] {
-  const running = threadsOf(language, handlers, cores);
-  return handsOver(language) ? [...running, { name: "io", threads: ioThreads }] : running;
+/**
+ * Returns the threads and costs of a replica, within its function's resources. `handlers` is the default for C++.
+ * A server without `ioThreads` gets one if it has a worker limit, so that it can queue and reject calls while all
+ * its handlers compute.
+ */
+export function serverOptions(
+  spec: FunctionSpec,
+  costs: CostModel<ApplicationMessage>,
+  { handlers, ioThreads }: Pick<RpcConfig, "handlers" | "ioThreads">,
+  nodeCores: number,
+): { readonly costs: CostModel<ApplicationMessage>; readonly pools: readonly Pool[] } {
+  const pool = threadsOf(spec.language, spec.workers ?? handlers, nodeCores)[0]!;
+  const running = { ...pool, threads: threadsWithin(spec, pool.threads) };
+  const limited = withinCores(costs, spec, running.threads);
+  if (ioThreads === 0 && spec.workers === undefined) return { costs: limited, pools: [running] };
+  return {
+    costs: {
+      ...limited,
+      pool: (message, timer) =>
+        message?.kind === "httpRequest" || (timer !== undefined && (isHandedBack(timer) || isFreed(timer)))
+          ? IO_THREADS
+          : HANDLERS,
+    },
+    pools: [running, { name: "io", threads: Math.max(1, ioThreads) }],
+  };
 }
 
 /** Returns the cost model of an RPC server, which is also a client of other servers. */
@@ -117,15 +136,9 @@ export function rpcCosts(
   // no work.
   const others = language === "go" ? application.wakeRuntime + application.leaveRuntime : 0;
   const callNanos = costs.overlay + costs[RPC[language]] + others;
-  const server = {
+  return {
     ...overTcp(application, callNanos, applicationNanos(application, language)),
     ...idleOf(application, language),
-  };
-  if (!handsOver(language)) return server;
-  return {
-    ...server,
-    pool: (message, timer) =>
-      message?.kind === "httpRequest" || (timer !== undefined && isHandedBack(timer)) ? IO_THREADS : HANDLERS,
   };
 }
 

@@ -8,8 +8,9 @@
 import type { Address } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { createBuilder } from "../applications/builder.ts";
-import { frontEnd } from "../applications/front-end.ts";
+import { frontEnd } from "../applications/front-end/front-end.ts";
 import { createTcpRouting } from "../applications/network.ts";
+import { withinCores } from "../applications/resources.ts";
 import {
   addClients,
   addServices,
@@ -87,7 +88,8 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
     },
     links,
   );
-  functions.forEach(({ name, language }, fn) => {
+  functions.forEach((spec, fn) => {
+    const { name, language } = spec;
     plan.add(
       "worker",
       plan.machine(`environments-${name}`, concurrency),
@@ -95,7 +97,7 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
         name: `worker-${name}`,
         machine: frontEnd,
         config: { ...frontEnds, ...methodsOf(application, fn), threads: concurrency },
-        costs: httpCosts(costs, plan.applicationCosts, language),
+        costs: withinCores(httpCosts(costs, plan.applicationCosts, language), spec, 1),
         pools: [{ name: "environments", threads: concurrency, shared: true }],
       },
       links,

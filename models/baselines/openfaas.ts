@@ -1,6 +1,6 @@
 /**
- * Builds a deployment like OpenFaaS (docs/models/baselines.md). Each function has a watchdog and a function
- * process on every node. The gateway forwards calls to the function's watchdogs round-robin, and a watchdog
+ * Builds a deployment like OpenFaaS (docs/models/baselines.md). Each replica of a function is a watchdog and a
+ * function process. The gateway forwards calls to the function's watchdogs round-robin, and a watchdog
  * forwards them to its local process. All hops use HTTP, and internal calls pass through the gateway like
  * external ones. If functions have instance settings, the gateway holds one instance pool for all nodes.
  */
@@ -8,15 +8,15 @@
 import type { Address } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { createBuilder } from "../applications/builder.ts";
-import { frontEnd } from "../applications/front-end.ts";
+import { frontEnd } from "../applications/front-end/front-end.ts";
 import { createTcpRouting } from "../applications/network.ts";
+import { numberReplicas, placeReplicas } from "../applications/resources.ts";
 import {
   addClients,
   addServices,
   addWebServers,
   applicationCostsOf,
   largestPoolSize,
-  numbered,
   type ServicesPlan,
   serviceAddresses,
   servicesOf,
@@ -25,13 +25,13 @@ import type { InstanceSpec } from "../instances/spec.ts";
 import { instanceSections } from "../instances/usage.ts";
 import type { ResultSections } from "../system/run/result-sections.ts";
 import { type BaselineConfig, methodsOf, type OpenFaasConfig } from "./config.ts";
-import { costsOf, httpCosts, proxyCosts, threadsOf } from "./costs.ts";
+import { costsOf, httpCosts, proxyCosts, serverOptions, threadsOf } from "./costs.ts";
 import { type ProxyState, proxy } from "./proxy.ts";
 
 export interface OpenFaasDeployment {
   readonly simulation: Simulation;
   readonly gateway: Address;
-  /** Indexed by function, then by node. */
+  /** Indexed by function, then by replica. */
   readonly watchdogs: readonly (readonly Address[])[];
   readonly workers: readonly (readonly Address[])[];
   readonly webServers: readonly Address[];
@@ -44,6 +44,7 @@ export interface OpenFaasDeployment {
  * parallel.
  */
 const HANDLERS_CPP = 64;
+const THREADS = { handlers: HANDLERS_CPP, ioThreads: 0 };
 
 /** A watchdog routes its own function's methods to its only upstream, and has no route for other methods. */
 const ONLY: readonly number[] = [0];
@@ -52,7 +53,7 @@ const NOWHERE: readonly number[] = [];
 export function createOpenFaas(
   config: BaselineConfig & { readonly openfaas: OpenFaasConfig },
 ): OpenFaasDeployment {
-  const { application, cluster, network, free = false, callTimeoutNanos, openfaas } = config;
+  const { application, cluster, network, free = false, callTimeoutNanos, healthCheck, openfaas } = config;
   const { functions, methods } = application;
   const builder = createBuilder(config, network, createTcpRouting(network), free);
   const plan: ServicesPlan = { ...builder, config, applicationCosts: applicationCostsOf(config) };
@@ -61,13 +62,13 @@ export function createOpenFaas(
   const { nodes, coresPerNode, gatewayCores, gatewayConnections } = cluster;
   const links = { connections: largestPoolSize(cluster), index: 0 };
 
-  // Addresses: first the gateway, then for each function and node a watchdog followed by its function
-  // process.
+  // Addresses: first the gateway, then for each replica a watchdog followed by its function process.
   const gatewayAddress: Address = 0;
-  const pairs = functions.map((_, fn) => numbered(nodes).map((node) => fn * nodes + node - 1));
+  const placement = placeReplicas(functions, nodes);
+  const pairs = numberReplicas(placement);
   const watchdogs = pairs.map((each) => each.map((pair) => 1 + 2 * pair));
   const workers = pairs.map((each) => each.map((pair) => 2 + 2 * pair));
-  const services = serviceAddresses(application, 1 + 2 * functions.length * nodes);
+  const services = serviceAddresses(application, 1 + 2 * pairs.flat().length);
   const frontEnds = {
     runtimes: [{ address: gatewayAddress, connections: gatewayConnections }],
     methods: methods.map((_, target) => ({ runtime: 0, target })),
@@ -88,7 +89,11 @@ export function createOpenFaas(
         upstreams: watchdogs.flat().map((address) => ({ address, connections: gatewayConnections })),
         routes: methods.map(({ fn }) => pairs[fn]!),
         delay: openfaas.gatewayDelay,
-        ...(hasInstances && { instances: { specs, overflow: "queue" }, upstreamsPerFunction: nodes }),
+        ...(hasInstances && {
+          instances: { specs, overflow: "queue" },
+          functionOfUpstream: pairs.flatMap((each, fn) => each.map(() => fn)),
+        }),
+        healthCheck,
         reconnectWaitNanos: cluster.reconnectWaitNanos,
       },
       costs: proxyCosts(costs, applicationCosts),
@@ -96,17 +101,18 @@ export function createOpenFaas(
     },
     links,
   );
-  for (const [fn, { name, language }] of functions.entries()) {
+  for (const [fn, spec] of functions.entries()) {
+    const { name, language } = spec;
     const routes = methods.map((method) => (method.fn === fn ? ONLY : NOWHERE));
     const ownMethods = methodsOf(application, fn);
-    for (const node of numbered(nodes)) {
+    for (const [replica, node] of placement[fn]!.entries()) {
       const host = plan.machine(`node-${node}`, coresPerNode, cluster);
-      const worker = workers[fn]![node - 1]!;
+      const worker = workers[fn]![replica]!;
       plan.add(
         "watchdog",
         host,
         {
-          name: `watchdog-${node}.${name}`,
+          name: `watchdog-${replica + 1}.${name}`,
           machine: proxy,
           config: {
             upstreams: [{ address: worker, connections: gatewayConnections }],
@@ -123,11 +129,10 @@ export function createOpenFaas(
         "worker",
         host,
         {
-          name: `worker-${node}.${name}`,
+          name: `worker-${replica + 1}.${name}`,
           machine: frontEnd,
           config: { ...frontEnds, ...ownMethods, threads: 0 },
-          costs: httpCosts(costs, applicationCosts, language),
-          pools: threadsOf(language, HANDLERS_CPP, coresPerNode),
+          ...serverOptions(spec, httpCosts(costs, applicationCosts, language), THREADS, coresPerNode),
         },
         links,
       );

@@ -30,6 +30,15 @@ import {
   release,
   reopen,
 } from "../applications/connections.ts";
+import {
+  HEALTH_CHECK,
+  type HealthCheckConfig,
+  type HealthChecks,
+  probeReplicas,
+  replicaFor,
+  startHealthChecks,
+  takeHealthReply,
+} from "../applications/health-checks.ts";
 import { type ApplicationMessage, type HttpStatus, RECONNECT_NANOS } from "../applications/messages.ts";
 import {
   admitCall,
@@ -54,8 +63,10 @@ export interface ProxyConfig {
    * Default: instances are always warm.
    */
   readonly instances?: PoolConfig;
-  /** The number of consecutive upstreams that share one function's instances. Default: 1. */
-  readonly upstreamsPerFunction?: number;
+  /** The function whose instances each upstream uses. Default: upstream i serves function i. */
+  readonly functionOfUpstream?: readonly number[];
+  /** Default: upstreams are not checked. */
+  readonly healthCheck?: HealthCheckConfig | undefined;
   /** The delay before a broken connection is reopened. Default: `RECONNECT_NANOS`. */
   readonly reconnectWaitNanos?: Nanos;
 }
@@ -85,13 +96,20 @@ export interface ProxyState {
   /** The number of open calls that have been forwarded or wait for an instance or a connection. */
   executing: number;
   readonly pool?: InstancePool;
+  readonly health: HealthChecks | undefined;
+  /** For a watchdog: the sender of the probes that it passes on to its function process. */
+  prober?: Address;
 }
 
 /**
  * A timer below `DELAYS` reconnects to that upstream. Timer `DELAYS + n` ends the delay of exchange n. With
  * instances that timer has a name instead, by which a critical path separates the delay from a cold start.
  */
-type ProxyTimer = number | { readonly kind: "gatewayDelay"; readonly exchange: number } | PoolTimer;
+type ProxyTimer =
+  | number
+  | typeof HEALTH_CHECK
+  | { readonly kind: "gatewayDelay"; readonly exchange: number }
+  | PoolTimer;
 
 const delayTimer = ({ pool }: ProxyState, exchange: number): ProxyTimer =>
   pool === undefined ? DELAYS + exchange : { kind: "gatewayDelay", exchange };
@@ -114,6 +132,13 @@ export const proxy: Machine<ProxyConfig, ProxyState, ApplicationMessage, ProxyTi
       // Numbering from the boot time keeps responses to an earlier incarnation from matching.
       nextExchange: Math.max(0, Math.floor(out.now / MICROSECOND)),
       executing: 0,
+      health:
+        config.healthCheck &&
+        startHealthChecks(
+          config.healthCheck,
+          config.routes.map((route) => route.map((i) => config.upstreams[i]!.address)),
+          out,
+        ),
       ...(config.instances && { pool: createPool(config.instances, out) }),
     };
   },
@@ -126,6 +151,14 @@ export const proxy: Machine<ProxyConfig, ProxyState, ApplicationMessage, ProxyTi
       case "httpResponse":
         takeResponse(state, message, out);
         return;
+      case "healthProbe":
+        state.prober = from;
+        out.send(state.peers[0]!.peer, message);
+        return;
+      case "healthReply":
+        if (state.health !== undefined) takeHealthReply(state.health, from);
+        else if (state.prober !== undefined) out.send(state.prober, message);
+        return;
       case "closed":
         takeClosed(state, from, out);
         return;
@@ -135,6 +168,10 @@ export const proxy: Machine<ProxyConfig, ProxyState, ApplicationMessage, ProxyTi
   },
 
   timeout(state, timer, out) {
+    if (timer === HEALTH_CHECK) {
+      probeReplicas(state.health!, out);
+      return;
+    }
     if (typeof timer !== "number") {
       if (timer.kind === "gatewayDelay") admit(state, timer.exchange, out);
       else for (const exchange of poolTimeout(state.pool!, timer, out)) forward(state, exchange, out);
@@ -159,12 +196,13 @@ function takeRequest(state: ProxyState, client: Address, request: Request, out: 
     return;
   }
   const turn = turns.get(target) ?? 0;
-  const upstream = route[turn % route.length]!;
+  const upstream = route[replicaFor(state.health, turn, route.length, (i) => state.peers[route[i]!]!.peer)]!;
   turns.set(target, turn + 1);
   const exchange = state.nextExchange++;
   state.open.set(exchange, {
     client,
-    request,
+    // The caller's timeout does not close the proxy's connection to the upstream.
+    request: request.expiresNanos === undefined ? request : { ...request, expiresNanos: undefined },
     upstream,
     connection: NO_CONNECTION,
     retryNanos: RETRY_NANOS_MIN,
@@ -199,7 +237,7 @@ function admit(state: ProxyState, exchange: number, out: ProxyEffects): void {
 }
 
 function functionOf({ config }: ProxyState, upstream: number): number {
-  return Math.floor(upstream / (config.upstreamsPerFunction ?? 1));
+  return config.functionOfUpstream?.[upstream] ?? upstream;
 }
 
 /** Gives the instance of a call that has ended to a waiting call. */
@@ -297,10 +335,9 @@ function takeClosed(state: ProxyState, from: Address, out: ProxyEffects): void {
   const wait: Nanos = state.config.reconnectWaitNanos ?? RECONNECT_NANOS;
   breakConnections(state.peers[upstream]!);
   out.setTimer(upstream, wait);
-  const { upstreamsPerFunction = 1 } = state.config;
-  const lost = new Set(
-    state.pool && upstreamsPerFunction === 1 ? crashInstances(state.pool, upstream, out) : [],
-  );
+  const fn = functionOf(state, upstream);
+  const isOnly = state.peers.every((_, other) => other === upstream || functionOf(state, other) !== fn);
+  const lost = new Set(state.pool && isOnly ? crashInstances(state.pool, fn, out) : []);
   for (const [exchange, call] of [...state.open]) {
     if (call.upstream !== upstream || (call.connection === NO_CONNECTION && !lost.has(exchange))) continue;
     state.open.delete(exchange);

@@ -2,6 +2,7 @@
 
 import type { Address } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
+import type { FunctionSpec } from "../applications/application.ts";
 import { numbered } from "../applications/services.ts";
 
 export const BASELINES = ["rpc", "openfaas", "lambda"] as const;
@@ -15,18 +16,22 @@ export const BASELINE_ROLES: Readonly<Record<Baseline, readonly string[]>> = {
 };
 
 /** Returns the names of the processes that execute or forward calls, in address order. */
-export function baselineProcesses(system: Baseline, functions: readonly string[], nodes: number): string[] {
-  const onNodes = (...roles: string[]) =>
-    functions.flatMap((name) =>
-      numbered(nodes).flatMap((node) => roles.map((role) => `${role}-${node}.${name}`)),
+export function baselineProcesses(
+  system: Baseline,
+  functions: readonly FunctionSpec[],
+  nodes: number,
+): string[] {
+  const ofReplicas = (...roles: string[]) =>
+    functions.flatMap(({ name, replicas = nodes }) =>
+      numbered(replicas).flatMap((replica) => roles.map((role) => `${role}-${replica}.${name}`)),
     );
   switch (system) {
     case "rpc":
-      return onNodes("server");
+      return ofReplicas("server");
     case "openfaas":
-      return ["gateway", ...onNodes("watchdog", "worker")];
+      return ["gateway", ...ofReplicas("watchdog", "worker")];
     case "lambda":
-      return ["gateway", ...functions.map((name) => `worker-${name}`)];
+      return ["gateway", ...functions.map(({ name }) => `worker-${name}`)];
   }
 }
 

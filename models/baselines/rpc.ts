@@ -1,6 +1,6 @@
 /**
- * Builds a deployment of containerized RPC servers (docs/models/baselines.md). Every worker node has one
- * server for each function. A server runs its methods on its own threads and calls other servers over TCP.
+ * Builds a deployment of containerized RPC servers (docs/models/baselines.md). Each replica of a function is
+ * a server, which runs its methods on its own threads and calls other servers over TCP.
  *
  * There is no gateway. The overlay network spreads calls over the replicas on all nodes, with no preference
  * for the caller's node. Web servers and clients call the servers in the same way.
@@ -9,32 +9,32 @@
 import type { Address } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { createBuilder } from "../applications/builder.ts";
-import { frontEnd } from "../applications/front-end.ts";
+import { frontEnd } from "../applications/front-end/front-end.ts";
 import { createTcpRouting } from "../applications/network.ts";
+import { numberReplicas, placeReplicas } from "../applications/resources.ts";
 import {
   addClients,
   addServices,
   addWebServers,
   applicationCostsOf,
   largestPoolSize,
-  numbered,
   type ServicesPlan,
   serviceAddresses,
   servicesOf,
 } from "../applications/services.ts";
 import { type BaselineConfig, methodsOf, type RpcConfig } from "./config.ts";
-import { costsOf, handsOver, rpcCosts, serverThreads } from "./costs.ts";
+import { costsOf, handsOver, rpcCosts, serverOptions } from "./costs.ts";
 
 export interface RpcDeployment {
   readonly simulation: Simulation;
-  /** Indexed by function, then by node. */
+  /** Indexed by function, then by replica. */
   readonly servers: readonly (readonly Address[])[];
   readonly webServers: readonly Address[];
   readonly clients: readonly Address[];
 }
 
 export function createRpc(config: BaselineConfig & { readonly rpc: RpcConfig }): RpcDeployment {
-  const { application, cluster, network, free = false, callTimeoutNanos, rpc } = config;
+  const { application, cluster, network, free = false, callTimeoutNanos, healthCheck, rpc } = config;
   const { functions, methods } = application;
   const builder = createBuilder(config, network, createTcpRouting(network), free);
   const plan: ServicesPlan = { ...builder, config, applicationCosts: applicationCostsOf(config) };
@@ -44,31 +44,38 @@ export function createRpc(config: BaselineConfig & { readonly rpc: RpcConfig }):
 
   // The servers are added first, function by function, so their addresses and those of the services are known
   // in advance.
-  const addresses = functions.map((_, fn) => numbered(nodes).map((node) => fn * nodes + node - 1));
-  const services = serviceAddresses(application, functions.length * nodes);
+  const placement = placeReplicas(functions, nodes);
+  const addresses = numberReplicas(placement);
+  const services = serviceAddresses(application, addresses.flat().length);
   const frontEnds = {
     runtimes: addresses.flat().map((address) => ({ address, connections: rpc.connections })),
-    methods: methods.map(({ fn }, target) => ({ runtime: fn * nodes, target, replicas: nodes })),
+    methods: methods.map(({ fn }, target) => ({
+      runtime: addresses[fn]![0]!,
+      target,
+      replicas: addresses[fn]!.length,
+    })),
     ...servicesOf(config, services),
     callTimeoutNanos,
+    healthCheck,
   };
-  const servers = functions.map(({ name, language }, fn) => {
+  const servers = functions.map((spec, fn) => {
+    const { name, language, workers } = spec;
+    const threads = handsOver(language) ? rpc : { ...rpc, ioThreads: 0 };
     const ownMethods = methodsOf(application, fn);
-    return numbered(nodes).map((node) =>
+    return placement[fn]!.map((node, replica) =>
       plan.add(
         "server",
         plan.machine(`node-${node}`, coresPerNode, cluster),
         {
-          name: `server-${node}.${name}`,
+          name: `server-${replica + 1}.${name}`,
           machine: frontEnd,
           config: {
             ...frontEnds,
             ...ownMethods,
-            threads: language === "cpp" ? rpc.handlers : 0,
+            threads: language === "cpp" && workers === undefined ? rpc.handlers : 0,
             handsOver: handsOver(language),
           },
-          costs: rpcCosts(costs, plan.applicationCosts, language),
-          pools: serverThreads(language, rpc, coresPerNode),
+          ...serverOptions(spec, rpcCosts(costs, plan.applicationCosts, language), threads, coresPerNode),
         },
         links,
       ),
@@ -80,6 +87,6 @@ export function createRpc(config: BaselineConfig & { readonly rpc: RpcConfig }):
     targets: servers[methods[method]!.fn]!,
     number: method,
   });
-  const clients = addClients(plan, webServers, entryOf, 0);
+  const clients = addClients(plan, webServers, entryOf, 0, healthCheck);
   return { simulation: plan.simulation, servers, webServers, clients };
 }

@@ -1,11 +1,13 @@
 /** The systems that Nightcore is compared with, each as a `System` (docs/models/baselines.md). */
 
 import type { Nanos } from "../../sim/units.ts";
+import type { HealthCheckConfig } from "../applications/health-checks.ts";
 import type { ApplicationScenario } from "../applications/hosting/scenario.ts";
+import { selectService } from "../applications/hosting/service-selector.ts";
 import { deploymentOf, runningApplication } from "../applications/hosting/start.ts";
 import { hostsApplications, storeFaults } from "../applications/hosting/system.ts";
+import { callTimeoutWarnings } from "../applications/hosting/warnings.ts";
 import { RUNTIME_PHASES } from "../nightcore/deployment/phases.ts";
-import { instanceResourcePools } from "../nightcore/deployment/resource-pools.ts";
 import type { Running } from "../system/run/running.ts";
 import type { System } from "../system/system.ts";
 import {
@@ -18,10 +20,11 @@ import {
   type RpcConfig,
 } from "./config.ts";
 import { COSTS } from "./costs.ts";
+import { diagnoseReplicas } from "./diagnosis.ts";
 import { exploredBaseline } from "./explored.ts";
 import { createLambda, throttlingWarnings } from "./lambda.ts";
 import { createOpenFaas } from "./openfaas.ts";
-import type { ProxyState } from "./proxy.ts";
+import { baselineResourcePools } from "./resource-pools.ts";
 import { BASELINE_ROLES, type Baseline, selectBaselineProcesses } from "./role-selectors.ts";
 import { createRpc } from "./rpc.ts";
 
@@ -29,8 +32,23 @@ export interface BaselineScenario extends ApplicationScenario {
   readonly rpc: RpcConfig;
   readonly openfaas: OpenFaasConfig;
   readonly lambda: LambdaConfig;
-  /** Calls time out as they do on Nightcore, so that variants are comparable. */
+  /** The timeout is 0 unless the scenario sets it. */
   readonly nightcore: { readonly callTimeoutNanos: Nanos };
+  /** How long health checks take to remove a replica. Absent if they are off. */
+  readonly detectionNanos?: Nanos;
+}
+
+/** Probes begin with the first fault, because they could not find anything earlier. */
+function healthCheckOf({
+  detectionNanos,
+  faults: { plan },
+}: BaselineScenario): HealthCheckConfig | undefined {
+  const starts = [
+    ...plan.timed.map(({ atNanos }) => atNanos),
+    ...(plan.repeated ?? []).map(({ fromNanos }) => fromNanos),
+  ];
+  if (detectionNanos === undefined || starts.length === 0) return undefined;
+  return { detectionNanos, fromNanos: Math.min(...starts) };
 }
 
 function baseline(
@@ -47,25 +65,23 @@ function baseline(
     settings,
     phases: RUNTIME_PHASES,
     mutations: {},
+    warnings: callTimeoutWarnings,
     explored: exploredBaseline(name, summary),
     start(scenario, options) {
       const { callTimeoutNanos } = scenario.nightcore;
       const { simulation, sections } = create(
-        { ...deploymentOf(scenario, options), callTimeoutNanos },
+        { ...deploymentOf(scenario, options), callTimeoutNanos, healthCheck: healthCheckOf(scenario) },
         scenario,
       );
       const nodes = name === "lambda" ? 1 : scenario.cluster.nodes;
-      const instances = instanceResourcePools(scenario.application, nodes, () => {
-        // Only OpenFaaS and Lambda have instances, and their gateway is the first process.
-        const pool = (simulation.stateOf(0) as ProxyState | undefined)?.pool;
-        return pool === undefined ? [] : [pool];
-      });
+      const pools = baselineResourcePools(simulation, scenario.application, nodes);
       return {
-        ...runningApplication(simulation, scenario.application, instances),
+        ...runningApplication(simulation, scenario, pools),
         ...(sections && { sections }),
         // The servers are up from the start.
         startUpNanos: 0,
-        holdersOf: () => selectBaselineProcesses(simulation, name),
+        holdersOf: (part) => selectService(simulation, part) ?? selectBaselineProcesses(simulation, name),
+        diagnose: () => diagnoseReplicas(simulation, scenario.application),
       };
     },
     scenarioFaults: (scenario) => [
@@ -91,6 +107,7 @@ export const lambda: System<BaselineScenario> = {
   ...baseline("lambda", { summary: "AWS Lambda", settings: LAMBDA_SETTINGS }, (config, scenario) =>
     createLambda({ ...config, lambda: scenario.lambda }),
   ),
-  warnings: throttlingWarnings,
+  warnings: (counters) => [...throttlingWarnings(counters), ...callTimeoutWarnings(counters)],
+  rejectingLimit: (counters) => (counters.has("proxy.throttled") ? "Lambda's concurrency limit" : undefined),
   presentation: { sliders: ["lambda.concurrency"] },
 };

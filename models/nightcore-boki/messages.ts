@@ -29,6 +29,8 @@ const RUNTIME_KINDS: { readonly [Kind in RuntimeMessage["kind"]]: true } = {
   engineHello: true,
   externalCall: true,
   externalDone: true,
+  healthProbe: true,
+  healthReply: true,
   httpRequest: true,
   httpResponse: true,
   invoke: true,

@@ -1,5 +1,6 @@
 /** Builds the deployment for one run of an application on Nightcore with Boki's log. */
 
+import { selectService } from "../applications/hosting/service-selector.ts";
 import { deploymentOf, runningApplication } from "../applications/hosting/start.ts";
 import { diagnoseLog } from "../boki/deployment/diagnosis.ts";
 import { holdersOf as logHoldersOf, readPart as readLogPart } from "../boki/deployment/role-selectors.ts";
@@ -99,14 +100,15 @@ export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: Run
   return {
     ...runningApplication(
       deployment.simulation,
-      application,
+      scenario,
       resourcePoolsOf(runtimePart(deployment), application),
     ),
     startUpNanos,
     holdersOf: (part) =>
       readLogPart(part) !== undefined && part !== "processes"
         ? logHoldersOf(part, deployment)
-        : selectProcesses(part, runtimePart(deployment), functions),
+        : (selectService(deployment.simulation, part) ??
+          selectProcesses(part, runtimePart(deployment), functions)),
     diagnose: () => diagnoseLog(deployment.simulation, (role) => (role === "engines" ? undefined : "log")),
     loopingSince: (nanos) => loopingSince(deployment, nanos),
     hasForgotten: (process, operation) => hasForgotten(deployment, process, operation),

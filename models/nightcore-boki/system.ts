@@ -5,6 +5,7 @@
 
 import { COSTS as APPLICATION_COSTS } from "../applications/costs.ts";
 import { hostsApplications, storeFaults } from "../applications/hosting/system.ts";
+import { callTimeoutWarnings } from "../applications/hosting/warnings.ts";
 import { HISTORY_OBSERVATIONS } from "../boki/client/call-order.ts";
 import { historyLines } from "../boki/client/history-lines.ts";
 import { COSTS as LOG_COSTS } from "../boki/deployment/costs.ts";
@@ -43,7 +44,7 @@ export const nightcoreBoki: System<NightcoreBokiScenario> = {
     },
     otherwise: NIGHTCORE_SCALING.otherwise,
   },
-  warnings: engineAborts,
+  warnings: (counters) => [...engineAborts(counters), ...callTimeoutWarnings(counters)],
   historyLines,
   historyObservations: HISTORY_OBSERVATIONS,
   // Replacing a crashed node of the log takes seconds, so a scenario that is long enough lists such crashes

@@ -1,6 +1,7 @@
 /** Nightcore as a `System`. The roles are in the folders next to this file (docs/models/nightcore.md). */
 
 import { HOST_SCALING, hostsApplications, storeFaults } from "../applications/hosting/system.ts";
+import { callTimeoutWarnings } from "../applications/hosting/warnings.ts";
 import type { FuzzTarget, Scaling, UntimedFault } from "../system/system.ts";
 import { COSTS } from "./deployment/costs.ts";
 import { RUNTIME_PHASES } from "./deployment/phases.ts";
@@ -57,7 +58,7 @@ export const nightcore: FuzzTarget<RuntimeCase, NightcoreScenario> = {
 
   start: startNightcore,
   scaling: NIGHTCORE_SCALING,
-  warnings: engineAborts,
+  warnings: (counters) => [...engineAborts(counters), ...callTimeoutWarnings(counters)],
   fuzz: NIGHTCORE_FUZZING,
   explored: nightcoreCore,
   scenarioFaults: (scenario) => [

@@ -59,7 +59,7 @@ export const dynamodb: Machine<Pick<StoreSpec, "items">, DynamodbState, Applicat
         ? itemsOf(state.tables, message.question as CommandArguments["scan"]).length *
           TIMINGS.dynamodbScanItem
         : 0;
-    out.setTimer(number, Math.round(out.sample(TIMES[command]) + items));
+    out.setTimer(number, Math.round((out.sample(TIMES[command]) + items) * (out.slowdown ?? 1)));
   },
 
   timeout(state, number, out) {

@@ -112,7 +112,7 @@ export const sqs: Machine<undefined, SqsState, ApplicationMessage, number> = {
     const idle = state.idle.get(from) ?? 0;
     state.idle.set(from, Math.max(0, idle - 1));
     const connectNanos = idle > 0 ? 0 : out.sample(TIMINGS.sqsConnect);
-    out.setTimer(number, Math.round(connectNanos + out.sample(TIMINGS.sqsRequest)));
+    out.setTimer(number, Math.round(connectNanos + out.sample(TIMINGS.sqsRequest) * (out.slowdown ?? 1)));
   },
 
   timeout(state, number, out) {
@@ -244,7 +244,7 @@ function answer(
 ): void {
   request.phase = "answered";
   request.answer = value;
-  out.setTimer(number, Math.round(laterNanos + out.sample(TIMINGS.sqsResponse)));
+  out.setTimer(number, Math.round(laterNanos + out.sample(TIMINGS.sqsResponse) * (out.slowdown ?? 1)));
 }
 
 function end(

@@ -9,7 +9,7 @@
  * Hot code, guarded by `npm run bench -- --only boki` and `--only nightcore`.
  */
 
-import type { Effects, Tagged, TimerName } from "../../sim/machine.ts";
+import type { Effects, Tagged, TimerValue } from "../../sim/machine.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { FOREVER, type Nanos, SECOND, toNanos } from "../../sim/units.ts";
 import type { Arrival, ConnectionArrival, Script } from "./arrivals.ts";
@@ -30,7 +30,7 @@ export const ARRIVAL = "arrival";
 type Pattern = Arrival | ConnectionArrival | Script;
 type Timetable = Extract<Pattern, { readonly kind: "timetable" }>;
 type Paced = Extract<Pattern, { readonly kind: "paced" }>;
-type Clock<Timer extends TimerName> = Pick<
+type Clock<Timer extends TimerValue> = Pick<
   Effects<Tagged, Timer>,
   "now" | "sample" | "setTimer" | "setTimerAtTick"
 >;
@@ -131,7 +131,7 @@ function nextArrivalNanos(schedule: Schedule, sinceNanos: Nanos, out: Clock<neve
  * Sets the first timer of every lane; an open loop has none. `offsetOf` delays the start of a lane of a
  * closed loop or a timetable.
  */
-export function startLanes<Timer extends TimerName>(
+export function startLanes<Timer extends TimerValue>(
   schedule: Schedule,
   timerOf: (lane: number) => Timer,
   out: Clock<Timer>,
@@ -184,7 +184,7 @@ export function wakeLane(schedule: Schedule, lane: number, nowNanos: Nanos): Nan
  * lane is behind its timetable, returns when the next operation was due, and the caller starts it
  * immediately. `extraNanos` is added to a closed loop's think time.
  */
-export function continueLane<Timer extends TimerName>(
+export function continueLane<Timer extends TimerValue>(
   schedule: Schedule,
   lane: number,
   timer: Timer,

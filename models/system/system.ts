@@ -63,10 +63,19 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
   constants(scenario: S): Constants;
   /** The scenario fields that `capacity` raises to remove a bottleneck. */
   readonly scaling?: Scaling;
+  /** Returns the changes to try before those of `scaling`. `station` is undefined if none is saturated. */
+  scalingSteps?(scenario: S, station: string | undefined): readonly ScalingStep[];
   /** Returns the reconfigurations that an operator requests. Results treat them like faults. */
   reconfigurations?(scenario: S): readonly { readonly atNanos: Nanos }[];
   /** Returns warnings about a variant, given its counters summed over all replications. */
   warnings?(counters: ReadonlyMap<string, number>): readonly string[];
+  /** Names a limit that rejected calls, given the same counters. Rejected calls saturate no station or pool. */
+  rejectingLimit?(counters: ReadonlyMap<string, number>): string | undefined;
+  /**
+   * Returns a warning if the measurements behind the scenario do not cover this many requests per second. The
+   * text continues the words "The load".
+   */
+  extrapolation?(scenario: S, perSecond: number): string | undefined;
   /** Formats a run's history as lines for `bokisim check`. Times count from `startNanos`. */
   historyLines?(
     events: readonly HistoryEvent[],
@@ -131,6 +140,13 @@ export interface Scaling {
   readonly stations: Readonly<Partial<Record<StationKind, Readonly<Record<string, readonly string[]>>>>>;
   /** For overload with no saturated station, as when calls wait for function workers that are blocked. */
   readonly otherwise: readonly string[];
+}
+
+/** A scenario field, as `--set` takes it, with its current and its doubled value. */
+export interface ScalingStep {
+  readonly path: string;
+  readonly from: number;
+  readonly to: number;
 }
 
 /** A fault in the words of a scenario file, without its times: `{ crash: "any running worker" }`. */

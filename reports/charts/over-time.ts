@@ -2,6 +2,7 @@
 
 import { assess, healthOf } from "../../experiments/run/health.ts";
 import type { ScenarioResult, TimeBins, VariantResult } from "../../experiments/run/result.ts";
+import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
 import { distinctOperations } from "../documents/variant.ts";
 import type { Unit } from "../render/format.ts";
 import {
@@ -25,6 +26,7 @@ import {
   faultsOfVariants,
   outageLanes,
 } from "./common/fault-lanes.ts";
+import { axisWithOfferedLoad } from "./common/offered-load.ts";
 import {
   compact,
   hoverLayer,
@@ -159,12 +161,12 @@ export function latencyOverTime(result: ScenarioResult, variant: VariantResult):
 }
 
 /**
- * Compares the variants under faults, for the most affected operation: its throughput and, if it ever failed,
- * its failure rate.
+ * Compares the variants under faults, timeouts or retries, for the most affected operation: its throughput and,
+ * if it ever failed, its failure rate.
  */
 export function compareOverTime(result: ScenarioResult): Chart[] {
-  const withFaults = result.variants.find(({ faults }) => faults !== undefined);
-  const operation = withFaults && (worstOf(result) ?? busiestOf(withFaults));
+  const disturbed = result.variants.find(({ faults, calls }) => (faults ?? calls) !== undefined);
+  const operation = disturbed && (worstOf(result) ?? busiestOf(disturbed));
   const lines = result.variants.flatMap(({ variant, series, faults }) => {
     const bins = binsOf(series);
     return bins.operations
@@ -232,7 +234,11 @@ export function compareOverTime(result: ScenarioResult): Chart[] {
     bins: { ...bins, operations: [own] },
     periods,
   }));
-  const fitted = fittedAxis(plotted, greatestOf(rates), unit);
+  // The offered load is a total. Under faults, the axis must instead limit the bursts that follow an outage.
+  const showsLoad = operation === ALL_REQUESTS && result.variants.every(({ faults }) => faults === undefined);
+  const fitted =
+    (showsLoad && axisWithOfferedLoad(result.variants, greatestOf(rates), endNanos, unit)) ||
+    fittedAxis(plotted, greatestOf(rates), unit);
   const throughput: Chart = {
     name: "compare-throughput-over-time",
     title: `Throughput of ${operation} over time, by variant`,

@@ -70,7 +70,7 @@ const worstFindings = ({ variants }: Pick<CapacityResult, "variants">): string[]
       findings,
       where: variants.length === 1 ? "" : ` with "${variant}"`,
     })),
-    ["violation", "notRecovered", "outage"],
+    ["violation", "notRecovered", "outage", "extrapolation"],
   );
 
 /** Warns of the percentile with the fewest samples at the highest load that met the target. */

@@ -136,7 +136,7 @@ export function verdicts(result: ComparisonResult): string[] {
       result.variants.map(({ variant, failures }) => ({ failures, where: ` with "${variant}"` })),
     ),
     ...differencesOf(result),
-    ...findingSentences(assessed, ["slowdown"]),
+    ...findingSentences(assessed, ["slowdown", "extrapolation"]),
     ...unsuccessfulOf(result),
     ...shortRunWarnings(
       result.metric,

@@ -32,6 +32,11 @@ export function findingSentences(all: readonly Assessed[], kinds: readonly Findi
           .map((finding) => ({ finding, where })),
       )
       .sort((a, b) => badnessOf(b.finding) - badnessOf(a.finding));
+    if (kind === "extrapolation" && found.length > 1) {
+      // The explanation is long, and the same for all.
+      const { finding, where } = found[0]!;
+      return sentenceOf(finding, found.length === all.length ? "" : `${where} and ${found.length - 1} more`)!;
+    }
     const shown = found
       .slice(0, SENTENCES_MAX)
       .flatMap(({ finding, where }) => sentenceOf(finding, where) ?? []);
@@ -63,6 +68,8 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
     }
     case "overload":
       return `The system is overloaded${where}: it served ${formatPerSecond(finding.servedPerSecond)} of the ${formatPerSecond(finding.offeredPerSecond)} offered, so its latencies depend on the length of the run.`;
+    case "extrapolation":
+      return `The load${where} ${finding.reason}`;
     case "failures":
       return undefined;
     case "slowdown": {
@@ -106,6 +113,7 @@ const CELLS: Readonly<Record<Finding["kind"], Cell>> = {
   overload: { text: "overloaded", tone: "warning" },
   failures: { text: "failures", tone: "warning" },
   slowdown: { text: "slower", tone: "warning" },
+  extrapolation: { text: "extrapolated", tone: "warning" },
 };
 
 /** Names the worst finding in a table. */

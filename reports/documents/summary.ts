@@ -7,6 +7,7 @@ import {
 import { unfiredFaultIn } from "../../experiments/faults/warnings.ts";
 import { assess, healthOf } from "../../experiments/run/health.ts";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { retrySentences } from "./calls.ts";
 import { expectationCaveats, failureSentences, failuresOf, MISSING_SHARE_MAX } from "./failure-rates.ts";
 import { failureText } from "./failure-text.ts";
 import { faultSentences, untouchedFaults } from "./fault-summary.ts";
@@ -94,7 +95,8 @@ export function summaryOf(result: ScenarioResult): RunSummary {
     ...result.variants.flatMap((each) => lostMessages(each, where(each))).slice(0, VARIANTS_SHOWN_MAX),
     ...findingSentences(assessed, ["notRecovered", "outage", "overload"]),
     ...failures,
-    ...findingSentences(assessed, ["slowdown"]),
+    ...result.variants.flatMap((each) => retrySentences(each, where(each))).slice(0, VARIANTS_SHOWN_MAX),
+    ...findingSentences(assessed, ["slowdown", "extrapolation"]),
     ...untouchedFaults(result.variants),
   ];
   const rest = verdict === "untested" ? [...found, text] : [text, ...caveats, ...found];

@@ -67,6 +67,7 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
       assessed.map(({ point, where }) => ({ failures: failuresAt(point, question.operation), where })),
     ),
     ...findingSentences(assessed, ["slowdown"]).slice(0, 1),
+    ...findingSentences(assessed, ["extrapolation"]),
   ];
   const what = meanLabel(question, result.seeds.length);
   const kind = isLatencyMetric(question.metric) ? "latency" : question.metric;

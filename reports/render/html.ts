@@ -3,6 +3,7 @@
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
 import type { Chart } from "../charts/common/chart.ts";
+import { callsTable } from "../documents/calls.ts";
 import { shownWarnings } from "../documents/failure-rates.ts";
 import { comparedCostsTable, costsTable } from "../documents/fault-summary.ts";
 import { faultTables } from "../documents/faults.ts";
@@ -110,6 +111,7 @@ function variantBody(result: ScenarioResult, variant: VariantResult, charts: Cha
   return [
     isOnly ? tableCard(costsTable(variant.faults)) : "",
     tableCard(operationsTable(variant)),
+    tableCard(callsTable([variant])),
     tableCard(instancesTable(variant, FUNCTIONS_LISTED_MAX)),
     tableCard(violationsTable(variant)),
     isOnly ? "" : warningsList(variant),

@@ -3,6 +3,7 @@
 import pc from "picocolors";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { showable } from "../../scenarios/format/characters.ts";
+import { callsTable } from "../documents/calls.ts";
 import { shownWarnings } from "../documents/failure-rates.ts";
 import { comparedCostsTable, costsTable } from "../documents/fault-summary.ts";
 import { faultTables } from "../documents/faults.ts";
@@ -49,6 +50,7 @@ export function renderTable(result: ScenarioResult, options: TableOptions): stri
   const show = (...tables: Table[]) => sections.push(...tables.map((table) => textTable(table, colours)));
   if (others.length > 0) show(capped(comparedCostsTable(result)), variantsTable(result, { brief: !details }));
   else if (only !== undefined && !details) show(capped(costsTable(only.faults)), briefOperationsTable(only));
+  if (!details) show(capped(callsTable(result.variants)));
   if (others.length > 0) show(variantInstancesTable(result));
   else if (only !== undefined && !details) show(instancesTable(only, FUNCTIONS_SHOWN_MAX));
   if (details) {
@@ -109,6 +111,7 @@ const detailTables = (result: ScenarioResult, variant: VariantResult): Table[] =
   capped(costsTable(variant.faults)),
   ...narrowOperationsTables(variant),
   ...faultTables(variant.faults).map(capped),
+  callsTable([variant]),
   instancesTable(variant, ROWS_SHOWN_MAX),
   stationsTable(variant),
   poolsTable(result, variant),

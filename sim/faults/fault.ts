@@ -24,6 +24,11 @@ export interface Selector {
 export interface LinkRule {
   /** Drops every message. */
   readonly blocked?: boolean;
+  /**
+   * Delays every message until this time, as TCP does by retransmitting. A message whose `expiresNanos` is
+   * earlier is lost, because its sender has closed the connection by then. @internal
+   */
+  readonly heldUntilNanos?: Nanos;
   /** The probability that a message is lost. */
   readonly lossShare?: number;
   /**
@@ -113,6 +118,10 @@ export type Fault =
       readonly shape: "symmetric" | "oneWay" | "ring" | "partial";
       readonly of: Selector;
       readonly from?: Selector;
+      /** Also cuts links within a host. @internal */
+      readonly local?: boolean;
+      /** Delivers the messages when the partition ends, instead of dropping them. @internal */
+      readonly holds?: boolean;
     }
   /** Applies a rule to the messages from `of` to `to` (default: all processes). */
   | {
@@ -120,6 +129,10 @@ export type Fault =
       readonly of: Selector;
       readonly to?: Selector;
       readonly bothWays?: boolean;
+      /** Also affects links within a host. @internal */
+      readonly local?: boolean;
+      /** Affects only these kinds of message from `of`. @internal */
+      readonly kinds?: readonly string[];
       readonly rule: LinkRule;
     }
   /** Applies a rule to the disks of these processes' hosts. */

@@ -271,16 +271,19 @@ class Injector implements LiveFaults {
       case "partition": {
         const within = fault.shape === "partial" ? [] : struck;
         const peers = others(this.targets, fault.from, within, choices);
+        const { local = false, holds = false } = fault;
+        const rule = holds ? { heldUntilNanos: untilNanos } : { blocked: true };
         for (const [part, coverage] of coverageOf(fault.shape, struck, peers, choices).entries()) {
-          network.addRule(`${name} ${part}`, streams, coverage, { blocked: true });
+          network.addRule(`${name} ${part}`, streams, { ...coverage, local }, rule);
         }
         return;
       }
       case "link": {
         const peers = others(this.targets, fault.to, [], choices);
-        network.addRule(`${name} 0`, streams, { from: struck, to: peers }, fault.rule);
+        const { local = false, kinds } = fault;
+        network.addRule(`${name} 0`, streams, { from: struck, to: peers, local, kinds }, fault.rule);
         if (fault.bothWays === true) {
-          network.addRule(`${name} 1`, streams, reverseCoverage(struck, peers), fault.rule);
+          network.addRule(`${name} 1`, streams, { ...reverseCoverage(struck, peers), local }, fault.rule);
         }
         return;
       }

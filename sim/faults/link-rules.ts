@@ -7,11 +7,11 @@
  * or other traffic.
  */
 
-import type { Address } from "../machine.ts";
+import type { Address, Tagged } from "../machine.ts";
 import type { Endpoint, Link } from "../network/link.ts";
 import { compile, type Sampler } from "../random/sampling.ts";
 import { type RandomState, type RandomStream, streamFor } from "../random/streams.ts";
-import type { Nanos } from "../units.ts";
+import { FOREVER, type Nanos } from "../units.ts";
 import type { LinkRule } from "./fault.ts";
 
 /** The messages that a rule covers. A message from a process to itself is never covered. */
@@ -22,6 +22,8 @@ export interface Coverage {
   readonly pairs?: readonly (readonly [from: Address, to: Address])[];
   /** Also covers pipes and loopback, which bypass the network interface (`LinkProfile.local`). */
   readonly local?: boolean;
+  /** Restricts the rule to these kinds of message. Default: all kinds. @internal */
+  readonly kinds?: readonly string[] | undefined;
 }
 
 interface ActiveRule {
@@ -108,13 +110,21 @@ export class LinkRules {
   }
 
   /** Returns the effect on the next message of this link, or undefined if no rule covers it. */
-  fateOf(link: Link, from: Endpoint, to: Endpoint): Fate | undefined {
+  fateOf(link: Link, from: Endpoint, to: Endpoint, message: Tagged, sentNanos: Nanos): Fate | undefined {
     if (from.address === to.address) return undefined;
     let fate: Fate | undefined;
+    let releaseNanos = sentNanos;
     for (const active of this.rules) {
       if (!covers(active, link, from, to)) continue;
+      if (active.coverage.kinds?.includes(message.kind) === false) continue;
       fate ??= this.cleanFate();
       this.applyRule(fate, active, link, from, to);
+      releaseNanos = Math.max(releaseNanos, active.rule.heldUntilNanos ?? 0);
+    }
+    if (fate !== undefined && releaseNanos > sentNanos) {
+      const { expiresNanos = FOREVER } = message as { readonly expiresNanos?: Nanos };
+      if (expiresNanos <= releaseNanos) fate.lost = true;
+      fate.extraNanos += releaseNanos - sentNanos;
     }
     return fate;
   }
@@ -149,7 +159,11 @@ export class LinkRules {
     if (rule.blocked === true) fate.lost = true;
     if (rule.reorder === true) fate.reorder = true;
     if (rule.slowdown !== undefined) fate.slowdown *= rule.slowdown;
-    if (rule.blocked === true || rule.reorder === true || (rule.slowdown ?? extra) !== undefined)
+    if (
+      rule.blocked === true ||
+      rule.reorder === true ||
+      (rule.slowdown ?? rule.heldUntilNanos ?? extra) !== undefined
+    )
       this.effective.add(name);
     if ((lossShare ?? corruptShare ?? duplicateShare ?? extra) === undefined) return;
     const stream = this.streamOf(streams, from, to);

@@ -12,7 +12,7 @@
 
 import type { LinkRule } from "../faults/fault.ts";
 import { type Coverage, type Fate, LinkRules } from "../faults/link-rules.ts";
-import type { Address } from "../machine.ts";
+import type { Address, Tagged } from "../machine.ts";
 import { type Distribution, shifted } from "../random/distribution.ts";
 import { compile } from "../random/sampling.ts";
 import { type RandomStream, streamFor } from "../random/streams.ts";
@@ -275,8 +275,8 @@ export class Network {
    * Returns the effect of the active faults on the next message. Call it once per message, and only while
    * `faulty`. @internal
    */
-  fateOf(link: Link, from: Endpoint, to: Endpoint): Fate | undefined {
-    return this.rules.fateOf(link, from, to);
+  fateOf(link: Link, from: Endpoint, to: Endpoint, message: Tagged, sentNanos: Nanos): Fate | undefined {
+    return this.rules.fateOf(link, from, to, message, sentNanos);
   }
 
   /** Whether a message that arrives now survives an earlier crash of its receiver. @internal */

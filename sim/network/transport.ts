@@ -119,7 +119,7 @@ export class Transport {
       this.tracer?.link.fill(readyNanos, 0, 2).fill(arrival, 2);
       arrival = network.inOrder(link, slot, arrival);
     } else {
-      if (network.faulty) fate = network.fateOf(link, from, target);
+      if (network.faulty) fate = network.fateOf(link, from, target, message, readyNanos);
       arrival = network.arrivalNanos(
         link,
         slot,
@@ -208,7 +208,7 @@ export class Transport {
   close(peer: Process, watcher: Process, nowNanos: Nanos, afterNanos: Nanos): Nanos {
     const { network } = this;
     const link = network.link(peer, watcher);
-    const fate = network.faulty ? network.fateOf(link, peer, watcher) : undefined;
+    const fate = network.faulty ? network.fateOf(link, peer, watcher, CLOSED, nowNanos) : undefined;
     const delay = link.sampler.draw(link.stream) + (fate?.extraNanos ?? 0);
     if (fate?.lost === true) {
       this.lostMessages++;

@@ -104,6 +104,10 @@ abstract class BaseEffects implements Effects<Tagged, TimerValue> {
     return 0;
   }
 
+  get slowdown(): number {
+    return 1 / this.process.speed;
+  }
+
   abstract send(to: Address, message: Tagged, connection?: number): void;
 
   watch(peer: Address): void {

@@ -4,9 +4,9 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import { functionPrograms } from "../../functions/registry.ts";
 import type { ResourcePool } from "../../system/resource-pools.ts";
 import type { Running, RunOptions } from "../../system/run/running.ts";
-import type { Application } from "../application.ts";
 import type { DeploymentConfig } from "../deployment.ts";
 import { applicationResourcePools } from "../resource-pools.ts";
+import { placeReplicas } from "../resources.ts";
 import { describeCalls } from "./call-messages.ts";
 import type { ApplicationScenario } from "./scenario.ts";
 import { tablesNeverWritten } from "./unwritten-tables.ts";
@@ -36,28 +36,49 @@ export function deploymentOf(scenario: ApplicationScenario, options: RunOptions)
 /** Returns the members of `Running` that concern the application. `workers` lists the system's own pools. */
 export function runningApplication(
   simulation: Simulation,
-  application: Application,
+  { application, cluster }: Pick<ApplicationScenario, "application" | "cluster">,
   workers: () => readonly ResourcePool[] = () => [],
 ): Pick<Running, "simulation" | "resourcePools" | "poolOf" | "describeCall" | "userCodeWarnings"> {
   const others = applicationResourcePools(simulation, application);
+  const placement = placeReplicas(application.functions, cluster.nodes);
+  const placed = new Map(
+    application.functions.map(({ name, cores, workers }, fn) => [
+      name,
+      { nodes: placement[fn]!, isLimited: (cores ?? workers) !== undefined },
+    ]),
+  );
   return {
     simulation,
     resourcePools: () => [...workers(), ...others()],
-    poolOf: runtimePool,
+    poolOf: (station, role) => runtimePool(station, role, placed),
     describeCall: describeCalls(simulation, application),
     userCodeWarnings: () => tablesNeverWritten(simulation, application),
   };
 }
 
+/** The node of each replica of a function, and whether the function has `cores` or `workers`. */
+interface Placed {
+  readonly nodes: readonly number[];
+  readonly isLimited: boolean;
+}
+
 /**
  * Returns the report row that groups a station, or undefined if it is not grouped. For example,
- * `worker-2.Text.7/handlers` and `server-2.Text/handlers` go in `node-2/Text`. All watchdogs of a node share
- * one row, and so do all its launchers.
+ * `worker-2.Text.7/handlers` and `server-2.Text/handlers` go in `node-2/Text` if they run on that node.
+ * All watchdogs of a node share one row, and so do all its launchers.
  */
-export function runtimePool(station: string, role: string): string | undefined {
+export function runtimePool(
+  station: string,
+  role: string,
+  placed?: ReadonlyMap<string, Placed>,
+): string | undefined {
   if (station.endsWith("/cores")) return undefined;
-  const [, kind, node, fn] =
+  const [, kind, replica, fn] =
     /^(worker|server|watchdog|launcher)-(\d+)\.([^/]+?)(?:\.\d+)?\//.exec(station) ?? [];
   if (kind === undefined || kind !== role) return undefined;
+  const { nodes, isLimited } = placed?.get(fn!) ?? {};
+  const node = nodes?.[Number(replica) - 1] ?? replica;
+  // I/O threads are mostly idle, and would hide that the function's cores are saturated.
+  if (isLimited && station.includes("/io")) return `node-${node}/io`;
   return kind === "worker" || kind === "server" ? `node-${node}/${fn}` : `node-${node}/${kind}s`;
 }

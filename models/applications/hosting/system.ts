@@ -8,7 +8,9 @@ import { COSTS } from "../costs.ts";
 import { CLUSTER_SETTINGS, type ClientsConfig } from "../deployment.ts";
 import { NETWORK_SETTINGS } from "../network.ts";
 import { type HostFeatures, measurableOperations, requestOperations } from "./measured-operations.ts";
+import { serviceScalingSteps } from "./scaling-steps.ts";
 import type { ApplicationScenario } from "./scenario.ts";
+import { extrapolationWarning } from "./warnings.ts";
 
 export interface HostingSystem extends HostFeatures {
   /** The system's own CPU costs, in addition to those of applications. */
@@ -23,6 +25,8 @@ type SharedMembers = Pick<
   | "countedOperations"
   | "constants"
   | "scaling"
+  | "scalingSteps"
+  | "extrapolation"
   | "runsUserCode"
   | "hasTimedWaits"
   | "presentation"
@@ -33,12 +37,14 @@ export const HOST_SCALING: Scaling = {
     threads: {
       launcher: ["cluster.nodes"],
       worker: ["cluster.nodes"],
+      server: ["cluster.nodes"],
       web: ["cluster.webServers"],
     },
     cores: {
       gateway: ["cluster.gatewayCores"],
       engine: ["cluster.coresPerNode", "cluster.nodes"],
       worker: ["cluster.coresPerNode", "cluster.nodes"],
+      server: ["cluster.coresPerNode", "cluster.nodes"],
       web: ["cluster.gatewayCores"],
       store: ["cluster.serviceCores"],
       queue: ["cluster.serviceCores"],
@@ -81,6 +87,8 @@ export function hostsApplications(host: HostingSystem): SharedMembers {
       sections: { network: NETWORK_SETTINGS, cluster: CLUSTER_SETTINGS },
     }),
     scaling: HOST_SCALING,
+    scalingSteps: serviceScalingSteps,
+    extrapolation: ({ application }, perSecond) => extrapolationWarning(application, perSecond),
     runsUserCode,
     hasTimedWaits: ({ application: { stores, methods } }) =>
       stores.some(({ measured }) => measured !== undefined) ||

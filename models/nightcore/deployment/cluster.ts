@@ -17,6 +17,7 @@ import { applicationNanos } from "../../applications/costs.ts";
 import type { DeploymentConfig } from "../../applications/deployment.ts";
 import type { ServiceAddresses } from "../../applications/messages.ts";
 import type { Routing } from "../../applications/network.ts";
+import { threadsWithin, withinCores } from "../../applications/resources.ts";
 import {
   addClients,
   addServices,
@@ -29,7 +30,7 @@ import {
 } from "../../applications/services.ts";
 import { engine } from "../engine/engine.ts";
 import { gateway } from "../gateway/gateway.ts";
-import { CALLS_PER_CONNECTION, type NightcoreConfig, slotsOf } from "../protocol/config.ts";
+import { CALLS_PER_CONNECTION, type NightcoreConfig, slotsOf, slotsPerThreadOf } from "../protocol/config.ts";
 import { launcher } from "../worker/launcher.ts";
 import type { WorkerConfig } from "../worker/state.ts";
 import { worker } from "../worker/worker.ts";
@@ -199,8 +200,8 @@ function addNode(
   for (const [fn, spec] of functions.entries()) {
     const { name, language } = spec;
     const slots = slotsOf(spec);
-    const slotsPerThread = spec.jvm ? 1 : settings.goSlotsPerThread;
-    const threads = language === "go" ? Math.floor((slots - 1) / slotsPerThread) + 1 : 1;
+    const slotsPerThread = slotsPerThreadOf(spec, settings);
+    const threads = language === "go" ? threadsWithin(spec, Math.floor((slots - 1) / slotsPerThread) + 1) : 1;
     const connections = language === "cpp" ? 1 : slots;
     // All processes of a function share one options object, because a C++ function can have many.
     const common: Omit<RoleOptions, "name"> = {
@@ -219,7 +220,11 @@ function addNode(
         settings,
         mutation,
       } satisfies WorkerConfig,
-      costs: workerCosts(costs, settings, language, applicationNanos(applicationCosts, language)),
+      costs: withinCores(
+        workerCosts(costs, settings, language, applicationNanos(applicationCosts, language)),
+        spec,
+        threads,
+      ),
       pools: [{ name: "handlers", threads, shared: true }],
     };
     const options = sharedLog?.worker(common) ?? common;

@@ -33,6 +33,11 @@ const QUEUED = { waiting: WAIT_WORKER, takesUp: ["invoke", "externalCall"], send
 type Timer =
   | "arrival"
   | "callTimeout"
+  | "timeout"
+  | "invokeTimeout"
+  | "backoff"
+  | "free"
+  | "healthCheck"
   | "reconnect"
   | "launches"
   | "coldStart"
@@ -114,6 +119,7 @@ export const RUNTIME_ROWS: Readonly<
   // Hand-offs between the threads of an RPC server.
   handle: { way: BETWEEN_THREADS, step: FUNCTION },
   write: { way: BETWEEN_THREADS },
+  free: { way: BETWEEN_THREADS, waiting: WAIT_WORKER, takesUp: ["httpRequest"], sends: ["handle"] },
 
   // Sleeps in application code.
   sleep: { way: "function sleeps", step: FUNCTION, waiting: "function sleeps" },
@@ -140,6 +146,12 @@ export const RUNTIME_ROWS: Readonly<
   "#launcher": { way: WORKERS, waiting: "worker start-up" },
   closed: { way: FAILED, waiting: FAILED },
   callTimeout: { way: FAILED, waiting: "call timeout" },
+  timeout: { way: FAILED, waiting: "call timeout" },
+  invokeTimeout: { way: FAILED, waiting: "call timeout" },
+  backoff: { way: FAILED, waiting: "retry backoff" },
+  healthCheck: { way: FAILED },
+  healthProbe: { way: FAILED },
+  healthReply: { way: FAILED },
   reconnect: { way: FAILED, waiting: FAILED },
 
   // Timers of clients, front ends and proxies.

@@ -54,29 +54,11 @@ export function resourcePoolsOf(deployment: DeploymentView, application: Applica
   };
 }
 
-/**
- * Returns a function that samples the instances of a system without worker pools, such as a baseline. `nodes`
- * is the number of times that `maxInstances` applies.
- */
-export function instanceResourcePools(
-  application: Application,
-  nodes: number,
-  poolsOf: () => readonly InstancePool[],
-): () => ResourcePool[] {
-  if (!hasInstances(application)) return () => [];
-  const order = calleesFirst(application);
-  const instancesOf = instanceSampler(application, nodes);
-  return () => {
-    const instances = instancesOf(poolsOf());
-    return order.flatMap((fn) => instances[fn] ?? []);
-  };
-}
-
 const hasInstances = ({ functions }: Application): boolean =>
   functions.some(({ instances }) => instances !== undefined);
 
 /** Returns a function that gives the resource pool of each function that has instances, indexed by function. */
-function instanceSampler(
+export function instanceSampler(
   application: Application,
   nodes: number,
 ): (pools: readonly InstancePool[]) => (ResourcePool | undefined)[] {
@@ -90,7 +72,7 @@ function instanceSampler(
 }
 
 /** Returns the static properties of each function's worker pool. */
-function traitsOf(application: Application, nodes: number): Required<Omit<PoolTraits, "fn">>[] {
+export function traitsOf(application: Application, nodes: number): Required<Omit<PoolTraits, "fn">>[] {
   const background = inBackground(application);
   const codes = application.functions.map((): Instruction[] => []);
   for (const { fn, code } of application.methods) for (const step of code) codes[fn]!.push(step);
@@ -120,7 +102,7 @@ function inBackground({ functions, methods, requests, queues }: Application): Se
 }
 
 /** Returns the function indices in topological order, callees before callers. */
-function calleesFirst({ functions, methods }: Application): number[] {
+export function calleesFirst({ functions, methods }: Application): number[] {
   const calledBy = functions.map((): number[] => []);
   for (const { fn, code } of methods) {
     for (const step of code) if (step.op === "call") calledBy[fn]!.push(methods[step.method]!.fn);

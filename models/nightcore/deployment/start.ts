@@ -1,6 +1,7 @@
 /** Builds the deployment for one run of an application on Nightcore. */
 
 import type { ApplicationScenario } from "../../applications/hosting/scenario.ts";
+import { selectService } from "../../applications/hosting/service-selector.ts";
 import { deploymentOf, runningApplication } from "../../applications/hosting/start.ts";
 import { instanceSections } from "../../instances/usage.ts";
 import { observerOf } from "../../system/invariants.ts";
@@ -41,9 +42,10 @@ export function startNightcore(scenario: NightcoreScenario, options: RunOptions)
     ...observerOf(invariants?.observe, handlers),
   });
   return {
-    ...runningApplication(deployment.simulation, application, resourcePoolsOf(deployment, application)),
+    ...runningApplication(deployment.simulation, scenario, resourcePoolsOf(deployment, application)),
     startUpNanos,
-    holdersOf: (part) => selectProcesses(part, deployment, functions),
+    holdersOf: (part) =>
+      selectService(deployment.simulation, part) ?? selectProcesses(part, deployment, functions),
     loopingSince: (nanos) => loopingSince(deployment, nanos),
     invariants,
     sections: {

@@ -11,6 +11,8 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
+import { callCounter } from "../../system/run/call-counters.ts";
+import { pendingCount } from "../gateway/pending-calls.ts";
 import {
   type CallId,
   type CallOutput,
@@ -142,8 +144,18 @@ function accept(state: EngineState, arrived: NewCall, out: EngineEffects): void 
     parent: arrived.parent,
     internal: arrived.caller !== 0,
   } satisfies Observation);
-  if (state.instances === undefined) arrive(state, recordIndex, dropCall, out);
+  if (isQueueFull(state, arrived.fn)) {
+    out.count(callCounter("rejected", state.config.functions[arrived.fn]!.name));
+    dropCall(state, recordIndex, "rejected", out);
+  } else if (state.instances === undefined) arrive(state, recordIndex, dropCall, out);
   else requestInstance(state, recordIndex, dropCall, out);
+}
+
+function isQueueFull({ config, dispatchers }: EngineState, fn: number): boolean {
+  const { queueLimit } = config.functions[fn]!;
+  if (queueLimit === undefined) return false;
+  const { running, pending, max } = dispatchers[fn]!;
+  return running + pendingCount(pending) >= max + queueLimit;
 }
 
 /** Returns `recordIndex` if that record holds `call`, and otherwise `NO_RECORD`. */

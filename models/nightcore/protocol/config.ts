@@ -274,3 +274,12 @@ export function slotsOf({ minWorkers, maxWorkers }: FunctionSpec): number {
   const most = maxWorkers === undefined || maxWorkers === 0 ? SLOTS_UNBOUNDED : maxWorkers;
   return Math.max(1, most, minWorkers ?? INITIAL_WORKERS);
 }
+
+/**
+ * Returns how many workers of a Go or Java function share a thread. A function with `cores` must be able to use
+ * them, so only its cores limit its threads.
+ */
+export const slotsPerThreadOf = (
+  { jvm, cores }: FunctionSpec,
+  { goSlotsPerThread }: NightcoreConfig,
+): number => (jvm || cores !== undefined ? 1 : goSlotsPerThread);

@@ -4,7 +4,7 @@
 
 import type { OperationId } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { ClientState } from "../../applications/client.ts";
+import type { ClientState } from "../../applications/client/state.ts";
 import type { NightcoreDeployment } from "../deployment/cluster.ts";
 import type { WorkerState } from "./state.ts";
 

@@ -7,22 +7,31 @@
  * use and carry one request per connection.
  */
 
-import type { Address, Effects } from "../../../sim/machine.ts";
-import { add, find, has, numbersOf, remove } from "../../../sim/structures/in-flight.ts";
+import type { Address } from "../../../sim/machine.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import type { CallPolicy } from "../../applications/application.ts";
+import { callInput } from "../../applications/call-policy.ts";
 import {
   breakConnections,
-  type Connections,
   NO_CONNECTION,
   occupy,
   openConnections,
-  release,
   reopen,
 } from "../../applications/connections.ts";
 import { CLIENT_WORK } from "../../applications/costs.ts";
+import {
+  closeExchange,
+  type Exchange,
+  loseExchanges,
+  openExchange,
+  type PooledRequest,
+  releaseConnection,
+  storeRequest,
+} from "../../applications/exchanges.ts";
 import type { ExecutionHost } from "../../applications/execution-host.ts";
 import { MEASURED_CONNECTIONS } from "../../applications/measured-store.ts";
 import { RECONNECT_NANOS } from "../../applications/messages.ts";
+import type { CodeEffects } from "../../applications/tasks.ts";
 import { ENGINE_WORK } from "../engine/state.ts";
 import { CHANNELS_PER_PROCESS } from "../protocol/config.ts";
 import { type CallId, callIdOf, INLINE_BYTES_MAX, type NightcoreMessage } from "../protocol/messages.ts";
@@ -31,7 +40,6 @@ import { endCallOf, sessionForCall, startLogOperation, startLogStep } from "./lo
 import {
   clock,
   type OpenCall,
-  type OutstandingWorkerRequest,
   SLEEP,
   type Slot,
   WORKER_WORK,
@@ -47,10 +55,10 @@ const GATEWAY = 0;
 const ONCE_STEPS_MAX = 65_536;
 
 export const HOST: ExecutionHost<WorkerState> = {
-  call(state, { request, variables }, task, method, inputBytes, async, out, value) {
-    const input = value === undefined ? { request, variables } : { request, variables, value };
+  call(state, execution, task, method, inputBytes, async, out, value, policy) {
+    const input = callInput(execution, value, async, policy?.timeoutNanos, out);
     if (state.config.settings.internalFastPath) {
-      invoke(state, task, { method, input, inputBytes, async }, out as WorkerEffects);
+      invoke(state, task, { method, input, inputBytes, async }, policy, out as WorkerEffects);
       return;
     }
     const exchange = state.nextExchange++;
@@ -58,36 +66,17 @@ export const HOST: ExecutionHost<WorkerState> = {
     const { bornNanos } = state;
     const common = { kind: "httpRequest", exchange, connection, input, inputBytes, bornNanos } as const;
     const message = { ...common, target: method };
-    sendRequest(state, task, GATEWAY, exchange, connection, async ? { ...message, async } : message, out);
+    sendRequest(state, task, GATEWAY, async ? { ...message, async } : message, policy, out);
   },
 
-  store(
-    state,
-    { request },
-    task,
-    { store, command, arrivalOf, question },
-    { units, requestBytes, replyBytes, latencyNanos },
-    out,
-  ) {
+  store(state, { request }, task, command, sizes, out) {
+    const { store, policy } = command;
     const peer = 1 + store;
     const { kind, measured } = state.config.application.stores[store]!;
-    if (measured === undefined) out.work(CLIENT_WORK[kind], units);
+    if (measured === undefined) out.work(CLIENT_WORK[kind], sizes.units);
     const exchange = state.nextExchange++;
     const connection = connect(state, peer, exchange, out);
-    const common = {
-      kind: "storeRequest",
-      exchange,
-      connection,
-      command,
-      units,
-      requestBytes,
-      replyBytes,
-    } as const;
-    let message: NightcoreMessage = common;
-    if (arrivalOf !== undefined) message = { ...common, request, arrivalOf };
-    else if (question !== undefined) message = { ...common, question };
-    if (latencyNanos !== undefined) message = { ...message, latencyNanos };
-    sendRequest(state, task, peer, exchange, connection, message, out);
+    sendRequest(state, task, peer, storeRequest(exchange, connection, request, command, sizes), policy, out);
   },
 
   publish(state, { request, variables }, task, queue, bytes, out) {
@@ -96,15 +85,7 @@ export const HOST: ExecutionHost<WorkerState> = {
     const exchange = state.nextExchange++;
     const connection = connect(state, peer, exchange, out);
     const input = { request, variables };
-    sendRequest(
-      state,
-      task,
-      peer,
-      exchange,
-      connection,
-      { kind: "publish", exchange, connection, input, bytes },
-      out,
-    );
+    sendRequest(state, task, peer, { kind: "publish", exchange, connection, input, bytes }, undefined, out);
   },
 
   log(state, _execution, task, step, amounts, out) {
@@ -119,6 +100,10 @@ export const HOST: ExecutionHost<WorkerState> = {
     (out as WorkerEffects).setTimer(`${SLEEP}${state.current} ${task}`, nanos);
   },
 
+  backOff(state, task, nanos, out) {
+    (out as WorkerEffects).setTimer({ kind: "backoff", run: state.current, task }, nanos);
+  },
+
   isFirst(state, once) {
     const { seen, run } = state.slots.get(state.current)!;
     const place = run!.method * ONCE_STEPS_MAX + once;
@@ -127,6 +112,7 @@ export const HOST: ExecutionHost<WorkerState> = {
     return true;
   },
 
+  caller: (state) => state,
   nextRun: (state) => state.nextExchange++,
   isSequential: ({ language }) => language === "cpp",
   place: ({ config }) => config.engine,
@@ -143,6 +129,7 @@ function invoke(
   state: WorkerState,
   task: number,
   { method, input, inputBytes, async }: Invoke,
+  policy: CallPolicy | undefined,
   out: WorkerEffects,
 ): void {
   const { engine, settings } = state.config;
@@ -154,7 +141,17 @@ function invoke(
     throw new Error(`C++ worker ${client} called method ${method} while it was waiting for another call`);
   }
   const session = sessionForCall(state, slot.run!, out);
-  slot.open.push({ call, request: input.request, task, inputBytes, async, session: session?.call });
+  const timedTarget = policy?.timeoutNanos === undefined ? undefined : policy.target;
+  slot.open.push({
+    call,
+    request: input.request,
+    task,
+    inputBytes,
+    async,
+    session: session?.call,
+    timedTarget,
+  });
+  if (policy?.timeoutNanos !== undefined) out.setTimer({ kind: "invokeTimeout", call }, policy.timeoutNanos);
   if (inputBytes > INLINE_BYTES_MAX) noteFile(state, call, "input", inputBytes, out);
   if (settings.nestedPipes && !async) {
     out.work(WORKER_WORK.nestedPipe, 1);
@@ -190,6 +187,7 @@ export function closeCall(
   else open.splice(at, 1);
   endCallOf(run!, closed, out);
   if (closed.async) return closed;
+  if (closed.timedTarget !== undefined) out.cancelTimer({ kind: "invokeTimeout", call: closed.call });
   if (state.config.settings.nestedPipes && state.language === "cpp") out.cancelTimer(-client);
   if (closed.inputBytes > INLINE_BYTES_MAX) {
     out.work(ENGINE_WORK.removeFile, 1);
@@ -203,7 +201,7 @@ export function noteFile(
   call: CallId,
   direction: FileDirection,
   sizeBytes: number,
-  out: Effects,
+  out: CodeEffects,
 ): void {
   out.observe?.({
     kind: "fileCreated",
@@ -218,7 +216,7 @@ export function noteFileRemoved(
   { config }: WorkerState,
   call: CallId,
   direction: FileDirection,
-  out: Effects,
+  out: CodeEffects,
 ): void {
   out.observe?.({ kind: "fileRemoved", node: config.node, call, direction } satisfies Observation);
 }
@@ -226,7 +224,7 @@ export function noteFileRemoved(
 // ---- Services ---------------------------------------------------------------------------------------------
 
 /** Acquires a connection to a peer. Returns `NO_CONNECTION` if the request has to wait for one. */
-function connect(state: WorkerState, peer: number, exchange: number, out: Effects): number {
+function connect(state: WorkerState, peer: number, exchange: number, out: CodeEffects): number {
   let connections = state.peers[peer];
   if (connections === undefined) {
     const isMeasured = state.config.application.stores[peer - 1]?.measured !== undefined;
@@ -248,21 +246,12 @@ function sendRequest(
   state: WorkerState,
   task: number,
   peer: number,
-  exchange: number,
-  connection: number,
-  message: NightcoreMessage,
-  out: Effects,
+  message: PooledRequest,
+  policy: CallPolicy | undefined,
+  out: CodeEffects,
 ): void {
-  const waits = connection === NO_CONNECTION;
-  add(state.outstanding, exchange, {
-    client: state.current,
-    task,
-    peer,
-    connection,
-    unsent: waits ? message : undefined,
-  });
-  if (waits) out.count("worker.connectionAwaited");
-  else out.send(state.peers[peer]!.peer, message, connection);
+  if (message.connection === NO_CONNECTION) out.count("worker.connectionAwaited");
+  openExchange(state, task, peer, state.peers[peer]!, message, policy, out);
 }
 
 /**
@@ -273,8 +262,8 @@ export function takeOutstanding(
   state: WorkerState,
   exchange: number,
   out: WorkerEffects,
-): OutstandingWorkerRequest | undefined {
-  const taken = remove(state.outstanding, exchange);
+): Exchange | undefined {
+  const taken = closeExchange(state, exchange, out);
   if (taken === undefined) {
     out.count("worker.lateAnswer");
     return undefined;
@@ -283,44 +272,17 @@ export function takeOutstanding(
   return taken;
 }
 
-/** Releases a connection, and sends the oldest queued request over it. */
-function releaseConnection(
-  { outstanding }: WorkerState,
-  connections: Connections,
-  connection: number,
-  out: WorkerEffects,
-): void {
-  const exchange = release(connections, connection, (waiting) => has(outstanding, waiting));
-  if (exchange === undefined) return;
-  const next = find(outstanding, exchange)!;
-  const message = { ...next.unsent!, connection } as NightcoreMessage;
-  next.connection = connection;
-  next.unsent = undefined;
-  out.send(connections.peer, message, connection);
-}
-
 /**
  * Removes and returns the requests in flight to a disconnected peer. Queued requests keep waiting for the
  * reconnection.
  */
-export function loseConnections(
-  state: WorkerState,
-  from: Address,
-  out: WorkerEffects,
-): OutstandingWorkerRequest[] {
+export function loseConnections(state: WorkerState, from: Address, out: WorkerEffects): Exchange[] {
   const peer = state.peers.findIndex((each) => each?.peer === from);
   const connections = state.peers[peer];
   if (connections === undefined) return [];
   breakConnections(connections);
   out.setTimer(peer, state.config.reconnectWaitNanos ?? RECONNECT_NANOS);
-  const lost: OutstandingWorkerRequest[] = [];
-  for (const exchange of numbersOf(state.outstanding)) {
-    const each = find(state.outstanding, exchange)!;
-    if (each.peer !== peer || each.connection === NO_CONNECTION) continue;
-    remove(state.outstanding, exchange);
-    lost.push(each);
-  }
-  return lost;
+  return loseExchanges(state, peer, out);
 }
 
 /** Reopens the connections to a peer, and sends the queued requests over them. */

@@ -7,9 +7,12 @@ import type { Address, Effects, OperationId } from "../../../sim/machine.ts";
 import type { InFlight } from "../../../sim/structures/in-flight.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { Application, Language } from "../../applications/application.ts";
+import type { RetryingCaller } from "../../applications/call-policy.ts";
 import type { Connections } from "../../applications/connections.ts";
+import type { Exchanges } from "../../applications/exchanges.ts";
+import type { HostTimer } from "../../applications/execution-host.ts";
 import type { ServiceAddresses } from "../../applications/messages.ts";
-import type { Execution } from "../../applications/tasks.ts";
+import type { CodeEffects, Execution } from "../../applications/tasks.ts";
 import type { LogOperation } from "../../boki/client/log-client.ts";
 import type { ObservedOperation } from "../../boki/client/worker-observations.ts";
 import type { Seqnum } from "../../boki/protocol/identifiers.ts";
@@ -64,6 +67,8 @@ export interface OpenCall {
   readonly async: boolean;
   /** The call's ID in the shared log; undefined if there is no log. */
   readonly session: LogCallId | undefined;
+  /** The policy's target if the call has a timeout, and otherwise undefined. */
+  readonly timedTarget: string | undefined;
 }
 
 /** The state of one function worker within its process. */
@@ -133,30 +138,16 @@ export interface OpenLogOperation extends ObservedOperation {
   readonly refused: boolean;
 }
 
-/** An outstanding request on one of the process's pooled connections. */
-export interface OutstandingWorkerRequest {
-  readonly client: ClientId;
-  readonly task: number;
-  /** Index in `peers`. */
-  readonly peer: number;
-  connection: number;
-  /** The message to send as soon as a connection is free. */
-  unsent: NightcoreMessage | undefined;
-}
-
-export interface WorkerState {
+/** The number of an execution (`Exchange.run`, `current`) is the ID of its worker. */
+export interface WorkerState extends Exchanges, RetryingCaller {
   readonly config: WorkerConfig;
   readonly language: Language;
   readonly slots: Map<ClientId, Slot>;
   /** The connection pools for the gateway, then the stores, then the queues. Each is created on first use. */
   readonly peers: (Connections | undefined)[];
-  /** Keyed by exchange number. */
-  readonly outstanding: InFlight<OutstandingWorkerRequest>;
   /** When this incarnation booted. */
   readonly bornNanos: Nanos;
   nextExchange: number;
-  /** The worker whose code is executing in this step. */
-  current: ClientId;
   /** The number of calls that this incarnation has started. */
   calls: number;
   /** Go only: the number of threads that may run handlers in parallel (GOMAXPROCS). */
@@ -166,6 +157,8 @@ export interface WorkerState {
   nextLogNumber: number;
   /** Whether the timer that checks for timed-out operations is set. */
   logTimeoutArmed: boolean;
+  /** The internal calls that have timed out and whose result may still arrive. Absent until there is one. */
+  expiredCalls?: Set<CallId>;
 }
 
 export const LOG_TIMEOUT = "log";
@@ -177,8 +170,14 @@ export type LogTimer = typeof LOG_TIMEOUT | `${typeof RETRY}${number}`;
 export const SLEEP = "sleep ";
 export type SleepTimer = `${typeof SLEEP}${ClientId} ${number}`;
 
+/** The timeout of an internal call. */
+export interface InvokeTimer {
+  readonly kind: "invokeTimeout";
+  readonly call: CallId;
+}
+
 /** Timer n >= 0 reconnects to peer n. Timer n < 0 is the `nestedPipes` timeout of worker -n. */
-export type WorkerTimer = number | SleepTimer | LogTimer;
+export type WorkerTimer = number | SleepTimer | LogTimer | HostTimer | InvokeTimer;
 
 /** The runtime's messages, plus those of log operations. */
 export type WorkerMessage = NightcoreMessage | LogMessage;
@@ -197,6 +196,6 @@ export const WORKER_WORK = {
 } as const;
 
 /** Returns the time that function code sees, which includes the CPU time spent so far in this step. */
-export function clock(out: Effects): Nanos {
+export function clock(out: CodeEffects): Nanos {
   return out.now + out.spentNanos;
 }

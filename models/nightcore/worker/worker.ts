@@ -19,13 +19,23 @@ import type { Address, Machine } from "../../../sim/machine.ts";
 import { createInFlight } from "../../../sim/structures/in-flight.ts";
 import { MICROSECOND } from "../../../sim/units.ts";
 import type { Code } from "../../applications/application.ts";
+import { isAbandoned } from "../../applications/call-policy.ts";
+import { expireExchange, takeExpired } from "../../applications/exchanges.ts";
 import { advance, amountOf, fail, hasFailed, resume, startExecution } from "../../applications/execution.ts";
+import { type HostTimer, NO_TASK } from "../../applications/execution-host.ts";
 import { CALLS_PER_COLLECTION, collectGarbage } from "../../applications/garbage.ts";
 import { resultOf } from "../../applications/programs.ts";
 import type { RequestResult } from "../../boki/client/log-api.ts";
 import { firstNumber } from "../../system/first-number.ts";
-import { CHANNELS_PER_PROCESS } from "../protocol/config.ts";
-import { type CallId, type ClientId, INLINE_BYTES_MAX, type NightcoreMessage } from "../protocol/messages.ts";
+import { callCounter } from "../../system/run/call-counters.ts";
+import { CHANNELS_PER_PROCESS, slotsPerThreadOf } from "../protocol/config.ts";
+import {
+  type CallId,
+  type ClientId,
+  clientOf,
+  INLINE_BYTES_MAX,
+  type NightcoreMessage,
+} from "../protocol/messages.ts";
 import { Bug } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { startSession, takeLogAnswer, takeLogTimer } from "./log.ts";
@@ -41,6 +51,7 @@ import {
 import {
   clock,
   type Dispatch,
+  type InvokeTimer,
   type OpenCall,
   SLEEP,
   type SleepTimer,
@@ -88,16 +99,23 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
         takeReturned(state, message, out);
         return;
       case "storeReply": {
+        if (takeExpired(state, message.exchange)) {
+          countWastedReply(state, from, out);
+          return;
+        }
         const ask = takeOutstanding(state, message.exchange, out);
-        if (ask !== undefined)
-          resumeTask(state, ask.client, ask.task, true, message.last, out, resultOf(message.value));
+        if (ask === undefined || ask.task === NO_TASK) return;
+        const run = state.slots.get(ask.run)?.run;
+        if (run !== undefined && isAbandoned(run.execution, out)) countWastedReply(state, from, out);
+        resumeTask(state, ask.run, ask.task, true, message.last, out, resultOf(message.value));
         return;
       }
       case "httpResponse": {
+        if (takeExpired(state, message.exchange)) return;
         const ask = takeOutstanding(state, message.exchange, out);
         if (ask === undefined) return;
-        noteOutput(state.slots.get(ask.client), message.output);
-        resumeTask(state, ask.client, ask.task, message.status === 200, false, out, resultOf(message.value));
+        noteOutput(state.slots.get(ask.run), message.output);
+        resumeTask(state, ask.run, ask.task, message.status === 200, false, out, resultOf(message.value));
         return;
       }
       case "opResult": {
@@ -132,7 +150,8 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
   },
 
   timeout(state, timer, out) {
-    if (isSleep(timer)) {
+    if (typeof timer === "object") takeCodeTimer(state, timer, out);
+    else if (isSleep(timer)) {
       const [client, task] = timer.slice(SLEEP.length).split(" ").map(Number) as [ClientId, number];
       resumeTask(state, client, task, true, false, out);
     } else if (typeof timer === "string") {
@@ -145,6 +164,33 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
 
 const isSleep = (timer: WorkerTimer): timer is SleepTimer =>
   typeof timer === "string" && timer.startsWith(SLEEP);
+
+function takeCodeTimer(state: WorkerState, timer: HostTimer | InvokeTimer, out: WorkerEffects): void {
+  switch (timer.kind) {
+    case "timeout": {
+      const { run, task } = expireExchange(state, timer.exchange, (peer) => state.peers[peer]!, out);
+      resumeTask(state, run, task, false, false, out);
+      return;
+    }
+    case "invokeTimeout":
+      timeOutCall(state, timer.call, out);
+      return;
+    case "backoff": {
+      const run = state.slots.get(timer.run)?.run;
+      if (run === undefined) return;
+      state.current = timer.run;
+      advance(run.execution, timer.task, codeOf(state, run.method), HOST, state, out);
+      return;
+    }
+    case "publish":
+      HOST.publish(state, timer, NO_TASK, timer.queue, timer.bytes, out);
+  }
+}
+
+function countWastedReply({ config }: WorkerState, from: Address, out: WorkerEffects): void {
+  const store = config.application.stores[config.services.stores.indexOf(from)];
+  if (store !== undefined) out.count(callCounter("wasted", `store-${store.name}`));
+}
 
 // ---- Slots ------------------------------------------------------------------------------------------------
 
@@ -176,13 +222,10 @@ function startSlot(state: WorkerState, client: ClientId, out: WorkerEffects): vo
   out.send(engine, { kind: "workerHello", client, fn }, client % CHANNELS_PER_PROCESS);
 }
 
-/**
- * Raises the thread count to one per `goSlotsPerThread` workers in Go, and to one per worker in Java. It is
- * never lowered.
- */
+/** Raises the thread count as workers are added. It is never lowered. */
 function raiseParallelism(state: WorkerState, out: WorkerEffects): void {
   const { application, fn, settings, threads } = state.config;
-  const slotsPerThread = application.functions[fn]!.jvm ? 1 : settings.goSlotsPerThread;
+  const slotsPerThread = slotsPerThreadOf(application.functions[fn]!, settings);
   const wanted = Math.min(threads, Math.floor((state.slots.size - 1) / slotsPerThread) + 1);
   if (wanted <= state.parallelism) return;
   state.parallelism = wanted;
@@ -196,8 +239,8 @@ function takeClosed(state: WorkerState, from: Address, out: WorkerEffects): void
     if (state.slots.size > 0) end(out);
     return;
   }
-  for (const { client, task } of loseConnections(state, from, out))
-    resumeTask(state, client, task, false, false, out);
+  for (const { run, task } of loseConnections(state, from, out))
+    if (task !== NO_TASK) resumeTask(state, run, task, false, false, out);
 }
 
 /** Exits the process. It restarts immediately as a dormant process. */
@@ -295,6 +338,7 @@ function finish(state: WorkerState, slot: Slot, out: WorkerEffects): void {
   const { call, method, replyTo, execution, startedNanos, dispatchDelayNanos, outputRequest } = slot.run!;
   const { engine, application, node, fn } = state.config;
   const ok = !hasFailed(execution);
+  if (isAbandoned(execution, out)) out.count(callCounter("wasted", application.functions[fn]!.name));
   const { outputBytes } = application.methods[method]!;
   const bytes = ok ? Math.round(amountOf(outputBytes, execution.variables)) : 0;
   const { output: value } = execution;
@@ -328,9 +372,11 @@ function takeReturned(state: WorkerState, message: Returned, out: WorkerEffects)
   const slot = state.slots.get(client);
   const at = slot === undefined ? -1 : openCallIndex(state, slot.open, call);
   if (at < 0) {
-    out.count("worker.strangeResult");
-    // The call's pipe has timed out, and no other process knows about the output file.
-    if (settings.nestedPipes && output.bytes > INLINE_BYTES_MAX) noteFileRemoved(state, call, "output", out);
+    const hasExpired = state.expiredCalls?.delete(call) === true;
+    if (!hasExpired) out.count("worker.strangeResult");
+    // The call or its pipe has timed out, and no other process knows about the output file.
+    if ((hasExpired || settings.nestedPipes) && output.bytes > INLINE_BYTES_MAX)
+      noteFileRemoved(state, call, "output", out);
     return;
   }
   const taken = closeCall(state, slot!, at, out);
@@ -373,15 +419,29 @@ function noteOutput(slot: Slot | undefined, request: number, wanted = slot?.run?
   if (run !== undefined && wanted !== request) run.outputRequest = request;
 }
 
-/**
- * C++ only: handles the `nestedPipes` timeout. The call fails for the caller, even if the callee completes it
- * later.
- */
+/** C++ only: handles the `nestedPipes` timeout. */
 function timeOutPipe(state: WorkerState, client: ClientId, out: WorkerEffects): void {
   const slot = state.slots.get(client);
   if (slot === undefined || slot.open.length === 0) return;
   out.count("worker.pipeTimeout");
-  const given = closeCall(state, slot, 0, out);
+  abandonCall(state, slot, 0, out);
+}
+
+/** Handles the timeout of a `call` step. */
+function timeOutCall(state: WorkerState, call: CallId, out: WorkerEffects): void {
+  const slot = state.slots.get(clientOf(call));
+  if (slot === undefined) return;
+  const at = slot.open.findIndex((each) => each.call === call);
+  out.count(callCounter("timeouts", slot.open[at]!.timedTarget!));
+  state.expiredCalls ??= new Set();
+  state.expiredCalls.add(call);
+  abandonCall(state, slot, at, out);
+}
+
+/** Fails the open call at index `at` for the caller, even if the callee completes it later. */
+function abandonCall(state: WorkerState, slot: Slot, at: number, out: WorkerEffects): void {
+  const { client } = slot;
+  const given = closeCall(state, slot, at, out);
   const { call, execution } = slot.run!;
   out.observe?.({
     kind: "resultTaken",

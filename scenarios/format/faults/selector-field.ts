@@ -1,6 +1,6 @@
 /**
  * The syntax of fault targets: `storage-2`, `storages`, `any 2 storages`, `primary of log 2`, `any backup`,
- * `any idle worker of Feed`, or a list of names.
+ * `any idle worker of Feed`, `service Feed`, or a list of names.
  */
 
 import { z } from "zod";
@@ -57,16 +57,18 @@ const GROUP = new RegExp(
 const RUNTIME_PART = new RegExp(
   `^${QUANTIFIER}(?:((?:idle|running) worker|launcher|engine|process)|((?:idle|running) workers|launchers|engines|processes))((?: of (?!log )\\w[\\w-]*)?(?: on node [1-9]\\d*)?)$`,
 );
+/** The processes that run the code of one function of an application. */
+const SERVICE = /^service [A-Za-z][\w-]*$/;
 const NAME = /^[A-Za-z][\w.-]*$/;
 /** A quantified group of any role, for systems that define their own roles. */
 const OTHER_GROUP = /^(?:all|any|any [1-9]\d*) [A-Za-z][\w-]*$/;
 const ONE = new RegExp(
-  `${GROUP.source}|${PRIMARY.source}|${RUNTIME_PART.source}|${NAME.source}|${OTHER_GROUP.source}`,
+  `${GROUP.source}|${PRIMARY.source}|${RUNTIME_PART.source}|${SERVICE.source}|${NAME.source}|${OTHER_GROUP.source}`,
 );
 
 /** Parses a selector. Text that is not a known group is treated as a process name. */
 export function parseSelector(written: string): Selector {
-  if (PRIMARY.test(written)) return { part: written };
+  if (PRIMARY.test(written) || SERVICE.test(written)) return { part: written };
   const match = GROUP.exec(written);
   if (match === null) return parseRuntimePart(written) ?? { names: [written] };
   const [, quantifier = "all", plural, singular, ofLog = ""] = match;

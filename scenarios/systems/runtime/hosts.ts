@@ -1,7 +1,7 @@
 /** The hosts that faults can target in scenarios of applications. */
 
 import type { Application } from "../../../models/applications/application.ts";
-import { numbered } from "../../../models/applications/services.ts";
+import { placeReplicas } from "../../../models/applications/resources.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 
 /** Returns the names of the hosts, except those that are also the name of a process, which takes precedence. */
@@ -12,7 +12,7 @@ export function hostNames(
   const ofFunctions =
     system === "lambda"
       ? ["service", ...functions.map(({ name }) => `environments-${name}`)]
-      : numbered(cluster.nodes).map((node) => `node-${node}`);
+      : [...new Set(placeReplicas(functions, cluster.nodes).flat())].map((node) => `node-${node}`);
   const processes = [
     // RPC servers have no gateway process. Their host `gateway` runs the web servers.
     ...(system === "rpc" ? [] : ["gateway"]),

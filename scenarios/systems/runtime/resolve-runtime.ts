@@ -1,9 +1,9 @@
 /** Translates the validated fields of an application scenario into the model's configuration. */
 
 import type { Application } from "../../../models/applications/application.ts";
+import type { Load } from "../../../models/applications/client/load.ts";
 import type { ClientsConfig } from "../../../models/applications/deployment.ts";
 import { withRestarter } from "../../../models/applications/hosting/restarter.ts";
-import type { Load } from "../../../models/applications/load.ts";
 import { PUBLISHED_DEFECTS } from "../../../models/boki/protocol/defects.ts";
 import {
   WORKFLOW_DEFAULTS,
@@ -22,7 +22,6 @@ import type { SharedLogScenario } from "../../../models/nightcore-boki/start.ts"
 import type { Rate } from "../../../models/system/rate.ts";
 import type { Replay } from "../../../models/system/replay/replay.ts";
 import { TIMETABLE_THREADS } from "../../../models/system/timetable.ts";
-import { ownOf } from "../../../sim/structures/own-property.ts";
 import { resolveExpectations, resolveWarmup } from "../../format/common-resolve.ts";
 import { resolveFaults } from "../../format/faults/resolve.ts";
 import { resolveZones } from "../../format/faults/zones.ts";
@@ -33,6 +32,8 @@ import { withInstances } from "./instances.ts";
 import type { Runtime, RuntimeScenario } from "./scenario.ts";
 import { measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
+import { withServiceFaults } from "./services/faults.ts";
+import { policyOf } from "./services/schema.ts";
 
 /** `applications` has one compiled application per workload. They differ only in their mix. */
 export function resolveRuntime(
@@ -50,11 +51,12 @@ export function resolveRuntime(
     ...fields.workflows,
   };
   const { application, clients } = withRestarter(
-    withInstances(withWorkers(applications[0]!, fields), fields),
+    withInstances(applications[0]!, fields),
     fields.workload.map(
       (workload, i): ClientsConfig => ({
         name: workload.name,
-        load: replays[i] ?? resolveLoad(workload.arrival),
+        load: replays[i] ?? resolveLoad(workload, system),
+        ...policyOf(`client-${workload.name}`, workload),
         mix: applications[i]!.mix,
         ...(workload.stop === undefined ? {} : { stopNanos: workload.stop }),
       }),
@@ -75,7 +77,7 @@ export function resolveRuntime(
     mutation,
     costs: Object.fromEntries(Object.entries(fields.costs).map(([name, { value }]) => [name, value])),
     ...resolveZones(zones),
-    faults: resolveFaults(fields, hostNames(fields, application)),
+    faults: withServiceFaults(resolveFaults(fields, hostNames(fields, application)), system),
     expectations: resolveExpectations(fields.expect, measurableOn(fields.system, application)),
     written,
     application,
@@ -83,6 +85,7 @@ export function resolveRuntime(
     nightcore: resolveNightcore(fields),
     workflows,
     log: resolveLog(fields),
+    ...(fields.healthCheck.detectionTime > 0 && { detectionNanos: fields.healthCheck.detectionTime }),
     rpc: fields.rpc,
     openfaas: fields.openfaas,
     lambda: fields.lambda,
@@ -105,26 +108,10 @@ function resolveLog({ log, boki, disk, profile }: RuntimeFields): SharedLogScena
   };
 }
 
-export function withWorkers(
-  application: Application,
-  { workers, pools }: Pick<RuntimeFields, "workers" | "pools">,
-): Application {
-  const { min, max } = workers;
-  const functions = application.functions.map((each) => {
-    const size = ownOf(pools, each.name);
-    if (size !== undefined) return { ...each, minWorkers: size, maxWorkers: size };
-    return {
-      ...each,
-      ...(min === undefined ? {} : { minWorkers: min }),
-      ...(max === undefined ? {} : { maxWorkers: max }),
-    };
-  });
-  return { ...application, functions };
-}
-
 /** Returns the settings in which a system and profile differ from Nightcore's defaults. */
 function ofProfile(system: Runtime, profile: RuntimeFields["profile"]): Partial<NightcoreConfig> {
   if (system === "nightcore-boki") return profile === "published" ? RELEASED_WITH_BOKI : DESIGNED_WITH_BOKI;
+  if (system !== "nightcore") return { callTimeoutNanos: 0 };
   return profile === "published" ? RELEASED : {};
 }
 
@@ -139,15 +126,24 @@ export function resolveNightcore({ system, nightcore, profile, mutation }: Runti
   };
 }
 
-function resolveLoad(arrival: RuntimeFields["workload"][number]["arrival"]): Load {
+const CONNECTIONS_DEFAULT = 1_000;
+
+function resolveLoad({ arrival, timeout, retry }: RuntimeFields["workload"][number], system: Runtime): Load {
   const { timetable, poisson, constantRate, closedLoop } = arrival;
   if (closedLoop !== undefined) return { kind: "closedLoop", ...closedLoop };
   if (timetable !== undefined) {
     const { rate, connections, threads = Math.min(TIMETABLE_THREADS, connections) } = timetable;
     return { kind: "timetable", rate: resolveRate(rate), connections, threads };
   }
-  if (poisson !== undefined) return { kind: "poisson", ...poisson, rate: resolveRate(poisson.rate) };
-  return { kind: "constantRate", ...constantRate!, rate: resolveRate(constantRate!.rate) };
+  const { rate, connections } = (poisson ?? constantRate)!;
+  // A queue in the client would hide Lambda's throttling, and would limit the load that retries add.
+  const opensMore = connections === undefined && (system === "lambda" || Boolean(timeout || retry));
+  return {
+    kind: poisson === undefined ? "constantRate" : "poisson",
+    rate: resolveRate(rate),
+    connections: connections ?? CONNECTIONS_DEFAULT,
+    ...(opensMore && { opensMore }),
+  };
 }
 
 function resolveRate(rate: number | readonly { readonly from: number; readonly rate: number }[]): Rate {

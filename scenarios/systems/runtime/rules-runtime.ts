@@ -3,6 +3,7 @@
 import type { Application, FunctionSpec } from "../../../models/applications/application.ts";
 import { COSTS as APPLICATION_COSTS } from "../../../models/applications/costs.ts";
 import { RESTARTER } from "../../../models/applications/hosting/restarter.ts";
+import { serviceNamedBy } from "../../../models/applications/hosting/service-selector.ts";
 import { COSTS as BASELINE_COSTS } from "../../../models/baselines/costs.ts";
 import { BASELINE_ROLES, baselineProcesses } from "../../../models/baselines/role-selectors.ts";
 import { COSTS as LOG_COSTS } from "../../../models/boki/deployment/costs.ts";
@@ -25,9 +26,10 @@ import { formatQuantity, TIME } from "../../format/quantity.ts";
 import { zoneCanCrash } from "../boki/rules-faults.ts";
 import { hostNames } from "./hosts.ts";
 import { instanceErrors, withInstances } from "./instances.ts";
-import { resolveNightcore, withWorkers } from "./resolve-runtime.ts";
+import { resolveNightcore } from "./resolve-runtime.ts";
 import { isNightcore, measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
+import { resourceErrors } from "./services/rules.ts";
 
 /** The roles that faults can target. Every system has the first list, and the others depend on the system. */
 const COMMON_ROLES: readonly string[] = ["store", "queue", "consumer", "web", "client"];
@@ -44,7 +46,8 @@ export function runtimeErrors(fields: RuntimeFields, application: Application): 
   return [
     ...workloadNamesDiffer(fields),
     ...fields.workload.flatMap((workload, i) => workloadFits(fields, workload, ["workload", i])),
-    ...workersFit(fields, application),
+    ...workersFit(application),
+    ...resourceErrors(fields, application),
     ...processesFit(fields, application),
     ...connectionsFit(fields),
     ...poolsExist(fields, application),
@@ -88,12 +91,10 @@ function workloadFits(
   return findings;
 }
 
-function workersFit({ workers }: RuntimeFields, { functions }: Application): Finding[] {
-  const unfit = functions.flatMap(({ name, minWorkers, maxWorkers }) => {
-    const min = workers.min ?? minWorkers ?? 0;
-    const max = workers.max ?? maxWorkers ?? 0;
-    return max === 0 || min <= max ? [] : [{ name, min, max }];
-  });
+function workersFit({ functions }: Application): Finding[] {
+  const unfit = functions.flatMap(({ name, minWorkers: min = 0, maxWorkers: max = 0 }) =>
+    max === 0 || min <= max ? [] : [{ name, min, max }],
+  );
   if (unfit.length === 0) return [];
   const { name, min, max } = unfit[0]!;
   const others = unfit.length === 1 ? "" : `, and likewise for ${unfit.length - 1} more`;
@@ -110,13 +111,13 @@ const SERVERS_MAX = 5_000;
 
 /** Checks that the deployment fits in memory. Every potential worker is allocated up front. */
 function processesFit(fields: RuntimeFields, application: Application): Finding[] {
-  const { functions } = withWorkers(application, fields);
+  const { functions } = application;
   const { nodes } = fields.cluster;
   const refused = (what: string, most: number, how = ""): Finding[] => {
     const message = `found ${functions.length} functions on ${nodes} nodes, ${what}; at most ${most} fit in memory${how}`;
     return [{ path: ["cluster", "nodes"], related: [["workers"], ["application"]], message }];
   };
-  const pairs = functions.length * nodes;
+  const pairs = functions.reduce((sum, { replicas = nodes }) => sum + replicas, 0);
   if (fields.system === "rpc" && pairs > SERVERS_MAX)
     return refused(`${pairs} servers with connections to each other`, SERVERS_MAX);
   if (!isNightcore(fields.system)) return [];
@@ -231,7 +232,7 @@ function missingFrom(fields: RuntimeFields, application: Application): WhyMissin
     ...(hasLog ? logProcesses(fields) : []),
     ...(isNightcore(system)
       ? nightcoreProcesses(functions, cluster.nodes)
-      : baselineProcesses(system, functions, cluster.nodes)),
+      : baselineProcesses(system, application.functions, cluster.nodes)),
     ...application.stores.map(({ name }) => `store-${name}`),
     ...application.queues.map(({ name }) => `queue-${name}`),
     ...application.queues.map(({ consumer }) => `consumer-${consumer.name}`),
@@ -247,6 +248,8 @@ function missingFrom(fields: RuntimeFields, application: Application): WhyMissin
     const names = [...places, ...processes];
     const unknown = named?.find((name) => !names.includes(name) && !isWorker(name));
     if (unknown !== undefined) {
+      if (functions.includes(unknown))
+        return `there is no process "${unknown}"; did you mean "service ${unknown}"?`;
       const any = parseSelector(`any ${unknown}`);
       const near =
         any.names === undefined
@@ -254,10 +257,11 @@ function missingFrom(fields: RuntimeFields, application: Application): WhyMissin
           : suggestion(unknown, names, "there are");
       return `there is no process "${unknown}"${near}`;
     }
-    if (part !== undefined && !isPart(part)) {
+    const service = serviceNamedBy(part);
+    if (part !== undefined && service === undefined && !isPart(part)) {
       return `${system} has no such group; its roles are ${roles.join(", ")}`;
     }
-    const { fn, node = 1 } = parseRoleSelector(part ?? "") ?? {};
+    const { fn = service, node = 1 } = parseRoleSelector(part ?? "") ?? {};
     if (fn !== undefined && !functions.includes(fn)) {
       return `there is no function "${fn}"${suggestion(fn, functions, "there are")}`;
     }
@@ -293,7 +297,7 @@ function targetsExist(fields: RuntimeFields, hosts: readonly string[], whyMissin
  */
 function isWorkerName(name: string, fields: RuntimeFields, application: Application): boolean {
   const [, node, fn, number] = /^worker-([1-9]\d*)\.(.+)\.([1-9]\d*)$/.exec(name) ?? [];
-  const spec = withWorkers(application, fields).functions.find((each) => each.name === fn);
+  const spec = application.functions.find((each) => each.name === fn);
   return spec !== undefined && Number(node) <= fields.cluster.nodes && Number(number) <= processesOf(spec);
 }
 

@@ -10,17 +10,7 @@ import {
 import { bugNumber } from "../../../models/nightcore/protocol/mutations.ts";
 import { timetableThreads } from "../../format/arrival-fields.ts";
 import { TIMES } from "../../format/distribution-fields.ts";
-import {
-  asText,
-  choice,
-  count,
-  type FieldDoc,
-  quantity,
-  scalar,
-  text,
-  word,
-  wrong,
-} from "../../format/fields.ts";
+import { asText, choice, count, quantity, scalar, text, word, wrong } from "../../format/fields.ts";
 import { diskFields, networkOf } from "../../format/hardware-fields.ts";
 import type { Format } from "../../format/json-schema.ts";
 import { FACTOR, FINE_TIME, parseQuantity, RATE, TIME } from "../../format/quantity.ts";
@@ -35,6 +25,7 @@ import { lambdaFields, openFaasFields, rpcFields } from "./schema-baselines.ts";
 import { instancesSection } from "./schema-instances.ts";
 import { nightcoreFields } from "./schema-nightcore.ts";
 import { workflowFields } from "./schema-workflows.ts";
+import { healthCheckFields, overrideSections, policyFields } from "./services/schema.ts";
 
 /** An entry of `costs`: a time or a factor. rules-runtime.ts checks that the type matches the name. */
 const costField = scalar(
@@ -46,9 +37,6 @@ const costField = scalar(
     return parsed.ok ? { ok: true, value: { isFactor, value: parsed.value } } : parsed;
   },
 );
-
-const number = (doc: FieldDoc, value: number, least: number, most?: number) =>
-  count(doc, least, most).prefault(value);
 
 const { storages, sequencers, spareStorages, spareSequencers, coresPerHost } = LOG_CLUSTER_SETTINGS;
 const { zookeeperDelay } = LOG_NETWORK_SETTINGS;
@@ -85,16 +73,15 @@ const rate = z
     description:
       "Requests per second: a constant such as `4k/s`, or steps such as `[{from: 0s, rate: 700/s}, {from: 2s, rate: 6k/s}]`.",
   });
-const connections = (value: number) =>
-  number(
-    {
-      description:
-        "Number of connections. Each has at most one request in flight, and further requests queue in the client.",
-    },
-    value,
-    1,
-    1_000_000,
-  );
+const connections = count(
+  {
+    description:
+      "Number of connections. Each has at most one request in flight, and further requests queue in the client.",
+    otherwise: "1000; unlimited on `lambda` and with `timeout` or `retry`",
+  },
+  1,
+  1_000_000,
+).optional();
 
 const arrivalFields = choice(
   {
@@ -112,11 +99,9 @@ const arrivalFields = choice(
         description:
           "The load generator of the papers' experiments. Each connection follows a fixed schedule.",
       }),
-    poisson: z
-      .strictObject({ rate, connections: connections(1_000) })
-      .meta({ description: "Open loop with Poisson arrivals." }),
+    poisson: z.strictObject({ rate, connections }).meta({ description: "Open loop with Poisson arrivals." }),
     constantRate: z
-      .strictObject({ rate, connections: connections(1_000) })
+      .strictObject({ rate, connections })
       .meta({ description: "Open loop with evenly spaced arrivals." }),
     closedLoop: z
       .strictObject({
@@ -163,6 +148,7 @@ const workloadFields = z
       description: "When the workload stops, counted from the start of the warm-up.",
       otherwise: "end of the run",
     }).optional(),
+    ...policyFields,
   })
   .meta({ description: "A group of clients with the same behaviour." });
 
@@ -199,18 +185,20 @@ export const runtimeFields = z
           16_383,
         ).optional(),
       })
-      .meta({ description: "Limits on the number of workers per function and node." })
+      .meta({ description: "Limits on the number of workers in each replica of every function." })
       .prefault({}),
     pools: z
       .record(
         z.string(),
-        count({ description: "Fixed number of workers of this function on each node." }, 1, 16_383),
+        count({ description: "Fixed number of workers in each replica of this function." }, 1, 16_383),
       )
       .meta({
         description:
           "Fixed worker pool sizes for individual functions, for example to match a measured deployment.",
       })
       .prefault({}),
+    ...overrideSections,
+    healthCheck: healthCheckFields.prefault({}),
     instances: instancesSection.optional(),
     cluster: sectionOf(
       CLUSTER_SETTINGS,

@@ -15,6 +15,9 @@ import { resolveRuntime } from "./resolve-runtime.ts";
 import { runtimeErrors } from "./rules-runtime.ts";
 import type { RuntimeScenario } from "./scenario.ts";
 import { type RuntimeFields, runtimeFormat, runtimeReader } from "./schema-runtime.ts";
+import { serviceFaultWarnings } from "./services/faults.ts";
+import { withResources } from "./services/resources.ts";
+import { overrideErrors, serviceWarnings } from "./services/rules.ts";
 import { runtimeWarnings } from "./warnings.ts";
 
 export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
@@ -28,14 +31,19 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
         ? recordedApplication(recorded, file)
         : named.read(fields.application, readApplication);
     if (!read.ok) return { findings: [{ path: ["application"], message: read.reason }] };
-    const unknown = namesUnknown(fields, read.content.fields, recorded);
+    const unknown = [
+      ...namesUnknown(fields, read.content.fields, recorded),
+      ...overrideErrors(fields, read.content.fields),
+    ];
     if (unknown.length > 0) return { findings: unknown };
-    const { variables } = fields;
+    const { variables, services, stores } = fields;
     // A recording whose calls all have names needs no mix, so any will do.
     const [anyMix] = Object.keys(read.content.fields.mixes);
-    const compiled = fields.workload.map(({ mix = anyMix }) => compileRead(read.content, { mix, variables }));
+    const compiled = fields.workload.map(({ mix = anyMix }) =>
+      compileRead(read.content, { mix, variables, services, stores }),
+    );
     const { applications, replays, errors, warnings } = bindRequests(
-      compiled,
+      compiled.map((each) => withResources(each, fields, read.content.fields)),
       recorded,
       fields.application === undefined,
     );
@@ -47,6 +55,8 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
           warnings: [
             ...applicationWarnings(read.content),
             ...instanceWarnings(fields, applications[0]!),
+            ...serviceWarnings(fields, read.content.fields, compiled[0]!, applications[0]!),
+            ...serviceFaultWarnings(fields, applications[0]!),
             ...timeoutWarnings(fields, applications[0]!, recorded),
             ...warnings,
           ],

@@ -26,6 +26,14 @@ export function runtimeWarnings(fields: RuntimeFields): Finding[] {
       ["nightcore", "launchDelay"],
       `system is ${system}, which has no launchers`,
     ),
+    ...noEffectUnless(
+      system !== "rpc" && system !== "openfaas",
+      ["workers", "min"],
+      `system is ${system}, whose workers need no launch`,
+    ),
+    ...["nodes", "coresPerNode"].flatMap((name) =>
+      noEffectUnless(system !== "lambda", ["cluster", name], "system is lambda, which has no worker nodes"),
+    ),
     ...timetableWarnings(fields),
   ];
 }
@@ -47,6 +55,9 @@ const SECTIONS: readonly (readonly [string, readonly Runtime[]])[] = [
   ["boki", ["nightcore-boki"]],
   ["disk", ["nightcore-boki"]],
   ["instances", ["nightcore", "nightcore-boki", "openfaas", "lambda"]],
+  ["workers", ["nightcore", "nightcore-boki", "rpc", "openfaas"]],
+  ["pools", ["nightcore", "nightcore-boki", "rpc", "openfaas"]],
+  ["healthCheck", ["rpc", "openfaas"]],
   ["rpc", ["rpc"]],
   ["openfaas", ["openfaas"]],
   ["lambda", ["lambda"]],

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { RequestSpec } from "../../../models/applications/application.ts";
-import { type ClientConfig, type ClientState, client } from "../../../models/applications/client.ts";
-import { REQUESTS_PER_COLLECTION } from "../../../models/applications/go-generator.ts";
-import type { Load } from "../../../models/applications/load.ts";
+import { client } from "../../../models/applications/client/client.ts";
+import { REQUESTS_PER_COLLECTION } from "../../../models/applications/client/go-generator.ts";
+import type { Load } from "../../../models/applications/client/load.ts";
+import type { ClientConfig, ClientState } from "../../../models/applications/client/state.ts";
 import type { ApplicationMessage, HttpStatus } from "../../../models/applications/messages.ts";
 import { clientCosts } from "../../../models/boki/deployment/costs.ts";
 import type { ProcessOptions } from "../../../sim/processes/process.ts";

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Code } from "../../../models/applications/application.ts";
-import { type FrontEndConfig, type FrontEndState, frontEnd } from "../../../models/applications/front-end.ts";
+import { frontEnd } from "../../../models/applications/front-end/front-end.ts";
+import type { FrontEndConfig, FrontEndState } from "../../../models/applications/front-end/state.ts";
 import type { ApplicationMessage } from "../../../models/applications/messages.ts";
 import type { Address } from "../../../sim/machine.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";

@@ -4,7 +4,7 @@ import {
   type DelayedAckState,
   newDelayedAckState,
   noteRequest,
-} from "../../../models/applications/go-generator.ts";
+} from "../../../models/applications/client/go-generator.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 
 /** Returns the delays between header and body for a client that sends again as soon as it has a response. */

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { Load } from "../../../models/applications/load.ts";
+import type { Load } from "../../../models/applications/client/load.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { stateDifference } from "../../../sim/structures/compare.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";

@@ -5,7 +5,9 @@
  */
 
 import type { Amount, Application, Code } from "../../../models/applications/application.ts";
-import { type ClientConfig, client } from "../../../models/applications/client.ts";
+import { client } from "../../../models/applications/client/client.ts";
+import type { Load } from "../../../models/applications/client/load.ts";
+import type { ClientConfig } from "../../../models/applications/client/state.ts";
 import {
   COSTS,
   clientCosts,
@@ -13,8 +15,8 @@ import {
   queueCosts,
   webServerCosts,
 } from "../../../models/applications/costs.ts";
-import { type FrontEndConfig, frontEnd } from "../../../models/applications/front-end.ts";
-import type { Load } from "../../../models/applications/load.ts";
+import { frontEnd } from "../../../models/applications/front-end/front-end.ts";
+import type { FrontEndConfig } from "../../../models/applications/front-end/state.ts";
 import { queue } from "../../../models/applications/queue.ts";
 import { store } from "../../../models/applications/store.ts";
 import { storeCosts, storePools } from "../../../models/applications/store-costs.ts";

@@ -1,9 +1,9 @@
 /** End-to-end tests of the RPC, OpenFaaS and Lambda baselines, from clients to stores. */
 
 import { describe, expect, test } from "vitest";
+import type { Load } from "../../../models/applications/client/load.ts";
 import { CLUSTER_DEFAULTS, type DeploymentConfig } from "../../../models/applications/deployment.ts";
-import type { FrontEndState } from "../../../models/applications/front-end.ts";
-import type { Load } from "../../../models/applications/load.ts";
+import type { FrontEndState } from "../../../models/applications/front-end/state.ts";
 import { RPC_SETTINGS } from "../../../models/baselines/config.ts";
 import { BASELINE_ROLES, BASELINES, baselineProcesses } from "../../../models/baselines/role-selectors.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
@@ -52,7 +52,13 @@ describe.each(BASELINES)("%s", (system) => {
     const { processes } = createBaseline(system, MIXED);
     const carrying = processes.filter(({ role }) => BASELINE_ROLES[system].includes(role));
     const functions = mixedApplication().functions.map(({ name }) => name);
-    expect(carrying.map(({ name }) => name)).toEqual(baselineProcesses(system, functions, 2));
+    expect(carrying.map(({ name }) => name)).toEqual(
+      baselineProcesses(
+        system,
+        functions.map((name) => ({ name })),
+        2,
+      ),
+    );
   });
 
   test("serves requests again after all its processes have crashed and restarted", () => {

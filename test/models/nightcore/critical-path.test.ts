@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from "vitest";
-import type { Load } from "../../../models/applications/load.ts";
+import type { Load } from "../../../models/applications/client/load.ts";
 import { RUNTIME_PHASES } from "../../../models/nightcore/deployment/phases.ts";
 import { START_UP_NANOS } from "../../../models/nightcore/deployment/start-up.ts";
 import type { NightcoreConfig } from "../../../models/nightcore/protocol/config.ts";

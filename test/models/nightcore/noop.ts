@@ -1,8 +1,8 @@
 /** Test deployments, most of them with no-op functions. */
 
 import type { Application, Code, Language } from "../../../models/applications/application.ts";
+import type { Load } from "../../../models/applications/client/load.ts";
 import { CLUSTER_DEFAULTS } from "../../../models/applications/deployment.ts";
-import type { Load } from "../../../models/applications/load.ts";
 import { NETWORK_DEFAULTS } from "../../../models/applications/network.ts";
 import {
   createNightcore,

@@ -27,6 +27,7 @@ import { ownOf } from "../../../../sim/structures/own-property.ts";
 import type { Finding, Path } from "../../../format/findings.ts";
 import { suggestion } from "../../../format/problems.ts";
 import { givenSettings } from "../schema-instances.ts";
+import { policyOf, resourcesIn, type ServiceOverrides } from "../services/schema.ts";
 import type { ApplicationFields, WrittenAmount, WrittenCall, WrittenStep } from "./schema.ts";
 
 /** The only edge kind in the call graph. */
@@ -51,8 +52,12 @@ export type Compiled =
  * `mix` selects the request mix. If it is undefined, the only mix is used, or equal weights if the
  * application has none.
  */
-export function compileApplication(fields: ApplicationFields, mix: string | undefined): Compiled {
-  return new Compiler(fields).compile(mix);
+export function compileApplication(
+  fields: ApplicationFields,
+  mix: string | undefined,
+  overrides: ServiceOverrides = {},
+): Compiled {
+  return new Compiler(fields, overrides).compile(mix);
 }
 
 const numbersOf = (names: readonly string[]): Readonly<Record<string, number>> =>
@@ -65,6 +70,8 @@ const kindOf = ({ kind, latency, concurrency }: StoreFields): Pick<StoreSpec, "k
 
 class Compiler {
   private readonly fields: ApplicationFields;
+  /** The source of the timeouts and retries that a scenario sets. */
+  private readonly overrides: ServiceOverrides;
   private readonly findings: Finding[] = [];
   private readonly variables: string[];
   private readonly stores: string[];
@@ -78,7 +85,8 @@ class Compiler {
   private onces = 0;
   private readonly names: Names;
 
-  constructor(fields: ApplicationFields) {
+  constructor(fields: ApplicationFields, overrides: ServiceOverrides) {
+    this.overrides = overrides;
     this.fields = fields;
     this.variables = Object.keys(fields.variables);
     this.stores = Object.keys(fields.stores);
@@ -106,14 +114,14 @@ class Compiler {
     const { fields } = this;
     const functions = Object.entries(fields.functions);
     const methods = this.methods.map(({ name, fn, path }, number): MethodSpec => {
-      const [, { language, methods: bodies }] = functions[fn]!;
+      const [, { language, errorRate = 0, methods: bodies }] = functions[fn]!;
       const { output, steps } = bodies[String(path.at(-1))]!;
       this.method = number;
       this.language = language;
       return {
         name,
         fn,
-        code: this.body(steps, [...path, "steps"]),
+        code: this.body(errorRate > 0 ? [...steps, { fail: [errorRate] }] : steps, [...path, "steps"]),
         outputBytes: this.amount(output, [...path, "output"]),
       };
     });
@@ -158,6 +166,7 @@ class Compiler {
         ...(language === "java" ? { language: "go", jvm: true } : { language }),
         minWorkers,
         maxWorkers,
+        ...resourcesIn(others),
         ...withInstanceSettings({}, givenSettings(others)),
       })),
       methods,
@@ -167,6 +176,7 @@ class Compiler {
       requests,
       mix: this.mixOf(mix),
       logBook: this.amount(fields.logBook, ["logBook"]),
+      ...(fields.recorded && { recorded: fields.recorded }),
     };
     const { findings } = this;
     return findings.length === 0 ? { ok: true, application } : { ok: false, findings };
@@ -355,11 +365,19 @@ class Compiler {
       const op = step.call === undefined ? "callAsync" : "call";
       const written = (step.call ?? step.callAsync)!;
       const at: Path = [...path, op];
-      code.push({ op, method: this.methodOf(written, at), inputBytes: this.amount(written.input, at) });
+      const callee = written.to.split(".")[0]!;
+      code.push({
+        op,
+        method: this.methodOf(written, at),
+        inputBytes: this.amount(written.input, at),
+        ...(op === "call" && policyOf(callee, written, ownOf(this.overrides.services ?? {}, callee))),
+      });
+    } else if (step.fail !== undefined) {
+      code.push({ op: "fail", share: this.share(step.fail, [...path, "fail"]) });
     } else if (step.store !== undefined) {
       code.push(this.store(step.store, [...path, "store"]));
     } else if (step.publish !== undefined) {
-      const { to, size } = step.publish;
+      const { to, size, wait } = step.publish;
       const queue = this.queues.indexOf(to);
       if (queue < 0) {
         this.report(
@@ -367,7 +385,12 @@ class Compiler {
           `there is no queue "${to}"${suggestion(to, this.queues, "there are")}`,
         );
       }
-      code.push({ op: "publish", queue, bytes: this.amount(size, [...path, "publish", "size"]) });
+      code.push({
+        op: "publish",
+        queue,
+        bytes: this.amount(size, [...path, "publish", "size"]),
+        ...(!wait && { background: true }),
+      });
     } else if (step.log !== undefined) {
       code.push(this.log(step.log, [...path, "log"]));
     } else if (step.run !== undefined) {
@@ -498,7 +521,7 @@ class Compiler {
   }
 
   private store(
-    { to, command, units, request, reply, arrivalOf, latency }: NonNullable<WrittenStep["store"]>,
+    { to, command, units, request, reply, arrivalOf, latency, ...policy }: NonNullable<WrittenStep["store"]>,
     path: Path,
   ): Instruction {
     const store = this.stores.indexOf(to);
@@ -533,6 +556,7 @@ class Compiler {
       units: this.amount(units, [...path, "units"]),
       requestBytes: this.amount(request, [...path, "request"]),
       replyBytes: this.amount(reply, [...path, "reply"]),
+      ...policyOf(`store-${to}`, policy, ownOf(this.overrides.stores ?? {}, to)),
       ...(latency && {
         latency: { nanos: latency.nanos, times: this.amount(latency.times, [...path, "latency"]) },
       }),

@@ -1,16 +1,18 @@
 /** Loads an application file, and reports every error with its position. */
 
 import type { Application } from "../../../../models/applications/application.ts";
+import { ownOf } from "../../../../sim/structures/own-property.ts";
 import { isDeprecatedName, type Standardized, standardize } from "../../../format/deprecated-names.ts";
 import { problemAt, readSource, type Source, spanAt } from "../../../format/files/source.ts";
 import type { Path } from "../../../format/findings.ts";
 import { type Finding, findingsOf, unknownAmong } from "../../../format/findings.ts";
 import type { Problem } from "../../../format/input-error.ts";
 import { ScenarioError } from "../../../format/problems.ts";
+import type { ServiceOverrides } from "../services/schema.ts";
 import { compileApplication } from "./compile.ts";
 import { type ApplicationFields, applicationFields, applicationFormat } from "./schema.ts";
 
-export interface ApplicationOptions {
+export interface ApplicationOptions extends ServiceOverrides {
   /** See `compileApplication`. */
   readonly mix?: string | undefined;
   /** Fixed values that replace the distributions of the application's variables. */
@@ -41,9 +43,9 @@ export function readApplication(text: string, file: string): ReadApplication {
 /** Compiles a parsed application. Throws a `ScenarioError` that lists every remaining error. */
 export function compileRead(
   { fields, source, asWritten }: ReadApplication,
-  { mix, variables = {} }: ApplicationOptions,
+  { mix, variables = {}, ...overrides }: ApplicationOptions,
 ): Application {
-  const compiled = compileApplication(withSet(fields, variables), mix);
+  const compiled = compileApplication(withOverrides(withSet(fields, variables), overrides), mix, overrides);
   if (!compiled.ok)
     throw new ScenarioError(compiled.findings.map((finding) => place(source, asWritten(finding))));
   return compiled.application;
@@ -69,6 +71,15 @@ export function checkApplication(text: string, file: string): void {
 function withSet(fields: ApplicationFields, variables: Readonly<Record<string, number>>): ApplicationFields {
   const set = Object.entries(variables).map(([name, value]) => [name, { kind: "constant", value }]);
   return { ...fields, variables: { ...fields.variables, ...Object.fromEntries(set) } };
+}
+
+function withOverrides(
+  fields: ApplicationFields,
+  { services = {}, stores = {} }: ServiceOverrides,
+): ApplicationFields {
+  const merged = <T>(own: Record<string, T>, given: Readonly<Record<string, object>>): Record<string, T> =>
+    Object.fromEntries(Object.entries(own).map(([name, each]) => [name, { ...each, ...ownOf(given, name) }]));
+  return { ...fields, functions: merged(fields.functions, services), stores: merged(fields.stores, stores) };
 }
 
 function place(source: Source, { path, at, message }: Finding): Problem {

@@ -28,6 +28,7 @@ import {
   count,
   type FieldDoc,
   foundMessage,
+  onOff,
   quantity,
   scalar,
   text,
@@ -37,9 +38,18 @@ import {
 } from "../../../format/fields.ts";
 import type { Format } from "../../../format/json-schema.ts";
 import { shown } from "../../../format/problems.ts";
-import { AMOUNT, type Parsed, parseQuantity, parseShare, SIZE, TIME } from "../../../format/quantity.ts";
+import {
+  AMOUNT,
+  type Parsed,
+  parseQuantity,
+  parseShare,
+  RATE,
+  SIZE,
+  TIME,
+} from "../../../format/quantity.ts";
 import { formatOf } from "../../../format/zod-format.ts";
 import { instanceFields } from "../schema-instances.ts";
+import { genericStoreFields, policyFields, serviceFields, type WrittenPolicy } from "../services/schema.ts";
 
 const NAME = /^[A-Za-z][\w-]*$/;
 const METHOD = /^[A-Za-z][\w-]*\.[A-Za-z][\w-]*$/;
@@ -229,12 +239,12 @@ const duration = (description: string): z.ZodType<WrittenDuration> =>
     ])
     .meta({ description });
 
-export interface WrittenCall {
+export interface WrittenCall extends WrittenPolicy {
   readonly to: string;
   readonly input: WrittenAmount;
 }
 
-export interface WrittenStore {
+export interface WrittenStore extends WrittenPolicy {
   readonly to: string;
   readonly command: string;
   readonly units: WrittenAmount;
@@ -264,7 +274,10 @@ export interface WrittenStep {
   readonly call?: WrittenCall | undefined;
   readonly callAsync?: WrittenCall | undefined;
   readonly store?: WrittenStore | undefined;
-  readonly publish?: { readonly to: string; readonly size: WrittenAmount } | undefined;
+  readonly publish?:
+    | { readonly to: string; readonly size: WrittenAmount; readonly wait: boolean }
+    | undefined;
+  readonly fail?: WrittenAmount | undefined;
   readonly log?: WrittenLogStep | undefined;
   readonly run?: WrittenRun | undefined;
   readonly parallel?: readonly (readonly WrittenStep[])[] | undefined;
@@ -288,11 +301,11 @@ const methodName = text(
   "is not a method, such as Text.Upload",
 );
 
-const call = (description: string) =>
+const call = (description: string, more: object = {}): z.ZodType<WrittenCall> =>
   z
     .union([
       methodName.transform((to): WrittenCall => ({ to, input: [64] })),
-      z.strictObject({ to: methodName, input: bytes("Size of the input.", "64B") }),
+      z.strictObject({ to: methodName, input: bytes("Size of the input.", "64B"), ...more }),
     ])
     .meta({ description });
 
@@ -323,7 +336,7 @@ const step: z.ZodType<WrittenStep> = choice(
       "Computation that takes this much CPU time in any language: `2ms`, a distribution, or a product such as `[2ms, pages]`.",
     ),
     sleep: duration("Waits this long without using the CPU. The worker stays occupied."),
-    call: call("Calls a method and waits for its result."),
+    call: call("Calls a method and waits for its result.", policyFields),
     callAsync: call("Calls a method and continues as soon as the call has been accepted."),
     store: z
       .strictObject({
@@ -347,14 +360,22 @@ const step: z.ZodType<WrittenStep> = choice(
         latency: duration(
           "For a `generic` store: the latency of this request, which replaces the store's `latency`.",
         ).optional(),
+        ...policyFields,
       })
       .meta({ description: "Sends one request to a stateful service and waits for the reply." }),
     publish: z
       .strictObject({
         to: text({ description: "Name of the queue." }, NAME, "timeline-queue", "is not the name of a queue"),
         size: bytes("Size of the message.", "256B"),
+        wait: onOff({
+          description: "Wait until the queue has accepted the message. If off, it is sent in the background.",
+        }).prefault("on"),
       })
-      .meta({ description: "Publishes a message to a queue and waits until the queue has accepted it." }),
+      .meta({ description: "Publishes a message to a queue." }),
+    fail: amount(
+      { description: "Fails with this probability, as if the code had thrown an exception." },
+      parseShare,
+    ),
     log: z
       .strictObject({
         operation: word({ description: "The log operation." }, LOG_OPERATIONS),
@@ -443,6 +464,7 @@ const functionFields = z.strictObject({
     0,
     16_383,
   ).optional(),
+  ...serviceFields,
   ...instanceFields,
   methods: z
     .record(
@@ -479,19 +501,7 @@ export const applicationFields = z
             },
             [...STORE_KINDS, "generic"],
           ),
-          latency: TIMES.meta({
-            description:
-              "For `generic`: the latency that callers measure, including the network. Optional if every step gives its own.",
-          }).optional(),
-          concurrency: count(
-            {
-              description:
-                "For `generic`: the number of requests served concurrently. Further requests queue.",
-              otherwise: "unlimited",
-            },
-            1,
-            10_000,
-          ).optional(),
+          ...genericStoreFields,
           machine: text(
             {
               description:
@@ -569,6 +579,25 @@ export const applicationFields = z
       .record(z.string(), z.record(z.string(), weight({ description: "Relative weight of the request." })))
       .meta({ description: "Named request mixes. A workload selects one with `mix`." })
       .prefault({}),
+    recorded: z
+      .strictObject({
+        rates: z
+          .array(quantity(RATE, { description: "Requests per second." }, { positive: true }))
+          .meta({ description: "The load of each recording. Empty if it is unknown." })
+          .prefault([]),
+        resources: word(
+          {
+            description:
+              "Where the functions' replicas, cores and workers come from. Write `known` if you have set the real ones.",
+          },
+          ["assumed", "fitted", "known"],
+        ).prefault("assumed"),
+      })
+      .meta({
+        description:
+          "The loads at which the times were measured. Results warn about higher loads. `bokisim import` writes this section.",
+      })
+      .optional(),
   })
   .meta({
     title: "bokisim application",

@@ -6,8 +6,8 @@
  * that the cost model selects. That thread may have to wake up first.
  */
 
-import type { Address, Effects, TimerName } from "../../sim/machine.ts";
-import type { ApplicationMessage } from "./messages.ts";
+import type { Address, Effects, TimerName } from "../../../sim/machine.ts";
+import type { ApplicationMessage } from "../messages.ts";
 
 interface HandOff {
   /** The sender of a request, or the recipient of a response. */
@@ -23,8 +23,9 @@ export interface HandOffs {
 
 const HANDLE = "handle ";
 const WRITE = "write ";
+const FREE = "free ";
 /** For example, `write 17` fires when hand-off 17 has reached an I/O thread. */
-export type HandOffTimer = `${typeof HANDLE | typeof WRITE}${number}`;
+export type HandOffTimer = `${typeof HANDLE | typeof WRITE | typeof FREE}${number}`;
 type HandOffEffects = Effects<ApplicationMessage, HandOffTimer>;
 
 export function createHandOffs(): HandOffs {
@@ -52,6 +53,11 @@ export function handBack(
   startHandOff(handOffs, WRITE, { peer, message, connection }, out);
 }
 
+/** Notifies an I/O thread that a worker has finished its call. */
+export function freeWorker(handOffs: HandOffs, out: HandOffEffects): void {
+  out.setTimer(`${FREE}${handOffs.next++}`, 0);
+}
+
 function startHandOff(
   handOffs: HandOffs,
   way: typeof HANDLE | typeof WRITE,
@@ -74,6 +80,11 @@ export function takeHandOff({ inFlight: under }: HandOffs, timer: HandOffTimer):
 /** Whether the timer delivers a response to an I/O thread. */
 export function isHandedBack(timer: TimerName): timer is `${typeof WRITE}${number}` {
   return typeof timer === "string" && timer.startsWith(WRITE);
+}
+
+/** Whether the timer comes from `freeWorker`. */
+export function isFreed(timer: TimerName): boolean {
+  return typeof timer === "string" && timer.startsWith(FREE);
 }
 
 /** Whether the timer is a hand-off in either direction. */

@@ -7,13 +7,14 @@
  * i modulo the number of servers. If kinds have different entries, the connection stands for one connection
  * to each entry, and is unusable while any of them is broken.
  *
- * Every request is measured both as `request` and under its own name. Failed requests are not retried. If a
- * connection breaks, the outcome of its request is unknown.
+ * Every request is measured both as `request` and under its own name. Its latency includes all attempts, and
+ * it keeps its connection between them. A retry goes to the next server, and no attempt goes to a server that
+ * has failed its health checks. If the last attempt times out or its connection breaks, the outcome is unknown.
  */
 
-import type { Address, Effects, Machine, OperationId, Outcome } from "../../sim/machine.ts";
-import type { Distribution } from "../../sim/random/distribution.ts";
-import { FOREVER, MICROSECOND, MILLISECOND, type Nanos } from "../../sim/units.ts";
+import type { Address, Machine, Outcome } from "../../../sim/machine.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
+import { FOREVER, MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import {
   ARRIVAL,
   armNextArrival,
@@ -21,107 +22,43 @@ import {
   createSchedule,
   hasStopped,
   isOpenLoop,
-  type Schedule,
   startLanes,
   wakeLane,
-} from "../system/arrival-scheduler.ts";
-import { type Application, RECORDED_DURATION, variableOf } from "./application.ts";
-import { amountOf } from "./execution.ts";
-import { emptyFifo, type Fifo, keepOnly, push, take } from "./fifo.ts";
+} from "../../system/arrival-scheduler.ts";
+import { callCounter } from "../../system/run/call-counters.ts";
+import { type Application, RECORDED_DURATION, variableOf } from "../application.ts";
+import { beginAttempt, callInput, nextBackoff } from "../call-policy.ts";
+import { amountOf } from "../execution.ts";
+import { emptyFifo, keepOnly, push, take } from "../fifo.ts";
+import {
+  HEALTH_CHECK,
+  isHealthy,
+  probeReplicas,
+  replicaFor,
+  startHealthChecks,
+  takeHealthReply,
+} from "../health-checks.ts";
+import { type ApplicationMessage, type CallInput, type HttpStatus, RECONNECT_NANOS } from "../messages.ts";
 import {
   bodyDelay,
   COLLECTION_PER_CLIENT,
-  type DelayedAckState,
   newDelayedAckState,
   noteRequest,
   REQUESTS_PER_COLLECTION,
   STALL_INTERVAL,
 } from "./go-generator.ts";
-import { connectionCount, type Load } from "./load.ts";
-import { type ApplicationMessage, type CallInput, type HttpStatus, RECONNECT_NANOS } from "./messages.ts";
-
-/** The servers that accept a kind of request, and that kind's number there (`httpRequest.target`). */
-export interface Entry {
-  readonly targets: readonly Address[];
-  readonly number: number;
-  /** How many of the load's connections share one real connection. Default: 1. */
-  readonly callsPerConnection?: number;
-}
-
-export interface ClientConfig {
-  readonly application: Pick<Application, "requests" | "mix" | "variables">;
-  readonly load: Load;
-  /** The name under which all requests are measured. Default: `request`. */
-  readonly operation?: string;
-  /** Indexed by kind of request. Two entries have the same servers in the same order, or none in common. */
-  readonly entries: readonly Entry[];
-  /** Requests start from `startNanos` until `stopNanos`, if that is given. */
-  readonly startNanos: Nanos;
-  readonly stopNanos: Nanos | undefined;
-  /** This client's index among all `clients`, which keeps request numbers unique. */
-  readonly index: number;
-  readonly clients: number;
-  /** The delay before a broken connection is reopened. Default: `RECONNECT_NANOS`. */
-  readonly reconnectWaitNanos?: Nanos;
-}
-
-/** A request that has been generated. */
-interface GeneratedRequest {
-  /** Its number in the application. */
-  readonly kind: number;
-  readonly input: CallInput;
-  /** Its latency counts from this time. */
-  readonly dueNanos: Nanos;
-}
-
-interface Connection {
-  /** The request in flight, or `NOTHING`. */
-  request: number;
-  /** The request's two measured operations: among all requests, and under its own name. */
-  operation: OperationId;
-  named: OperationId;
-  /** The server that it went to. */
-  server: Address;
-  /** Broken, and not opened again yet. */
-  broken: boolean;
-  /** Only for a Go generator, which receives responses in two parts. */
-  readonly conversation?: DelayedAckState;
-}
-const NOTHING = -1;
-
-export interface ClientState {
-  readonly config: ClientConfig;
-  /** The distinct servers of all entries. */
-  readonly servers: readonly Address[];
-  /** The servers whose connections are broken. */
-  readonly lost: Set<Address>;
-  readonly connections: Connection[];
-  /** The idle connections of an open loop, longest idle first. */
-  readonly free: Fifo<number>;
-  /** Requests that wait for a connection. */
-  readonly waiting: Fifo<GeneratedRequest>;
-  /** When this incarnation booted. */
-  readonly bornNanos: Nanos;
-  nextRequest: number;
-  /** Inputs that arrived during the generator's garbage collection; undefined outside a collection. */
-  held: Held[] | undefined;
-  /** When the last collection began, or else the load. */
-  collectedNanos: Nanos;
-  readonly schedule: Schedule;
-  /** The operation name and the cumulative share of each kind of request. */
-  readonly names: readonly string[];
-  readonly shares: readonly number[];
-}
-
-/** A response, or a connection whose next request is due. */
-type Held = { readonly from: Address; readonly response: HttpResponse } | number;
-type HttpResponse = Extract<ApplicationMessage, { kind: "httpResponse" }>;
-
-const COLLECTS = "collects";
-const COLLECTED = "collected";
-/** Timer n >= 0 starts the next request of connection n. Timer n < 0 reconnects to server -1 - n. */
-type ClientTimer = typeof ARRIVAL | typeof COLLECTS | typeof COLLECTED | number;
-type ClientEffects = Effects<ApplicationMessage, ClientTimer>;
+import { connectionCount, initialConnections, type Load } from "./load.ts";
+import {
+  type ClientConfig,
+  type ClientEffects,
+  type ClientState,
+  type ClientTimer,
+  COLLECTED,
+  COLLECTS,
+  type Entry,
+  type GeneratedRequest,
+  NOTHING,
+} from "./state.ts";
 
 /** The generator's event loop counts whole milliseconds, so it opens a timetable's connections this late. */
 const CONNECT: Distribution = { kind: "uniform", low: 0, high: MILLISECOND };
@@ -136,6 +73,13 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
       config,
       servers: [...new Set(entries.flatMap(({ targets }) => targets))],
       lost: new Set(),
+      health:
+        config.healthCheck &&
+        startHealthChecks(
+          config.healthCheck,
+          entries.map(({ targets }) => targets),
+          out,
+        ),
       connections: [],
       free: emptyFifo(),
       waiting: emptyFifo(),
@@ -149,7 +93,7 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
       shares: application.mix.map((share) => (sum += share) / total),
     };
     for (const server of state.servers) out.watch(server);
-    const count = load.kind === "replay" ? 0 : connectionCount(load);
+    const count = initialConnections(load);
     for (let i = 0; i < count; i++) {
       state.connections.push({
         request: NOTHING,
@@ -180,6 +124,9 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
         if (state.held === undefined) takeResponse(state, from, message, out);
         else state.held.push({ from, response: message });
         return;
+      case "healthReply":
+        takeHealthReply(state.health!, from);
+        return;
       case "closed":
         loseConnections(state, from, out);
         return;
@@ -191,6 +138,15 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
   timeout(state, timer, out) {
     if (timer === ARRIVAL) {
       takeArrival(state, out);
+      return;
+    }
+    if (typeof timer === "object") {
+      if (timer.kind === "timeout") timeOut(state, timer.index, out);
+      else retry(state, timer.index, out);
+      return;
+    }
+    if (timer === HEALTH_CHECK) {
+      probeReplicas(state.health!, out);
       return;
     }
     if (timer === COLLECTS) {
@@ -253,10 +209,9 @@ function takeArrival(state: ClientState, out: ClientEffects): void {
   armNextArrival(state.schedule, out.now, out);
 }
 
-/** Opens another connection for a replay, whose calls must not wait for earlier ones. Returns its index. */
+/** Opens another connection, if the load opens them on demand. Returns its index. */
 function openConnection({ config, connections, servers, lost }: ClientState): number | undefined {
   const { load, entries } = config;
-  if (load.kind !== "replay") return undefined;
   // Consecutive connections go to different servers, some of which may be down.
   for (let tries = 0; tries < servers.length && connections.length < connectionCount(load); tries++) {
     const index = connections.length;
@@ -276,7 +231,7 @@ function generateRequest(
   due: Nanos,
   out: ClientEffects,
 ): GeneratedRequest {
-  const { application, index, clients } = state.config;
+  const { application } = state.config;
   const { shares } = state;
   const { cursor } = state.schedule;
   let kind = cursor?.operation ?? 0;
@@ -290,8 +245,11 @@ function generateRequest(
   for (const { variable, value } of application.requests[kind]!.draws) {
     variables[variable] = value.kind === "client" ? number % value.count : variableOf(out.sample(value));
   }
-  return { kind, input: { request: state.nextRequest++ * clients + index, variables }, dueNanos: due };
+  return { kind, input: { request: nextNumber(state), variables }, dueNanos: due };
 }
+
+const nextNumber = (state: ClientState): number =>
+  state.nextRequest++ * state.config.clients + state.config.index;
 
 /** Returns the operation name of each kind of request; none if there is only one kind. */
 function namesOf({ requests }: Pick<Application, "requests">): string[] {
@@ -299,10 +257,9 @@ function namesOf({ requests }: Pick<Application, "requests">): string[] {
 }
 
 function send(state: ClientState, index: number, drawn: GeneratedRequest, out: ClientEffects): void {
-  const { application, entries, operation = "request" } = state.config;
+  const { policy, operation = "request" } = state.config;
   const { kind, input } = drawn;
   const connection = state.connections[index]!;
-  connection.request = input.request;
   if (connection.conversation !== undefined) {
     noteRequest(connection.conversation, out.now);
     scheduleCollection(state, out);
@@ -312,22 +269,55 @@ function send(state: ClientState, index: number, drawn: GeneratedRequest, out: C
   connection.operation = out.begin(operation, input.request, due);
   const name = state.names[kind];
   if (name !== undefined) connection.named = out.begin(name, input.request, due);
+  if (policy !== undefined) connection.attempt = { generated: drawn, failures: 0 };
+  sendAttempt(state, index, kind, input, out);
+}
+
+function sendAttempt(
+  state: ClientState,
+  index: number,
+  kind: number,
+  input: CallInput,
+  out: ClientEffects,
+): void {
+  const { application, entries, policy } = state.config;
+  const connection = state.connections[index]!;
+  const failures = connection.attempt?.failures ?? 0;
   const { targets, number, callsPerConnection = 1 } = entries[kind]!;
   const onLink = Math.floor(index / targets.length / callsPerConnection);
-  connection.server = targets[index % targets.length]!;
-  out.send(
-    connection.server,
-    {
-      kind: "httpRequest",
-      exchange: input.request,
-      connection: onLink,
-      target: number,
-      input,
-      inputBytes: Math.round(amountOf(application.requests[kind]!.inputBytes, input.variables)),
-      bornNanos: state.bornNanos,
-    },
-    onLink,
-  );
+  connection.request = input.request;
+  connection.server =
+    targets[replicaFor(state.health, index + failures, targets.length, (i) => targets[i]!)]!;
+  let message: ApplicationMessage = {
+    kind: "httpRequest",
+    exchange: input.request,
+    connection: onLink,
+    target: number,
+    input,
+    inputBytes: Math.round(amountOf(application.requests[kind]!.inputBytes, input.variables)),
+    bornNanos: state.bornNanos,
+  };
+  if (policy !== undefined) beginAttempt(state, policy, failures, out);
+  if (policy?.timeoutNanos !== undefined) {
+    const timed = callInput(input, undefined, false, policy.timeoutNanos, out);
+    message = { ...message, input: timed, expiresNanos: timed.deadlineNanos };
+    out.setTimer({ kind: "timeout", index }, policy.timeoutNanos);
+  }
+  // The client may not be watching this server. If it is still down, the watch fails the attempt.
+  if (state.lost.has(connection.server) || !isHealthy(state.health, connection.server))
+    out.watch(connection.server);
+  out.send(connection.server, message, onLink);
+}
+
+/** Each attempt has its own number, so that a late response to an earlier attempt is ignored. */
+function retry(state: ClientState, index: number, out: ClientEffects): void {
+  const { kind, input } = state.connections[index]!.attempt!.generated;
+  sendAttempt(state, index, kind, { ...input, request: nextNumber(state) }, out);
+}
+
+function timeOut(state: ClientState, index: number, out: ClientEffects): void {
+  out.count(callCounter("timeouts", state.config.policy!.target));
+  endAttempt(state, index, "unknown", undefined, out);
 }
 
 function takeResponse(
@@ -341,18 +331,16 @@ function takeResponse(
     out.count("client.lateResponse");
     return;
   }
-  const connection = state.connections[index]!;
   if (status === 200 && output !== exchange) out.count("client.strangeOutput");
-  end(connection, outcomeOf(status), status, out);
-  continueConnection(state, index, out);
+  endAttempt(state, index, outcomeOf(status), status, out);
 }
 
 /** Returns the connection of the load that waits for this response, or -1. */
 function findAwaiting(state: ClientState, from: Address, exchange: number, onLink: number): number {
   const { targets, callsPerConnection = 1 } = entryWith(state, from);
-  const target = targets.indexOf(from);
-  for (let call = 0; call < callsPerConnection; call++) {
-    const index = (onLink * callsPerConnection + call) * targets.length + target;
+  // A retry or a health check can send a connection's request to any of the servers.
+  const sharing = callsPerConnection * targets.length;
+  for (let index = onLink * sharing; index < (onLink + 1) * sharing; index++) {
     const connection = state.connections[index];
     if (connection?.request === exchange && connection.server === from) return index;
   }
@@ -364,16 +352,30 @@ function outcomeOf(status: HttpStatus): Outcome {
   return status === 504 ? "unknown" : "failed";
 }
 
-function end(
-  connection: Connection,
+/** Schedules the next attempt, or else ends the request and continues its connection. */
+function endAttempt(
+  state: ClientState,
+  index: number,
   outcome: Outcome,
   status: HttpStatus | undefined,
   out: ClientEffects,
 ): void {
+  const { policy } = state.config;
+  const connection = state.connections[index]!;
+  if (policy?.timeoutNanos !== undefined) out.cancelTimer({ kind: "timeout", index });
+  if (policy !== undefined && outcome !== "ok") {
+    const backoffNanos = nextBackoff(state, policy, ++connection.attempt!.failures, out);
+    if (backoffNanos !== undefined) {
+      connection.server = NOTHING;
+      out.setTimer({ kind: "backoff", index }, backoffNanos);
+      return;
+    }
+  }
   connection.request = NOTHING;
   out.complete(connection.operation, outcome, status);
   if (outcome === "failed" && status !== undefined) out.count(`client.http${status}`);
   if (connection.named !== 0) out.complete(connection.named, outcome, status);
+  continueConnection(state, index, out);
 }
 
 /** Continues a connection that has become free. */
@@ -395,19 +397,18 @@ function continueConnection(state: ClientState, index: number, out: ClientEffect
 // ---- Connections that break -------------------------------------------------------------------------------
 
 function loseConnections(state: ClientState, from: Address, out: ClientEffects): void {
-  const { servers, lost, connections } = state;
+  const { servers, lost, connections, health } = state;
   const { targets } = entryWith(state, from);
   const { length } = targets;
   const target = targets.indexOf(from);
-  lost.add(from);
-  keepOnly(state.free, (index) => index % length !== target);
-  for (let i = target; i < connections.length; i += length) {
-    const connection = connections[i]!;
-    connection.broken = true;
-    if (connection.request !== NOTHING && connection.server === from) {
-      end(connection, "unknown", undefined, out);
-    }
+  // The connections of a server that has failed its health checks are in use for the other servers.
+  if (isHealthy(health, from) || !targets.some((each) => isHealthy(health, each))) {
+    lost.add(from);
+    keepOnly(state.free, (index) => index % length !== target);
+    for (let i = target; i < connections.length; i += length) connections[i]!.broken = true;
   }
+  for (const [index, { request, server }] of connections.entries())
+    if (request !== NOTHING && server === from) endAttempt(state, index, "unknown", undefined, out);
   out.count("client.connectionsLost");
   out.setTimer(-1 - servers.indexOf(from), state.config.reconnectWaitNanos ?? RECONNECT_NANOS);
 }
@@ -415,8 +416,8 @@ function loseConnections(state: ClientState, from: Address, out: ClientEffects):
 function reconnect(state: ClientState, server: Address, out: ClientEffects): void {
   const { connections, lost } = state;
   const { targets } = entryWith(state, server);
-  lost.delete(server);
   out.watch(server);
+  if (!lost.delete(server)) return;
   for (let i = targets.indexOf(server); i < connections.length; i += targets.length) {
     const connection = connections[i]!;
     connection.broken = state.config.entries.some(({ targets: each }) => lost.has(each[i % each.length]!));

@@ -15,9 +15,9 @@
  * synchronize all the clients.
  */
 
-import { MICROSECOND, MILLISECOND, type Nanos } from "../../sim/units.ts";
-import { fitted } from "../system/provenance.ts";
-import { count, defaultsOf, times } from "../system/settings.ts";
+import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import { fitted } from "../../system/provenance.ts";
+import { count, defaultsOf, times } from "../../system/settings.ts";
 
 /** The delayed-ACK state that the client's Linux kernel keeps for a connection. */
 export interface DelayedAckState {

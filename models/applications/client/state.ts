@@ -1,0 +1,108 @@
+/** The configuration and state of an application's load generator (client.ts). */
+
+import type { Address, Effects, OperationId } from "../../../sim/machine.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import type { ARRIVAL, Schedule } from "../../system/arrival-scheduler.ts";
+import type { Application, CallPolicy } from "../application.ts";
+import type { RetryingCaller } from "../call-policy.ts";
+import type { Fifo } from "../fifo.ts";
+import type { HEALTH_CHECK, HealthCheckConfig, HealthChecks } from "../health-checks.ts";
+import type { ApplicationMessage, CallInput } from "../messages.ts";
+import type { DelayedAckState } from "./go-generator.ts";
+import type { Load } from "./load.ts";
+
+/** The servers that accept a kind of request, and that kind's number there (`httpRequest.target`). */
+export interface Entry {
+  readonly targets: readonly Address[];
+  readonly number: number;
+  /** How many of the load's connections share one real connection. Default: 1. */
+  readonly callsPerConnection?: number;
+}
+
+export interface ClientConfig {
+  readonly application: Pick<Application, "requests" | "mix" | "variables">;
+  readonly load: Load;
+  /** The name under which all requests are measured. Default: `request`. */
+  readonly operation?: string;
+  /** Indexed by kind of request. Two entries have the same servers in the same order, or none in common. */
+  readonly entries: readonly Entry[];
+  /** Requests start from `startNanos` until `stopNanos`, if that is given. */
+  readonly startNanos: Nanos;
+  readonly stopNanos: Nanos | undefined;
+  /** This client's index among all `clients`, which keeps request numbers unique. */
+  readonly index: number;
+  readonly clients: number;
+  /** The delay before a broken connection is reopened. Default: `RECONNECT_NANOS`. */
+  readonly reconnectWaitNanos?: Nanos;
+  /** Default: no timeout and no retries. */
+  readonly policy?: CallPolicy | undefined;
+  /** Default: servers are not checked. */
+  readonly healthCheck?: HealthCheckConfig | undefined;
+}
+
+/** A request that has been generated. */
+export interface GeneratedRequest {
+  /** Its number in the application. */
+  readonly kind: number;
+  readonly input: CallInput;
+  /** Its latency counts from this time. */
+  readonly dueNanos: Nanos;
+}
+
+export interface Connection {
+  /** The request in flight, or `NOTHING`. */
+  request: number;
+  /** The request's two measured operations: among all requests, and under its own name. */
+  operation: OperationId;
+  named: OperationId;
+  /** The server that it went to, or `NOTHING` while it waits for its next attempt. */
+  server: Address;
+  /** Broken, and not opened again yet. */
+  broken: boolean;
+  /** Only with a policy: the request in flight, and how many of its attempts have failed. */
+  attempt?: { readonly generated: GeneratedRequest; failures: number };
+  /** Only for a Go generator, which receives responses in two parts. */
+  readonly conversation?: DelayedAckState;
+}
+export const NOTHING = -1;
+
+export interface ClientState extends RetryingCaller {
+  readonly config: ClientConfig;
+  /** The distinct servers of all entries. */
+  readonly servers: readonly Address[];
+  /** The servers whose connections are broken. */
+  readonly lost: Set<Address>;
+  readonly health: HealthChecks | undefined;
+  readonly connections: Connection[];
+  /** The idle connections of an open loop, longest idle first. */
+  readonly free: Fifo<number>;
+  /** Requests that wait for a connection. */
+  readonly waiting: Fifo<GeneratedRequest>;
+  /** When this incarnation booted. */
+  readonly bornNanos: Nanos;
+  nextRequest: number;
+  /** Inputs that arrived during the generator's garbage collection; undefined outside a collection. */
+  held: Held[] | undefined;
+  /** When the last collection began, or else the load. */
+  collectedNanos: Nanos;
+  readonly schedule: Schedule;
+  /** The operation name and the cumulative share of each kind of request. */
+  readonly names: readonly string[];
+  readonly shares: readonly number[];
+}
+
+/** A response, or a connection whose next request is due. */
+type Held = { readonly from: Address; readonly response: HttpResponse } | number;
+type HttpResponse = Extract<ApplicationMessage, { kind: "httpResponse" }>;
+
+export const COLLECTS = "collects";
+export const COLLECTED = "collected";
+/** Timer n >= 0 starts the next request of connection n. Timer n < 0 reconnects to server -1 - n. */
+export type ClientTimer =
+  | typeof ARRIVAL
+  | typeof COLLECTS
+  | typeof COLLECTED
+  | typeof HEALTH_CHECK
+  | { readonly kind: "timeout" | "backoff"; readonly index: number }
+  | number;
+export type ClientEffects = Effects<ApplicationMessage, ClientTimer>;
