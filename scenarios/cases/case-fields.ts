@@ -6,6 +6,7 @@
 import { z } from "zod";
 import type { Setting, Settings } from "../../models/system/settings.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
+import type { Fault } from "../../sim/faults/fault.ts";
 import { formerNamesOf } from "../format/fields.ts";
 import type { Layout } from "./layout.ts";
 
@@ -83,23 +84,24 @@ const selector = z.strictObject({
   part: z.string().optional(),
   count: z.int().min(1).optional(),
 });
-const fault = z.discriminatedUnion("kind", [
-  z.strictObject({
+/** The type requires a schema for every kind of the simulation kernel. */
+const faultSchemas = {
+  crash: z.strictObject({
     kind: z.literal("crash"),
     of: selector,
     wholeHost: z.boolean().optional(),
     disk: z.enum(["kept", "lost"]).optional(),
   }),
-  z.strictObject({ kind: z.literal("pause"), of: selector }),
-  z.strictObject({ kind: z.literal("slowCpu"), of: selector, factor: z.number().positive() }),
-  z.strictObject({ kind: z.literal("reset"), of: selector, and: selector.optional() }),
-  z.strictObject({
+  pause: z.strictObject({ kind: z.literal("pause"), of: selector }),
+  slowCpu: z.strictObject({ kind: z.literal("slowCpu"), of: selector, factor: z.number().positive() }),
+  reset: z.strictObject({ kind: z.literal("reset"), of: selector, and: selector.optional() }),
+  partition: z.strictObject({
     kind: z.literal("partition"),
     shape: z.enum(["symmetric", "oneWay", "ring", "partial"]),
     of: selector,
     from: selector.optional(),
   }),
-  z.strictObject({
+  link: z.strictObject({
     kind: z.literal("link"),
     of: selector,
     to: selector.optional(),
@@ -115,7 +117,7 @@ const fault = z.discriminatedUnion("kind", [
       slowdown: z.number().positive().optional(),
     }),
   }),
-  z.strictObject({
+  disk: z.strictObject({
     kind: z.literal("disk"),
     of: selector,
     rule: z.strictObject({
@@ -130,13 +132,15 @@ const fault = z.discriminatedUnion("kind", [
       readErrorShare: share.optional(),
     }),
   }),
-  z.strictObject({
+  clock: z.strictObject({
     kind: z.literal("clock"),
     of: selector,
     offsetNanos: z.int().optional(),
     driftPpm: z.number().optional(),
   }),
-]);
+} satisfies { [Kind in Fault["kind"]]: z.ZodType<{ kind: Kind }> };
+type FaultSchema = (typeof faultSchemas)[keyof typeof faultSchemas];
+const fault = z.discriminatedUnion("kind", Object.values(faultSchemas) as [FaultSchema, ...FaultSchema[]]);
 const faultPlan = z.strictObject({
   timed: z
     .array(z.strictObject({ number: count.optional(), atNanos: nanos, forNanos: nanos.optional(), fault }))

@@ -12,6 +12,7 @@ import type {
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { formatShare } from "../quantity.ts";
 import type { CommonFields } from "../schema-common.ts";
+import { FAULT_KIND_NAMES, type FaultKindName } from "./schema.ts";
 import type { WrittenSelector } from "./selector-field.ts";
 import type { ZonesFields } from "./zone-schema.ts";
 import { zoneNames } from "./zones.ts";
@@ -31,13 +32,13 @@ export function resolveFaults(
   { faults, heal, warmup, network: { zones } }: FaultedFields,
   hosts: readonly string[] = [],
 ): ScenarioFaults {
-  const places = [...hosts, ...(zones === undefined ? [] : zoneNames(zones))];
+  const hostsAndZones = [...hosts, ...(zones === undefined ? [] : zoneNames(zones))];
   const timed: TimedFault[] = [];
   const repeated: RepeatedFault[] = [];
   const timedLabels: string[] = [];
   const repeatedLabels: string[] = [];
   for (const fields of faults) {
-    const { fault, label } = resolveFault(fields, places);
+    const { fault, label } = resolveFault(fields, hostsAndZones);
     if (fields.every === undefined) {
       timed.push({
         atNanos: fields.at!,
@@ -72,36 +73,47 @@ interface Resolved {
   readonly label: string;
 }
 
-/** `places` are the names of hosts and zones. Crashing one of them crashes whole hosts. */
-function resolveFault(fields: FaultFields, places: readonly string[]): Resolved {
-  const { crash, pause, slowCpu, reset, partition, disk, clock } = fields;
-  if (crash !== undefined) {
-    const {
-      of,
-      host,
-      disk: kept,
-    } = "selector" in crash ? { of: crash, host: undefined, disk: "kept" as const } : crash;
-    const wholeHost = host ?? isHosted(of.selector, places);
-    const lost = kept === "lost" ? ", disk lost" : "";
+/** The value of each kind's field in a scenario. */
+type KindFields = { [Name in FaultKindName]: NonNullable<FaultFields[Name]> };
+
+/** Crashing one of `hostsAndZones` crashes whole hosts. */
+function resolveFault(fields: FaultFields, hostsAndZones: readonly string[]): Resolved {
+  const resolve = <Name extends FaultKindName>(name: Name, value: KindFields[Name]) =>
+    RESOLVERS[name](value, hostsAndZones);
+  for (const name of FAULT_KIND_NAMES) {
+    const value = fields[name];
+    if (value !== undefined) return resolve(name, value);
+  }
+  throw new Error("a validated fault has no kind");
+}
+
+/** The type requires a resolver for every kind in the schema. */
+const RESOLVERS: {
+  readonly [Name in FaultKindName]: (value: KindFields[Name], hostsAndZones: readonly string[]) => Resolved;
+} = {
+  crash(crash, hostsAndZones) {
+    const { of, host, disk } =
+      "selector" in crash ? { of: crash, host: undefined, disk: "kept" as const } : crash;
+    const wholeHost = host ?? isHosted(of.selector, hostsAndZones);
+    const lost = disk === "lost" ? ", disk lost" : "";
     return {
-      fault: { kind: "crash", of: of.selector, wholeHost, disk: kept },
+      fault: { kind: "crash", of: of.selector, wholeHost, disk },
       label: `crash ${of.written}${lost}`,
     };
-  }
-  if (pause !== undefined)
-    return { fault: { kind: "pause", of: pause.selector }, label: `pause ${pause.written}` };
-  if (slowCpu !== undefined) {
-    const { of, factor } = slowCpu;
-    return { fault: { kind: "slowCpu", of: of.selector, factor }, label: `slow CPU ${of.written}` };
-  }
-  if (reset !== undefined) {
+  },
+  pause: (of) => ({ fault: { kind: "pause", of: of.selector }, label: `pause ${of.written}` }),
+  slowCpu: ({ of, factor }) => ({
+    fault: { kind: "slowCpu", of: of.selector, factor },
+    label: `slow CPU ${of.written}`,
+  }),
+  reset(reset) {
     const { of, and } = "selector" in reset ? { of: reset, and: undefined } : reset;
     return {
       fault: { kind: "reset", of: of.selector, ...(and && { and: and.selector }) },
       label: `reset ${between(of, and)}`,
     };
-  }
-  if (partition !== undefined) {
+  },
+  partition(partition) {
     const { of, from, shape } =
       "selector" in partition ? { of: partition, from: undefined, shape: "symmetric" as const } : partition;
     const kind = shape === "symmetric" ? "partition" : `${PARTITIONS[shape]} partition`;
@@ -109,26 +121,30 @@ function resolveFault(fields: FaultFields, places: readonly string[]): Resolved 
       fault: { kind: "partition", shape, of: of.selector, ...(from && { from: from.selector }) },
       label: `${kind} ${between(of, from)}`,
     };
-  }
-  if (disk !== undefined) return resolveDisk(disk);
-  if (clock !== undefined) {
-    const { of, offset, drift } = clock;
-    return {
-      fault: {
-        kind: "clock",
-        of: of.selector,
-        ...(offset === undefined ? {} : { offsetNanos: offset }),
-        ...(drift === undefined ? {} : { driftPpm: drift }),
-      },
-      label: `clock ${of.written}`,
-    };
-  }
-  return resolveLink(fields);
-}
+  },
+  loss: (link) => resolveLink(link, { lossShare: link.share }, `loss ${formatShare(link.share)}`),
+  duplicate: (link) =>
+    resolveLink(link, { duplicateShare: link.share }, `duplicates ${formatShare(link.share)}`),
+  corrupt: (link) => resolveLink(link, { corruptShare: link.share }, `corruption ${formatShare(link.share)}`),
+  delay: (link) => resolveLink(link, { extraLatency: link.by }, "delay"),
+  reorder: (link) =>
+    resolveLink("selector" in link ? { of: link, bothWays: false } : link, { reorder: true }, "reordering"),
+  bandwidth: (link) => resolveLink(link, { slowdown: link.slow }, "slow line"),
+  disk: resolveDisk,
+  clock: ({ of, offset, drift }) => ({
+    fault: {
+      kind: "clock",
+      of: of.selector,
+      ...(offset === undefined ? {} : { offsetNanos: offset }),
+      ...(drift === undefined ? {} : { driftPpm: drift }),
+    },
+    label: `clock ${of.written}`,
+  }),
+};
 
 const PARTITIONS = { oneWay: "one-way", ring: "ring", partial: "partial" } as const;
 
-function resolveDisk(disk: NonNullable<FaultFields["disk"]>): Resolved {
+function resolveDisk(disk: KindFields["disk"]): Resolved {
   const rule: DiskRule = withoutUndefined({
     slowdown: disk.slow,
     stalled: disk.stalled,
@@ -152,33 +168,19 @@ interface LinkFields {
   readonly bothWays: boolean;
 }
 
-function resolveLink({ loss, duplicate, corrupt, delay, reorder, bandwidth }: FaultFields): Resolved {
-  const link = ({ of, to, bothWays }: LinkFields, rule: LinkRule, label: string): Resolved => ({
+function resolveLink({ of, to, bothWays }: LinkFields, rule: LinkRule, label: string): Resolved {
+  return {
     fault: { kind: "link", of: of.selector, ...(to && { to: to.selector }), bothWays, rule },
     label: `${label} ${between(of, to)}`,
-  });
-  if (loss !== undefined) return link(loss, { lossShare: loss.share }, `loss ${formatShare(loss.share)}`);
-  if (duplicate !== undefined) {
-    return link(duplicate, { duplicateShare: duplicate.share }, `duplicates ${formatShare(duplicate.share)}`);
-  }
-  if (corrupt !== undefined) {
-    return link(corrupt, { corruptShare: corrupt.share }, `corruption ${formatShare(corrupt.share)}`);
-  }
-  if (delay !== undefined) return link(delay, { extraLatency: delay.by }, "delay");
-  if (bandwidth !== undefined) return link(bandwidth, { slowdown: bandwidth.slow }, "slow line");
-  if (reorder !== undefined) {
-    const fields = "selector" in reorder ? { of: reorder, bothWays: false } : reorder;
-    return link(fields, { reorder: true }, "reordering");
-  }
-  throw new Error("a validated fault has no kind");
+  };
 }
 
 const between = (of: WrittenSelector, other: WrittenSelector | undefined): string =>
   other === undefined ? of.written : `${of.written} / ${other.written}`;
 
 /** Whether a crash of these targets includes their hosts by default. */
-function isHosted({ names, role, part }: Selector, places: readonly string[]): boolean {
-  if (names !== undefined) return names.every((name) => HOSTED.test(name) || places.includes(name));
+function isHosted({ names, role, part }: Selector, hostsAndZones: readonly string[]): boolean {
+  if (names !== undefined) return names.every((name) => HOSTED.test(name) || hostsAndZones.includes(name));
   return role === undefined ? HOSTED_PART.test(part!) : HOSTED.test(role);
 }
 

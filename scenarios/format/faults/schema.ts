@@ -1,6 +1,7 @@
 /** The schema of `faults` and `reconfigure`. */
 
 import { z } from "zod";
+import type { Fault } from "../../../sim/faults/fault.ts";
 import { TIMES } from "../distribution-fields.ts";
 import { count, onOff, quantity, share, signedQuantity, word } from "../fields.ts";
 import { type QuantityKind, TIME } from "../quantity.ts";
@@ -142,7 +143,10 @@ const clockFields = z
 
 const shareOf = (description: string) => share({ description });
 
-/** The kinds of fault, by field name. */
+/**
+ * The kinds of fault, by field name. Each kind of the simulation kernel needs a field with its name, except
+ * `link`, which has a field for each effect.
+ */
 export const faultKinds = {
   crash: crashFields.optional(),
   pause: selector({
@@ -180,7 +184,7 @@ export const faultKinds = {
   }).optional(),
   disk: diskFields.optional(),
   clock: clockFields.optional(),
-};
+} satisfies z.ZodRawShape & Record<Exclude<Fault["kind"], "link">, z.ZodType>;
 export type FaultKindName = keyof typeof faultKinds;
 export const FAULT_KIND_NAMES = Object.keys(faultKinds) as readonly FaultKindName[];
 
