@@ -1,13 +1,10 @@
-/**
- * Adds the system, workload, chart and command of docs/contributing.md to a copy of the repository, and
- * checks that they work.
- */
+/** Applies the recipes of docs/contributing.md to a copy of the repository, and checks that they work. */
 
 import { execFileSync, spawnSync } from "node:child_process";
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { afterAll, expect, test } from "vitest";
+import { afterAll, expect, onTestFinished, test } from "vitest";
 import { chartSvg } from "../../reports/render/svg.ts";
 import { quickstartResult } from "../reports/fixture.ts";
 
@@ -19,6 +16,7 @@ const changes = [...page.matchAll(CODE)].map(([, kind, file, text]) => ({ kind, 
 const copy = mkdtempSync(join(tmpdir(), "bokisim-contributing-"));
 afterAll(() => rmSync(copy, { recursive: true }));
 for (const name of [
+  "api",
   "sim",
   "histories",
   "models",
@@ -50,13 +48,56 @@ function patched(text: string, hunks: string): string {
 const node = (...args: readonly string[]): string =>
   execFileSync(process.execPath, args, { cwd: copy, encoding: "utf8" });
 
+/** Checks the whole copy, because a new fault kind or metric can break a file that its recipe omits. */
+function typeErrors(): string {
+  const tsc = ["node_modules/typescript/bin/tsc", "-p", "."];
+  const { stdout, stderr } = spawnSync(process.execPath, tsc, { cwd: copy, encoding: "utf8" });
+  return stdout + stderr;
+}
+
 test("the code type-checks", () => {
-  const files = changes.map(({ file }) => file).filter((file) => file.endsWith(".ts"));
+  expect(typeErrors()).toBe("");
+});
+
+test("a fault kind without its resolver or its case schema does not compile", () => {
+  const omitted = ["scenarios/format/faults/resolve.ts", "scenarios/cases/case-fields.ts"];
+  for (const file of omitted) {
+    const complete = readFileSync(join(copy, file));
+    onTestFinished(() => writeFileSync(join(copy, file), complete));
+    cpSync(file, join(copy, file));
+  }
+  const errors = typeErrors();
+  for (const file of omitted) expect(errors).toMatch(new RegExp(`^${file}.*deaf`, "m"));
+});
+
+test("the fault drops requests while it lasts, and the metric counts them", () => {
+  const scenario = `
+name: deaf
+system: tickets
+warmup: 0s
+duration: 2s
+workload: [{ name: users, arrival: { constantRate: { rate: 100/s } } }]
+faults: [{ at: 1s, for: 100ms, deaf: server-1 }]
+expect: [take.unsuccessful = 10]
+`;
+  writeFileSync(join(copy, "deaf.yaml"), scenario);
+  const json = (...args: string[]) =>
+    JSON.parse(node("cli/bokisim.ts", ...args, "--jobs", "1", "--json", "--quiet"));
+  expect(json("run", "deaf.yaml").variants[0].expectations).toMatchObject([{ measured: 10, held: true }]);
+
+  const variants = "variants: [{ name: short }, { name: long, set: { faults.0.for: 300ms } }]";
+  writeFileSync(join(copy, "deaf.yaml"), scenario + variants);
+  const comparison = json("compare", "deaf.yaml", "--metric", "take.unsuccessful");
+  expect(comparison.variants[1].compared[0].difference.mean).toBe((30 - 10) / 10);
+});
+
+test("a case file can contain the fault", () => {
+  const faults = { timed: [{ atNanos: 0, fault: { kind: "deaf", of: { names: ["server-1"] } } }] };
   writeFileSync(
-    join(copy, "added.json"),
-    JSON.stringify({ extends: "./tsconfig.json", include: ["sim/*.d.ts"], files }),
+    join(copy, "case.yaml"),
+    `format: bokisim-case-2\ncase: ${JSON.stringify({ system: "tickets", faults })}`,
   );
-  expect(node("node_modules/typescript/bin/tsc", "-p", "added.json")).toBe("");
+  expect(() => node("cli/bokisim.ts", "validate", "case.yaml")).not.toThrow();
 });
 
 test("the command exists and finds the scenario", () => {
