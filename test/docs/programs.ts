@@ -1,6 +1,7 @@
 /**
  * Extracts the example programs from the guides. `<!-- program: NAME -->` precedes each code block. If the
- * page shows the program's output, `<!-- prints -->` and another block follow.
+ * page shows the program's output, `<!-- prints -->` and another block follow. A page can also link to a program in
+ * docs/examples/, which ends with its output in a comment.
  */
 
 import { readFileSync } from "node:fs";
@@ -25,18 +26,27 @@ const PAGES = [
   "docs/guides/state-machines.md",
 ];
 const PROGRAM = /<!-- program: (\S+) -->\n```ts\n(.*?)^```\n(?:\n<!-- prints -->\n```\w*\n(.*?)^```\n)?/gms;
+const EXAMPLE_LINK = /\]\(\.\.\/examples\/(\S+?)\)/g;
 
 /** Returns the programs of each page, in order. Each runs on its own wherever the package is installed. */
 export function programsOfPages(): readonly {
   readonly page: string;
   readonly programs: readonly Program[];
 }[] {
-  return PAGES.map((page) => ({
-    page,
-    programs: [...readFileSync(page, "utf8").matchAll(PROGRAM)].map(([, file, text, prints]) => ({
+  return PAGES.map((page) => {
+    const markdown = readFileSync(page, "utf8");
+    const shown = [...markdown.matchAll(PROGRAM)].map(([, file, text, prints]) => ({
       file: file!,
       text: text!,
       prints,
-    })),
-  }));
+    }));
+    const linked = [...markdown.matchAll(EXAMPLE_LINK)].map(([, file]) => readExample(file!));
+    return { page, programs: [...shown, ...linked] };
+  });
+}
+
+function readExample(file: string): Program {
+  const text = readFileSync(`docs/examples/${file}`, "utf8");
+  const [, output] = text.split("// Prints:\n");
+  return { file, text, prints: output!.replaceAll(/^\/\/ /gm, "") };
 }

@@ -1,5 +1,5 @@
 /**
- * Checks the queue invariants (docs/guides/queues.md) against the whole log and the messages that consumers
+ * Checks the queue invariants (docs/models/libraries.md) against the whole log and the messages that consumers
  * received.
  */
 
