@@ -54,6 +54,7 @@ const SLOW = [
   "test/models/{instances/platforms,instances/validation,nightcore/critical-path,nightcore/engine/concurrency}.test.ts",
   "test/models/applications/small-network.test.ts",
   "test/scenarios/{fault-scenarios,stack,stack-profiles}.test.ts",
+  "test/scenarios/systems/runtime/services/*.test.ts",
   "test/sim/hosts/queueing.test.ts",
   "test/validation/accuracy.test.ts",
 ];

@@ -42,6 +42,7 @@ then those for [applications](#the-scenario-of-an-application). The other system
       above: scenarioFormat,
     }),
     scalingTable(runtimeFormat),
+    retryTable(runtimeFormat),
   );
 }
 
@@ -53,6 +54,14 @@ const scalingTable = (format: Format): string =>
     "A [scaling policy](../models/instances.md) is exactly one of these.",
   );
 
+const retryTable = (format: Format): string =>
+  definitionTable(
+    format,
+    "retry",
+    "retry",
+    "How a caller [repeats an attempt](../models/services.md#timeouts-and-retries) that has failed or timed out.",
+  );
+
 function applicationFields(): string {
   return page(
     "Application fields",
@@ -61,6 +70,7 @@ function applicationFields(): string {
 how to write one.`,
     ...tablesOf(applicationFormat, { title: "The application" }),
     scalingTable(applicationFormat),
+    retryTable(applicationFormat),
     definitionTable(
       applicationFormat,
       "step",

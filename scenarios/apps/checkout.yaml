@@ -22,3 +22,5 @@ functions:
       Quote: { steps: [{ cpu: exponential 10ms }] }
 requests:
   pay: { call: checkout.Pay }
+mixes:
+  shoppers: { pay: 100% }
