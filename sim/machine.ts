@@ -269,4 +269,6 @@ export interface IdleCosts {
    * work of any of them, on its own core and with warm caches.
    */
   readonly shared?: boolean;
+  /** The thread does not take new work on its core while another thread waits for that core. @internal */
+  readonly yields?: boolean;
 }

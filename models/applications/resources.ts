@@ -28,11 +28,15 @@ export const threadsWithin = ({ cores = Infinity }: ServiceResources, threads: n
 
 /** Slows a replica's threads so that together they use at most its cores. */
 export function withinCores<Message extends Tagged>(
-  costs: CostModel<Message>,
-  { cores = Infinity, workers = Infinity }: FunctionSpec,
+  given: CostModel<Message>,
+  { replicas, cores, workers = Infinity }: FunctionSpec,
   threads: number,
 ): CostModel<Message> {
-  const factor = Math.min(threads, workers) / cores;
+  if (cores === undefined && replicas === undefined) return given;
+  // Steps are not preempted. A replica with a backlog would otherwise keep its core, and starve the threads that
+  // are queued there even while other cores are idle.
+  const costs = { ...given, ...(given.idle && { idle: { ...given.idle, yields: true } }) };
+  const factor = Math.min(threads, workers) / (cores ?? Infinity);
   if (factor <= 1) return costs;
   return {
     ...costs,

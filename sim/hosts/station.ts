@@ -149,6 +149,11 @@ export class Station {
     return this.freeAtNanos(queue) <= nowNanos ? queue : -1;
   }
 
+  /** Whether a queued job could run on this server. */
+  isContended(server: number): boolean {
+    return this.queueEach ? this.isAwaited(server) : this.waiting > 0;
+  }
+
   /** With a queue per server: whether jobs are queued for this one. */
   private isAwaited(server: number): boolean {
     return this.words[this.at + FREE_AT + 2 * this.servers + server]! > 0;

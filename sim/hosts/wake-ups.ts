@@ -21,6 +21,7 @@ export function spinNanos({ idle }: Process): Nanos {
 export function takeSharedSpinningCore({ cores, idle }: Process, now: Nanos): number {
   if (idle?.shared !== true) return -1;
   const core = cores.spinningServer(now, idle.leaveNanos);
+  if (core >= 0 && idle.yields === true && cores.isContended(core)) return -1;
   if (core >= 0) cores.interrupt(core, now);
   return core;
 }
@@ -37,6 +38,7 @@ export function takeOwnSpinningCore(
   if (now >= leavesAt) return -1;
   const core = thread.lastCore(server);
   if (cores.freeAtNanos(core) !== leavesAt) return -1;
+  if (idle.yields === true && cores.isContended(core)) return -1;
   cores.interrupt(core, now);
   return core;
 }

@@ -119,7 +119,7 @@ export const RUNTIME_ROWS: Readonly<
   // Hand-offs between the threads of an RPC server.
   handle: { way: BETWEEN_THREADS, step: FUNCTION },
   write: { way: BETWEEN_THREADS },
-  free: { way: BETWEEN_THREADS, waiting: WAIT_WORKER, takesUp: ["httpRequest"], sends: ["handle"] },
+  free: { way: BETWEEN_THREADS, waiting: WAIT_WORKER, takesUp: ["httpRequest"] },
 
   // Sleeps in application code.
   sleep: { way: "function sleeps", step: FUNCTION, waiting: "function sleeps" },

@@ -74,6 +74,19 @@ test("a service that saturates its cores is the bottleneck on its node, and its 
   });
 });
 
+test.each([
+  { replicas: 3, cores: 2 },
+  { replicas: 6, language: "python" },
+])("busy replicas with %j starve no thread of their node", (resources) => {
+  const application = applicationOf(service([{ cpu: "exponential 10ms" }], resources));
+  application.functions.front.methods.Do.steps.unshift({ cpu: "1ms" });
+  const { request } = run("rpc", application, {
+    duration: "20s",
+    workload: [{ name: "users", arrival: { poisson: { rate: "480/s" } } }],
+  });
+  expect(request.p99Nanos).toBeLessThan(300e6);
+});
+
 test("Lambda gives CPU in proportion to memory, up to one core", () => {
   fc.assert(
     fc.property(fc.integer({ min: 128, max: 3_000 }), (memory) => {
