@@ -3,7 +3,7 @@
 import * as experiments from "../experiments/run/library.ts";
 import type { ScenarioResult } from "../experiments/run/result.ts";
 import type { BokiScenario } from "../models/boki/scenario.ts";
-import { withFormerNames } from "../models/deprecated.ts";
+import { withFormerNames } from "../models/public/deprecated.ts";
 import { systemOf } from "../models/registry.ts";
 import type { StandardScenario } from "../models/system/scenario.ts";
 import type { AnyScenario, Loaded } from "../scenarios/format/scenario.ts";

@@ -2,40 +2,38 @@
  * `bokisim/system`: defines a custom system, together with `bokisim/kernel` (docs/guides/custom-protocol.md).
  */
 
-import {
-  fraction,
-  oneOf,
-  type ProcessSpec,
-  defineStateMachine as stateMachine,
-  defineSystem as system,
-} from "../models/deprecated.ts";
+import { defineStateMachine as stateMachine } from "../models/public/define-state-machine.ts";
+import { type ProcessSpec, defineSystem as system } from "../models/public/define-system.ts";
+import { fraction, oneOf } from "../models/public/settings.ts";
 import type { InputContext } from "../models/system/definition.ts";
 import { withYieldCheck } from "../models/system/missing-yield.ts";
 import * as requests from "../models/system/requests.ts";
 import { recordingSourceFile } from "../models/system/source-file.ts";
 import type { Tagged } from "../sim/machine.ts";
 
+export type { StateMachine } from "../models/public/define-state-machine.ts";
+export type {
+  ClientArgs,
+  Deployment,
+  Operation,
+  ProcessSpec,
+  System,
+  WatchedRun,
+} from "../models/public/define-system.ts";
 export {
-  type ClientArgs,
   type Conflict,
   count,
-  type Deployment,
   fraction,
-  type Operation,
   oneOf,
   onOff,
-  type ProcessSpec,
   type Range,
   type Setting,
   type SettingDetails,
   type Settings,
-  type StateMachine,
-  type System,
   size,
   time,
   type ValuesOf,
-  type WatchedRun,
-} from "../models/deprecated.ts";
+} from "../models/public/settings.ts";
 export type {
   Checks,
   ChecksWithMemory,

@@ -5,7 +5,8 @@
 
 import { fileURLToPath } from "node:url";
 import { TEACHING } from "../../models/built-in.ts";
-import { type System, standardSystem } from "../../models/deprecated.ts";
+import type { System } from "../../models/public/define-system.ts";
+import { standardSystem } from "../../models/public/standardize.ts";
 import { findFuzzTarget, fuzzTargetNames, userSystem } from "../../models/registry.ts";
 import { warnOfUnknownBreaks } from "../../models/system/defined/invariant-errors.ts";
 import type { Case } from "../../models/system/fuzz/case.ts";

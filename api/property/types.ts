@@ -1,7 +1,7 @@
 /** The public types of property tests for any system (docs/guides/fuzzing.md). */
 
 import type { History } from "../../histories/history.ts";
-import type { Settings, ValuesOf } from "../../models/deprecated.ts";
+import type { Settings, ValuesOf } from "../../models/public/settings.ts";
 import type { CaseOperation } from "../../models/system/defined/fuzz-case.ts";
 import type { Case, CaseRequest } from "../../models/system/fuzz/case.ts";
 import type { CampaignFault, OptionalFault } from "../../models/system/fuzz/fault-kinds.ts";

@@ -18,7 +18,7 @@ import type { Presentation } from "./presentation.ts";
 import type { OperationResult, Step } from "./requests.ts";
 import type { Settings, ValuesOf } from "./settings.ts";
 
-/** The argument of `defineSystem`. The public variant of this type is in models/deprecated.ts. */
+/** The argument of `defineSystem`. The public variant of this type is in models/public/define-system.ts. */
 export interface SystemDefinition<S extends Settings = Settings, Topology = unknown> {
   /** The value of `system:` in a scenario: lower-case letters, digits and hyphens. */
   readonly name: string;

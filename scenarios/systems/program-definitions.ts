@@ -1,7 +1,8 @@
 /** Interprets what a user's program exports: a system, or function code. This also runs in the play page. */
 
-import { type System, standardFunctions, standardSystem } from "../../models/deprecated.ts";
 import { useFunctions } from "../../models/functions/registry.ts";
+import type { System } from "../../models/public/define-system.ts";
+import { standardFunctions, standardSystem } from "../../models/public/standardize.ts";
 import { useSystem } from "../../models/registry.ts";
 import { warnOfUnknownBreaks } from "../../models/system/defined/invariant-errors.ts";
 import type { Definition } from "../programs/programs.ts";

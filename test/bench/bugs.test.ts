@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { BUGS, modelOf, urlOf } from "../../bench/bugs/bugs.ts";
-import { standardSystem } from "../../models/deprecated.ts";
+import { standardSystem } from "../../models/public/standardize.ts";
 import { userSystem, withSystem } from "../../models/registry.ts";
 import { runExploredCase } from "../../scenarios/cases/explored-case.ts";
 import { openExploredCase } from "../../scenarios/systems/open-explored-case.ts";

@@ -8,7 +8,7 @@ import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runBatch } from "../../experiments/fuzz/batch.ts";
 import { runReplication } from "../../experiments/run/replication.ts";
-import { standardSystem } from "../../models/deprecated.ts";
+import { standardSystem } from "../../models/public/standardize.ts";
 import { fuzzTargetOf, useSystem } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { renderTimeline } from "../../reports/documents/timeline.ts";

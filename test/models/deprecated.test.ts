@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { count, defineStateMachine, defineSystem, ok } from "../../api/system.ts";
-import { standardFunctions, standardSystem } from "../../models/deprecated.ts";
+import { standardFunctions, standardSystem } from "../../models/public/standardize.ts";
 
 const old = defineSystem({
   name: "old",

@@ -11,7 +11,7 @@ import {
   unknown,
 } from "../../../api/system.ts";
 import { runReplication } from "../../../experiments/run/replication.ts";
-import { standardSystem } from "../../../models/deprecated.ts";
+import { standardSystem } from "../../../models/public/standardize.ts";
 import { fuzzTargetOf, useSystem } from "../../../models/registry.ts";
 import { createSystem } from "../../../models/system/deployment.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../../../models/system/hardware.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { ask, defineSystem, now, ok, replyTo, sleep } from "../../../api/system.ts";
-import { standardSystem } from "../../../models/deprecated.ts";
+import { standardSystem } from "../../../models/public/standardize.ts";
 import { fuzzTargetOf, useSystem } from "../../../models/registry.ts";
 import { kindOf } from "../../../models/system/fuzz/verdict.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
