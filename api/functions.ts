@@ -22,7 +22,6 @@ export {
   type FunctionProgram,
 } from "../models/functions/functions.ts";
 export type { FunctionSteps, StoreRequest } from "../models/functions/requests.ts";
-export type { Change, Document, Value } from "../models/libraries/objects/documents.ts";
 export type { Objects, Snapshot, Transaction } from "../models/libraries/objects/objects.ts";
 export { type LeasedView, NOTHING_LEASED, type Taken } from "../models/libraries/queue/leases.ts";
 export { type Popped, type QueueView, UNSEEN } from "../models/libraries/queue/queue.ts";
@@ -32,6 +31,7 @@ export type { VacuumOptions } from "../models/libraries/queue/vacuum.ts";
 export type { ItemChange, Key, OnlyIf, Workflow } from "../models/libraries/workflows/api.ts";
 export { TransactionAborted } from "../models/libraries/workflows/invocation.ts";
 export { type WorkflowProgram, workflow } from "../models/libraries/workflows/workflow.ts";
+export type { Change, Document, Value } from "../models/stores/documents.ts";
 export { DuplicateKey, type MongodbSession, WriteConflict } from "../models/stores/mongodb-client.ts";
 
 /** The requests of function code. Call each with `yield*`. */

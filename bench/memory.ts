@@ -7,7 +7,7 @@
 import { spawnSync } from "node:child_process";
 import { START_UP_NANOS } from "../models/boki/deployment/cluster.ts";
 import { CLUSTER_DEFAULTS } from "../models/boki/protocol/config.ts";
-import type { WorkloadConfig } from "../models/workloads/config.ts";
+import type { WorkloadConfig } from "../models/boki/workload/config.ts";
 import { MILLISECOND, type Nanos } from "../sim/units.ts";
 import { appendsOf, deploy, PUBLISHED, producers } from "./boki.ts";
 import type { Options, Row } from "./suite.ts";

@@ -3,7 +3,7 @@
  */
 
 import type { DefectId } from "../../models/boki/protocol/defects.ts";
-import { WORKFLOW_SETTINGS, WORKFLOWS_RELEASED } from "../../models/libraries/workflows/settings.ts";
+import { WORKFLOW_SETTINGS, WORKFLOWS_RELEASED } from "../../models/functions/workflow-settings.ts";
 import { NIGHTCORE_SETTINGS, RELEASED, RELEASED_WITH_BOKI } from "../../models/nightcore/protocol/config.ts";
 import type { Settings } from "../../models/system/settings.ts";
 import { SECOND } from "../../sim/units.ts";

@@ -1,6 +1,6 @@
 /** The page that lists the built-in function programs, grouped by the prefix of their names. */
 
-import { LIBRARY } from "../../models/functions/library.ts";
+import { LIBRARY } from "../../models/workloads/built-in-programs.ts";
 import { code, codeList, type GeneratedFile, page, plain, table } from "./markdown.ts";
 
 export const PROGRAMS_PAGE: GeneratedFile = { file: "docs/reference/programs.md", text: programsPage };
@@ -10,7 +10,7 @@ function programsPage(): string {
   const prefixes = [...new Set(programs.map(([name]) => name.split(".")[0]))];
   return page(
     "Built-in programs",
-    "models/functions/library.ts and models/workloads/",
+    "models/workloads/built-in-programs.ts and models/workloads/",
     `An application can run these programs with the \`run\` step, without \`--load\`. Arguments are shown with their
 defaults; sizes are in bytes and times in nanoseconds. The \`movie\` and \`travel\` programs are
 [workflows](../guides/workflows.md) that call the methods of the applications with those names. To write your own

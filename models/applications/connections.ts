@@ -8,7 +8,7 @@
  */
 
 import type { Address } from "../../sim/machine.ts";
-import { emptyFifo, type Fifo, fifoLength, push, take } from "./fifo.ts";
+import { emptyFifo, type Fifo, fifoLength, push, take } from "../../sim/structures/fifo.ts";
 
 export interface Connections {
   readonly peer: Address;

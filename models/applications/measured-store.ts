@@ -8,10 +8,10 @@
  */
 
 import type { Address, CostModel, Machine } from "../../sim/machine.ts";
+import { replyTo, type StoreState } from "../stores/store.ts";
 import type { MeasuredStore } from "./application.ts";
 import { CPU_TIME, nothing, sizeBytes } from "./costs.ts";
 import type { ApplicationMessage } from "./messages.ts";
-import { replyTo, type StoreState } from "./store.ts";
 
 /** A caller's connections to the store. The number is high enough that the pool never runs out. */
 export const MEASURED_CONNECTIONS = 1_000_000;

@@ -1,10 +1,8 @@
 /** The messages that all systems share: those of clients, web servers, stores and queues. */
 
-import type { Address, Closed } from "../../sim/machine.ts";
-import { type Bytes, MILLISECOND, type Nanos } from "../../sim/units.ts";
-
-/** The default delay before a broken connection is reopened. */
-export const RECONNECT_NANOS: Nanos = 100 * MILLISECOND;
+import type { Address } from "../../sim/machine.ts";
+import type { Bytes, Nanos } from "../../sim/units.ts";
+import type { StoreMessage } from "../stores/messages.ts";
 
 /** The data that a request passes to every call that it causes. */
 export interface CallInput {
@@ -57,36 +55,7 @@ export type HttpMessage =
       readonly value?: unknown;
     };
 
-export type StoreMessage =
-  | {
-      readonly kind: "storeRequest";
-      readonly exchange: number;
-      /** The connection in the client's pool. Requests on one connection keep their order. */
-      readonly connection: number;
-      readonly command: string;
-      readonly units: number;
-      readonly requestBytes: Bytes;
-      readonly replyBytes: Bytes;
-      /** The client request under which the store counts this arrival; absent if it is not counted. */
-      readonly request?: number;
-      readonly arrivalOf?: number;
-      /** The command's arguments, for a store that holds data. Their type depends on the kind of store. */
-      readonly question?: unknown;
-      /** For a measured store: replaces the store's latency. */
-      readonly latencyNanos?: Nanos;
-      /** As in `httpRequest`. */
-      readonly expiresNanos?: Nanos;
-    }
-  | {
-      readonly kind: "storeReply";
-      readonly exchange: number;
-      readonly connection: number;
-      readonly replyBytes: Bytes;
-      /** Whether this request was the last of the `arrivalOf` counted arrivals. */
-      readonly last: boolean;
-      /** The command's result, if any. */
-      readonly value?: unknown;
-    }
+type QueueMessage =
   /** Sent to a queue, which acknowledges it with `storeReply` and delivers it to a consumer. */
   | {
       readonly kind: "publish";
@@ -101,7 +70,7 @@ export type StoreMessage =
 /** A load balancer's probe of a replica, and the replica's reply (health-checks.ts). */
 export type HealthMessage = { readonly kind: "healthProbe" } | { readonly kind: "healthReply" };
 
-export type ApplicationMessage = HttpMessage | StoreMessage | HealthMessage | Closed;
+export type ApplicationMessage = HttpMessage | StoreMessage | QueueMessage | HealthMessage;
 
 /** The addresses of an application's stores and queues. */
 export interface ServiceAddresses {

@@ -9,9 +9,10 @@
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
+import { emptyFifo, type Fifo, fifoLength, push, putBack, take } from "../../sim/structures/fifo.ts";
 import type { Bytes, Nanos } from "../../sim/units.ts";
-import { emptyFifo, type Fifo, fifoLength, push, putBack, take } from "./fifo.ts";
-import { type ApplicationMessage, type CallInput, RECONNECT_NANOS } from "./messages.ts";
+import { RECONNECT_NANOS } from "../stores/messages.ts";
+import type { ApplicationMessage, CallInput } from "./messages.ts";
 
 export interface QueueConfig {
   readonly consumers: readonly Address[];

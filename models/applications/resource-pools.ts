@@ -1,11 +1,11 @@
 /** The resource pools that an application has on every system: client connections and consumer threads. */
 
 import type { Simulation } from "../../sim/simulation.ts";
+import { fifoLength } from "../../sim/structures/fifo.ts";
 import { overdueRequests } from "../system/arrival-scheduler.ts";
 import type { ResourcePool } from "../system/resource-pools.ts";
 import type { Application, Code } from "./application.ts";
 import type { ClientState } from "./client/state.ts";
-import { fifoLength } from "./fifo.ts";
 import type { QueueState } from "./queue.ts";
 
 type SimulationView = Pick<Simulation, "processes" | "stateOf" | "nowNanos">;

@@ -10,9 +10,9 @@ import { mongodbSecondary } from "../stores/mongodb-secondary.ts";
 import { type BrokerConfig, pulsar } from "../stores/pulsar.ts";
 import { bookie } from "../stores/pulsar-bookie.ts";
 import { sqs } from "../stores/sqs.ts";
+import { store } from "../stores/store.ts";
 import type { StoreKind, StoreSpec } from "./application.ts";
 import type { ApplicationMessage } from "./messages.ts";
-import { store } from "./store.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: each has a state and a configuration of its own.
 type StoreMachine = Machine<any, any, ApplicationMessage, any>;

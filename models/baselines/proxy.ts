@@ -39,7 +39,7 @@ import {
   startHealthChecks,
   takeHealthReply,
 } from "../applications/health-checks.ts";
-import { type ApplicationMessage, type HttpStatus, RECONNECT_NANOS } from "../applications/messages.ts";
+import type { ApplicationMessage, HttpStatus } from "../applications/messages.ts";
 import {
   admitCall,
   countRejected,
@@ -49,6 +49,7 @@ import {
   poolTimeout,
 } from "../instances/pool.ts";
 import type { InstancePool, PoolConfig, PoolTimer } from "../instances/state.ts";
+import { RECONNECT_NANOS } from "../stores/messages.ts";
 
 export interface ProxyConfig {
   readonly upstreams: readonly { readonly address: Address; readonly connections: number }[];

@@ -1,8 +1,8 @@
 /** The resource pools that calls occupy on a baseline: each function's workers and instances, callees first. */
 
 import type { Simulation } from "../../sim/simulation.ts";
+import { fifoLength } from "../../sim/structures/fifo.ts";
 import type { Application } from "../applications/application.ts";
-import { fifoLength } from "../applications/fifo.ts";
 import type { FrontEndState } from "../applications/front-end/state.ts";
 import { processesOfService } from "../applications/hosting/service-selector.ts";
 import { calleesFirst, instanceSampler, traitsOf } from "../nightcore/deployment/resource-pools.ts";

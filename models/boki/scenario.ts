@@ -2,10 +2,10 @@
 
 import type { DiskConfig } from "../system/hardware.ts";
 import type { Scenario } from "../system/scenario.ts";
-import type { WorkloadConfig } from "../workloads/config.ts";
 import type { Reconfiguration } from "./control/operator.ts";
 import type { BokiConfig, ClusterConfig, NetworkConfig } from "./protocol/config.ts";
 import type { DefectId } from "./protocol/defects.ts";
+import type { WorkloadConfig } from "./workload/config.ts";
 
 export interface BokiScenario extends Scenario {
   readonly system: "boki";

@@ -4,8 +4,6 @@ import type { Arrival } from "../system/arrivals.ts";
 import { loadOf } from "../system/run/offered-load.ts";
 import { operationsOfClients } from "../system/run/operation-names.ts";
 import type { FuzzTarget, Scaling } from "../system/system.ts";
-import type { WorkloadConfig } from "../workloads/config.ts";
-import { OPERATIONS } from "../workloads/operations.ts";
 import { HISTORY_OBSERVATIONS } from "./client/call-order.ts";
 import { historyLines } from "./client/history-lines.ts";
 import { COSTS } from "./deployment/costs.ts";
@@ -19,6 +17,8 @@ import { BOKI_SETTINGS, CLUSTER_SETTINGS, NETWORK_SETTINGS } from "./protocol/co
 import { DEFECTS } from "./protocol/defects.ts";
 import { MUTATIONS } from "./protocol/mutations.ts";
 import type { BokiScenario } from "./scenario.ts";
+import type { WorkloadConfig } from "./workload/config.ts";
+import { OPERATIONS } from "./workload/operations.ts";
 
 const SCALING: Scaling = {
   stations: {

@@ -1,4 +1,4 @@
-import type { WorkflowSettings } from "../libraries/workflows/settings.ts";
+import type { WorkflowSettings } from "./workflow-settings.ts";
 
 /** The context of the function call that a program handles. */
 export interface CallOf {

@@ -4,12 +4,12 @@
  */
 
 import type { Programs } from "../../sim/machine.ts";
-import { WORKFLOW_DEFAULTS } from "../libraries/workflows/settings.ts";
 import { warnOfMisspeltFields } from "../system/option-names.ts";
 import type { Says } from "../system/says.ts";
 import { expectSteps } from "../system/user-code-error.ts";
 import type { CallOf } from "./call.ts";
 import type { FunctionSteps } from "./requests.ts";
+import { WORKFLOW_DEFAULTS } from "./workflow-settings.ts";
 
 /** A program's numeric arguments, with their defaults. An application file can override them per request. */
 export type Arguments = Readonly<Record<string, number>>;

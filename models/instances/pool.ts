@@ -16,8 +16,8 @@
  * therefore costs no timer per call, and a function at rest costs none at all.
  */
 
+import { emptyFifo, push, take } from "../../sim/structures/fifo.ts";
 import { FOREVER, type Nanos } from "../../sim/units.ts";
-import { emptyFifo, push, take } from "../applications/fifo.ts";
 import {
   accrue,
   addInstance,

@@ -1,7 +1,7 @@
 /** Presents each function's instances as a resource pool, so that results can name them as the bottleneck. */
 
-import type { FunctionSpec } from "../applications/application.ts";
 import type { ResourcePool } from "../system/resource-pools.ts";
+import type { ScaledFunction } from "./spec.ts";
 import type { InstancePool } from "./state.ts";
 
 /** The fields of a resource pool that do not depend on the calls that a function makes. */
@@ -13,7 +13,7 @@ type InstanceOccupancy = Omit<ResourcePool, "background" | "calls">;
  */
 export function instanceOccupancy(
   pools: readonly InstancePool[],
-  functions: readonly FunctionSpec[],
+  functions: readonly ScaledFunction[],
   nodes: number,
 ): (InstanceOccupancy | undefined)[] {
   const waiting = functions.map(() => 0);

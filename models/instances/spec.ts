@@ -73,6 +73,12 @@ export interface InstanceSpec {
   readonly overcommits?: true;
 }
 
+/** The part of a function that concerns its instances. */
+export interface ScaledFunction {
+  readonly name: string;
+  readonly instances?: InstanceSpec;
+}
+
 export const INSTANCE_DEFAULTS: InstanceSpec = {
   coldStart: { kind: "constant", value: 0 },
   memoryBytes: 128 * MEBIBYTE,

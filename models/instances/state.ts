@@ -1,8 +1,8 @@
 /** The state of an instance pool (pool.ts). Its parts refer to each other by number, never by reference. */
 
 import type { Effects, Tagged } from "../../sim/machine.ts";
+import type { Fifo } from "../../sim/structures/fifo.ts";
 import { type Bytes, type Nanos, SECOND } from "../../sim/units.ts";
-import type { Fifo } from "../applications/fifo.ts";
 import type { InstanceUsage } from "../system/run/result-sections.ts";
 import type { ScalingState } from "./scaling.ts";
 import type { EvictionOrder, InstanceSpec, Overflow } from "./spec.ts";

@@ -3,8 +3,8 @@
 import type { Address } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
-import type { FunctionSpec } from "../applications/application.ts";
 import type { InstanceUsage, ResultSections } from "../system/run/result-sections.ts";
+import type { ScaledFunction } from "./spec.ts";
 import { type FunctionState, type InstancePool, noTotals, secondsBetween, type Totals } from "./state.ts";
 
 /**
@@ -14,7 +14,7 @@ import { type FunctionState, type InstancePool, noTotals, secondsBetween, type T
  */
 export function instanceSections<State>(
   simulation: Simulation,
-  functions: readonly Pick<FunctionSpec, "name" | "instances">[],
+  functions: readonly ScaledFunction[],
   holders: readonly Address[],
   poolOf: (state: State) => InstancePool | undefined,
 ): Pick<ResultSections, "instances"> {

@@ -8,8 +8,6 @@
 
 import type { Effects, Machine } from "../../sim/machine.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
-import type { StoreSpec } from "../applications/application.ts";
-import type { ApplicationMessage } from "../applications/messages.ts";
 import {
   type Command,
   type CommandArguments,
@@ -18,6 +16,7 @@ import {
   type Tables,
   tablesWith,
 } from "./items.ts";
+import type { StoreMessage } from "./messages.ts";
 import { TIMINGS } from "./timings.ts";
 
 /**
@@ -33,7 +32,12 @@ const TIMES: Readonly<Record<Command, Distribution>> = {
 };
 const READS: ReadonlySet<Command> = new Set(["get", "query", "scan"]);
 
-type StoreRequestMessage = Extract<ApplicationMessage, { kind: "storeRequest" }>;
+interface DynamodbConfig {
+  /** The initial number of items in each table. */
+  readonly items?: Readonly<Record<string, number>>;
+}
+
+type StoreRequestMessage = Extract<StoreMessage, { kind: "storeRequest" }>;
 
 export interface DynamodbState {
   readonly tables: Tables;
@@ -44,7 +48,7 @@ export interface DynamodbState {
   next: number;
 }
 
-export const dynamodb: Machine<Pick<StoreSpec, "items">, DynamodbState, ApplicationMessage, number> = {
+export const dynamodb: Machine<DynamodbConfig, DynamodbState, StoreMessage, number> = {
   start: ({ items = {} }) => ({ tables: tablesWith(items), read: new Set(), waiting: new Map(), next: 0 }),
 
   receive(state, from, message, out) {
@@ -76,12 +80,7 @@ export const dynamodb: Machine<Pick<StoreSpec, "items">, DynamodbState, Applicat
   },
 };
 
-function reply(
-  from: number,
-  asked: StoreRequestMessage,
-  value: unknown,
-  out: Effects<ApplicationMessage>,
-): void {
+function reply(from: number, asked: StoreRequestMessage, value: unknown, out: Effects<StoreMessage>): void {
   const { exchange, connection, replyBytes } = asked;
   const common = { kind: "storeReply", exchange, connection, replyBytes, last: false } as const;
   out.send(from, value === undefined ? common : { ...common, value }, connection);

@@ -3,8 +3,8 @@
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { now, RequestError } from "../boki/client/log-api.ts";
 import { ask, type FunctionSteps, type StoreRequest } from "../functions/requests.ts";
-import { type Change, type Document, expectChange } from "../libraries/objects/documents.ts";
 import { expectKey, expectStored } from "../system/stored.ts";
+import { type Change, type Document, expectChange } from "./documents.ts";
 import type { MongodbAnswer, MongodbArguments, MongodbCommand, Where } from "./mongodb-data.ts";
 
 /**

@@ -6,7 +6,7 @@
  * document that another transaction has locked, or that has changed since its snapshot.
  */
 
-import { applyChange, type Change, type Document, type Value } from "../libraries/objects/documents.ts";
+import { applyChange, type Change, type Document, type Value } from "./documents.ts";
 
 /** Selects one document by the value of `_id` or of another unique field. */
 export type Where = Readonly<Record<string, string | number>>;

@@ -4,10 +4,10 @@
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
-import type { ApplicationMessage } from "../applications/messages.ts";
+import type { StoreMessage } from "./messages.ts";
 import { TIMINGS } from "./timings.ts";
 
-type Copied = Extract<ApplicationMessage, { kind: "storeRequest" }>;
+type Copied = Extract<StoreMessage, { kind: "storeRequest" }>;
 
 export interface SecondaryState {
   /** The newest change in the current journal write, and the newest change that waits for the next one. */
@@ -17,7 +17,7 @@ export interface SecondaryState {
 
 const WRITTEN = "written";
 
-export const mongodbSecondary: Machine<undefined, SecondaryState, ApplicationMessage, typeof WRITTEN> = {
+export const mongodbSecondary: Machine<undefined, SecondaryState, StoreMessage, typeof WRITTEN> = {
   start: () => ({ writing: undefined, waiting: undefined }),
 
   receive(state, from, message, out) {
@@ -36,7 +36,7 @@ export const mongodbSecondary: Machine<undefined, SecondaryState, ApplicationMes
   },
 };
 
-function write(state: SecondaryState, out: Effects<ApplicationMessage, typeof WRITTEN>): void {
+function write(state: SecondaryState, out: Effects<StoreMessage, typeof WRITTEN>): void {
   state.writing = state.waiting;
   state.waiting = undefined;
   out.setTimer(WRITTEN, Math.round(out.sample(TIMINGS.secondaryWrite)));

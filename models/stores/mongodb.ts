@@ -11,8 +11,7 @@
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import { type ApplicationMessage, RECONNECT_NANOS } from "../applications/messages.ts";
-import { type StoreState, store } from "../applications/store.ts";
+import { RECONNECT_NANOS, type StoreMessage } from "./messages.ts";
 import {
   discardTransaction,
   executeCommand,
@@ -21,12 +20,13 @@ import {
   type MongodbData,
   noData,
 } from "./mongodb-data.ts";
+import { type StoreState, store } from "./store.ts";
 
 export interface MongodbConfig {
   readonly secondaries: readonly Address[];
 }
 
-type StoreRequestMessage = Extract<ApplicationMessage, { kind: "storeRequest" }>;
+type StoreRequestMessage = Extract<StoreMessage, { kind: "storeRequest" }>;
 
 interface Waiting {
   readonly from: Address;
@@ -51,12 +51,12 @@ export interface MongodbState extends StoreState {
 
 /** A transaction's timeout, or the address of a secondary to reconnect to. */
 type MongodbTimer = `transaction ${string}` | Address;
-type MongodbEffects = Effects<ApplicationMessage, MongodbTimer>;
+type MongodbEffects = Effects<StoreMessage, MongodbTimer>;
 
 /** MongoDB's `transactionLifetimeLimitSeconds`. */
 const TRANSACTION_NANOS: Nanos = 60 * SECOND;
 
-export const mongodb: Machine<MongodbConfig, MongodbState, ApplicationMessage, MongodbTimer> = {
+export const mongodb: Machine<MongodbConfig, MongodbState, StoreMessage, MongodbTimer> = {
   start(config, out) {
     for (const secondary of config.secondaries) out.watch(secondary);
     return {

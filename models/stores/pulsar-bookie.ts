@@ -8,10 +8,10 @@
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
-import type { ApplicationMessage } from "../applications/messages.ts";
+import type { StoreMessage } from "./messages.ts";
 import { TIMINGS } from "./timings.ts";
 
-type StoreRequestMessage = Extract<ApplicationMessage, { kind: "storeRequest" }>;
+type StoreRequestMessage = Extract<StoreMessage, { kind: "storeRequest" }>;
 
 interface Added {
   readonly from: Address;
@@ -31,9 +31,9 @@ export interface BookieState {
 
 /** `group` closes the open group, and `synced` ends the current sync. */
 type BookieTimer = "group" | "synced";
-type BookieEffects = Effects<ApplicationMessage, BookieTimer>;
+type BookieEffects = Effects<StoreMessage, BookieTimer>;
 
-export const bookie: Machine<undefined, BookieState, ApplicationMessage, BookieTimer> = {
+export const bookie: Machine<undefined, BookieState, StoreMessage, BookieTimer> = {
   start: (_, out) => ({
     group: [],
     ready: [],

@@ -16,9 +16,9 @@
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
+import { emptyFifo, type Fifo, fifoLength, push, putBack, take } from "../../sim/structures/fifo.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { emptyFifo, type Fifo, fifoLength, push, putBack, take } from "../applications/fifo.ts";
-import { type ApplicationMessage, RECONNECT_NANOS } from "../applications/messages.ts";
+import { RECONNECT_NANOS, type StoreMessage } from "./messages.ts";
 import { TIMINGS } from "./timings.ts";
 
 /** The arguments of each command, which is sent to the broker that owns the partition. */
@@ -48,7 +48,7 @@ export interface BrokerConfig {
   readonly bookies: readonly Address[];
 }
 
-type StoreRequestMessage = Extract<ApplicationMessage, { kind: "storeRequest" }>;
+type StoreRequestMessage = Extract<StoreMessage, { kind: "storeRequest" }>;
 
 interface Entry {
   readonly topic: string;
@@ -100,9 +100,9 @@ export interface BrokerState {
 
 /** `receive` times out a receive request, `check` polls a partition, and `bookie` reconnects to a bookie. */
 export type BrokerTimer = `receive ${number} ${string}` | `check ${number} ${string}` | `bookie ${Address}`;
-type BrokerEffects = Effects<ApplicationMessage, BrokerTimer>;
+type BrokerEffects = Effects<StoreMessage, BrokerTimer>;
 
-export const pulsar: Machine<BrokerConfig, BrokerState, ApplicationMessage, BrokerTimer> = {
+export const pulsar: Machine<BrokerConfig, BrokerState, StoreMessage, BrokerTimer> = {
   start(config, out) {
     for (const bookie of config.bookies) out.watch(bookie);
     return {

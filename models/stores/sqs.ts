@@ -15,9 +15,9 @@
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
+import { emptyFifo, type Fifo, keepOnly, push, take } from "../../sim/structures/fifo.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import { emptyFifo, type Fifo, keepOnly, push, take } from "../applications/fifo.ts";
-import type { ApplicationMessage } from "../applications/messages.ts";
+import type { StoreMessage } from "./messages.ts";
 import { TIMINGS } from "./timings.ts";
 
 /** The arguments of each command. A queue is created when it is first named. */
@@ -54,7 +54,7 @@ const SERVERS = 8;
 const SHORT_POLL_SERVERS = 4;
 const VISIBILITY_NANOS = 30 * SECOND;
 
-type StoreRequestMessage = Extract<ApplicationMessage, { kind: "storeRequest" }>;
+type StoreRequestMessage = Extract<StoreMessage, { kind: "storeRequest" }>;
 
 interface Stored {
   readonly message: unknown;
@@ -93,9 +93,9 @@ export interface SqsState {
   /** The next request ID or receipt. Both also serve as timer names. */
   next: number;
 }
-type SqsEffects = Effects<ApplicationMessage, number>;
+type SqsEffects = Effects<StoreMessage, number>;
 
-export const sqs: Machine<undefined, SqsState, ApplicationMessage, number> = {
+export const sqs: Machine<undefined, SqsState, StoreMessage, number> = {
   start: () => ({
     queues: new Map(),
     requests: new Map(),

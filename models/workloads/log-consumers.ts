@@ -12,10 +12,10 @@ import { measured, now, sleep } from "../boki/client/log-api.ts";
 import { again } from "../functions/functions.ts";
 import type { FunctionSteps } from "../functions/requests.ts";
 import { confirm, type LeasedView, NOTHING_LEASED, takeLeased } from "../libraries/queue/leases.ts";
+import { popMessage, pushMessage, vacuumedTags } from "../libraries/queue/measured.ts";
 import type { QueueView } from "../libraries/queue/queue.ts";
 import { firstTurn, nextTurn, type ShardTurn, shardOf } from "../libraries/queue/shards.ts";
 import { sleepOutOfStep, sleepUntil } from "./queue-clients.ts";
-import { popMessage, pushMessage, vacuumedTags } from "./queues.ts";
 
 export interface LogProducer {
   readonly shards: number;

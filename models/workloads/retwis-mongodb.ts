@@ -5,7 +5,7 @@
 
 import { choose } from "../boki/client/log-api.ts";
 import type { FunctionSteps } from "../functions/requests.ts";
-import type { Document } from "../libraries/objects/documents.ts";
+import type { Document } from "../stores/documents.ts";
 import { DuplicateKey, mongodbTransaction, openMongodb } from "../stores/mongodb-client.ts";
 import {
   KEPT,

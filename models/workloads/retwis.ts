@@ -10,9 +10,9 @@
 
 import { choose, measured, now } from "../boki/client/log-api.ts";
 import type { FunctionSteps } from "../functions/requests.ts";
-import type { Document, Value } from "../libraries/objects/documents.ts";
 import { openObjects } from "../libraries/objects/objects.ts";
 import type { ObjectsOptions } from "../libraries/objects/replay.ts";
+import type { Document, Value } from "../stores/documents.ts";
 
 /**
  * Numbers of posts: shown in a list, kept per user, and kept globally. `NOTIFIED` followers receive each

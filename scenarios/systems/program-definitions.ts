@@ -1,6 +1,6 @@
 /** Interprets what a user's program exports: a system, or function code. This also runs in the play page. */
 
-import { useFunctions } from "../../models/functions/registry.ts";
+import { useFunctions } from "../../models/applications/program-registry.ts";
 import type { System } from "../../models/public/define-system.ts";
 import { standardFunctions, standardSystem } from "../../models/public/standardize.ts";
 import { useSystem } from "../../models/registry.ts";

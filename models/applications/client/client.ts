@@ -14,7 +14,9 @@
 
 import type { Address, Machine, Outcome } from "../../../sim/machine.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
+import { emptyFifo, keepOnly, push, take } from "../../../sim/structures/fifo.ts";
 import { FOREVER, MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import { RECONNECT_NANOS } from "../../stores/messages.ts";
 import {
   ARRIVAL,
   armNextArrival,
@@ -29,7 +31,6 @@ import { callCounter } from "../../system/run/call-counters.ts";
 import { type Application, RECORDED_DURATION, variableOf } from "../application.ts";
 import { beginAttempt, callInput, nextBackoff } from "../call-policy.ts";
 import { amountOf } from "../execution.ts";
-import { emptyFifo, keepOnly, push, take } from "../fifo.ts";
 import {
   HEALTH_CHECK,
   isHealthy,
@@ -38,7 +39,7 @@ import {
   startHealthChecks,
   takeHealthReply,
 } from "../health-checks.ts";
-import { type ApplicationMessage, type CallInput, type HttpStatus, RECONNECT_NANOS } from "../messages.ts";
+import type { ApplicationMessage, CallInput, HttpStatus } from "../messages.ts";
 import {
   bodyDelay,
   COLLECTION_PER_CLIENT,

@@ -1,11 +1,11 @@
 /** The configuration and state of an application's load generator (client.ts). */
 
 import type { Address, Effects, OperationId } from "../../../sim/machine.ts";
+import type { Fifo } from "../../../sim/structures/fifo.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { ARRIVAL, Schedule } from "../../system/arrival-scheduler.ts";
 import type { Application, CallPolicy } from "../application.ts";
 import type { RetryingCaller } from "../call-policy.ts";
-import type { Fifo } from "../fifo.ts";
 import type { HEALTH_CHECK, HealthCheckConfig, HealthChecks } from "../health-checks.ts";
 import type { ApplicationMessage, CallInput } from "../messages.ts";
 import type { DelayedAckState } from "./go-generator.ts";

@@ -15,9 +15,11 @@
  */
 
 import type { Address, Machine } from "../../../sim/machine.ts";
+import { emptyFifo, fifoLength, push, take } from "../../../sim/structures/fifo.ts";
 import { add, createInFlight, find, numbersOf, remove } from "../../../sim/structures/in-flight.ts";
 import { type Bytes, MICROSECOND } from "../../../sim/units.ts";
 import type { Reply } from "../../boki/client/log-api.ts";
+import { RECONNECT_NANOS } from "../../stores/messages.ts";
 import { callCounter } from "../../system/run/call-counters.ts";
 import { isAbandoned } from "../call-policy.ts";
 import { breakConnections, reopen } from "../connections.ts";
@@ -30,10 +32,9 @@ import {
 } from "../exchanges.ts";
 import { advance, amountOf, fail, hasFailed, resume, startExecution } from "../execution.ts";
 import { type HostTimer, NO_TASK } from "../execution-host.ts";
-import { emptyFifo, fifoLength, push, take } from "../fifo.ts";
 import { collectGarbage } from "../garbage.ts";
 import { HEALTH_CHECK, probeReplicas, startHealthChecks, takeHealthReply } from "../health-checks.ts";
-import { type ApplicationMessage, type HttpStatus, RECONNECT_NANOS } from "../messages.ts";
+import type { ApplicationMessage, HttpStatus } from "../messages.ts";
 import { resultOf } from "../programs.ts";
 import type { Execution } from "../tasks.ts";
 import {

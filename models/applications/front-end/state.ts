@@ -1,6 +1,7 @@
 /** The configuration and state of a front end (front-end.ts). */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
+import type { Fifo } from "../../../sim/structures/fifo.ts";
 import type { InFlight } from "../../../sim/structures/in-flight.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { Amount, Code, StoreSpec } from "../application.ts";
@@ -8,7 +9,6 @@ import type { RetryingCaller } from "../call-policy.ts";
 import type { Connections } from "../connections.ts";
 import type { Exchanges } from "../exchanges.ts";
 import type { HostTimer } from "../execution-host.ts";
-import type { Fifo } from "../fifo.ts";
 import type { HEALTH_CHECK, HealthCheckConfig, HealthChecks } from "../health-checks.ts";
 import type { ApplicationMessage } from "../messages.ts";
 import type { Execution } from "../tasks.ts";

@@ -1,8 +1,8 @@
 /** The operations that runs of an application can measure. */
 
-import { knownFunctions } from "../../functions/registry.ts";
 import { ALL_REQUESTS, handlerOperation } from "../../system/run/operation-names.ts";
 import { type Application, LOG_OPERATIONS } from "../application.ts";
+import { knownFunctions } from "../program-registry.ts";
 
 export interface HostFeatures {
   /** Whether functions can use a shared log. */

@@ -4,10 +4,10 @@
  */
 
 import { SECOND } from "../../../sim/units.ts";
-import { hasWorkflows } from "../../functions/registry.ts";
-import type { WorkflowSettings } from "../../libraries/workflows/settings.ts";
+import type { WorkflowSettings } from "../../functions/workflow-settings.ts";
 import type { Application, MethodSpec } from "../application.ts";
 import type { ClientsConfig } from "../deployment.ts";
+import { hasWorkflows } from "../program-registry.ts";
 
 /** The name of the restarter function. */
 export const RESTARTER = "Restarter";

@@ -1,6 +1,6 @@
 /** The part of a scenario that is the same for every system that hosts applications. */
 
-import type { WorkflowSettings } from "../../libraries/workflows/settings.ts";
+import type { WorkflowSettings } from "../../functions/workflow-settings.ts";
 import type { Scenario } from "../../system/scenario.ts";
 import type { Application } from "../application.ts";
 import type { ClientsConfig, ClusterConfig } from "../deployment.ts";

@@ -1,10 +1,10 @@
 /** The parts of starting a run that are the same for every system that hosts applications. */
 
 import type { Simulation } from "../../../sim/simulation.ts";
-import { functionPrograms } from "../../functions/registry.ts";
 import type { ResourcePool } from "../../system/resource-pools.ts";
 import type { Running, RunOptions } from "../../system/run/running.ts";
 import type { DeploymentConfig } from "../deployment.ts";
+import { functionPrograms } from "../program-registry.ts";
 import { applicationResourcePools } from "../resource-pools.ts";
 import { placeReplicas } from "../resources.ts";
 import { describeCalls } from "./call-messages.ts";

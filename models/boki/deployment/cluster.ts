@@ -13,9 +13,6 @@ import { SharedLists } from "../../../sim/structures/int-list.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { DiskConfig } from "../../system/hardware.ts";
 import { processorsOf } from "../../system/hardware.ts";
-import { client } from "../../workloads/client.ts";
-import type { WorkloadConfig } from "../../workloads/config.ts";
-import { createPrograms, PROGRAM_LOOP, PROGRAM_ONCE } from "../../workloads/programs.ts";
 import { gateway } from "../client/gateway.ts";
 import type { LogProgram } from "../client/log-api.ts";
 import { retrySleepsOf } from "../client/log-client.ts";
@@ -31,6 +28,9 @@ import {
 import { type DefectId, defectsOf } from "../protocol/defects.ts";
 import { driftOf } from "../protocol/node-clock.ts";
 import { FIRST_BOOT_DELAY_NANOS } from "../protocol/timer-start.ts";
+import { client } from "../workload/client.ts";
+import type { WorkloadConfig } from "../workload/config.ts";
+import { createPrograms, PROGRAM_LOOP, PROGRAM_ONCE } from "../workload/programs.ts";
 import { COSTS, type Costs, clientCosts, engineCosts, gatewayCosts, workerCosts } from "./costs.ts";
 import {
   addControl,

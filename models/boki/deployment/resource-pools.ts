@@ -5,8 +5,8 @@
 
 import { overdueRequests } from "../../system/arrival-scheduler.ts";
 import type { ResourcePool } from "../../system/resource-pools.ts";
-import type { ClientState } from "../../workloads/client.ts";
 import type { EngineState } from "../engine/state.ts";
+import type { ClientState } from "../workload/client.ts";
 import type { Deployment } from "./cluster.ts";
 
 /**

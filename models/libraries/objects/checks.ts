@@ -7,7 +7,7 @@
  */
 
 import type { Seqnum } from "../../boki/protocol/identifiers.ts";
-import { applyChange, type Document, EMPTY } from "./documents.ts";
+import { applyChange, type Document, EMPTY } from "../../stores/documents.ts";
 import type { CachedState, ObjectsRecord } from "./records.ts";
 
 /** One thing that a client did or observed. `attached` is a write of aux data. */

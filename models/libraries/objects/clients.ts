@@ -5,8 +5,8 @@
 
 import type { LogResult, RequestResult } from "../../boki/client/log-api.ts";
 import type { FunctionRequest, FunctionSteps as Steps } from "../../functions/requests.ts";
+import type { Change, Document } from "../../stores/documents.ts";
 import type { ObjectObservation } from "./checks.ts";
-import type { Change, Document } from "./documents.ts";
 import { openObjects, type Snapshot } from "./objects.ts";
 import type { CachedState } from "./records.ts";
 import type { ObjectsOptions } from "./replay.ts";

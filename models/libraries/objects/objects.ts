@@ -17,10 +17,17 @@
 import { append, checkTail, LogError, RequestError, work } from "../../boki/client/log-api.ts";
 import { SEQNUM_MAX, type Seqnum, TAG_ALL } from "../../boki/protocol/identifiers.ts";
 import type { FunctionSteps as Steps } from "../../functions/requests.ts";
+import {
+  applyChange,
+  type Change,
+  type Document,
+  expectChange,
+  type Value,
+  valueAt,
+} from "../../stores/documents.ts";
 import { warnOfUnknownOptions } from "../../system/option-names.ts";
 import { expectKey } from "../../system/stored.ts";
 import { userCodeError } from "../../system/user-code-error.ts";
-import { applyChange, type Change, type Document, expectChange, type Value, valueAt } from "./documents.ts";
 import {
   justAppended,
   NOTHING_CACHED,

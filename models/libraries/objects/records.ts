@@ -3,7 +3,7 @@
 import type { LogEntry } from "../../boki/client/log-api.ts";
 import type { Seqnum, Tag } from "../../boki/protocol/identifiers.ts";
 import type { AuxData } from "../../boki/protocol/messages.ts";
-import type { Change, Document } from "./documents.ts";
+import type { Change, Document } from "../../stores/documents.ts";
 
 /** One change to one object. */
 export interface ObjectWrite {

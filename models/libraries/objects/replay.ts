@@ -6,7 +6,7 @@
 import { type LogEntry, readPrev, setAuxData, work } from "../../boki/client/log-api.ts";
 import { SEQNUM_MAX, type Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { FunctionSteps as Steps } from "../../functions/requests.ts";
-import { applyChange, type Document, type DocumentDefects, EMPTY } from "./documents.ts";
+import { applyChange, type Document, type DocumentDefects, EMPTY } from "../../stores/documents.ts";
 import { auxOf, type DecodedRecord, decodedOf, objectsOf, objectTag, textBytes } from "./records.ts";
 
 /** An object's document after all records below seqnum `next`. */

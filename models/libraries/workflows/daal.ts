@@ -9,10 +9,10 @@
 
 import { choose } from "../../boki/client/log-api.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
+import type { WorkflowSettings } from "../../functions/workflow-settings.ts";
 import type { Condition, Item, Update } from "../../stores/items.ts";
 import type { ItemName } from "./invocation.ts";
 import type { DynamoClient } from "./items.ts";
-import type { WorkflowSettings } from "./settings.ts";
 
 /**
  * A row of a linked DAAL. `LOGS` maps each write's name to whether its condition held. `NEXTROW` is the sort

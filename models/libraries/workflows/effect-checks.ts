@@ -5,10 +5,10 @@
 
 import { checkTransactions } from "../../../histories/transactions/check.ts";
 import type { MicroOperation, Transaction } from "../../../histories/transactions/transaction.ts";
+import type { WorkflowInvariant } from "../../functions/workflow-mutations.ts";
 import type { Item, Tables, Update } from "../../stores/items.ts";
 import { ACCOUNTS, type Entries, type Moved, PARTS } from "./fuzz-workflows.ts";
 import type { Id } from "./invocation.ts";
-import type { WorkflowInvariant } from "./mutations.ts";
 
 /** One completed execution of a workflow instance. */
 export interface EndedRun {

@@ -13,8 +13,8 @@
 import { type LogEntry, readPrev } from "../../boki/client/log-api.ts";
 import { SEQNUM_MAX, type Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
+import type { WorkflowBug } from "../../functions/workflow-mutations.ts";
 import { type Id, type ItemName, idOf } from "./invocation.ts";
-import type { WorkflowBug } from "./mutations.ts";
 import { appendRecord, tagOf } from "./steps.ts";
 
 /**

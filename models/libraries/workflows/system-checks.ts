@@ -5,6 +5,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { LogRecord } from "../../boki/protocol/messages.ts";
+import type { WorkflowSettings } from "../../functions/workflow-settings.ts";
 import type { Tables } from "../../stores/items.ts";
 import type { ChecksWithMemory } from "../../system/definition.ts";
 import type { Appended } from "../queue/log.ts";
@@ -19,7 +20,6 @@ import {
 } from "./effect-checks.ts";
 import { type Id, type Invocation, invocationIn, type WorkflowReply } from "./invocation.ts";
 import type { LockRecord } from "./locks.ts";
-import type { WorkflowSettings } from "./settings.ts";
 import { type Intent, tagOf } from "./steps.ts";
 import type { Updated } from "./store.ts";
 import type { WorkerObserved } from "./worker.ts";

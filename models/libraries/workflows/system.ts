@@ -6,6 +6,14 @@
 
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import { type Functions, programsOf } from "../../functions/functions.ts";
+import {
+  BELDI_BUGS,
+  BOKIFLOW_BUGS,
+  WORKFLOW_INVARIANTS,
+  type WorkflowBug,
+  type WorkflowInvariant,
+} from "../../functions/workflow-mutations.ts";
+import { WORKFLOW_DEFAULTS, type WorkflowSettings } from "../../functions/workflow-settings.ts";
 import type { Bug } from "../../system/bugs.ts";
 import { sequentialRole } from "../../system/coroutines.ts";
 import { defineSystem } from "../../system/definition.ts";
@@ -14,15 +22,7 @@ import { count, time, type ValuesOf } from "../../system/settings.ts";
 import { type FuzzLogState, log } from "../queue/log.ts";
 import { ACCOUNTS, FUZZ_WORKFLOWS, type Move } from "./fuzz-workflows.ts";
 import { type Id, idOf, inEnvelope } from "./invocation.ts";
-import {
-  BELDI_BUGS,
-  BOKIFLOW_BUGS,
-  WORKFLOW_INVARIANTS,
-  type WorkflowBug,
-  type WorkflowInvariant,
-} from "./mutations.ts";
 import { restart } from "./restart.ts";
-import { WORKFLOW_DEFAULTS, type WorkflowSettings } from "./settings.ts";
 import { type FuzzStoreState, store } from "./store.ts";
 import { isQuiescent, type SimulationView, workflowChecks } from "./system-checks.ts";
 import { createWorker, type FuzzWorkerMessage, type FuzzWorkerState } from "./worker.ts";

@@ -30,8 +30,8 @@ import {
 } from "../../applications/exchanges.ts";
 import type { ExecutionHost } from "../../applications/execution-host.ts";
 import { MEASURED_CONNECTIONS } from "../../applications/measured-store.ts";
-import { RECONNECT_NANOS } from "../../applications/messages.ts";
 import type { CodeEffects } from "../../applications/tasks.ts";
+import { RECONNECT_NANOS } from "../../stores/messages.ts";
 import { ENGINE_WORK } from "../engine/state.ts";
 import { CHANNELS_PER_PROCESS } from "../protocol/config.ts";
 import { type CallId, callIdOf, INLINE_BYTES_MAX, type NightcoreMessage } from "../protocol/messages.ts";

@@ -3,9 +3,9 @@
 import { DEFECT_IDS, type DefectId, PUBLISHED_DEFECTS } from "../../../models/boki/protocol/defects.ts";
 import { Mutation } from "../../../models/boki/protocol/mutations.ts";
 import type { BokiScenario } from "../../../models/boki/scenario.ts";
+import type { WorkloadConfig } from "../../../models/boki/workload/config.ts";
+import type { ReadPosition } from "../../../models/boki/workload/operations.ts";
 import type { Replay } from "../../../models/system/replay/replay.ts";
-import type { WorkloadConfig } from "../../../models/workloads/config.ts";
-import type { ReadPosition } from "../../../models/workloads/operations.ts";
 import {
   resolveArrival,
   resolveExpectations,

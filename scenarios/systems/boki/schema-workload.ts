@@ -1,7 +1,7 @@
 /** The schema of a Boki workload. */
 
 import { z } from "zod";
-import { OPERATIONS, type OperationName } from "../../../models/workloads/operations.ts";
+import { OPERATIONS, type OperationName } from "../../../models/boki/workload/operations.ts";
 import { arrivalFields } from "../../format/arrival-fields.ts";
 import { SIZES } from "../../format/distribution-fields.ts";
 import { choice, count, decimal, quantity, share, text, weight, word } from "../../format/fields.ts";

@@ -1,7 +1,7 @@
 /** The syntax of scenarios of Boki's log. */
 
 import type { BokiScenario } from "../../../models/boki/scenario.ts";
-import { OPERATION_NAMES } from "../../../models/workloads/operations.ts";
+import { OPERATION_NAMES } from "../../../models/boki/workload/operations.ts";
 import { bindOperations } from "../../format/replay/request-names.ts";
 import type { ScenarioSyntax } from "../scenario-syntax.ts";
 import { withLeaderAsPrimary } from "./leader.ts";

@@ -5,7 +5,7 @@ import {
   OPERATIONS,
   type Operation,
   type OperationField,
-} from "../../../models/workloads/operations.ts";
+} from "../../../models/boki/workload/operations.ts";
 import type { Finding, Path } from "../../format/findings.ts";
 import { timetableWarnings } from "../../format/timetable-warning.ts";
 import { loopingClients } from "./rules.ts";

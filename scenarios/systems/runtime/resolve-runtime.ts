@@ -9,7 +9,7 @@ import {
   WORKFLOW_DEFAULTS,
   WORKFLOWS_RELEASED,
   type WorkflowSettings,
-} from "../../../models/libraries/workflows/settings.ts";
+} from "../../../models/functions/workflow-settings.ts";
 import {
   DESIGNED_WITH_BOKI,
   NIGHTCORE_DEFAULTS,

@@ -4,11 +4,11 @@ import type { Application, FunctionSpec } from "../../../models/applications/app
 import { COSTS as APPLICATION_COSTS } from "../../../models/applications/costs.ts";
 import { RESTARTER } from "../../../models/applications/hosting/restarter.ts";
 import { serviceNamedBy } from "../../../models/applications/hosting/service-selector.ts";
+import { hasWorkflows } from "../../../models/applications/program-registry.ts";
 import { COSTS as BASELINE_COSTS } from "../../../models/baselines/costs.ts";
 import { BASELINE_ROLES, baselineProcesses } from "../../../models/baselines/role-selectors.ts";
 import { COSTS as LOG_COSTS } from "../../../models/boki/deployment/costs.ts";
 import { readPart as readLogPart } from "../../../models/boki/deployment/role-selectors.ts";
-import { hasWorkflows } from "../../../models/functions/registry.ts";
 import { processesOf } from "../../../models/nightcore/deployment/cluster.ts";
 import { COSTS } from "../../../models/nightcore/deployment/costs.ts";
 import { parseRoleSelector } from "../../../models/nightcore/deployment/role-selectors.ts";

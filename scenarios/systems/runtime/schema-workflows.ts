@@ -1,6 +1,6 @@
 /** The `workflows` section of application scenarios. */
 
-import { WORKFLOW_SETTINGS, WORKFLOWS_RELEASED } from "../../../models/libraries/workflows/settings.ts";
+import { WORKFLOW_SETTINGS, WORKFLOWS_RELEASED } from "../../../models/functions/workflow-settings.ts";
 import { allOpen, sectionOf, writtenAs } from "../../format/setting-fields.ts";
 
 const released: Readonly<Record<string, unknown>> = WORKFLOWS_RELEASED;

@@ -18,8 +18,8 @@ import {
 import { frontEnd } from "../../../models/applications/front-end/front-end.ts";
 import type { FrontEndConfig } from "../../../models/applications/front-end/state.ts";
 import { queue } from "../../../models/applications/queue.ts";
-import { store } from "../../../models/applications/store.ts";
 import { storeCosts, storePools } from "../../../models/applications/store-costs.ts";
+import { store } from "../../../models/stores/store.ts";
 import type { Mode } from "../../../sim/processes/interpreter.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { Simulation } from "../../../sim/simulation.ts";

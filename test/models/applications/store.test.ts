@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { ApplicationMessage } from "../../../models/applications/messages.ts";
-import { COUNTED_REQUESTS_MAX, type StoreState, store } from "../../../models/applications/store.ts";
+import { COUNTED_REQUESTS_MAX, type StoreState, store } from "../../../models/stores/store.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 import { addProbe, bareNetwork, ofKind } from "./probe.ts";
 

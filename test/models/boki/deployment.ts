@@ -24,9 +24,9 @@ import {
 } from "../../../models/boki/protocol/config.ts";
 import type { DefectId } from "../../../models/boki/protocol/defects.ts";
 import type { BokiMessage } from "../../../models/boki/protocol/messages.ts";
+import type { WorkloadConfig } from "../../../models/boki/workload/config.ts";
 import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
 import type { InvariantMonitor } from "../../../models/system/invariants.ts";
-import type { WorkloadConfig } from "../../../models/workloads/config.ts";
 import type { FaultPlan } from "../../../sim/faults/fault.ts";
 import { installFaults } from "../../../sim/faults/injector.ts";
 import type { Address, Machine } from "../../../sim/machine.ts";

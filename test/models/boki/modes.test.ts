@@ -6,8 +6,8 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { Mutation } from "../../../models/boki/protocol/mutations.ts";
-import type { WorkloadConfig } from "../../../models/workloads/config.ts";
-import { OPERATION_NAMES } from "../../../models/workloads/operations.ts";
+import type { WorkloadConfig } from "../../../models/boki/workload/config.ts";
+import { OPERATION_NAMES } from "../../../models/boki/workload/operations.ts";
 import type { Fault } from "../../../sim/faults/fault.ts";
 import { stateDifference } from "../../../sim/structures/compare.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";

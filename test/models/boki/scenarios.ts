@@ -1,7 +1,7 @@
 /** Deployments and calls that the invariant tests share. Each exercises different paths of the protocol. */
 
 import type { NetworkConfig } from "../../../models/boki/protocol/config.ts";
-import type { WorkloadConfig } from "../../../models/workloads/config.ts";
+import type { WorkloadConfig } from "../../../models/boki/workload/config.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 import type { Setup } from "./deployment.ts";
 import { callsOf, type MixArgs } from "./programs.ts";

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { checkTransactions, type MicroOperation, type Transaction } from "../../../api/histories.ts";
 import { cpu, type FunctionSteps } from "../../../models/functions/requests.ts";
-import type { Document } from "../../../models/libraries/objects/documents.ts";
+import type { Document } from "../../../models/stores/documents.ts";
 import { type MongodbState, mongodb } from "../../../models/stores/mongodb.ts";
 import {
   DuplicateKey,

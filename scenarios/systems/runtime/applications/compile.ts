@@ -21,7 +21,7 @@ import {
 } from "../../../../models/applications/application.ts";
 import { COMMANDS, WORKS } from "../../../../models/applications/costs.ts";
 import { AMOUNT_MAX } from "../../../../models/applications/execution.ts";
-import { knownFunctions } from "../../../../models/functions/registry.ts";
+import { knownFunctions } from "../../../../models/applications/program-registry.ts";
 import { limitOf, withInstanceSettings } from "../../../../models/instances/spec.ts";
 import { ownOf } from "../../../../sim/structures/own-property.ts";
 import type { Finding, Path } from "../../../format/findings.ts";

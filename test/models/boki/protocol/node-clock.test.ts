@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { byClock, driftOf } from "../../../../models/boki/protocol/node-clock.ts";
-import type { WorkloadConfig } from "../../../../models/workloads/config.ts";
+import type { WorkloadConfig } from "../../../../models/boki/workload/config.ts";
 import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../../../sim/units.ts";
 import { run } from "../deployment.ts";
 

@@ -2,8 +2,8 @@
 
 import { expect, test } from "vitest";
 import type { FunctionSteps as Steps } from "../../../../models/functions/requests.ts";
-import type { Change } from "../../../../models/libraries/objects/documents.ts";
 import { openObjects } from "../../../../models/libraries/objects/objects.ts";
+import type { Change } from "../../../../models/stores/documents.ts";
 import { createWorld, type World } from "../driver.ts";
 
 const add: Change = { change: "add", path: "n", by: 1 };

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
 import { RequestError } from "../../../../models/boki/client/log-api.ts";
+import { openObjects } from "../../../../models/libraries/objects/objects.ts";
 import {
   applyChange,
   type Change,
   type Document,
   type DocumentDefects,
   valueAt,
-} from "../../../../models/libraries/objects/documents.ts";
-import { openObjects } from "../../../../models/libraries/objects/objects.ts";
+} from "../../../../models/stores/documents.ts";
 import { createWorld } from "../driver.ts";
 
 const user: Document = { name: "ann", posts: [1, 2, 3], follows: { 7: true }, age: 30 };

@@ -1,6 +1,5 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { Document } from "../../../../models/libraries/objects/documents.ts";
 import {
   auxOf,
   justAppended,
@@ -8,6 +7,7 @@ import {
   textBytes,
   type WritingRecord,
 } from "../../../../models/libraries/objects/records.ts";
+import type { Document } from "../../../../models/stores/documents.ts";
 
 const recordOf = (objects: readonly string[]): WritingRecord => ({
   store: "write",

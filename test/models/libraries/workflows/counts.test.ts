@@ -3,8 +3,8 @@
  */
 
 import { describe, expect, test } from "vitest";
+import type { WorkflowSettings } from "../../../../models/functions/workflow-settings.ts";
 import { TransactionAborted } from "../../../../models/libraries/workflows/invocation.ts";
-import type { WorkflowSettings } from "../../../../models/libraries/workflows/settings.ts";
 import { type Body, createWorkflows } from "./workflows.ts";
 
 type Library = WorkflowSettings["library"];

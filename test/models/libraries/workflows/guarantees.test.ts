@@ -1,7 +1,7 @@
 /** The workflow invariants hold under crashes and re-execution, and each one can be seen to fail. */
 
 import { expect, test } from "vitest";
-import type { WorkflowSettings } from "../../../../models/libraries/workflows/settings.ts";
+import type { WorkflowSettings } from "../../../../models/functions/workflow-settings.ts";
 import { runTrial } from "./random-trial.ts";
 
 const trialOf = (seed: number) => ({ seed, crashes: seed % 5, buyers: seed % 3, movers: 1 + (seed % 4) });

@@ -4,6 +4,8 @@
  * final state.
  */
 
+import type { WorkflowInvariant } from "../../../../models/functions/workflow-mutations.ts";
+import type { WorkflowSettings } from "../../../../models/functions/workflow-settings.ts";
 import {
   checkEffects,
   checkSameOutputs,
@@ -20,8 +22,6 @@ import {
   invocationIn,
   type WorkflowReply,
 } from "../../../../models/libraries/workflows/invocation.ts";
-import type { WorkflowInvariant } from "../../../../models/libraries/workflows/mutations.ts";
-import type { WorkflowSettings } from "../../../../models/libraries/workflows/settings.ts";
 import type { Intent } from "../../../../models/libraries/workflows/steps.ts";
 import type { World } from "../driver.ts";
 import { createWorkflows } from "./workflows.ts";

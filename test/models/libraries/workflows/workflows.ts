@@ -2,12 +2,12 @@
 
 import { readFileSync } from "node:fs";
 import { type Functions, programsOf, type RunArguments } from "../../../../models/functions/functions.ts";
-import { LIBRARY } from "../../../../models/functions/library.ts";
 import type { FunctionSteps } from "../../../../models/functions/requests.ts";
+import { WORKFLOW_DEFAULTS, type WorkflowSettings } from "../../../../models/functions/workflow-settings.ts";
 import type { Workflow } from "../../../../models/libraries/workflows/api.ts";
-import { WORKFLOW_DEFAULTS, type WorkflowSettings } from "../../../../models/libraries/workflows/settings.ts";
 import { workflow } from "../../../../models/libraries/workflows/workflow.ts";
 import { type Item, tablesWith, type Update } from "../../../../models/stores/items.ts";
+import { LIBRARY } from "../../../../models/workloads/built-in-programs.ts";
 import { loadApplication } from "../../../../scenarios/systems/runtime/applications/load.ts";
 import { createWorld, itemStore, type WorldOptions } from "../driver.ts";
 

@@ -1,8 +1,8 @@
 /** The log and store operations of the published workloads, compared with the counts of the released code. */
 
 import { describe, expect, test } from "vitest";
-import type { WorkflowSettings } from "../../../../models/libraries/workflows/settings.ts";
-import { WORKFLOW_DEFAULTS } from "../../../../models/libraries/workflows/settings.ts";
+import type { WorkflowSettings } from "../../../../models/functions/workflow-settings.ts";
+import { WORKFLOW_DEFAULTS } from "../../../../models/functions/workflow-settings.ts";
 import { nearestOf } from "../../../../models/workloads/travel.ts";
 import { createApplication } from "./workflows.ts";
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { Code, Instruction, Language } from "../../../../models/applications/application.ts";
-import { RECONNECT_NANOS } from "../../../../models/applications/messages.ts";
 import { callIdOf } from "../../../../models/nightcore/protocol/messages.ts";
 import { Bug } from "../../../../models/nightcore/protocol/mutations.ts";
 import { NESTED_PIPE_NANOS } from "../../../../models/nightcore/worker/requests.ts";
+import { RECONNECT_NANOS } from "../../../../models/stores/messages.ts";
 import {
   dispatch,
   ENGINE,

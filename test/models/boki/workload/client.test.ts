@@ -1,10 +1,10 @@
 import { describe, expect, test } from "vitest";
-import type { Arrival } from "../../../models/system/arrivals.ts";
-import { client } from "../../../models/workloads/client.ts";
-import type { WorkloadConfig } from "../../../models/workloads/config.ts";
-import type { TimerName } from "../../../sim/machine.ts";
-import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
-import { fakeEffects, takeKind } from "../boki/fake-effects.ts";
+import { client } from "../../../../models/boki/workload/client.ts";
+import type { WorkloadConfig } from "../../../../models/boki/workload/config.ts";
+import type { Arrival } from "../../../../models/system/arrivals.ts";
+import type { TimerName } from "../../../../sim/machine.ts";
+import { MILLISECOND, type Nanos, SECOND } from "../../../../sim/units.ts";
+import { fakeEffects, takeKind } from "../fake-effects.ts";
 
 const GATEWAY = 40;
 const GIVE_UP_NANOS = SECOND;

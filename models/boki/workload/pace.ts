@@ -3,8 +3,8 @@
  * of a host share one.
  */
 
-import type { Nanos } from "../../sim/units.ts";
-import { hashLogBook } from "../boki/protocol/identifiers.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import { hashLogBook } from "../protocol/identifiers.ts";
 
 /**
  * A paced client. Its phase is a hash of the workload's seed `phases` and of `who`, the index of the client

@@ -3,8 +3,11 @@
  * fields, their documentation and their warnings are derived from this table.
  */
 
-import type { Distribution } from "../../sim/random/distribution.ts";
-import type { Bytes } from "../../sim/units.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
+import type { Bytes } from "../../../sim/units.ts";
+import { popMessage, pushMessage } from "../../libraries/queue/measured.ts";
+import type { QueueView } from "../../libraries/queue/queue.ts";
+import { firstTurn, nextTurn, type ShardTurn, shardOf } from "../../libraries/queue/shards.ts";
 import {
   append,
   checkTail,
@@ -18,11 +21,8 @@ import {
   sample,
   setAuxData,
   trim,
-} from "../boki/client/log-api.ts";
-import { positionOf, SEQNUM_MAX, type Seqnum, TAG_ALL } from "../boki/protocol/identifiers.ts";
-import type { QueueView } from "../libraries/queue/queue.ts";
-import { firstTurn, nextTurn, type ShardTurn, shardOf } from "../libraries/queue/shards.ts";
-import { popMessage, pushMessage } from "./queues.ts";
+} from "../client/log-api.ts";
+import { positionOf, SEQNUM_MAX, type Seqnum, TAG_ALL } from "../protocol/identifiers.ts";
 
 /** A Zipf distribution over `count` items. Exponent 0 is uniform, and about 1 is typical of web traffic. */
 export interface Popularity {

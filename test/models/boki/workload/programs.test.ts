@@ -1,11 +1,11 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import type { LogRequest, ProgramEnd, RequestResult } from "../../../models/boki/client/log-api.ts";
-import { join, logspaceId } from "../../../models/boki/protocol/identifiers.ts";
-import type { OperationOutcome } from "../../../models/boki/protocol/messages.ts";
-import type { WorkloadConfig } from "../../../models/workloads/config.ts";
-import type { OperationName } from "../../../models/workloads/operations.ts";
-import { createPrograms, PROGRAM_LOOP, PROGRAM_ONCE } from "../../../models/workloads/programs.ts";
+import type { LogRequest, ProgramEnd, RequestResult } from "../../../../models/boki/client/log-api.ts";
+import { join, logspaceId } from "../../../../models/boki/protocol/identifiers.ts";
+import type { OperationOutcome } from "../../../../models/boki/protocol/messages.ts";
+import type { WorkloadConfig } from "../../../../models/boki/workload/config.ts";
+import type { OperationName } from "../../../../models/boki/workload/operations.ts";
+import { createPrograms, PROGRAM_LOOP, PROGRAM_ONCE } from "../../../../models/boki/workload/programs.ts";
 
 const LOG = logspaceId(2, 1);
 

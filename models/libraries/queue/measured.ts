@@ -3,11 +3,11 @@
  * lasts from the start of a push to the end of the pop that returns the message.
  */
 
-import type { Nanos } from "../../sim/units.ts";
-import { type LogRequest, measured, now, type RequestResult } from "../boki/client/log-api.ts";
-import type { Seqnum } from "../boki/protocol/identifiers.ts";
-import { type Popped, pop, push, type QueueView, UNSEEN } from "../libraries/queue/queue.ts";
-import type { QueueTags } from "../libraries/queue/replay.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import { type LogRequest, measured, now, type RequestResult } from "../../boki/client/log-api.ts";
+import type { Seqnum } from "../../boki/protocol/identifiers.ts";
+import { type Popped, pop, push, type QueueView, UNSEEN } from "./queue.ts";
+import type { QueueTags } from "./replay.ts";
 
 type Steps<Result> = Generator<LogRequest, Result, RequestResult>;
 

@@ -8,7 +8,7 @@
  */
 
 import type { Machine } from "../../sim/machine.ts";
-import type { ApplicationMessage } from "./messages.ts";
+import type { StoreMessage } from "./messages.ts";
 
 export interface StoreState {
   /** The arrivals so far for each client request that is still incomplete, oldest request first. */
@@ -21,7 +21,7 @@ export interface StoreState {
  */
 export const COUNTED_REQUESTS_MAX = 10_000;
 
-export const store: Machine<undefined, StoreState, ApplicationMessage> = {
+export const store: Machine<undefined, StoreState, StoreMessage> = {
   start: () => ({ arrivals: new Map() }),
 
   receive(state, from, message, out) {
@@ -35,14 +35,8 @@ export const store: Machine<undefined, StoreState, ApplicationMessage> = {
 /** Returns the reply to a request, and counts the request if it is part of a join. */
 export function replyTo(
   state: StoreState,
-  {
-    exchange,
-    connection,
-    replyBytes,
-    request,
-    arrivalOf,
-  }: Extract<ApplicationMessage, { kind: "storeRequest" }>,
-): Extract<ApplicationMessage, { kind: "storeReply" }> {
+  { exchange, connection, replyBytes, request, arrivalOf }: Extract<StoreMessage, { kind: "storeRequest" }>,
+): Extract<StoreMessage, { kind: "storeReply" }> {
   const last = request !== undefined && arrivalOf !== undefined && isLastArrival(state, request, arrivalOf);
   return { kind: "storeReply", exchange, connection, replyBytes, last };
 }

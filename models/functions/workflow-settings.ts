@@ -3,9 +3,9 @@
  * (docs/models/libraries.md).
  */
 
-import { MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { count, defaultsOf, oneOf, onOff, time, type ValuesOf } from "../../system/settings.ts";
-import type { WorkflowBug } from "./mutations.ts";
+import { MILLISECOND, SECOND } from "../../sim/units.ts";
+import { count, defaultsOf, oneOf, onOff, time, type ValuesOf } from "../system/settings.ts";
+import type { WorkflowBug } from "./workflow-mutations.ts";
 
 export const WORKFLOW_SETTINGS = {
   library: oneOf(

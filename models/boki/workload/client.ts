@@ -10,10 +10,9 @@
  * gets no reply times out with an unknown outcome.
  */
 
-import type { Address, Effects, Machine, OperationId, Outcome } from "../../sim/machine.ts";
-import type { Distribution } from "../../sim/random/distribution.ts";
-import { FOREVER, type Nanos } from "../../sim/units.ts";
-import type { BokiMessage } from "../boki/protocol/messages.ts";
+import type { Address, Effects, Machine, OperationId, Outcome } from "../../../sim/machine.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
+import { FOREVER, type Nanos } from "../../../sim/units.ts";
 import {
   ARRIVAL,
   armAtStart,
@@ -26,8 +25,9 @@ import {
   type Schedule,
   startLanes,
   wakeLane,
-} from "../system/arrival-scheduler.ts";
-import { firstNumber } from "../system/first-number.ts";
+} from "../../system/arrival-scheduler.ts";
+import { firstNumber } from "../../system/first-number.ts";
+import type { BokiMessage } from "../protocol/messages.ts";
 import type { WorkloadConfig } from "./config.ts";
 import type { ClientArgs, OnceArgs } from "./programs.ts";
 

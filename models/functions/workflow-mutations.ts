@@ -1,6 +1,6 @@
 /** The invariants of workflows, and the bugs that can be injected into BokiFlow and Beldi to test them. */
 
-import type { Bug } from "../../system/bugs.ts";
+import type { Bug } from "../system/bugs.ts";
 
 export const WORKFLOW_INVARIANTS = {
   once: "no effect of a workflow is applied twice",

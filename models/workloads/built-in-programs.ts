@@ -4,23 +4,18 @@
  */
 
 import { MILLISECOND, SECOND } from "../../sim/units.ts";
+import { defineFunctions } from "../functions/functions.ts";
 import { type ObjectsOptions, RELEASED_DEFECTS } from "../libraries/objects/replay.ts";
 import { vacuumLeased } from "../libraries/queue/leases.ts";
+import { popMessage, pushMessage, vacuumedTags } from "../libraries/queue/measured.ts";
 import { popWaiting, UNSEEN } from "../libraries/queue/queue.ts";
 import { restart } from "../libraries/workflows/restart.ts";
-import { consumeFromLog, produceToLog } from "../workloads/log-consumers.ts";
-import { MOVIE } from "../workloads/movie.ts";
-import {
-  consumeFromPulsar,
-  consumeFromSqs,
-  produceToPulsar,
-  produceToSqs,
-} from "../workloads/queue-clients.ts";
-import { popMessage, pushMessage, vacuumedTags } from "../workloads/queues.ts";
-import * as retwis from "../workloads/retwis.ts";
-import * as retwisMongodb from "../workloads/retwis-mongodb.ts";
-import { TRAVEL } from "../workloads/travel.ts";
-import { defineFunctions } from "./functions.ts";
+import { consumeFromLog, produceToLog } from "./log-consumers.ts";
+import { MOVIE } from "./movie.ts";
+import { consumeFromPulsar, consumeFromSqs, produceToPulsar, produceToSqs } from "./queue-clients.ts";
+import * as retwis from "./retwis.ts";
+import * as retwisMongodb from "./retwis-mongodb.ts";
+import { TRAVEL } from "./travel.ts";
 
 /**
  * Returns BokiStore's options: as designed, or with every defect of the released library

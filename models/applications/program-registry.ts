@@ -4,11 +4,11 @@
  */
 
 import type { Programs } from "../../sim/machine.ts";
-import type { Application } from "../applications/application.ts";
+import type { Functions, ProgramEnvironment } from "../functions/functions.ts";
+import { programsOf } from "../functions/functions.ts";
 import { checkYields } from "../system/missing-yield.ts";
-import type { Functions, ProgramEnvironment } from "./functions.ts";
-import { programsOf } from "./functions.ts";
-import { LIBRARY } from "./library.ts";
+import { LIBRARY } from "../workloads/built-in-programs.ts";
+import type { Application } from "./application.ts";
 
 const WORD = /^[A-Za-z][\w-]*$/;
 

@@ -7,8 +7,8 @@
  * the call.
  */
 
-import type { Distribution } from "../../sim/random/distribution.ts";
-import type { Nanos } from "../../sim/units.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
+import type { Nanos } from "../../../sim/units.ts";
 import {
   checkTail,
   invoke,
@@ -19,8 +19,8 @@ import {
   place,
   sample,
   sleep,
-} from "../boki/client/log-api.ts";
-import { TAG_ALL } from "../boki/protocol/identifiers.ts";
+} from "../client/log-api.ts";
+import { TAG_ALL } from "../protocol/identifiers.ts";
 import type { WorkloadConfig } from "./config.ts";
 import {
   type LoopState,
