@@ -6,7 +6,7 @@ import { explainHistory } from "../histories/explain.ts";
 import * as read from "../histories/format/read.ts";
 import * as checkers from "../histories/run-checker.ts";
 import * as transactional from "../histories/transactions/check.ts";
-import { warnOfMisspeltFields, warnOfUnknownOptions } from "../models/system/option-names.ts";
+import { warnOfMisspeltFields, warnOfUnknownOptions } from "../models/system/user-code/option-names.ts";
 
 const CHECK_OPTIONS = { initial: true, visitedMax: true } as const;
 const MEANING = { independent: true, nilReads: true, failedCas: true } as const;

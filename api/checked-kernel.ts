@@ -3,7 +3,7 @@
  * do not pay for it.
  */
 
-import { type OptionNames, warnOfUnknownOptions } from "../models/system/option-names.ts";
+import { type OptionNames, warnOfUnknownOptions } from "../models/system/user-code/option-names.ts";
 import * as injector from "../sim/faults/injector.ts";
 import type { Address } from "../sim/machine.ts";
 import type { CrashOptions } from "../sim/processes/lifecycle.ts";

@@ -11,7 +11,7 @@ import * as queue from "../models/libraries/queue/queue.ts";
 import * as shards from "../models/libraries/queue/shards.ts";
 import * as vacuuming from "../models/libraries/queue/vacuum.ts";
 import * as mongodb from "../models/stores/mongodb-client.ts";
-import { withYieldCheck } from "../models/system/missing-yield.ts";
+import { withYieldCheck } from "../models/system/user-code/missing-yield.ts";
 
 export { LogError, RequestError } from "../models/boki/client/log-api.ts";
 export type { CallOf } from "../models/functions/call.ts";

@@ -6,9 +6,9 @@ import { defineStateMachine as stateMachine } from "../models/public/define-stat
 import { type ProcessSpec, defineSystem as system } from "../models/public/define-system.ts";
 import { fraction, oneOf } from "../models/public/settings.ts";
 import type { InputContext } from "../models/system/definition.ts";
-import { withYieldCheck } from "../models/system/missing-yield.ts";
 import * as requests from "../models/system/requests.ts";
-import { recordingSourceFile } from "../models/system/source-file.ts";
+import { withYieldCheck } from "../models/system/user-code/missing-yield.ts";
+import { recordingSourceFile } from "../models/system/user-code/source-file.ts";
 import type { Tagged } from "../sim/machine.ts";
 
 export type { StateMachine } from "../models/public/define-state-machine.ts";

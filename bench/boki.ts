@@ -14,7 +14,7 @@ import { createSessionChecks } from "../models/boki/invariants/session-checks.ts
 import { BOKI_DEFAULTS, CLUSTER_DEFAULTS, NETWORK_DEFAULTS } from "../models/boki/protocol/config.ts";
 import type { Observation } from "../models/boki/protocol/observations.ts";
 import type { WorkloadConfig } from "../models/boki/workload/config.ts";
-import { DISK_DEFAULTS } from "../models/system/hardware.ts";
+import { DISK_DEFAULTS } from "../models/system/constants/hardware.ts";
 import { createViolations } from "../sim/metrics/violations.ts";
 import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../sim/units.ts";
 import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";

@@ -1,7 +1,7 @@
 /** Builds the command-line program and maps errors to messages and exit statuses. */
 
 import { Command, CommanderError } from "@commander-js/extra-typings";
-import { USER_CODE_ERROR } from "../models/system/user-code-error.ts";
+import { USER_CODE_ERROR } from "../models/system/user-code/user-code-error.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { placeInProgram } from "../scenarios/programs/program-guards.ts";
 import { BOKISIM_VERSION } from "../scenarios/version.ts";

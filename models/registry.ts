@@ -7,8 +7,8 @@ import { BUILT_IN, TEACHING } from "./built-in.ts";
 import { invariantErrorIn } from "./system/defined/invariant-errors.ts";
 import { fromDefinition } from "./system/defined/system.ts";
 import type { AnyDefinition } from "./system/definition.ts";
-import { checkYields } from "./system/missing-yield.ts";
 import type { FuzzTarget, System } from "./system/system.ts";
+import { checkYields } from "./system/user-code/missing-yield.ts";
 
 const NAME = /^[a-z][a-z0-9-]*$/;
 /** Names of operations, settings and bugs appear in paths and expectations. */

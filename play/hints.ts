@@ -3,7 +3,7 @@
 import { z } from "zod";
 import { systemOf } from "../models/registry.ts";
 import type { SettingValues } from "../models/system/scenario.ts";
-import { suggestion } from "../models/system/suggestion.ts";
+import { suggestion } from "../models/system/user-code/suggestion.ts";
 import type { AnyScenario } from "../scenarios/format/scenario.ts";
 import { nameInFile } from "../scenarios/format/setting-fields.ts";
 

@@ -3,9 +3,9 @@
 import { problemWithSettings } from "../../experiments/fuzz/fixed-settings.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { isOptionalFault, OPTIONAL_FAULTS } from "../../models/system/fuzz/fault-kinds.ts";
-import type { OptionNames } from "../../models/system/option-names.ts";
-import { suggestion } from "../../models/system/suggestion.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
+import type { OptionNames } from "../../models/system/user-code/option-names.ts";
+import { suggestion } from "../../models/system/user-code/suggestion.ts";
 import type { PropertyOptions } from "./types.ts";
 
 export const PROPERTY_OPTIONS: OptionNames<PropertyOptions> = {

@@ -8,9 +8,9 @@ import { type ExplorePlan, explorableNames, planExploration } from "../../experi
 import type { ExplorationResult } from "../../experiments/explore/result.ts";
 import { changedSettings } from "../../experiments/explore/settings.ts";
 import { findSystem } from "../../models/registry.ts";
-import { type OptionNames, warnOfUnknownOptions } from "../../models/system/option-names.ts";
-import { suggestion } from "../../models/system/suggestion.ts";
 import type { System } from "../../models/system/system.ts";
+import { type OptionNames, warnOfUnknownOptions } from "../../models/system/user-code/option-names.ts";
+import { suggestion } from "../../models/system/user-code/suggestion.ts";
 import { counterexampleTitle, renderExploration } from "../../reports/documents/exploration.ts";
 import { exploredCaseSteps, formatExploredCase } from "../../scenarios/cases/explored-case.ts";
 import { replayLines, saveCase } from "./failure-report.ts";

@@ -5,8 +5,8 @@ import { faultCoverage, faultModelOf, missedSituations } from "../../experiments
 import { withSystem } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { kindOf } from "../../models/system/fuzz/verdict.ts";
-import { warnOfUnknownOptions } from "../../models/system/option-names.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
+import { warnOfUnknownOptions } from "../../models/system/user-code/option-names.ts";
 import { NONDETERMINISM, withNondeterminism } from "../../scenarios/cases/determinism.ts";
 import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";

@@ -6,8 +6,8 @@
 
 import type fc from "fast-check";
 import { kindOf, rulesOf } from "../../models/system/fuzz/verdict.ts";
-import { warnOfUnknownOptions } from "../../models/system/option-names.ts";
-import { suggestion } from "../../models/system/suggestion.ts";
+import { warnOfUnknownOptions } from "../../models/system/user-code/option-names.ts";
+import { suggestion } from "../../models/system/user-code/suggestion.ts";
 import { type Expected, formatCase as formatAny, readCase } from "../../scenarios/cases/case-file.ts";
 import { runCase, runCaseWithHistory } from "../../scenarios/cases/run-case.ts";
 import { type ShrinkOptions, shrinkCase } from "../../scenarios/cases/shrink.ts";

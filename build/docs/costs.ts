@@ -1,5 +1,5 @@
 /**
- * Generates docs/reference/costs.md from the provenance tags of the constants (models/system/provenance.ts).
+ * Generates docs/reference/costs.md from the provenance tags of the constants (models/system/constants/provenance.ts).
  */
 
 import { GENERATOR_CONSTANTS } from "../../models/applications/client/go-generator.ts";
@@ -22,10 +22,10 @@ import {
   MACHINE_COST_SETTINGS,
   MACHINES,
   PROCESSORS,
-} from "../../models/system/hardware.ts";
-import type { Provenance } from "../../models/system/provenance.ts";
+} from "../../models/system/constants/hardware.ts";
+import type { Provenance } from "../../models/system/constants/provenance.ts";
+import { POLL_DELAY } from "../../models/system/load/timetable.ts";
 import type { Setting, Settings } from "../../models/system/settings.ts";
-import { POLL_DELAY } from "../../models/system/timetable.ts";
 import { nameInFile, writtenAs } from "../../scenarios/format/setting-fields.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { code, type GeneratedFile, page, table } from "./markdown.ts";
@@ -87,7 +87,9 @@ export function constantRows(sections: Readonly<Record<string, Tables>>): Row[] 
       for (const [key, setting] of Object.entries(settings)) {
         const name = prefix === "" ? key : prefix + nameInFile(key);
         if (setting.provenance === undefined)
-          throw new Error(`${name} in "${section}" has no provenance. Tag it (models/system/provenance.ts).`);
+          throw new Error(
+            `${name} in "${section}" has no provenance. Tag it (models/system/constants/provenance.ts).`,
+          );
         if (!rows.has(setting)) rows.set(setting, { section, name, setting });
       }
     }

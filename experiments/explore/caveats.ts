@@ -2,7 +2,7 @@
 
 import type { Workload } from "../../models/system/explore/declaration.ts";
 import { predicatesOf } from "../../models/system/invariant-forms.ts";
-import { oneLine } from "../../models/system/user-code-error.ts";
+import { oneLine } from "../../models/system/user-code/user-code-error.ts";
 import { readableCount } from "../../scenarios/format/quantity.ts";
 import type { Coverage, SearchResult } from "../../sim/explore/result.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";

@@ -2,9 +2,9 @@
 
 import type { AnyDefinition } from "../../models/system/definition.ts";
 import type { Workload } from "../../models/system/explore/declaration.ts";
-import type { OptionNames } from "../../models/system/option-names.ts";
 import type { Settings } from "../../models/system/settings.ts";
-import { suggestion } from "../../models/system/suggestion.ts";
+import type { OptionNames } from "../../models/system/user-code/option-names.ts";
+import { suggestion } from "../../models/system/user-code/suggestion.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { settingValue } from "../../scenarios/systems/open-explored-case.ts";
 import type { Bounds } from "../../sim/explore/model.ts";

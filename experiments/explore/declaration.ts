@@ -3,7 +3,7 @@
 import { rolesOf } from "../../models/system/defined/invariant-errors.ts";
 import type { AnyDefinition } from "../../models/system/definition.ts";
 import type { ExploreDeclaration } from "../../models/system/explore/declaration.ts";
-import type { OptionNames } from "../../models/system/option-names.ts";
+import type { OptionNames } from "../../models/system/user-code/option-names.ts";
 import { CHOICE_NAMES, checkChoices, checkNames, ExploreOptionError, shown } from "./choices.ts";
 
 const FIELDS: OptionNames<ExploreDeclaration> = {

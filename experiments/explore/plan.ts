@@ -6,8 +6,8 @@ import { rolesOf } from "../../models/system/defined/invariant-errors.ts";
 import type { AnyDefinition } from "../../models/system/definition.ts";
 import type { Subject, Workload } from "../../models/system/explore/declaration.ts";
 import { defaultsOf } from "../../models/system/settings.ts";
-import { suggestion } from "../../models/system/suggestion.ts";
 import type { System } from "../../models/system/system.ts";
+import { suggestion } from "../../models/system/user-code/suggestion.ts";
 import type { Bounds } from "../../sim/explore/model.ts";
 import {
   type Choices,

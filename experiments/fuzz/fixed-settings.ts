@@ -1,7 +1,7 @@
 /** Validates the settings that a campaign fixes without a scenario: `fuzz --set`, or the library's `settings`. */
 
-import { suggestion } from "../../models/system/suggestion.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
+import { suggestion } from "../../models/system/user-code/suggestion.ts";
 import { caseSyntaxOf } from "../../scenarios/systems/syntax.ts";
 
 /** A fixed setting, such as a replica count, could contradict a generated number of nodes. */

@@ -8,7 +8,10 @@
 
 import { readFileSync, statSync } from "node:fs";
 import { availableParallelism } from "node:os";
-import { SHARED_EXPERIMENT_OPTIONS, warnOfUnknownOptions } from "../../models/system/option-names.ts";
+import {
+  SHARED_EXPERIMENT_OPTIONS,
+  warnOfUnknownOptions,
+} from "../../models/system/user-code/option-names.ts";
 import { catalogue } from "../../scenarios/format/catalogue.ts";
 import { PRECISION, REPLICATIONS, SEEDS, SENSITIVITY } from "../../scenarios/format/defaults.ts";
 import { readTextFileSync } from "../../scenarios/format/files/text-file.ts";

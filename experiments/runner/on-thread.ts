@@ -3,7 +3,7 @@
 import { setTimeout } from "node:timers/promises";
 import type { MessagePort } from "node:worker_threads";
 import { replaceRecordings, type StoredRecordings } from "../../models/system/replay/recording-store.ts";
-import { userCodeError } from "../../models/system/user-code-error.ts";
+import { userCodeError } from "../../models/system/user-code/user-code-error.ts";
 import { guardAgainstPrograms } from "../../scenarios/programs/program-guards.ts";
 import { expectSamePrograms, type LoadedPrograms } from "../../scenarios/programs/programs.ts";
 import { loadSystems } from "../../scenarios/systems/load-systems.ts";

@@ -4,7 +4,7 @@ import type { Address } from "../../sim/machine.ts";
 import type { ProcessOptions } from "../../sim/processes/process.ts";
 import { type Host, Simulation } from "../../sim/simulation.ts";
 import type { SimulationOptions } from "../../sim/simulation-options.ts";
-import { type Processors, processorsOf } from "../system/hardware.ts";
+import { type Processors, processorsOf } from "../system/constants/hardware.ts";
 import type { DeploymentConfig } from "./deployment.ts";
 import { MEASURED_CONNECTIONS } from "./measured-store.ts";
 import type { Endpoint, NetworkConfig, Routing } from "./network.ts";

@@ -4,8 +4,8 @@
  * by name. docs/reference/costs.md is generated from this table.
  */
 
-import { JSON_GO, MACHINE_COST_SETTINGS } from "../system/hardware.ts";
-import { assumed, fitted, measured } from "../system/provenance.ts";
+import { JSON_GO, MACHINE_COST_SETTINGS } from "../system/constants/hardware.ts";
+import { assumed, fitted, measured } from "../system/constants/provenance.ts";
 import { cost, factor } from "../system/settings.ts";
 
 export const COST_SETTINGS = {

@@ -3,7 +3,7 @@
 import type { Address, Observed, Programs } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { RECONNECT_NANOS } from "../stores/messages.ts";
-import { PROCESSORS } from "../system/hardware.ts";
+import { PROCESSORS } from "../system/constants/hardware.ts";
 import { count, counts, defaultsOf, time, type ValuesOf } from "../system/settings.ts";
 import type { Application, CallPolicy, RequestSpec } from "./application.ts";
 import type { Load } from "./client/load.ts";

@@ -4,7 +4,7 @@
  * tail latency but hardly the mean.
  */
 
-import { fitted } from "../system/provenance.ts";
+import { fitted } from "../system/constants/provenance.ts";
 import { count, defaultsOf, factors } from "../system/settings.ts";
 import type { Language } from "./application.ts";
 import type { CodeEffects } from "./tasks.ts";

@@ -3,8 +3,8 @@
 import type { LinkProfile } from "../../sim/network/network.ts";
 import { shifted } from "../../sim/random/distribution.ts";
 import { MICROSECOND, SECOND } from "../../sim/units.ts";
-import { MACHINES } from "../system/hardware.ts";
-import { assumed, fitted } from "../system/provenance.ts";
+import { MACHINES } from "../system/constants/hardware.ts";
+import { assumed, fitted } from "../system/constants/provenance.ts";
 import { defaultsOf, time, times, type ValuesOf } from "../system/settings.ts";
 
 export const NETWORK_SETTINGS = {

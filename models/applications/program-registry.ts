@@ -6,7 +6,7 @@
 import type { Programs } from "../../sim/machine.ts";
 import type { Functions, ProgramEnvironment } from "../functions/functions.ts";
 import { programsOf } from "../functions/functions.ts";
-import { checkYields } from "../system/missing-yield.ts";
+import { checkYields } from "../system/user-code/missing-yield.ts";
 import { LIBRARY } from "../workloads/built-in-programs.ts";
 import type { Application } from "./application.ts";
 

@@ -17,7 +17,7 @@ import {
   REQUESTS_PER_STEP_MAX,
   USER_CODE_ERROR,
   userCodeError,
-} from "../system/user-code-error.ts";
+} from "../system/user-code/user-code-error.ts";
 import { COMMANDS, CPU_TIME, WORKS } from "./costs.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import type { RunningProgram } from "./tasks.ts";

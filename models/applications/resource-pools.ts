@@ -2,7 +2,7 @@
 
 import type { Simulation } from "../../sim/simulation.ts";
 import { fifoLength } from "../../sim/structures/fifo.ts";
-import { overdueRequests } from "../system/arrival-scheduler.ts";
+import { overdueRequests } from "../system/load/arrival-scheduler.ts";
 import type { ResourcePool } from "../system/resource-pools.ts";
 import type { Application, Code } from "./application.ts";
 import type { ClientState } from "./client/state.ts";

@@ -6,7 +6,7 @@ import type { DeploymentConfig } from "../applications/deployment.ts";
 import type { FrontEndConfig } from "../applications/front-end/state.ts";
 import { CALLS_PER_COLLECTION } from "../applications/garbage.ts";
 import type { HealthCheckConfig } from "../applications/health-checks.ts";
-import { fitted, fromSource } from "../system/provenance.ts";
+import { fitted, fromSource } from "../system/constants/provenance.ts";
 import { count, size, times, type ValuesOf } from "../system/settings.ts";
 
 const SETTINGS_FILE = "The settings file of the ported Thrift services.";

@@ -16,7 +16,7 @@ import type { DeploymentConfig } from "../applications/deployment.ts";
 import { isFreed, isHandedBack } from "../applications/front-end/hand-offs.ts";
 import type { ApplicationMessage } from "../applications/messages.ts";
 import { threadsWithin, withinCores } from "../applications/resources.ts";
-import { assumed, fitted, measured } from "../system/provenance.ts";
+import { assumed, fitted, measured } from "../system/constants/provenance.ts";
 import { cost, defaultsOf } from "../system/settings.ts";
 import type { RpcConfig } from "./config.ts";
 

@@ -1,6 +1,6 @@
 /** A scenario of Boki's log: the deployment, its workloads, and the operator's reconfigurations. */
 
-import type { DiskConfig } from "../system/hardware.ts";
+import type { DiskConfig } from "../system/constants/hardware.ts";
 import type { Scenario } from "../system/scenario.ts";
 import type { Reconfiguration } from "./control/operator.ts";
 import type { BokiConfig, ClusterConfig, NetworkConfig } from "./protocol/config.ts";

@@ -1,6 +1,6 @@
 /** Boki's shared log as a `System`. The roles are in the folders next to this file (docs/models/boki.md). */
 
-import type { Arrival } from "../system/arrivals.ts";
+import type { Arrival } from "../system/load/arrivals.ts";
 import { loadOf } from "../system/run/offered-load.ts";
 import { operationsOfClients } from "../system/run/operation-names.ts";
 import type { FuzzTarget, Scaling } from "../system/system.ts";

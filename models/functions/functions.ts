@@ -4,9 +4,9 @@
  */
 
 import type { Programs } from "../../sim/machine.ts";
-import { warnOfMisspeltFields } from "../system/option-names.ts";
-import type { Says } from "../system/says.ts";
-import { expectSteps } from "../system/user-code-error.ts";
+import { warnOfMisspeltFields } from "../system/user-code/option-names.ts";
+import type { Says } from "../system/user-code/says.ts";
+import { expectSteps } from "../system/user-code/user-code-error.ts";
 import type { CallOf } from "./call.ts";
 import type { FunctionSteps } from "./requests.ts";
 import { WORKFLOW_DEFAULTS } from "./workflow-settings.ts";

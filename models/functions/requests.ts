@@ -8,7 +8,7 @@
 import type { Bytes, Nanos } from "../../sim/units.ts";
 import { type LogRequest, outputOf, type Reply, type RequestResult } from "../boki/client/log-api.ts";
 import type { CallInput } from "../boki/protocol/messages.ts";
-import { warnOfUnknownOptions } from "../system/option-names.ts";
+import { warnOfUnknownOptions } from "../system/user-code/option-names.ts";
 import type { CallOf } from "./call.ts";
 
 /** The client request that caused a call, with its variables. A program's arguments can depend on them. */

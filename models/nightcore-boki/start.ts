@@ -18,7 +18,7 @@ import type { NightcoreScenario } from "../nightcore/deployment/start.ts";
 import { createRuntimeChecker } from "../nightcore/invariants/invariants.ts";
 import { RUNTIME_INVARIANTS } from "../nightcore/invariants/violations.ts";
 import { loopingSince } from "../nightcore/worker/looping-requests.ts";
-import type { DiskConfig } from "../system/hardware.ts";
+import type { DiskConfig } from "../system/constants/hardware.ts";
 import type { Observer } from "../system/invariants.ts";
 import { type Checker, monitorInvariants, observerOf, type Reporter } from "../system/invariants.ts";
 import type { Running, RunOptions } from "../system/run/running.ts";

@@ -3,8 +3,8 @@
  * (docs/reference/compatibility.md lists them).
  */
 
-import type { Says } from "../system/says.ts";
 import type * as settings from "../system/settings.ts";
+import type { Says } from "../system/user-code/says.ts";
 
 export interface Described extends Says {
   /** A description in one sentence. */

@@ -7,8 +7,8 @@
  * Documents are immutable, because readers and caches share them. Applying a change returns a new document.
  */
 
-import { expectStored } from "../system/stored.ts";
-import { oneLine, userCodeError } from "../system/user-code-error.ts";
+import { expectStored } from "../system/user-code/stored.ts";
+import { oneLine, userCodeError } from "../system/user-code/user-code-error.ts";
 
 /** A JSON value. */
 export type Value = string | number | boolean | null | readonly Value[] | { readonly [name: string]: Value };

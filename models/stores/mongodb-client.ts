@@ -3,7 +3,7 @@
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { now, RequestError } from "../boki/client/log-api.ts";
 import { ask, type FunctionSteps, type StoreRequest } from "../functions/requests.ts";
-import { expectKey, expectStored } from "../system/stored.ts";
+import { expectKey, expectStored } from "../system/user-code/stored.ts";
 import { type Change, type Document, expectChange } from "./documents.ts";
 import type { MongodbAnswer, MongodbArguments, MongodbCommand, Where } from "./mongodb-data.ts";
 

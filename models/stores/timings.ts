@@ -2,7 +2,7 @@
 
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND } from "../../sim/units.ts";
-import { fitted, fromSource } from "../system/provenance.ts";
+import { fitted, fromSource } from "../system/constants/provenance.ts";
 import { count, defaultsOf, time, times } from "../system/settings.ts";
 
 /** One request in 250 is slow, as if it hit a busy node or a partition that is being moved. */

@@ -17,7 +17,12 @@ import { add, createInFlight, find, type InFlight, remove } from "../../sim/stru
 import type { Nanos } from "../../sim/units.ts";
 import { firstNumber } from "./first-number.ts";
 import { type AnyMessage, type ClientRequest, type Step, withRequest } from "./requests.ts";
-import { expectNumbers, neverWaits, notARequest, REQUESTS_PER_STEP_MAX } from "./user-code-error.ts";
+import {
+  expectNumbers,
+  neverWaits,
+  notARequest,
+  REQUESTS_PER_STEP_MAX,
+} from "./user-code/user-code-error.ts";
 
 interface Coroutine<Context> {
   readonly name: string;

@@ -9,10 +9,10 @@ import type { Address, CostModel, Machine, Observed, Tagged } from "../../sim/ma
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Bug } from "./bugs.ts";
+import type { LowLevelDeployment } from "./defined/low-level.ts";
 import type { ExploreDeclaration } from "./explore/declaration.ts";
 import type { OptionalFault } from "./fuzz/fault-kinds.ts";
 import type { Invariants, LiveProcesses, Roles } from "./invariant-forms.ts";
-import type { LowLevelDeployment } from "./low-level.ts";
 import type { PhaseTable } from "./phases.ts";
 import type { Presentation } from "./presentation.ts";
 import type { OperationResult, Step } from "./requests.ts";

@@ -9,8 +9,8 @@
 import type { Address, Observed } from "../../sim/machine.ts";
 import { createViolations, type Violation } from "../../sim/metrics/violations.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { suggestion } from "./suggestion.ts";
-import { oneLine, userCodeError } from "./user-code-error.ts";
+import { suggestion } from "./user-code/suggestion.ts";
+import { oneLine, userCodeError } from "./user-code/user-code-error.ts";
 
 export type Observer = (at: Address, observation: Observed, nowNanos: Nanos) => void;
 

@@ -4,8 +4,8 @@
 
 import type { FaultPlan } from "../../sim/faults/fault.ts";
 import type { Nanos } from "../../sim/units.ts";
-import type { Arrival } from "./arrivals.ts";
-import type { DiskConfig, HostNetworkConfig } from "./hardware.ts";
+import type { DiskConfig, HostNetworkConfig } from "./constants/hardware.ts";
+import type { Arrival } from "./load/arrivals.ts";
 
 /** The protocol as designed, or as released. */
 export type Profile = "intended" | "published";

@@ -5,7 +5,7 @@
 
 import type { Distribution } from "../../sim/random/distribution.ts";
 import type { Bytes, Nanos } from "../../sim/units.ts";
-import type { Provenance } from "./provenance.ts";
+import type { Provenance } from "./constants/provenance.ts";
 
 /** The optional properties of a setting. */
 export interface SettingDetails<Value> {

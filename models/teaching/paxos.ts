@@ -17,7 +17,7 @@
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
-import { clientOf } from "../system/client-operations.ts";
+import { clientOf } from "../system/defined/client-operations.ts";
 import { defineSystem } from "../system/definition.ts";
 import { always } from "../system/invariant-forms.ts";
 import { ask, ok, unknown } from "../system/requests.ts";

@@ -4,7 +4,10 @@ import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
 import type { ScenarioResult } from "../../experiments/run/result.ts";
 import { questionOf, type SweepResult } from "../../experiments/sweep/sweep.ts";
-import { SHARED_EXPERIMENT_OPTIONS, warnOfUnknownOptions } from "../../models/system/option-names.ts";
+import {
+  SHARED_EXPERIMENT_OPTIONS,
+  warnOfUnknownOptions,
+} from "../../models/system/user-code/option-names.ts";
 import type { Explanation } from "../../scenarios/tracing/explanation.ts";
 import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
 import { writeSweep } from "../export/sweep-files.ts";

@@ -3,7 +3,7 @@
  * no file and line, because all code is in one script there.
  */
 
-import { oneLine } from "../../models/system/user-code-error.ts";
+import { oneLine } from "../../models/system/user-code/user-code-error.ts";
 import { stepOf } from "../../sim/processes/step-errors.ts";
 
 /** Returns a one-line message with the step that threw. User code can throw values that are not errors. */

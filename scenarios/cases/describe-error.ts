@@ -1,5 +1,5 @@
 import { inspect } from "node:util";
-import { oneLine } from "../../models/system/user-code-error.ts";
+import { oneLine } from "../../models/system/user-code/user-code-error.ts";
 import { stepOf } from "../../sim/processes/step-errors.ts";
 import { isOfUser } from "../programs/program-guards.ts";
 

@@ -7,7 +7,7 @@ import { EVERY_RUN, type Failure, type Verdict } from "../../models/system/fuzz/
 import { descriptionsOf } from "../../models/system/invariant-forms.ts";
 import { type Isolation, runIsolated } from "../../models/system/isolation/isolation.ts";
 import type { System } from "../../models/system/system.ts";
-import { oneLine, onOneLine } from "../../models/system/user-code-error.ts";
+import { oneLine, onOneLine } from "../../models/system/user-code/user-code-error.ts";
 import { violationOfPrefix } from "../../sim/explore/history-prefix.ts";
 import { EXCEPTION, STUCK } from "../../sim/explore/model.ts";
 import { describeStep, Replay, STEP_NANOS, stepAt } from "../../sim/explore/replay.ts";

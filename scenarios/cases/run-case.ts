@@ -5,7 +5,7 @@
  */
 
 import type { History } from "../../histories/history.ts";
-import { HAS_SETTLED } from "../../models/system/checker.ts";
+import { HAS_SETTLED } from "../../models/system/defined/checker.ts";
 import type { Case } from "../../models/system/fuzz/case.ts";
 import type { Deployed } from "../../models/system/fuzz/fuzzing.ts";
 import type { CaseWatcher } from "../../models/system/fuzz/happening.ts";

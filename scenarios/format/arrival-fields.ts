@@ -1,7 +1,7 @@
 /** The `arrival` field of a workload, for systems that do not host applications. */
 
 import { z } from "zod";
-import { TIMETABLE_THREADS } from "../../models/system/timetable.ts";
+import { TIMETABLE_THREADS } from "../../models/system/load/timetable.ts";
 import { TIMES } from "./distribution-fields.ts";
 import { choice, count, onOff, quantity } from "./fields.ts";
 import { RATE, TIME } from "./quantity.ts";

@@ -1,9 +1,9 @@
 /** Translates validated fields that all scenarios share into the values that models receive. */
 
 import type { z } from "zod";
-import type { Arrival } from "../../models/system/arrivals.ts";
+import type { Arrival } from "../../models/system/load/arrivals.ts";
+import { TIMETABLE_THREADS } from "../../models/system/load/timetable.ts";
 import type { Replay } from "../../models/system/replay/replay.ts";
-import { TIMETABLE_THREADS } from "../../models/system/timetable.ts";
 import type { arrivalFields } from "./arrival-fields.ts";
 import { parseExpectation } from "./expectation-text.ts";
 import type { AnyScenario, Expectation } from "./scenario.ts";

@@ -1,6 +1,6 @@
 /** The `network` and `disk` sections, which the scenario formats of all systems share. */
 
-import { DISK_SETTINGS } from "../../models/system/hardware.ts";
+import { DISK_SETTINGS } from "../../models/system/constants/hardware.ts";
 import type { Settings } from "../../models/system/settings.ts";
 import { zonesFields } from "./faults/zone-schema.ts";
 import { sectionOf } from "./setting-fields.ts";

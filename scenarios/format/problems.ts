@@ -51,7 +51,7 @@ function formatProblem({ where, line, column, source, length, path, message }: P
 /** Longer than any hand-written line. */
 const LINE_LENGTH_MAX = 400;
 
-export { guess, suggestion } from "../../models/system/suggestion.ts";
+export { guess, suggestion } from "../../models/system/user-code/suggestion.ts";
 
 /** Formats a value for an error message, truncating long ones. */
 export function shown(value: unknown): string {

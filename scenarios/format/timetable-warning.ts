@@ -1,6 +1,6 @@
 /** Warns about a `timetable` load whose actual request count differs from what its rate implies. */
 
-import { dueBetween, TIMETABLE_THREADS } from "../../models/system/timetable.ts";
+import { dueBetween, TIMETABLE_THREADS } from "../../models/system/load/timetable.ts";
 import type { Finding } from "./findings.ts";
 import { formatQuantity, RATE, TIME } from "./quantity.ts";
 import { type CommonFields, WARMUP_AUTO } from "./schema-common.ts";

@@ -4,7 +4,7 @@ import { spawnSync } from "node:child_process";
 import { existsSync, realpathSync } from "node:fs";
 import { relative } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { USER_CODE_ERROR } from "../../models/system/user-code-error.ts";
+import { USER_CODE_ERROR } from "../../models/system/user-code/user-code-error.ts";
 import { messageOfThrown } from "../cases/describe-error.ts";
 import { InputError } from "../format/input-error.ts";
 import { formatProblems } from "../format/problems.ts";

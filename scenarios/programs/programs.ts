@@ -6,7 +6,7 @@
 import { statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { userCodeError } from "../../models/system/user-code-error.ts";
+import { userCodeError } from "../../models/system/user-code/user-code-error.ts";
 import { prepareModules } from "./modules.ts";
 import { loadError, type Program, ProgramError } from "./program-error.ts";
 import { hashModules } from "./program-hash.ts";

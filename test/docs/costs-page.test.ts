@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { constantRows } from "../../build/docs/costs.ts";
-import { fitted } from "../../models/system/provenance.ts";
+import { fitted } from "../../models/system/constants/provenance.ts";
 import { cost } from "../../models/system/settings.ts";
 
 test("a constant that two systems share is listed once", () => {

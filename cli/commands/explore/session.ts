@@ -14,8 +14,8 @@ import {
 } from "../../../experiments/explore/plan.ts";
 import { changedSettings, parseSettings } from "../../../experiments/explore/settings.ts";
 import { findSystem } from "../../../models/registry.ts";
-import { suggestion } from "../../../models/system/suggestion.ts";
 import type { System } from "../../../models/system/system.ts";
+import { suggestion } from "../../../models/system/user-code/suggestion.ts";
 import {
   counterexampleTitle,
   partialText,

@@ -26,7 +26,7 @@ import {
   isOpenLoop,
   startLanes,
   wakeLane,
-} from "../../system/arrival-scheduler.ts";
+} from "../../system/load/arrival-scheduler.ts";
 import { callCounter } from "../../system/run/call-counters.ts";
 import { type Application, RECORDED_DURATION, variableOf } from "../application.ts";
 import { beginAttempt, callInput, nextBackoff } from "../call-policy.ts";

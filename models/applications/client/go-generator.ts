@@ -16,7 +16,7 @@
  */
 
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
-import { fitted } from "../../system/provenance.ts";
+import { fitted } from "../../system/constants/provenance.ts";
 import { count, defaultsOf, times } from "../../system/settings.ts";
 
 /** The delayed-ACK state that the client's Linux kernel keeps for a connection. */

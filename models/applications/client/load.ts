@@ -1,6 +1,6 @@
 /** When the clients of an application send their requests. */
 
-import type { ClosedLoop, ConnectionArrival } from "../../system/arrivals.ts";
+import type { ClosedLoop, ConnectionArrival } from "../../system/load/arrivals.ts";
 import type { Replay } from "../../system/replay/replay.ts";
 
 export type Load =

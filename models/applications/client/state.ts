@@ -3,7 +3,7 @@
 import type { Address, Effects, OperationId } from "../../../sim/machine.ts";
 import type { Fifo } from "../../../sim/structures/fifo.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { ARRIVAL, Schedule } from "../../system/arrival-scheduler.ts";
+import type { ARRIVAL, Schedule } from "../../system/load/arrival-scheduler.ts";
 import type { Application, CallPolicy } from "../application.ts";
 import type { RetryingCaller } from "../call-policy.ts";
 import type { HEALTH_CHECK, HealthCheckConfig, HealthChecks } from "../health-checks.ts";

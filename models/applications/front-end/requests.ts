@@ -2,7 +2,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import { find } from "../../../sim/structures/in-flight.ts";
-import { userCodeError } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code/user-code-error.ts";
 import type { CallPolicy } from "../application.ts";
 import { callInput } from "../call-policy.ts";
 import { type Connections, NO_CONNECTION, occupy, openConnections } from "../connections.ts";

@@ -9,7 +9,7 @@ import { isMadeUp } from "../../libraries/workflows/items.ts";
 import type { DynamodbState } from "../../stores/dynamodb.ts";
 import type { Item } from "../../stores/items.ts";
 import type { MongodbState } from "../../stores/mongodb.ts";
-import { guess } from "../../system/suggestion.ts";
+import { guess } from "../../system/user-code/suggestion.ts";
 import type { Application } from "../application.ts";
 
 interface Tables {

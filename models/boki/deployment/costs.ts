@@ -5,8 +5,8 @@
 
 import type { CostModel, TimerName } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
-import { JSON_GO, LOG_WORK_SETTINGS, MACHINE_COST_SETTINGS } from "../../system/hardware.ts";
-import { assumed, fitted } from "../../system/provenance.ts";
+import { JSON_GO, LOG_WORK_SETTINGS, MACHINE_COST_SETTINGS } from "../../system/constants/hardware.ts";
+import { assumed, fitted } from "../../system/constants/provenance.ts";
 import { cost, defaultsOf, type ValuesOf } from "../../system/settings.ts";
 import { entryBytes } from "../metalog/entry.ts";
 import type { BokiMessage } from "../protocol/messages.ts";

@@ -6,8 +6,8 @@
 
 import type { Address, CostModel, Tagged } from "../../../sim/machine.ts";
 import { SharedLists } from "../../../sim/structures/int-list.ts";
+import { processorsOf } from "../../system/constants/hardware.ts";
 import type { Deployment } from "../../system/definition.ts";
-import { processorsOf } from "../../system/hardware.ts";
 import type { ZooKeeperState } from "../control/zookeeper.ts";
 import { engine } from "../engine/engine.ts";
 import { type BokiConfig, CLUSTER_DEFAULTS, NETWORK_DEFAULTS } from "../protocol/config.ts";

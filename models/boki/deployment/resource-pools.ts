@@ -3,7 +3,7 @@
  * load generator.
  */
 
-import { overdueRequests } from "../../system/arrival-scheduler.ts";
+import { overdueRequests } from "../../system/load/arrival-scheduler.ts";
 import type { ResourcePool } from "../../system/resource-pools.ts";
 import type { EngineState } from "../engine/state.ts";
 import type { ClientState } from "../workload/client.ts";

@@ -5,8 +5,8 @@
  */
 
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import type { Processors } from "../../system/constants/hardware.ts";
 import { type Case, EMPTY, LATENCY } from "../../system/fuzz/case.ts";
-import type { Processors } from "../../system/hardware.ts";
 import { caseDefaultsOf } from "../../system/settings.ts";
 import type { Reconfiguration } from "../control/operator.ts";
 import { START_UP_NANOS } from "../deployment/cluster.ts";

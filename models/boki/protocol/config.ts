@@ -4,9 +4,14 @@
  */
 
 import { type Bytes, MEBIBYTE, MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { CORES_PER_HOST, HOST_NETWORK_SETTINGS, MACHINES, PROCESSORS } from "../../system/hardware.ts";
-import { assumed, fitted } from "../../system/provenance.ts";
-import { flag, ioThreads } from "../../system/released.ts";
+import {
+  CORES_PER_HOST,
+  HOST_NETWORK_SETTINGS,
+  MACHINES,
+  PROCESSORS,
+} from "../../system/constants/hardware.ts";
+import { assumed, fitted } from "../../system/constants/provenance.ts";
+import { flag, ioThreads } from "../../system/constants/released.ts";
 import {
   count,
   defaultsOf,

@@ -13,6 +13,7 @@
 import type { Address, Effects, Machine, OperationId, Outcome } from "../../../sim/machine.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { FOREVER, type Nanos } from "../../../sim/units.ts";
+import { firstNumber } from "../../system/first-number.ts";
 import {
   ARRIVAL,
   armAtStart,
@@ -25,8 +26,7 @@ import {
   type Schedule,
   startLanes,
   wakeLane,
-} from "../../system/arrival-scheduler.ts";
-import { firstNumber } from "../../system/first-number.ts";
+} from "../../system/load/arrival-scheduler.ts";
 import type { BokiMessage } from "../protocol/messages.ts";
 import type { WorkloadConfig } from "./config.ts";
 import type { ClientArgs, OnceArgs } from "./programs.ts";

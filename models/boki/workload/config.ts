@@ -1,7 +1,7 @@
 /** A workload of Boki's log, as plain data: its arrival pattern, LogBooks, tags, operations and sizes. */
 
 import type { Nanos } from "../../../sim/units.ts";
-import type { Arrival } from "../../system/arrivals.ts";
+import type { Arrival } from "../../system/load/arrivals.ts";
 import type { OperationName, OperationSettings, Popularity } from "./operations.ts";
 
 export interface WorkloadConfig extends OperationSettings {

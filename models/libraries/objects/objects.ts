@@ -25,9 +25,9 @@ import {
   type Value,
   valueAt,
 } from "../../stores/documents.ts";
-import { warnOfUnknownOptions } from "../../system/option-names.ts";
-import { expectKey } from "../../system/stored.ts";
-import { userCodeError } from "../../system/user-code-error.ts";
+import { warnOfUnknownOptions } from "../../system/user-code/option-names.ts";
+import { expectKey } from "../../system/user-code/stored.ts";
+import { userCodeError } from "../../system/user-code/user-code-error.ts";
 import {
   justAppended,
   NOTHING_CACHED,

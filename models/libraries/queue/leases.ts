@@ -13,7 +13,7 @@ import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { append, type LogEntry, now, readNext } from "../../boki/client/log-api.ts";
 import { SEQNUM_MAX, type Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { AuxData } from "../../boki/protocol/messages.ts";
-import { warnOfUnknownOptions } from "../../system/option-names.ts";
+import { warnOfUnknownOptions } from "../../system/user-code/option-names.ts";
 import { expectUntrimmed, isEmpty, peek } from "./queue.ts";
 import {
   catchUp,

@@ -7,7 +7,7 @@
 import type { Bytes } from "../../../sim/units.ts";
 import { choose, type LogEntry } from "../../boki/client/log-api.ts";
 import { hashLogBook, type Tag } from "../../boki/protocol/identifiers.ts";
-import { userCodeError } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code/user-code-error.ts";
 import { pop, push, type QueueView, UNSEEN } from "./queue.ts";
 import type { QueueTags, Steps } from "./replay.ts";
 

@@ -13,8 +13,8 @@
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { append, now, readPrev, trim } from "../../boki/client/log-api.ts";
 import { SEQNUM_MAX, type Seqnum, TAG_ALL } from "../../boki/protocol/identifiers.ts";
-import { warnOfUnknownOptions } from "../../system/option-names.ts";
-import { userCodeError } from "../../system/user-code-error.ts";
+import { warnOfUnknownOptions } from "../../system/user-code/option-names.ts";
+import { userCodeError } from "../../system/user-code/user-code-error.ts";
 import { RULES, UNSEEN } from "./queue.ts";
 import {
   catchUp,

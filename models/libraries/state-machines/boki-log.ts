@@ -7,7 +7,7 @@ import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 import { START_UP_NANOS } from "../../boki/deployment/cluster.ts";
 import { addEmbeddedLog, embeddedWorkerCosts } from "../../boki/deployment/embedded.ts";
 import { BOKI_DEFAULTS, BOKI_SETTINGS, CLUSTER_SETTINGS } from "../../boki/protocol/config.ts";
-import { MESSAGE_COSTS } from "../../system/costs.ts";
+import { MESSAGE_COSTS } from "../../system/constants/costs.ts";
 import type { Conflict } from "../../system/definition.ts";
 import type { Setting, ValuesOf } from "../../system/settings.ts";
 import { type BokiTopology, bokiClient } from "./boki-client.ts";

@@ -8,7 +8,7 @@ import { cloneState } from "../../../sim/structures/copy.ts";
 import { findValue } from "../../../sim/structures/find-value.ts";
 import { isPlain } from "../../../sim/structures/plain-data.ts";
 import type { InputContext } from "../../system/definition.ts";
-import { userCodeError } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code/user-code-error.ts";
 
 /** The argument of `defineStateMachine`. */
 export interface StateMachine<State> {

@@ -6,7 +6,7 @@
 import { choose } from "../../boki/client/log-api.ts";
 import type { CallOf } from "../../functions/call.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
-import { userCodeError } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code/user-code-error.ts";
 
 /** The ID of a workflow instance or a transaction. It is stable across re-executions, and below 2^49. */
 export type Id = number;

@@ -5,7 +5,7 @@
 
 import { ask, type FunctionSteps } from "../../functions/requests.ts";
 import type { CommandArguments, Condition, Item } from "../../stores/items.ts";
-import { userCodeError } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code/user-code-error.ts";
 import type { ItemChange, OnlyIf } from "./api.ts";
 
 /** Executes one command on the application's DynamoDB store. */

@@ -11,7 +11,7 @@ import { append, LogError, readNext } from "../../boki/client/log-api.ts";
 import type { Seqnum, Tag } from "../../boki/protocol/identifiers.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
 import type { WorkflowBug } from "../../functions/workflow-mutations.ts";
-import { userCodeError } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code/user-code-error.ts";
 import { expectSame, type Id, type Invocation, type WorkflowReply } from "./invocation.ts";
 
 /** The kinds of log stream. The kind is the low 3 bits of a tag. */

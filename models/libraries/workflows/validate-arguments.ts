@@ -1,8 +1,8 @@
 /** Validates the arguments of workflow operations at the call, so that an error points to the user's line. */
 
 import type { FunctionSteps } from "../../functions/requests.ts";
-import { describeValue, expectKey, expectStored } from "../../system/stored.ts";
-import { expectSteps, oneLine, userCodeError } from "../../system/user-code-error.ts";
+import { describeValue, expectKey, expectStored } from "../../system/user-code/stored.ts";
+import { expectSteps, oneLine, userCodeError } from "../../system/user-code/user-code-error.ts";
 import type { ItemChange, Key, Workflow } from "./api.ts";
 
 /** Wraps a `Workflow` so that invalid arguments throw a user code error. */

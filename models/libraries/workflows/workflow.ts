@@ -9,9 +9,9 @@
 import type { CallOf } from "../../functions/call.ts";
 import { type Arguments, type FunctionProgram, PROGRAM_FIELDS } from "../../functions/functions.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
-import { withYieldCheck } from "../../system/missing-yield.ts";
-import { warnOfMisspeltFields } from "../../system/option-names.ts";
-import { expectSteps, userCodeError } from "../../system/user-code-error.ts";
+import { withYieldCheck } from "../../system/user-code/missing-yield.ts";
+import { warnOfMisspeltFields } from "../../system/user-code/option-names.ts";
+import { expectSteps, userCodeError } from "../../system/user-code/user-code-error.ts";
 import type { Body, Library, Workflow } from "./api.ts";
 import { runOnBeldi } from "./beldi.ts";
 import { runOnBokiFlow } from "./bokiflow.ts";

@@ -12,12 +12,12 @@
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
+import { MESSAGE_COSTS } from "../../system/constants/costs.ts";
+import { LOG_WORK_COSTS } from "../../system/constants/hardware.ts";
+import { fitted } from "../../system/constants/provenance.ts";
 import { sequentialRole } from "../../system/coroutines.ts";
-import { MESSAGE_COSTS } from "../../system/costs.ts";
 import { defineSystem } from "../../system/definition.ts";
-import { LOG_WORK_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
-import { fitted } from "../../system/provenance.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
 import { inLatestEpoch } from "../latest-epoch.ts";

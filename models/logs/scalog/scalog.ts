@@ -14,9 +14,9 @@
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { MESSAGE_COSTS } from "../../system/costs.ts";
+import { MESSAGE_COSTS } from "../../system/constants/costs.ts";
+import { LOG_WORK_COSTS } from "../../system/constants/hardware.ts";
 import { defineSystem } from "../../system/definition.ts";
-import { LOG_WORK_COSTS } from "../../system/hardware.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import {

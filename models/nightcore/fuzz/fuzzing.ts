@@ -4,7 +4,7 @@ import { EMPTY } from "../../system/fuzz/case.ts";
 import { partsOf } from "../../system/fuzz/faults.ts";
 import type { CaseError, Fuzzing } from "../../system/fuzz/fuzzing.ts";
 import { describeOperation } from "../../system/fuzz/happening.ts";
-import { suggestion } from "../../system/suggestion.ts";
+import { suggestion } from "../../system/user-code/suggestion.ts";
 import { parseRoleSelector } from "../deployment/role-selectors.ts";
 import { START_UP_NANOS } from "../deployment/start-up.ts";
 import { RELEASED } from "../protocol/config.ts";

@@ -6,8 +6,8 @@
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
 import type { FunctionSpec, Language } from "../../applications/application.ts";
-import { measured } from "../../system/provenance.ts";
-import { flag, ioThreads } from "../../system/released.ts";
+import { measured } from "../../system/constants/provenance.ts";
+import { flag, ioThreads } from "../../system/constants/released.ts";
 import {
   count,
   defaultsOf,

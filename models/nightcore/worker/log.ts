@@ -24,7 +24,7 @@ import { observeBegun, observeReturned } from "../../boki/client/worker-observat
 import { join, SEQNUM_MAX, type Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { CallId as LogCallId } from "../../boki/protocol/messages.ts";
 import type { Observation } from "../../boki/protocol/observations.ts";
-import { userCodeError } from "../../system/user-code-error.ts";
+import { userCodeError } from "../../system/user-code/user-code-error.ts";
 import { CHANNELS_PER_PROCESS } from "../protocol/config.ts";
 import { type ClientId, callIdOf, clientOf, type LogAnswer, type LogSession } from "../protocol/messages.ts";
 import {

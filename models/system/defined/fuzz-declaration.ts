@@ -5,8 +5,8 @@ import type { AnyDefinition, FaultDeclaration } from "../definition.ts";
 import { drawFrom } from "../fuzz/draw.ts";
 import { isOptionalFault, OPTIONAL_FAULTS } from "../fuzz/fault-kinds.ts";
 import { defaultsOf, type Setting, type Settings } from "../settings.ts";
-import { guess } from "../suggestion.ts";
-import { userCodeError } from "../user-code-error.ts";
+import { guess } from "../user-code/suggestion.ts";
+import { userCodeError } from "../user-code/user-code-error.ts";
 import { rolesIn } from "./processes.ts";
 
 type Values = Readonly<Record<string, unknown>>;

@@ -2,15 +2,15 @@
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import { FOREVER } from "../../../sim/units.ts";
+import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../constants/hardware.ts";
 import type { AnyDefinition } from "../definition.ts";
-import { createSystem } from "../deployment.ts";
 import { LATENCY } from "../fuzz/case.ts";
 import { longestHold } from "../fuzz/faults.ts";
 import type { CaseRun, Deployed } from "../fuzz/fuzzing.ts";
 import { pendingIn } from "../fuzz/settling.ts";
 import type { OutcomeCounts } from "../fuzz/verdict.ts";
-import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../hardware.ts";
 import { monitorInvariants } from "../invariants.ts";
+import { createSystem } from "./deployment.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
 import { confirmationOf, hasEventually, settleNanosOf } from "./settle.ts";
 

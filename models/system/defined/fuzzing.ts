@@ -8,7 +8,7 @@ import type { CaseError, Fuzzing } from "../fuzz/fuzzing.ts";
 import { situationsOf } from "../invariant-forms.ts";
 import type { StandardScenario } from "../scenario.ts";
 import { caseDefaultsOf, type Settings } from "../settings.ts";
-import { oneLine } from "../user-code-error.ts";
+import { oneLine } from "../user-code/user-code-error.ts";
 import { allowsCrash, type CrashBudget, withinDownLimit } from "./crash-budget.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
 import { declaredFaults, roleChecker } from "./fuzz-declaration.ts";

@@ -3,8 +3,8 @@
 import type { AnyDefinition } from "../definition.ts";
 import { predicatesOf, situationsOf } from "../invariant-forms.ts";
 import { defaultsOf, type Settings } from "../settings.ts";
-import { suggestion } from "../suggestion.ts";
-import { warnOnce } from "../warn-once.ts";
+import { suggestion } from "../user-code/suggestion.ts";
+import { warnOnce } from "../user-code/warn-once.ts";
 import { rolesIn } from "./processes.ts";
 
 /** The failures that the fuzzer detects in every system. */

@@ -5,11 +5,11 @@
 
 import type { Process } from "../../../sim/processes/process.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
+import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../constants/hardware.ts";
 import type { AnyDefinition } from "../definition.ts";
-import { createSystem, type SystemDeployment } from "../deployment.ts";
-import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../hardware.ts";
 import type { FaultTargets } from "../system.ts";
-import { USER_CODE_ERROR } from "../user-code-error.ts";
+import { USER_CODE_ERROR } from "../user-code/user-code-error.ts";
+import { createSystem, type SystemDeployment } from "./deployment.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 

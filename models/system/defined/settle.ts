@@ -2,11 +2,11 @@
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
-import { HAS_SETTLED } from "../checker.ts";
 import type { AnyDefinition } from "../definition.ts";
-import type { SystemDeployment } from "../deployment.ts";
 import { describeWait, pendingIn, settle, staysSettled } from "../fuzz/settling.ts";
 import { predicatesOf } from "../invariant-forms.ts";
+import { HAS_SETTLED } from "./checker.ts";
+import type { SystemDeployment } from "./deployment.ts";
 
 const OPERATIONS_NANOS: Nanos = 30 * SECOND;
 /** Background work may need several retries. */

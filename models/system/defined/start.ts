@@ -2,9 +2,9 @@
 
 import { FOREVER } from "../../../sim/units.ts";
 import type { AnyDefinition } from "../definition.ts";
-import { createSystem } from "../deployment.ts";
 import type { Running, RunOptions } from "../run/running.ts";
 import type { StandardScenario } from "../scenario.ts";
+import { createSystem } from "./deployment.ts";
 import { settleRun } from "./settle.ts";
 
 export function startDefined(

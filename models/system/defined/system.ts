@@ -1,15 +1,15 @@
 /** Turns a `defineSystem` value into a `System`. */
 
 import type { Tagged } from "../../../sim/machine.ts";
+import { HOST_NETWORK_SETTINGS } from "../constants/hardware.ts";
 import type { AnyDefinition } from "../definition.ts";
-import { HOST_NETWORK_SETTINGS } from "../hardware.ts";
 import { descriptionsOf, predicatesOf } from "../invariant-forms.ts";
 import { createPhases } from "../phases.ts";
 import { loadOf } from "../run/offered-load.ts";
 import { operationsOfClients } from "../run/operation-names.ts";
 import type { StandardScenario } from "../scenario.ts";
 import type { FuzzTarget } from "../system.ts";
-import { onOneLine } from "../user-code-error.ts";
+import { onOneLine } from "../user-code/user-code-error.ts";
 import { withCrashBudget } from "./crash-budget.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
 import { fuzzingOf } from "./fuzzing.ts";

@@ -1,12 +1,12 @@
 /**
- * The client of an exploration. Unlike the load generator (../client.ts), it has no arrival times and no
+ * The client of an exploration. Unlike the load generator (../defined/client.ts), it has no arrival times and no
  * weights, so its state holds only its progress through a bounded workload.
  */
 
 import type { Effects, Machine, OperationId, Tagged } from "../../../sim/machine.ts";
 import { has } from "../../../sim/structures/in-flight.ts";
-import { beginOperation, completeOperation, operationPrograms } from "../client-operations.ts";
 import { BY_REQUEST_FIELD, type Coroutines, coroutineDriver, noCoroutines } from "../coroutines.ts";
+import { beginOperation, completeOperation, operationPrograms } from "../defined/client-operations.ts";
 import type { Operation } from "../definition.ts";
 import type { OperationResult } from "../requests.ts";
 import type { Workload } from "./declaration.ts";

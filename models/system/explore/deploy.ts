@@ -4,14 +4,14 @@ import type { Model, StateView, TimerClass } from "../../../sim/explore/model.ts
 import { STUCK } from "../../../sim/explore/model.ts";
 import type { Address } from "../../../sim/machine.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
-import { evaluate, HAS_SETTLED, isReached, viewOf, violationIn } from "../checker.ts";
+import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../constants/hardware.ts";
+import { evaluate, HAS_SETTLED, isReached, viewOf, violationIn } from "../defined/checker.ts";
+import { createSystem, type SystemDeployment } from "../defined/deployment.ts";
 import type { AnyDefinition } from "../definition.ts";
-import { createSystem, type SystemDeployment } from "../deployment.ts";
-import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../hardware.ts";
 import { descriptionsOf, predicatesOf, situationsOf } from "../invariant-forms.ts";
 import { expectDeclared } from "../invariants.ts";
 import type { Isolation } from "../isolation/isolation.ts";
-import { oneLine } from "../user-code-error.ts";
+import { oneLine } from "../user-code/user-code-error.ts";
 import { BEGIN, type BoundedClientState, createBoundedClient, isLateReply } from "./client.ts";
 import type { Subject } from "./declaration.ts";
 

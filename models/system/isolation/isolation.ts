@@ -13,7 +13,7 @@ import { type Change, ChangeDetector, type Origin } from "../../../sim/structure
 import { pathTo } from "../../../sim/structures/find-value.ts";
 import { typeOf } from "../../../sim/structures/plain-data.ts";
 import type { AnyDefinition } from "../definition.ts";
-import { warnOnce } from "../warn-once.ts";
+import { warnOnce } from "../user-code/warn-once.ts";
 import { detachedCopy, hasHiddenState } from "./detached-copy.ts";
 import { IsolatedEffects } from "./isolated-effects.ts";
 

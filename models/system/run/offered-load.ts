@@ -1,7 +1,7 @@
 /** The load that a scenario offers, in the same form for every system. Results are compared with it. */
 
 import type { Nanos } from "../../../sim/units.ts";
-import type { Arrival, ConnectionArrival } from "../arrivals.ts";
+import type { Arrival, ConnectionArrival } from "../load/arrivals.ts";
 
 /** One workload. Times count from the start of the warm-up. */
 export interface OfferedLoad {

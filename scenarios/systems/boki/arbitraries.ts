@@ -15,7 +15,7 @@ import {
 } from "../../../models/boki/fuzz/case.ts";
 import { budgetOf } from "../../../models/boki/fuzz/fault-budget.ts";
 import { BOKI_DEFAULTS, type BokiConfig } from "../../../models/boki/protocol/config.ts";
-import { warnOfUnknownOptions } from "../../../models/system/option-names.ts";
+import { warnOfUnknownOptions } from "../../../models/system/user-code/option-names.ts";
 import type {
   DiskRule,
   Fault,

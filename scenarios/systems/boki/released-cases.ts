@@ -17,7 +17,7 @@ import { boki } from "../../../models/boki/system.ts";
 import type { CommonCase } from "../../../models/system/fuzz/case.ts";
 import type { Failure as AnyFailure, Verdict as AnyVerdict } from "../../../models/system/fuzz/verdict.ts";
 import { rulesOf } from "../../../models/system/fuzz/verdict.ts";
-import { warnOfUnknownOptions } from "../../../models/system/option-names.ts";
+import { warnOfUnknownOptions } from "../../../models/system/user-code/option-names.ts";
 import { type Expected, formatCase as formatAny, readCase } from "../../cases/case-file.ts";
 import { drawCase } from "../../cases/generate-case.ts";
 import { downgraded, upgraded } from "../../cases/layout.ts";

@@ -19,9 +19,9 @@ import {
 } from "../../../models/nightcore/protocol/config.ts";
 import { SWITCHED } from "../../../models/nightcore/protocol/mutations.ts";
 import type { SharedLogScenario } from "../../../models/nightcore-boki/start.ts";
-import type { Rate } from "../../../models/system/rate.ts";
+import type { Rate } from "../../../models/system/load/rate.ts";
+import { TIMETABLE_THREADS } from "../../../models/system/load/timetable.ts";
 import type { Replay } from "../../../models/system/replay/replay.ts";
-import { TIMETABLE_THREADS } from "../../../models/system/timetable.ts";
 import { resolveExpectations, resolveWarmup } from "../../format/common-resolve.ts";
 import { resolveFaults } from "../../format/faults/resolve.ts";
 import { resolveZones } from "../../format/faults/zones.ts";

@@ -1,7 +1,7 @@
 /** The fields of the standard scenario syntax: the common ones, the system's settings, and its workloads. */
 
 import { z } from "zod";
-import { CORES_PER_HOST, HOST_NETWORK_SETTINGS } from "../../../models/system/hardware.ts";
+import { CORES_PER_HOST, HOST_NETWORK_SETTINGS } from "../../../models/system/constants/hardware.ts";
 import type { System } from "../../../models/system/system.ts";
 import { arrivalFields } from "../../format/arrival-fields.ts";
 import { count, quantity, text, weight, word } from "../../format/fields.ts";

@@ -8,7 +8,7 @@ import { LOG_PHASES } from "../../../models/boki/deployment/phases.ts";
 import { BOKI_DEFAULTS, NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
 import type { WorkloadConfig } from "../../../models/boki/workload/config.ts";
 import { OPERATION_NAMES } from "../../../models/boki/workload/operations.ts";
-import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
+import { DISK_DEFAULTS } from "../../../models/system/constants/hardware.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { followPath, type Path } from "../../../sim/trace/critical-path.ts";
 import type { TracedOperation } from "../../../sim/trace/records.ts";

@@ -25,7 +25,7 @@ import {
 import type { DefectId } from "../../../models/boki/protocol/defects.ts";
 import type { BokiMessage } from "../../../models/boki/protocol/messages.ts";
 import type { WorkloadConfig } from "../../../models/boki/workload/config.ts";
-import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
+import { DISK_DEFAULTS } from "../../../models/system/constants/hardware.ts";
 import type { InvariantMonitor } from "../../../models/system/invariants.ts";
 import type { FaultPlan } from "../../../sim/faults/fault.ts";
 import { installFaults } from "../../../sim/faults/injector.ts";

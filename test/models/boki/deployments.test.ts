@@ -7,7 +7,7 @@ import {
 import { BOKI_DEFAULTS, CLUSTER_DEFAULTS, NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
 import type { StorageState } from "../../../models/boki/storage/state.ts";
 import type { WorkloadConfig } from "../../../models/boki/workload/config.ts";
-import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
+import { DISK_DEFAULTS } from "../../../models/system/constants/hardware.ts";
 import { stateDifference } from "../../../sim/structures/compare.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 

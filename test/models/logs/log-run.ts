@@ -1,9 +1,9 @@
 /** Short, seeded runs of a shared log for tests. */
 
 import { NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
+import { DISK_DEFAULTS } from "../../../models/system/constants/hardware.ts";
+import { createSystem, type SystemConfig } from "../../../models/system/defined/deployment.ts";
 import type { SystemDefinition } from "../../../models/system/definition.ts";
-import { createSystem, type SystemConfig } from "../../../models/system/deployment.ts";
-import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
 import { defaultsOf, type Settings, type ValuesOf } from "../../../models/system/settings.ts";
 import type { FaultPlan } from "../../../sim/faults/fault.ts";
 import { installFaults } from "../../../sim/faults/injector.ts";

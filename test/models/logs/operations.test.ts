@@ -3,7 +3,7 @@ import { corfu } from "../../../models/logs/corfu/corfu.ts";
 import { erwin } from "../../../models/logs/erwin/erwin.ts";
 import { raft } from "../../../models/logs/raft/raft.ts";
 import { scalog } from "../../../models/logs/scalog/scalog.ts";
-import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
+import { DISK_DEFAULTS } from "../../../models/system/constants/hardware.ts";
 import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 import { runLog } from "./log-run.ts";
 

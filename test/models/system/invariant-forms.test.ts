@@ -13,8 +13,8 @@ import {
 import { runReplication } from "../../../experiments/run/replication.ts";
 import { standardSystem } from "../../../models/public/standardize.ts";
 import { fuzzTargetOf, useSystem } from "../../../models/registry.ts";
-import { createSystem } from "../../../models/system/deployment.ts";
-import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../../../models/system/hardware.ts";
+import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../../../models/system/constants/hardware.ts";
+import { createSystem } from "../../../models/system/defined/deployment.ts";
 import { runCase } from "../../../scenarios/cases/run-case.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";

@@ -1,7 +1,7 @@
 /** A missing `yield*` is reported as an error. */
 
 import { expect, test } from "vitest";
-import { checkYields, withYieldCheck } from "../../../models/system/missing-yield.ts";
+import { checkYields, withYieldCheck } from "../../../models/system/user-code/missing-yield.ts";
 
 type Steps<Value> = Generator<string, Value, number>;
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { momentAfter, type RateStep } from "../../../models/system/rate.ts";
+import { momentAfter, type RateStep } from "../../../models/system/load/rate.ts";
 import { FOREVER, MILLISECOND, SECOND } from "../../../sim/units.ts";
 
 const STEPS: readonly RateStep[] = [

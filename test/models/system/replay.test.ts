@@ -1,7 +1,7 @@
 /** The calls that a replay generates from the rows of a recording. */
 
 import { expect, test } from "vitest";
-import { armNextArrival, createSchedule } from "../../../models/system/arrival-scheduler.ts";
+import { armNextArrival, createSchedule } from "../../../models/system/load/arrival-scheduler.ts";
 import { storeRecording } from "../../../models/system/replay/recording-store.ts";
 import { createCursor, FROM_MIX, nextCall } from "../../../models/system/replay/replay.ts";
 import { streamFor } from "../../../sim/random/streams.ts";

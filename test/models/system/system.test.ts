@@ -1,8 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
-import type { Arrival } from "../../../models/system/arrivals.ts";
-import { createSystem } from "../../../models/system/deployment.ts";
-import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
+import { DISK_DEFAULTS } from "../../../models/system/constants/hardware.ts";
+import { createSystem } from "../../../models/system/defined/deployment.ts";
+import type { Arrival } from "../../../models/system/load/arrivals.ts";
 import { ok, sleep } from "../../../models/system/requests.ts";
 import { defaultsOf } from "../../../models/system/settings.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { dueNanos, newProgress, sendNanos } from "../../../models/system/timetable.ts";
+import { dueNanos, newProgress, sendNanos } from "../../../models/system/load/timetable.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 
 const PERIOD = 10 * MILLISECOND;

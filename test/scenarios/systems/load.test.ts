@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { BOKI_DEFAULTS, CLUSTER_DEFAULTS, NETWORK_DEFAULTS } from "../../../models/boki/protocol/config.ts";
-import { DISK_DEFAULTS } from "../../../models/system/hardware.ts";
+import { DISK_DEFAULTS } from "../../../models/system/constants/hardware.ts";
 import { readSource } from "../../../scenarios/format/files/source.ts";
 import { formatProblems, type ScenarioError } from "../../../scenarios/format/problems.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";

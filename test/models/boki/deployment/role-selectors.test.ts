@@ -8,7 +8,7 @@ import {
   CLUSTER_DEFAULTS,
   NETWORK_DEFAULTS,
 } from "../../../../models/boki/protocol/config.ts";
-import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
+import { DISK_DEFAULTS } from "../../../../models/system/constants/hardware.ts";
 import { MILLISECOND } from "../../../../sim/units.ts";
 
 /** Returns a deployment with two physical logs that changes to other sequencers after 50 ms. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { client } from "../../../../models/boki/workload/client.ts";
 import type { WorkloadConfig } from "../../../../models/boki/workload/config.ts";
-import type { Arrival } from "../../../../models/system/arrivals.ts";
+import type { Arrival } from "../../../../models/system/load/arrivals.ts";
 import type { TimerName } from "../../../../sim/machine.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../../sim/units.ts";
 import { fakeEffects, takeKind } from "../fake-effects.ts";

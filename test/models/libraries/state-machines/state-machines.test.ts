@@ -5,7 +5,7 @@ import { keyValues } from "../../../../models/libraries/state-machines/key-value
 import { MUTATIONS_OF_LISTS } from "../../../../models/libraries/state-machines/mutations.ts";
 import type { ServerState } from "../../../../models/libraries/state-machines/server-state.ts";
 import { defineStateMachine } from "../../../../models/libraries/state-machines/system.ts";
-import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
+import { DISK_DEFAULTS } from "../../../../models/system/constants/hardware.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
 import { failuresOf, isFound } from "../../logs/cases.ts";

@@ -5,7 +5,7 @@ import { erwinChecks } from "../../../../models/logs/erwin/checks.ts";
 import { erwin } from "../../../../models/logs/erwin/erwin.ts";
 import type { ErwinView } from "../../../../models/logs/erwin/messages.ts";
 import type { ErwinMutation } from "../../../../models/logs/erwin/mutations.ts";
-import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
+import { DISK_DEFAULTS } from "../../../../models/system/constants/hardware.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
 import { failuresOf, isFound } from "../cases.ts";
 import { type RunOptions, runLog } from "../log-run.ts";

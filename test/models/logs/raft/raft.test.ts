@@ -5,7 +5,7 @@ import { entryAt, lastIndex } from "../../../../models/logs/raft/log.ts";
 import type { RaftMutation } from "../../../../models/logs/raft/mutations.ts";
 import { raft } from "../../../../models/logs/raft/raft.ts";
 import type { RaftNodeState } from "../../../../models/logs/raft/state.ts";
-import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
+import { DISK_DEFAULTS } from "../../../../models/system/constants/hardware.ts";
 import type { ValuesOf } from "../../../../models/system/settings.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";

@@ -5,7 +5,7 @@ import type { ScalogMutation } from "../../../../models/logs/scalog/mutations.ts
 import type { OrdererState } from "../../../../models/logs/scalog/orderer.ts";
 import { scalog } from "../../../../models/logs/scalog/scalog.ts";
 import type { DataServerState } from "../../../../models/logs/scalog/server.ts";
-import { DISK_DEFAULTS } from "../../../../models/system/hardware.ts";
+import { DISK_DEFAULTS } from "../../../../models/system/constants/hardware.ts";
 import type { ValuesOf } from "../../../../models/system/settings.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
 import { last, list, slice } from "../../../../sim/structures/list.ts";

@@ -3,9 +3,9 @@
 import { describe, expect, test, vi } from "vitest";
 import { explore } from "../../../../api/property/explore.ts";
 import { targetOf } from "../../../../api/property/target.ts";
+import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../../../../models/system/constants/hardware.ts";
+import { createSystem } from "../../../../models/system/defined/deployment.ts";
 import { defineSystem } from "../../../../models/system/definition.ts";
-import { createSystem } from "../../../../models/system/deployment.ts";
-import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../../../../models/system/hardware.ts";
 import { always, eventually, history } from "../../../../models/system/invariant-forms.ts";
 import { ask, askAll, ok, replyTo, sleep, unknown } from "../../../../models/system/requests.ts";
 import { drawCase } from "../../../../scenarios/cases/generate-case.ts";

@@ -1,23 +1,23 @@
 /** Builds the simulation of a `defineSystem` value: its processes, their hosts, the links and the clients. */
 
-import type { Address, Observed } from "../../sim/machine.ts";
-import type { LinkProfile } from "../../sim/network/network.ts";
-import type { AnyMachine } from "../../sim/processes/interpreter.ts";
-import { Simulation } from "../../sim/simulation.ts";
-import type { SimulationOptions } from "../../sim/simulation-options.ts";
-import type { Nanos } from "../../sim/units.ts";
+import type { Address, Observed } from "../../../sim/machine.ts";
+import type { LinkProfile } from "../../../sim/network/network.ts";
+import type { AnyMachine } from "../../../sim/processes/interpreter.ts";
+import { Simulation } from "../../../sim/simulation.ts";
+import type { SimulationOptions } from "../../../sim/simulation-options.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import { CLIENT_COSTS, MESSAGE_COSTS } from "../constants/costs.ts";
+import type { DiskConfig } from "../constants/hardware.ts";
+import type { Deployment, SystemDefinition } from "../definition.ts";
+import type { InvariantMonitor } from "../invariants.ts";
+import { withCheckedStates } from "../isolation/checked-states.ts";
+import type { Isolation } from "../isolation/isolation.ts";
+import type { SystemNetwork } from "../scenario.ts";
+import type { Settings, ValuesOf } from "../settings.ts";
+import { userCodeError } from "../user-code/user-code-error.ts";
 import { monitorDefinition, unsettledIn, viewOf, watchSituations } from "./checker.ts";
 import { type ClientConfig, createClient } from "./client.ts";
-import { CLIENT_COSTS, MESSAGE_COSTS } from "./costs.ts";
-import type { Deployment, SystemDefinition } from "./definition.ts";
-import type { DiskConfig } from "./hardware.ts";
-import type { InvariantMonitor } from "./invariants.ts";
-import { withCheckedStates } from "./isolation/checked-states.ts";
-import type { Isolation } from "./isolation/isolation.ts";
 import type { LowLevelDeployment, RoleRouting } from "./low-level.ts";
-import type { SystemNetwork } from "./scenario.ts";
-import type { Settings, ValuesOf } from "./settings.ts";
-import { userCodeError } from "./user-code-error.ts";
 
 export interface SystemConfig<S extends Settings = Settings>
   extends Omit<SimulationOptions, "routing" | "observer" | "history"> {

@@ -4,11 +4,11 @@
  * fast it may catch up, and how late its timer fires.
  */
 
-import type { Effects } from "../../sim/machine.ts";
-import type { Distribution } from "../../sim/random/distribution.ts";
-import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
-import { fitted } from "./provenance.ts";
-import { times } from "./settings.ts";
+import type { Effects } from "../../../sim/machine.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
+import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
+import { fitted } from "../constants/provenance.ts";
+import { times } from "../settings.ts";
 
 /** A connection that is behind its timetable sends at this multiple of its rate until it has caught up. */
 const CATCH_UP = 1.2;

@@ -3,8 +3,7 @@
  * these constants, so that a comparison shows the differences between the systems.
  */
 
-import { MICROSECOND } from "../../sim/units.ts";
-import { assumed, fitted, fromSource, measured } from "./provenance.ts";
+import { MICROSECOND } from "../../../sim/units.ts";
 import {
   bitRate,
   byteRate,
@@ -16,7 +15,8 @@ import {
   time,
   times,
   type ValuesOf,
-} from "./settings.ts";
+} from "../settings.ts";
+import { assumed, fitted, fromSource, measured } from "./provenance.ts";
 
 /** CPU times in nanoseconds. */
 export const MACHINE_COST_SETTINGS = {

@@ -3,8 +3,8 @@
  * systems share these costs, so that a comparison shows the differences between their protocols.
  */
 
-import type { CostModel, Tagged } from "../../sim/machine.ts";
-import type { Bytes } from "../../sim/units.ts";
+import type { CostModel, Tagged } from "../../../sim/machine.ts";
+import type { Bytes } from "../../../sim/units.ts";
 import { LOG_WORK_COSTS, MACHINE_COSTS } from "./hardware.ts";
 
 const HEADER_BYTES: Bytes = 64;

@@ -3,12 +3,12 @@
  * of host, threads and links; a built-in model that is embedded in another system brings its calibrated ones.
  */
 
-import type { Address } from "../../sim/machine.ts";
-import type { LinkProfile } from "../../sim/network/network.ts";
-import type { ProcessOptions } from "../../sim/processes/process.ts";
-import type { Distribution } from "../../sim/random/distribution.ts";
-import type { Host } from "../../sim/simulation.ts";
-import type { Processors } from "./hardware.ts";
+import type { Address } from "../../../sim/machine.ts";
+import type { LinkProfile } from "../../../sim/network/network.ts";
+import type { ProcessOptions } from "../../../sim/processes/process.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
+import type { Host } from "../../../sim/simulation.ts";
+import type { Processors } from "../constants/hardware.ts";
 
 /** Chooses the link between two processes by their roles. Returns undefined for the default link. */
 export type RoleRouting = (sender: string, receiver: string, sameHost: boolean) => LinkProfile | undefined;

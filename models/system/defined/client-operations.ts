@@ -1,10 +1,10 @@
 /** Begins and completes the operations of a defined system, for the load generator and for exploration. */
 
-import type { Effects, OperationId } from "../../sim/machine.ts";
-import type { Nanos } from "../../sim/units.ts";
-import type { ClientArgs, Operation } from "./definition.ts";
-import type { OperationResult, Step } from "./requests.ts";
-import { expectSteps, userCodeError } from "./user-code-error.ts";
+import type { Effects, OperationId } from "../../../sim/machine.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import type { ClientArgs, Operation } from "../definition.ts";
+import type { OperationResult, Step } from "../requests.ts";
+import { expectSteps, userCodeError } from "../user-code/user-code-error.ts";
 
 type Operations = Readonly<Record<string, Operation<unknown>>>;
 

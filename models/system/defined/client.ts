@@ -1,7 +1,9 @@
 /** The load generator of a defined system: runs the system's operations as coroutines and measures them. */
 
-import type { Effects, Machine, OperationId, Tagged } from "../../sim/machine.ts";
-import type { Nanos } from "../../sim/units.ts";
+import type { Effects, Machine, OperationId, Tagged } from "../../../sim/machine.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import { type Coroutines, coroutineDriver, noCoroutines } from "../coroutines.ts";
+import type { Operation } from "../definition.ts";
 import {
   ARRIVAL,
   armAtStart,
@@ -13,12 +15,10 @@ import {
   type Schedule,
   startLanes,
   wakeLane,
-} from "./arrival-scheduler.ts";
-import type { Arrival, Script } from "./arrivals.ts";
+} from "../load/arrival-scheduler.ts";
+import type { Arrival, Script } from "../load/arrivals.ts";
+import type { OperationResult } from "../requests.ts";
 import { beginOperation, completeOperation, operationPrograms } from "./client-operations.ts";
-import { type Coroutines, coroutineDriver, noCoroutines } from "./coroutines.ts";
-import type { Operation } from "./definition.ts";
-import type { OperationResult } from "./requests.ts";
 
 export interface ClientConfig {
   readonly topology: unknown;

@@ -9,12 +9,12 @@
  * Hot code, guarded by `npm run bench -- --only boki` and `--only nightcore`.
  */
 
-import type { Effects, Tagged, TimerValue } from "../../sim/machine.ts";
-import type { Distribution } from "../../sim/random/distribution.ts";
-import { FOREVER, type Nanos, SECOND, toNanos } from "../../sim/units.ts";
+import type { Effects, Tagged, TimerValue } from "../../../sim/machine.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
+import { FOREVER, type Nanos, SECOND, toNanos } from "../../../sim/units.ts";
+import { createCursor, nextCall, type ReplayCursor } from "../replay/replay.ts";
 import type { Arrival, ConnectionArrival, Script } from "./arrivals.ts";
 import { momentAfter, type Rate, rateAt } from "./rate.ts";
-import { createCursor, nextCall, type ReplayCursor } from "./replay/replay.ts";
 import {
   dueNanos,
   firstDueNanos,

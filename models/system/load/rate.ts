@@ -1,6 +1,6 @@
 /** Request rates that may change in steps. */
 
-import { FOREVER, type Nanos, SECOND } from "../../sim/units.ts";
+import { FOREVER, type Nanos, SECOND } from "../../../sim/units.ts";
 
 export interface RateStep {
   /** Counted from the start of the load, in ascending order. No request arrives before the first step. */

@@ -1,10 +1,10 @@
 /** Errors that a user's system or function code caused, as opposed to bugs in bokisim. */
 
-import { ContractError, StallError, USER_CODE_ERROR } from "../../sim/processes/step-errors.ts";
-import type { Distribution } from "../../sim/random/distribution.ts";
-import { compile } from "../../sim/random/sampling.ts";
-import type { Simulation } from "../../sim/simulation.ts";
-import { findValue } from "../../sim/structures/find-value.ts";
+import { ContractError, StallError, USER_CODE_ERROR } from "../../../sim/processes/step-errors.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
+import { compile } from "../../../sim/random/sampling.ts";
+import type { Simulation } from "../../../sim/simulation.ts";
+import { findValue } from "../../../sim/structures/find-value.ts";
 
 export { USER_CODE_ERROR };
 

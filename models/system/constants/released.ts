@@ -1,7 +1,7 @@
 /** Helpers for settings that mirror the flags of the released Nightcore and Boki. */
 
-import { THREADS_MAX } from "../../sim/events/events.ts";
-import { count } from "./settings.ts";
+import { THREADS_MAX } from "../../../sim/events/events.ts";
+import { count } from "../settings.ts";
 
 /** Returns the `source` text of a default that comes from a flag. */
 export const flag = (name: string): string => `flag \`${name}\` of the released code`;

@@ -1,9 +1,9 @@
 /** Arrival patterns: when clients start their operations. arrival-scheduler.ts turns them into timers. */
 
-import type { Distribution } from "../../sim/random/distribution.ts";
-import type { Nanos } from "../../sim/units.ts";
+import type { Distribution } from "../../../sim/random/distribution.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import type { Replay } from "../replay/replay.ts";
 import type { Rate } from "./rate.ts";
-import type { Replay } from "./replay/replay.ts";
 
 /** Each client runs an operation, waits for `think`, and runs the next. */
 export interface ClosedLoop {

@@ -1,13 +1,13 @@
 /** Checks one run of a `defineSystem` value against its declared invariants and its `check` callback. */
 
-import { violationOfPrefix } from "../../sim/explore/history-prefix.ts";
-import type { Address } from "../../sim/machine.ts";
-import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
-import { ContractError } from "../../sim/processes/step-errors.ts";
-import type { Simulation } from "../../sim/simulation.ts";
-import type { Nanos } from "../../sim/units.ts";
-import type { AnyDefinition, RunView } from "./definition.ts";
-import { describeWait } from "./fuzz/settling.ts";
+import { violationOfPrefix } from "../../../sim/explore/history-prefix.ts";
+import type { Address } from "../../../sim/machine.ts";
+import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
+import { ContractError } from "../../../sim/processes/step-errors.ts";
+import type { Simulation } from "../../../sim/simulation.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import type { AnyDefinition, RunView } from "../definition.ts";
+import { describeWait } from "../fuzz/settling.ts";
 import {
   descriptionsOf,
   type LiveProcesses,
@@ -17,9 +17,9 @@ import {
   type Situation,
   type StateInvariant,
   situationsOf,
-} from "./invariant-forms.ts";
-import { type InvariantMonitor, monitorInvariants } from "./invariants.ts";
-import { expectNoDates, userCodeError } from "./user-code-error.ts";
+} from "../invariant-forms.ts";
+import { type InvariantMonitor, monitorInvariants } from "../invariants.ts";
+import { expectNoDates, userCodeError } from "../user-code/user-code-error.ts";
 
 /** Returns the read access that checks have to a deployment. All processes must have been added. */
 export function viewOf<Values, Topology>(
