@@ -34,7 +34,7 @@ export class Tape {
   private readonly numbers: number[] = [];
   /** The distinct names and messages. The tape stores their indices. */
   private readonly things: unknown[] = [];
-  private readonly places = new Map<unknown, number>();
+  private readonly indices = new Map<unknown, number>();
 
   /** Records the steps of a simulation. Call it before the simulation starts. */
   record(simulation: Simulation): void {
@@ -105,8 +105,8 @@ export class Tape {
   }
 
   private placeOf(key: unknown, thing: unknown = key): number {
-    if (!this.places.has(key)) this.places.set(key, this.things.push(thing) - 1);
-    return this.places.get(key)!;
+    if (!this.indices.has(key)) this.indices.set(key, this.things.push(thing) - 1);
+    return this.indices.get(key)!;
   }
 }
 

@@ -166,8 +166,8 @@ export async function overwritesAny(
   { file, isReplaced }: Target,
 ): Promise<boolean> {
   if (!isReplaced) return false;
-  const places = await Promise.all(files.map((each) => realpath(each).catch(() => undefined)));
-  return places.includes(file);
+  const realPaths = await Promise.all(files.map((each) => realpath(each).catch(() => undefined)));
+  return realPaths.includes(file);
 }
 
 /** The directories that this command created, as ranges from the topmost new one to the requested one. */

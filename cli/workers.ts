@@ -21,7 +21,7 @@ export interface WorkersChoice {
 /** Calls `work` with local threads, or with remote workers if `--on` was given. */
 export async function withWorkers<T>(
   { jobs, on, quiet }: WorkersChoice,
-  work: (hands: WorkerPool) => Promise<T>,
+  work: (pool: WorkerPool) => Promise<T>,
 ): Promise<T> {
   if (on === undefined) {
     const threads = threadsFor(jobs);

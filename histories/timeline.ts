@@ -50,8 +50,8 @@ export function timelineOf(unordered: readonly Operation[]): Timeline {
   const times = float64Array(count);
   let operations = unordered;
   if (!readTimes(operations, invoked, times)) {
-    const places = Int32Array.from(unordered, (_, place) => place);
-    operations = Array.from(inOrder(places, invoked), (place) => unordered[place]!);
+    const positions = Int32Array.from(unordered, (_, place) => place);
+    operations = Array.from(inOrder(positions, invoked), (place) => unordered[place]!);
     readTimes(operations, invoked, times);
   }
   const numbers = int32Array(count);

@@ -59,11 +59,11 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
     return `${constant.station} is the bottleneck: it is busy ${percentOf(constant)} of the time, with ${queue} jobs waiting on average${peersOf(constant, stations)}.`;
   }
   const station = worstStation(limits);
-  const place = worstPool(limits);
+  const pool = worstPool(limits);
   // Calls keep their worker while they wait for a station, so a saturated station also saturates the pool.
   // Blame the pool only if it was saturated for much longer.
-  if (place !== undefined && (station === undefined || lengthOf(place.full) > 2 * lengthOf(station.full)))
-    return causeSentences(place, limits);
+  if (pool !== undefined && (station === undefined || lengthOf(pool.full) > 2 * lengthOf(station.full)))
+    return causeSentences(pool, limits);
   if (station !== undefined) return stationSentence(station);
   // Rejected calls form no queue, so no pool appears saturated.
   if (limits.rejectingLimit !== undefined) return `${limits.rejectingLimit} was the bottleneck.`;
@@ -78,7 +78,7 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
   const busiest = maxBy(stations, ({ utilisation }) => utilisation.mean);
   const bounded = busiestBounded(limits);
   if (bounded !== undefined && bounded.share >= Math.max(NEAR_SATURATION, busiest?.utilisation.mean ?? 0)) {
-    const { name, count } = bounded.place;
+    const { name, count } = bounded.pool;
     return `No bottleneck. Close to saturation: the ${name}, at ${(bounded.share * 100).toFixed(0)}% utilisation with a maximum of ${readableCount(Math.max(...count))}.`;
   }
   if (busiest === undefined) return "No station did any work.";
@@ -162,23 +162,23 @@ function maxBy(
  * cause.
  */
 function causeSentences(held: SaturatedPool, limits: BottleneckEvidence): string {
-  const place = downstreamPool(held, limits);
-  const station = downstreamStation(place ?? held, limits);
-  const cause = station === undefined ? poolSentence(place ?? held, limits) : stationSentence(station);
-  if (place === undefined && station === undefined) return cause;
-  return `${cause} As a result, ${queueOf(held)} waited for ${held.place.name}.`;
+  const pool = downstreamPool(held, limits);
+  const station = downstreamStation(pool ?? held, limits);
+  const cause = station === undefined ? poolSentence(pool ?? held, limits) : stationSentence(station);
+  if (pool === undefined && station === undefined) return cause;
+  return `${cause} As a result, ${queueOf(held)} waited for ${held.pool.name}.`;
 }
 
 function poolSentence(
-  { place, full }: SaturatedPool,
-  { warmupNanos, places: { intervalNanos } }: BottleneckEvidence,
+  { pool, full }: SaturatedPool,
+  { warmupNanos, occupancy: { intervalNanos } }: BottleneckEvidence,
 ): string {
-  const { name, waiting } = place;
-  const most = Math.max(...samplesWithin(place.count, intervalNanos, full));
+  const { name, waiting } = pool;
+  const most = Math.max(...samplesWithin(pool.count, intervalNanos, full));
   const measured = intervalNanos * waiting.length - warmupNanos;
   const what = `${name[0]!.toUpperCase()}${name.slice(1)}`;
   const all = most === 1 ? "the only one" : `all ${readableCount(most)}`;
-  const queue = queueOf({ place, full });
+  const queue = queueOf({ pool, full });
   const when = `for ${readable(TIME, lengthOf(full))}, starting at ${readable(TIME, full.fromNanos)}`;
   if (most === 0) return `There were no ${name} ${when}, and ${queue} waited for one.`;
   if (lengthOf(full) >= THROUGHOUT * measured)
@@ -188,5 +188,5 @@ function poolSentence(
 
 const WAITERS = { workers: "call", calls: "call", connections: "request", consumers: "message" } as const;
 
-const queueOf = ({ place: { kind }, full: { waitingMax } }: SaturatedPool): string =>
+const queueOf = ({ pool: { kind }, full: { waitingMax } }: SaturatedPool): string =>
   waitingMax === 1 ? `1 ${WAITERS[kind]}` : `up to ${readableCount(waitingMax)} ${WAITERS[kind]}s`;

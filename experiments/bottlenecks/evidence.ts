@@ -1,7 +1,7 @@
 /** The measurements from which a bottleneck is identified. */
 
 import type { Nanos } from "../../sim/units.ts";
-import type { PlacesSeries, ReplicationResult } from "../run/replication.ts";
+import type { OccupancySeries, ReplicationResult } from "../run/replication.ts";
 import type { CallResult, InstancesResult, StationResult } from "../run/result.ts";
 import type { Service } from "./demand.ts";
 
@@ -13,7 +13,7 @@ export interface BottleneckEvidence {
   readonly stations: readonly StationResult[];
   /** Time series of the first replication, including the warm-up. */
   readonly series: Pick<ReplicationResult["series"], "intervalNanos" | "stations">;
-  readonly places: PlacesSeries;
+  readonly occupancy: OccupancySeries;
   readonly warmupNanos: Nanos;
   /** Periods in which a fault kept calls waiting. A pool that fills up during one is not a bottleneck. */
   readonly disturbed: readonly { readonly fromNanos: Nanos; readonly untilNanos: Nanos }[];

@@ -7,7 +7,7 @@
  */
 
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import type { PlacesSeries } from "../run/replication.ts";
+import type { OccupancySeries } from "../run/replication.ts";
 import type { StationResult } from "../run/result.ts";
 import type { BottleneckEvidence } from "./evidence.ts";
 import {
@@ -33,10 +33,10 @@ const WAITING_MIN = 10;
 const LASTING_NANOS: Nanos = SECOND;
 const LASTING_SHARE = 0.25;
 
-type PoolSamples = PlacesSeries["places"][number];
+type PoolSamples = OccupancySeries["pools"][number];
 
 export interface SaturatedPool {
-  readonly place: PoolSamples;
+  readonly pool: PoolSamples;
   readonly full: SaturatedPeriod;
 }
 
@@ -45,26 +45,29 @@ export interface SaturatedPool {
  * their callers, which fill up as a consequence.
  */
 export function worstPool(limits: BottleneckEvidence): SaturatedPool | undefined {
-  const { intervalNanos, places } = limits.places;
-  const full = places.flatMap((place) => {
+  const { intervalNanos, pools } = limits.occupancy;
+  const full = pools.flatMap((pool) => {
     const isFull = (i: number): boolean =>
-      place.waiting[i]! > 0 && place.busy[i]! >= SATURATION * place.count[i]! && !isDisturbed(i, limits);
-    const period = worstPeriod(intervalNanos, limits.warmupNanos, place.waiting, isFull);
+      pool.waiting[i]! > 0 && pool.busy[i]! >= SATURATION * pool.count[i]! && !isDisturbed(i, limits);
+    const period = worstPeriod(intervalNanos, limits.warmupNanos, pool.waiting, isFull);
     if (period === undefined) return [];
-    const measuredNanos = intervalNanos * place.waiting.length - limits.warmupNanos;
+    const measuredNanos = intervalNanos * pool.waiting.length - limits.warmupNanos;
     // A consumer that only drained a backlog from the warm-up is no bottleneck, because no client waits for
     // it.
     const isLeftOver =
-      period.fromNanos < limits.warmupNanos + intervalNanos && !isFull(place.waiting.length - 1);
-    if (place.kind === "consumers" && isLeftOver) return [];
+      period.fromNanos < limits.warmupNanos + intervalNanos && !isFull(pool.waiting.length - 1);
+    if (pool.kind === "consumers" && isLeftOver) return [];
     const isLasting = lengthOf(period) >= Math.min(LASTING_NANOS, LASTING_SHARE * measuredNanos);
-    return isLasting || period.waitingMax >= WAITING_MIN ? [{ place, full: period }] : [];
+    return isLasting || period.waitingMax >= WAITING_MIN ? [{ pool, full: period }] : [];
   });
   const longest = Math.max(0, ...full.map((each) => lengthOf(each.full)));
   return full.find((each) => lengthOf(each.full) >= longest / 2);
 }
 
-function isDisturbed(sample: number, { disturbed, places: { intervalNanos } }: BottleneckEvidence): boolean {
+function isDisturbed(
+  sample: number,
+  { disturbed, occupancy: { intervalNanos } }: BottleneckEvidence,
+): boolean {
   const beginNanos = sample * intervalNanos;
   return disturbed.some(
     ({ fromNanos, untilNanos }) => beginNanos + intervalNanos >= fromNanos && beginNanos < untilNanos,
@@ -73,12 +76,12 @@ function isDisturbed(sample: number, { disturbed, places: { intervalNanos } }: B
 
 /** Returns the first downstream pool that was saturated in the same period, even if not in every sample. */
 export function downstreamPool(
-  { place, full }: SaturatedPool,
+  { pool, full }: SaturatedPool,
   limits: BottleneckEvidence,
 ): SaturatedPool | undefined {
-  const { intervalNanos, places } = limits.places;
-  const reached = functionsReached(place, places);
-  for (const other of places.slice(0, places.indexOf(place))) {
+  const { intervalNanos, pools } = limits.occupancy;
+  const reached = functionsReached(pool, pools);
+  for (const other of pools.slice(0, pools.indexOf(pool))) {
     if (other.kind === "connections" || other.kind === "consumers") continue;
     if (other.fn !== undefined && reached?.has(other.fn) === false) continue;
     const waiting = samplesWithin(other.waiting, intervalNanos, full);
@@ -88,7 +91,7 @@ export function downstreamPool(
     if (queued === 0 || (queued < AWAITED_SHARE * waiting.length && !isAtBound(other))) continue;
     const busy = meanOf(samplesWithin(other.busy, intervalNanos, full));
     if (busy < SATURATION * meanOf(samplesWithin(other.count, intervalNanos, full))) continue;
-    return { place: other, full: withQueue(full, waiting) };
+    return { pool: other, full: withQueue(full, waiting) };
   }
   return undefined;
 }
@@ -101,10 +104,10 @@ const isAtBound = ({ count, countMax }: PoolSamples): boolean =>
  * queue.
  */
 export function downstreamStation(
-  { place, full }: SaturatedPool,
-  { stations, series, places }: BottleneckEvidence,
+  { pool, full }: SaturatedPool,
+  { stations, series, occupancy }: BottleneckEvidence,
 ): { readonly station: StationResult; readonly full: SaturatedPeriod } | undefined {
-  const reached = functionsReached(place, places.places);
+  const reached = functionsReached(pool, occupancy.pools);
   const awaited = series.stations
     .filter(({ station, role }) => role !== "worker" || reached?.has(partOf(station)) !== false)
     .filter(({ utilisation }) => meanOf(samplesWithin(utilisation, series.intervalNanos, full)) >= SATURATION)
@@ -117,7 +120,7 @@ export function downstreamStation(
   const [first] = awaited;
   if (
     first === undefined ||
-    queued < AWAITED_SHARE * meanOf(samplesWithin(place.busy, places.intervalNanos, full))
+    queued < AWAITED_SHARE * meanOf(samplesWithin(pool.busy, occupancy.intervalNanos, full))
   )
     return undefined;
   const station = stations.find((each) => each.station === first.name);
@@ -128,10 +131,10 @@ export function downstreamStation(
  * Returns the pool's function and all functions that it calls, transitively. Undefined means that it may call
  * any.
  */
-function functionsReached(place: PoolSamples, places: readonly PoolSamples[]): Set<string> | undefined {
-  if (place.calls === undefined) return undefined;
-  const callsOf = new Map(places.map(({ fn, calls }) => [fn, calls]));
-  const reached = new Set([...(place.fn === undefined ? [] : [place.fn]), ...place.calls]);
+function functionsReached(pool: PoolSamples, pools: readonly PoolSamples[]): Set<string> | undefined {
+  if (pool.calls === undefined) return undefined;
+  const callsOf = new Map(pools.map(({ fn, calls }) => [fn, calls]));
+  const reached = new Set([...(pool.fn === undefined ? [] : [pool.fn]), ...pool.calls]);
   for (const fn of reached) {
     const calls = callsOf.get(fn);
     if (calls === undefined) return undefined;
@@ -159,12 +162,12 @@ export const partOf = (station: string): string => station.slice(station.lastInd
  */
 export function busiestBounded(
   limits: BottleneckEvidence,
-): { readonly place: PoolSamples; readonly share: number } | undefined {
-  const { intervalNanos, places } = limits.places;
+): { readonly pool: PoolSamples; readonly share: number } | undefined {
+  const { intervalNanos, pools } = limits.occupancy;
   const first = Math.ceil(limits.warmupNanos / intervalNanos);
-  const bounded = places.filter(isAtBound).map((place) => {
-    const busy = place.busy.filter((_, sample) => sample >= first && !isDisturbed(sample, limits));
-    return { place, share: meanOf(busy) / Math.max(1, ...place.count) };
+  const bounded = pools.filter(isAtBound).map((pool) => {
+    const busy = pool.busy.filter((_, sample) => sample >= first && !isDisturbed(sample, limits));
+    return { pool, share: meanOf(busy) / Math.max(1, ...pool.count) };
   });
   const most = bounded.reduce((most, { share }) => Math.max(most, share), 0);
   return bounded.find(({ share }) => share >= ABOUT_AS_BUSY * most);

@@ -4,7 +4,7 @@
  */
 
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import type { PlacesSeries } from "../run/replication.ts";
+import type { OccupancySeries } from "../run/replication.ts";
 
 /** The measured time is split into this many parts. Their means smooth out the noise of single samples. */
 const PARTS = 4;
@@ -21,11 +21,11 @@ export interface Backlog {
  * Returns the fastest-growing backlog among those that were still growing at the end of the measured time.
  */
 export function growingBacklog(
-  { intervalNanos, places }: PlacesSeries,
+  { intervalNanos, pools }: OccupancySeries,
   warmupNanos: Nanos,
 ): Backlog | undefined {
   let worst: Backlog | undefined;
-  for (const { name, background, waiting } of places) {
+  for (const { name, background, waiting } of pools) {
     if (background !== true) continue;
     const growthPerSample = growthOf(waiting.slice(Math.ceil(warmupNanos / intervalNanos)));
     const growthPerSecond = (growthPerSample * SECOND) / intervalNanos;

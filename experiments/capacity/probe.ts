@@ -141,7 +141,7 @@ export async function runProbe(subject: Subject, request: ProbeRequest, signal: 
   } else if (isBehind) {
     broken.push({ expression: "answered", operation: null, value: completed });
   }
-  const backlog = growingBacklog(run.places, warmupNanos);
+  const backlog = growingBacklog(run.occupancy, warmupNanos);
   if (backlog !== undefined) {
     broken.push({
       expression: "backlog",

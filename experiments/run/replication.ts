@@ -48,10 +48,10 @@ export interface ReplicationProgress {
 }
 
 /** The occupancy of each resource pool, sampled once per interval from the start of the warm-up. @internal */
-export interface PlacesSeries {
+export interface OccupancySeries {
   readonly intervalNanos: Nanos;
   /** Pools that others depend on come first. */
-  readonly places: (PoolTraits & {
+  readonly pools: (PoolTraits & {
     readonly count: number[];
     readonly busy: number[];
     readonly waiting: number[];
@@ -102,7 +102,7 @@ export interface ReplicationResult {
   /** Absent if no function has instance settings. */
   readonly instances?: readonly InstanceTotals[];
   /** The resource pools, in which calls wait outside any station. */
-  readonly places: PlacesSeries;
+  readonly occupancy: OccupancySeries;
   /** Phases of sampled appends, in nanoseconds. */
   readonly anatomy:
     | { readonly phases: readonly string[]; readonly appends: readonly (readonly number[])[] }
@@ -119,7 +119,7 @@ export interface ReplicationResult {
   /** Operations whose function was killed before they completed. */
   readonly lost: readonly { readonly operation: string; readonly count: number }[];
   /** Warnings about probable bugs in user code. Absent in replications of earlier versions. */
-  readonly slips?: readonly string[];
+  readonly userCodeWarnings?: readonly string[];
   /** The history, one line per operation. Undefined unless requested. */
   readonly history: readonly string[] | undefined;
   /** The trace requested by `ReplicationSpec.trace`. */
@@ -178,7 +178,7 @@ export function buildReplication(spec: ReplicationSpec, withFaults = hasFaults(s
     completions: withFaults,
     history,
     seriesIntervalNanos: Math.min(intervalNanos, STEP_NANOS_MAX),
-    calmFromNanos: healedFrom(scenario),
+    healedFromNanos: healedFrom(scenario),
   });
   const running = { ...deployed, phases: system.phases };
   running.simulation.seriesSteps = Math.max(1, intervalNanos / STEP_NANOS_MAX);
@@ -259,7 +259,7 @@ export function startReplication(
   simulation.start();
   simulation.run(startUpNanos);
   const pools = watchPools(running, Math.floor(totalNanos / SLICES));
-  const places = watchPlaces(running, Math.floor(totalNanos / SLICES));
+  const occupancy = watchOccupancy(running, Math.floor(totalNanos / SLICES));
   const instances = watchInstances(running, warmupNanos, Math.floor(totalNanos / SLICES));
   const runner = instances ?? simulation;
   let stoppedAfterNanos: Nanos | undefined;
@@ -274,7 +274,7 @@ export function startReplication(
       runner.run(startUpNanos + Math.min(nextNanos, untilNanos));
       if (nextNanos > untilNanos) return;
       if (isSampled) endSlice();
-      else places.look();
+      else occupancy.look();
       isSampled = !isSampled;
     }
   }
@@ -334,12 +334,12 @@ export function startReplication(
         ...(instances && { instances: instances.series }),
       },
       ...(instances && { instances: instances.totals() }),
-      places: places.series,
+      occupancy: occupancy.series,
       anatomy,
       faults,
       overdue: overdueIn(running, killed),
       ...unfinished(unanswered, killed),
-      slips: running.userCodeWarnings?.() ?? [],
+      userCodeWarnings: running.userCodeWarnings?.() ?? [],
       history: collector?.lines(startUpNanos),
     };
   }
@@ -359,7 +359,7 @@ export function startReplication(
         message,
       })),
       violationCounts: Object.fromEntries(invariants?.counts ?? []),
-      slips: [...result.slips!, ...warnings],
+      userCodeWarnings: [...result.userCodeWarnings!, ...warnings],
     };
   }
 
@@ -428,17 +428,17 @@ function watchPools({ sections: { pools } = {} }: Running, intervalNanos: Nanos)
 }
 
 /** Returns a sampler for all resource pools in which calls can wait. */
-function watchPlaces({ resourcePools: places }: Running, intervalNanos: Nanos) {
-  const seen = new Map<string, PlacesSeries["places"][number]>();
-  const series: PlacesSeries = { intervalNanos, places: [] };
+function watchOccupancy({ resourcePools }: Running, intervalNanos: Nanos) {
+  const seen = new Map<string, OccupancySeries["pools"][number]>();
+  const series: OccupancySeries = { intervalNanos, pools: [] };
   const look = (): void => {
-    for (const place of places?.() ?? []) {
-      const { name, count, busy, waiting } = place;
+    for (const pool of resourcePools?.() ?? []) {
+      const { name, count, busy, waiting } = pool;
       let one = seen.get(name);
       if (one === undefined) {
-        one = { ...place, count: [], busy: [], waiting: [] };
+        one = { ...pool, count: [], busy: [], waiting: [] };
         seen.set(name, one);
-        series.places.push(one);
+        series.pools.push(one);
       }
       one.count.push(count);
       one.busy.push(busy);

@@ -107,10 +107,10 @@ export async function runUntilStopped(
  * Drops the time series, which are most of a result. 1,000 full results of a large deployment would not fit
  * in memory.
  */
-const withoutSeries = ({ series, places, ...rest }: ReplicationResult): ReplicationResult => ({
+const withoutSeries = ({ series, occupancy, ...rest }: ReplicationResult): ReplicationResult => ({
   ...rest,
   series: { ...series, operations: [], bins: undefined, stations: [], pools: undefined },
-  places: { ...places, places: [] },
+  occupancy: { ...occupancy, pools: [] },
 });
 
 /** Returns the error for a run that crashed its processes, with a command line that reproduces the run. */

@@ -142,7 +142,7 @@ export function variantResult(
       stations,
       warmupNanos: scenario.warmupNanos,
       series: first.series,
-      places: first.places,
+      occupancy: first.occupancy,
       disturbed: disturbedBy(first.faults),
       instances,
       calls,

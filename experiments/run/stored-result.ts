@@ -56,5 +56,5 @@ export function readResult(text: string, file: string): StoredResult {
   }
   const stored = storedAs(result, found);
   if (stored.ok) return stored.content;
-  throw new InputError(`${file} is damaged or has been edited: ${stored.mistake}; run the scenario again`);
+  throw new InputError(`${file} is damaged or has been edited: ${stored.problem}; run the scenario again`);
 }

@@ -24,7 +24,7 @@ const COLD_BEGINNING = " If the cold starts at the beginning are not of interest
 export function warningsOf(scenario: AnyScenario, replications: readonly ReplicationResult[]): string[] {
   const { warmupNanos } = scenario;
   // A warning about user code counts only if every replication raised it. Otherwise the case was merely rare.
-  const [first, ...others] = replications.map(({ slips = [] }) => slips);
+  const [first, ...others] = replications.map(({ userCodeWarnings = [] }) => userCodeWarnings);
   const shouldBeSteady = replications[0]!.faults === undefined && !replaysRecording(scenario);
   return [
     ...first!.filter((warning) => others.every((each) => each.includes(warning))),

@@ -142,7 +142,7 @@ const keyedRun = z.object({ key: z.string().regex(/ seed \d+$/), run });
 
 export function readHead(line: string): Stored<JournalHead> {
   const found = parsed(line);
-  return found === undefined ? { ok: false, mistake: "not valid JSON" } : storedAs(head, found);
+  return found === undefined ? { ok: false, problem: "not valid JSON" } : storedAs(head, found);
 }
 
 export const headLine = (content: JournalHead): string => `${JSON.stringify(content)}\n`;

@@ -134,7 +134,7 @@ function headOf(line: string, file: string): JournalHead {
   const stored = readHead(line);
   if (stored.ok) return stored.content;
   throw new UnreadableJournal(
-    `${file} has an invalid header on line 1 (${stored.mistake}). Fix that line, choose another directory with --out, or pass --renew to archive this journal and start a new one`,
+    `${file} has an invalid header on line 1 (${stored.problem}). Fix that line, choose another directory with --out, or pass --renew to archive this journal and start a new one`,
   );
 }
 

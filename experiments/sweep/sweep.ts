@@ -337,13 +337,13 @@ function journalSubject(
   version: string,
   options: SweepOptions,
 ): Subject {
-  const refuse = (reason: string): never => {
+  const reject = (reason: string): never => {
     throw new JournalError(
       `${options.journal} belongs to another sweep (${reason}). Choose another directory with --out, or pass --renew to archive this journal and start a new one`,
     );
   };
-  if (head.text === requested.text) return refuse("the settings differ");
-  if (head.bokisimVersion === version || byVersion.has(version)) return refuse("the scenario has changed");
+  if (head.text === requested.text) return reject("the settings differ");
+  if (head.bokisimVersion === version || byVersion.has(version)) return reject("the scenario has changed");
   try {
     const subject = subjectOf(head.text, requested.file, options);
     if (isJournalOf(head, subject)) return subject;
@@ -351,14 +351,14 @@ function journalSubject(
     // An error in the journal's scenario must not be reported as an error in the requested one.
     if (!(error instanceof InputError)) throw error;
   }
-  return refuse("the scenario and the settings differ");
+  return reject("the scenario and the settings differ");
 }
 
 export interface SweepQuestion {
   readonly operation: string;
   readonly metric: SweepMetric;
   /** Set if the user chose this metric. Otherwise it is the default. */
-  readonly isAsked?: true;
+  readonly isChosen?: true;
 }
 
 /** The operations to report by default, in order of preference. */
@@ -402,7 +402,7 @@ export function questionOf(
 function readQuestion(text: string): SweepQuestion {
   const parsed = parseMetric(text);
   if (!parsed.ok) throw new SweepError(`--metric ${JSON.stringify(text)}: ${parsed.reason}`);
-  return { ...parsed.value, isAsked: true };
+  return { ...parsed.value, isChosen: true };
 }
 
 /** Estimates the metric at a point over all seeds. Returns undefined if the operation never completed. */

@@ -60,8 +60,8 @@ export const bank: Checker = {
       const wrong = problemOf(read, expected);
       if (wrong === undefined) continue;
       const cases = found.get(wrong.kind)!;
-      const told = cases.length < CASES_MAX ? withConcurrentUpdates(read, transfers) : [read];
-      cases.push({ message: wrong.message, operations: told });
+      const involved = cases.length < CASES_MAX ? withConcurrentUpdates(read, transfers) : [read];
+      cases.push({ message: wrong.message, operations: involved });
     }
     const anomalies = KINDS.flatMap((kind) => anomaly(kind, found.get(kind)!));
     const isGuessed = accounts === undefined || totalAmount === undefined;

@@ -254,15 +254,15 @@ const SHALLOW_LENGTH = 2 * DEPTH_MAX;
 
 /** Validates a record. `isShallow` skips the depth check if the caller has already ruled out deep nesting. */
 function itemOf(value: unknown, line: number | undefined, place: number, isShallow = false): Item {
-  const refuse = (message: string): never => {
+  const reject = (message: string): never => {
     const problem = { operation: place, field: "", message };
     throw new HistoryError([line === undefined ? problem : { ...problem, line }]);
   };
-  if (!isShallow && isTooDeep(value)) return refuse(`has values that are nested more than ${DEPTH_MAX} deep`);
+  if (!isShallow && isTooDeep(value)) return reject(`has values that are nested more than ${DEPTH_MAX} deep`);
   if (typeof value === "object" && value !== null && !Array.isArray(value)) {
     return { fields: value as Record<string, unknown>, line };
   }
-  return refuse(`is ${shown(value)}; expected an object`);
+  return reject(`is ${shown(value)}; expected an object`);
 }
 
 const syntaxMessage = (error: unknown): string =>

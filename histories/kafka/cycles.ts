@@ -35,10 +35,10 @@ export function checkCycles(
       if (sender !== undefined) edges.add(sender, numbers.get(operation)!, WR);
     }
   }
-  for (const { places } of inOrder ? logs.values() : []) {
-    for (let place = 1; place < places.length; place++) {
-      const before = senderOf(places[place - 1]![0]!);
-      const after = senderOf(places[place]![0]!);
+  for (const { byPosition } of inOrder ? logs.values() : []) {
+    for (let place = 1; place < byPosition.length; place++) {
+      const before = senderOf(byPosition[place - 1]![0]!);
+      const after = senderOf(byPosition[place]![0]!);
       if (before !== undefined && after !== undefined) edges.add(before, after, WW);
     }
   }

@@ -9,7 +9,7 @@ export function checkLogs(logs: Logs, exchanges: readonly Exchange[], errors: Er
   const lastPolled = new Map<string, Message | undefined>();
   for (const log of logs.values()) {
     lastPolled.set(log.key, lastPolledOf(log));
-    for (const there of log.places) if (there.length > 1) addInconsistent(there, exchanges, errors);
+    for (const there of log.byPosition) if (there.length > 1) addInconsistent(there, exchanges, errors);
     for (const message of log.messages.values()) checkMessage(message, exchanges, errors);
   }
   for (const exchange of exchanges) {

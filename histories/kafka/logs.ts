@@ -37,7 +37,7 @@ export class Log {
   readonly key: string;
   readonly messages = new Map<unknown, Message>();
   /** The messages seen at each position. More than one is an anomaly. */
-  places: (readonly Message[])[] = [];
+  byPosition: (readonly Message[])[] = [];
   private readonly offsets = new Map<number, Message[]>();
 
   constructor(key: string) {
@@ -67,8 +67,8 @@ export class Log {
   /** Assigns the positions. Call it after all calls of `see`. */
   complete(): void {
     const offsets = [...this.offsets.keys()].sort((a, b) => a - b);
-    this.places = offsets.map((offset) => this.offsets.get(offset)!);
-    this.places.forEach((there, place) => {
+    this.byPosition = offsets.map((offset) => this.offsets.get(offset)!);
+    this.byPosition.forEach((there, place) => {
       for (const message of there) {
         if (message.firstPlace === -1) message.firstPlace = place;
         message.place = place;

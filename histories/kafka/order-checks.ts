@@ -139,7 +139,7 @@ function checkStep(
       () => {
         const between = logs
           .get(key)!
-          .places.slice(from.place + 1, to.place)
+          .byPosition.slice(from.place + 1, to.place)
           .flat();
         return {
           message: `${who} ${word(from.value)} and then ${word(to.value)} in log ${key}, skipping ${shownMessages(between)}.`,

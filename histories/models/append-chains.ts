@@ -135,10 +135,10 @@ export class Chains {
     }
     if (states[known] === NO_STATE) states[known] = this.bases.get(this.baseUntil(text, known))!;
     if (steps === 0) return states[known]!;
-    const places = int32Array(steps);
-    for (let at = end; steps > 0; at -= lengths[at]!) places[--steps] = at;
+    const positions = int32Array(steps);
+    for (let at = end; steps > 0; at -= lengths[at]!) positions[--steps] = at;
     let state = states[known]!;
-    for (const at of places) states[at] = state = after(state, last[at]!);
+    for (const at of positions) states[at] = state = after(state, last[at]!);
     return state;
   }
 

@@ -111,14 +111,15 @@ export function checkTable<Shown>(
   const findings = new Findings<AnomalyName>();
   const keyed = new KeyedSteps(table);
   const edges = new Edges(table.count, 4 * table.count + 2 * table.stepCount);
-  const places = table.write === "append" ? addListOrder(keyed, edges, findings) : undefined;
+  const positions = table.write === "append" ? addListOrder(keyed, edges, findings) : undefined;
   const assumed = (options.versionOrders ?? []).map(versionOrderOf);
-  const initialValues = places === undefined ? addRegisterOrder(keyed, edges, findings, assumed) : new Map();
+  const initialValues =
+    positions === undefined ? addRegisterOrder(keyed, edges, findings, assumed) : new Map();
   const hasDataDependencies = edges.length > 0;
   const hasSessions = forEachSessionEdge(table, (before, after) => edges.add(before, after, PROCESS));
   const hasRealtimeOrder = addRealtimeOrder(table, edges);
   const isUnconstrained = !hasDataDependencies && !(hasRealtimeOrder && models.some(needsTime));
-  const reasons = reasonsOf(table, places);
+  const reasons = reasonsOf(table, positions);
   findCycles(edges.graph(), (cycle) =>
     findings.add(`${cycle.base}${cycle.time}`, () => explainCycle(cycle, reasons)),
   );
@@ -127,7 +128,7 @@ export function checkTable<Shown>(
   const decided = decidedByGraph(table.write).filter((model) => hasSessions || !needsTime(model));
   // Reads that contradict each other leave the order of writes undefined, even for read uncommitted.
   const proven = findings.counts.has("incompatible-order") ? [] : decided.filter((model) => !isBroken(model));
-  searchLevels(keyed, places, models, findings, proven);
+  searchLevels(keyed, positions, models, findings, proven);
   const anomalies = SEVERITY.filter((name) => findings.counts.has(name)).map((name) => ({
     name,
     harmless: !models.some((model) => isForbidden(name, model)),

@@ -38,22 +38,22 @@ export function explainCycle({ base, time, transactions, kinds }: Cycle, reasons
 }
 
 /**
- * Creates the `Reasons` for a table. `places` has the list position of each append, and is undefined for
+ * Creates the `Reasons` for a table. `positions` has the list position of each append, and is undefined for
  * registers.
  */
 export const reasonsOf =
-  (table: TransactionTable, places: Int32Array | undefined): Reasons =>
+  (table: TransactionTable, positions: Int32Array | undefined): Reasons =>
   (from, to, kind, names) =>
-    new Reason(table, places, names).of(from, to, kind);
+    new Reason(table, positions, names).of(from, to, kind);
 
 class Reason {
   private readonly table: TransactionTable;
-  private readonly places: Int32Array | undefined;
+  private readonly positions: Int32Array | undefined;
   private readonly names: readonly [string, string];
 
-  constructor(table: TransactionTable, places: Int32Array | undefined, names: readonly [string, string]) {
+  constructor(table: TransactionTable, positions: Int32Array | undefined, names: readonly [string, string]) {
     this.table = table;
-    this.places = places;
+    this.positions = positions;
     this.names = names;
   }
 
@@ -64,7 +64,7 @@ class Reason {
     for (const a of this.stepsOf(from)) {
       for (const b of this.stepsOf(to)) {
         if (this.table.keys[a] !== this.table.keys[b]) continue;
-        const reason = this.places === undefined ? this.ofRegister(a, b, kind) : this.ofList(a, b, kind);
+        const reason = this.positions === undefined ? this.ofRegister(a, b, kind) : this.ofList(a, b, kind);
         if (reason !== undefined && (best === undefined || reason.distance < best.distance)) best = reason;
       }
     }
@@ -85,7 +85,7 @@ class Reason {
     const [first, second] = this.names;
     const key = word(keyNames[keys[a]!]);
     const place = (append: number): number =>
-      this.places![append] === -1 ? Number.MAX_SAFE_INTEGER : this.places![append]!;
+      this.positions![append] === -1 ? Number.MAX_SAFE_INTEGER : this.positions![append]!;
     if (kind === WW && writes[a] === 1 && writes[b] === 1 && place(a) < place(b)) {
       const text = `${first} appended ${word(values[a])} to ${key} before ${second} appended ${word(values[b])}`;
       return { distance: place(b) - place(a), text };

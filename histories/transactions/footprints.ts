@@ -26,11 +26,11 @@ export interface Footprint {
  * Returns the committed transactions in invocation order. A transaction with an unknown outcome is committed
  * if one of its writes was read. Otherwise it is left out, since aborting it can only remove constraints.
  */
-export function footprintsOf(keyed: KeyedSteps, places: Int32Array | undefined): Footprint[] {
+export function footprintsOf(keyed: KeyedSteps, positions: Int32Array | undefined): Footprint[] {
   const { table, sources, ambiguous } = keyed;
   const isObserved = new Uint8Array(table.count);
   for (const writer of sources) if (writer >= 0) isObserved[writer] = 1;
-  places?.forEach((place, step) => {
+  positions?.forEach((place, step) => {
     if (place >= 0) isObserved[keyed.owners[step]!] = 1;
   });
   const footprints: Footprint[] = [];
@@ -44,7 +44,7 @@ export function footprintsOf(keyed: KeyedSteps, places: Int32Array | undefined):
       if (table.writes[step] === 0) {
         if (sources[step] !== UNRESOLVED) reads.push({ step, key, writer: sources[step]! });
       } else if (!writes.has(key)) {
-        const place = places?.[step] ?? -1;
+        const place = positions?.[step] ?? -1;
         writes.set(key, place < 0 ? Number.POSITIVE_INFINITY : place);
       }
     }

@@ -34,11 +34,11 @@ export function doubledGraph(graph: Graph, kinds: number): Graph {
  * leaves it from the rw copy has no adjacent rw edges either, so that loop is kept.
  */
 export function cycleOfWalk(walk: readonly number[]): readonly number[] {
-  const places = new Map<number, number>();
+  const positions = new Map<number, number>();
   for (const [place, vertex] of walk.entries()) {
-    const before = places.get(vertex >> 1);
+    const before = positions.get(vertex >> 1);
     if (before === undefined) {
-      places.set(vertex >> 1, place);
+      positions.set(vertex >> 1, place);
       continue;
     }
     const wasAfterRw = (walk[before]! & 1) === 1;

@@ -79,7 +79,7 @@ export class Edges {
       });
       return;
     }
-    const places = new Map(targets.map((target, place) => [target, place]));
+    const positions = new Map(targets.map((target, place) => [target, place]));
     const ups = targets.map(() => this.addAuxiliaryVertex());
     const downs = targets.map(() => this.addAuxiliaryVertex());
     targets.forEach((target, place) => {
@@ -89,7 +89,7 @@ export class Edges {
       if (place > 0) this.add(downs[place]!, downs[place - 1]!, VERSION);
     });
     sources.forEach((from, i) => {
-      const place = places.get(from) ?? -1;
+      const place = positions.get(from) ?? -1;
       if (place + 1 < targets.length) this.add(from, ups[place + 1]!, kinds[i]!);
       if (place > 0) this.add(from, downs[place - 1]!, kinds[i]!);
     });

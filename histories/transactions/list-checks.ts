@@ -7,14 +7,14 @@ import { OK } from "./table.ts";
 
 export class ListChecks {
   private readonly key: ListKey;
-  private readonly places: Int32Array;
+  private readonly positions: Int32Array;
   private readonly findings: Findings<AnomalyName>;
   /** For each version, a transaction that read it and then appended, or -1. A second one is a lost update. */
   private readonly updaters: Int32Array;
 
-  constructor(key: ListKey, places: Int32Array, findings: Findings<AnomalyName>) {
+  constructor(key: ListKey, positions: Int32Array, findings: Findings<AnomalyName>) {
     this.key = key;
-    this.places = places;
+    this.positions = positions;
     this.findings = findings;
     this.updaters = new Int32Array(key.longest.length + 1).fill(-1);
     if (key.isAmbiguous) return;
@@ -129,7 +129,7 @@ export class ListChecks {
   }
 
   private checkFuture(owner: number, list: ReadList, length: number, later: Int32Array): void {
-    const early = later.find((step) => this.places[step] !== -1 && this.places[step]! < length);
+    const early = later.find((step) => this.positions[step] !== -1 && this.positions[step]! < length);
     if (early === undefined) return;
     this.find("future-read", [owner], () => [
       `${this.saw("T1", list, length)}.`,
@@ -151,19 +151,19 @@ export class ListChecks {
 
   /** The appends of one transaction must appear in the order in which it made them, with none skipped. */
   private checkProgramOrder(): void {
-    const { key, places } = this;
+    const { key, positions } = this;
     const { owners, table } = key.keyed;
     let before = -1;
     for (const step of key.steps) {
       if (table.writes[step] === 0) continue;
       const earlier = before;
       before = step;
-      if (earlier < 0 || owners[earlier] !== owners[step] || places[step] === -1) continue;
-      if (places[earlier] !== -1 && places[earlier]! < places[step]!) continue;
+      if (earlier < 0 || owners[earlier] !== owners[step] || positions[step] === -1) continue;
+      if (positions[earlier] !== -1 && positions[earlier]! < positions[step]!) continue;
       const [first, second] = [word(table.values[earlier]), word(table.values[step])];
       this.find("incompatible-order", [owners[step]!], () => [
         `T1 appended ${first} and then ${second} to ${key.name}.`,
-        `A read returned ${shownList(key.longest.slice(0, places[step]! + 1))}, without ${first} before ${second}.`,
+        `A read returned ${shownList(key.longest.slice(0, positions[step]! + 1))}, without ${first} before ${second}.`,
       ]);
     }
   }

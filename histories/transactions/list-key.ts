@@ -34,9 +34,9 @@ export class ListKey {
   private readonly lists = new Map<number, ReadList>();
 
   /**
-   * Writes the list position of each append into `places`. Appends that no read observed keep the initial -1.
+   * Writes the list position of each append into `positions`. Appends that no read observed keep the initial -1.
    */
-  constructor(keyed: KeyedSteps, key: number, places: Int32Array) {
+  constructor(keyed: KeyedSteps, key: number, positions: Int32Array) {
     const { table, owners } = keyed;
     this.keyed = keyed;
     this.name = word(table.keyNames[key]);
@@ -53,8 +53,8 @@ export class ListKey {
     if (this.isAmbiguous) return;
     this.longest.forEach((element, place) => {
       const append = this.appends.get(element);
-      if (append === undefined || places[append] !== -1) return;
-      places[append] = place;
+      if (append === undefined || positions[append] !== -1) return;
+      positions[append] = place;
       if (!this.hasFailed(owners[append]!)) this.appenders[place] = owners[append]!;
     });
   }

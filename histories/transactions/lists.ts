@@ -19,16 +19,16 @@ import { OK } from "./table.ts";
  */
 export function addListOrder(keyed: KeyedSteps, edges: Edges, findings: Findings<AnomalyName>): Int32Array {
   const { table } = keyed;
-  const places = new Int32Array(keyed.owners.length).fill(-1);
+  const positions = new Int32Array(keyed.owners.length).fill(-1);
   for (let number = 0; number < table.keyNames.length; number++) {
-    const key = new ListKey(keyed, number, places);
+    const key = new ListKey(keyed, number, positions);
     const last: Last = { transactions: [], kinds: [] };
-    const checks = new ListChecks(key, places, findings);
+    const checks = new ListChecks(key, positions, findings);
     forEachCommitted(key, (owner, steps) => checks.check(owner, steps));
     if (key.isAmbiguous) continue;
     addAppends(key, edges, last);
     addReads(key, edges, last);
-    const unseen = key.steps.filter((step) => table.writes[step] === 1 && places[step] === -1);
+    const unseen = key.steps.filter((step) => table.writes[step] === 1 && positions[step] === -1);
     const appenders = new Set(Array.from(unseen, (step) => keyed.owners[step]!));
     edges.addAll(
       last.transactions,
@@ -36,7 +36,7 @@ export function addListOrder(keyed: KeyedSteps, edges: Edges, findings: Findings
       [...appenders].filter((transaction) => !key.hasFailed(transaction)),
     );
   }
-  return places;
+  return positions;
 }
 
 /** The transactions that wrote or read the last observed version. They precede all unobserved appends. */

@@ -51,7 +51,7 @@ const anomalyOf = ({ name, time }: Level): AnomalyName => `${name}${time}` as An
 /** Adds the anomalies that the search proves to `findings`, and the levels that it proves to `proven`. */
 export function searchLevels(
   keyed: KeyedSteps,
-  places: Int32Array | undefined,
+  positions: Int32Array | undefined,
   expected: readonly ConsistencyModel[],
   findings: Findings<AnomalyName>,
   proven: ConsistencyModel[],
@@ -74,7 +74,7 @@ export function searchLevels(
       !isProven(model) && (isForbidden(anomalyOf(level), model) || (isCommon && implies(level.model, model)));
     const isNeeded = !expected.some(isBroken) && expected.some(matters);
     if (!isNeeded && !(isCommon && table.count <= SURVEYED_MAX)) continue;
-    all ??= footprintsOf(keyed, places);
+    all ??= footprintsOf(keyed, positions);
     const isPartial = level.model === "update-serializable";
     const footprints = isPartial ? all.filter(({ writes }) => writes.size > 0) : all;
     const { outcome, stuckAt } = findOrder(footprints, level);

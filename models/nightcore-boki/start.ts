@@ -54,7 +54,7 @@ export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: Run
   const { application, nightcore, mutation, log } = scenario;
   const functions = application.functions.map(({ name }) => name);
   const startUpNanos = combinedStartUpOf(scenario);
-  const calmFromNanos = startUpNanos + options.calmFromNanos;
+  const healedFromNanos = startUpNanos + options.healedFromNanos;
   /** Passes each observation to the observer of the model that made it. */
   const byModel =
     (forLog: Observer | undefined, forRuntime: Observer | undefined): Observer =>
@@ -64,7 +64,7 @@ export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: Run
     const runtimeChecker = createRuntimeChecker(violations, {
       settings: nightcore,
       functions,
-      calmFromNanos,
+      healedFromNanos,
       clockOf: (process) => deployment.simulation.clockOf(process),
     });
     const logChecker = createLogChecker(
@@ -72,7 +72,7 @@ export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: Run
       {
         blockingReadLimitNanos: log.boki.blockingReadLimitNanos,
         inspected: () => logPart(deployment),
-        calmFromNanos,
+        healedFromNanos,
       },
     );
     return {

@@ -9,7 +9,7 @@
  * A plain `store` step has no arguments and only takes time.
  */
 
-import type { Address, Effects, Machine } from "../../sim/machine.ts";
+import type { Address, Effects, Machine, Tagged } from "../../sim/machine.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { RECONNECT_NANOS, type StoreMessage } from "./messages.ts";
 import {
@@ -83,7 +83,7 @@ export const mongodb: Machine<MongodbConfig, MongodbState, StoreMessage, Mongodb
         if (state.copied.has(from)) out.setTimer(from, RECONNECT_NANOS);
         return;
       default:
-        throw new Error(`MongoDB cannot handle a ${message.kind} message`);
+        throw new Error(`MongoDB cannot handle a ${(message as Tagged).kind} message`);
     }
   },
 

@@ -15,7 +15,7 @@
  * least once.
  */
 
-import type { Address, Effects, Machine } from "../../sim/machine.ts";
+import type { Address, Effects, Machine, Tagged } from "../../sim/machine.ts";
 import { emptyFifo, type Fifo, fifoLength, push, putBack, take } from "../../sim/structures/fifo.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { RECONNECT_NANOS, type StoreMessage } from "./messages.ts";
@@ -131,7 +131,7 @@ export const pulsar: Machine<BrokerConfig, BrokerState, StoreMessage, BrokerTime
         else loseConsumer(state, from, out);
         return;
       default:
-        throw new Error(`a Pulsar broker cannot handle a ${message.kind} message`);
+        throw new Error(`a Pulsar broker cannot handle a ${(message as Tagged).kind} message`);
     }
   },
 

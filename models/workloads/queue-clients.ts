@@ -23,10 +23,10 @@ export function* sleepUntil(atNanos: Nanos): FunctionSteps<void> {
  * timer jitter spreads them over the interval within seconds. Simulated ones would stay synchronised.
  */
 export function* sleepOutOfStep(intervalNanos: Nanos): FunctionSteps<void> {
-  const nanos = Math.floor((intervalNanos * (yield* choose(PLACES))) / PLACES);
+  const nanos = Math.floor((intervalNanos * (yield* choose(PHASES))) / PHASES);
   if (nanos > 0) yield* sleep(nanos);
 }
-const PLACES = 2 ** 20;
+const PHASES = 2 ** 20;
 
 /** Sends a message that holds its start time, measures the send, and waits until the next one is due. */
 function* paced(

@@ -2,19 +2,13 @@
 
 import type { Impact, Latencies } from "../../experiments/faults/impact.ts";
 import type { VariantResult } from "../../experiments/run/result.ts";
-import {
-  episodeGroups,
-  latenciesIn,
-  STRETCHES,
-  type StretchName,
-  throughputIn,
-} from "../documents/faults.ts";
+import { episodeGroups, latenciesIn, type PeriodName, STRETCHES, throughputIn } from "../documents/faults.ts";
 import { formatNanos, formatPerSecond } from "../render/format.ts";
 import { type Chart, HOVER_LAYER, type Row } from "./common/chart.ts";
 import { compact } from "./common/parts.ts";
 
-const latency = (field: keyof Latencies) => (impact: Impact, stretch: StretchName) =>
-  latenciesIn(impact, stretch)?.[field] ?? null;
+const latency = (field: keyof Latencies) => (impact: Impact, periodName: PeriodName) =>
+  latenciesIn(impact, periodName)?.[field] ?? null;
 
 const MEASURES = [
   { name: "throughput", of: throughputIn, text: formatPerSecond },
@@ -62,16 +56,16 @@ function rowsOf(impacts: readonly Impact[]): Row[] {
   const operations = [...new Set(impacts.map(({ operation }) => operation))].slice(0, OPERATIONS_MAX);
   return operations.flatMap((operation) =>
     MEASURES.flatMap((measure) =>
-      STRETCHES.flatMap((stretch): Row[] => {
+      STRETCHES.flatMap((periodName): Row[] => {
         const own = impacts.filter((each) => each.operation === operation);
-        const compared = own.flatMap((each) => comparedTo(each, stretch, measure));
+        const compared = own.flatMap((each) => comparedTo(each, periodName, measure));
         if (compared.length === 0) return [];
         const ratios = compared.map(({ ratio }) => ratio);
         return [
           {
             operation,
             measure: measure.name,
-            stretch,
+            periodName,
             ratio: Math.max(RATIO_MIN, compact(mean(ratios))),
             low: Math.max(RATIO_MIN, compact(Math.min(...ratios))),
             high: Math.max(RATIO_MIN, compact(Math.max(...ratios))),
@@ -91,12 +85,12 @@ const mean = (values: readonly number[]): number =>
 /** Returns the value and its ratio to the baseline, or an empty list if either is unknown. */
 function comparedTo(
   impact: Impact,
-  stretch: StretchName,
+  periodName: PeriodName,
   { of }: Measure,
 ): { readonly ratio: number; readonly value: number }[] {
   const before = of(impact, "before");
   if (before === null || before === 0) return [];
-  const value = of(impact, stretch);
+  const value = of(impact, periodName);
   return value === null ? [] : [{ ratio: value / before, value }];
 }
 
@@ -126,7 +120,7 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
       labelLimit: 160,
     },
   };
-  const xOffset = { field: "stretch", type: "nominal", sort: STRETCHES, scale: { domain: STRETCHES } };
+  const xOffset = { field: "periodName", type: "nominal", sort: STRETCHES, scale: { domain: STRETCHES } };
   const y = {
     field: "ratio",
     type: "quantitative",
@@ -152,7 +146,7 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
     columns: [
       { field: "operation", title: "operation" },
       { field: "measure", title: "measure" },
-      { field: "stretch", title: "period" },
+      { field: "periodName", title: "period" },
       { field: "text", title: "mean" },
       { field: "times", title: "vs. baseline" },
       { field: "count", title: "occurrences" },
@@ -182,7 +176,9 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
         { mark: { type: "point", opacity: 1 }, encoding: { x, xOffset, y, color } },
         {
           data: {
-            values: operations.flatMap((operation) => STRETCHES.map((stretch) => ({ operation, stretch }))),
+            values: operations.flatMap((operation) =>
+              STRETCHES.map((periodName) => ({ operation, periodName })),
+            ),
           },
           mark: {
             type: "text",
@@ -190,7 +186,7 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
             dy: 6,
             ...(operations.length > ROOMY_OPERATIONS_MAX ? CROWDED : { fontSize: 10 }),
           },
-          encoding: { x, xOffset, y: { value: HEIGHT }, text: { field: "stretch", type: "nominal" } },
+          encoding: { x, xOffset, y: { value: HEIGHT }, text: { field: "periodName", type: "nominal" } },
         },
         {
           // Invisible points that are larger than the visible ones, and therefore easier to hover over.
@@ -204,7 +200,7 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
             tooltip: [
               { field: "operation", type: "nominal" },
               { field: "measure", type: "nominal" },
-              { field: "stretch", type: "nominal", title: "period" },
+              { field: "periodName", type: "nominal", title: "period" },
               { field: "text", type: "nominal", title: "mean" },
               { field: "times", type: "nominal", title: "vs. baseline" },
             ],

@@ -297,14 +297,14 @@ function markLayers({ marks, untilNanos }: SpaceTime, at: At, x: Axis) {
     line: i % 2,
   }));
   const color = { condition: { test: "datum.broken", value: FAULT_COLOUR }, value: CHANGE_COLOUR };
-  const places = [0, 1].flatMap((line) => (["left", "right"] as const).map((align) => ({ line, align })));
+  const positions = [0, 1].flatMap((line) => (["left", "right"] as const).map((align) => ({ line, align })));
   return [
     {
       data: { values },
       mark: { type: "rule", strokeWidth: 2, strokeDash: [5, 3], clip: true },
       encoding: { x: x("at"), color, tooltip: [{ field: "name", type: "nominal" }] },
     },
-    ...places.flatMap(({ line, align }) => {
+    ...positions.flatMap(({ line, align }) => {
       const here = values.filter((each) => each.line === line && each.align === align);
       if (here.length === 0) return [];
       const offset = { dx: align === "left" ? 4 : -4, dy: 1 + 11 * line };

@@ -148,11 +148,11 @@ const isWideRange = (positions: readonly number[]): boolean =>
  */
 export function sweepHeatMap(result: SweepResult, question: SweepQuestion): Chart | undefined {
   const strongest = effectsOf(result, question).slice(0, 2);
-  const places = result.over.flatMap(({ path }, i) =>
+  const indices = result.over.flatMap(({ path }, i) =>
     strongest.some((each) => each.path === path) ? [i] : [],
   );
-  const [one, two] = places as [number, number];
-  if (places.length < 2) return undefined;
+  const [one, two] = indices as [number, number];
+  if (indices.length < 2) return undefined;
   const [first, second] = [result.over[one]!, result.over[two]!];
   const rows = first.values.flatMap((oneValue) =>
     second.values.flatMap((twoValue): Row[] => {

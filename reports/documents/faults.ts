@@ -130,24 +130,24 @@ export function impactTable({ periods }: FaultsResult): Table {
 }
 
 export const STRETCHES = ["before", "during", "after"] as const;
-export type StretchName = (typeof STRETCHES)[number];
+export type PeriodName = (typeof STRETCHES)[number];
 
 /** Returns the latencies of a period. Results from earlier versions group them only by completion time. */
-export const latenciesIn = (impact: Impact, stretch: StretchName): Latencies | null =>
-  stretch === "before" ? baselineOf(impact) : (impact.latencies ?? impact)[stretch];
+export const latenciesIn = (impact: Impact, periodName: PeriodName): Latencies | null =>
+  periodName === "before" ? baselineOf(impact) : (impact.latencies ?? impact)[periodName];
 
-export function throughputIn(impact: Impact, stretch: StretchName): number | null {
-  const period = stretch === "before" ? baselineOf(impact) : impact[stretch];
+export function throughputIn(impact: Impact, periodName: PeriodName): number | null {
+  const period = periodName === "before" ? baselineOf(impact) : impact[periodName];
   return period === null || period.untilNanos === period.fromNanos ? null : period.throughputPerSecond;
 }
 
-function rateOf(impacts: readonly Impact[], stretch: StretchName): string {
-  const rates = impacts.flatMap((impact) => throughputIn(impact, stretch) ?? []);
+function rateOf(impacts: readonly Impact[], periodName: PeriodName): string {
+  const rates = impacts.flatMap((impact) => throughputIn(impact, periodName) ?? []);
   return rates.length === 0 ? NONE : formatPerSecond(mean(rates));
 }
 
-function tailOf(impacts: readonly Impact[], stretch: StretchName): string {
-  return nanosCell(meanOf(impacts.map((each) => latenciesIn(each, stretch)?.p99Nanos)));
+function tailOf(impacts: readonly Impact[], periodName: PeriodName): string {
+  return nanosCell(meanOf(impacts.map((each) => latenciesIn(each, periodName)?.p99Nanos)));
 }
 
 const nanosCell = (nanos: number | null): string => (nanos === null ? NONE : formatNanos(nanos));

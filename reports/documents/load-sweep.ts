@@ -46,9 +46,9 @@ export interface LoadLatency {
  */
 export function shownOperations(
   { points }: SweepResult,
-  { operation, metric, isAsked }: SweepQuestion,
+  { operation, metric, isChosen }: SweepQuestion,
 ): ShownOperation[] {
-  if (isAsked) return [{ operation, metrics: [metric] }];
+  if (isChosen) return [{ operation, metrics: [metric] }];
   const measured = points.flatMap(({ load }) => load!.measured);
   const names = new Set(measured.map((each) => each.operation));
   return [...(names.size > 0 ? names : [operation])].map((name) => {

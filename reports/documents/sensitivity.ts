@@ -30,7 +30,7 @@ export interface Sensitivity {
 
 /** Analyses the requested metric, or p50 and p99 by default. */
 export const sensitivities = (result: SweepResult, question: SweepQuestion): Sensitivity[] =>
-  (question.isAsked ? [question.metric] : (["p50", "p99"] as const)).map((metric) =>
+  (question.isChosen ? [question.metric] : (["p50", "p99"] as const)).map((metric) =>
     sensitivityOf(result, question.operation, metric),
   );
 

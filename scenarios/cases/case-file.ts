@@ -100,20 +100,20 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
       layout === undefined || path[0] !== "case" ? path : ["case", ...downgradedPath(path.slice(1), layout)];
     return problemAt(source, nearestSpan(place), place.join("."), message);
   };
-  const mistake = (path: Path, message: string) => new ScenarioError([problemOf(path, message)]);
+  const errorAt = (path: Path, message: string) => new ScenarioError([problemOf(path, message)]);
   if (format === SCHEDULE_FORMAT)
-    throw mistake(
+    throw errorAt(
       ["format"],
       "this is a schedule that `bokisim explore` saved, not a fuzz case; `bokisim run` replays it",
     );
   if (format !== undefined && format !== FORMAT)
-    throw mistake(
+    throw errorAt(
       ["format"],
       `found ${shown(format)}; this version reads ${FORMAT}, and cases without a format`,
     );
   if (system === undefined) {
     const near = suggestion(name, systems.names, "there are");
-    throw mistake(
+    throw errorAt(
       ["case", "system"],
       `there is no system "${name}"${near}; load a custom system with --load`,
     );
@@ -138,12 +138,12 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
   }
   const subject = { ...system.fuzz.empty, ...parsed.data.case } as Case;
   const wrong = system.fuzz.validate(subject) ?? unknownTargetIn(subject, system.fuzz.namesIn(subject));
-  if (wrong !== undefined) throw mistake(writtenPath(["case", ...wrong.path]), wrong.message);
+  if (wrong !== undefined) throw errorAt(writtenPath(["case", ...wrong.path]), wrong.message);
   return { system, case: subject, expected: parsed.data.expected };
 
   function nearestSpan(path: Path) {
     for (let length = path.length; length >= 0; length--) {
-      const place = source.places.get(keyOf(path.slice(0, length)));
+      const place = source.positions.get(keyOf(path.slice(0, length)));
       if (place !== undefined) return place.value;
     }
     return { start: 0, end: 0 };

@@ -41,7 +41,7 @@ export function drawCase<Subject extends Case>(
 
 function drawUnlimited<Subject extends Case>(
   system: FuzzTarget<Subject>,
-  { system: name, seed, mutation, calm, given, faults: asked = [], scenarioFaults = [] }: Campaign,
+  { system: name, seed, mutation, calm: faultFree, given, faults: asked = [], scenarioFaults = [] }: Campaign,
   index: number,
   mayExecute: boolean,
 ): Subject {
@@ -57,9 +57,9 @@ function drawUnlimited<Subject extends Case>(
   };
   const drawnNanos = general.spread(2 * MILLISECOND, 40 * MILLISECOND);
   const isLong = mayExecute && streamOf("length").chance(system.fuzz.longRuns?.share ?? 0);
-  const isFaulty = (general.chance(FAULTY) || isLong) && !calm;
+  const isFaulty = (general.chance(FAULTY) || isLong) && !faultFree;
   const { costs } = common;
-  const drawing: Drawing = { streamOf, spanNanos: drawnNanos, isFaulty, calm, costs, given };
+  const drawing: Drawing = { streamOf, spanNanos: drawnNanos, isFaulty, faultFree, costs, given };
   const subject = { ...system.fuzz.empty, ...common, ...system.fuzz.draw(drawing) } as Subject;
   if (!isFaulty) return subject;
   const added = [...asked, ...scenarioFaults.filter(isOptionalFault)];

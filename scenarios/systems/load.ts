@@ -430,7 +430,7 @@ class Loader {
     const cause = overrides.findLast((each) => paths.some((one) => overlap(each.path, one)));
     if (cause !== undefined && "text" in cause.origin)
       return { where: cause.origin.text, path: field, message };
-    const given = paths.find((each) => this.source.places.has(keyOf(each)));
+    const given = paths.find((each) => this.source.positions.has(keyOf(each)));
     const at = cause !== undefined && "at" in cause.origin ? cause.origin.at : (otherwise ?? given ?? path);
     // The variant itself may come from the command line.
     const lists = this.commandLine.filter(({ path: [first] }) => first === "variants" || first === "sweep");

@@ -147,7 +147,7 @@ export function diagramOf(trace: Traced, { of, nodes: patterns }: DiagramRequest
       `${order.length} processes are more than the ${NODES_MAX} that a diagram can show: choose some with --nodes`,
     );
   }
-  const places = new Map(order.map((address, place) => [address, place]));
+  const indices = new Map(order.map((address, place) => [address, place]));
   const named = new Map(trace.processes.map(({ name }, address) => [name, address]));
   return {
     fromNanos,
@@ -159,14 +159,14 @@ export function diagramOf(trace: Traced, { of, nodes: patterns }: DiagramRequest
     nodes: order.map((address) => trace.processes[address]!.name),
     messages: sent.map(({ id, name, from, process, nanos }) => ({
       kind: String(name),
-      from: places.get(from)!,
-      to: places.get(process)!,
+      from: indices.get(from)!,
+      to: indices.get(process)!,
       sentNanos: nanos.sent!,
       arrivedNanos: nanos.arrived ?? null,
       onPath: path.has(id),
     })),
     steps: taken.flatMap(({ id, kind, name, process, nanos }) => {
-      const node = places.get(process);
+      const node = indices.get(process);
       if (node === undefined) return [];
       const { onCore, ended = onCore } = nanos;
       return [
@@ -177,7 +177,7 @@ export function diagramOf(trace: Traced, { of, nodes: patterns }: DiagramRequest
       ...(one === undefined ? trace.operations : [one]),
       ...(trace.open ?? []).map((open) => ({ ...open, endNanos: untilNanos, outcome: "open" })),
     ].flatMap((operation) => {
-      const node = places.get(operation.process);
+      const node = indices.get(operation.process);
       if (node === undefined || operation.startNanos >= untilNanos || operation.endNanos <= fromNanos)
         return [];
       const { name, startNanos, endNanos, outcome } = operation;
@@ -189,7 +189,7 @@ export function diagramOf(trace: Traced, { of, nodes: patterns }: DiagramRequest
       begins >= untilNanos || ends <= fromNanos
         ? []
         : struck.flatMap((name) => {
-            const node = places.get(named.get(name) ?? -1);
+            const node = indices.get(named.get(name) ?? -1);
             return node === undefined
               ? []
               : [

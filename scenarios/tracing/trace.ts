@@ -143,10 +143,10 @@ export function traceRecorder(run: TracedRun, seed: number, request: TraceReques
     const calls = callLog?.spansOf(tracer!, operation, running!.startUpNanos);
     sampled.push(calls === undefined ? sample : { ...sample, calls });
     if (sampled.length <= operationsMax) return;
-    const places = new Map<string, number>();
+    const indices = new Map<string, number>();
     sampled = sampled.filter(({ name }) => {
-      const place = places.get(name) ?? 0;
-      places.set(name, place + 1);
+      const place = indices.get(name) ?? 0;
+      indices.set(name, place + 1);
       return place % 2 === 0;
     });
     every *= 2;

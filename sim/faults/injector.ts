@@ -53,7 +53,7 @@ interface Active {
   readonly period: number;
   readonly plan: number;
   readonly fault: Fault;
-  readonly struck: readonly Address[];
+  readonly affected: readonly Address[];
   readonly sinceNanos: Nanos;
 }
 
@@ -196,19 +196,19 @@ class Injector implements LiveFaults {
     }
     const { fault } = entry;
     const untilNanos = Math.min(this.healAtNanos, now + lengthNanos);
-    const struck = this.selectTargets(fault, choices);
-    const hadTarget = struck.length > 0 && hasCounterpart(this.targets, fault);
+    const affected = this.selectTargets(fault, choices);
+    const hadTarget = affected.length > 0 && hasCounterpart(this.targets, fault);
     this.attempts.push({ index, atNanos: now, hadTarget });
-    if (struck.length === 0) return;
+    if (affected.length === 0) return;
     const period = this.periods.length;
-    const names = struck.map((address) => this.simulation.processes[address]!.name);
+    const names = affected.map((address) => this.simulation.processes[address]!.name);
     this.periods.push({ index, fault, struck: names, fromNanos: now, untilNanos: undefined });
     const active: Active = {
       name: `fault ${period}`,
       period,
       plan: index,
       fault,
-      struck,
+      affected,
       sinceNanos: now,
     };
     this.active.push(active);
@@ -240,40 +240,40 @@ class Injector implements LiveFaults {
   private apply(active: Active, untilNanos: Nanos): void {
     const { simulation } = this;
     const { processes, network, nowNanos } = simulation;
-    const { fault, struck, name } = active;
+    const { fault, affected, name } = active;
     const { streams, choices } = this.plan[active.plan]!;
     switch (fault.kind) {
       case "crash":
         if (takesHost(fault)) {
           const firstOn = new Map<Host, Address>();
-          for (const address of struck) {
+          for (const address of affected) {
             const { host } = processes[address]!;
             if (!firstOn.has(host)) firstOn.set(host, address);
           }
           for (const first of firstOn.values())
             simulation.crash(first, { wholeHost: true, disk: fault.disk ?? "kept" });
-        } else for (const address of struck) simulation.crash(address);
+        } else for (const address of affected) simulation.crash(address);
         return;
       case "pause":
-        for (const address of struck) simulation.pause(address);
+        for (const address of affected) simulation.pause(address);
         return;
       case "slowCpu":
-        this.setSpeeds(struck);
+        this.setSpeeds(affected);
         return;
       case "clock":
-        this.setClocks(struck);
+        this.setClocks(affected);
         return;
       case "reset": {
         const peers = others(this.targets, fault.and, [], choices);
-        simulation.reset(struck, peers);
+        simulation.reset(affected, peers);
         return;
       }
       case "partition": {
-        const within = fault.shape === "partial" ? [] : struck;
+        const within = fault.shape === "partial" ? [] : affected;
         const peers = others(this.targets, fault.from, within, choices);
         const { local = false, holds = false } = fault;
         const rule = holds ? { heldUntilNanos: untilNanos } : { blocked: true };
-        for (const [part, coverage] of coverageOf(fault.shape, struck, peers, choices).entries()) {
+        for (const [part, coverage] of coverageOf(fault.shape, affected, peers, choices).entries()) {
           network.addRule(`${name} ${part}`, streams, { ...coverage, local }, rule);
         }
         return;
@@ -281,14 +281,14 @@ class Injector implements LiveFaults {
       case "link": {
         const peers = others(this.targets, fault.to, [], choices);
         const { local = false, kinds } = fault;
-        network.addRule(`${name} 0`, streams, { from: struck, to: peers, local, kinds }, fault.rule);
+        network.addRule(`${name} 0`, streams, { from: affected, to: peers, local, kinds }, fault.rule);
         if (fault.bothWays === true) {
-          network.addRule(`${name} 1`, streams, { ...reverseCoverage(struck, peers), local }, fault.rule);
+          network.addRule(`${name} 1`, streams, { ...reverseCoverage(affected, peers), local }, fault.rule);
         }
         return;
       }
       case "disk":
-        for (const host of this.hostsOf(struck)) {
+        for (const host of this.hostsOf(affected)) {
           host.disk!.addRule(name, streams, fault.rule, nowNanos);
           if (fault.rule.stalled === true) simulation.stallDisk(host, untilNanos);
         }
@@ -314,23 +314,23 @@ class Injector implements LiveFaults {
     const { simulation } = this;
     const booting = new Set<Address>();
     for (const active of ending) {
-      const { fault, struck, name, period } = active;
+      const { fault, affected, name, period } = active;
       if (!this.hasTouched(active)) this.untouched.add(period);
       this.periods[period] = { ...this.periods[period]!, untilNanos: simulation.nowNanos };
       switch (fault.kind) {
         case "crash":
-          for (const address of this.released("crash", struck)) {
+          for (const address of this.released("crash", affected)) {
             if (!simulation.isUp(address)) booting.add(address);
           }
           break;
         case "pause":
-          for (const address of this.released("pause", struck)) simulation.resume(address);
+          for (const address of this.released("pause", affected)) simulation.resume(address);
           break;
         case "slowCpu":
-          this.setSpeeds(struck);
+          this.setSpeeds(affected);
           break;
         case "clock":
-          this.setClocks(struck);
+          this.setClocks(affected);
           break;
         case "partition":
         case "link":
@@ -354,25 +354,25 @@ class Injector implements LiveFaults {
   }
 
   /** A crash, a pause, a reset and a clock skew change their target itself, so they always count. */
-  private hasTouched({ fault, struck, name, sinceNanos }: Active): boolean {
+  private hasTouched({ fault, affected, name, sinceNanos }: Active): boolean {
     const { simulation } = this;
     switch (fault.kind) {
       case "partition":
       case "link":
         return [0, 1].some((part) => simulation.network.hasAffected(`${name} ${part}`));
       case "disk":
-        return [...this.hostsOf(struck)].some(({ disk }) => disk!.hasAffected(name));
+        return [...this.hostsOf(affected)].some(({ disk }) => disk!.hasAffected(name));
       case "slowCpu":
-        return struck.some((address) => simulation.wasSlowedSince(address, sinceNanos));
+        return affected.some((address) => simulation.wasSlowedSince(address, sinceNanos));
       default:
         return true;
     }
   }
 
   /** Returns the processes that no other active fault of this kind affects. */
-  private released(kind: "crash" | "pause", struck: readonly Address[]): Address[] {
+  private released(kind: "crash" | "pause", affected: readonly Address[]): Address[] {
     const active = this.activeOn(kind);
-    return struck.filter((address) => active(address).length === 0);
+    return affected.filter((address) => active(address).length === 0);
   }
 
   /** Returns a function that lists the active faults of a kind that affect a process. */
@@ -380,22 +380,22 @@ class Injector implements LiveFaults {
     kind: K,
   ): (address: Address) => { readonly fault: Extract<Fault, { kind: K }>; readonly sinceNanos: Nanos }[] {
     const active = this.active.filter(({ fault }) => fault.kind === kind);
-    const struck = active.map((each) => new Set(each.struck));
-    return (address) => active.filter((_, i) => struck[i]!.has(address)) as never;
+    const affected = active.map((each) => new Set(each.affected));
+    return (address) => active.filter((_, i) => affected[i]!.has(address)) as never;
   }
 
-  private setSpeeds(struck: readonly Address[]): void {
+  private setSpeeds(affected: readonly Address[]): void {
     const active = this.activeOn("slowCpu");
-    for (const address of struck) {
+    for (const address of affected) {
       let slower = 1;
       for (const { fault } of active(address)) slower *= fault.factor;
       this.simulation.processes[address]!.speed = 1 / slower;
     }
   }
 
-  private setClocks(struck: readonly Address[]): void {
+  private setClocks(affected: readonly Address[]): void {
     const active = this.activeOn("clock");
-    for (const address of struck) {
+    for (const address of affected) {
       this.simulation.processes[address]!.clock = clockUnder(
         active(address).map(({ fault: { offsetNanos = 0, driftPpm = 0 }, sinceNanos }) => ({
           offsetNanos,

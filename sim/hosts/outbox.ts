@@ -84,13 +84,13 @@ export class Outbox {
     nowNanos: Nanos,
     fromNanos: Nanos,
   ): Nanos {
-    const { entries: places, length } = this;
+    const { entries, length } = this;
     const { tracer } = transport;
     const step = tracer?.current ?? 0;
-    for (let i = 0; i < length; i++) leaves[places[i]!.to] = NOT_WRITTEN;
+    for (let i = 0; i < length; i++) leaves[entries[i]!.to] = NOT_WRITTEN;
     let end = fromNanos;
     for (let i = 0; i < length; i++) {
-      const { to, message, writeNanos, trace } = places[i]!;
+      const { to, message, writeNanos, trace } = entries[i]!;
       const begins = end;
       if (leaves[to] === NOT_WRITTEN) {
         end += toNanos(writeNanos * factor);

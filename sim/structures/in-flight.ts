@@ -141,9 +141,9 @@ function settle<Item>({ numbers, items }: InFlight<Item>, number: number, item: 
 
 function grow<Item>(inFlight: InFlight<Item>): void {
   const { numbers, items } = inFlight;
-  const places = 2 * numbers.length;
-  inFlight.numbers = freeSlots(places);
-  inFlight.items = new Array(places).fill(undefined);
+  const capacity = 2 * numbers.length;
+  inFlight.numbers = freeSlots(capacity);
+  inFlight.items = new Array(capacity).fill(undefined);
   numbers.forEach((number, slot) => {
     if (number !== FREE) settle(inFlight, number, items[slot]);
   });

@@ -74,16 +74,16 @@ interface Shared {
  */
 export function findPathBack(
   tracer: Tracer,
-  takesUpOf: CausalDependencyOf,
+  dependencyOf: CausalDependencyOf,
   from: InputId,
-  behind: InputId,
+  successor: InputId,
   target: InputId,
   sinceNanos: Nanos,
 ): readonly Hop[] | undefined {
   for (const loose of [false, true]) {
     const shared: Shared = { looks: 0, depth: 0, answers: new Map() };
-    const search = new Search(tracer, takesUpOf, target, sinceNanos, loose, shared);
-    const hops = search.way(from, behind);
+    const search = new Search(tracer, dependencyOf, target, sinceNanos, loose, shared);
+    const hops = search.way(from, successor);
     if (hops !== undefined) return hops;
   }
   return undefined;
@@ -91,7 +91,7 @@ export function findPathBack(
 
 class Search {
   private readonly tracer: Tracer;
-  private readonly takesUpOf: CausalDependencyOf;
+  private readonly dependencyOf: CausalDependencyOf;
   private readonly target: InputId;
   private readonly sinceNanos: Nanos;
   /**
@@ -114,7 +114,7 @@ class Search {
     shared: Shared,
   ) {
     this.tracer = tracer;
-    this.takesUpOf = dependencyOf;
+    this.dependencyOf = dependencyOf;
     this.target = target;
     this.sinceNanos = sinceNanos;
     this.loose = loose;
@@ -162,10 +162,10 @@ class Search {
    * Whether an input leads back to the target. `main` means that the path has not passed through a batching
    * timer yet.
    */
-  private leads(first: InputId, firstBehind: InputId, main: boolean): boolean {
+  private leads(first: InputId, firstSuccessor: InputId, main: boolean): boolean {
     const { tracer, target, shared } = this;
     const passed: InputId[] = [];
-    let behind = firstBehind;
+    let successor = firstSuccessor;
     let id = first;
     let found = false;
     for (;;) {
@@ -176,15 +176,15 @@ class Search {
       if (!tracer.has(id) || tracer.momentAt(id, ON_CORE) < this.sinceNanos || shared.looks++ > LOOKS_MAX)
         break;
       if (this.beginsAnother(id)) break;
-      const key = this.keyOf(id, behind);
-      const link = this.known.get(key) ?? this.viaDependency(id, behind, main);
+      const key = this.keyOf(id, successor);
+      const link = this.known.get(key) ?? this.viaDependency(id, successor, main);
       if (link !== undefined) {
         this.known.set(key, link);
         found = link !== NOWHERE;
         break;
       }
       passed.push(id);
-      behind = this.successorAtCause(id, behind);
+      successor = this.successorAtCause(id, successor);
       id = tracer.causeOf(id);
     }
     let end = passed.length;
@@ -192,14 +192,14 @@ class Search {
       end = passed.findIndex((each) => this.consumesLoosely(each));
       found = end >= 0;
     }
-    behind = firstBehind;
+    successor = firstSuccessor;
     for (const [i, each] of passed.entries()) {
       let link: Section = { hops: [{ id: each, joined: false }], to: tracer.causeOf(each) };
       if (!found || i > end) link = NOWHERE;
       else if (i === end)
         link = { hops: [{ id: each, joined: true }], to: this.latest(each, 0, this.rulesOf(each)!.of, true) };
-      this.known.set(this.keyOf(each, behind), link);
-      behind = this.successorAtCause(each, behind);
+      this.known.set(this.keyOf(each, successor), link);
+      successor = this.successorAtCause(each, successor);
     }
     return found;
   }
@@ -245,7 +245,7 @@ class Search {
 
   private rulesOf(id: InputId): CausalDependency | undefined {
     const { tracer } = this;
-    return this.takesUpOf(tracer.processOf(id), tracer.kindOf(id), tracer.nameOf(id));
+    return this.dependencyOf(tracer.processOf(id), tracer.kindOf(id), tracer.nameOf(id));
   }
 
   /**
@@ -305,12 +305,12 @@ class Search {
    * it.
    */
   private pathToRequest(id: InputId, answer: InputId, asked: InputId): readonly Hop[] | undefined {
-    const { tracer, takesUpOf, loose, shared } = this;
+    const { tracer, dependencyOf, loose, shared } = this;
     const key = this.keyOf(id, answer);
     const known = shared.answers.get(key);
     if (known !== undefined || shared.answers.has(key)) return known;
     const sinceNanos = tracer.momentAt(asked, ON_CORE);
-    const within = new Search(tracer, takesUpOf, asked, sinceNanos, loose, shared);
+    const within = new Search(tracer, dependencyOf, asked, sinceNanos, loose, shared);
     const hops = within.way(tracer.causeOf(id), this.successorAtCause(id, answer));
     const found = hops && [{ id, joined: false }, ...hops];
     shared.answers.set(key, found);

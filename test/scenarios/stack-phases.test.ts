@@ -29,7 +29,7 @@ function follow(name: string): Followed[] {
     history: false,
     anatomy: false,
     seriesIntervalNanos: 0,
-    calmFromNanos: 0,
+    healedFromNanos: 0,
   });
   const roleOf = (process: number) => simulation.processes[process]!.role;
   const all: Followed[] = [];

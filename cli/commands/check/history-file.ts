@@ -43,27 +43,27 @@ export async function openHistory(
   file: string,
   { scenario, reads = [], report }: OtherFiles = {},
 ): Promise<HistoryFile> {
-  const refuse = ({ code = "", message }: NodeJS.ErrnoException): never => {
+  const reject = ({ code = "", message }: NodeJS.ErrnoException): never => {
     throw new InputError(`--history: cannot write ${file}: ${REASONS[code] ?? message}`);
   };
-  const target = await targetOf(file).catch(refuse);
-  const refuseOther = (what: string): never => {
+  const target = await targetOf(file).catch(reject);
+  const rejectOther = (what: string): never => {
     throw new InputError(`--history: ${file} is ${what}; choose another file`);
   };
-  if (scenario !== undefined && (await overwritesAny([scenario], target))) refuseOther("the scenario itself");
-  if (await overwritesAny(reads, target)) refuseOther("a file that the scenario loads");
+  if (scenario !== undefined && (await overwritesAny([scenario], target))) rejectOther("the scenario itself");
+  if (await overwritesAny(reads, target)) rejectOther("a file that the scenario loads");
   if (report !== undefined && target.isReplaced && (await isReportFile(target.file, report)))
-    refuseOther("part of the run's report");
+    rejectOther("part of the run's report");
   if (target.isReplaced && (await isOtherData(target.file)))
-    refuseOther("the output of another bokisim command");
-  if (target.isReplaced) await tryWriting(dirname(target.file)).catch(refuse);
+    rejectOther("the output of another bokisim command");
+  if (target.isReplaced) await tryWriting(dirname(target.file)).catch(reject);
   let taken: readonly string[] | undefined;
   return {
     take(lines) {
       taken = lines;
     },
     async close() {
-      if (taken !== undefined) await writeAtomically(file, partsOf(taken)).catch(refuse);
+      if (taken !== undefined) await writeAtomically(file, partsOf(taken)).catch(reject);
     },
   };
 }

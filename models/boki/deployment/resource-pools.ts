@@ -13,7 +13,7 @@ import type { Deployment } from "./cluster.ts";
  * Returns the current usage of the workers on all running engines, and of each client that has a fixed number
  * of connections.
  */
-export function placesOf({ simulation, engines, clients }: Deployment): ResourcePool[] {
+export function resourcePoolsOf({ simulation, engines, clients }: Deployment): ResourcePool[] {
   const workers = { name: "function workers", kind: "workers" as const, count: 0, busy: 0, waiting: 0 };
   for (const address of engines) {
     const engine = simulation.stateOf(address) as EngineState | undefined;

@@ -8,7 +8,7 @@ import type { BokiScenario } from "../scenario.ts";
 import { APPEND_PHASES, createAppendAnatomy } from "./append-anatomy.ts";
 import { createDeployment, type Deployment, START_UP_NANOS } from "./cluster.ts";
 import { diagnoseLog } from "./diagnosis.ts";
-import { placesOf } from "./resource-pools.ts";
+import { resourcePoolsOf } from "./resource-pools.ts";
 import { holdersOf } from "./role-selectors.ts";
 import { createViewChanges } from "./view-changes.ts";
 
@@ -16,14 +16,14 @@ import { createViewChanges } from "./view-changes.ts";
 const ANATOMY_EVERY = 16;
 
 export function startBoki(scenario: BokiScenario, options: RunOptions): Running {
-  const { seed, mode, completions, history, seriesIntervalNanos, calmFromNanos } = options;
+  const { seed, mode, completions, history, seriesIntervalNanos, healedFromNanos } = options;
   const { warmupNanos } = scenario;
   const anatomy = createAppendAnatomy(ANATOMY_EVERY, START_UP_NANOS + warmupNanos);
   const invariants = scenario.check
     ? createInvariants({
         blockingReadLimitNanos: scenario.boki.blockingReadLimitNanos,
         inspected: (): Deployment => deployment,
-        calmFromNanos: START_UP_NANOS + calmFromNanos,
+        healedFromNanos: START_UP_NANOS + healedFromNanos,
       })
     : undefined;
   const changesViews = injectsFaults(scenario) || scenario.reconfigurations.length > 0;
@@ -56,7 +56,7 @@ export function startBoki(scenario: BokiScenario, options: RunOptions): Running 
       anatomy: { phases: APPEND_PHASES, appends: anatomy.appends },
     },
     diagnose: () => diagnoseLog(deployment.simulation, () => "cluster"),
-    resourcePools: () => placesOf(deployment),
+    resourcePools: () => resourcePoolsOf(deployment),
     poolOf: (station, role) =>
       role === "worker" && !station.endsWith("/cores")
         ? `engine-${station.slice("worker-".length, station.indexOf("."))}/workers`

@@ -49,7 +49,7 @@ export function deploy(subject: LogCase, { quietNanos, history, isUnchecked, fai
     inspected: () => deployment,
     blockingReadLimitNanos: boki.blockingReadLimitNanos,
     stuckNanos: settleNanos,
-    calmFromNanos: quietNanos,
+    healedFromNanos: quietNanos,
     promptNanos: isQuiet ? PROMPT_NANOS : settleNanos,
   });
   const observer = (at: Address, observed: Observed, nowNanos: Nanos): void => {

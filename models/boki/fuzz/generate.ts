@@ -30,7 +30,14 @@ export interface FixedCaseParts
 
 const LINE_BITS_PER_SECOND = 10e9;
 
-export function drawParts({ streamOf, spanNanos, isFaulty, calm, costs, given }: Drawing): Partial<LogCase> {
+export function drawParts({
+  streamOf,
+  spanNanos,
+  isFaulty,
+  faultFree,
+  costs,
+  given,
+}: Drawing): Partial<LogCase> {
   const { defects = [], operations, ...deployment } = given as FixedCaseParts;
   const population = deployment.population ?? drawCluster(streamOf("cluster"));
   const flags = deployment.settings ?? drawBoki(streamOf("boki"), { ...CASE_CLUSTER, ...population });
@@ -45,7 +52,7 @@ export function drawParts({ streamOf, spanNanos, isFaulty, calm, costs, given }:
     },
     network: costs ? { ...network, bitsPerSecond: LINE_BITS_PER_SECOND } : network,
     requests: drawCalls(streamOf("calls"), spanNanos, operations),
-    reconfigurations: calm ? [] : drawReconfigurations(streamOf("reconfigurations"), spanNanos),
+    reconfigurations: faultFree ? [] : drawReconfigurations(streamOf("reconfigurations"), spanNanos),
     startUpNanos: startUpFor(network),
   };
 }

@@ -66,7 +66,7 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, F
       weight: 3,
       fault: () =>
         crash(crashableStorages, (of) => {
-          const mayLoseDisk = !journal || of.names!.every((struck) => unreliableDisks.includes(struck));
+          const mayLoseDisk = !journal || of.names!.every((target) => unreliableDisks.includes(target));
           const disk = mayLoseDisk ? draw.pick(["kept", "kept", "lost"] as const) : "kept";
           return { wholeHost: draw.chance(0.7), disk };
         }),

@@ -65,7 +65,7 @@ export function createLogChecker(violations: Violations, options: InvariantOptio
   const liveness = createLivenessChecks(context, reads, {
     stuckNanos: STUCK_NANOS,
     promptNanos: PROMPT_NANOS,
-    calmFromNanos: 0,
+    healedFromNanos: 0,
     ...options,
   });
 

@@ -1,5 +1,5 @@
 /**
- * Checks liveness (L1 and L2). Both invariants apply only from `calmFromNanos` on, which is the end of the
+ * Checks liveness (L1 and L2). Both invariants apply only from `healedFromNanos` on, which is the end of the
  * last fault, or 0 in a fault-free run.
  *
  * L1: every log operation completes, and no node aborts. At the end of the run, no operation may be long
@@ -42,7 +42,7 @@ export interface LivenessLimits {
   /** The time that a blocking read may take to return after it has a match or its limit has expired. */
   readonly promptNanos: Nanos;
   /** The end of the last fault, from which liveness is required. Infinity disables the liveness deadlines. */
-  readonly calmFromNanos: Nanos;
+  readonly healedFromNanos: Nanos;
 }
 
 export interface LivenessChecks {
@@ -72,7 +72,7 @@ export function createLivenessChecks(
   open: OpenReads,
   limits: LivenessLimits,
 ): LivenessChecks {
-  const { blockingReadLimitNanos, stuckNanos, promptNanos, calmFromNanos } = limits;
+  const { blockingReadLimitNanos, stuckNanos, promptNanos, healedFromNanos } = limits;
   /** For each log and engine, the time at which the index passed each metalog position. */
   const advances = new Map<LogspaceId, (Nanos[] | undefined)[]>();
 
@@ -87,7 +87,7 @@ export function createLivenessChecks(
   }
 
   function checkLimit(read: OpenRead, nowNanos: Nanos, done: boolean): void {
-    const waitedNanos = nowNanos - Math.max(read.blockedNanos, calmFromNanos);
+    const waitedNanos = nowNanos - Math.max(read.blockedNanos, healedFromNanos);
     if (waitedNanos <= blockingReadLimitNanos + promptNanos) return;
     const { started } = read;
     violations.report(
@@ -112,7 +112,7 @@ export function createLivenessChecks(
   }
 
   function checkMatch(read: OpenRead, seqnum: Seqnum, nowNanos: Nanos, done: boolean): void {
-    const sinceNanos = nowNanos - Math.max(shownNanos(read, seqnum), calmFromNanos);
+    const sinceNanos = nowNanos - Math.max(shownNanos(read, seqnum), healedFromNanos);
     if (sinceNanos <= promptNanos) return;
     const { started } = read;
     violations.report(
@@ -170,7 +170,7 @@ export function createLivenessChecks(
     finish(nowNanos) {
       for (const { name, process, startNanos, operation } of inspected().simulation.recorder.pending()) {
         const mayTakeNanos = stuckNanos + (name === "readNextBlock" ? blockingReadLimitNanos : 0);
-        const openNanos = nowNanos - Math.max(startNanos, calmFromNanos);
+        const openNanos = nowNanos - Math.max(startNanos, healedFromNanos);
         if (!OPERATIONS.has(name) || openNanos <= mayTakeNanos) continue;
         if (!isAwaited(process, operation)) continue;
         const who = inspected().simulation.processes[process]!.name;

@@ -29,7 +29,7 @@ export function startNightcore(scenario: NightcoreScenario, options: RunOptions)
     ? createRuntimeInvariants({
         settings: nightcore,
         functions,
-        calmFromNanos: startUpNanos + options.calmFromNanos,
+        healedFromNanos: startUpNanos + options.healedFromNanos,
         clockOf: (process) => deployment.simulation.clockOf(process),
       })
     : undefined;

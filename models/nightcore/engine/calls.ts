@@ -254,10 +254,10 @@ function answerFailed(state: EngineState, record: CallRecord, out: EngineEffects
   const { call, caller, async } = record;
   const output = emptyOutput(record);
   // With `nestedPipes` the callee normally writes the result, so the engine must report the failure itself.
-  const told =
+  const notified =
     state.config.settings.nestedPipes && caller !== 0 && !async ? state.workers[caller] : undefined;
-  if (told !== undefined) {
-    writeTo(told, { kind: "returned", client: caller, call, ok: false, output, sentNanos: out.now }, out);
+  if (notified !== undefined) {
+    writeTo(notified, { kind: "returned", client: caller, call, ok: false, output, sentNanos: out.now }, out);
     return;
   }
   answer(state, record, false, output, 0, out);

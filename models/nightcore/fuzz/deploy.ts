@@ -34,7 +34,7 @@ export function deploy(subject: RuntimeCase, { quietNanos, history, fail, period
     // settings.
     settings,
     functions,
-    calmFromNanos: quietNanos,
+    healedFromNanos: quietNanos,
     clockOf: (process) => simulation.clockOf(process),
     pending: () => pendingIn(simulation, periods()),
   });

@@ -16,7 +16,7 @@ type CallObservation =
 
 export interface CallChecks {
   observe(observation: CallObservation, nowNanos: Nanos): void;
-  finish(nowNanos: Nanos, calmFromNanos: Nanos): void;
+  finish(nowNanos: Nanos, healedFromNanos: Nanos): void;
   /** Returns the checker's state, which exploration compares. */
   memory(): unknown;
 }
@@ -127,11 +127,11 @@ export function createCallChecks(violations: Violations): CallChecks {
       }
     },
 
-    finish(nowNanos, calmFromNanos) {
-      const quiet = nowNanos - Math.max(lastNanos, calmFromNanos) > QUIET_NANOS;
+    finish(nowNanos, healedFromNanos) {
+      const quiet = nowNanos - Math.max(lastNanos, healedFromNanos) > QUIET_NANOS;
       for (const [number, { open }] of nodes) {
         for (const [call, madeNanos] of open) {
-          const openNanos = nowNanos - Math.max(madeNanos, calmFromNanos);
+          const openNanos = nowNanos - Math.max(madeNanos, healedFromNanos);
           if (openNanos <= (quiet ? QUIET_NANOS : STUCK_NANOS)) continue;
           violations.report(
             "I2",

@@ -13,7 +13,7 @@ type File = Extract<FileObservation, { kind: "fileCreated" }> & { readonly madeN
 
 export interface FileChecks {
   observe(observation: CheckedObservation, nowNanos: Nanos): void;
-  finish(nowNanos: Nanos, calmFromNanos: Nanos): void;
+  finish(nowNanos: Nanos, healedFromNanos: Nanos): void;
   /** Returns the checker's state, which exploration compares. */
   memory(): unknown;
 }
@@ -65,9 +65,9 @@ export function createFileChecks(violations: Violations): FileChecks {
       files.set(name, { ...seen, madeNanos: nowNanos });
     },
 
-    finish(nowNanos, calmFromNanos) {
+    finish(nowNanos, healedFromNanos) {
       // Calls in flight still need their files, so leaks can be detected only once the system is idle.
-      if (nowNanos - Math.max(lastNanos, calmFromNanos) <= QUIET_NANOS) return;
+      if (nowNanos - Math.max(lastNanos, healedFromNanos) <= QUIET_NANOS) return;
       for (const [name, { madeNanos }] of files) {
         violations.report(
           "I12",

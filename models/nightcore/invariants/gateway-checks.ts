@@ -16,8 +16,8 @@ export const QUIET_NANOS: Nanos = 2 * SECOND;
 
 export interface GatewayChecks {
   observe(observation: GatewayObservation, nowNanos: Nanos): void;
-  /** Reports the calls that should have ended by the end of the run. Deadlines count from `calmFromNanos`. */
-  finish(nowNanos: Nanos, calmFromNanos: Nanos): void;
+  /** Reports the calls that should have ended by the end of the run. Deadlines count from `healedFromNanos`. */
+  finish(nowNanos: Nanos, healedFromNanos: Nanos): void;
   /** Returns the checker's state, which exploration compares. */
   memory(): unknown;
 }
@@ -100,11 +100,11 @@ export function createGatewayChecks(
       }
     },
 
-    finish(nowNanos, calmFromNanos) {
-      const quiet = nowNanos - Math.max(lastReceivedNanos, calmFromNanos) > QUIET_NANOS;
+    finish(nowNanos, healedFromNanos) {
+      const quiet = nowNanos - Math.max(lastReceivedNanos, healedFromNanos) > QUIET_NANOS;
       const isLost = (openNanos: Nanos): boolean => openNanos > (quiet ? QUIET_NANOS : STUCK_NANOS);
       for (const { name, startNanos } of pending()) {
-        const openNanos = nowNanos - Math.max(startNanos, calmFromNanos);
+        const openNanos = nowNanos - Math.max(startNanos, healedFromNanos);
         if (!isLost(openNanos)) continue;
         violations.report(
           "I1",
@@ -113,7 +113,7 @@ export function createGatewayChecks(
         );
       }
       for (const [call, receivedNanos] of open) {
-        const openNanos = nowNanos - Math.max(receivedNanos, calmFromNanos);
+        const openNanos = nowNanos - Math.max(receivedNanos, healedFromNanos);
         if (!isLost(openNanos)) continue;
         violations.report(
           "I1",

@@ -28,7 +28,7 @@ export interface RuntimeInvariantOptions {
   /** The names of the application's functions. */
   readonly functions: readonly string[];
   /** When the last fault ends. Liveness deadlines count from this time, and Infinity disables them. */
-  readonly calmFromNanos?: Nanos;
+  readonly healedFromNanos?: Nanos;
   /** Returns the client operations that have not ended. Default: none. */
   readonly pending?: () => readonly PendingOperation[];
   /** Returns the current time on a process's clock. Default: the true time. */
@@ -42,14 +42,14 @@ export const createRuntimeInvariants = (
 
 export function createRuntimeChecker(
   violations: Violations,
-  { settings, functions, calmFromNanos = 0, pending = () => [], clockOf }: RuntimeInvariantOptions,
+  { settings, functions, healedFromNanos = 0, pending = () => [], clockOf }: RuntimeInvariantOptions,
 ): Checker & { memory(): unknown } {
   const gateway = createGatewayChecks(violations, pending);
   const calls = createCallChecks(violations);
   const pools = createPoolChecks(settings, (fn) => functions[fn]!, violations);
   const files = createFileChecks(violations);
   /** A cold start can delay calls for any length of time, so it postpones liveness deadlines as a fault does. */
-  let deadlinesFromNanos = calmFromNanos;
+  let deadlinesFromNanos = healedFromNanos;
 
   return {
     observe(at, observed, nowNanos) {

@@ -15,7 +15,7 @@ export function startDefined(
   const { settings, network, disk, mutation, check, warmupNanos, workloads } = scenario;
   const { seed, mode, completions, history, seriesIntervalNanos } = options;
   const endNanos = warmupNanos + scenario.durationNanos;
-  const quietNanos = (system.startUpNanos?.(settings) ?? 0) + Math.max(endNanos, options.calmFromNanos);
+  const quietNanos = (system.startUpNanos?.(settings) ?? 0) + Math.max(endNanos, options.healedFromNanos);
   const deployment = createSystem(system, {
     seed,
     mode,

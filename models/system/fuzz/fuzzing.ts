@@ -135,7 +135,7 @@ export interface Drawing {
   readonly spanNanos: Nanos;
   /** Whether faults will be injected. */
   readonly isFaulty: boolean;
-  readonly calm: boolean;
+  readonly faultFree: boolean;
   readonly costs: boolean;
   readonly given: Given;
 }

@@ -17,7 +17,7 @@ export interface RunOptions {
   readonly history: boolean;
   readonly seriesIntervalNanos: Nanos;
   /** When the last fault ends, counted from the start of the warm-up. 0 if there are no faults. */
-  readonly calmFromNanos: Nanos;
+  readonly healedFromNanos: Nanos;
 }
 
 export interface Running {

@@ -8,7 +8,7 @@ const LINE_PIXELS = 11;
 const STEP_PIXELS = 8;
 const GAP_PIXELS = 5;
 /** Candidate positions, as fractions of the arrow's length. Fewer arrows cross near the sender. */
-const PLACES = [0.45, 0.6, 0.3, 0.75, 0.2];
+const POSITIONS = [0.45, 0.6, 0.3, 0.75, 0.2];
 
 export interface Arrow {
   readonly label: string;
@@ -42,7 +42,7 @@ export function placeLabels(
   return arrows.map(({ label, from, to }) => {
     if (label === "") return undefined;
     const width = textWidthPixels(label, LABEL_PIXELS);
-    for (const share of PLACES) {
+    for (const share of POSITIONS) {
       const x = from[0] + share * (to[0] - from[0]);
       const y = from[1] + share * (to[1] - from[1]);
       if (Math.abs(y - lanePixels * Math.round(y / lanePixels)) < STEP_PIXELS) continue;

@@ -44,8 +44,8 @@ export function shortenLongCase<Subject extends Case>(
     best = cut.healNanos < candidate.healNanos && failureOf(cut) !== undefined ? cut : candidate;
   };
   consider(subject);
-  const calm = { ...subject, faults: { timed: [] } };
-  const context = contextOf(system, calm, (part) =>
+  const faultFree = { ...subject, faults: { timed: [] } };
+  const context = contextOf(system, faultFree, (part) =>
     drawFrom(streamFor(subject.seed, `shorter ${spent} ${part}`)),
   );
   while (context !== undefined && spent < attempts && events < EVENTS_MAX) {
@@ -53,7 +53,7 @@ export function shortenLongCase<Subject extends Case>(
     if (timeouts < TIMEOUTS_MIN) break;
     const draw = context.streamOf("case");
     const requests = draw.some(subject.requests, Math.min(subject.requests.length, Math.ceil(timeouts)));
-    const seeded = { ...calm, seed: draw.between(1, 1_000_000_000), requests };
+    const seeded = { ...faultFree, seed: draw.between(1, 1_000_000_000), requests };
     const candidate = drawFailovers(context, seeded, draw, [], timeouts);
     consider(system.fuzz.limitFaults?.(candidate) ?? candidate);
   }

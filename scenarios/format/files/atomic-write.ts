@@ -48,16 +48,16 @@ export async function makeDirectory(path: string): Promise<string | undefined> {
  */
 function restoreWorkingDirectory(): void {
   // Node caches this path, so it is still available after the directory is deleted.
-  const place = process.cwd();
-  const there = statSync(place, { throwIfNoEntry: false });
+  const commit = process.cwd();
+  const there = statSync(commit, { throwIfNoEntry: false });
   if (there !== undefined && there.ino === statSync(".").ino) return;
-  mkdirSync(place, { recursive: true });
-  process.chdir(place);
+  mkdirSync(commit, { recursive: true });
+  process.chdir(commit);
 }
 
 export async function writeAtomically(path: string, content: Content): Promise<void> {
-  const place = await prepareFile(path, content);
-  await place();
+  const commit = await prepareFile(path, content);
+  await commit();
 }
 
 /**
@@ -98,12 +98,12 @@ export async function writeTogether(files: AsyncIterable<readonly [path: string,
   } catch (error) {
     fail(error);
   }
-  const places: Commit[] = [];
+  const commits: Commit[] = [];
   for (const [path, content] of made) {
-    await prepareFile(path, content).then((place) => void places.push(place), fail);
+    await prepareFile(path, content).then((commit) => void commits.push(commit), fail);
   }
   // Start all renames in one tick, so that another run is unlikely to interleave its own.
-  await Promise.all(places.map(async (place) => place()).map((placed) => placed.catch(fail)));
+  await Promise.all(commits.map(async (commit) => commit()).map((placed) => placed.catch(fail)));
   if (errors.length > 0) throw errors[0];
 }
 

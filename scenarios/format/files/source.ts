@@ -39,7 +39,7 @@ export interface Source {
   readonly lines: LineCounter;
   /** The parsed content. Fields without a value are omitted. */
   readonly value: Record<string, unknown>;
-  readonly places: ReadonlyMap<string, FieldPosition>;
+  readonly positions: ReadonlyMap<string, FieldPosition>;
   /** The paths of the fields that have no value. */
   readonly empty: readonly Path[];
 }
@@ -103,10 +103,10 @@ function targetsOf(document: Document): ReadonlyMap<Alias, Node> {
 function parseSource(given: string, file: string): ReadSource {
   const text = given.replaceAll(OTHER_SPACES, " ");
   const lines = new LineCounter();
-  const places = new Map<string, FieldPosition>();
+  const positions = new Map<string, FieldPosition>();
   const problems: Problem[] = [];
   const empty: Path[] = [];
-  const source = { file, text, lines, value: {} as Record<string, unknown>, places, empty };
+  const source = { file, text, lines, value: {} as Record<string, unknown>, positions, empty };
   const excess = offsetOfValue(text, VALUES_MAX);
   if (excess !== undefined) {
     lines.addNewLine(0);
@@ -149,7 +149,7 @@ function parseSource(given: string, file: string): ReadSource {
     if (path.length > DEPTH_MAX) return complain(`values are nested more than ${DEPTH_MAX} levels deep`);
     // Errors inside an aliased value point to the anchor, while errors about the field itself point to the
     // alias.
-    places.set(keyOf(path), { key, value });
+    positions.set(keyOf(path), { key, value });
     const target = isAlias(node) ? resolved(node) : (node as Node | null);
     if (target === undefined) return complain("unknown alias");
     if (target === null) return null;
@@ -323,9 +323,9 @@ function syntaxMessage({ code, message }: YAMLError): string {
 }
 
 /** Returns the span of a field, or of the nearest enclosing mapping if the field is absent. */
-export function spanAt({ places, value: content }: Source, path: Path, at?: "key"): Span {
+export function spanAt({ positions, value: content }: Source, path: Path, at?: "key"): Span {
   for (let length = path.length; length >= 0; length--) {
-    const place = places.get(keyOf(path.slice(0, length)));
+    const place = positions.get(keyOf(path.slice(0, length)));
     if (place === undefined) continue;
     const value = valueAt(content, path.slice(0, length));
     const isWhole = length === path.length;

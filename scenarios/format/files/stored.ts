@@ -9,8 +9,8 @@ import { shown } from "../problems.ts";
 
 export type Stored<Content> =
   | { readonly ok: true; readonly content: Content }
-  /** `mistake` is the first error, such as `variants.0.seeds is missing`. */
-  | { readonly ok: false; readonly mistake: string };
+  /** `problem` is the first error, such as `variants.0.seeds is missing`. */
+  | { readonly ok: false; readonly problem: string };
 
 /**
  * The subset of a zod schema that is needed here. The published types include this file and cannot depend on
@@ -37,11 +37,11 @@ export function storedAs<Content>(schema: Schema<Content>, found: unknown): Stor
   const path = issue.path as Path;
   const value = valueAt(found, path);
   const where = path.length === 0 ? "the content" : path.join(".");
-  if (value === undefined) return { ok: false, mistake: `${where} is missing` };
+  if (value === undefined) return { ok: false, problem: `${where} is missing` };
   const wanted =
     issue.code === "invalid_type" ? (WANTED[String(issue.expected)] ?? issue.expected) : undefined;
   const error = `${where} is ${shown(value)}${wanted === undefined ? "" : ` but should be ${wanted}`}`;
-  return { ok: false, mistake: error };
+  return { ok: false, problem: error };
 }
 
 const WANTED: Readonly<Record<string, string>> = {

@@ -64,9 +64,9 @@ function whyMissing(
   { cluster, boki }: ScenarioFields,
   byRole: Names,
   { names, role, part, count = 1 }: Selector,
-  places: readonly string[] = [],
+  hostsAndZones: readonly string[] = [],
 ): string | undefined {
-  const all = [...Object.values(byRole).flat(), ...places];
+  const all = [...Object.values(byRole).flat(), ...hostsAndZones];
   const unknown = names?.find((name) => !all.includes(name) && !isWorkerName(name, cluster));
   if (unknown !== undefined) {
     const near = suggestion(unknown, [...all, ...SELECTOR_WORDS]);

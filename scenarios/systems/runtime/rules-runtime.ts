@@ -213,10 +213,10 @@ function hasBugs({ mutation, system }: RuntimeFields): Finding[] {
 }
 
 /**
- * Returns the reason why a selector matches no process, or undefined if it is valid. `places` are the hosts
+ * Returns the reason why a selector matches no process, or undefined if it is valid. `hostsAndZones` are the hosts
  * and zones, which are also valid names.
  */
-type WhyMissing = (selector: Selector, places?: readonly string[]) => string | undefined;
+type WhyMissing = (selector: Selector, hostsAndZones?: readonly string[]) => string | undefined;
 
 function missingFrom(fields: RuntimeFields, application: Application): WhyMissing {
   const { system, cluster, workload } = fields;
@@ -244,8 +244,8 @@ function missingFrom(fields: RuntimeFields, application: Application): WhyMissin
     isNightcore(system)
       ? parseRoleSelector(part) !== undefined || (hasLog && readLogPart(part) !== undefined)
       : part === "processes";
-  return ({ names: named, role, part }, places = []) => {
-    const names = [...places, ...processes];
+  return ({ names: named, role, part }, hostsAndZones = []) => {
+    const names = [...hostsAndZones, ...processes];
     const unknown = named?.find((name) => !names.includes(name) && !isWorker(name));
     if (unknown !== undefined) {
       if (functions.includes(unknown))

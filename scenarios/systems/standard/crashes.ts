@@ -41,8 +41,11 @@ export function resolveCrash(
   if (isGroup && others.length > 0)
     return accept({ ...of, selector: { ...of.selector, names: others } }, true);
   if (names.some((name) => faultTolerant.includes(name))) return warn();
-  const places = sparedHosts.flatMap(([name, own]) => [name, ...(zones ? [zoneWith(zones, own)] : [])]);
-  if (names.some((name) => places.includes(name))) return warn();
+  const hostsAndZones = sparedHosts.flatMap(([name, own]) => [
+    name,
+    ...(zones ? [zoneWith(zones, own)] : []),
+  ]);
+  if (names.some((name) => hostsAndZones.includes(name))) return warn();
   if (others.length === names.length) return accept(of, true);
   return host === true || disk === "lost" ? warn() : accept(of, false);
 }

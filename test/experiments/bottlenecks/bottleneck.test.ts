@@ -26,7 +26,7 @@ const station = (name: string, utilisation: number, queueLength = 0): StationRes
 const seen = (more: Partial<BottleneckEvidence>): BottleneckEvidence => ({
   stations: [],
   series: { intervalNanos: 10 * MILLISECOND, stations: [] },
-  places: { intervalNanos: 10 * MILLISECOND, places: [] },
+  occupancy: { intervalNanos: 10 * MILLISECOND, pools: [] },
   warmupNanos: 200 * MILLISECOND,
   disturbed: [],
   short: undefined,
@@ -83,7 +83,7 @@ describe("temporary saturation", () => {
   });
   const workers = (from: number, until: number, waiting: number) => ({
     intervalNanos: 10 * MILLISECOND,
-    places: [
+    pools: [
       {
         name: "function workers",
         kind: "workers" as const,
@@ -104,36 +104,36 @@ describe("temporary saturation", () => {
     ["in the warm-up", drowned(0, 200, 2_000)],
     ["if it lasts one interval", drowned(700, 710, 2_000)],
     ["with a short queue", drowned(700, 900, 3)],
-    ["if one call waited briefly for a worker", { ...drowned(0, 0, 0), places: workers(700, 780, 1) }],
+    ["if one call waited briefly for a worker", { ...drowned(0, 0, 0), occupancy: workers(700, 780, 1) }],
   ])("is ignored %s", (_, more) => {
     expect(describeBottleneck(seen(more))).toMatch(/^No bottleneck\. Highest/);
   });
 
   test("of the workers is reported if no station is saturated, except during a fault", () => {
     const stations = [station("storage-1/io", 0.3)];
-    const places = workers(500, 800, 1_234);
-    expect(describeBottleneck(seen({ stations, places }))).toBe(
+    const occupancy = workers(500, 800, 1_234);
+    expect(describeBottleneck(seen({ stations, occupancy }))).toBe(
       "Function workers were the bottleneck: all 8 were busy for 300 ms, starting at 500 ms, and up to 1,234 calls waited for one.",
     );
     const disturbed = [{ fromNanos: 450 * MILLISECOND, untilNanos: 850 * MILLISECOND }];
-    expect(describeBottleneck(seen({ stations, places, disturbed }))).toMatch(/^No bottleneck\. Highest/);
+    expect(describeBottleneck(seen({ stations, occupancy, disturbed }))).toMatch(/^No bottleneck\. Highest/);
   });
 
   test("of an empty pool is reported as having no workers", () => {
-    const { intervalNanos, places } = workers(500, 800, 16);
-    const gone = { ...places[0]!, count: between(500, 800, 0, 8), busy: between(500, 800, 0, 2) };
+    const { intervalNanos, pools } = workers(500, 800, 16);
+    const gone = { ...pools[0]!, count: between(500, 800, 0, 8), busy: between(500, 800, 0, 2) };
     const stations = [station("storage-1/io", 0.3)];
-    expect(describeBottleneck(seen({ stations, places: { intervalNanos, places: [gone] } }))).toBe(
+    expect(describeBottleneck(seen({ stations, occupancy: { intervalNanos, pools: [gone] } }))).toBe(
       "There were no function workers for 300 ms, starting at 500 ms, and up to 16 calls waited for one.",
     );
   });
 
   test("is attributed to the station, unless the workers were saturated for much longer", () => {
     const overloaded = drowned(500, 700, 2_000);
-    expect(describeBottleneck(seen({ ...overloaded, places: workers(500, 750, 900) }))).toMatch(
+    expect(describeBottleneck(seen({ ...overloaded, occupancy: workers(500, 750, 900) }))).toMatch(
       /^storage-2\/io was/,
     );
-    expect(describeBottleneck(seen({ ...overloaded, places: workers(200, 1_000, 900) }))).toMatch(
+    expect(describeBottleneck(seen({ ...overloaded, occupancy: workers(200, 1_000, 900) }))).toMatch(
       /^Function workers/,
     );
   });
@@ -156,8 +156,8 @@ describe("if two pools are saturated together", () => {
       [],
       between(0, 0, 0).map((_, i) => Math.sign(i % 10)),
     );
-    const places = [back, pool("Front", calls, between(0, 0, 0, 23))];
-    return describeBottleneck(seen({ places: { intervalNanos: 10 * MILLISECOND, places } }));
+    const pools = [back, pool("Front", calls, between(0, 0, 0, 23))];
+    return describeBottleneck(seen({ occupancy: { intervalNanos: 10 * MILLISECOND, pools } }));
   };
 
   test("the callee is the bottleneck, although its queue is short and sometimes empty", () => {

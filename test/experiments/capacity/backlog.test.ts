@@ -16,7 +16,7 @@ function backlogOf(waitingAt: (look: number) => number, background = true) {
     busy: all,
     waiting,
   };
-  return growingBacklog({ intervalNanos: 10 * MILLISECOND, places: [place] }, 200 * MILLISECOND);
+  return growingBacklog({ intervalNanos: 10 * MILLISECOND, pools: [place] }, 200 * MILLISECOND);
 }
 
 test("a growing backlog is reported with its growth rate", () => {

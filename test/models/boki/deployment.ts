@@ -63,7 +63,7 @@ export interface Setup {
   /** The fault plan. Its times count from the end of the start-up. */
   readonly faults?: FaultPlan;
   /** The end of the last fault. Liveness is checked from then on. */
-  readonly calmFromNanos?: Nanos;
+  readonly healedFromNanos?: Nanos;
   /** Called before the run, to inspect the deployment or inject faults directly. */
   readonly prepare?: (deployment: Deployment) => void;
 }
@@ -114,7 +114,7 @@ export function run(setup: Setup): Run {
     blockingReadLimitNanos: boki.blockingReadLimitNanos,
     stuckNanos: setup.stuckNanos ?? 10 * MILLISECOND,
     promptNanos: setup.promptNanos ?? 3 * MILLISECOND,
-    calmFromNanos: START_UP_NANOS + (setup.calmFromNanos ?? 0),
+    healedFromNanos: START_UP_NANOS + (setup.healedFromNanos ?? 0),
   });
   const check = setup.check ?? true;
   deployment = createDeployment({

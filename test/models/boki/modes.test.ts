@@ -128,7 +128,7 @@ describe("fast and checked mode give the same run", () => {
           },
           reconfigurations: [{ atNanos: firstNanos }, { atNanos: 2 * firstNanos }],
           faults: { timed: [{ atNanos, forNanos, fault: strikes }] },
-          calmFromNanos: Number.POSITIVE_INFINITY,
+          healedFromNanos: Number.POSITIVE_INFINITY,
           nanos: 40 * MILLISECOND,
         }),
       );

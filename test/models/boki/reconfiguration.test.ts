@@ -48,7 +48,7 @@ function completed({ deployment }: Run, name: string): number {
 
 function strikes(fault: Fault, forNanos: Nanos = 60 * MILLISECOND): Partial<Setup> {
   const atNanos = 50 * MILLISECOND;
-  return { faults: { timed: [{ atNanos, forNanos, fault }] }, calmFromNanos: atNanos + forNanos };
+  return { faults: { timed: [{ atNanos, forNanos, fault }] }, healedFromNanos: atNanos + forNanos };
 }
 
 describe("an operator's reconfiguration", () => {

@@ -102,7 +102,7 @@ export const VIEW_SCENARIOS = {
         // A rebuild would mask a bug that loses an index.
         indexRebuild: false,
       },
-      calmFromNanos: 60 * MILLISECOND,
+      healedFromNanos: 60 * MILLISECOND,
       faults: {
         timed: [
           {
@@ -122,7 +122,7 @@ export const VIEW_SCENARIOS = {
         ...callsOf("turnover", { rounds: 3, tag: 1, pauseNanos: 0 }, { fromNanos: 200 * MILLISECOND }),
       ],
       boki: { indexReplicas: 2, physicalLogs: 1 },
-      calmFromNanos: 190 * MILLISECOND,
+      healedFromNanos: 190 * MILLISECOND,
       faults: {
         timed: [1, 2, 3].map((id) => ({
           atNanos: (10 + 40 * id) * MILLISECOND,
@@ -142,7 +142,7 @@ export const VIEW_SCENARIOS = {
       atNanos: millis * MILLISECOND,
       sequencers: [1, 2, 3, 4, 5],
     })),
-    calmFromNanos: 51 * MILLISECOND,
+    healedFromNanos: 51 * MILLISECOND,
     faults: {
       timed: [
         {
@@ -159,7 +159,7 @@ export const VIEW_SCENARIOS = {
       network: { zookeeperDelay: { kind: "constant", value: 300 * MICROSECOND } },
       cluster: { sequencers: 3 },
       boki: { physicalLogs: 1 },
-      calmFromNanos: 40 * MILLISECOND,
+      healedFromNanos: 40 * MILLISECOND,
       faults: {
         timed: [
           {

@@ -142,7 +142,7 @@ describe.each(["nightcore", "openfaas"])("instances on %s", (system) => {
     }
     expect([queue!.requests.failed, queue!.of("Slow").rejected]).toEqual([0, 0]);
     expect(queue!.requests.maxNanos).toBeGreaterThan(SECOND);
-    const saturated = queue!.places.places.find(({ name }) => name === "instances of Slow")!;
+    const saturated = queue!.occupancy.pools.find(({ name }) => name === "instances of Slow")!;
     expect([saturated.countMax, saturated.busy.at(-1)]).toEqual([2, 2]);
     expect(saturated.waiting.at(-1)).toBeGreaterThan(100);
     expect(reject!.requests.failed).toBeGreaterThan(150);

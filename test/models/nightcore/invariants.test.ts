@@ -83,11 +83,11 @@ describe("I15", () => {
 describe("I1", () => {
   test("is violated by a client that still waits long after all faults have healed", () => {
     const pending = [{ name: "request", startNanos: SECOND }];
-    const create = (calmFromNanos: number) =>
+    const create = (healedFromNanos: number) =>
       createRuntimeInvariants({
         settings: NIGHTCORE_DEFAULTS,
         functions: [],
-        calmFromNanos,
+        healedFromNanos,
         pending: () => pending,
       });
     const late = create(0);

@@ -5,7 +5,7 @@ import { stripTypeScriptTypes } from "node:module";
 
 const KIT = readFileSync(new URL("kit.ts", import.meta.url), "utf8")
   .replaceAll(/"[./]+api\/histories\.ts"/g, '"bokisim/histories"')
-  .replaceAll(/"[./]+models\/system\/[\w-]+\.ts"/g, '"bokisim/system"')
+  .replaceAll(/"[./]+models\/system\/[\w/-]+\.ts"/g, '"bokisim/system"')
   .replaceAll(/"[./]+sim\/\w+\.ts"/g, '"bokisim/kernel"');
 
 /** A module whose default export is the system. */

@@ -72,7 +72,7 @@ describe("a load sweep", () => {
   test("reports how latency rises if there are no measurements, and shows the requested metric", () => {
     const points = [point(300, 2), point(3_000, 4)];
     expect(told({ ...LOADS, points })).toContain("append p99: 2.000 ms at 300/s, 4.000 ms at 3,000/s.");
-    const asked = shownOperations(LOADS, { operation: "append", metric: "p90", isAsked: true });
+    const asked = shownOperations(LOADS, { operation: "append", metric: "p90", isChosen: true });
     expect(asked).toEqual([{ operation: "append", metrics: ["p90"] }]);
   });
 

@@ -8,7 +8,7 @@ import { renderSweepPage } from "../../../reports/export/sweep-files.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 import { SWEEP, sweptRun } from "../questions-fixture.ts";
 
-const QUESTION = { operation: "append", metric: "p99", isAsked: true } as const;
+const QUESTION = { operation: "append", metric: "p99", isChosen: true } as const;
 
 /** Latencies for two seeds, in milliseconds. */
 const at = (first: number, second: number): SweepPoint => ({

@@ -34,7 +34,7 @@ import type { ApplicationFields, WrittenAmount, WrittenCall, WrittenStep } from 
 const CALL = 1;
 
 /** The default `at` of each log operation. */
-const PLACES: Readonly<Record<LogOperationName, CompiledLogPlace>> = {
+const DEFAULT_POSITIONS: Readonly<Record<LogOperationName, CompiledLogPlace>> = {
   append: "tail",
   readNext: "start",
   readNextBlock: "start",
@@ -467,7 +467,7 @@ class Compiler {
       operation,
       tag: this.amount(tag, [...path, "tag"]),
       bytes: this.amount(size, [...path, "size"]),
-      place: at === "afterFound" ? "behindFound" : (at ?? PLACES[operation]),
+      place: at === "afterFound" ? "behindFound" : (at ?? DEFAULT_POSITIONS[operation]),
     };
   }
 

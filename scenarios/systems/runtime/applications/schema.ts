@@ -75,8 +75,8 @@ function amount(doc: FieldDoc, parse: ParseText = () => NO_AMOUNT) {
     (found): Parsed<WrittenAmount> => {
       const factors = (Array.isArray(found) ? found : [found]).map((each) => factorOf(each, parse));
       if (factors.length === 0) return NO_AMOUNT;
-      const mistake = factors.find((each) => !each.ok);
-      if (mistake !== undefined) return mistake;
+      const invalid = factors.find((each) => !each.ok);
+      if (invalid !== undefined) return invalid;
       return { ok: true, value: factors.flatMap((each) => (each.ok ? [each.value] : [])) };
     },
   );

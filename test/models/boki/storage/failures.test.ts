@@ -35,7 +35,7 @@ function setup(changes: Partial<Setup> = {}): Setup {
 
 function strikes(fault: Fault, forNanos: Nanos = 60 * MILLISECOND): Partial<Setup> {
   const atNanos = 50 * MILLISECOND;
-  return { faults: { timed: [{ atNanos, forNanos, fault }] }, calmFromNanos: atNanos + forNanos };
+  return { faults: { timed: [{ atNanos, forNanos, fault }] }, healedFromNanos: atNanos + forNanos };
 }
 
 function counted({ deployment }: Run, counter: string): number {
