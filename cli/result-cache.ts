@@ -25,9 +25,3 @@ export async function openResultCache(
     },
   );
 }
-
-/** Writes the report, using the cache's disk space if the disk is full. */
-export const writeUsingCacheSpace = <T>(
-  cache: ResultCache | undefined,
-  write: () => Promise<T>,
-): Promise<T> => (cache === undefined ? write() : cache.withRoom(write));

@@ -8,33 +8,24 @@ import { formatPerSecond } from "../../reports/render/format.ts";
 import { PRECISION, SEEDS } from "../../scenarios/format/defaults.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
-import { CAPACITY_EXIT_CODES_HELP, EXIT_FAILED, EXIT_INTERRUPTED } from "../exit-codes.ts";
-import { withInterrupt } from "../interrupt.ts";
+import { CAPACITY_EXIT_CODES_HELP, EXIT_FAILED } from "../exit-codes.ts";
+import { type ExperimentOptions, runExperiment } from "../experiment.ts";
 import { invariantStatus } from "../invariants.ts";
 import { hasAllRuns, reportKeptText } from "../load-run.ts";
-import { prepareReport, print, printJson, printReport } from "../output.ts";
+import { prepareReport, print } from "../output.ts";
 import { preload } from "../preload.ts";
-import { openResultCache, writeUsingCacheSpace } from "../result-cache.ts";
 import { runLines } from "../run-lines.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
 import { collectSetting, parseDirectory, parseFraction, parseInteger } from "../values.ts";
-import { JOBS_HELP, ON_HELP, withWorkers } from "../workers.ts";
+import { JOBS_HELP, ON_HELP } from "../workers.ts";
 
-interface Options {
+interface Options extends ExperimentOptions {
   readonly slo: readonly string[];
   readonly precision: number;
   readonly seeds: number;
-  readonly seed?: number | undefined;
-  readonly set?: readonly string[] | undefined;
   readonly variant?: string | undefined;
-  readonly jobs?: number | undefined;
-  readonly on?: string | true | undefined;
-  readonly out?: string | undefined;
-  readonly png?: true | undefined;
-  readonly json?: true | undefined;
-  readonly quiet?: true | undefined;
 }
 
 const HELP = `
@@ -101,9 +92,9 @@ async function capacity(services: Services, name: string, options: Options): Pro
   const text = await readInput(file);
   const { findCapacity } = await import("../../experiments/capacity/capacity.ts");
   if (options.out !== undefined) await prepareReport(options.out, ["capacity.json", "capacity.html"], [file]);
-  const cache = await openResultCache(options, () => options.out);
-  const result = await withInterrupt((signal) =>
-    withWorkers(options, ({ jobs, workers, atATime }) => {
+  return runExperiment(options, {
+    cacheIn: () => options.out,
+    simulate({ jobs, workers, atATime }, signal) {
       const searching = findCapacity(text, file, BOKISIM_VERSION, {
         slo: options.slo,
         precision: options.precision,
@@ -112,32 +103,25 @@ async function capacity(services: Services, name: string, options: Options): Pro
         set: options.set ?? [],
         variant: options.variant,
         jobs,
-        workers: cache?.workers ?? workers,
+        workers,
         curve: options.out !== undefined,
         signal,
         ...(options.quiet === true ? {} : progressCallbacks(atATime)),
       });
       void loadReports();
       return searching;
-    }),
-  );
-  if (result === "interrupted") return EXIT_INTERRUPTED;
-  // Print before writing files, so that the user still gets the result if the disk is full.
-  if (options.json) {
-    await printJson(`${JSON.stringify(result, undefined, 2)}\n`);
-  } else {
-    const { renderCapacity } = await loadReports();
-    await printReport((colour) => renderCapacity(result, colour));
-  }
-  if (options.out !== undefined) {
-    const { out } = options;
-    const message = await writeUsingCacheSpace(cache, () => writePage(result, out, options));
-    if (!options.json) await print(message);
-  }
-  if (result.stopped === true) return EXIT_INTERRUPTED;
-  await cache?.remove();
-  const status = invariantStatus(result.variants);
-  return result.variants.every(({ perSecond }) => perSecond !== null) ? status : EXIT_FAILED;
+    },
+    loadRenderer: async () => (await loadReports()).renderCapacity,
+    async write(result) {
+      if (options.out === undefined) return;
+      const message = await writePage(result, options.out, options);
+      if (!options.json) await print(message);
+    },
+    status({ variants }) {
+      const status = invariantStatus(variants);
+      return variants.every(({ perSecond }) => perSecond !== null) ? status : EXIT_FAILED;
+    },
+  });
 }
 
 /** Loaded lazily, because the chart libraries take about 0.3 s to load. */

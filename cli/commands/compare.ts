@@ -5,33 +5,24 @@ import type { ComparisonProgress, ComparisonResult } from "../../experiments/com
 import { PRECISION, REPLICATIONS } from "../../scenarios/format/defaults.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
-import { EXIT_INTERRUPTED, EXPERIMENT_EXIT_CODES_HELP } from "../exit-codes.ts";
-import { withInterrupt } from "../interrupt.ts";
+import { EXPERIMENT_EXIT_CODES_HELP } from "../exit-codes.ts";
+import { type ExperimentOptions, runExperiment } from "../experiment.ts";
 import { invariantStatus } from "../invariants.ts";
 import { hasAllRuns, reportKeptText, warnOfOverwrite } from "../load-run.ts";
-import { checkPictures, defaultDirectory, prepareReport, print, printJson, printReport } from "../output.ts";
+import { checkPictures, defaultDirectory, prepareReport, print } from "../output.ts";
 import { preload } from "../preload.ts";
-import { openResultCache, writeUsingCacheSpace } from "../result-cache.ts";
 import { runLines } from "../run-lines.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
 import { collectSetting, parseDirectory, parseFraction, parseInteger } from "../values.ts";
-import { JOBS_HELP, ON_HELP, withWorkers } from "../workers.ts";
+import { JOBS_HELP, ON_HELP } from "../workers.ts";
 
-interface Options {
+interface Options extends ExperimentOptions {
   readonly metric?: string | undefined;
   readonly precision: number;
   readonly minReplications: number;
   readonly maxReplications: number;
-  readonly seed?: number | undefined;
-  readonly set?: readonly string[] | undefined;
-  readonly jobs?: number | undefined;
-  readonly on?: string | true | undefined;
-  readonly out?: string | undefined;
-  readonly png?: true | undefined;
-  readonly json?: true | undefined;
-  readonly quiet?: true | undefined;
 }
 
 const HELP = `
@@ -103,16 +94,16 @@ async function compare(services: Services, names: readonly string[], options: Op
   const { compareScenarios } = await import("../../experiments/compare/comparison.ts");
   const directoryOf = (scenario: string) => options.out ?? defaultDirectory(`compare-${scenario}`);
   let report: string | undefined;
-  const cache = await openResultCache(options, () => report);
-  const result = await withInterrupt((signal) =>
-    withWorkers(options, ({ jobs, workers, atATime }) =>
+  return runExperiment(options, {
+    cacheIn: () => report,
+    simulate: ({ jobs, workers, atATime }, signal) =>
       compareScenarios(texts, BOKISIM_VERSION, {
         metric: options.metric,
         precision: options.precision,
         replicationsMin: minReplications,
         replicationsMax: maxReplications,
         jobs,
-        workers: cache?.workers ?? workers,
+        workers,
         set: options.set ?? [],
         seed: options.seed,
         signal,
@@ -127,26 +118,13 @@ async function compare(services: Services, names: readonly string[], options: Op
         },
         onRun: options.quiet === true ? undefined : runProgress(atATime),
       }),
-    ),
-  );
-  if (result === "interrupted") return EXIT_INTERRUPTED;
-  const finish = async (): Promise<number> => {
-    if (result.stopped === true) return EXIT_INTERRUPTED;
-    await cache?.remove();
-    return invariantStatus(result.variants);
-  };
-  const write = (directory: string) =>
-    writeUsingCacheSpace(cache, () => writePage(result, directory, options));
-  // Print before writing files, so that the user still gets the result if the disk is full.
-  if (options.json) {
-    await printJson(`${JSON.stringify(result, undefined, 2)}\n`);
-    if (options.out !== undefined) await write(options.out);
-    return finish();
-  }
-  const { renderComparison } = await loadReports();
-  await printReport((colour) => renderComparison(result, colour));
-  await print(await write(directoryOf(result.scenario)));
-  return finish();
+    loadRenderer: async () => (await loadReports()).renderComparison,
+    async write(result) {
+      const message = await writePage(result, directoryOf(result.scenario), options);
+      if (!options.json) await print(message);
+    },
+    status: ({ variants }) => invariantStatus(variants),
+  });
 }
 
 /** Loaded lazily, because the chart libraries take about 0.3 s to load. */

@@ -7,28 +7,19 @@ import { formatDuration } from "../../reports/render/format.ts";
 import { commandOfCase, isCaseText, isExploredCaseText } from "../../scenarios/cases/case-text.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
-import { EXIT_CODES_HELP, EXIT_FAILED, EXIT_INTERRUPTED, EXIT_OK } from "../exit-codes.ts";
-import { withInterrupt } from "../interrupt.ts";
+import { EXIT_CODES_HELP, EXIT_FAILED, EXIT_OK } from "../exit-codes.ts";
+import { type ExperimentOptions, runExperiment } from "../experiment.ts";
 import { programFiles } from "../load-programs.ts";
 import { hasAllRuns, reportKeptText, warnOfOverwrite } from "../load-run.ts";
-import {
-  checkPictures,
-  defaultDirectory,
-  prepareReport,
-  print,
-  printJson,
-  printReport,
-  printToStderr,
-} from "../output.ts";
+import { checkPictures, defaultDirectory, prepareReport, print, printToStderr } from "../output.ts";
 import { preload } from "../preload.ts";
 import { progressDisplay, progressStyle, withStallWarning } from "../progress.ts";
 import { releaseMemory } from "../release-memory.ts";
-import { openResultCache, writeUsingCacheSpace } from "../result-cache.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
 import { collectSetting, parseDirectory, parseInteger } from "../values.ts";
-import { JOBS_HELP, ON_HELP, withWorkers } from "../workers.ts";
+import { JOBS_HELP, ON_HELP } from "../workers.ts";
 import { openHistory } from "./check/history-file.ts";
 import {
   loadTraceWriters,
@@ -41,19 +32,11 @@ import {
   writeTrace,
 } from "./trace-options.ts";
 
-interface Options {
-  readonly seed?: number | undefined;
-  readonly set?: readonly string[] | undefined;
+interface Options extends ExperimentOptions {
   readonly variant?: string | undefined;
-  readonly out?: string | undefined;
   readonly history?: string | undefined;
-  readonly png?: true | undefined;
-  readonly json?: true | undefined;
-  readonly quiet?: true | undefined;
   readonly checked?: true | undefined;
   readonly details?: true | undefined;
-  readonly jobs?: number | undefined;
-  readonly on?: string | true | undefined;
   readonly trace?: TraceFormat | undefined;
   readonly traceSample?: TraceRequest["sample"] | undefined;
   readonly traceWindow?: TraceWindow | undefined;
@@ -178,15 +161,19 @@ async function run(services: Services, name: string, options: Options): Promise<
       : await openHistory(options.history, { scenario: file, reads, report });
   // A history or a trace can be too large for the cache.
   const isCached = scenario.runs > 1 && options.history === undefined && trace === undefined;
-  const cache = isCached ? await openResultCache(options, () => report) : undefined;
-  const style = progressStyle(options.quiet === true, process.stderr);
-  const display = withStallWarning(progressDisplay(style, process.stderr), programFiles(), process.stderr);
-  releaseMemory();
-  const result = await withInterrupt((signal) =>
-    withWorkers(options, ({ jobs, workers }) =>
-      scenario.run({
+  return runExperiment<ScenarioResult>(options, {
+    cacheIn: isCached ? () => report : undefined,
+    simulate({ jobs, workers }, signal) {
+      const style = progressStyle(options.quiet === true, process.stderr);
+      const display = withStallWarning(
+        progressDisplay(style, process.stderr),
+        programFiles(),
+        process.stderr,
+      );
+      releaseMemory();
+      const running = scenario.run({
         jobs,
-        workers: cache?.workers ?? workers,
+        workers,
         checked: options.checked === true,
         onProgress: (progress) => {
           display.update(progress);
@@ -200,31 +187,25 @@ async function run(services: Services, name: string, options: Options): Promise<
           traced = its;
         },
         signal,
-      }),
-    ).finally(() => display.stop()),
-  );
-  if (result === "interrupted") return EXIT_INTERRUPTED;
-  // Print before writing files, so that the user still gets the result if the disk is full.
-  if (options.json) {
-    for (const part of resultJson(result)) await printJson(part);
-  } else {
-    const { renderTable } = await loadReports();
-    await printReport((colour) => renderTable(result, { colour, details: options.details === true }));
-  }
-  try {
-    if (!options.json || options.out !== undefined)
-      await writeUsingCacheSpace(cache, () => writeFiles(result, traced, options));
-  } finally {
-    await history?.close();
-  }
-  // Without this note, users would assume that checking the history covers all runs.
-  if (history !== undefined && scenario.runs > 1)
-    printToStderr(
-      `The history covers only the first of ${scenario.runs} runs. Use --variant and --seed to select another.\n`,
-    );
-  if (result.stopped !== undefined) return EXIT_INTERRUPTED;
-  await cache?.remove();
-  return result.held ? EXIT_OK : EXIT_FAILED;
+      });
+      return running.finally(() => display.stop());
+    },
+    json: resultJson,
+    async loadRenderer() {
+      const { renderTable } = await loadReports();
+      return (result, colour) => renderTable(result, { colour, details: options.details === true });
+    },
+    write: (result) => writeFiles(result, traced, options),
+    async close() {
+      await history?.close();
+      // Without this note, users would assume that checking the history covers all runs.
+      if (history !== undefined && scenario.runs > 1)
+        printToStderr(
+          `The history covers only the first of ${scenario.runs} runs. Use --variant and --seed to select another.\n`,
+        );
+    },
+    status: ({ held }) => (held ? EXIT_OK : EXIT_FAILED),
+  });
 }
 
 /** Rejects options that would alter a saved case, which is always replayed exactly as written. */
