@@ -4,7 +4,7 @@
  * model-checks systems (docs/guides/explore.md).
  */
 
-import type { SweepResult as InternalSweepResult } from "../experiments/sweep/sweep.ts";
+import type { SweepResult as InternalSweepResult } from "../experiments/sweep/result.ts";
 import { INVARIANTS as bokiInvariants } from "../models/boki/invariants/violations.ts";
 import type { GeneratedCluster } from "../scenarios/systems/boki/arbitraries.ts";
 import { describeInvariant } from "../scenarios/systems/boki/released-cases.ts";

@@ -13,7 +13,7 @@ import { type GeneratedFile, ROOT } from "./markdown.ts";
 const TYPES: Readonly<Record<ResultSchema, { readonly path: string; readonly type: string }>> = {
   result: { path: "experiments/run/result.ts", type: "ScenarioResult" },
   comparison: { path: "experiments/compare/comparison.ts", type: "ComparisonResult" },
-  sweep: { path: "experiments/sweep/sweep.ts", type: "SweepResult" },
+  sweep: { path: "experiments/sweep/result.ts", type: "SweepResult" },
   capacity: { path: "experiments/capacity/capacity.ts", type: "CapacityResult" },
   explanation: { path: "scenarios/tracing/explanation.ts", type: "Explanation" },
   "space-time": { path: "scenarios/tracing/space-time.ts", type: "SpaceTime" },

@@ -8,8 +8,8 @@ import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
 import { type JournalHead, readHead } from "../../experiments/sweep/journal-lines.ts";
 import { completeLines } from "../../experiments/sweep/journal-text.ts";
+import { type SubjectOptions, subjectOf } from "../../experiments/sweep/run-plan.ts";
 import { isJournalOf } from "../../experiments/sweep/subject.ts";
-import { type SubjectOptions, subjectOf } from "../../experiments/sweep/sweep.ts";
 import { defaultDirectory, distinctDirectory } from "../output.ts";
 import { readInput } from "../text.ts";
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import { codeVersion } from "../../experiments/run/code-version.ts";
 import { parseOver, type Swept } from "../../experiments/sweep/over.ts";
-import type { SweepResult } from "../../experiments/sweep/sweep.ts";
+import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { SweepProgress } from "../../experiments/sweep/sweep-types.ts";
 import { resultJson } from "../../reports/export/result-json.ts";
 import { SEEDS, SENSITIVITY } from "../../scenarios/format/defaults.ts";
@@ -118,7 +118,10 @@ async function sweep(services: Services, name: string, options: Options): Promis
   const file = await scenarioFile(services, name);
   const text = await readInput(file);
   const { over, sensitivity } = options;
-  const { runSweep, questionOf } = await import("../../experiments/sweep/sweep.ts");
+  const [{ runSweep }, { questionOf }] = await Promise.all([
+    import("../../experiments/sweep/sweep.ts"),
+    import("../../experiments/sweep/question.ts"),
+  ]);
   const { journalIn, sweepDirectory } = await import("./sweep-directory.ts");
   const plain = name.replace(/^.*[\\/]/, "").replace(/\.ya?ml$/, "");
   // Each variant has a separate journal.

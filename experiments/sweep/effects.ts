@@ -1,7 +1,8 @@
 /** Ranks the swept fields by their main effect on a metric. */
 
 import { type Estimate, estimate } from "../../sim/metrics/statistics.ts";
-import { measuredIn, type SweepQuestion, type SweepResult } from "./sweep.ts";
+import { measuredIn, type SweepQuestion } from "./question.ts";
+import type { SweepResult } from "./result.ts";
 
 /** A field's main effect: the metric's mean at each of the field's values, averaged over all other fields. */
 export interface Effect {

@@ -1,6 +1,6 @@
 /** Chart of simulated latency against load, together with any measurements of the real system. */
 
-import type { SweepResult } from "../../experiments/sweep/sweep.ts";
+import type { SweepResult } from "../../experiments/sweep/result.ts";
 import { isLatencyMetric, shownMetric } from "../../scenarios/format/metrics.ts";
 import { loadLatencies, type ShownOperation } from "../documents/load-sweep.ts";
 import { formatOf } from "../documents/metrics.ts";

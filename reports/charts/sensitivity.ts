@@ -1,6 +1,6 @@
 /** Tornado chart of how lowering and raising each constant changes a metric. */
 
-import type { SweepResult } from "../../experiments/sweep/sweep.ts";
+import type { SweepResult } from "../../experiments/sweep/result.ts";
 import { type Sensitivity, shareOf, significantConstants } from "../documents/sensitivity.ts";
 import { formatDifference, formatShare } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";

@@ -1,7 +1,8 @@
 /** The charts of a sweep: lines over one field, a heat map over two, and the effect of each field. */
 
 import { type Effect, effectsOf } from "../../experiments/sweep/effects.ts";
-import { measuredAt, type SweepQuestion, type SweepResult } from "../../experiments/sweep/sweep.ts";
+import { measuredAt, type SweepQuestion } from "../../experiments/sweep/question.ts";
+import type { SweepResult } from "../../experiments/sweep/result.ts";
 import { caveatAt, shownAt } from "../documents/load-sweep.ts";
 import { formatOf, meanLabel, metricName as titleOf } from "../documents/metrics.ts";
 import { onOneLine } from "../render/format.ts";

@@ -3,7 +3,8 @@
 import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
 import type { ScenarioResult } from "../../experiments/run/result.ts";
-import { questionOf, type SweepResult } from "../../experiments/sweep/sweep.ts";
+import { questionOf } from "../../experiments/sweep/question.ts";
+import type { SweepResult } from "../../experiments/sweep/result.ts";
 import {
   SHARED_EXPERIMENT_OPTIONS,
   warnOfUnknownOptions,

@@ -1,7 +1,8 @@
 /** Sensitivity analysis: how much each constant changes a metric, and whether the change is significant. */
 
-import type { SweepQuestion, SweepResult } from "../../experiments/sweep/sweep.ts";
-import { measuredIn } from "../../experiments/sweep/sweep.ts";
+import type { SweepQuestion } from "../../experiments/sweep/question.ts";
+import { measuredIn } from "../../experiments/sweep/question.ts";
+import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { SweepMetric, SweepRun } from "../../experiments/sweep/sweep-types.ts";
 import { shownMetric } from "../../scenarios/format/metrics.ts";
 import { formatDifference, formatShare } from "../render/format.ts";

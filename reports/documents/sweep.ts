@@ -4,7 +4,8 @@ import pc from "picocolors";
 import { isLowerBound, measureRun } from "../../experiments/run/metrics.ts";
 import { shortRunWarnings } from "../../experiments/run/sample-warnings.ts";
 import { effectsOf } from "../../experiments/sweep/effects.ts";
-import type { SweepQuestion, SweepResult } from "../../experiments/sweep/sweep.ts";
+import type { SweepQuestion } from "../../experiments/sweep/question.ts";
+import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { SweepPoint, SweepRun } from "../../experiments/sweep/sweep-types.ts";
 import {
   FAULT_METRICS,

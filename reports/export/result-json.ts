@@ -1,5 +1,5 @@
 import type { ScenarioResult } from "../../experiments/run/result.ts";
-import type { SweepResult } from "../../experiments/sweep/sweep.ts";
+import type { SweepResult } from "../../experiments/sweep/result.ts";
 
 /**
  * Serialises `result.json` or `sweep.json` lazily, in chunks. The text for a large deployment or half a

@@ -2,7 +2,8 @@
 
 import { join } from "node:path";
 import { effectsOf } from "../../experiments/sweep/effects.ts";
-import type { SweepQuestion, SweepResult } from "../../experiments/sweep/sweep.ts";
+import type { SweepQuestion } from "../../experiments/sweep/question.ts";
+import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { loadLatency } from "../charts/load-sweep.ts";
 import { sensitivityChart } from "../charts/sensitivity.ts";

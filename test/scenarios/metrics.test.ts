@@ -4,7 +4,8 @@ import { expect, test } from "vitest";
 import { findCapacity } from "../../experiments/capacity/capacity.ts";
 import { compareScenarios } from "../../experiments/compare/comparison.ts";
 import { runScenario } from "../../experiments/run/run.ts";
-import { questionOf, type SweepResult } from "../../experiments/sweep/sweep.ts";
+import { questionOf } from "../../experiments/sweep/question.ts";
+import type { SweepResult } from "../../experiments/sweep/result.ts";
 import { parseExpectation } from "../../scenarios/format/expectation-text.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { capacity, compare, simulate, sweep } from "../../../experiments/run/library.ts";
-import { questionOf } from "../../../experiments/sweep/sweep.ts";
+import { questionOf } from "../../../experiments/sweep/question.ts";
 import { percentiles } from "../../../reports/charts/percentiles.ts";
 import { capacitySentences } from "../../../reports/documents/capacity.ts";
 import { verdicts } from "../../../reports/documents/comparison.ts";

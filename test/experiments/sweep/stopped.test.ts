@@ -2,7 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { questionOf, runSweep } from "../../../experiments/sweep/sweep.ts";
+import { questionOf } from "../../../experiments/sweep/question.ts";
+import { runSweep } from "../../../experiments/sweep/sweep.ts";
 
 const TEXT = "name: s\nduration: 30ms\nworkload: [{ name: w, arrival: { poisson: { rate: 2k/s } } }]\n";
 

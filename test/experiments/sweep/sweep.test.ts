@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { effectsOf } from "../../../experiments/sweep/effects.ts";
 import { JournalError } from "../../../experiments/sweep/journal.ts";
-import { measuredAt, questionOf, runSweep } from "../../../experiments/sweep/sweep.ts";
+import { measuredAt, questionOf } from "../../../experiments/sweep/question.ts";
+import { runSweep } from "../../../experiments/sweep/sweep.ts";
 import { SweepError } from "../../../experiments/sweep/sweep-error.ts";
 import type { SweepOptions } from "../../../experiments/sweep/sweep-types.ts";
 

@@ -14,7 +14,8 @@ import { dirname, join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { JournalError } from "../../../experiments/sweep/journal.ts";
 import { runLine } from "../../../experiments/sweep/journal-lines.ts";
-import { runSweep, type SweepResult } from "../../../experiments/sweep/sweep.ts";
+import type { SweepResult } from "../../../experiments/sweep/result.ts";
+import { runSweep } from "../../../experiments/sweep/sweep.ts";
 import type { SweepOptions } from "../../../experiments/sweep/sweep-types.ts";
 import { withoutChecksums } from "./edited-journal.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { SweepResult } from "../../../experiments/sweep/sweep.ts";
+import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepPoint } from "../../../experiments/sweep/sweep-types.ts";
 import { loadLatency } from "../../../reports/charts/load-sweep.ts";
 import { shownOperations } from "../../../reports/documents/load-sweep.ts";

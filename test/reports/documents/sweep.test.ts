@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { Ajv } from "ajv";
 import { parquetReadObjects } from "hyparquet";
 import { describe, expect, onTestFinished, test } from "vitest";
-import type { SweepResult } from "../../../experiments/sweep/sweep.ts";
+import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepRun } from "../../../experiments/sweep/sweep-types.ts";
 import { sweepHeatMap, sweepLines } from "../../../reports/charts/sweep.ts";
 import { renderSweep, sweepColumns } from "../../../reports/documents/sweep.ts";

@@ -1,0 +1,285 @@
+/** Runs one plan of a sweep: decides which runs of the journal still count, and runs the others. */
+
+import { InputError } from "../../scenarios/format/input-error.ts";
+import { ScenarioError } from "../../scenarios/format/problems.ts";
+import { settingsAlone, whichVariant } from "../../scenarios/format/variants.ts";
+import { hasPrograms } from "../../scenarios/programs/programs.ts";
+import { loadAny } from "../../scenarios/systems/load.ts";
+import { knownOperations, operationMissing } from "../run/system-queries.ts";
+import { eachOf } from "../runner/each-of.ts";
+import {
+  archiveUnreadable,
+  emptyJournal,
+  findRun,
+  type JournalContents,
+  JournalError,
+  openJournal,
+  recoverJournal,
+  renewJournal,
+  UnreadableJournal,
+} from "./journal.ts";
+import { type FinishedRun, type JournalHead, keyOf, type RunKey } from "./journal-lines.ts";
+import { longestFirst } from "./longest-first.ts";
+import { loadPoint, type Plan, runOf } from "./plan.ts";
+import { readQuestion } from "./question.ts";
+import type { SweepResult } from "./result.ts";
+import { applicationsHash, isJournalOf, runOnce, type Subject } from "./subject.ts";
+import { SweepError } from "./sweep-error.ts";
+import type { SweepOptions, SweepProgress } from "./sweep-types.ts";
+import { checkVersion, isBehaviourChanged, isOtherCode } from "./version-check.ts";
+
+export type PlanOf = (subject: Subject) => Plan | Promise<Plan>;
+
+export interface PlanOptions extends SweepOptions {
+  /** The serialised options, which identify the command across all of its plans. */
+  readonly optionsKey: string;
+  /** Marks the first plan of a command that has more to follow. */
+  readonly isFirst?: true;
+}
+
+type WantedRun = RunKey & { readonly label: string; readonly perSecond: number | undefined };
+
+/** The parts of a plan's execution that do not change. */
+interface Execution {
+  readonly subject: Subject;
+  readonly version: string;
+  readonly options: PlanOptions;
+  /** The header of a journal that this execution starts. */
+  readonly head: JournalHead;
+  readonly wanted: readonly WantedRun[];
+}
+
+export async function runPlan(
+  text: string,
+  file: string,
+  version: string,
+  options: PlanOptions,
+  planOf: PlanOf,
+): Promise<SweepResult> {
+  const { renew = false } = options;
+  const requested = subjectOf(text, file, options);
+  const before = await readJournal(options);
+  const isOther = before !== undefined && !isJournalOf(before.head, requested);
+  const subject = isOther && !renew ? journalSubject(before, requested, version, options) : requested;
+  expectMetric(subject, options);
+  const { over, points } = await planOf(subject);
+  const seeds = Array.from({ length: options.seeds }, (_, i) => (options.seed ?? subject.scenario.seed) + i);
+  const wanted = seeds.flatMap((seed) =>
+    points.map((point) => ({
+      ...runOf(point, seed),
+      label: point.label,
+      perSecond: point.load?.offeredPerSecond,
+    })),
+  );
+  const execution = { subject, version, options, head: headOf(requested, version, options), wanted };
+
+  let finished = before ?? emptyJournal(execution.head);
+  if (before !== undefined && renew) finished = await renewed(execution, before, isOther);
+  if (subject === requested && hasPrograms()) finished = await withoutStaleRuns(execution, finished);
+  const resumed = wanted.length - missingRuns(execution, finished).length;
+  const notContinued = subject === requested ? await continueJournal(execution, finished) : "scenario";
+
+  const missing = missingRuns(execution, finished).length;
+  const operations = missing === wanted.length ? knownOperations(subject.scenario) : undefined;
+  return {
+    format: "bokisim-sweep-1",
+    bokisimVersion: version,
+    scenario: subject.scenario.name,
+    file,
+    over,
+    seeds,
+    resumed,
+    points: points.map((point) => ({
+      values: point.values,
+      runs: seeds.map((seed) => findRun(finished.runs, runOf(point, seed))?.run),
+      ...(point.load && { load: point.load }),
+    })),
+    ...(operations !== undefined && { operations }),
+    stopped: missing > 0,
+    ...(finished.repeated.length > 0 && { repeated: finished.repeated }),
+    ...(notContinued !== undefined && { notContinued }),
+  };
+}
+
+/** Returns undefined if there is no journal, or if `--renew` has archived an unreadable one. */
+async function readJournal({ journal, renew, onDamaged }: PlanOptions): Promise<JournalContents | undefined> {
+  const contents = await recoverJournal(journal).catch(async (error: unknown) => {
+    if (!renew || !(error instanceof UnreadableJournal)) throw error;
+    await archiveUnreadable(journal);
+    return undefined;
+  });
+  if (contents !== undefined && contents.damaged.length > 0) onDamaged?.(contents.damaged);
+  return contents;
+}
+
+const headOf = (
+  { text, set }: Subject,
+  version: string,
+  { renew, optionsKey }: PlanOptions,
+): JournalHead => ({
+  format: "bokisim-sweep-journal-1",
+  bokisimVersion: version,
+  text,
+  set,
+  ...(renew && hasPrograms() && { renewedFor: optionsKey }),
+});
+
+const missingRuns = ({ wanted }: Execution, { runs }: JournalContents): WantedRun[] =>
+  wanted.filter((each) => findRun(runs, each) === undefined);
+
+/**
+ * With user programs, `--renew` discards this version's runs too, because the user may know of a change that
+ * bokisim cannot detect. The exception is an interrupted `--renew`, which resumes if it is repeated with the
+ * same options.
+ */
+function renewed(execution: Execution, before: JournalContents, isOther: boolean): Promise<JournalContents> {
+  const { options, head } = execution;
+  const isResumed =
+    before.head.renewedFor === head.renewedFor &&
+    (options.isFirst === true || missingRuns(execution, before).length > 0);
+  return renewJournal(options.journal, before, head, isOther || (hasPrograms() && !isResumed));
+}
+
+/** Starts a new journal if the user's programs no longer reproduce the finished runs. */
+async function withoutStaleRuns(execution: Execution, finished: JournalContents): Promise<JournalContents> {
+  const { version, options, head, wanted } = execution;
+  const isStale = await isBehaviourChanged(finished, version, wanted, (key) => execute(execution, key)).catch(
+    (error: unknown) => {
+      if (options.signal?.aborted !== true) throw error;
+      return false;
+    },
+  );
+  if (!isStale) return finished;
+  options.onStale?.();
+  return renewJournal(options.journal, finished, head, true);
+}
+
+/** Adds the missing runs to `finished`. Returns "model" instead if this version does not reproduce its runs. */
+async function continueJournal(
+  execution: Execution,
+  finished: JournalContents,
+): Promise<"model" | undefined> {
+  const { subject, version, options } = execution;
+  const missing = missingRuns(execution, finished);
+  if (missing.length === 0 && !hasPrograms() && !isOtherCode(finished, version)) return undefined;
+  try {
+    const { agrees, again } = await checkVersion(
+      finished,
+      version,
+      (each) => hasSameApplications(subject, each),
+      (key) => execute(execution, key),
+    );
+    if (!agrees) return "model";
+    await appendRuns(execution, finished, missing, again);
+  } catch (error) {
+    // An interruption is not an error: the result reports the runs that finished.
+    if (options.signal?.aborted !== true) throw error;
+  }
+  return undefined;
+}
+
+/** `repeated` is the run that the version check has repeated, if any. */
+async function appendRuns(
+  execution: Execution,
+  finished: JournalContents,
+  missing: readonly WantedRun[],
+  repeated: FinishedRun | undefined,
+): Promise<void> {
+  const { options, wanted } = execution;
+  let runsDone = wanted.length - missing.length;
+  const reportProgress = (point: string, seed: number, more: Pick<SweepProgress, "repeats"> = {}): void =>
+    options.onRun?.({ point, seed, runsDone, runs: wanted.length, ...more });
+  const journal = await openJournal(options.journal, finished);
+  const runOne = async (one: WantedRun, signal: AbortSignal): Promise<void> => {
+    const result = await execute(execution, one, signal);
+    await journal.append(result);
+    finished.runs.set(keyOf(result), result);
+    runsDone++;
+    reportProgress(one.label, one.seed);
+  };
+  try {
+    if (repeated !== undefined) {
+      await journal.append(repeated);
+      const { label = repeated.settings.join(" ") } =
+        wanted.find((each) => keyOf(each) === keyOf(repeated)) ?? {};
+      reportProgress(label, repeated.seed, { repeats: finished.repeated.at(-1)!.bokisimVersion });
+    }
+    await eachOf(longestFirst(missing, finished.runs), options.jobs, runOne, options.signal);
+  } finally {
+    await journal.close();
+  }
+}
+
+async function execute(
+  { subject, version, options }: Execution,
+  { variant, settings, seed }: RunKey,
+  signal: AbortSignal | undefined = options.signal,
+): Promise<FinishedRun> {
+  const key = { ...(variant !== undefined && { variant }), settings, seed };
+  const { applications, ...run } = await runOnce(subject, key, { workers: options.workers, signal });
+  return { ...key, applications, run: { bokisimVersion: version, ...run } };
+}
+
+/** Whether the applications of a finished run are unchanged. */
+function hasSameApplications(subject: Subject, { variant, settings, applications }: FinishedRun): boolean {
+  if (applications === undefined) return true;
+  try {
+    return applicationsHash(loadPoint(subject, settings, variant)) === applications;
+  } catch (error) {
+    if (error instanceof ScenarioError) return false;
+    throw error;
+  }
+}
+
+/** Validates the metric before any run, so that a typo does not cost hours. */
+function expectMetric({ scenario }: Subject, { metric }: SweepOptions): void {
+  if (metric === undefined) return;
+  const missing = operationMissing([scenario], readQuestion(metric).operation);
+  if (missing !== undefined) throw new SweepError(`--metric ${JSON.stringify(metric)}: ${missing}`);
+}
+
+/** The options that determine which scenario is swept. */
+export type SubjectOptions = Pick<SweepOptions, "set" | "variant" | "over">;
+
+/**
+ * Loads the scenario or one of its variants. A variant's settings become `--set` values for all runs.
+ * @internal
+ */
+export function subjectOf(text: string, file: string, { set, variant, over }: SubjectOptions): Subject {
+  const scenario = loadAny(text, file, { set, ...(variant === undefined ? {} : { variant }) });
+  const [only, ...others] = scenario.variants;
+  // A load sweep keeps all variants, because each holds the measurements at one load.
+  if (only === undefined || (over === undefined && variant === undefined))
+    return { text, file, set, scenario };
+  if (others.length > 0) throw new SweepError(`${file}: ${whichVariant(scenario.variants)}`);
+  const alone = [...settingsAlone(only), ...set];
+  return { text, file, set: alone, scenario: loadAny(text, file, { set: alone }) };
+}
+
+/**
+ * Returns the journal's scenario if it differs from the requested one because of an upgrade. Shipped
+ * scenarios can change between versions, and the finished runs should still be reported. Throws if the user
+ * changed the scenario or its settings.
+ */
+function journalSubject(
+  { head, byVersion }: JournalContents,
+  requested: Subject,
+  version: string,
+  options: SweepOptions,
+): Subject {
+  const reject = (reason: string): never => {
+    throw new JournalError(
+      `${options.journal} belongs to another sweep (${reason}). Choose another directory with --out, or pass --renew to archive this journal and start a new one`,
+    );
+  };
+  if (head.text === requested.text) return reject("the settings differ");
+  if (head.bokisimVersion === version || byVersion.has(version)) return reject("the scenario has changed");
+  try {
+    const subject = subjectOf(head.text, requested.file, options);
+    if (isJournalOf(head, subject)) return subject;
+  } catch (error) {
+    // An error in the journal's scenario must not be reported as an error in the requested one.
+    if (!(error instanceof InputError)) throw error;
+  }
+  return reject("the scenario and the settings differ");
+}
