@@ -60,6 +60,3 @@ export const samplesWithin = (
   intervalNanos: Nanos,
   { fromNanos, untilNanos }: SaturatedPeriod,
 ): number[] => values.slice(Math.round(fromNanos / intervalNanos), Math.round(untilNanos / intervalNanos));
-
-export const meanOf = (values: readonly number[]): number =>
-  values.reduce((sum, each) => sum + each, 0) / Math.max(1, values.length);

@@ -6,13 +6,13 @@
  * caller, while only a few calls wait at the real bottleneck.
  */
 
+import { meanOrZero } from "../../sim/metrics/sum.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import type { OccupancySeries } from "../run/replication.ts";
 import type { StationResult } from "../run/result.ts";
 import type { BottleneckEvidence } from "./evidence.ts";
 import {
   lengthOf,
-  meanOf,
   SATURATION,
   type SaturatedPeriod,
   samplesWithin,
@@ -89,8 +89,8 @@ export function downstreamPool(
     // A pool at its maximum size has little queueing while its caller has no more workers than it does. It is
     // still the bottleneck.
     if (queued === 0 || (queued < AWAITED_SHARE * waiting.length && !isAtBound(other))) continue;
-    const busy = meanOf(samplesWithin(other.busy, intervalNanos, full));
-    if (busy < SATURATION * meanOf(samplesWithin(other.count, intervalNanos, full))) continue;
+    const busy = meanOrZero(samplesWithin(other.busy, intervalNanos, full));
+    if (busy < SATURATION * meanOrZero(samplesWithin(other.count, intervalNanos, full))) continue;
     return { pool: other, full: withQueue(full, waiting) };
   }
   return undefined;
@@ -110,17 +110,19 @@ export function downstreamStation(
   const reached = functionsReached(pool, occupancy.pools);
   const awaited = series.stations
     .filter(({ station, role }) => role !== "worker" || reached?.has(partOf(station)) !== false)
-    .filter(({ utilisation }) => meanOf(samplesWithin(utilisation, series.intervalNanos, full)) >= SATURATION)
+    .filter(
+      ({ utilisation }) => meanOrZero(samplesWithin(utilisation, series.intervalNanos, full)) >= SATURATION,
+    )
     .map(({ station, queueLength }) => ({
       name: station,
       queue: samplesWithin(queueLength, series.intervalNanos, full),
     }))
-    .sort((a, b) => meanOf(b.queue) - meanOf(a.queue));
-  const queued = awaited.reduce((sum, { queue }) => sum + meanOf(queue), 0);
+    .sort((a, b) => meanOrZero(b.queue) - meanOrZero(a.queue));
+  const queued = awaited.reduce((sum, { queue }) => sum + meanOrZero(queue), 0);
   const [first] = awaited;
   if (
     first === undefined ||
-    queued < AWAITED_SHARE * meanOf(samplesWithin(pool.busy, occupancy.intervalNanos, full))
+    queued < AWAITED_SHARE * meanOrZero(samplesWithin(pool.busy, occupancy.intervalNanos, full))
   )
     return undefined;
   const station = stations.find((each) => each.station === first.name);
@@ -146,7 +148,7 @@ function functionsReached(pool: PoolSamples, pools: readonly PoolSamples[]): Set
 /** Returns the same period with the queue lengths of another pool or station. */
 const withQueue = (full: SaturatedPeriod, waiting: readonly number[]): SaturatedPeriod => ({
   ...full,
-  waiting: meanOf(waiting) * waiting.length,
+  waiting: meanOrZero(waiting) * waiting.length,
   waitingMax: Math.ceil(Math.max(0, ...waiting)),
 });
 
@@ -167,7 +169,7 @@ export function busiestBounded(
   const first = Math.ceil(limits.warmupNanos / intervalNanos);
   const bounded = pools.filter(isAtBound).map((pool) => {
     const busy = pool.busy.filter((_, sample) => sample >= first && !isDisturbed(sample, limits));
-    return { pool, share: meanOf(busy) / Math.max(1, ...pool.count) };
+    return { pool, share: meanOrZero(busy) / Math.max(1, ...pool.count) };
   });
   const most = bounded.reduce((most, { share }) => Math.max(most, share), 0);
   return bounded.find(({ share }) => share >= ABOUT_AS_BUSY * most);

@@ -5,6 +5,7 @@
 
 import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
+import { sum } from "../../sim/metrics/sum.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { reconfigurationsOf } from "../run/system-queries.ts";
 import type { ReplicationFaults } from "./results.ts";
@@ -29,12 +30,12 @@ function faultWarnings(scenario: AnyScenario, index: number, runs: readonly Repl
   const timed = plan.timed[index];
   const name = `"${labels[index]}"${timed === undefined ? "" : ` at ${time(timed.atNanos)}`}`;
   const counts = runs.flatMap(({ occurrences }) => occurrences?.[index] ?? []);
-  const sum = (field: "due" | "targetless") => counts.reduce((total, each) => total + each[field], 0);
+  const totalOf = (field: "due" | "targetless") => sum(counts.map((each) => each[field]));
   const neverDue = counts.filter(({ due }) => due === 0).length;
   const warnings: string[] = [];
   if (neverDue > 0)
     warnings.push(`${name} never fired${inSome(neverDue, counts.length)}: ${whyNeverDue(scenario, index)}`);
-  const [due, targetless] = [sum("due"), sum("targetless")];
+  const [due, targetless] = [totalOf("due"), totalOf("targetless")];
   if (targetless === 0) return warnings;
   const what =
     timed !== undefined

@@ -8,6 +8,7 @@
  */
 
 import { setMaxListeners } from "node:events";
+import { sum } from "../../sim/metrics/sum.ts";
 import { eachOf } from "../runner/each-of.ts";
 import { threads } from "../runner/threads.ts";
 import { type TaskOptions, type Workers, WorkLost } from "../runner/workers.ts";
@@ -211,5 +212,3 @@ export function groupFailures<Failed extends NumberedRun>(
   }
   return [...groups.values()];
 }
-
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

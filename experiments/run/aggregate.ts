@@ -10,6 +10,7 @@ import {
 } from "../../models/system/run/call-counters.ts";
 import { byPercentile } from "../../scenarios/format/metrics.ts";
 import { estimate } from "../../sim/metrics/statistics.ts";
+import { sum } from "../../sim/metrics/sum.ts";
 import { inOrder, inOrderOf } from "./operation-order.ts";
 import { countOf, type Histogram, pooledLatencies, samplesOf } from "./pooled-percentiles.ts";
 import type { ReplicationResult } from "./replication.ts";
@@ -237,10 +238,4 @@ export function measuredOver(values: readonly number[]): Estimate {
 
 function namesInOrder(lists: readonly (readonly string[])[]): string[] {
   return [...new Set(lists.flat())];
-}
-
-export function sum(values: readonly number[]): number {
-  let total = 0;
-  for (const value of values) total += value;
-  return total;
 }

@@ -8,9 +8,9 @@ import {
   type Metric,
 } from "../../scenarios/format/metrics.ts";
 import type { Expectation, InstanceMetric } from "../../scenarios/format/scenario.ts";
+import { sum } from "../../sim/metrics/sum.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { serviceIn } from "../faults/service.ts";
-import { sum } from "./aggregate.ts";
 import { missingShare } from "./failures.ts";
 import { latencyOf } from "./latency.ts";
 import { faultMetricOf, isLowerBound } from "./metrics.ts";

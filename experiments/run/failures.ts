@@ -2,11 +2,12 @@
 
 import { systemOf } from "../../models/registry.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
+import { sum } from "../../sim/metrics/sum.ts";
 import { SECOND } from "../../sim/units.ts";
 import { demandFor, requestsWithin, type Service, shortfall } from "../bottlenecks/demand.ts";
 import { episodesOf } from "../faults/episodes.ts";
 import { hasNotRecovered } from "../faults/impact.ts";
-import { counterSums, sum } from "./aggregate.ts";
+import { counterSums } from "./aggregate.ts";
 import type { ReplicationResult } from "./replication.ts";
 import type { FaultsResult, OperationFailures, OperationResult } from "./result.ts";
 

@@ -1,7 +1,8 @@
 /** Aggregates the cold starts and memory cost of a variant's replications. */
 
+import { sum } from "../../sim/metrics/sum.ts";
 import { SECOND } from "../../sim/units.ts";
-import { measuredOver, sum } from "./aggregate.ts";
+import { measuredOver } from "./aggregate.ts";
 import type { InstanceFigures, InstancesResult } from "./result.ts";
 import type { InstanceTotals } from "./watch-instances.ts";
 

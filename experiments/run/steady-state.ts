@@ -4,6 +4,7 @@
  */
 
 import { warmupEnd } from "../../sim/metrics/statistics.ts";
+import { mean } from "../../sim/metrics/sum.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import type { ReplicationResult } from "./replication.ts";
 import type { PoolSeries, SettledSeries } from "./result.ts";
@@ -158,6 +159,3 @@ function varianceOf(values: readonly number[]): number {
   const middle = mean(values);
   return mean(values.map((value) => (value - middle) ** 2));
 }
-
-const mean = (values: readonly number[]): number =>
-  values.reduce((sum, value) => sum + value, 0) / values.length;

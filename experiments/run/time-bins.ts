@@ -4,6 +4,7 @@
  * more than noise can explain, so that a short outage stays visible.
  */
 
+import { sum } from "../../sim/metrics/sum.ts";
 import { log } from "../../sim/random/deterministic-math.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import type { FaultPeriodResult, TimeBins } from "./result.ts";
@@ -172,5 +173,3 @@ function firstWhere(end: number, holds: (value: number) => boolean): number {
   }
   return low;
 }
-
-const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value, 0);

@@ -5,7 +5,8 @@
 import { systemOf } from "../../models/registry.ts";
 import { readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
-import { counterSums, sum, sumsByName } from "./aggregate.ts";
+import { mean, sum } from "../../sim/metrics/sum.ts";
+import { counterSums, sumsByName } from "./aggregate.ts";
 import type { ReplicationResult } from "./replication.ts";
 import { replaysRecording } from "./system-queries.ts";
 
@@ -145,8 +146,4 @@ function amountOf(count: number, operation: string): string {
 function variance(values: readonly number[]): number {
   const middle = mean(values);
   return mean(values.map((value) => (value - middle) ** 2));
-}
-
-function mean(values: readonly number[]): number {
-  return sum(values) / values.length;
 }

@@ -1,6 +1,7 @@
 /** Ranks the swept fields by their main effect on a metric. */
 
 import { type Estimate, estimate } from "../../sim/metrics/statistics.ts";
+import { mean } from "../../sim/metrics/sum.ts";
 import { measuredIn, type SweepQuestion } from "./question.ts";
 import type { SweepResult } from "./result.ts";
 
@@ -57,5 +58,4 @@ export function effectsOf(result: SweepResult, question: SweepQuestion): Effect[
     .sort((a, b) => b.range - a.range);
 }
 
-const meanOf = (all: readonly Measured[]): number =>
-  all.reduce((sum, { value }) => sum + value, 0) / all.length;
+const meanOf = (all: readonly Measured[]): number => mean(all.map(({ value }) => value));

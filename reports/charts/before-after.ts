@@ -2,6 +2,7 @@
 
 import type { Impact, Latencies } from "../../experiments/faults/impact.ts";
 import type { VariantResult } from "../../experiments/run/result.ts";
+import { mean } from "../../sim/metrics/sum.ts";
 import { episodeGroups, latenciesIn, type PeriodName, STRETCHES, throughputIn } from "../documents/faults.ts";
 import { formatNanos, formatPerSecond } from "../render/format.ts";
 import { type Chart, HOVER_LAYER, type Row } from "./common/chart.ts";
@@ -78,9 +79,6 @@ function rowsOf(impacts: readonly Impact[]): Row[] {
     ),
   );
 }
-
-const mean = (values: readonly number[]): number =>
-  values.reduce((sum, value) => sum + value, 0) / values.length;
 
 /** Returns the value and its ratio to the baseline, or an empty list if either is unknown. */
 function comparedTo(

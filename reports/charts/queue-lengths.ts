@@ -1,6 +1,7 @@
 /** Chart of the mean queue length over simulated time, for the stations with the longest queues. */
 
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { mean } from "../../sim/metrics/sum.ts";
 import { formatNumber } from "../render/format.ts";
 import { binPosition, binsOf, binWidthText } from "./common/bins.ts";
 import type { Chart, Row } from "./common/chart.ts";
@@ -26,7 +27,7 @@ export function queueLengths(result: ScenarioResult, variant: VariantResult): Ch
     // Skip the warm-up, because clients that all start together cause a brief queue.
     const measured = queueLength.slice(Math.ceil(result.warmupNanos / intervalNanos));
     const longest = Math.max(0, ...measured);
-    return longest < NOTABLE_LENGTH ? [] : [{ station, role, queueLength, mean: meanOf(measured) }];
+    return longest < NOTABLE_LENGTH ? [] : [{ station, role, queueLength, mean: mean(measured) }];
   });
   if (queues.length === 0) return undefined;
   const drawn = [...queues]
@@ -39,7 +40,7 @@ export function queueLengths(result: ScenarioResult, variant: VariantResult): Ch
   const unit = timeUnit(endNanos);
   const rows: Row[] = drawn.flatMap(({ station, role, queueLength }) =>
     edges.slice(1).map((until, bin) => {
-      const length = meanOf(queueLength.slice(edges[bin], until));
+      const length = mean(queueLength.slice(edges[bin], until));
       return {
         station,
         role,
@@ -96,6 +97,3 @@ export function queueLengths(result: ScenarioResult, variant: VariantResult): Ch
     },
   };
 }
-
-const meanOf = (values: readonly number[]): number =>
-  values.reduce((sum, value) => sum + value, 0) / values.length;

@@ -13,6 +13,7 @@ import {
   isAffected,
   type Unserved,
 } from "../../experiments/faults/impact.ts";
+import { mean, sum } from "../../sim/metrics/sum.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 
 /** A fault's impact on one affected operation. Durations are those of the worst occurrence. */
@@ -62,8 +63,8 @@ export function costsOf(episodes: readonly Episode[]): Cost[] {
   const all = episodes.flatMap(({ operations }) => operations);
   const byOperation = groupBy(comparableOf(episodes).filter(isAffected), ({ operation }) => operation);
   const costs = [...byOperation].map(([operation, impacts]): Cost => {
-    const sum = (what: keyof Cost["unserved"]): number =>
-      impacts.reduce((total, { unserved }) => total + (unserved?.[what] ?? 0), 0);
+    const totalOf = (what: keyof Cost["unserved"]): number =>
+      sum(impacts.map(({ unserved }) => unserved?.[what] ?? 0));
     const degraded = impacts.flatMap((each) => degradedP99Of(each) ?? []);
     return {
       operation,
@@ -75,11 +76,11 @@ export function costsOf(episodes: readonly Episode[]): Cost[] {
       degradedP99Nanos: degraded.length === 0 ? null : Math.max(...degraded),
       wasSlow: impacts.some(({ slow }) => slow),
       unserved: {
-        failed: sum("failed"),
-        unknown: sum("unknown"),
-        unanswered: sum("unanswered"),
-        killed: sum("killed"),
-        usual: sum("usual"),
+        failed: totalOf("failed"),
+        unknown: totalOf("unknown"),
+        unanswered: totalOf("unanswered"),
+        killed: totalOf("killed"),
+        usual: totalOf("usual"),
       },
     };
   });
@@ -129,7 +130,7 @@ type Values = readonly (number | null | undefined)[];
 
 export function meanOf(values: Values): number | null {
   const known = values.filter((each) => typeof each === "number");
-  return known.length === 0 ? null : known.reduce((sum, each) => sum + each, 0) / known.length;
+  return known.length === 0 ? null : mean(known);
 }
 
 function medianOf(values: Values): number | null {

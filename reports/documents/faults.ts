@@ -10,6 +10,7 @@ import {
 } from "../../experiments/faults/impact.ts";
 import type { FaultPeriodResult, FaultsResult, ViewChangeResult } from "../../experiments/run/result.ts";
 import { type Estimate, estimate, sectioningInterval } from "../../sim/metrics/statistics.ts";
+import { mean } from "../../sim/metrics/sum.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { estimateNanos, formatDuration, formatNanos, formatPerSecond, onOneLine } from "../render/format.ts";
 import {
@@ -248,6 +249,3 @@ function durationCell(values: readonly (number | undefined)[]): Cell {
 
 export const faultTables = (faults: FaultsResult | undefined): readonly Table[] =>
   faults === undefined ? [] : [periodsTable(faults), impactTable(faults), viewChangesTable(faults)];
-
-const mean = (values: readonly number[]): number =>
-  values.reduce((sum, value) => sum + value, 0) / values.length;

@@ -1,6 +1,7 @@
 /** The table of a run's function worker pools. */
 
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { meanOrZero } from "../../sim/metrics/sum.ts";
 import { formatCount, formatNumber } from "../render/format.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 
@@ -16,11 +17,8 @@ export function poolsTable(
     numberColumn("after warm-up", ({ workers }) => formatCount(workers[from] ?? 0)),
     numberColumn("final", ({ workers }) => formatCount(workers.at(-1) ?? 0)),
     numberColumn("peak", ({ workers }) => formatCount(Math.max(0, ...workers))),
-    numberColumn("calls running", ({ running }) => formatNumber(mean(running.slice(from)))),
-    numberColumn("calls waiting", ({ waiting }) => formatNumber(mean(waiting.slice(from)))),
+    numberColumn("calls running", ({ running }) => formatNumber(meanOrZero(running.slice(from)))),
+    numberColumn("calls waiting", ({ waiting }) => formatNumber(meanOrZero(waiting.slice(from)))),
     numberColumn("peak waiting", ({ waiting }) => formatCount(Math.max(0, ...waiting.slice(from)))),
   ]);
 }
-
-const mean = (values: readonly number[]): number =>
-  values.length === 0 ? 0 : values.reduce((sum, value) => sum + value, 0) / values.length;

@@ -5,6 +5,7 @@ import { measuredIn } from "../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { SweepMetric, SweepRun } from "../../experiments/sweep/sweep-types.ts";
 import { shownMetric } from "../../scenarios/format/metrics.ts";
+import { mean } from "../../sim/metrics/sum.ts";
 import { formatDifference, formatShare } from "../render/format.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 import { findingsAt } from "./load-sweep.ts";
@@ -92,9 +93,6 @@ const errorsOf = (pairs: readonly Pair[]): number[] =>
   pairs
     .slice(1)
     .map((pair, i) => Math.abs(centralDifference(pair) - centralDifference(pairs[i]!)) / Math.SQRT2);
-
-const mean = (values: readonly number[]): number =>
-  values.reduce((sum, value) => sum + value, 0) / values.length;
 
 /** The central difference, in which the noise of the baseline runs cancels out. */
 const centralDifference = ({ less, more }: Pair): number => (more - less) / 2;

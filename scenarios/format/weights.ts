@@ -1,5 +1,6 @@
 /** Warnings about weighted choices: mixes, mixtures and `weighted` variables. */
 
+import { sum } from "../../sim/metrics/sum.ts";
 import type { Finding, Path } from "./findings.ts";
 import type { FieldSchema, Format } from "./json-schema.ts";
 
@@ -44,5 +45,3 @@ function problemOf(weights: readonly unknown[]): string | undefined {
     ? `mixes weights and percentages, ${effect}. Write all of them as percentages, or none.`
     : `has percentages that add up to ${Number(total.toPrecision(6))}%, ${effect}. Make them add up to 100%, or write weights without "%".`;
 }
-
-const sum = (values: readonly number[]): number => values.reduce((total, each) => total + each, 0);

@@ -1,6 +1,7 @@
 /** Matches the names in a recording with the requests or operations that a system offers. */
 
 import { FROM_MIX, type Replay } from "../../../models/system/replay/replay.ts";
+import { sum } from "../../../sim/metrics/sum.ts";
 import { ownOf } from "../../../sim/structures/own-property.ts";
 import { FOREVER } from "../../../sim/units.ts";
 import type { Finding } from "../findings.ts";
@@ -120,5 +121,3 @@ export function bindOperations<
     findings: bound.flatMap((each) => each?.findings ?? []),
   };
 }
-
-const sum = (values: readonly number[]): number => values.reduce((total, each) => total + each, 0);

@@ -1,0 +1,12 @@
+/** Sums and means. They are not in statistics.ts, because that module loads a library. */
+
+export function sum(values: ArrayLike<number>): number {
+  let total = 0;
+  for (let i = 0; i < values.length; i++) total += values[i]!;
+  return total;
+}
+
+/** Returns NaN if there are no values. */
+export const mean = (values: ArrayLike<number>): number => sum(values) / values.length;
+
+export const meanOrZero = (values: ArrayLike<number>): number => (values.length === 0 ? 0 : mean(values));
