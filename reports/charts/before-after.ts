@@ -3,7 +3,13 @@
 import type { Impact, Latencies } from "../../experiments/faults/impact.ts";
 import type { VariantResult } from "../../experiments/run/result.ts";
 import { mean } from "../../sim/metrics/sum.ts";
-import { episodeGroups, latenciesIn, type PeriodName, STRETCHES, throughputIn } from "../documents/faults.ts";
+import {
+  episodeGroups,
+  latenciesIn,
+  PERIOD_NAMES,
+  type PeriodName,
+  throughputIn,
+} from "../documents/faults.ts";
 import { formatNanos, formatPerSecond } from "../render/format.ts";
 import { type Chart, HOVER_LAYER, type Row } from "./common/chart.ts";
 import { compact } from "./common/parts.ts";
@@ -27,7 +33,7 @@ const CHARTS_MAX = 4;
 const NARROW_OPERATIONS_MAX = 3;
 /** With more panels, even a full-width chart needs the smaller labels of `CROWDED`. */
 const ROOMY_OPERATIONS_MAX = 4;
-const CROWDED = { fontSize: 9, dx: { expr: "datum.stretch === 'before' ? -5 : 0" } };
+const CROWDED = { fontSize: 9, dx: { expr: "datum.periodName === 'before' ? -5 : 0" } };
 const HEIGHT = 200;
 /** Smaller ratios are clamped to this value, because a logarithmic axis cannot show zero. */
 const RATIO_MIN = 0.01;
@@ -57,7 +63,7 @@ function rowsOf(impacts: readonly Impact[]): Row[] {
   const operations = [...new Set(impacts.map(({ operation }) => operation))].slice(0, OPERATIONS_MAX);
   return operations.flatMap((operation) =>
     MEASURES.flatMap((measure) =>
-      STRETCHES.flatMap((periodName): Row[] => {
+      PERIOD_NAMES.flatMap((periodName): Row[] => {
         const own = impacts.filter((each) => each.operation === operation);
         const compared = own.flatMap((each) => comparedTo(each, periodName, measure));
         if (compared.length === 0) return [];
@@ -118,7 +124,12 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
       labelLimit: 160,
     },
   };
-  const xOffset = { field: "periodName", type: "nominal", sort: STRETCHES, scale: { domain: STRETCHES } };
+  const xOffset = {
+    field: "periodName",
+    type: "nominal",
+    sort: PERIOD_NAMES,
+    scale: { domain: PERIOD_NAMES },
+  };
   const y = {
     field: "ratio",
     type: "quantitative",
@@ -175,7 +186,7 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
         {
           data: {
             values: operations.flatMap((operation) =>
-              STRETCHES.map((periodName) => ({ operation, periodName })),
+              PERIOD_NAMES.map((periodName) => ({ operation, periodName })),
             ),
           },
           mark: {

@@ -130,8 +130,8 @@ export function impactTable({ periods }: FaultsResult): Table {
   ]);
 }
 
-export const STRETCHES = ["before", "during", "after"] as const;
-export type PeriodName = (typeof STRETCHES)[number];
+export const PERIOD_NAMES = ["before", "during", "after"] as const;
+export type PeriodName = (typeof PERIOD_NAMES)[number];
 
 /** Returns the latencies of a period. Results from earlier versions group them only by completion time. */
 export const latenciesIn = (impact: Impact, periodName: PeriodName): Latencies | null =>

@@ -220,21 +220,21 @@ describe("charts", () => {
     const { rows, ...chart } = named("before-after-2");
     expectWellFormed(await chartSvg({ rows, ...chart }));
     expect(chart.title).toBe("Before, during and after crash primary");
-    const told = rows.map(({ operation, measure, stretch, times, text }) => ({
+    const told = rows.map(({ operation, measure, periodName, times, text }) => ({
       operation,
       measure,
-      stretch,
+      periodName,
       times,
       text,
     }));
     const append = { operation: "append", measure: "throughput" };
     expect(told.filter((row) => row.operation === "append" && row.measure === "throughput")).toEqual([
-      { ...append, stretch: "before", times: "1x", text: "46.00 k/s" },
-      { ...append, stretch: "during", times: "0x", text: "0 /s" },
-      { ...append, stretch: "after", times: "0.978x", text: "45.00 k/s" },
+      { ...append, periodName: "before", times: "1x", text: "46.00 k/s" },
+      { ...append, periodName: "during", times: "0x", text: "0 /s" },
+      { ...append, periodName: "after", times: "0.978x", text: "45.00 k/s" },
     ]);
     // No operation completed, so there is no latency.
-    expect(told.filter((row) => row.measure === "p99").map((row) => row.stretch)).toEqual([
+    expect(told.filter((row) => row.measure === "p99").map((row) => row.periodName)).toEqual([
       "before",
       "after",
       "before",
