@@ -1,80 +1,170 @@
 /** The result of an import: what was read and skipped, and the recorded latencies next to the simulated ones. */
 
-import type { Imported } from "../../scenarios/import/import-traces.ts";
-import { quantile } from "../../scenarios/import/numbers.ts";
+import type { SkippedFile } from "../../scenarios/import/files.ts";
+import type { InferredRequest } from "../../scenarios/import/model.ts";
+import { ascending, quantile, sum } from "../../scenarios/import/numbers.ts";
 import type { ImportOptions } from "../../scenarios/import/options.ts";
-import type { ScenarioResult } from "../run/result.ts";
+import { CALL_NANOS } from "../../scenarios/import/overhead.ts";
+import type { Recording } from "../../scenarios/import/recording.ts";
+import { recordingWarnings } from "../../scenarios/import/recording-checks.ts";
+import { Tally } from "../../scenarios/import/span.ts";
+import type { Fit } from "./fit.ts";
+import { type ResourceSummary, summarizeResources } from "./resource-summary.ts";
+import { type Compared, isEvenlySpaced, type Outcomes, type SimulatedRecording } from "./simulate.ts";
 
-/** A percentile is null if it has too few samples. */
+/** The count and the percentiles include failed requests. A percentile is null if it has too few samples. */
 export interface Latencies {
   readonly count: number;
+  readonly failed: number;
   readonly p50Nanos: number | null;
+  readonly p90Nanos: number | null;
   readonly p99Nanos: number | null;
 }
 
-export interface ComparedRequest {
-  readonly request: string;
-  readonly method: string;
+export type Figure = "p50" | "p90" | "p99" | "failures";
+
+export interface Comparison {
   readonly recorded: Latencies;
   readonly simulated: Latencies;
   /** The simulated median relative to the recorded one: 0.1 means 10% slower. */
   readonly medianError: number | null;
+  /** The figures that differ by more than their tolerance and their sampling error. */
+  readonly mismatches: readonly Figure[];
 }
 
-export interface ImportSummary
-  extends Pick<Imported, "files" | "spans" | "skippedFiles" | "skippedTraces" | "notes">,
-    Pick<ImportOptions, "system" | "selfTime"> {
+export interface ComparedRequest extends Comparison {
+  readonly request: string;
+  readonly method: string;
+}
+
+export interface ComparedRecording extends Pick<Recording, "name" | "rateSource"> {
+  readonly traces: number;
+  /** Null if the rate is unknown. The simulation then has a load at which requests rarely queue. */
+  readonly ratePerSecond: number | null;
+  readonly arrival: "poisson" | "constantRate";
+  /** Whether neither the total nor any request has a mismatch. */
+  readonly reproduced: boolean;
+  readonly total: Comparison;
+  readonly requests: readonly ComparedRequest[];
+}
+
+interface Counted {
+  readonly description: string;
+  readonly count: number;
+}
+
+export interface ImportSummary extends Pick<ImportOptions, "system" | "selfTime"> {
   readonly format: "bokisim-import-1";
+  readonly files: readonly string[];
+  readonly spans: number;
   readonly traces: number;
   readonly functions: readonly string[];
   readonly stores: readonly string[];
   readonly queues: readonly string[];
+  /** The requests of the first recording. */
   readonly requests: readonly ComparedRequest[];
-  /** The warnings of the simulation. */
+  /** In ascending order of load. */
+  readonly recordings: readonly ComparedRecording[];
+  readonly resources: readonly ResourceSummary[];
+  readonly skippedFiles: readonly SkippedFile[];
+  readonly skippedTraces: readonly Counted[];
+  readonly notes: readonly Counted[];
+  /** Warnings about the recordings and about the written scenario. */
   readonly warnings: readonly string[];
 }
 
-const P99_TRACES_MIN = 100;
+const PERCENTILES = [
+  { figure: "p50", at: 0.5, samplesMin: 1, tolerance: 0.15 },
+  { figure: "p90", at: 0.9, samplesMin: 20, tolerance: 0.2 },
+  { figure: "p99", at: 0.99, samplesMin: 100, tolerance: 0.25 },
+] as const;
+const FAILURES_TOLERANCE = 0.01;
+/** The simulator's overhead at the client, which a server's span does not include. */
+const CLIENT_NANOS = CALL_NANOS.python;
 
-/** `result` is a run of the imported scenario. */
-export function summarizeImport(
-  { application, files, spans, skippedFiles, skippedTraces, notes }: Imported,
-  { system, selfTime }: ImportOptions,
-  result: ScenarioResult,
-): ImportSummary {
-  const { operations, warnings } = result.variants[0]!;
-  const requests = application.requests.map(({ name, method, latencies }): ComparedRequest => {
-    // Results name the kinds of request only if there are several.
-    const wanted = application.requests.length === 1 ? "request" : `request ${name}`;
-    const { count = 0, pooled } = operations.find(({ operation }) => operation === wanted) ?? {};
-    const recordedNanos = quantile(latencies, 0.5);
-    const simulatedNanos = pooled?.p50Nanos?.value ?? null;
-    return {
-      request: name,
-      method,
-      recorded: {
-        count: latencies.length,
-        p50Nanos: recordedNanos,
-        p99Nanos: latencies.length < P99_TRACES_MIN ? null : quantile(latencies, 0.99),
-      },
-      simulated: { count, p50Nanos: simulatedNanos, p99Nanos: pooled?.p99Nanos?.value ?? null },
-      medianError: simulatedNanos === null || recordedNanos === 0 ? null : simulatedNanos / recordedNanos - 1,
-    };
-  });
+export function summarizeImport(fit: Fit, scenarioWarnings: readonly string[]): ImportSummary {
+  const { application, recordings, options } = fit.imported;
+  const compared = fit.simulated.map((each) => compareRecording(each, application.requests));
   return {
     format: "bokisim-import-1",
-    system,
-    selfTime,
-    files,
-    spans,
-    traces: application.traces,
+    system: options.system,
+    selfTime: options.selfTime,
+    files: recordings.flatMap(({ files }) => files),
+    spans: sum(recordings.map(({ spans }) => spans)),
+    traces: sum(compared.map(({ traces }) => traces)),
     functions: application.functions.map(({ name }) => name),
-    stores: application.stores,
+    stores: [...application.stores.values()],
     queues: application.queues.map(({ name }) => name),
-    requests,
-    skippedFiles,
-    skippedTraces,
-    notes,
-    warnings,
+    requests: compared[0]!.requests,
+    recordings: compared,
+    resources: summarizeResources(fit),
+    skippedFiles: recordings.flatMap(({ skippedFiles }) => skippedFiles),
+    skippedTraces: listed(recordings.map(({ tallies }) => tallies.skipped)),
+    notes: listed(recordings.map(({ tallies }) => tallies.notes)),
+    warnings: [...recordingWarnings(recordings), ...scenarioWarnings],
   };
+}
+
+function listed(tallies: readonly Tally[]): Counted[] {
+  const total = new Tally();
+  for (const { counts } of tallies) for (const [description, count] of counts) total.add(description, count);
+  return [...total.counts].map(([description, count]) => ({ description, count }));
+}
+
+function compareRecording(
+  simulated: SimulatedRecording,
+  kinds: readonly InferredRequest[],
+): ComparedRecording {
+  const { recording } = simulated;
+  const total = compare(simulated.total);
+  const requests = kinds
+    .map(({ name, method }, i) => ({ request: name, method, ...compare(simulated.requests[i]!) }))
+    .filter(({ recorded }) => recorded.count > 0);
+  return {
+    name: recording.name,
+    traces: recording.requests.length,
+    ratePerSecond: recording.perSecond ?? null,
+    rateSource: recording.rateSource,
+    arrival: isEvenlySpaced(recording) ? "constantRate" : "poisson",
+    reproduced: [total, ...requests].every(({ mismatches }) => mismatches.length === 0),
+    total,
+    requests,
+  };
+}
+
+const allOf = ({ succeeded, failed }: Outcomes): number[] => ascending([...succeeded, ...failed]);
+
+function latenciesOf(outcomes: Outcomes): Latencies {
+  const all = allOf(outcomes);
+  const [p50Nanos = null, p90Nanos = null, p99Nanos = null] = PERCENTILES.map(({ at, samplesMin }) =>
+    all.length < samplesMin ? null : quantile(all, at),
+  );
+  return { count: all.length, failed: outcomes.failed.length, p50Nanos, p90Nanos, p99Nanos };
+}
+
+function compare(compared: Compared): Comparison {
+  const [recorded, simulated] = [latenciesOf(compared.recorded), latenciesOf(compared.simulated)];
+  const medianError =
+    simulated.p50Nanos === null || !recorded.p50Nanos ? null : simulated.p50Nanos / recorded.p50Nanos - 1;
+  return { recorded, simulated, medianError, mismatches: mismatchesOf(compared) };
+}
+
+function mismatchesOf(compared: Compared): Figure[] {
+  const [recorded, simulated] = [allOf(compared.recorded), allOf(compared.simulated)];
+  const noiseOf = (share: number): number =>
+    2 * Math.sqrt(share * (1 - share) * (1 / recorded.length + 1 / simulated.length));
+  const percentiles = PERCENTILES.filter(({ at, samplesMin, tolerance }) => {
+    if (Math.min(recorded.length, simulated.length) < samplesMin) return false;
+    const [wanted, nanos] = [quantile(recorded, at), quantile(simulated, at)];
+    // A percentile in a long tail, or between a fast and a slow group, is only known to lie in a wide interval.
+    const low = Math.min((1 - tolerance) * wanted, quantile(recorded, Math.max(0, at - noiseOf(at))));
+    const high = Math.max((1 + tolerance) * wanted, quantile(recorded, Math.min(1, at + noiseOf(at))));
+    return nanos < low || nanos > high + CLIENT_NANOS;
+  }).map(({ figure }) => figure);
+  const [wanted, share] = [
+    compared.recorded.failed.length / recorded.length,
+    compared.simulated.failed.length / simulated.length,
+  ];
+  const isOff = Math.abs(share - wanted) > FAILURES_TOLERANCE + noiseOf((share + wanted) / 2);
+  return isOff ? [...percentiles, "failures"] : percentiles;
 }

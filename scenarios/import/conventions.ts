@@ -7,6 +7,10 @@ const first = ({ attributes }: Span, ...keys: string[]): string | undefined =>
 
 export const HTTP_VERB: RegExp = /^(?:HTTP )?(GET|HEAD|POST|PUT|PATCH|DELETE|OPTIONS)(?=$|[\s:])/i;
 
+/** Proxies name a span after a host, a wildcard route or a direction, which all endpoints of a service share. */
+const PROXY_NAME =
+  /^[\w.-]+:\d+(\/|$)|\.svc(\.|$)|^\/\*+$|^(ingress|egress|inbound|outbound)($|[ |])| (ingress|egress)$/i;
+
 /** Returns the name of the operation, without the parts that differ between requests. */
 export function operationOf(span: Span): string {
   const verb = first(span, "http.request.method", "http.method") ?? HTTP_VERB.exec(span.name)?.[1] ?? "";
@@ -17,9 +21,25 @@ export function operationOf(span: Span): string {
   if (rpc !== undefined)
     return rpcService === undefined || rpc.includes("/") ? rpc : `rpc:${rpcService}/${rpc}`;
   if (route !== undefined) return `${verb.toUpperCase()} ${route}`.trim();
-  const isVerbOnly = span.name.replace(HTTP_VERB, "") === "";
-  const path = isVerbOnly ? first(span, "url.path", "http.target", "http.path", "http.url") : undefined;
-  return withoutIds(path === undefined ? span.name : `${verb} ${path.replace(/^\w+:\/\/[^/]*/, "")}`.trim());
+  const name = span.name.replace(HTTP_VERB, "").trim();
+  const isGeneric = name === "" || PROXY_NAME.test(name) || span.attributes.component === "proxy";
+  const url = isGeneric
+    ? first(span, "url.path", "http.target", "http.path", "http.url", "url.full")
+    : undefined;
+  if (url === undefined) return withoutIds(span.name.replace(/(?<=\.[\w-]+):\d+(?=\/|$)/, ""));
+  return withoutIds(`${verb} ${url.replace(/^\w+:\/\/[^/]*/, "")}`.trim());
+}
+
+/** Whether a span has an error, or is an HTTP exchange with a server error. */
+export const hasFailed = (span: Span): boolean =>
+  span.failed || /^5\d\d$/.test(first(span, "http.response.status_code", "http.status_code") ?? "");
+
+/** Returns the sampling probability that Jaeger's clients write on a root span, or else 1. */
+export function samplingOf({ attributes }: Span): number {
+  const probability = Number(attributes["sampler.param"]);
+  return attributes["sampler.type"] === "probabilistic" && probability > 0 && probability < 1
+    ? probability
+    : 1;
 }
 
 /** Removes the query string, and replaces UUIDs, numbers and long tokens that contain digits. */

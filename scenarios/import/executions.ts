@@ -3,14 +3,17 @@
  * or a change of service starts an execution. Other spans are folded into the execution that contains them.
  */
 
-import { databaseCallOf, operationOf, peerOf, queueOf } from "./conventions.ts";
+import { databaseCallOf, hasFailed, operationOf, peerOf, queueOf } from "./conventions.ts";
 import type { Tally } from "./span.ts";
 import type { SpanNode } from "./trees.ts";
 
 export interface Execution {
   readonly service: string;
   readonly language: string;
+  /** Identifies the replica, or is empty. */
+  readonly instance: string;
   readonly operation: string;
+  readonly failed: boolean;
   readonly start: number;
   readonly end: number;
   readonly calls: readonly Call[];
@@ -36,13 +39,36 @@ export type Call = Wait &
     | { readonly kind: "call" | "callAsync"; readonly callee: Execution }
     | { readonly kind: "store"; readonly store: string; readonly command: string }
     | { readonly kind: "external"; readonly peer: string }
-    | { readonly kind: "publish"; readonly queue: string; readonly consumers: readonly Execution[] }
+    | {
+        readonly kind: "publish";
+        readonly queue: string;
+        readonly isBackground: boolean;
+        readonly consumers: readonly Execution[];
+      }
   );
 
 export interface RecordedRequest {
   readonly entry: Execution;
   readonly root: SpanNode;
+  readonly failed: boolean;
 }
+
+/** An execution with its self time, or a call with its latency. */
+export type Timed = Execution | Call;
+
+/** The handler did not wait for a send that outlasts it by more than this fraction of the send. */
+const SEND_OVERRUN_MAX = 0.1;
+
+export const lengthOf = ({ start, end }: Wait): number => end - start;
+
+export const operationKey = ({ service, operation }: Execution): string =>
+  JSON.stringify([service, operation]);
+
+export const calleesOf = ({ calls }: Execution): Execution[] =>
+  calls.flatMap((call) => ("callee" in call ? [call.callee] : call.kind === "publish" ? call.consumers : []));
+
+export const descendantsOf = (execution: Execution): Execution[] =>
+  calleesOf(execution).flatMap((callee) => [callee, ...descendantsOf(callee)]);
 
 export function requestOf(root: SpanNode, notes: Tally): RecordedRequest {
   const [only, ...others] = root.children;
@@ -50,8 +76,14 @@ export function requestOf(root: SpanNode, notes: Tally): RecordedRequest {
   const isFromClient = root.span.kind === "client" && only?.span.kind === "server" && others.length === 0;
   const client = { language: root.span.language, waitedNanos: root.end - root.start, isClient: true };
   const entry = isFromClient ? executionOf(only, client, notes) : executionOf(root, undefined, notes);
-  return { entry, root };
+  const failed = hasFailed(root.span) || entry.failed;
+  if (!failed)
+    notes.add("spans failed within a successful request and count as ordinary work", failedSpans(root));
+  return { entry, root, failed };
 }
+
+const failedSpans = ({ span, children }: SpanNode): number =>
+  children.reduce((count, child) => count + failedSpans(child), hasFailed(span) ? 1 : 0);
 
 function executionOf(top: SpanNode, caller: Caller | undefined, notes: Tally): Execution {
   const { service, language } = top.span;
@@ -102,7 +134,6 @@ function executionOf(top: SpanNode, caller: Caller | undefined, notes: Tally): E
 
   function visitChildren(parent: SpanNode): void {
     for (const child of parent.children) {
-      if (child.span.failed) notes.add("spans failed within a successful request and count as ordinary work");
       if (!startsExecution(child, parent)) visit(child);
       else addCall(child, isAsync(child) ? child : withoutSkew(child, parent, notes), isAsync(child));
     }
@@ -116,7 +147,9 @@ function executionOf(top: SpanNode, caller: Caller | undefined, notes: Tally): E
     if (database !== undefined) addWait(node, { kind: "store", ...waitOf(node), ...database });
     else if (span.kind === "producer") {
       const consumers = consumersOf(node).map((each) => executionOf(each, undefined, notes));
-      calls.push({ kind: "publish", ...waitOf(node), queue: queueOf(span), consumers });
+      const isBackground = node.end - end > SEND_OVERRUN_MAX * lengthOf(node);
+      const wait = waitOf(isBackground ? { start: node.start, end: node.start } : node);
+      calls.push({ kind: "publish", ...wait, queue: queueOf(span), isBackground, consumers });
     } else if (isClient && children.length === 1 && startsExecution(only!, node)) {
       addCall(only!, node, isAsync(only!));
     } else if (span.kind === "client" && !hasCalls(node)) {
@@ -127,7 +160,17 @@ function executionOf(top: SpanNode, caller: Caller | undefined, notes: Tally): E
   if (top.span.kind === "producer" || databaseCallOf(top.span) !== undefined) visit(top);
   else visitChildren(top);
   calls.sort((a, b) => a.start - b.start);
-  return { service, language, operation: operationOf(top.span), start, end, calls, caller };
+  return {
+    service,
+    language,
+    instance: top.span.attributes["service.instance.id"] ?? "",
+    operation: operationOf(top.span),
+    failed: hasFailed(top.span),
+    start,
+    end,
+    calls,
+    caller,
+  };
 }
 
 /** Whether a span contains more than internal spans of its own service. */

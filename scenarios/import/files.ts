@@ -16,7 +16,7 @@ export interface SkippedFile {
 }
 
 export interface TraceFiles {
-  readonly spans: readonly Span[];
+  readonly spansByPath: readonly (readonly Span[])[];
   /** The files that contained spans. */
   readonly files: readonly string[];
   /** The files that were skipped completely or in part. */
@@ -61,8 +61,11 @@ export function readTraceFiles(paths: readonly string[]): TraceFiles {
     }
   }
 
-  for (const path of paths) visit(path, true);
-  return { spans: spans.flat(), files, skipped };
+  const spansByPath = paths.map((path) => {
+    visit(path, true);
+    return spans.splice(0).flat();
+  });
+  return { spansByPath, files, skipped };
 }
 
 function readText(file: string, budget: MemoryBudget): string {

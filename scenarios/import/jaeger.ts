@@ -13,7 +13,7 @@ import {
   textOf,
   timestampOf,
   UNKNOWN_SERVICE,
-  withNamespace,
+  withResource,
 } from "./span.ts";
 
 /** Returns undefined if the document is not from Jaeger. */
@@ -47,7 +47,7 @@ export function jaegerSpans(document: unknown): Span[] | undefined {
         startNanos: timestampOf(span.startTime, 1_000n),
         durationNanos: nanosOfMicros(span.duration),
         failed: hasErrorTag(tags),
-        attributes: withNamespace(tags, resource),
+        attributes: withResource(tags, resource),
       };
     }),
   );

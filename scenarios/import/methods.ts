@@ -1,7 +1,15 @@
 /** Groups executions into methods, such that the call graph has no cycles. */
 
 import { groupBy } from "../../sim/structures/group-by.ts";
-import type { Execution, RecordedRequest } from "./executions.ts";
+import { findVariants } from "./behaviour/callers.ts";
+import type { Failures } from "./behaviour/failures.ts";
+import {
+  calleesOf,
+  descendantsOf,
+  type Execution,
+  operationKey,
+  type RecordedRequest,
+} from "./executions.ts";
 import { MISSING_PARENT, type Tallies } from "./trees.ts";
 
 export interface Method {
@@ -11,6 +19,8 @@ export interface Method {
   readonly operation: string;
   /** 0, or the number of the copy that stands for a recursive call. */
   readonly copy: number;
+  /** 0, or the number of the copy for callers to whom the operation behaves differently. */
+  readonly variant: number;
   readonly executions: Execution[];
   /** The indices of the requests that execute it. */
   readonly traces: Set<number>;
@@ -25,14 +35,6 @@ export interface Methods {
 /** A service with more operations than this probably has ids in their names. */
 const OPERATIONS_MAX = 50;
 
-const keyOf = ({ service, operation }: Execution): string => JSON.stringify([service, operation]);
-
-const calleesOf = ({ calls }: Execution): Execution[] =>
-  calls.flatMap((call) => ("callee" in call ? [call.callee] : call.kind === "publish" ? call.consumers : []));
-
-const descendantsOf = (execution: Execution): Execution[] =>
-  calleesOf(execution).flatMap((callee) => [callee, ...descendantsOf(callee)]);
-
 /**
  * A root whose parent is missing was either called by an untraced proxy, or is a fragment of a trace. It counts
  * as a fragment if other traces call its operation, and no complete trace starts with it.
@@ -42,18 +44,23 @@ export function withoutFragments(requests: readonly RecordedRequest[], tallies: 
   const inner = new Set(
     requests.flatMap(({ entry }) =>
       descendantsOf(entry)
-        .map(keyOf)
-        .filter((key) => key !== keyOf(entry)),
+        .map(operationKey)
+        .filter((key) => key !== operationKey(entry)),
     ),
   );
-  for (const request of requests) if (!hasParent(request)) inner.delete(keyOf(request.entry));
-  const kept = requests.filter((request) => !hasParent(request) || !inner.has(keyOf(request.entry)));
+  for (const request of requests) if (!hasParent(request)) inner.delete(operationKey(request.entry));
+  const kept = requests.filter((request) => !hasParent(request) || !inner.has(operationKey(request.entry)));
   tallies.skipped.add(MISSING_PARENT, requests.length - kept.length);
   tallies.notes.add("traces start at a span whose caller was not recorded", kept.filter(hasParent).length);
   return kept;
 }
 
-export function findMethods(requests: readonly RecordedRequest[], { notes }: Tallies): Methods {
+export function findMethods(
+  requests: readonly RecordedRequest[],
+  failures: Failures,
+  { notes }: Tallies,
+): Methods {
+  const variants = findVariants(requests, failures);
   const rare = rareOperations(requests.flatMap(({ entry }) => [entry, ...descendantsOf(entry)]));
   notes.add(`operations were merged into "other", because a service has over ${OPERATIONS_MAX}`, rare.size);
   const byKey = new Map<string, Method>();
@@ -61,12 +68,24 @@ export function findMethods(requests: readonly RecordedRequest[], { notes }: Tal
 
   function methodFor(execution: Execution, copy: number): Method {
     const { service } = execution;
-    const operation = rare.has(keyOf(execution)) ? "other" : execution.operation;
-    const key = JSON.stringify([service, operation, copy]);
+    const operation = rare.has(operationKey(execution)) ? "other" : execution.operation;
+    const variant = operation === execution.operation ? variants.get(execution)! : 0;
+    const key = JSON.stringify([service, operation, copy, variant]);
     if (!byKey.has(key)) {
       const id = byKey.size;
-      byKey.set(key, { id, service, operation, copy, executions: [], traces: new Set(), callees: new Set() });
+      byKey.set(key, {
+        id,
+        service,
+        operation,
+        copy,
+        variant,
+        executions: [],
+        traces: new Set(),
+        callees: new Set(),
+      });
       if (copy > 0) notes.add("methods were copied to unroll recursive calls");
+      else if (variant > 0)
+        notes.add("methods were copied, because they behave differently for some callers");
     }
     return byKey.get(key)!;
   }
@@ -96,7 +115,7 @@ function reaches(from: Method, to: Method): boolean {
 function rareOperations(executions: readonly Execution[]): Set<string> {
   return new Set(
     [...groupBy(executions, ({ service }) => service).values()].flatMap((ofService) =>
-      [...groupBy(ofService, keyOf)]
+      [...groupBy(ofService, operationKey)]
         .sort(([, a], [, b]) => b.length - a.length)
         .slice(OPERATIONS_MAX)
         .map(([key]) => key),

@@ -2,17 +2,23 @@
 
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { HTTP_VERB } from "./conventions.ts";
-import type { Call, RecordedRequest } from "./executions.ts";
+import type { Call, Execution, RecordedRequest } from "./executions.ts";
 import { findMethods, type Method } from "./methods.ts";
 import { capitalized, dashed, Namespace, underscored } from "./names.ts";
-import { ascending } from "./numbers.ts";
+import type { Recording } from "./recording.ts";
 import { type CallKey, inferSteps, type Step } from "./steps.ts";
-import type { Tallies } from "./trees.ts";
 
-interface InferredMethod {
+export interface InferredMethod {
   readonly name: string;
   readonly recorded: Method;
+  /** The executions that `steps` describe. Those that a callee's failure cut short are left out. */
+  readonly successes: readonly Execution[];
   readonly steps: readonly Step[];
+  /** The executions in which a request's failure began, and their steps. */
+  readonly failures: readonly Execution[];
+  readonly failureSteps: readonly Step[];
+  /** Whether the method runs only for callers that then fail. */
+  readonly precedesFailure: boolean;
 }
 
 export interface InferredFunction {
@@ -27,16 +33,14 @@ export interface InferredRequest {
   readonly name: string;
   /** The qualified name of the method that the client calls. */
   readonly method: string;
-  /** The durations of the root spans, in ascending order. */
-  readonly latencies: readonly number[];
+  readonly traces: readonly RecordedRequest[];
 }
 
 export interface InferredApplication {
   readonly traces: number;
-  /** The time from the start of the first trace to the start of the last. */
-  readonly periodNanos: number;
   readonly functions: readonly InferredFunction[];
-  readonly stores: readonly string[];
+  /** The names of the stores, by their recorded names. */
+  readonly stores: ReadonlyMap<string, string>;
   readonly queues: readonly { readonly name: string; readonly steps: readonly Step[] }[];
   /** In descending order of frequency. */
   readonly requests: readonly InferredRequest[];
@@ -44,11 +48,12 @@ export interface InferredApplication {
   readonly targetOf: (call: Call) => string;
 }
 
-export function inferApplication(
-  recorded: readonly RecordedRequest[],
-  tallies: Tallies,
-): InferredApplication {
-  const methods = findMethods(recorded, tallies);
+export function inferApplication({
+  requests: recorded,
+  failures: roles,
+  tallies,
+}: Recording): InferredApplication {
+  const methods = findMethods(recorded, roles, tallies);
   const qualified = new Map<Method, string>();
   const functionNames = new Namespace("service");
   const services = [...groupBy(methods.all, ({ service }) => service)].map(([service, own]) => {
@@ -76,7 +81,26 @@ export function inferApplication(
     return call.kind === "store" ? stores.get(call.store)! : queues.get(call.queue)!;
   }
   const keyOf: CallKey = (call) =>
-    `${call.kind} ${targetOf(call)} ${call.kind === "store" ? call.command : ""}`;
+    `${call.kind} ${targetOf(call)} ${call.kind === "store" ? call.command : call.kind === "publish" && call.isBackground}`;
+  const stepsOf = (executions: readonly Execution[]): Step[] =>
+    inferSteps(
+      executions.map((each) => each.calls),
+      keyOf,
+    );
+  function inferMethod(method: Method, name: string): InferredMethod {
+    const { executions } = method;
+    const successes = executions.filter((each) => !roles.has(each) || roles.get(each) === "below");
+    const failures = executions.filter((each) => roles.get(each) === "origin" || successes.length === 0);
+    return {
+      name,
+      recorded: method,
+      successes,
+      steps: stepsOf(successes),
+      failures,
+      failureSteps: stepsOf(failures),
+      precedesFailure: executions.every((each) => roles.get(each) === "below"),
+    };
+  }
 
   const entries = [...groupBy(recorded, ({ entry }) => methods.of.get(entry)!)].sort(
     ([, a], [, b]) => b.length - a.length,
@@ -84,21 +108,13 @@ export function inferApplication(
   const requestNames = namesOfRequests(shortNames(entries.map(([{ operation }]) => operation)));
   return {
     traces: recorded.length,
-    periodNanos: Number(recorded.at(-1)!.root.span.startNanos! - recorded[0]!.root.span.startNanos!),
     functions: services.map(({ name, service, own }) => ({
       name,
       service,
       language: own.flatMap(({ executions }) => executions).find(({ language }) => language)?.language ?? "",
-      methods: own.map((method) => ({
-        name: qualified.get(method)!.slice(name.length + 1),
-        recorded: method,
-        steps: inferSteps(
-          method.executions.map((each) => each.calls),
-          keyOf,
-        ),
-      })),
+      methods: own.map((method) => inferMethod(method, qualified.get(method)!.slice(name.length + 1))),
     })),
-    stores: [...stores.values()],
+    stores,
     queues: [...groupBy(publishes, targetOf)].map(([name, messages]) => ({
       name,
       steps: inferSteps(
@@ -112,7 +128,7 @@ export function inferApplication(
     requests: entries.map(([method, own], i) => ({
       name: requestNames[i]!,
       method: qualified.get(method)!,
-      latencies: ascending(own.map(({ root }) => root.end - root.start)),
+      traces: own,
     })),
     targetOf,
   };

@@ -17,18 +17,32 @@ const NORMAL = [
   [0.9, 1.2816],
 ] as const;
 const NORMAL_P99 = 2.3263;
+/** The mean determines a service's utilization, so it has to be much closer than a percentile. */
+const MEAN_ERROR_MAX = 0.01;
+/** Limits the mean distance between the samples and the written quantiles, relative to the mean. */
+const AREA_ERROR_MAX = 0.04;
+const REFINED_SAMPLES_MIN = 20;
+const POINTS_MAX = 16;
 
 export const ascending = (values: readonly number[]): number[] => values.toSorted((a, b) => a - b);
 
 /** Interpolates linearly between the sorted values. */
-export function quantile(sorted: readonly number[], probability: number): number {
+export function quantile(sorted: ArrayLike<number>, probability: number): number {
   const at = probability * (sorted.length - 1);
   const low = sorted[Math.floor(at)]!;
   return low + (at - Math.floor(at)) * (sorted[Math.ceil(at)]! - low);
 }
 
 export const median = (values: readonly number[]): number => quantile(ascending(values), 0.5);
-export const sum = (values: readonly number[]): number => values.reduce((total, each) => total + each, 0);
+export const mean = (values: ArrayLike<number>): number => sum(values) / values.length;
+
+export function sum(values: ArrayLike<number>): number {
+  let total = 0;
+  for (let i = 0; i < values.length; i++) total += values[i]!;
+  return total;
+}
+
+export const rateText = (perSecond: number): string => `${Number(perSecond.toPrecision(3))}/s`;
 
 /** Rounds to three significant digits, and to whole microseconds. */
 export function timeText(nanos: number): string {
@@ -45,9 +59,25 @@ export function distributionText(nanos: readonly number[]): string {
   const fits = NORMAL.every(
     ([probability, z]) => Math.abs((at(0.5) * Math.exp(sigma * z)) / at(probability) - 1) <= FIT_ERROR_MAX,
   );
+  const meanError = (at(0.5) * Math.exp(sigma ** 2 / 2)) / mean(sorted) - 1;
   const [p50, p99] = [timeText(at(0.5)), timeText(at(0.99))];
-  if (sorted.length >= LOGNORMAL_SAMPLES_MIN && at(0.5) >= 1e3 && p50 !== p99 && fits)
+  if (
+    sorted.length >= LOGNORMAL_SAMPLES_MIN &&
+    at(0.5) >= 1e3 &&
+    p50 !== p99 &&
+    fits &&
+    Math.abs(meanError) <= MEAN_ERROR_MAX
+  )
     return `{ lognormal: { p50: ${p50}, p99: ${p99} } }`;
+  return quantilesText(sorted, timeText);
+}
+
+/** Returns the distribution of a variable. Half a unit is added, because variables are rounded down. */
+export const variableText = (values: readonly number[]): string =>
+  quantilesText(ascending(values), (value) => String(Number((value + 0.5).toPrecision(3))));
+
+function quantilesText(sorted: readonly number[], valueText: (value: number) => string): string {
+  const at = (probability: number): number => quantile(sorted, probability);
   const supported = [0, 25, 50, 75, 90, 95, 99, 99.9, 100].filter(
     (percent) =>
       percent % 50 === 0 || Math.min(percent, 100 - percent) * sorted.length >= 100 * SAMPLES_BEYOND_MIN,
@@ -59,8 +89,39 @@ export function distributionText(nanos: readonly number[]): string {
     if (percent % 50 === 0 || Math.abs(interpolated / at(percent / 100) - 1) > FIT_ERROR_MAX)
       kept.push(percent);
   }
-  const points = kept.map((percent) => `${percent}%: ${timeText(at(percent / 100))}`);
+  while (sorted.length >= REFINED_SAMPLES_MIN && kept.length < POINTS_MAX) {
+    const missing = missingPercent(sorted, kept);
+    if (missing === undefined) break;
+    kept.splice(
+      kept.findIndex((percent) => percent > missing),
+      0,
+      missing,
+    );
+  }
+  const points = kept.map((percent) => `${percent}%: ${valueText(at(percent / 100))}`);
   return `{ quantiles: { ${points.join(", ")} } }`;
+}
+
+/**
+ * Returns the percentile to add where interpolation is worst, as between a fast and a slow group or before an
+ * outlier. Returns undefined if the given percentiles describe the samples well.
+ */
+function missingPercent(sorted: readonly number[], percents: readonly number[]): number | undefined {
+  const at = (perMille: number): number => quantile(sorted, perMille / 1_000);
+  const segments = percents.slice(1).map((percent, i) => {
+    const [low, high] = [Math.round(10 * percents[i]!), Math.round(10 * percent)];
+    const errors = Array.from(
+      { length: high - low },
+      (_, step) => at(low) + ((at(high) - at(low)) * step) / (high - low) - at(low + step),
+    );
+    const sizes = errors.map(Math.abs);
+    return { bias: sum(errors), area: sum(sizes), worst: (low + sizes.indexOf(Math.max(...sizes))) / 10 };
+  });
+  const total = 1_000 * mean(sorted);
+  const isClose =
+    Math.abs(sum(segments.map(({ bias }) => bias))) <= MEAN_ERROR_MAX * total &&
+    sum(segments.map(({ area }) => area)) <= AREA_ERROR_MAX * total;
+  return isClose ? undefined : segments.reduce((a, b) => (b.area > a.area ? b : a)).worst;
 }
 
 /** Rounds to 0.1%, or more finely if the share would otherwise become 0% or 100%. */

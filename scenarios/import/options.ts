@@ -15,3 +15,14 @@ export interface ImportOptions {
   /** The path of the folder with the JSON Schemas, relative to the written files. */
   readonly schemas: string;
 }
+
+/** The user's statement about a recording's load, which replaces the estimate from its timestamps. */
+export interface StatedLoad {
+  readonly perSecond?: number | undefined;
+  /** The fraction of the requests that were traced. */
+  readonly sampled?: number | undefined;
+}
+
+/** The rates that an import simulates, in requests per second. */
+export const RATE_MIN = 0.001;
+export const RATE_MAX = 1e6;

@@ -11,7 +11,7 @@ import {
   textOf,
   timestampOf,
   UNKNOWN_SERVICE,
-  withNamespace,
+  withResource,
 } from "./span.ts";
 
 /** Returns undefined if the document is not OTLP. */
@@ -41,7 +41,7 @@ export function otlpSpans(document: unknown): Span[] | undefined {
           startNanos: start,
           durationNanos: start === undefined || end === undefined ? undefined : Number(end - start),
           failed: ["2", "STATUS_CODE_ERROR"].includes(textOf(objectOf(span.status).code)),
-          attributes: withNamespace(attributesOf(span.attributes), resource),
+          attributes: withResource(attributesOf(span.attributes), resource),
         };
       });
   });

@@ -5,6 +5,7 @@
  */
 
 import type { Execution } from "./executions.ts";
+import { selfNanos } from "./steps.ts";
 
 /**
  * The median latency of an empty call between two idle functions of one language on `system: rpc`. An empty
@@ -34,6 +35,13 @@ export function knownLanguage(reported: string): Language | undefined {
   const name = ALIASES.get(reported) ?? reported;
   return Object.hasOwn(CALL_NANOS, name) ? (name as Language) : undefined;
 }
+
+export const isSingleThreaded = (reported: string): boolean =>
+  ["node", "python"].includes(knownLanguage(reported) ?? "");
+
+/** Returns the self time without the part that `system: rpc` charges as the overhead of the call. */
+export const ownNanos = (execution: Execution): number =>
+  Math.max(0, selfNanos(execution) + Math.min(0, excessNanos(execution)));
 
 /** Returns the transport time of a call minus the model's charge, which is negative if the model is slower. */
 export function excessNanos({ start, end, language, caller }: Execution): number {

@@ -1,27 +1,39 @@
-/** Writes a scenario that runs an imported application at low load. */
+/** Writes a scenario that runs an imported application at its lowest recorded load. */
 
-import { flatSteps, type InferredApplication } from "./model.ts";
-import { counted, sum, timeText } from "./numbers.ts";
+import type { InferredApplication } from "./model.ts";
+import { counted, rateText, sum } from "./numbers.ts";
 import { APPLICATION_FILE, type ImportOptions } from "./options.ts";
+import { NODE_CORES_DEFAULT, type Resources } from "./resources/resources.ts";
 
-/** The rate is chosen so that on average at most this many requests are in progress. */
+/** An unknown rate is chosen so that on average at most this many requests are in progress. */
 const CONCURRENCY = 0.1;
-const RATE_MAX = 10;
+const ASSUMED_RATE_MAX = 10;
 /** The run has about this many requests, or fewer if that would take more than `CALLS_MAX` calls. */
 const REQUESTS = 3_000;
 const REQUESTS_MIN = 100;
 const CALLS_MAX = 40_000;
 /** With the pause at the end, the run must stay within the 7 days that a scenario allows. */
-const SECONDS_MAX = 100_000;
+export const SECONDS_MAX = 100_000;
 const CALL_TIMEOUT_SECONDS = 30;
-const CORES_DEFAULT = 8;
-const CORES_MAX = 256;
+/** A slow recording gets a longer run than this only to collect the requests that a p99 needs. */
+const SECONDS_WANTED = 300;
+const P99_REQUESTS = 600;
+const CONNECTIONS_DEFAULT = 1_000;
+const CONNECTIONS_MAX = 1_000_000;
 
-export function scenarioYaml(
-  { traces, periodNanos, functions }: InferredApplication,
-  { name, system, schemas }: ImportOptions,
-  hasTransport: boolean,
-): string {
+/** The load of a run that is large enough for stable percentiles, and takes a few seconds. */
+export interface RunSize {
+  /** The rate to use if the recorded one is unknown. */
+  readonly lowPerSecond: number;
+  readonly requests: number;
+  /** The number of requests that the budget of calls allows. */
+  readonly affordableRequests: number;
+  /** The mean time for which a request occupies the busiest function. */
+  readonly busySeconds: number;
+  readonly longestSeconds: number;
+}
+
+export function runSizeOf({ traces, functions }: InferredApplication): RunSize {
   const methods = functions.flatMap((each) => each.methods);
   const executions = methods.flatMap(({ recorded }) => recorded.executions);
   const callsPerTrace = sum(executions.map(({ calls }) => 1 + calls.length)) / traces;
@@ -30,23 +42,40 @@ export function scenarioYaml(
     const own = each.methods.flatMap(({ recorded }) => recorded.executions);
     return Math.max(most, sum(own.map(({ start, end }) => end - start)) / traces / 1e9);
   }, 0);
-  const rate = roundedDown(
-    Math.min(RATE_MAX, Math.max(REQUESTS_MIN / SECONDS_MAX, CONCURRENCY / busySeconds)),
+  const lowPerSecond = roundedDown(
+    Math.min(ASSUMED_RATE_MAX, Math.max(REQUESTS_MIN / SECONDS_MAX, CONCURRENCY / busySeconds)),
   );
-  const requests = Math.max(REQUESTS_MIN, Math.min(REQUESTS, CALLS_MAX / callsPerTrace));
-  const seconds = Math.min(SECONDS_MAX, Number((requests / rate).toPrecision(1)));
+  const affordableRequests = Math.max(REQUESTS_MIN, CALLS_MAX / callsPerTrace);
+  const requests = Math.min(REQUESTS, affordableRequests);
   const longestSeconds = executions.reduce((most, { start, end }) => Math.max(most, end - start), 0) / 1e9;
+  return { lowPerSecond, requests, affordableRequests, busySeconds, longestSeconds };
+}
+
+/** Returns the `connections` field, if the client's default would limit the requests in progress. */
+export function connectionsText({ busySeconds }: RunSize, perSecond: number): string {
+  const needed = Math.min(CONNECTIONS_MAX, Math.ceil(4 * busySeconds * perSecond));
+  return needed > CONNECTIONS_DEFAULT ? `, connections: ${needed}` : "";
+}
+
+/** `rates` are the known rates of the recordings, in ascending order. */
+export function scenarioYaml(
+  application: InferredApplication,
+  { nodeCores }: Resources,
+  rates: readonly number[],
+  { name, system, schemas }: ImportOptions,
+  hasTransport: boolean,
+): string {
+  const size = runSizeOf(application);
+  const { lowPerSecond, requests, longestSeconds } = size;
+  const rate = rates[0] ?? lowPerSecond;
+  const wantedSeconds = Math.min(requests / rate, Math.max(SECONDS_WANTED, P99_REQUESTS / rate));
+  const seconds = Math.min(SECONDS_MAX, Math.max(1, Number(wantedSeconds.toPrecision(1))));
   // Without a pause at the end, a slow request that is still in progress would be reported as stuck.
-  const drainSeconds = longestSeconds < 0.2 ? 0 : Math.ceil(5 * longestSeconds);
-  const lanes = flatSteps(methods.flatMap(({ steps }) => steps)).reduce(
-    (most, step) => Math.max(most, step.kind === "parallel" ? step.lanes.length : 0),
-    0,
-  );
-  const cores = lanes > CORES_DEFAULT ? `coresPerNode: ${Math.min(lanes, CORES_MAX)}, ` : "";
-  const recordedRate = Number((((traces - 1) / periodNanos) * 1e9).toPrecision(2));
+  const drainSeconds = longestSeconds < 0.5 ? 0 : Math.ceil(5 * longestSeconds);
+  const cores = nodeCores === NODE_CORES_DEFAULT || system === "lambda" ? "" : `coresPerNode: ${nodeCores}, `;
   const lines = [
     `# yaml-language-server: $schema=${schemas}/scenario.schema.json`,
-    `# Runs the application that was imported from ${counted(traces, "trace")}, at a load so low that requests rarely queue.`,
+    `# Runs the application that was imported from ${counted(application.traces, "trace")}.`,
     `name: ${name}`,
     system === "rpc"
       ? "# Services call each other directly. For cold starts, choose lambda, openfaas or nightcore and add `instances`."
@@ -62,17 +91,18 @@ export function scenarioYaml(
     "# The recorded times already include hyperthreading and CPU noise, so the model does not add them again.",
     `cluster: { ${cores}siblingSlowdown: 1, neighbourNoise: 0 }`,
     "network: { cpuJitter: 1 }",
-    ...(drainSeconds > CALL_TIMEOUT_SECONDS
-      ? ["nightcore: { callTimeout: 0s } # on every system; recorded calls come close to the default timeout"]
+    ...(system === "nightcore" && drainSeconds > CALL_TIMEOUT_SECONDS
+      ? ["nightcore: { callTimeout: 0s } # recorded calls come close to the default timeout"]
       : []),
     "warmup: 1s",
     `duration: ${seconds + drainSeconds}s`,
     "replications: 1",
     "workload:",
     "  - name: users",
-    "    # The rate is assumed, because sampling hides the real one." +
-      (periodNanos > 0 ? ` The traces arrived at ${recordedRate}/s over ${timeText(periodNanos)}.` : ""),
-    `    arrival: { poisson: { rate: ${rate.toFixed(12).replace(/\.?0+$/, "")}/s } }`,
+    rates.length === 0
+      ? "    # The traces show no rate. This one is so low that requests rarely queue."
+      : `    # Recorded at ${rates.map(rateText).join(" and ")}.`,
+    `    arrival: { poisson: { rate: ${rateText(rate)}${connectionsText(size, rates.at(-1) ?? rate)} } }`,
     ...(drainSeconds === 0 ? [] : [`    stop: ${seconds}s # lets the last requests finish`]),
   ];
   return `${lines.join("\n")}\n`;

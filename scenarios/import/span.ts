@@ -75,10 +75,26 @@ export function kindOf(value: unknown): SpanKind | undefined {
 export const languageOf = (resource: Attributes): string =>
   (resource["telemetry.sdk.language"] ?? resource["jaeger.version"]?.split("-")[0] ?? "").toLowerCase();
 
-/** Copies the service's namespace to a span's attributes, where Zipkin has it. */
-export function withNamespace(attributes: Attributes, resource: Attributes): Attributes {
+/** The attributes that tell the replicas of a service apart, the most specific first. */
+const INSTANCE_KEYS = [
+  "service.instance.id",
+  "k8s.pod.name",
+  "container.id",
+  "client-uuid",
+  "host.name",
+  "hostname",
+  "ip",
+] as const;
+
+/** Copies the service's namespace and instance to a span's attributes, where Zipkin has them. */
+export function withResource(attributes: Attributes, resource: Attributes): Attributes {
   const namespace = resource["service.namespace"];
-  return namespace === undefined ? attributes : { ...attributes, "service.namespace": namespace };
+  const instance = INSTANCE_KEYS.map((key) => resource[key]).find(Boolean);
+  return {
+    ...attributes,
+    ...(namespace !== undefined && { "service.namespace": namespace }),
+    ...(instance && { "service.instance.id": `${instance} ${resource["process.pid"] ?? ""}` }),
+  };
 }
 
 /** Whether the tags of a Jaeger or Zipkin span mark it as failed. */

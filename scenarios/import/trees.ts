@@ -57,14 +57,12 @@ export function buildTrees(spans: readonly Span[], { skipped, notes }: Tallies):
   else
     notes.add("traces were used without their orphaned spans, because no trace is complete", partial.length);
   const usable = complete.length > 0 ? complete : partial;
-  const succeeded = usable.filter(({ span }) => !span.failed);
-  skipped.add("the request failed", usable.length - succeeded.length);
-  const withCalls = succeeded.filter(
+  const withCalls = usable.filter(
     ({ span, children }) => children.length > 0 || !("bokisim.outcome" in span.attributes),
   );
   notes.add(
     "bokisim operations without calls, such as the total `request`, were ignored",
-    succeeded.length - withCalls.length,
+    usable.length - withCalls.length,
   );
   return withCalls.sort((a, b) => Number(a.span.startNanos! - b.span.startNanos!));
 }

@@ -12,6 +12,7 @@ import {
   textOf,
   timestampOf,
   UNKNOWN_SERVICE,
+  withResource,
 } from "./span.ts";
 import { upgraded } from "./zipkin-v1.ts";
 
@@ -24,6 +25,9 @@ export function zipkinSpans(document: unknown): Span[] | undefined {
       Object.entries(objectOf(span.tags)).map(([key, value]) => [key, textOf(value)]),
     );
     const peer = textOf(objectOf(span.remoteEndpoint).serviceName);
+    const { ipv4, ipv6 } = objectOf(span.localEndpoint);
+    // Zipkin has no separate resource, and a tag named `ip` or `hostname` may describe the request instead.
+    const resource = { ...tags, hostname: "", ip: textOf(ipv4 ?? ipv6) };
     return {
       trace: idOf(span.traceId),
       id: idOf(span.id),
@@ -37,7 +41,7 @@ export function zipkinSpans(document: unknown): Span[] | undefined {
       startNanos: timestampOf(span.timestamp, 1_000n),
       durationNanos: nanosOfMicros(span.duration),
       failed: hasErrorTag(tags),
-      attributes: peer === "" ? tags : { "peer.service": peer, ...tags },
+      attributes: withResource(peer === "" ? tags : { "peer.service": peer, ...tags }, resource),
     };
   });
 }

@@ -94,7 +94,7 @@ test("keeps edited files unless forced, and the scenario accepts cold starts", (
     expect((await command(folder, ["import", "traces.json", "--out", "."])).status).toBe(2);
     expect(readFileSync(file, "utf8")).toBe("edited");
     const forced = await command(folder, ["import", "traces.json", "--out", ".", "--force", "--quiet"]);
-    expect(forced.out).toMatch(/search +4 +10\.00 ms/);
+    expect(forced.out).toMatch(/search +4 +recorded +10\.00 ms/);
     expect(existsSync(join(folder, /\$schema=(.*)/.exec(readFileSync(file, "utf8"))[1]))).toBe(true);
     for (const system of ["lambda", "openfaas"]) {
       const settings = [`system=${system}`, "instances.coldStart=300ms", "warmup=0s", "duration=20s"];

@@ -4,7 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parse } from "yaml";
-import { importTraces } from "../../../scenarios/import/import-traces.ts";
+import { filesOf, importTraces } from "../../../scenarios/import/import-traces.ts";
+import { readRecording } from "../../../scenarios/import/recording.ts";
 import { checkApplication } from "../../../scenarios/systems/runtime/applications/load.ts";
 
 export const span = (service, name, kind, start, duration, children = [], rest = {}) => ({
@@ -140,15 +141,21 @@ export async function withFiles(files, use) {
 /** Imports files, validates the application, and returns it parsed as `app`. */
 export const importFiles = (files, options = {}) =>
   withFiles(files, (folder) => {
-    const imported = importTraces([folder], {
+    const recording = readRecording([folder]);
+    const imported = importTraces([recording], {
       name: "test",
       system: "rpc",
       selfTime: "cpu",
       schemas: ".",
       ...options,
     });
-    checkApplication(imported.applicationText, "app.yaml");
-    return { ...imported, app: parse(imported.applicationText) };
+    const { applicationText } = filesOf(imported);
+    checkApplication(applicationText, "app.yaml");
+    const skippedTraces = [...recording.tallies.skipped.counts].map(([description, count]) => ({
+      description,
+      count,
+    }));
+    return { ...imported, skippedFiles: recording.skippedFiles, skippedTraces, app: parse(applicationText) };
   });
 
 const MONGO = { "db.system": "mongodb", "db.name": "books", "db.operation": "find" };

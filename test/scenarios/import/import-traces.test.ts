@@ -285,7 +285,6 @@ test("assigns children to spans with a repeated id by time", async () => {
 
 test("skips and counts broken traces and other files", async () => {
   const broken = [
-    root(5, [query(1, 1)], { failed: true }),
     root(5, [{ ...query(1, 1), parent: "ff" }]),
     root(5, [{ ...query(1, 1), id: "77" }], { parent: "77" }),
     root(5, [query(1, -1)]),
@@ -299,9 +298,9 @@ test("skips and counts broken traces and other files", async () => {
   });
   expect(imported.app).toEqual(expected.app);
   expect(skippedCount(imported)).toBe(broken.length);
-  expect(imported.skippedTraces).toHaveLength(4);
+  expect(imported.skippedTraces).toHaveLength(3);
   expect(imported.skippedFiles).toHaveLength(3);
-  await expect(importTrees(broken.slice(0, 1))).rejects.toThrow(InputError);
+  await expect(importTrees(broken.slice(1, 2))).rejects.toThrow(InputError);
 });
 
 test("writes a valid application for arbitrary spans", async () => {
@@ -313,6 +312,7 @@ test("writes a valid application for arbitrary spans", async () => {
     name,
     language: fc.constantFrom("", "cpp", "java", "nodejs", "toString"),
     kind: fc.constantFrom(undefined, "internal", "server", "client", "producer", "consumer"),
+    failed: fc.boolean(),
     micros: fc.integer({ min: 1, max: 5_000 }),
     durationMicros: fc.integer({ min: 0, max: 9_000 }),
     tags: fc.oneof({ weight: 4, arbitrary: fc.constant({}) }, fc.record({ "db.system": name })),

@@ -1,0 +1,154 @@
+/** Searches for the limit that explains why a station is slower at a higher load. */
+
+import { ampleServers, type Resources } from "./resources.ts";
+import { type Limit, NO_LIMIT, type StationModel } from "./station-model.ts";
+import type { Station } from "./stations.ts";
+
+interface Candidate extends Limit {
+  readonly model: StationModel;
+  readonly resource: "cores" | "workers" | "concurrency";
+}
+
+export interface FittedLimit extends Candidate {
+  /** The error of the replay that proposed this limit (`Mismatch.error`). */
+  readonly error: number;
+}
+
+/** A station has slowed down if its mean time has grown by this fraction, and by this many standard errors. */
+const SLOWDOWN_MIN = 0.08;
+const DEVIATIONS_MIN = 3;
+const VISITS_MIN = 20;
+/** A limit must leave at most this fraction of the error that there is without it. */
+const ERROR_LEFT_MAX = 0.8;
+/** Few cores with little CPU time queue much like more cores with more. The simpler explanation wins a near tie. */
+const SHARE_PENALTY = 0.03;
+const WORKERS_PENALTY = 0.01;
+const SERVERS_MAX = 512;
+const BISECTIONS = 7;
+const USUAL_CORES = [1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64];
+
+/** Returns the smallest slowdown that can be told from noise. */
+function visibleSlowdown({ noise, station: { loads } }: StationModel): number {
+  const [low, high] = [loads[0]!.visits.length, loads.at(-1)!.visits.length];
+  if (Math.min(low, high) < VISITS_MIN) return Infinity;
+  return Math.max(SLOWDOWN_MIN, DEVIATIONS_MIN * noise * Math.sqrt(1 + low / high));
+}
+
+export const hasSlowed = (model: StationModel): boolean => model.slowdown() > visibleSlowdown(model);
+
+/** Returns the fraction by which a fit may change a station's times. */
+export const scaleTolerance = ({ noise }: StationModel): number => Math.min(0.12, 0.02 + 2 * noise);
+
+/** Returns the fewest servers that would not have caused a visible slowdown if they were busy for all the time. */
+export function serversAtLeast(model: StationModel): number {
+  const allowed = model.mismatch(NO_LIMIT).bias + Math.log1p(visibleSlowdown(model));
+  return fewestServers(model, { ...NO_LIMIT, share: 1 }, Math.max(0, allowed));
+}
+
+/** Returns undefined if no limit explains the slowdown. `coresMax` is 0 if the station's time is not CPU time. */
+export function bestLimit(model: StationModel, coresMax: number): FittedLimit | undefined {
+  const candidates =
+    model.station.kind === "store"
+      ? wholeLimits(model, "concurrency")
+      : [
+          ...wholeLimits(model, "cores").filter(({ servers }) => servers <= coresMax),
+          ...wholeLimits(model, "workers"),
+          ...partialLimits(model, coresMax),
+        ];
+  const best = ranked(candidates)[0]!;
+  return best.error <= ERROR_LEFT_MAX * model.mismatch(NO_LIMIT).error ? best : undefined;
+}
+
+/** Returns the possible cores of a node that all services share, the most likely first. */
+export function nodeLimits(node: StationModel): FittedLimit[] {
+  const all = ranked([...wholeLimits(node, "cores"), ...partialLimits(node, Infinity)]);
+  return all.filter((limit) => limit === all.find(({ servers }) => servers === limit.servers));
+}
+
+function ranked(limits: readonly Candidate[]): FittedLimit[] {
+  const scoreOf = (limit: FittedLimit): number =>
+    limit.error +
+    (limit.share < 1 ? SHARE_PENALTY : 0) +
+    (limit.resource === "workers" ? WORKERS_PENALTY : 0);
+  return limits
+    .map((limit) => ({ ...limit, error: limit.model.mismatch(limit).error }))
+    .sort((a, b) => scoreOf(a) - scoreOf(b));
+}
+
+/** Returns the two limits around the recorded slowdown in which a visit occupies a server for all its time. */
+function wholeLimits(model: StationModel, resource: Candidate["resource"]): Candidate[] {
+  const base = { ...NO_LIMIT, model, resource, share: 1, holdsDuringCalls: resource === "workers" };
+  const enough = fewestServers(model, base, 0);
+  const tolerance = scaleTolerance(model);
+  return (enough > 1 ? [enough - 1, enough] : [enough]).map((servers) =>
+    unbiased(1 - tolerance, 1 + tolerance, (scale) => ({ ...base, servers, scale })),
+  );
+}
+
+/** Returns the limits with fewer cores, for which only a part of the time is CPU time. */
+function partialLimits(model: StationModel, coresMax: number): Candidate[] {
+  const base = { ...NO_LIMIT, model, resource: "cores", share: 1 } as const;
+  const enough = fewestServers(model, base, 0);
+  return USUAL_CORES.filter((servers) => servers < enough && servers <= coresMax).map((servers) =>
+    unbiased(servers / enough / 4, Math.min(1, (2 * servers) / enough), (share) => ({
+      ...base,
+      servers,
+      share,
+    })),
+  );
+}
+
+/** Binary search for the fewest servers whose bias is at most `biasMax`. */
+function fewestServers(model: StationModel, base: Limit, biasMax: number): number {
+  const busy = model.busyServers({ ...base, servers: SERVERS_MAX });
+  let [low, high] = [1, Math.min(SERVERS_MAX, 4 * ampleServers(busy + 1))];
+  while (low < high) {
+    const servers = Math.floor((low + high) / 2);
+    if (model.mismatch({ ...base, servers }).bias <= biasMax) high = servers;
+    else low = servers + 1;
+  }
+  return low;
+}
+
+/** Bisects a parameter with which the bias grows. */
+function unbiased(from: number, to: number, limitAt: (value: number) => Candidate): Candidate {
+  let [low, high] = [from, to];
+  for (let step = 0; step < BISECTIONS; step++) {
+    const middle = Math.sqrt(low * high);
+    const limit = limitAt(middle);
+    if (limit.model.mismatch(limit).bias > 0) high = middle;
+    else low = middle;
+  }
+  return limitAt(Math.sqrt(low * high));
+}
+
+/** Replaces assumed resources by fitted ones. */
+export function withLimits(
+  assumed: Resources,
+  stations: readonly Station[],
+  limits: readonly FittedLimit[],
+): Resources {
+  const services = new Map(assumed.services);
+  const stores = new Map<string, number>();
+  let { nodeCores } = assumed;
+  for (const { model, resource, servers, share } of limits) {
+    const { kind, name, transportNanos } = model.station;
+    if (kind === "store") stores.set(name, servers);
+    else if (kind === "service") {
+      const given = services.get(name)!;
+      const own = resource === "cores" ? { cores: servers, cpuShare: share } : { workers: servers };
+      services.set(name, { ...given, ...own, transportMaxNanos: transportNanos });
+      if (resource === "cores") nodeCores = Math.max(nodeCores, servers * given.replicas);
+    } else {
+      nodeCores = servers;
+      for (const each of stations.filter((station) => station.kind === "service"))
+        services.set(each.name, {
+          ...services.get(each.name)!,
+          cpuShare: share,
+          transportMaxNanos: each.transportNanos,
+        });
+    }
+  }
+  const times = new Map(limits.flatMap((limit) => limit.model.timesWithoutQueueing(limit)));
+  return { basis: limits.length > 0 ? "fitted" : "assumed", nodeCores, services, stores, times };
+}
