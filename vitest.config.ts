@@ -57,6 +57,7 @@ const SLOW = [
   "test/scenarios/systems/runtime/services/*.test.ts",
   "test/sim/hosts/queueing.test.ts",
   "test/validation/accuracy.test.ts",
+  "test/experiments/import/{behaviour,fit}.test.ts",
 ];
 
 /** `npm run test:fast` runs the unit tests in these folders. They start no command, browser or server. */

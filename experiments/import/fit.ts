@@ -16,6 +16,7 @@ import {
   nodeLimits,
   scaleTolerance,
   withLimits,
+  withoutEchoes,
 } from "../../scenarios/import/resources/limits.ts";
 import { NO_LIMIT, StationModel } from "../../scenarios/import/resources/station-model.ts";
 import { nodeOf } from "../../scenarios/import/resources/stations.ts";
@@ -48,11 +49,13 @@ const PERCENTILES = [
 ] as const;
 /** A smaller mean error is within the noise of a recording. */
 const BIAS_MAX = 0.04;
-const CORRECTIONS_MAX = 4;
+/** With a larger error, the fit also tries less likely explanations. */
+const ERROR_MAX = 0.15;
+const CORRECTIONS_MAX = 5;
 const STEP_MAX = 0.4;
 const NODE_SIZES_TRIED = 3;
 /** Each limit must reduce the error by this much, so that one shared limit is preferred to many separate ones. */
-const LIMIT_PENALTY = 0.01;
+const LIMIT_PENALTY = 0.02;
 
 /** With one recording, this only simulates the assumed resources. */
 export async function fitResources(given: Imported, { signal, onStage }: FitOptions = {}): Promise<Fit> {
@@ -85,17 +88,34 @@ export async function fitResources(given: Imported, { signal, onStage }: FitOpti
   }
   const services = models.filter(isService);
   const scoreOf = (each: Attempt): number => latencyError(each) + serviceError(services, each.limits);
-  let best = await corrected(separate, onRpc);
+  /** Corrects the limits, and keeps their possible echoes only if the latencies need them. */
+  async function settle(limits: readonly FittedLimit[]): Promise<Attempt> {
+    const fewer = await corrected(withoutEchoes(limits), onRpc);
+    if (fewer.limits.length === limits.length || latencyError(fewer) <= ERROR_MAX) return fewer;
+    const all = await corrected(limits, onRpc);
+    return latencyError(fewer) < latencyError(all) ? fewer : all;
+  }
+  let best = await settle(separate);
 
-  if (options.selfTime === "cpu" && services.length > 1 && slowed.some(isService)) {
+  // Slowdowns that are too small to see in any one service can add up.
+  const isSlower = slowed.some(isService) || loadedBias(best) - biasOf(best.simulated[0]!) < -ERROR_MAX;
+  if (options.selfTime === "cpu" && services.length > 1 && isSlower) {
     const node = new StationModel(nodeOf(services.map(({ station }) => station)));
     for (const shared of nodeLimits(node).slice(0, NODE_SIZES_TRIED)) {
       const limits = [shared, ...separate.filter(({ model }) => !isService(model))];
       if (serviceError(services, limits) >= scoreOf(best)) continue;
       onStage?.(`Fitting a shared node with ${counted(shared.servers, "core")}`);
-      const tried = await corrected(limits, onRpc);
+      const tried = await settle(limits);
       if (scoreOf(tried) < scoreOf(best)) best = tried;
     }
+  }
+  if (
+    best.limits.length > 0 &&
+    latencyError(best) > ERROR_MAX &&
+    !best.limits.some(({ isConfirmed }) => isConfirmed)
+  ) {
+    const unlimited = await onRpc([]);
+    if (latencyError(unlimited) < latencyError(best)) best = unlimited;
   }
   return { ...(options.system === "rpc" ? best : await attempt(best.limits)), models };
 }
@@ -133,6 +153,8 @@ function weighted(
 
 const biasOf = (each: SimulatedRecording): number => weighted(each, (error) => error);
 
+const loadedBias = ({ simulated }: Attempt): number => mean(simulated.slice(1).map(biasOf));
+
 const latencyError = ({ simulated }: Attempt): number =>
   Math.sqrt(mean(simulated.map((each) => weighted(each, (error) => error ** 2))));
 
@@ -146,7 +168,6 @@ async function corrected(
   const utilization = Math.max(0, ...proposed.map((limit) => limit.model.busyServers(limit) / limit.servers));
   // The time in a queue grows as 1 / (1 - utilization).
   let slope = 1 / (1 - Math.min(0.9, utilization));
-  const loadedBias = ({ simulated }: Attempt): number => mean(simulated.slice(1).map(biasOf));
   let [logDemand, logScale] = [0, 0];
   const isShared = proposed.some(({ model }) => model.station.kind === "node");
   for (let round = 0; round < CORRECTIONS_MAX && proposed.length > 0; round++) {
@@ -158,12 +179,7 @@ async function corrected(
     logDemand += step;
     logScale = clamp(logScale - idleBias, STEP_MAX / 2);
     const limits = proposed.map((limit) => withDemand(limit, Math.exp(logDemand), Math.exp(logScale)));
-    if (
-      limits.every(
-        ({ share, scale }, i) => share === latest.limits[i]!.share && scale === latest.limits[i]!.scale,
-      )
-    )
-      break;
+    if (keyOf(limits) === keyOf(latest.limits)) continue;
     latest = await attempt(limits);
     if (step !== 0) slope = Math.max(slope / 3, (loadedBias(latest) - bias + idleBias / 2) / step);
     if (latencyError(latest) < latencyError(best)) best = latest;
@@ -171,11 +187,15 @@ async function corrected(
   return best;
 }
 
+const keyOf = (limits: readonly FittedLimit[]): string =>
+  limits.map(({ servers, share, scale }) => [servers, share, scale]).join();
+
 const clamp = (value: number, bound: number): number => Math.max(-bound, Math.min(bound, value));
 
 /**
  * Multiplies the time for which visits occupy a server. Whole times change only within their sampling error, and
- * beyond that the CPU share changes. `nodeScale` multiplies the times on a shared node, but not their CPU part.
+ * beyond that the CPU share or an unconfirmed number of servers changes. `nodeScale` multiplies the times on a
+ * shared node, but not their CPU part.
  */
 function withDemand(limit: FittedLimit, factor: number, nodeScale: number): FittedLimit {
   const demand = limit.share * limit.scale * factor;
@@ -184,6 +204,13 @@ function withDemand(limit: FittedLimit, factor: number, nodeScale: number): Fitt
     return { ...limit, scale, share: Math.min(1, demand / scale) };
   }
   const tolerance = scaleTolerance(limit.model);
-  if (limit.resource === "cores" && demand < 1 - tolerance) return { ...limit, share: demand, scale: 1 };
-  return { ...limit, share: 1, scale: 1 + clamp(demand - 1, tolerance) };
+  const round =
+    limit.resource === "cores"
+      ? (count: number) => Math.min(limit.servers, Math.floor(count * (1 + tolerance)))
+      : Math.round;
+  const isKept = limit.isConfirmed || Math.abs(demand - 1) <= tolerance;
+  const servers = isKept ? limit.servers : Math.max(1, round(limit.servers / demand));
+  const rest = (demand * servers) / limit.servers;
+  if (limit.resource === "cores" && rest < 1 - tolerance) return { ...limit, servers, share: rest, scale: 1 };
+  return { ...limit, servers, share: 1, scale: 1 + clamp(rest - 1, tolerance) };
 }

@@ -1,6 +1,11 @@
 /** Describes each resource of an imported application, and the evidence for it. */
 
-import { hasSlowed, serversAtLeast } from "../../scenarios/import/resources/limits.ts";
+import {
+  type FittedLimit,
+  hasSlowed,
+  saturationOf,
+  serversAtLeast,
+} from "../../scenarios/import/resources/limits.ts";
 import type { Station } from "../../scenarios/import/resources/stations.ts";
 import type { Fit } from "./fit.ts";
 
@@ -23,6 +28,8 @@ export interface ResourceSummary {
   readonly atLeast: number | null;
   /** The growth of the mean time from the lowest load to the highest: 0.1 means 10% slower. */
   readonly slowdown: number | null;
+  /** The rate of requests at which a fitted limit is fully used, according to the traces and in the model. */
+  readonly saturation: { readonly recordedPerSecond: number; readonly modelPerSecond: number } | null;
 }
 
 export function summarizeResources({
@@ -39,6 +46,7 @@ export function summarizeResources({
     cpuShare: null,
     atLeast: null,
     slowdown: null,
+    saturation: null,
   };
   function evidence(
     kind: Station["kind"],
@@ -47,7 +55,8 @@ export function summarizeResources({
     const model = models.find(({ station }) => station.kind === kind && station.name === name);
     if (model === undefined) return { basis: "assumed" };
     const slowdown = model.slowdown();
-    if (limits.some((limit) => limit.model === model)) return { basis: "fitted", slowdown };
+    const limit = limits.find((each) => each.model === model);
+    if (limit !== undefined) return { ...fitted(limit), slowdown };
     if (shared !== undefined && kind === "service") return { basis: "shared", slowdown };
     return hasSlowed(model)
       ? { basis: "unexplained", slowdown }
@@ -58,7 +67,8 @@ export function summarizeResources({
       kind: "node",
       name: "node",
       ...none,
-      basis: shared === undefined ? "assumed" : "fitted",
+      basis: "assumed",
+      ...(shared && fitted(shared)),
       cores: resources.nodeCores,
     },
     ...application.functions.map(({ name, service }): ResourceSummary => {
@@ -84,4 +94,12 @@ export function summarizeResources({
       }),
     ),
   ];
+}
+
+function fitted(limit: FittedLimit): Pick<ResourceSummary, "basis" | "saturation"> {
+  const { proposed, servers, share, scale } = limit;
+  const recordedPerSecond = saturationOf(limit);
+  const modelPerSecond =
+    (recordedPerSecond * proposed.share * proposed.scale * servers) / (share * scale * proposed.servers);
+  return { basis: "fitted", saturation: { recordedPerSecond, modelPerSecond } };
 }

@@ -80,15 +80,16 @@ export function renderImport(summary: ImportSummary, colour: boolean): string {
 }
 
 /** Completes the first line, with the worst news first. */
-function verdict({ recordings, resources }: ImportSummary): string {
+function verdict({ recordings, resources, system }: ImportSummary): string {
   const missed = recordings.filter(({ reproduced }) => !reproduced);
+  const model = system === "rpc" ? "the model" : `the model on ${system}`;
   const extent = missed.every(({ total }) => total.mismatches.length === 0) ? "some requests of " : "";
   if (recordings.length === 1)
-    return ` with assumed resources${missed.length > 0 ? `, but the model does not reproduce ${extent}the recording` : ""}`;
+    return ` with assumed resources${missed.length > 0 ? `, but ${model} does not reproduce ${extent}the recording` : ""}`;
   const rates = (all: readonly ComparedRecording[]): string =>
     all.map(({ ratePerSecond }) => rateText(ratePerSecond!)).join(" and ");
   if (missed.length > 0)
-    return `, but the model does not reproduce ${extent}the recording${missed.length > 1 ? "s" : ""} at ${rates(missed)}`;
+    return `, but ${model} does not reproduce ${extent}the recording${missed.length > 1 ? "s" : ""} at ${rates(missed)}`;
   const fitted = resources.filter(({ basis }) => basis === "fitted").length;
   return fitted === 0
     ? `, but found no limit at ${rates(recordings)}, so the resources are assumed`
@@ -174,8 +175,6 @@ function caveats(summary: ImportSummary): string[] {
       "The written scenario has Poisson arrivals, which queue more than evenly spaced ones.",
     ...(recordings.length === 1
       ? assumptions(summary)
-      : [
-          "The model was fitted to these same recordings. Trust it between their loads more than beyond them.",
-        ]),
+      : ["The model comes from these same recordings. Trust it between their loads more than beyond them."]),
   ].filter((text) => text !== false);
 }

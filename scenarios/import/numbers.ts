@@ -147,3 +147,18 @@ export function countsText(counts: readonly number[]): string {
 }
 
 export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+/** The critical value of the Kolmogorov-Smirnov test at a level of 0.1%. */
+const KS_CRITICAL = 1.95;
+
+/** The Kolmogorov-Smirnov test of two sorted samples. */
+export function distributionsDiffer(a: readonly number[], b: readonly number[]): boolean {
+  let largest = 0;
+  for (let i = 0, j = 0; i < a.length && j < b.length; ) {
+    const value = Math.min(a[i]!, b[j]!);
+    while (a[i] === value) i++;
+    while (b[j] === value) j++;
+    largest = Math.max(largest, Math.abs(i / a.length - j / b.length));
+  }
+  return largest > KS_CRITICAL * Math.sqrt(1 / a.length + 1 / b.length);
+}

@@ -8,6 +8,8 @@ export interface Arrivals {
   readonly pauses: number;
   /** Whether the traces are evenly spaced, as some load generators send them. */
   readonly isEven: boolean;
+  /** Whether the gaps vary much more than those of Poisson arrivals. */
+  readonly isBursty: boolean;
   /** Whether every part of the recording has about the same rate. */
   readonly isSteady: boolean;
   /** Whether most traces share their start with another, so that their order and overlap are unknown. */
@@ -22,6 +24,7 @@ const PAUSE_FACTOR = 10;
 const LATENCIES_MIN = 3;
 /** The coefficient of variation of the gaps is 1 for Poisson arrivals. */
 const EVEN_VARIATION_MAX = 0.3;
+const BURSTY_VARIATION_MIN = 1.5;
 const PARTS = 4;
 const PART_GAPS_MIN = 50;
 const STEADY_RATIO_MAX = 2;
@@ -38,12 +41,14 @@ export function estimateArrivals(starts: readonly number[], latencyNanos: number
   );
   if (gaps === undefined) return undefined;
   const meanGap = mean(gaps);
+  const variation = Math.sqrt(mean(gaps.map((gap) => (gap / meanGap - 1) ** 2)));
   const size = Math.floor(gaps.length / PARTS);
   const parts = Array.from({ length: PARTS }, (_, i) => sum(gaps.slice(i * size, (i + 1) * size)));
   return {
     perSecond: 1e9 / meanGap,
     pauses: all.length - gaps.length,
-    isEven: Math.sqrt(mean(gaps.map((gap) => (gap / meanGap - 1) ** 2))) < EVEN_VARIATION_MAX,
+    isEven: variation < EVEN_VARIATION_MAX,
+    isBursty: size >= PART_GAPS_MIN && variation > BURSTY_VARIATION_MIN,
     isSteady: size < PART_GAPS_MIN || Math.max(...parts) <= STEADY_RATIO_MAX * Math.min(...parts),
     isCoarse: positive.length < all.length / 2,
   };

@@ -82,7 +82,11 @@ function loadWarnings({ name, arrivals, perSecond, pathRates }: Recording): stri
       `The stated rate of ${name} is ${rateText(perSecond)}, but its traces alone arrive at ${rateText(arrivals.perSecond)}. Check --rate, whose values follow the order of the paths.`,
     ];
   }
-  if (arrivals.isSteady) return [];
+  if (arrivals.isSteady) {
+    return arrivals.isBursty
+      ? [`The traces of ${name} arrive in bursts. The simulation has Poisson arrivals, which queue less.`]
+      : [];
+  }
   return [
     `The load changes within ${name}, and only its mean is simulated. Give each period of steady load as a separate path, with --fit.`,
   ];

@@ -17,6 +17,7 @@ export const SECONDS_MAX = 100_000;
 const CALL_TIMEOUT_SECONDS = 30;
 /** A slow recording gets a longer run than this only to collect the requests that a p99 needs. */
 const SECONDS_WANTED = 300;
+const RECORDED_RATE_MIN = 0.9;
 const P99_REQUESTS = 600;
 const CONNECTIONS_DEFAULT = 1_000;
 const CONNECTIONS_MAX = 1_000_000;
@@ -67,11 +68,19 @@ export function scenarioYaml(
 ): string {
   const size = runSizeOf(application);
   const { lowPerSecond, requests, longestSeconds } = size;
-  const rate = rates[0] ?? lowPerSecond;
-  const wantedSeconds = Math.min(requests / rate, Math.max(SECONDS_WANTED, P99_REQUESTS / rate));
-  const seconds = Math.min(SECONDS_MAX, Math.max(1, Number(wantedSeconds.toPrecision(1))));
+  // A very low rate needs a run of hours, which would take far too long once the user raises the rate.
+  const rate =
+    (rates[0] ?? 0) >= Math.min(lowPerSecond, RECORDED_RATE_MIN) || rates.length > 1
+      ? rates[0]!
+      : lowPerSecond;
   // Without a pause at the end, a slow request that is still in progress would be reported as stuck.
   const drainSeconds = longestSeconds < 0.5 ? 0 : Math.ceil(5 * longestSeconds);
+  const wantedSeconds = Math.max(
+    Math.min(requests / rate, Math.max(SECONDS_WANTED, P99_REQUESTS / rate)),
+    // The pause lowers the reported throughput, so it should be a small part of the run.
+    10 * Math.min(drainSeconds, requests / rate),
+  );
+  const seconds = Math.min(SECONDS_MAX, Math.max(1, Number(wantedSeconds.toPrecision(1))));
   const cores = nodeCores === NODE_CORES_DEFAULT || system === "lambda" ? "" : `coresPerNode: ${nodeCores}, `;
   const lines = [
     `# yaml-language-server: $schema=${schemas}/scenario.schema.json`,
@@ -101,7 +110,7 @@ export function scenarioYaml(
     "  - name: users",
     rates.length === 0
       ? "    # The traces show no rate. This one is so low that requests rarely queue."
-      : `    # Recorded at ${rates.map(rateText).join(" and ")}.`,
+      : `    # Recorded at ${rates.map(rateText).join(" and ")}.${rate === rates[0] ? "" : " This rate shortens the run, and requests still rarely queue."}`,
     `    arrival: { poisson: { rate: ${rateText(rate)}${connectionsText(size, rates.at(-1) ?? rate)} } }`,
     ...(drainSeconds === 0 ? [] : [`    stop: ${seconds}s # lets the last requests finish`]),
   ];

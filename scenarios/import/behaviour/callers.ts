@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import { calleesOf, type Execution, lengthOf, operationKey, type RecordedRequest } from "../executions.ts";
-import { ascending, mean, quantile } from "../numbers.ts";
+import { ascending, distributionsDiffer, mean, quantile } from "../numbers.ts";
 import type { Failures } from "./failures.ts";
 
 /** The executions of one operation that were reached through the same chain of callers. */
@@ -17,8 +17,7 @@ interface Context {
 const VARIANTS_MAX = 12;
 /** A smaller ratio of durations is not worth a second method. */
 const RATIO_MIN = 1.15;
-/** The critical values of the Kolmogorov-Smirnov test and of the z-test at a level of 0.1%. */
-const KS_CRITICAL = 1.95;
+/** The critical value of the z-test at a level of 0.1%. */
 const Z_CRITICAL = 3.3;
 /** Samples that are too small for a test differ if their ranges are this factor apart. */
 const GAP_MIN = 2;
@@ -72,17 +71,5 @@ function differ(larger: Context, smaller: Context): boolean {
   if (failingGap > Z_CRITICAL * noise * Math.sqrt(failing * (1 - failing))) return true;
   const areApart = a[0]! > GAP_MIN * b.at(-1)! || b[0]! > GAP_MIN * a.at(-1)!;
   if (areApart && (b.length > 1 || smaller.isBelowFailure)) return true;
-  return ratioOf(larger, smaller) > RATIO_MIN && ksDistance(a, b) > KS_CRITICAL * noise;
-}
-
-/** Returns the largest difference between the distribution functions of two sorted samples. */
-function ksDistance(a: readonly number[], b: readonly number[]): number {
-  let largest = 0;
-  for (let i = 0, j = 0; i < a.length && j < b.length; ) {
-    const value = Math.min(a[i]!, b[j]!);
-    while (a[i] === value) i++;
-    while (b[j] === value) j++;
-    largest = Math.max(largest, Math.abs(i / a.length - j / b.length));
-  }
-  return largest;
+  return ratioOf(larger, smaller) > RATIO_MIN && distributionsDiffer(a, b);
 }

@@ -1,8 +1,10 @@
 /** Searches for the limit that explains why a station is slower at a higher load. */
 
+import { mean } from "../numbers.ts";
+import { selfNanos } from "../steps.ts";
 import { ampleServers, type Resources } from "./resources.ts";
 import { type Limit, NO_LIMIT, type StationModel } from "./station-model.ts";
-import type { Station } from "./stations.ts";
+import type { Load, Station, Visit } from "./stations.ts";
 
 interface Candidate extends Limit {
   readonly model: StationModel;
@@ -10,7 +12,11 @@ interface Candidate extends Limit {
 }
 
 export interface FittedLimit extends Candidate {
-  /** The error of the replay that proposed this limit (`Mismatch.error`). */
+  /** The limit as a replay found it. The simulator may then have corrected it. */
+  readonly proposed: Limit;
+  /** Whether this queue explains the wait of each individual visit. */
+  readonly isConfirmed: boolean;
+  /** The error of the replay (`Mismatch.error`). For a confirmed limit, its distance from the best one. */
   readonly error: number;
 }
 
@@ -21,7 +27,8 @@ const VISITS_MIN = 20;
 /** A limit must leave at most this fraction of the error that there is without it. */
 const ERROR_LEFT_MAX = 0.8;
 /** Few cores with little CPU time queue much like more cores with more. The simpler explanation wins a near tie. */
-const SHARE_PENALTY = 0.03;
+const SHARE_PENALTY = 0.015;
+const UNCONFIRMED_PENALTY = 0.1;
 const WORKERS_PENALTY = 0.01;
 const SERVERS_MAX = 512;
 const BISECTIONS = 7;
@@ -62,27 +69,36 @@ export function bestLimit(model: StationModel, coresMax: number): FittedLimit | 
 /** Returns the possible cores of a node that all services share, the most likely first. */
 export function nodeLimits(node: StationModel): FittedLimit[] {
   const all = ranked([...wholeLimits(node, "cores"), ...partialLimits(node, Infinity)]);
+  if (all[0]!.isConfirmed) return all.slice(0, 1);
   return all.filter((limit) => limit === all.find(({ servers }) => servers === limit.servers));
 }
 
 function ranked(limits: readonly Candidate[]): FittedLimit[] {
   const scoreOf = (limit: FittedLimit): number =>
     limit.error +
-    (limit.share < 1 ? SHARE_PENALTY : 0) +
+    (limit.isConfirmed ? 0 : UNCONFIRMED_PENALTY) +
+    (limit.share < 1 ? SHARE_PENALTY + (limit.isConfirmed ? 0 : SHARE_PENALTY + limit.model.noise) : 0) +
     (limit.resource === "workers" ? WORKERS_PENALTY : 0);
+  const variances = limits.map((limit) => limit.model.residualVariance(limit));
   return limits
-    .map((limit) => ({ ...limit, error: limit.model.mismatch(limit).error }))
+    .map((limit, i): FittedLimit => {
+      const isConfirmed = variances[i]! < Infinity;
+      const error = isConfirmed
+        ? Math.log(variances[i]! / Math.min(...variances))
+        : limit.model.mismatch(limit).error;
+      return { ...limit, proposed: limit, isConfirmed, error };
+    })
     .sort((a, b) => scoreOf(a) - scoreOf(b));
 }
 
-/** Returns the two limits around the recorded slowdown in which a visit occupies a server for all its time. */
+/** Returns the limits around the recorded slowdown in which a visit occupies a server for all its time. */
 function wholeLimits(model: StationModel, resource: Candidate["resource"]): Candidate[] {
   const base = { ...NO_LIMIT, model, resource, share: 1, holdsDuringCalls: resource === "workers" };
   const enough = fewestServers(model, base, 0);
   const tolerance = scaleTolerance(model);
-  return (enough > 1 ? [enough - 1, enough] : [enough]).map((servers) =>
-    unbiased(1 - tolerance, 1 + tolerance, (scale) => ({ ...base, servers, scale })),
-  );
+  return [enough - 2, enough - 1, enough, enough + 1]
+    .filter((servers) => servers > 0)
+    .map((servers) => unbiased(1 - tolerance, 1 + tolerance, (scale) => ({ ...base, servers, scale })));
 }
 
 /** Returns the limits with fewer cores, for which only a part of the time is CPU time. */
@@ -122,6 +138,33 @@ function unbiased(from: number, to: number, limitAt: (value: number) => Candidat
   return limitAt(Math.sqrt(low * high));
 }
 
+/** Returns the rate of requests at which the recorded system would keep all servers of a limit busy. */
+export const saturationOf = ({ model, proposed }: FittedLimit): number =>
+  (model.station.loads.at(-1)!.recording.perSecond! * proposed.servers) / model.busyServers(proposed);
+
+/**
+ * Removes the limits that may only echo another. A caller that is short of cores reads its replies late, so its
+ * stores and the transport to its callees look slow too.
+ */
+export function withoutEchoes(limits: readonly FittedLimit[]): FittedLimit[] {
+  const short = limits.filter(({ resource }) => resource === "cores").map(({ model }) => model.station);
+  const isShort = ({ caller }: Visit): boolean =>
+    short.some(({ kind, name }) => kind === "node" || name === caller);
+  const insideOf = ({ visits }: Load): number =>
+    mean(visits.map(({ source }) => ("service" in source ? selfNanos(source) : 0)));
+  return limits.filter(
+    ({
+      isConfirmed,
+      model: {
+        station: { kind, loads },
+      },
+    }) => {
+      const isSlowerInside = insideOf(loads.at(-1)!) > (1 + SLOWDOWN_MIN) * insideOf(loads[0]!);
+      return isConfirmed || kind === "node" || isSlowerInside || !loads[0]!.visits.every(isShort);
+    },
+  );
+}
+
 /** Replaces assumed resources by fitted ones. */
 export function withLimits(
   assumed: Resources,
@@ -149,6 +192,8 @@ export function withLimits(
         });
     }
   }
-  const times = new Map(limits.flatMap((limit) => limit.model.timesWithoutQueueing(limit)));
+  const times = new Map(
+    limits.flatMap(({ model, proposed, scale }) => model.timesWithoutQueueing({ ...proposed, scale })),
+  );
   return { basis: limits.length > 0 ? "fitted" : "assumed", nodeCores, services, stores, times };
 }

@@ -58,12 +58,30 @@ export function passesOf({ recording, visits, replicas }: Load): Pass[] {
 }
 
 /** `needed` has the time of each arrival without queueing, pass after pass. Returns the times with queueing. */
-export function replay(
-  passes: readonly Pass[],
-  needed: Float64Array,
-  { servers, share, holdsDuringCalls }: Queue,
-): Float64Array {
+export function replay(passes: readonly Pass[], needed: Float64Array, queue: Queue): Float64Array {
   const times = new Float64Array(needed.length);
+  serve(passes, queue, (i, waitNanos) => {
+    times[i] = waitNanos + needed[i]!;
+    return needed[i]!;
+  });
+  return times;
+}
+
+/** The inverse of `replay`: returns the time that each visit must have needed to leave this queue when it did. */
+export function impliedTimes(pass: Pass, queue: Queue): number[] {
+  const times: number[] = [];
+  serve([pass], queue, (i, waitNanos) => {
+    times[i] = Math.max(0, pass[i]!.visit.nanos - waitNanos);
+    return times[i];
+  });
+  return times;
+}
+
+function serve(
+  passes: readonly Pass[],
+  { servers, share, holdsDuringCalls }: Queue,
+  neededBy: (arrival: number, waitNanos: number) => number,
+): void {
   let i = 0;
   for (const pass of passes) {
     // For each replica, the times at which its servers become free, in ascending order.
@@ -72,13 +90,11 @@ export function replay(
       replicas[replica] ??= new Float64Array(servers);
       const free = replicas[replica];
       const startNanos = Math.max(atNanos, free[0]!);
-      const endNanos = startNanos + share * needed[i]! + (holdsDuringCalls ? visit.callsNanos : 0);
+      const endNanos =
+        startNanos + share * neededBy(i++, startNanos - atNanos) + (holdsDuringCalls ? visit.callsNanos : 0);
       let at = 0;
       for (; at + 1 < servers && free[at + 1]! < endNanos; at++) free[at] = free[at + 1]!;
       free[at] = endNanos;
-      times[i] = startNanos - atNanos + needed[i]!;
-      i++;
     }
   }
-  return times;
 }

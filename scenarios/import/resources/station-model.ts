@@ -8,8 +8,9 @@
 import { streamFor } from "../../../sim/random/streams.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { Timed } from "../executions.ts";
-import { mean, quantile, sum } from "../numbers.ts";
-import { type Pass, passesOf, type Queue, replay } from "./queue.ts";
+import { ascending, distributionsDiffer, mean, quantile, sum } from "../numbers.ts";
+import { hasAllArrivals } from "../recording.ts";
+import { impliedTimes, type Pass, passesOf, type Queue, replay } from "./queue.ts";
 import { concurrencyOf, type Load, type Station, type Visit } from "./stations.ts";
 
 export interface Limit extends Queue {
@@ -47,6 +48,7 @@ const PROBABILITIES = [0.25, 0.5, 0.75, 0.9, 0.97];
 /** Times are shortened in bands between these percentiles, because queueing affects mostly the upper ones. */
 const BANDS = [0, 0.25, 0.5, 0.7, 0.85, 0.95, 1];
 const BANDED_VISITS_MIN = 40;
+const CLOSE_MAX = 0.02;
 const SHORTENING_ROUNDS = 8;
 /** Differences far below this time do not count, because the simulator's own overhead hides them. */
 const FLOOR_NANOS = 50_000;
@@ -98,6 +100,24 @@ export class StationModel {
       bias: sum(rows.map(({ weight, bias }) => weight * bias)) / (this.trials.length - 1),
       error: Math.sqrt(sum(rows.map(({ weight, square }) => weight * square)) / this.trials.length),
     };
+  }
+
+  /**
+   * Subtracts from each visit the wait that this queue would have caused. If the real queue is like this one, the
+   * remaining times have the same distribution at the lowest and the highest load. Returns their variance at the
+   * highest load, to which wrong waits add. Returns Infinity if the distributions differ, or arrivals are unknown.
+   */
+  residualVariance(queue: Queue): number {
+    if (!this.station.loads.every(({ recording }) => hasAllArrivals(recording))) return Infinity;
+    const implied = ({ passes }: Trial): number[] => ascending(impliedTimes(passes[0] ?? [], queue));
+    const [low, high] = [implied(this.trials[0]!), implied(this.trials.at(-1)!)];
+    // Constant times differ by their rounding alone, which the test would find significant.
+    const isClose = PROBABILITIES.every(
+      (at) => Math.abs(logRatio(quantile(low, at), quantile(high, at))) < CLOSE_MAX,
+    );
+    if (!isClose && distributionsDiffer(low, high)) return Infinity;
+    const centre = mean(high);
+    return mean(high.map((nanos) => (nanos - centre) ** 2)) + FLOOR_NANOS ** 2;
   }
 
   /** Returns the mean time at the highest load relative to that of the same calls at the lowest: 0.1 is 10% more. */

@@ -15,6 +15,8 @@ export interface Visit {
   /** Visits of one class are taken to need the same time at every load, apart from queueing. */
   readonly class: string;
   readonly instance: string;
+  /** The service that waits for the visit, if any. */
+  readonly caller: string | undefined;
   readonly trace: number;
   /** The arrival, counted from the start of the trace. */
   readonly offsetNanos: number;
@@ -82,7 +84,7 @@ export const concurrencyOf = ({ recording, visits }: Load, nanosOf: (visit: Visi
 
 function visitsOf({ requests, failures }: Recording): Visit[] {
   const visits: Visit[] = [];
-  function add(execution: Execution, trace: number, offsetNanos: number): void {
+  function add(execution: Execution, trace: number, offsetNanos: number, caller?: string): void {
     // The time until a timeout says nothing about the work that a call needs.
     if (failures.get(execution) === "origin") return;
     const own = operationKey(requests[trace]!.entry) + operationKey(execution);
@@ -91,6 +93,7 @@ function visitsOf({ requests, failures }: Recording): Visit[] {
       station: execution.service,
       class: own,
       instance: execution.instance,
+      caller,
       trace,
       offsetNanos,
       nanos: ownNanos(execution),
@@ -100,7 +103,7 @@ function visitsOf({ requests, failures }: Recording): Visit[] {
     const startNanos = offsetNanos + Math.max(0, excessNanos(execution));
     for (const call of execution.calls) {
       const at = startNanos + call.start - execution.start;
-      if ("callee" in call) add(call.callee, trace, at);
+      if ("callee" in call) add(call.callee, trace, at, call.kind === "call" ? execution.service : undefined);
       else if (call.kind === "publish") for (const consumer of call.consumers) add(consumer, trace, at);
       else if (call.kind === "store") {
         visits.push({
@@ -108,6 +111,7 @@ function visitsOf({ requests, failures }: Recording): Visit[] {
           station: call.store,
           class: own + call.command,
           instance: "",
+          caller: execution.service,
           trace,
           offsetNanos: at,
           nanos: lengthOf(call),

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { CALL_NANOS, PUBLISH_NANOS, STORE_NANOS } from "../../../scenarios/import/overhead.ts";
+import { record } from "../../experiments/import/true-system.ts";
 import {
   call,
   jaeger,
@@ -109,6 +110,67 @@ test("keeps edited files unless forced, and the scenario accepts cold starts", (
       expect(maxNanos.mean).toBeGreaterThan(300e6);
     }
   }));
+
+const ONE_CONNECTION = { limit: "concurrency", servers: 1 };
+const RECORDINGS = {
+  quiet: record(ONE_CONNECTION, 15, 300, 1),
+  busy: record(ONE_CONNECTION, 65, 300, 2).flatMap((spans) =>
+    spans.map((each) => ({ ...each, traceId: `fff${each.traceId}` })),
+  ),
+  few: record(ONE_CONNECTION, 65, 10, 3),
+  together: record(ONE_CONNECTION, 1e12, 50, 4),
+  other: otlp(records(new Array(40).fill(LIBRARY[0]))),
+};
+
+test("fits paths as separate recordings only with --fit, in any order", () =>
+  withFiles(RECORDINGS, async (folder) => {
+    const merged = await json(folder, "import", "quiet", "busy", "--out", "merged");
+    expect(merged).toMatchObject({
+      recordings: [{ traces: 600 }],
+      warnings: [expect.stringContaining("--fit")],
+    });
+    const fitted = await json(
+      folder,
+      "import",
+      "busy",
+      "quiet",
+      "--fit",
+      "--rate",
+      "65/s,15/s",
+      "--out",
+      "a",
+    );
+    expect(fitted.recordings).toMatchObject([
+      { name: "quiet", ratePerSecond: 15 },
+      { name: "busy", ratePerSecond: 65 },
+    ]);
+    const written = () => readFileSync(join(folder, "a/app.yaml"), "utf8");
+    const first = written();
+    expect(first).toContain("recorded: { rates: [15/s, 65/s], resources: fitted }");
+    const { out } = await command(
+      folder,
+      "import quiet busy --fit --rate 15/s,65/s --out a --force".split(" "),
+    );
+    expect(out).toMatch(/db .*concurrency 1/);
+    expect(written()).toBe(first);
+  }));
+
+test.each([
+  ["quiet --fit", "two recordings"],
+  ["quiet quiet --fit", "same load"],
+  ["quiet other --fit", "different applications"],
+  ["quiet few --fit", "at least 30"],
+  ["quiet together --fit", "--rate"],
+  ["quiet busy --fit --rate 5/s", "2 recordings"],
+  ["quiet --rate 5", "40/s"],
+  ["quiet --sampled 0%", "100%"],
+])("rejects import %s", (args, reason) =>
+  withFiles(RECORDINGS, async (folder) => {
+    const { status, err } = await command(folder, ["import", ...args.split(" "), "--out", "app"]);
+    expect([status, existsSync(join(folder, "app"))]).toEqual([2, false]);
+    expect(err).toContain(reason);
+  }),
+);
 
 test("writes nothing if there is no usable trace", () =>
   withFiles({ "other.json": { name: "other" } }, async (folder) => {

@@ -83,7 +83,7 @@ export function record(system, perSecond, count, seed) {
     }
     function* compute(name, own) {
       const time = timeOf(name);
-      let start;
+      let start = null;
       for (let left = cpuShare * time; left > 0; left -= slice) {
         const began = yield* holding(limit === "node" ? pools[0] : own, [Math.min(left, slice)]);
         start ??= began;
@@ -104,9 +104,19 @@ export function record(system, perSecond, count, seed) {
       const poolOf = (kind) => (limit === kind ? pools[replica] : undefined);
       function* work(id) {
         const start = yield* compute("work", poolOf("cores"));
-        yield* traced("work", "CLIENT", id, () => holding(poolOf("concurrency"), [timeOf("db")]), {
-          "db.system": "db",
-        });
+        yield* traced(
+          "work",
+          "CLIENT",
+          id,
+          function* () {
+            yield* holding(poolOf("concurrency"), [timeOf("db")]);
+            // As in an event loop, the reply waits for the CPU too.
+            if (system.requeues) yield* holding(poolOf("cores"), []);
+          },
+          {
+            "db.system": "db",
+          },
+        );
         return start;
       }
       const body = limit === "workers" ? (id) => holding(pools[replica], work(id)) : work;
