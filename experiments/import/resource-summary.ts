@@ -2,6 +2,7 @@
 
 import {
   type FittedLimit,
+  hasEnoughVisits,
   hasSlowed,
   saturationOf,
   serversAtLeast,
@@ -54,10 +55,11 @@ export function summarizeResources({
   ): Pick<ResourceSummary, "basis"> & Partial<ResourceSummary> {
     const model = models.find(({ station }) => station.kind === kind && station.name === name);
     if (model === undefined) return { basis: "assumed" };
-    const slowdown = model.slowdown();
+    const slowdown = hasEnoughVisits(model) ? model.slowdown() : null;
     const limit = limits.find((each) => each.model === model);
     if (limit !== undefined) return { ...fitted(limit), slowdown };
     if (shared !== undefined && kind === "service") return { basis: "shared", slowdown };
+    if (slowdown === null) return { basis: "assumed" };
     return hasSlowed(model)
       ? { basis: "unexplained", slowdown }
       : { basis: "bounded", slowdown, atLeast: serversAtLeast(model) };
@@ -96,10 +98,7 @@ export function summarizeResources({
   ];
 }
 
-function fitted(limit: FittedLimit): Pick<ResourceSummary, "basis" | "saturation"> {
-  const { proposed, servers, share, scale } = limit;
-  const recordedPerSecond = saturationOf(limit);
-  const modelPerSecond =
-    (recordedPerSecond * proposed.share * proposed.scale * servers) / (share * scale * proposed.servers);
-  return { basis: "fitted", saturation: { recordedPerSecond, modelPerSecond } };
-}
+const fitted = (limit: FittedLimit): Pick<ResourceSummary, "basis" | "saturation"> => ({
+  basis: "fitted",
+  saturation: saturationOf(limit),
+});

@@ -42,7 +42,7 @@ export interface ComparedRecording extends Pick<Recording, "name" | "rateSource"
   /** Null if the rate is unknown. The simulation then has a load at which requests rarely queue. */
   readonly ratePerSecond: number | null;
   readonly arrival: "poisson" | "constantRate";
-  /** Whether neither the total nor any request has a mismatch. */
+  /** Whether neither the total nor any request with enough traces has a mismatch. */
   readonly reproduced: boolean;
   readonly total: Comparison;
   readonly requests: readonly ComparedRequest[];
@@ -78,6 +78,8 @@ const PERCENTILES = [
   { figure: "p90", at: 0.9, samplesMin: 20, tolerance: 0.2 },
   { figure: "p99", at: 0.99, samplesMin: 100, tolerance: 0.25 },
 ] as const;
+/** A rarer request does not decide whether its recording is reproduced. */
+const VERDICT_TRACES_MIN = 10;
 const FAILURES_TOLERANCE = 0.01;
 /** The simulator's overhead at the client, which a server's span does not include. */
 const CLIENT_NANOS = CALL_NANOS.python;
@@ -126,7 +128,9 @@ function compareRecording(
     ratePerSecond: recording.perSecond ?? null,
     rateSource: recording.rateSource,
     arrival: isEvenlySpaced(recording) ? "constantRate" : "poisson",
-    reproduced: [total, ...requests].every(({ mismatches }) => mismatches.length === 0),
+    reproduced: [total, ...requests.filter(({ recorded }) => recorded.count >= VERDICT_TRACES_MIN)].every(
+      ({ mismatches }) => mismatches.length === 0,
+    ),
     total,
     requests,
   };

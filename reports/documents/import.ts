@@ -155,7 +155,9 @@ const RATE_NOTES: Readonly<Record<ComparedRecording["rateSource"], readonly stri
 
 function caveats(summary: ImportSummary): string[] {
   const { requests, recordings, system } = summary;
-  const missed = recordings.filter(({ reproduced }) => !reproduced);
+  const missed = recordings.filter((each) =>
+    [each.total, ...each.requests].some(({ mismatches }) => mismatches.length > 0),
+  );
   const few = requests.filter(({ recorded }) => recorded.count < TRACES_MIN).length;
   const cause =
     system === "rpc"

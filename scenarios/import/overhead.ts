@@ -22,6 +22,8 @@ export const CALL_NANOS = {
 export const PUBLISH_NANOS = 230_000;
 /** The time that a caller's socket calls and wake-up add to the latency of a generic store. */
 export const STORE_NANOS = 30_000;
+/** About the CPU time that `system: rpc` charges for a call, at both ends together. */
+export const CALL_CPU_NANOS = 200_000;
 
 type Language = keyof typeof CALL_NANOS;
 

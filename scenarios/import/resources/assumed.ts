@@ -6,7 +6,7 @@
 import { flatSteps, type InferredApplication } from "../model.ts";
 import { sum } from "../numbers.ts";
 import type { ImportOptions } from "../options.ts";
-import { isSingleThreaded, knownLanguage, ownNanos } from "../overhead.ts";
+import { CALL_CPU_NANOS, isSingleThreaded, knownLanguage, ownNanos } from "../overhead.ts";
 import type { Step } from "../steps.ts";
 import { passesOf, replay } from "./queue.ts";
 import { ampleServers, NODE_CORES_DEFAULT, type Resources, type ServiceResources } from "./resources.ts";
@@ -20,8 +20,6 @@ const WORKERS_MAX = 10_000;
 const CPU_SHARES = [1, 0.75, 0.5, 0.25];
 /** The assumed CPU time of a single thread may add this fraction to the recorded times by queueing. */
 const QUEUEING_MAX = 0.1;
-/** About the CPU time that `system: rpc` charges for a call. */
-const CALL_CPU_NANOS = 200_000;
 
 export function assumedResources(
   application: InferredApplication,

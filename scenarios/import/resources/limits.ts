@@ -1,10 +1,11 @@
 /** Searches for the limit that explains why a station is slower at a higher load. */
 
 import { mean } from "../numbers.ts";
+import { CALL_CPU_NANOS } from "../overhead.ts";
 import { selfNanos } from "../steps.ts";
 import { ampleServers, type Resources } from "./resources.ts";
 import { type Limit, NO_LIMIT, type StationModel } from "./station-model.ts";
-import type { Load, Station, Visit } from "./stations.ts";
+import { concurrencyOf, type Load, type Station, type Visit } from "./stations.ts";
 
 interface Candidate extends Limit {
   readonly model: StationModel;
@@ -41,6 +42,8 @@ function visibleSlowdown({ noise, station: { loads } }: StationModel): number {
   return Math.max(SLOWDOWN_MIN, DEVIATIONS_MIN * noise * Math.sqrt(1 + low / high));
 }
 
+export const hasEnoughVisits = (model: StationModel): boolean => visibleSlowdown(model) < Infinity;
+
 export const hasSlowed = (model: StationModel): boolean => model.slowdown() > visibleSlowdown(model);
 
 /** Returns the fraction by which a fit may change a station's times. */
@@ -70,7 +73,12 @@ export function bestLimit(model: StationModel, coresMax: number): FittedLimit | 
 export function nodeLimits(node: StationModel): FittedLimit[] {
   const all = ranked([...wholeLimits(node, "cores"), ...partialLimits(node, Infinity)]);
   if (all[0]!.isConfirmed) return all.slice(0, 1);
-  return all.filter((limit) => limit === all.find(({ servers }) => servers === limit.servers));
+  return all
+    .filter((limit) => limit === all.find(({ servers }) => servers === limit.servers))
+    .map((limit) => {
+      const servers = limit.servers + Math.floor(coresForCalls(node));
+      return { ...limit, servers, proposed: { ...limit.proposed, servers } };
+    });
 }
 
 function ranked(limits: readonly Candidate[]): FittedLimit[] {
@@ -138,9 +146,21 @@ function unbiased(from: number, to: number, limitAt: (value: number) => Candidat
   return limitAt(Math.sqrt(low * high));
 }
 
-/** Returns the rate of requests at which the recorded system would keep all servers of a limit busy. */
-export const saturationOf = ({ model, proposed }: FittedLimit): number =>
-  (model.station.loads.at(-1)!.recording.perSecond! * proposed.servers) / model.busyServers(proposed);
+/** Returns the rate of requests that keeps all servers busy, for the proposed limit and the corrected one. */
+export function saturationOf(limit: FittedLimit): { recordedPerSecond: number; modelPerSecond: number } {
+  const { model, resource, proposed } = limit;
+  const busy = model.busyServers(proposed) / (proposed.share * proposed.scale);
+  const forCalls = resource === "cores" ? coresForCalls(model) : 0;
+  const rateOf = ({ servers, share, scale }: Limit): number =>
+    (model.station.loads.at(-1)!.recording.perSecond! * servers) / (busy * share * scale + forCalls);
+  return { recordedPerSecond: rateOf(proposed), modelPerSecond: rateOf(limit) };
+}
+
+/** Returns the cores of each replica that RPC libraries use at the highest load. Self times exclude them. */
+function coresForCalls({ station: { kind, loads } }: StationModel): number {
+  const load = loads.at(-1)!;
+  return concurrencyOf(load, () => (kind === "node" ? CALL_CPU_NANOS : CALL_CPU_NANOS / 2)) / load.replicas;
+}
 
 /**
  * Removes the limits that may only echo another. A caller that is short of cores reads its replies late, so its
