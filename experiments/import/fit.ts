@@ -7,7 +7,7 @@
  */
 
 import type { Imported } from "../../scenarios/import/import-traces.ts";
-import { counted, mean, quantile, sum } from "../../scenarios/import/numbers.ts";
+import { counted, quantile } from "../../scenarios/import/numbers.ts";
 import { CALL_NANOS, isSingleThreaded } from "../../scenarios/import/overhead.ts";
 import {
   bestLimit,
@@ -20,6 +20,7 @@ import {
 } from "../../scenarios/import/resources/limits.ts";
 import { NO_LIMIT, StationModel } from "../../scenarios/import/resources/station-model.ts";
 import { nodeOf } from "../../scenarios/import/resources/stations.ts";
+import { mean, sum } from "../../sim/metrics/sum.ts";
 import { checkInterrupt, type SimulatedRecording, simulateRecordings } from "./simulate.ts";
 
 /** An application with some limits, and its simulation at each recorded load. */

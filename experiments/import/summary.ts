@@ -2,12 +2,13 @@
 
 import type { SkippedFile } from "../../scenarios/import/files.ts";
 import type { InferredRequest } from "../../scenarios/import/model.ts";
-import { ascending, quantile, sum } from "../../scenarios/import/numbers.ts";
+import { ascending, quantile } from "../../scenarios/import/numbers.ts";
 import type { ImportOptions } from "../../scenarios/import/options.ts";
 import { CALL_NANOS } from "../../scenarios/import/overhead.ts";
 import type { Recording } from "../../scenarios/import/recording.ts";
 import { recordingWarnings } from "../../scenarios/import/recording-checks.ts";
 import { Tally } from "../../scenarios/import/span.ts";
+import { sum } from "../../sim/metrics/sum.ts";
 import type { Fit } from "./fit.ts";
 import { type ResourceSummary, summarizeResources } from "./resource-summary.ts";
 import { type Compared, isEvenlySpaced, type Outcomes, type SimulatedRecording } from "./simulate.ts";

@@ -8,7 +8,8 @@ import type {
   ImportSummary,
   Latencies,
 } from "../../experiments/import/summary.ts";
-import { counted, rateText, sum } from "../../scenarios/import/numbers.ts";
+import { counted, rateText } from "../../scenarios/import/numbers.ts";
+import { sum } from "../../sim/metrics/sum.ts";
 import { formatCount, formatDifference, formatNanos, formatShare } from "../render/format.ts";
 import { firstRows, numberColumn, type Table, tableOf, textColumn } from "../render/table-description.ts";
 import { paragraph, textTable } from "../render/text-table.ts";

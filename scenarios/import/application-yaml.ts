@@ -1,8 +1,9 @@
 /** Writes an inferred application as a YAML file that is meant to be read and edited. */
 
+import { sum } from "../../sim/metrics/sum.ts";
 import { lengthOf } from "./executions.ts";
 import { flatSteps, type InferredApplication, type InferredFunction } from "./model.ts";
-import { counted, rateText, shareText, sum } from "./numbers.ts";
+import { counted, rateText, shareText } from "./numbers.ts";
 import type { ImportOptions } from "./options.ts";
 import { knownLanguage } from "./overhead.ts";
 import { ampleServers, type Resources, type ServiceResources } from "./resources/resources.ts";

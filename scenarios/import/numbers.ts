@@ -1,5 +1,6 @@
 /** Summarizes recorded values as the rounded times, distributions and shares of a hand-written file. */
 
+import { mean, sum } from "../../sim/metrics/sum.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 
 /** Times whose range is within this fraction of their median are written as a constant. */
@@ -34,13 +35,6 @@ export function quantile(sorted: ArrayLike<number>, probability: number): number
 }
 
 export const median = (values: readonly number[]): number => quantile(ascending(values), 0.5);
-export const mean = (values: ArrayLike<number>): number => sum(values) / values.length;
-
-export function sum(values: ArrayLike<number>): number {
-  let total = 0;
-  for (let i = 0; i < values.length; i++) total += values[i]!;
-  return total;
-}
 
 export const rateText = (perSecond: number): string => `${Number(perSecond.toPrecision(3))}/s`;
 

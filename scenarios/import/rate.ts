@@ -1,6 +1,7 @@
 /** Estimates the rate at which a recording's traces arrived. */
 
-import { ascending, mean, quantile, sum } from "./numbers.ts";
+import { mean, sum } from "../../sim/metrics/sum.ts";
+import { ascending, quantile } from "./numbers.ts";
 
 export interface Arrivals {
   readonly perSecond: number;

@@ -1,12 +1,13 @@
 /** Reads a recording: the traces of an application at one load. */
 
+import { mean, sum } from "../../sim/metrics/sum.ts";
 import { InputError } from "../format/input-error.ts";
 import { type Failures, findFailures } from "./behaviour/failures.ts";
 import { samplingOf } from "./conventions.ts";
 import { lengthOf, type RecordedRequest, requestOf } from "./executions.ts";
 import { readTraceFiles, type SkippedFile } from "./files.ts";
 import { withoutFragments } from "./methods.ts";
-import { ascending, counted, mean, quantile, sum } from "./numbers.ts";
+import { ascending, counted, quantile } from "./numbers.ts";
 import { RATE_MAX, RATE_MIN, type StatedLoad } from "./options.ts";
 import { type Arrivals, estimateArrivals } from "./rate.ts";
 import { type Span, Tally } from "./span.ts";

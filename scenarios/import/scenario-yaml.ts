@@ -1,7 +1,8 @@
 /** Writes a scenario that runs an imported application at its lowest recorded load. */
 
+import { sum } from "../../sim/metrics/sum.ts";
 import type { InferredApplication } from "./model.ts";
-import { counted, rateText, sum } from "./numbers.ts";
+import { counted, rateText } from "./numbers.ts";
 import { APPLICATION_FILE, type ImportOptions } from "./options.ts";
 import { NODE_CORES_DEFAULT, type Resources } from "./resources/resources.ts";
 

@@ -1,8 +1,9 @@
 /** Finds operations that behave differently for different callers, such as `POST /graphql`. */
 
+import { mean } from "../../../sim/metrics/sum.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import { calleesOf, type Execution, lengthOf, operationKey, type RecordedRequest } from "../executions.ts";
-import { ascending, distributionsDiffer, mean, quantile } from "../numbers.ts";
+import { ascending, distributionsDiffer, quantile } from "../numbers.ts";
 import type { Failures } from "./failures.ts";
 
 /** The executions of one operation that were reached through the same chain of callers. */

@@ -3,9 +3,10 @@
  * independent times that are multiplied by one factor for each request, its pace.
  */
 
+import { mean, sum } from "../../../sim/metrics/sum.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
-import { ascending, mean, median, quantile, sum } from "../numbers.ts";
+import { ascending, median, quantile } from "../numbers.ts";
 
 /** A recorded time. `site` identifies the step of the application that will stand for it. */
 export interface Timing<Site> {

@@ -3,8 +3,8 @@
  * the recorded load: the recorded times already include all the queueing that there was.
  */
 
+import { sum } from "../../../sim/metrics/sum.ts";
 import { flatSteps, type InferredApplication } from "../model.ts";
-import { sum } from "../numbers.ts";
 import type { ImportOptions } from "../options.ts";
 import { CALL_CPU_NANOS, isSingleThreaded, knownLanguage, ownNanos } from "../overhead.ts";
 import type { Step } from "../steps.ts";

@@ -1,6 +1,6 @@
 /** Searches for the limit that explains why a station is slower at a higher load. */
 
-import { mean } from "../numbers.ts";
+import { mean } from "../../../sim/metrics/sum.ts";
 import { CALL_CPU_NANOS } from "../overhead.ts";
 import { selfNanos } from "../steps.ts";
 import { ampleServers, type Resources } from "./resources.ts";

@@ -5,10 +5,11 @@
  * first shortened until a replay with the limit gives them back.
  */
 
+import { mean, sum } from "../../../sim/metrics/sum.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { Timed } from "../executions.ts";
-import { ascending, distributionsDiffer, mean, quantile, sum } from "../numbers.ts";
+import { ascending, distributionsDiffer, quantile } from "../numbers.ts";
 import { hasAllArrivals } from "../recording.ts";
 import { impliedTimes, type Pass, passesOf, type Queue, replay } from "./queue.ts";
 import { concurrencyOf, type Load, type Station, type Visit } from "./stations.ts";

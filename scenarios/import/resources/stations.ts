@@ -1,8 +1,9 @@
 /** Sorts the recorded work by station: the service or store at which it may have queued. */
 
+import { sum } from "../../../sim/metrics/sum.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import { type Execution, lengthOf, operationKey, type Timed } from "../executions.ts";
-import { ascending, quantile, sum } from "../numbers.ts";
+import { ascending, quantile } from "../numbers.ts";
 import { excessNanos, ownNanos } from "../overhead.ts";
 import { type Recording, startsOf } from "../recording.ts";
 import { selfNanos } from "../steps.ts";
