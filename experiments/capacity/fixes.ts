@@ -32,7 +32,7 @@ export async function limitOf(
   const lifted: LiftedLimit[] = [];
   const factor = (FIX_LOAD_FACTOR * capacityPerSecond) / totalPerSecond(subject.fields);
   try {
-    for (const { path, from, to } of scalingStepsFor(limit.full, scenarioOf(subject))) {
+    for (const { path, from, to } of scalingStepsFor(limit.full, scenarioOf(subject), limit.next?.station)) {
       // A setting that requires another change is not suggested.
       if (!accepts(subject, [`${path}=${to}`])) continue;
       const changed = { ...subject, settings: [...subject.settings, `${path}=${to}`] };

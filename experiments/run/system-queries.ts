@@ -39,11 +39,12 @@ export function operationMissing(scenarios: readonly AnyScenario[], operation: s
 
 /**
  * Returns the changes that may relieve a saturated station, the most direct first. `null` means that none is
- * saturated.
+ * saturated. A latency target can then still fail at the `busiest` station.
  */
 export function scalingStepsFor(
   station: { readonly station: string; readonly role: string; readonly kind: StationKind } | null,
   scenario: AnyScenario,
+  busiest?: string,
 ): ScalingStep[] {
   const { scaling } = systemOf(scenario);
   const paths =
@@ -54,5 +55,7 @@ export function scalingStepsFor(
       .reduce<unknown>((at, step) => (at as Partial<Record<string, unknown>>)?.[step], scenario.written);
     return typeof from === "number" ? [{ path, from, to: 2 * from }] : [];
   });
-  return [...(systemOf(scenario).scalingSteps?.(scenario, station?.station) ?? []), ...general];
+  const candidates = station === null ? [busiest, undefined] : [station.station];
+  const own = candidates.flatMap((each) => systemOf(scenario).scalingSteps?.(scenario, each) ?? []);
+  return [...new Map([...own, ...general].map((step) => [step.path, step])).values()];
 }

@@ -10,7 +10,7 @@ import { NETWORK_SETTINGS } from "../network.ts";
 import { type HostFeatures, measurableOperations, requestOperations } from "./measured-operations.ts";
 import { serviceScalingSteps } from "./scaling-steps.ts";
 import type { ApplicationScenario } from "./scenario.ts";
-import { extrapolationWarning } from "./warnings.ts";
+import { coreWaitWarnings, extrapolationWarning } from "./warnings.ts";
 
 export interface HostingSystem extends HostFeatures {
   /** The system's own CPU costs, in addition to those of applications. */
@@ -25,6 +25,7 @@ type SharedMembers = Pick<
   | "countedOperations"
   | "constants"
   | "scaling"
+  | "coreWaitWarnings"
   | "scalingSteps"
   | "extrapolation"
   | "runsUserCode"
@@ -89,6 +90,7 @@ export function hostsApplications(host: HostingSystem): SharedMembers {
     scaling: HOST_SCALING,
     scalingSteps: serviceScalingSteps,
     extrapolation: ({ application }, perSecond) => extrapolationWarning(application, perSecond),
+    coreWaitWarnings,
     runsUserCode,
     hasTimedWaits: ({ application: { stores, methods } }) =>
       stores.some(({ measured }) => measured !== undefined) ||
