@@ -11,7 +11,7 @@ import { findSystem } from "../../models/registry.ts";
 import type { System } from "../../models/system/system.ts";
 import { type OptionNames, warnOfUnknownOptions } from "../../models/system/user-code/option-names.ts";
 import { suggestion } from "../../models/system/user-code/suggestion.ts";
-import { counterexampleTitle, renderExploration } from "../../reports/documents/exploration.ts";
+import { counterexampleTitle, renderExploration } from "../../reports/documents/verification/exploration.ts";
 import { exploredCaseSteps, formatExploredCase } from "../../scenarios/cases/explored-case.ts";
 import { replayLines, saveCase } from "./failure-report.ts";
 import { targetOf } from "./target.ts";

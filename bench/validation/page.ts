@@ -2,7 +2,7 @@
 
 import { code, fillTables, table } from "../../build/docs/markdown.ts";
 import type { MeasurementResult } from "../../experiments/run/result.ts";
-import { isClose } from "../../reports/documents/measurements.ts";
+import { isClose } from "../../reports/documents/run/measurements.ts";
 import { MILLISECOND } from "../../sim/units.ts";
 import { formatError, GROUPS, isAccurate, METRICS, type Point, type PointSet, SETS } from "./points.ts";
 

@@ -2,7 +2,7 @@
 
 import { bottleneckUtilisation } from "../../experiments/bottlenecks/validated-load.ts";
 import type { MeasurementResult, ScenarioResult } from "../../experiments/run/result.ts";
-import { isClose } from "../../reports/documents/measurements.ts";
+import { isClose } from "../../reports/documents/run/measurements.ts";
 
 /** Validation points were withheld from tuning. Calibration points were visible while the model was tuned. */
 export const SETS = ["validation", "calibration"] as const;

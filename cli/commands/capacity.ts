@@ -127,8 +127,8 @@ async function capacity(services: Services, name: string, options: Options): Pro
 /** Loaded lazily, because the chart libraries take about 0.3 s to load. */
 const loadReports = preload(async () => {
   const [{ renderCapacity }, { writeCapacity }] = await Promise.all([
-    import("../../reports/documents/capacity.ts"),
-    import("../../reports/documents/capacity-page.ts"),
+    import("../../reports/documents/studies/capacity.ts"),
+    import("../../reports/documents/studies/capacity-page.ts"),
   ]);
   return { renderCapacity, writeCapacity };
 });

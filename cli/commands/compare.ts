@@ -130,8 +130,8 @@ async function compare(services: Services, names: readonly string[], options: Op
 /** Loaded lazily, because the chart libraries take about 0.3 s to load. */
 const loadReports = preload(async () => {
   const [{ renderComparison }, { writeComparison }] = await Promise.all([
-    import("../../reports/documents/comparison.ts"),
-    import("../../reports/documents/comparison-page.ts"),
+    import("../../reports/documents/studies/comparison.ts"),
+    import("../../reports/documents/studies/comparison-page.ts"),
   ]);
   return { renderComparison, writeComparison };
 });

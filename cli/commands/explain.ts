@@ -121,8 +121,8 @@ async function explain(services: Services, name: string, options: Options): Prom
 /** Loaded lazily, because the chart libraries take about 0.3 s to load. */
 const loadReports = preload(async () => {
   const [{ renderExplanation }, { explanationJson, writeExplanation }] = await Promise.all([
-    import("../../reports/documents/explain.ts"),
-    import("../../reports/documents/explain-page.ts"),
+    import("../../reports/documents/inspection/explain.ts"),
+    import("../../reports/documents/inspection/explain-page.ts"),
   ]);
   return { renderExplanation, explanationJson, writeExplanation };
 });

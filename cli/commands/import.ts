@@ -143,7 +143,7 @@ async function runImport(services: Services, paths: readonly string[], given: Op
     import("../../experiments/import/fit.ts"),
     import("../../experiments/import/simulate.ts"),
     import("../../experiments/import/summary.ts"),
-    import("../../reports/documents/import.ts"),
+    import("../../reports/documents/import/import.ts"),
     services.catalogue(),
   ]);
   // The package has its schemas in the folder of the built-in scenarios.

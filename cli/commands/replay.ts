@@ -210,7 +210,7 @@ async function rerun<Found>(
 async function showSteps(log: StepLog, pageName: string, options: Options): Promise<number> {
   const { node, changesOnly, out, json } = options;
   const [{ renderSteps, renderStepSummary, selectSteps, stepsText }, { suggestion }] = await Promise.all([
-    import("../../reports/documents/steps.ts"),
+    import("../../reports/documents/inspection/steps.ts"),
     import("../../scenarios/format/problems.ts"),
   ]);
   const names = log.processes.map(({ name }) => name);
@@ -250,7 +250,7 @@ async function showStates(
     await printJson(`${JSON.stringify(states, undefined, 2)}\n`);
     return EXIT_OK;
   }
-  const { changeLines, renderStates } = await import("../../reports/documents/states.ts");
+  const { changeLines, renderStates } = await import("../../reports/documents/inspection/states.ts");
   if (options.step && canStepThrough()) {
     await printReport((colour) => renderStates({ ...states, untilNanos: null }, colour, changesOnly));
     await stepThrough(states.changes.map((change) => changeLines(change).join("\n")));

@@ -44,7 +44,7 @@ export async function replay(text: string, file: string, options: ReplayOptions)
       import("../../scenarios/systems/open-case.ts"),
       import("../../scenarios/cases/timeline.ts"),
       import("../../scenarios/cases/trace.ts"),
-      import("../../reports/documents/timeline.ts"),
+      import("../../reports/documents/inspection/timeline.ts"),
       import("../../scenarios/cases/determinism.ts"),
     ]);
   const { system, case: subject, expected } = openCase(text, file);

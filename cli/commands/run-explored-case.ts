@@ -1,7 +1,7 @@
 /** `bokisim run` for a case saved by `bokisim explore`: replays its schedule and reports the violations. */
 
 import { parse } from "node:path";
-import { renderSchedule } from "../../reports/documents/steps.ts";
+import { renderSchedule } from "../../reports/documents/inspection/steps.ts";
 import { exploredCaseSteps, runExploredCase } from "../../scenarios/cases/explored-case.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { openExploredCase } from "../../scenarios/systems/open-explored-case.ts";

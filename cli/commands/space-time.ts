@@ -122,4 +122,4 @@ async function spaceTime(services: Services, name: string, options: Options): Pr
 }
 
 /** Loaded lazily, because the chart libraries take about 0.3 s to load. */
-const loadReports = preload(() => import("../../reports/documents/space-time-page.ts"));
+const loadReports = preload(() => import("../../reports/documents/inspection/space-time-page.ts"));

@@ -188,7 +188,7 @@ async function sweep(services: Services, name: string, options: Options): Promis
 
 const loadReports = preload(async () => {
   const [{ renderSweep }, { writeSweep }] = await Promise.all([
-    import("../../reports/documents/sweep.ts"),
+    import("../../reports/documents/studies/sweep.ts"),
     import("../../reports/export/sweep-files.ts"),
   ]);
   return { renderSweep, writeSweep };

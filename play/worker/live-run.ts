@@ -4,7 +4,7 @@ import { describeError } from "#describe-error";
 import type { ReplicationFaults } from "../../experiments/faults/results.ts";
 import { faultsResult } from "../../experiments/run/aggregate.ts";
 import { type StartedReplication, startReplication } from "../../experiments/run/replication.ts";
-import { allFaultSentences } from "../../reports/documents/fault-summary.ts";
+import { allFaultSentences } from "../../reports/documents/faults/fault-summary.ts";
 import { formatCount } from "../../reports/render/format.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { Abridger } from "../../scenarios/tracing/abridger.ts";

@@ -9,7 +9,7 @@ import {
   PERIOD_NAMES,
   type PeriodName,
   throughputIn,
-} from "../documents/faults.ts";
+} from "../documents/faults/faults.ts";
 import { formatNanos, formatPerSecond } from "../render/format.ts";
 import { type Chart, HOVER_LAYER, type Row } from "./common/chart.ts";
 import { compact } from "./common/parts.ts";

@@ -1,8 +1,8 @@
 /** Bar chart of each variant's capacity, labelled with its bottleneck. */
 
 import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
-import { capacityTitle } from "../documents/capacity.ts";
-import { limitName } from "../documents/capacity-limit.ts";
+import { capacityTitle } from "../documents/studies/capacity.ts";
+import { limitName } from "../documents/studies/capacity-limit.ts";
 import { estimatePerSecond, onOneLine } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf } from "./common/colours.ts";

@@ -8,7 +8,7 @@ import type {
   VariantResult,
   ViewChangeResult,
 } from "../../experiments/run/result.ts";
-import { phaseNamesOf, phasesOf } from "../documents/faults.ts";
+import { phaseNamesOf, phasesOf } from "../documents/faults/faults.ts";
 import { formatNanos, type Unit } from "../render/format.ts";
 import { binPosition, binsOf, binWidthText, latencyTitle, throughputParts } from "./common/bins.ts";
 import type { Chart, Row } from "./common/chart.ts";

@@ -2,7 +2,7 @@
 
 import { latencyOf } from "../../experiments/run/latency.ts";
 import type { Estimate, OperationResult, ScenarioResult } from "../../experiments/run/result.ts";
-import { distinctOperations } from "../documents/variant.ts";
+import { distinctOperations } from "../documents/run/variant.ts";
 import {
   bytesUnit,
   estimateNanos,

@@ -3,8 +3,8 @@
  */
 
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
-import { chartTitle, differenceText, shownValue } from "../documents/comparison.ts";
 import { formatOf, meanLabel } from "../documents/metrics.ts";
+import { chartTitle, differenceText, shownValue } from "../documents/studies/comparison.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, variantsOf } from "./common/colours.ts";
 import { barLabels, compact } from "./common/parts.ts";

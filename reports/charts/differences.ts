@@ -2,8 +2,8 @@
 
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
 import { definitionOf } from "../../scenarios/format/metrics.ts";
-import { changeOf } from "../documents/comparison.ts";
 import { formatOf, metricName } from "../documents/metrics.ts";
+import { changeOf } from "../documents/studies/comparison.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, variantsOf } from "./common/colours.ts";
 import { compact, nanosExpression } from "./common/parts.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { Explanation } from "../../scenarios/tracing/explanation.ts";
-import { explainedRows, percentileName, signed } from "../documents/explain.ts";
+import { explainedRows, percentileName, signed } from "../documents/inspection/explain.ts";
 import { formatNanos } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { barLabels, compact, nanosExpression } from "./common/parts.ts";

@@ -2,7 +2,7 @@
 
 import { latencyOf } from "../../experiments/run/latency.ts";
 import type { InstanceSeries, ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
-import { mainOperation } from "../documents/variant.ts";
+import { mainOperation } from "../documents/run/variant.ts";
 import { formatNanos, formatSmallShare, type Unit } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, dashesOf, variantsOf } from "./common/colours.ts";

@@ -8,7 +8,7 @@ import type {
   VariantResult,
 } from "../../experiments/run/result.ts";
 import { PER_MILLE } from "../../scenarios/format/metrics.ts";
-import { distinctOperations } from "../documents/variant.ts";
+import { distinctOperations } from "../documents/run/variant.ts";
 import { formatNanos } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, dashesOf, operationsOf, variantsOf } from "./common/colours.ts";

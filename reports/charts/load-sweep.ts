@@ -2,8 +2,8 @@
 
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 import { isLatencyMetric, shownMetric } from "../../scenarios/format/metrics.ts";
-import { loadLatencies, type ShownOperation } from "../documents/load-sweep.ts";
 import { formatOf } from "../documents/metrics.ts";
+import { loadLatencies, type ShownOperation } from "../documents/studies/load-sweep.ts";
 import { formatNanos, onOneLine } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { compact, perSecondEncoding } from "./common/parts.ts";

@@ -3,7 +3,7 @@
 import { assess, healthOf } from "../../experiments/run/health.ts";
 import type { ScenarioResult, TimeBins, VariantResult } from "../../experiments/run/result.ts";
 import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
-import { distinctOperations } from "../documents/variant.ts";
+import { distinctOperations } from "../documents/run/variant.ts";
 import type { Unit } from "../render/format.ts";
 import {
   type BinnedOperation,

@@ -5,7 +5,7 @@
 import { latencyOf, pooledMeasurement } from "../../experiments/run/latency.ts";
 import type { Estimate, ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { shownMetric } from "../../scenarios/format/metrics.ts";
-import { distinctOperations } from "../documents/variant.ts";
+import { distinctOperations } from "../documents/run/variant.ts";
 import { estimateNanos, formatNanos, onOneLine, positiveInterval } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { compact, extentWithIntervals, intervalsText, latencyEncoding } from "./common/parts.ts";

@@ -1,7 +1,7 @@
 /** Tornado chart of how lowering and raising each constant changes a metric. */
 
 import type { SweepResult } from "../../experiments/sweep/result.ts";
-import { type Sensitivity, shareOf, significantConstants } from "../documents/sensitivity.ts";
+import { type Sensitivity, shareOf, significantConstants } from "../documents/studies/sensitivity.ts";
 import { formatDifference, formatShare } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { compact } from "./common/parts.ts";

@@ -3,8 +3,8 @@
 import { type Effect, effectsOf } from "../../experiments/sweep/effects.ts";
 import { measuredAt, type SweepQuestion } from "../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../experiments/sweep/result.ts";
-import { caveatAt, shownAt } from "../documents/load-sweep.ts";
 import { formatOf, meanLabel, metricName as titleOf } from "../documents/metrics.ts";
+import { caveatAt, shownAt } from "../documents/studies/load-sweep.ts";
 import { onOneLine } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf } from "./common/colours.ts";

@@ -1,7 +1,7 @@
 /** Station utilisation, as bars for the whole run and as a heat map over time. */
 
 import type { ScenarioResult, StationResult, VariantResult } from "../../experiments/run/result.ts";
-import { chooseStations } from "../documents/station-choice.ts";
+import { chooseStations } from "../documents/run/station-choice.ts";
 import { estimateShare, formatNumber, onOneLine } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { compact, INTERVALS, intervalsText, shareEncoding, timeEncoding, timeUnit } from "./common/parts.ts";

@@ -4,7 +4,7 @@
  */
 
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
-import { CHANGE_PHASES, changeGroups, durationEstimate, phasesOf } from "../documents/faults.ts";
+import { CHANGE_PHASES, changeGroups, durationEstimate, phasesOf } from "../documents/faults/faults.ts";
 import { textWidthPixels } from "../render/font.ts";
 import { formatNanos } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";

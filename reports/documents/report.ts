@@ -13,10 +13,10 @@ import type { Explanation } from "../../scenarios/tracing/explanation.ts";
 import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
 import { writeSweep } from "../export/sweep-files.ts";
 import { writeReport } from "../render/write.ts";
-import { writeCapacity } from "./capacity-page.ts";
-import { writeComparison } from "./comparison-page.ts";
-import { writeExplanation } from "./explain-page.ts";
-import { writeSpaceTime } from "./space-time-page.ts";
+import { writeExplanation } from "./inspection/explain-page.ts";
+import { writeSpaceTime } from "./inspection/space-time-page.ts";
+import { writeCapacity } from "./studies/capacity-page.ts";
+import { writeComparison } from "./studies/comparison-page.ts";
 
 /** A result that `report` can write: that of any experiment in this package, except process states. */
 export type Reported =

@@ -8,15 +8,15 @@ import type { Chart } from "../charts/common/chart.ts";
 import { loadLatency } from "../charts/load-sweep.ts";
 import { sensitivityChart } from "../charts/sensitivity.ts";
 import { sweepEffects, sweepHeatMap, sweepLines } from "../charts/sweep.ts";
-import { shownOperations } from "../documents/load-sweep.ts";
-import { sensitivities } from "../documents/sensitivity.ts";
+import { shownOperations } from "../documents/studies/load-sweep.ts";
+import { sensitivities } from "../documents/studies/sensitivity.ts";
 import {
   isOverLoad,
   missingRuns,
   sweepBlocks,
   sweepSummaryOf,
   versionSentences,
-} from "../documents/sweep.ts";
+} from "../documents/studies/sweep.ts";
 import { csvParts, parquetOf } from "../render/columns.ts";
 import { tableCard } from "../render/html-table.ts";
 import { escaped } from "../render/html-text.ts";

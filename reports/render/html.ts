@@ -3,16 +3,16 @@
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
 import type { Chart } from "../charts/common/chart.ts";
-import { callsTable } from "../documents/calls.ts";
 import { shownWarnings } from "../documents/failure-rates.ts";
-import { comparedCostsTable, costsTable } from "../documents/fault-summary.ts";
-import { faultTables } from "../documents/faults.ts";
-import { instancesTable, variantInstancesTable } from "../documents/instances.ts";
-import { measurementsTable } from "../documents/measurements.ts";
-import { operationsTable, variantsTable } from "../documents/operation-tables.ts";
-import { poolsTable } from "../documents/pools.ts";
-import { summaryOf, VERDICT_WORDS, verdictOf } from "../documents/summary.ts";
-import { givenText, measuredText, onlyVariant, settingsText, stoppedText } from "../documents/variant.ts";
+import { comparedCostsTable, costsTable } from "../documents/faults/fault-summary.ts";
+import { faultTables } from "../documents/faults/faults.ts";
+import { callsTable } from "../documents/run/calls.ts";
+import { instancesTable, variantInstancesTable } from "../documents/run/instances.ts";
+import { measurementsTable } from "../documents/run/measurements.ts";
+import { operationsTable, variantsTable } from "../documents/run/operation-tables.ts";
+import { poolsTable } from "../documents/run/pools.ts";
+import { summaryOf, VERDICT_WORDS, verdictOf } from "../documents/run/summary.ts";
+import { givenText, measuredText, onlyVariant, settingsText, stoppedText } from "../documents/run/variant.ts";
 import {
   cachesTable,
   countersTable,
@@ -21,7 +21,7 @@ import {
   provenanceTable,
   stationsTable,
   violationsTable,
-} from "../documents/variant-tables.ts";
+} from "../documents/run/variant-tables.ts";
 import { htmlTable, tableCard } from "./html-table.ts";
 import { card, escaped } from "./html-text.ts";
 import { figures, renderPage } from "./page.ts";

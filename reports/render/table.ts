@@ -3,22 +3,27 @@
 import pc from "picocolors";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { showable } from "../../scenarios/format/characters.ts";
-import { callsTable } from "../documents/calls.ts";
 import { shownWarnings } from "../documents/failure-rates.ts";
-import { comparedCostsTable, costsTable } from "../documents/fault-summary.ts";
-import { faultTables } from "../documents/faults.ts";
-import { instancesTable, variantInstancesTable } from "../documents/instances.ts";
+import { comparedCostsTable, costsTable } from "../documents/faults/fault-summary.ts";
+import { faultTables } from "../documents/faults/faults.ts";
 import { formatMeasured } from "../documents/measured.ts";
-import { measurementsTable } from "../documents/measurements.ts";
+import { callsTable } from "../documents/run/calls.ts";
+import { instancesTable, variantInstancesTable } from "../documents/run/instances.ts";
+import { measurementsTable } from "../documents/run/measurements.ts";
 import {
   briefOperationsTable,
   narrowOperationsTables,
   variantsTable,
-} from "../documents/operation-tables.ts";
-import { poolsTable } from "../documents/pools.ts";
-import { type RunSummary, summaryOf } from "../documents/summary.ts";
-import { givenText, measuredText, onlyVariant, settingsText, stoppedText } from "../documents/variant.ts";
-import { cachesTable, expectationsTable, messagesTable, stationsTable } from "../documents/variant-tables.ts";
+} from "../documents/run/operation-tables.ts";
+import { poolsTable } from "../documents/run/pools.ts";
+import { type RunSummary, summaryOf } from "../documents/run/summary.ts";
+import { givenText, measuredText, onlyVariant, settingsText, stoppedText } from "../documents/run/variant.ts";
+import {
+  cachesTable,
+  expectationsTable,
+  messagesTable,
+  stationsTable,
+} from "../documents/run/variant-tables.ts";
 import { formatCount, formatNanos } from "./format.ts";
 import { firstRows, type Table } from "./table-description.ts";
 import { type Colours, paragraph, textTable } from "./text-table.ts";

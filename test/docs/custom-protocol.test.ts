@@ -11,7 +11,7 @@ import { runReplication } from "../../experiments/run/replication.ts";
 import { standardSystem } from "../../models/public/standardize.ts";
 import { fuzzTargetOf, useSystem } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
-import { renderTimeline } from "../../reports/documents/timeline.ts";
+import { renderTimeline } from "../../reports/documents/inspection/timeline.ts";
 import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { shrinkCase } from "../../scenarios/cases/shrink.ts";
 import { runWithTimeline } from "../../scenarios/cases/timeline.ts";

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { runScenario } from "../../experiments/run/run.ts";
-import { faultSentences } from "../../reports/documents/fault-summary.ts";
+import { faultSentences } from "../../reports/documents/faults/fault-summary.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const FILE = join(import.meta.dirname, "../../scenarios/warned.yaml");

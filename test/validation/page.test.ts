@@ -5,7 +5,7 @@ import { summaryTable, updatePage } from "../../bench/validation/page.ts";
 import { measuredScenarios } from "../../bench/validation/runs.ts";
 import { read } from "../../build/docs/markdown.ts";
 import { VALIDATED_UTILISATION_MAX } from "../../experiments/bottlenecks/validated-load.ts";
-import { summaryOf } from "../../reports/documents/summary.ts";
+import { summaryOf } from "../../reports/documents/run/summary.ts";
 import { quickstartResult } from "../reports/fixture.ts";
 
 const cellsOf = (text: string): string[][] =>

@@ -20,7 +20,7 @@ import {
   counterexampleTitle,
   partialText,
   renderExploration,
-} from "../../../reports/documents/exploration.ts";
+} from "../../../reports/documents/verification/exploration.ts";
 import { exploredCaseSteps, formatExploredCase } from "../../../scenarios/cases/explored-case.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import { shellWord } from "../../../scenarios/format/shell-word.ts";

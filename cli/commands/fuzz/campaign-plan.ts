@@ -190,10 +190,10 @@ function resultJson(
 /** Loaded lazily, because the chart libraries take about 0.3 s to load. */
 const loadReports = preload(async () => {
   const [{ renderCampaign }, { caseDiagram }, { caseSteps }, { drawSpaceTime }] = await Promise.all([
-    import("../../../reports/documents/campaign.ts"),
+    import("../../../reports/documents/verification/campaign.ts"),
     import("../../../scenarios/cases/diagram.ts"),
     import("../../../scenarios/cases/steps.ts"),
-    import("../../../reports/documents/space-time-page.ts"),
+    import("../../../reports/documents/inspection/space-time-page.ts"),
   ]);
   return { renderCampaign, caseDiagram, caseSteps, drawSpaceTime };
 });

@@ -125,4 +125,4 @@ function resultJson({ findings, ...rest }: FaultSearchResult, files: FindingFile
   };
 }
 
-const loadReport = preload(() => import("../../../reports/documents/fault-search.ts"));
+const loadReport = preload(() => import("../../../reports/documents/verification/fault-search.ts"));

@@ -5,7 +5,7 @@
  */
 
 import type { ScenarioResult } from "../../../experiments/run/result.ts";
-import { distinctOperations } from "../../documents/variant.ts";
+import { distinctOperations } from "../../documents/run/variant.ts";
 import { COLOURS_COUNT } from "./theme.ts";
 
 /** Fixed palette indexes, the same in every report. Other operations get the free indexes in order. */

@@ -5,7 +5,7 @@
 
 import { affectedNanos } from "../../../experiments/faults/impact.ts";
 import type { FaultPeriodResult, VariantResult, ViewChangeResult } from "../../../experiments/run/result.ts";
-import { faultGroups } from "../../documents/faults.ts";
+import { faultGroups } from "../../documents/faults/faults.ts";
 import { textWidthPixels } from "../../render/font.ts";
 import { formatNanos, type Unit } from "../../render/format.ts";
 import { FAILURE_COLOUR, FAULT_COLOUR, FAULT_OPACITY, VIEW_COLOUR } from "./theme.ts";

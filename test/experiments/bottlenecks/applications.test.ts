@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { findCapacity } from "../../../experiments/capacity/capacity.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
-import { limitSentences } from "../../../reports/documents/capacity-limit.ts";
+import { limitSentences } from "../../../reports/documents/studies/capacity-limit.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "limits-"));

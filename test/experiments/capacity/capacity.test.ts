@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { CapacityError, findCapacity } from "../../../experiments/capacity/capacity.ts";
-import { renderCapacity } from "../../../reports/documents/capacity.ts";
+import { renderCapacity } from "../../../reports/documents/studies/capacity.ts";
 
 const scenario = (workload: string, more = "") => `
 name: small

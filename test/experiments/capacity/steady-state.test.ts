@@ -4,7 +4,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
 import { findCapacity } from "../../../experiments/capacity/capacity.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
-import { capacityTable } from "../../../reports/documents/capacity.ts";
+import { capacityTable } from "../../../reports/documents/studies/capacity.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import { SECOND } from "../../../sim/units.ts";
 

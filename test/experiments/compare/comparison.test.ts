@@ -5,7 +5,7 @@ import {
   type ComparisonResult,
   compareScenarios,
 } from "../../../experiments/compare/comparison.ts";
-import { renderComparison, verdicts } from "../../../reports/documents/comparison.ts";
+import { renderComparison, verdicts } from "../../../reports/documents/studies/comparison.ts";
 
 const scenario = (name: string, more = "") => ({
   file: `${name}.yaml`,

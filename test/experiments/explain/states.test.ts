@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { runStates } from "../../../experiments/explain/run-explain.ts";
 import { type StatesSpec, statesOf } from "../../../experiments/explain/states.ts";
 import { buildReplication, runReplication } from "../../../experiments/run/replication.ts";
-import { renderStates } from "../../../reports/documents/states.ts";
+import { renderStates } from "../../../reports/documents/inspection/states.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import { type Patch, type Plain, patchesBetween, plainOf } from "../../../scenarios/tracing/plain-state.ts";
 import { growMap, set } from "../../../sim/structures/grow-map.ts";

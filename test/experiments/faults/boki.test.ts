@@ -3,8 +3,8 @@
 import { expect, test } from "vitest";
 import { simulate } from "../../../api/index.ts";
 import { comparisonCharts } from "../../../reports/charts/all.ts";
-import { phasesOf } from "../../../reports/documents/faults.ts";
-import { summaryOf } from "../../../reports/documents/summary.ts";
+import { phasesOf } from "../../../reports/documents/faults/faults.ts";
+import { summaryOf } from "../../../reports/documents/run/summary.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 
 const run = (fields) => {

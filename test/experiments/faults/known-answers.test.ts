@@ -13,8 +13,8 @@ import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { capacity, compare, loadSystems, simulate, sweep } from "../../../api/index.ts";
 import { runReplication } from "../../../experiments/run/replication.ts";
-import { verdicts } from "../../../reports/documents/comparison.ts";
-import { summaryOf } from "../../../reports/documents/summary.ts";
+import { summaryOf } from "../../../reports/documents/run/summary.ts";
+import { verdicts } from "../../../reports/documents/studies/comparison.ts";
 
 const CASES = Number(process.env.BOKISIM_CASES ?? 40);
 const seeded = (numRuns) => ({ numRuns, seed: Number(process.env.BOKISIM_SEED ?? 50), endOnFailure: true });

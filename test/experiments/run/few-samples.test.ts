@@ -7,11 +7,11 @@ import { expect, onTestFinished, test } from "vitest";
 import { capacity, compare, simulate, sweep } from "../../../experiments/run/library.ts";
 import { questionOf } from "../../../experiments/sweep/question.ts";
 import { percentiles } from "../../../reports/charts/percentiles.ts";
-import { capacitySentences } from "../../../reports/documents/capacity.ts";
-import { verdicts } from "../../../reports/documents/comparison.ts";
-import { briefOperationsTable } from "../../../reports/documents/operation-tables.ts";
-import { operationColumns } from "../../../reports/documents/operations.ts";
-import { sweepSummaryOf } from "../../../reports/documents/sweep.ts";
+import { briefOperationsTable } from "../../../reports/documents/run/operation-tables.ts";
+import { operationColumns } from "../../../reports/documents/run/operations.ts";
+import { capacitySentences } from "../../../reports/documents/studies/capacity.ts";
+import { verdicts } from "../../../reports/documents/studies/comparison.ts";
+import { sweepSummaryOf } from "../../../reports/documents/studies/sweep.ts";
 import { TOO_FEW } from "../../../reports/render/format.ts";
 import { styled } from "../../../reports/render/table-description.ts";
 

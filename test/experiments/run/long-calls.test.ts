@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { runScenario } from "../../../experiments/run/run.ts";
-import { briefOperationsTable } from "../../../reports/documents/operation-tables.ts";
+import { briefOperationsTable } from "../../../reports/documents/run/operation-tables.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import { SECOND } from "../../../sim/units.ts";
 

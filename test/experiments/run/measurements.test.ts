@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { simulate } from "../../../api/index.ts";
 import { percentileWithClockError } from "../../../experiments/run/measurements.ts";
-import { measurementsTable } from "../../../reports/documents/measurements.ts";
+import { measurementsTable } from "../../../reports/documents/run/measurements.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 
 test("clock error turns a constant latency into a normal distribution", () => {

@@ -7,7 +7,7 @@ import { runExplain } from "../../../experiments/explain/run-explain.ts";
 import { runReplication } from "../../../experiments/run/replication.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
 import { endOfWarmup } from "../../../experiments/run/steady-state.ts";
-import { measuredText } from "../../../reports/documents/variant.ts";
+import { measuredText } from "../../../reports/documents/run/variant.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
 import { edited, mistakes } from "../../scenarios/example.ts";

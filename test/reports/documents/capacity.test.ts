@@ -4,9 +4,9 @@ import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { CapacityLimit } from "../../../experiments/capacity/limit.ts";
 import { throughputLatency } from "../../../reports/charts/throughput-latency.ts";
-import { renderCapacity } from "../../../reports/documents/capacity.ts";
-import { limitSentences } from "../../../reports/documents/capacity-limit.ts";
-import { writeCapacity } from "../../../reports/documents/capacity-page.ts";
+import { renderCapacity } from "../../../reports/documents/studies/capacity.ts";
+import { limitSentences } from "../../../reports/documents/studies/capacity-limit.ts";
+import { writeCapacity } from "../../../reports/documents/studies/capacity-page.ts";
 import { capacityOf, capacityVariant } from "../questions-fixture.ts";
 import { expectWellFormed } from "../well-formed.ts";
 

@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { comparedValues } from "../../../reports/charts/compared-values.ts";
-import { renderComparison, verdicts } from "../../../reports/documents/comparison.ts";
-import { writeComparison } from "../../../reports/documents/comparison-page.ts";
+import { renderComparison, verdicts } from "../../../reports/documents/studies/comparison.ts";
+import { writeComparison } from "../../../reports/documents/studies/comparison-page.ts";
 import { comparisonOf } from "../questions-fixture.ts";
 import { expectWellFormed } from "../well-formed.ts";
 

@@ -2,8 +2,12 @@
 
 import { describe, expect, test } from "vitest";
 import { explanationResources, explanationWaterfall } from "../../../reports/charts/explanation.ts";
-import { explainedRows, explanationSentence, renderExplanation } from "../../../reports/documents/explain.ts";
-import { explanationHtml } from "../../../reports/documents/explain-page.ts";
+import {
+  explainedRows,
+  explanationSentence,
+  renderExplanation,
+} from "../../../reports/documents/inspection/explain.ts";
+import { explanationHtml } from "../../../reports/documents/inspection/explain-page.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 import { EXPLANATION } from "../explanation-fixture.ts";
 import { expectWellFormed } from "../well-formed.ts";

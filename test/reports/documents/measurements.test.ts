@@ -3,7 +3,7 @@ import type { ScenarioResult } from "../../../experiments/run/result.ts";
 import type { Chart } from "../../../reports/charts/common/chart.ts";
 import { latencyCdf, latencyCdfByVariant } from "../../../reports/charts/latency-cdf.ts";
 import { measuredByVariant, percentiles } from "../../../reports/charts/percentiles.ts";
-import { measurementSummary, measurementsTable } from "../../../reports/documents/measurements.ts";
+import { measurementSummary, measurementsTable } from "../../../reports/documents/run/measurements.ts";
 import { renderHtml } from "../../../reports/render/html.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 import { renderTable } from "../../../reports/render/table.ts";

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { PoolSeries, ScenarioResult } from "../../../experiments/run/result.ts";
 import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
 import { comparePoolSizes } from "../../../reports/charts/pool-sizes.ts";
-import { poolsTable } from "../../../reports/documents/pools.ts";
+import { poolsTable } from "../../../reports/documents/run/pools.ts";
 import { renderHtml } from "../../../reports/render/html.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 import { renderTable } from "../../../reports/render/table.ts";

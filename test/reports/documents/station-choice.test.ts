@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { StationResult } from "../../../experiments/run/result.ts";
-import { chooseStations } from "../../../reports/documents/station-choice.ts";
+import { chooseStations } from "../../../reports/documents/run/station-choice.ts";
 
 const certain = (mean: number) => ({ mean, low: null, high: null });
 

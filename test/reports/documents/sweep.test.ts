@@ -7,7 +7,7 @@ import { describe, expect, onTestFinished, test } from "vitest";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepRun } from "../../../experiments/sweep/sweep-types.ts";
 import { sweepHeatMap, sweepLines } from "../../../reports/charts/sweep.ts";
-import { renderSweep, sweepColumns } from "../../../reports/documents/sweep.ts";
+import { renderSweep, sweepColumns } from "../../../reports/documents/studies/sweep.ts";
 import { resultSchema } from "../../../reports/export/result-schemas.ts";
 import { renderSweepPage, writeSweep } from "../../../reports/export/sweep-files.ts";
 import { csvOf, csvParts, parquetOf } from "../../../reports/render/columns.ts";

@@ -13,7 +13,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parquetReadObjects } from "hyparquet";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
-import { writeExplanation } from "../../../reports/documents/explain-page.ts";
+import { writeExplanation } from "../../../reports/documents/inspection/explain-page.ts";
 import { otlpJson } from "../../../reports/export/trace-otlp.ts";
 import { perfettoJson } from "../../../reports/export/trace-perfetto.ts";
 import { writeWithPictures } from "../../../reports/render/pictures.ts";

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { EMPTY_LOG_CASE, type LogCase } from "../../../../models/boki/fuzz/case.ts";
 import { boki as LOG } from "../../../../models/boki/system.ts";
 import type { TimelineEntry } from "../../../../models/system/fuzz/happening.ts";
-import { renderTimeline } from "../../../../reports/documents/timeline.ts";
+import { renderTimeline } from "../../../../reports/documents/inspection/timeline.ts";
 import { runCase } from "../../../../scenarios/cases/run-case.ts";
 import { runWithTimeline } from "../../../../scenarios/cases/timeline.ts";
 

@@ -1,0 +1,344 @@
+/** The impact of faults on clients, as sentences and as tables. */
+
+import type { Episode } from "../../../experiments/faults/episodes.ts";
+import type { FaultsResult, ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
+import { groupBy } from "../../../sim/structures/group-by.ts";
+import { formatCount, formatDuration, formatNanos } from "../../render/format.ts";
+import { numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
+import { type Cost, comparableOf, costsOf, meanOf, unaffectedOf, unservedCount } from "./fault-impact.ts";
+import {
+  CHANGE_PHASES,
+  type ChangePhase,
+  causeOf,
+  episodeGroups,
+  FAULT_NAME,
+  faultGroups,
+  phaseNamesOf,
+  phasesOf,
+} from "./faults.ts";
+
+const NONE = "–";
+const SENTENCES_MAX = 3;
+
+const CHANGES_DESCRIBED_MAX = 3;
+
+/** One of the view changes that follow a fault, over all occurrences of the fault. */
+interface FollowingChange {
+  readonly cause: string;
+  /** The mean duration of each phase that the change has, or null if the phase never finished. */
+  readonly phases: ReadonlyMap<ChangePhase, number | null>;
+}
+
+/**
+ * Returns the view changes that a fault caused, in order. The first change of one occurrence is averaged only
+ * with the first changes of the others, and so on.
+ */
+function changesAfter({ viewChanges }: FaultsResult, episodes: readonly Episode[]): FollowingChange[] {
+  const numbered = episodes
+    .flatMap(({ periods }) => periods)
+    .flatMap(({ replication, fault, fromNanos }) =>
+      viewChanges
+        .filter(
+          (each) => each.replication === replication && each.cause === fault && each.causeNanos === fromNanos,
+        )
+        .map((change, number) => ({ change, number })),
+    )
+    .sort((a, b) => a.change.frozenNanos - b.change.frozenNanos);
+  const groups = groupBy(numbered, ({ change, number }) => `${number} ${causeOf(change)}`);
+  return [...groups.values()].map((group) => ({
+    cause: causeOf(group[0]!.change),
+    phases: new Map(
+      phaseNamesOf(group[0]!.change).map((phase) => [
+        phase,
+        meanOf(group.map(({ change }) => phasesOf(change)[phase])),
+      ]),
+    ),
+  }));
+}
+
+function changesText(changes: readonly FollowingChange[], fault: string, open: OpenEnds): string {
+  const sentences = changes.slice(0, CHANGES_DESCRIBED_MAX).map(({ cause, phases }, i) => {
+    const name = changes.length === 1 ? "Reconfiguration" : `Reconfiguration ${i + 1}`;
+    const durations = [...phases].map(
+      ([phase, nanos]) => `${phase} ${nanos === null ? open.phase : formatNanos(nanos)}`,
+    );
+    return ` ${name}${cause === fault ? "" : ` (${cause})`}: ${durations.join(", ")}.`;
+  });
+  const more = changes.length - sentences.length;
+  return `${sentences.join("")}${more === 0 ? "" : ` ${more} more followed.`}`;
+}
+
+const shown = (nanos: number | null | undefined): string => (nanos ? formatNanos(nanos) : NONE);
+const recovered = ({ recoveredNanos }: Cost): string =>
+  recoveredNanos === "never"
+    ? "not recovered"
+    : recoveredNanos === "unknown"
+      ? "unknown"
+      : shown(recoveredNanos);
+
+/** The words for what is still open, in a run that has ended and in one that is in progress. */
+const OPEN_ENDS = {
+  ended: {
+    fault: "to the end",
+    phase: "never finished",
+    outage: "had not recovered by the end",
+    recovery: "The run ended before the recovery.",
+  },
+  running: {
+    fault: "on",
+    phase: "in progress",
+    outage: "has not recovered yet",
+    recovery: "It is too early to see a recovery.",
+  },
+} as const;
+
+type OpenEnds = (typeof OPEN_ENDS)[keyof typeof OPEN_ENDS];
+
+/** Describes the impact of each fault: the operations affected, how badly, and for how long. */
+export function allFaultSentences(
+  faults: FaultsResult,
+  warmupNanos: number,
+  run: keyof typeof OPEN_ENDS,
+): string[] {
+  const open = OPEN_ENDS[run];
+  return episodeGroups(faults.periods).map(({ fault, episodes }) => {
+    const change = changesText(changesAfter(faults, episodes), fault, open);
+    return `${fault} (${whenOf(episodes, open)}): ${impactText(episodes, warmupNanos, open)}${overlapOf(episodes)}${change}`;
+  });
+}
+
+/** Describes the impact of the first few faults of a run that has ended. */
+export function faultSentences(faults: FaultsResult | undefined, warmupNanos: number): string[] {
+  if (faults === undefined) return [];
+  const all = allFaultSentences(faults, warmupNanos, "ended");
+  const sentences = all.slice(0, SENTENCES_MAX);
+  const more = all.length - sentences.length;
+  return more === 0
+    ? sentences
+    : [...sentences, `${more} more fault${more === 1 ? " is" : "s are"} in the table.`];
+}
+
+function whenOf(episodes: readonly Episode[], open: OpenEnds): string {
+  const { fromNanos } = episodes[0]!.periods[0]!;
+  if (episodes.some(({ periods }) => periods[0]!.fromNanos !== fromNanos))
+    return `${episodes.reduce((sum, episode) => sum + (isMixed(episode) ? 1 : episode.periods.length), 0)} times`;
+  const untilNanos = episodes[0]!.periods.reduce(
+    (last, each) => Math.max(last, each.untilNanos ?? Number.POSITIVE_INFINITY),
+    fromNanos,
+  );
+  if (untilNanos === Number.POSITIVE_INFINITY) return `from ${formatDuration(fromNanos)} ${open.fault}`;
+  return untilNanos === fromNanos
+    ? `at ${formatDuration(fromNanos)}`
+    : `at ${formatDuration(fromNanos)}, for ${formatDuration(untilNanos - fromNanos)}`;
+}
+
+const isMixed = ({ periods }: Episode): boolean => periods.some(({ fault }) => fault !== periods[0]!.fault);
+
+function overlapOf(episodes: readonly Episode[]): string {
+  if (episodes.some(isMixed)) return " These faults overlap, so their impact is reported together.";
+  return episodes.some(({ periods }) => periods.length > 1) ? " Overlapping occurrences count as one." : "";
+}
+
+function impactText(episodes: readonly Episode[], warmupNanos: number, open: OpenEnds): string {
+  const withOtherLoad = episodes.filter(({ operations }) =>
+    operations.some(({ loadChanged }) => loadChanged),
+  );
+  if (episodes.every(({ periods }) => periods.every(({ untouched }) => untouched))) return "touched nothing.";
+  if (comparableOf(episodes).length === 0) {
+    if (withOtherLoad.length > 0)
+      return "impact unknown, because the load changed at the same time or just before.";
+    return episodes.every(({ periods }) => periods[0]!.fromNanos <= warmupNanos)
+      ? "impact unknown, because it started during the warm-up."
+      : "impact unknown, because no operation was requested during or after it.";
+  }
+  const rest =
+    withOtherLoad.length === 0 ? "" : " The impact is unknown where the load changed at the same time.";
+  const costs = costsOf(episodes);
+  const [worst] = costs;
+  if (worst === undefined) return `${nothingSeenText(episodes)}${rest}`;
+  const [failing] = costs.toSorted((a, b) => unservedCount(b) - unservedCount(a));
+  const also =
+    unservedCount(worst) === 0 && unservedCount(failing!) > 0
+      ? ` Also, ${failing!.operation} ${listed(unservedParts(failing!, episodes))}.`
+      : "";
+  const { spared } = unaffectedOf(episodes);
+  const others = spared.length === 0 ? "" : ` Not affected: ${spared.join(", ")}.`;
+  return `${costText(worst, episodes, open)}${also}${others}${rest}`;
+}
+
+function nothingSeenText(episodes: readonly Episode[]): string {
+  const { spared, inconclusive } = unaffectedOf(episodes);
+  if (spared.length === 0) return "impact unknown, because no operation was requested during or after it.";
+  if (inconclusive.length > 0)
+    return `no effect on ${spared.join(", ")}. The effect on ${inconclusive.join(", ")} is unknown.`;
+  return spared.length === 1 ? `no effect on ${spared[0]}.` : "no effect on any operation.";
+}
+
+function costText(cost: Cost, episodes: readonly Episode[], open: OpenEnds): string {
+  const {
+    operation,
+    outageNanos,
+    recoveredNanos,
+    baselineP99Nanos: usualNanos,
+    degradedP99Nanos: slowNanos,
+  } = cost;
+  const parts = [
+    ...(outageNanos > 0 ? [`was unavailable for ${formatNanos(outageNanos)}`] : []),
+    ...unservedParts(cost, episodes),
+  ];
+  if (recoveredNanos === "never") parts.push(open.outage);
+  else if (recoveredNanos !== "unknown" && recoveredNanos > 0)
+    parts.push(`recovered after ${formatNanos(recoveredNanos)}`);
+  if (parts.length === 0) parts.push("was slower");
+  // The p99 of a few hundred operations varies by 10% through noise alone.
+  const factor = cost.wasSlow ? 1.1 : 1.5;
+  const isSlower = usualNanos !== null && slowNanos !== null && slowNanos > factor * usualNanos;
+  const tail = isSlower
+    ? `, with a p99 of ${formatNanos(slowNanos)} instead of ${formatNanos(usualNanos)}`
+    : "";
+  const inconclusive = recoveredNanos === "unknown" ? ` ${open.recovery}` : "";
+  return `${operation} ${listed(parts)}${tail}.${inconclusive}`;
+}
+
+function unservedParts({ unserved }: Cost, episodes: readonly Episode[]): string[] {
+  const parts = (
+    [
+      ["failed", unserved.failed],
+      ["had an unknown outcome", unserved.unknown],
+      ["got no response", unserved.unanswered - unserved.killed],
+      ["was killed with its function", unserved.killed],
+    ] as const
+  ).flatMap(([what, count]) =>
+    count === 0 ? [] : `${what} ${count === 1 ? "once" : `${formatCount(count)} times`}`,
+  );
+  if (parts.length === 0) return [];
+  const inAll = episodes.length > 1 ? " in total" : "";
+  const usual = unserved.usual > 0 ? ` (baseline: ${formatCount(unserved.usual)})` : "";
+  return [...parts.slice(0, -1), `${parts.at(-1)}${inAll}${usual}`];
+}
+
+const listed = (parts: readonly string[]): string =>
+  parts.length < 2 ? parts.join("") : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}`;
+
+/** Returns the "affected" cell for a fault that had no visible effect on any operation. */
+function unaffectedCell(episodes: readonly Episode[]): string {
+  const { spared, inconclusive } = unaffectedOf(episodes);
+  if (spared.length === 0) return "unknown";
+  return inconclusive.length === 0 ? "none" : "none seen";
+}
+
+const unservedCell = (cost: Cost): string =>
+  unservedCount(cost) === 0 ? NONE : formatCount(unservedCount(cost));
+
+/** One row for each fault and affected operation. Empty if the impact of no fault is known. */
+export function costsTable(faults: FaultsResult | undefined): Table {
+  const groups = episodeGroups(faults?.periods ?? []);
+  const isKnown = groups.some(({ episodes }) => comparableOf(episodes).length > 0);
+  const rows = (isKnown ? groups : []).flatMap((group) => {
+    const costs = costsOf(group.episodes);
+    return (costs.length === 0 ? [undefined] : costs).map((cost) => ({ ...group, cost }));
+  });
+  return tableOf("Impact of each fault", rows, [
+    textColumn("fault", ({ fault }) => fault, { ...FAULT_NAME, groups: true }),
+    textColumn("affected", ({ cost, episodes }) => cost?.operation ?? unaffectedCell(episodes), FAULT_NAME),
+    rows.some(({ cost }) => cost !== undefined && unservedCount(cost) > 0) &&
+      numberColumn("not served", ({ cost }) => (cost === undefined ? NONE : unservedCell(cost))),
+    numberColumn("outage", ({ cost }) => shown(cost?.outageNanos)),
+    numberColumn("recovery time", ({ cost }) => (cost === undefined ? NONE : recovered(cost))),
+    numberColumn("baseline p99", ({ cost }) => shown(cost?.baselineP99Nanos)),
+    numberColumn("degraded p99", ({ cost }) => shown(cost?.degradedP99Nanos)),
+  ]);
+}
+
+const UNTOUCHED: Readonly<Record<string, string>> = {
+  link: "it delayed or lost no message. Messages within one node do not pass through the network",
+  partition: "it blocked no message. Messages within one node do not pass through the network",
+  slowCpu: "it slowed no step, because its target used no CPU time",
+  disk: "its disk was not used",
+};
+
+/** Returns a sentence for each fault that touched nothing in any of its occurrences. */
+export function untouchedFaults(variants: readonly VariantResult[]): string[] {
+  const found = variants.flatMap(({ variant, faults }) =>
+    faultGroups(faults?.periods ?? [])
+      .filter(({ periods }) => periods.every(({ untouched }) => untouched))
+      .map(({ fault, periods }) => ({ variant, fault, kind: periods[0]!.kind })),
+  );
+  return [...groupBy(found, ({ fault }) => fault)].slice(0, SENTENCES_MAX).map(([fault, own]) => {
+    const where =
+      own.length === variants.length ? "" : ` in ${own.map(({ variant }) => `"${variant}"`).join(", ")}`;
+    return `The fault "${fault}" touched nothing${where}: ${UNTOUCHED[own[0]!.kind]}.`;
+  });
+}
+
+/**
+ * One row for each variant and fault, with the operation that the fault affected most. Each further view
+ * change of a fault adds a row.
+ */
+export function comparedCostsTable({ variants }: ScenarioResult): Table {
+  const rows = variants.flatMap(({ variant, faults }) =>
+    episodeGroups(faults?.periods ?? []).flatMap(({ fault, episodes }) => {
+      const [first, ...further] = changesAfter(faults!, episodes);
+      const costs = costsOf(episodes);
+      // One request type would understate the losses, and would not be comparable between variants.
+      const worst =
+        costs.find((each) => each.operation === "request" && unservedCount(each) > 0) ??
+        costs.find(
+          (each) =>
+            unservedCount(each) > 0 &&
+            each.affectedNanos >= costs[0]!.affectedNanos / 2 &&
+            each.outageNanos >= costs[0]!.outageNanos / 2,
+        ) ??
+        costs.at(0);
+      return [first, ...further].map((change, i) => ({
+        variant,
+        fault,
+        episodes,
+        worst,
+        change,
+        number: i + 1,
+      }));
+    }),
+  );
+  type Row = (typeof rows)[number];
+  const once = (cell: (row: Row) => string) => (row: Row) => (row.number === 1 ? cell(row) : "");
+  const hasSeveralFaults = rows.some(
+    ({ variant, number }, i) => number === 1 && rows[i - 1]?.variant === variant,
+  );
+  const phaseCell = ({ change }: Row, phase: ChangePhase): string =>
+    change?.phases.get(phase) === null ? "never" : shown(change?.phases.get(phase));
+  return tableOf("Impact of the faults", rows, [
+    textColumn("variant", ({ variant }) => variant, { groups: true, wrapAt: 24 }),
+    hasSeveralFaults &&
+      textColumn(
+        "fault",
+        once(({ fault }) => fault),
+        FAULT_NAME,
+      ),
+    textColumn(
+      "most affected",
+      once(({ worst, episodes }) => worst?.operation ?? unaffectedCell(episodes)),
+      FAULT_NAME,
+    ),
+    rows.some(({ worst }) => worst !== undefined && unservedCount(worst) > 0) &&
+      numberColumn(
+        "not served",
+        once(({ worst }) => (worst === undefined ? NONE : unservedCell(worst))),
+      ),
+    numberColumn(
+      "outage",
+      once(({ worst }) => shown(worst?.outageNanos)),
+    ),
+    rows.some(({ number }) => number > 1) &&
+      numberColumn("change", ({ change, number }) => (change === undefined ? NONE : String(number))),
+    ...CHANGE_PHASES.map(
+      (phase) =>
+        rows.some(({ change }) => change?.phases.has(phase)) &&
+        numberColumn(phase, (row: Row) => phaseCell(row, phase)),
+    ),
+    numberColumn(
+      "recovery time",
+      once(({ worst }) => (worst === undefined ? NONE : recovered(worst))),
+    ),
+  ]);
+}

@@ -1,0 +1,195 @@
+/** The tables of a run's operations. They share their columns, so a figure looks the same in each of them. */
+
+import { serviceIn } from "../../../experiments/faults/service.ts";
+import { measureFaults } from "../../../experiments/run/expectations.ts";
+import { combinedFailures } from "../../../experiments/run/failures.ts";
+import { hasStoppedServing, healthOf } from "../../../experiments/run/health.ts";
+import { latencyOf } from "../../../experiments/run/latency.ts";
+import type { ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
+import { LATENCY_METRICS, type LatencyMetric, shownMetric } from "../../../scenarios/format/metrics.ts";
+import { estimateLatency, estimatePerSecond, formatAvailability, formatCount } from "../../render/format.ts";
+import {
+  type ColumnOf,
+  estimateCell,
+  numberColumn,
+  type Table,
+  tableOf,
+  textColumn,
+} from "../../render/table-description.ts";
+import { failuresCell, failuresOf } from "../failure-rates.ts";
+import { qualificationsOf, verdictOf } from "./summary.ts";
+import { distinctOperations, mainOperation } from "./variant.ts";
+import { verdictCell } from "./variant-tables.ts";
+
+type Operation = VariantResult["operations"][number];
+type OperationColumn = ColumnOf<Operation>;
+
+const NO_OPERATIONS = { whenEmpty: "No operation completed in the measured period." };
+/** Beyond this many rows, a brief comparison keeps only the main operation and those with expectations. */
+const COMPARED_ROWS_MAX = 12;
+/** A brief table with more rows than the first number is cut to the second. */
+const BRIEF_ROWS_MAX = 30;
+const BRIEF_ROWS_CUT = 10;
+
+const name: OperationColumn = textColumn("operation", ({ operation }) => operation, { shortenTo: 28 });
+const count: OperationColumn = numberColumn("count", (each) => formatCount(each.count));
+const throughput: OperationColumn = numberColumn("throughput", ({ throughputPerSecond }) =>
+  estimateCell(estimatePerSecond(throughputPerSecond)),
+);
+
+/** Returns the column of failure rates, or false if all operations succeeded. */
+const failureRate = (variant: VariantResult): OperationColumn | false =>
+  failuresOf(variant).length > 0 &&
+  numberColumn("failures", ({ operation }) => failuresCell(combinedFailures([variant], operation)));
+
+function availabilityCell({ faults }: VariantResult, operation: string): string {
+  const fraction = faults === undefined ? 1 : measureFaults(faults, "availability", operation);
+  return fraction === null ? "–" : formatAvailability(fraction);
+}
+
+/** Returns the column of availabilities, or false if no operation had an outage. */
+const availability = (variant: VariantResult): OperationColumn | false =>
+  serviceIn(variant.faults).some((each) => (each.availability ?? 1) < 1) &&
+  numberColumn("availability", ({ operation }) => availabilityCell(variant, operation));
+
+/** Warns that the latencies of a variant that stopped serving say nothing about the operations it left waiting. */
+function survivorNotes(variants: readonly VariantResult[]): string[] {
+  const stopped = variants.filter((variant) =>
+    variant.operations.some(({ operation }) => hasStoppedServing([healthOf(variant)], operation)),
+  );
+  const where = variants.length === 1 ? "" : ` in ${stopped.map(({ variant }) => `"${variant}"`).join(", ")}`;
+  return stopped.length === 0
+    ? []
+    : [`Service did not recover${where}, so the latencies cover only the operations that succeeded.`];
+}
+
+/** Returns the column of failed operations, or false if none failed. */
+const failed = (operations: readonly Operation[]): OperationColumn | false =>
+  operations.some((each) => each.failed > 0) &&
+  numberColumn("failed", (each) => ({
+    text: formatCount(each.failed),
+    tone: each.failed > 0 ? "bad" : undefined,
+  }));
+
+/** Returns the column of operations with an unknown outcome, or false if there are none. */
+const unknown = (operations: readonly Operation[]): OperationColumn | false =>
+  operations.some((each) => each.unknown > 0) && numberColumn("unknown", (each) => formatCount(each.unknown));
+
+/** Returns a column for each wanted latency that the operations have. Older results lack some percentiles. */
+const latencies = (operations: readonly Operation[], wanted: readonly LatencyMetric[]): OperationColumn[] =>
+  wanted
+    .filter((metric) => operations.every((each) => each[`${metric}Nanos`] !== undefined))
+    .map((metric) =>
+      numberColumn(shownMetric(metric), (each) =>
+        estimateCell(estimateLatency(latencyOf(each, metric), each.count)),
+      ),
+    );
+
+const counts = (operations: readonly Operation[]): (OperationColumn | false)[] => [
+  name,
+  count,
+  failed(operations),
+  unknown(operations),
+  throughput,
+];
+
+/** Every figure of every operation. */
+export function operationsTable(variant: VariantResult): Table {
+  const operations = distinctOperations(variant);
+  const columns = [
+    ...counts(operations),
+    failureRate(variant),
+    availability(variant),
+    ...latencies(operations, LATENCY_METRICS),
+  ];
+  return tableOf("Operations", operations, columns, { ...NO_OPERATIONS, notes: survivorNotes([variant]) });
+}
+
+/** The same figures in two tables, each narrow enough for a terminal. */
+export function narrowOperationsTables(variant: VariantResult): Table[] {
+  const operations = distinctOperations(variant);
+  const stacked = latencies(operations, LATENCY_METRICS).map(
+    (each): OperationColumn => ({ ...each, interval: "below" }),
+  );
+  return [
+    tableOf(
+      "Operations",
+      operations,
+      [...counts(operations), failureRate(variant), availability(variant)],
+      NO_OPERATIONS,
+    ),
+    tableOf("Latencies", operations, [{ ...name, title: "latency" }, ...stacked], {
+      notes: survivorNotes([variant]),
+    }),
+  ];
+}
+
+/** The main figures of each operation, or of the most frequent ones, with the main operation first. */
+export function briefOperationsTable(variant: VariantResult): Table {
+  const main = mainOperation({ variants: [variant] });
+  const all = distinctOperations(variant);
+  const isCut = all.length > BRIEF_ROWS_MAX;
+  const operations = (isCut ? all.toSorted((a, b) => b.count - a.count) : all)
+    .toSorted((a, b) => Number(b.operation === main) - Number(a.operation === main))
+    .slice(0, isCut ? BRIEF_ROWS_CUT : undefined);
+  const columns = [
+    name,
+    failureRate(variant),
+    availability(variant),
+    throughput,
+    ...latencies(operations, ["p50", "p95", "p99"]),
+  ];
+  const notes = [
+    ...(isCut
+      ? [`These are the ${operations.length} most frequent of ${formatCount(all.length)} operations.`]
+      : []),
+    ...survivorNotes([variant]),
+  ];
+  return tableOf("Operations", operations, columns, { ...NO_OPERATIONS, notes });
+}
+
+/** One row for each variant and operation. */
+export function variantsTable(result: ScenarioResult, { brief }: { readonly brief: boolean }): Table {
+  const all = result.variants.flatMap(distinctOperations);
+  const main = mainOperation(result);
+  const showsAll = !brief || all.length <= COMPARED_ROWS_MAX;
+  const rows = result.variants.flatMap((variant) => {
+    const isRelevant = ({ operation }: Operation): boolean =>
+      operation === main ||
+      operation === failuresOf(variant)[0]?.operation ||
+      variant.expectations.some(({ expression }) => expression.startsWith(`${operation}.`));
+    const shown = distinctOperations(variant).filter((each) => showsAll || isRelevant(each));
+    const plain = verdictOf(result, variant);
+    const verdict = plain === "held" && qualificationsOf([variant]).length > 0 ? "warning" : plain;
+    const operations = shown.length === 0 ? [undefined] : shown;
+    return operations.map((operation, i) => ({ variant, verdict, operation, isFirst: i === 0 }));
+  });
+  type Row = (typeof rows)[number];
+  const ofOperation = (column: OperationColumn, otherwise = ""): ColumnOf<Row> => ({
+    ...column,
+    cell: ({ operation }) => (operation === undefined ? otherwise : column.cell(operation)),
+  });
+  return tableOf(
+    "Variants",
+    rows,
+    [
+      textColumn("variant", ({ variant }) => variant.variant, { groups: true, wrapAt: 30 }),
+      ofOperation({ ...name, shortenTo: 26 }, "no operation completed"),
+      result.variants.some((variant) => failuresOf(variant).length > 0) &&
+        numberColumn("failures", ({ variant, operation }: Row) => {
+          const failures = operation
+            ? combinedFailures([variant], operation.operation)
+            : failuresOf(variant)[0];
+          return operation === undefined && failures === undefined ? "–" : failuresCell(failures);
+        }),
+      result.variants.some(({ faults }) => serviceIn(faults).some(({ outageNanos }) => outageNanos > 0)) &&
+        numberColumn("availability", ({ variant, operation }: Row) =>
+          operation === undefined ? "" : availabilityCell(variant, operation.operation),
+        ),
+      ...[throughput, ...latencies(all, ["p50", "p99"])].map((column) => ofOperation(column)),
+      rows.some(({ verdict }) => verdict !== "untested") &&
+        textColumn("verdict", ({ verdict, isFirst }) => (isFirst ? verdictCell(verdict) : "")),
+    ],
+    { notes: survivorNotes(result.variants) },
+  );
+}

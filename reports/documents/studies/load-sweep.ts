@@ -1,0 +1,205 @@
+/** Reports a load sweep: simulated latency by load, compared with any measurements of the real system. */
+
+import { combinedFailures } from "../../../experiments/run/failures.ts";
+import { assess, type Finding, hasStoppedServing } from "../../../experiments/run/health.ts";
+import { isLowerBound } from "../../../experiments/run/metrics.ts";
+import type { Estimate, OperationFailures } from "../../../experiments/run/result.ts";
+import { measuredAt, type SweepQuestion } from "../../../experiments/sweep/question.ts";
+import type { SweepResult } from "../../../experiments/sweep/result.ts";
+import type { SweepMetric, SweepPoint, SweepRun } from "../../../experiments/sweep/sweep-types.ts";
+import { isLatencyMetric, LATENCY_METRICS, shownMetric } from "../../../scenarios/format/metrics.ts";
+import { formatCount, formatDifference, formatNanos, type ShownEstimate } from "../../render/format.ts";
+import type { Cell } from "../../render/table-description.ts";
+import {
+  type ColumnOf,
+  estimateCell,
+  numberColumn,
+  type Table,
+  tableOf,
+  textColumn,
+} from "../../render/table-description.ts";
+import { failuresCell } from "../failure-rates.ts";
+import { hasServiceFinding, healthCell } from "../findings.ts";
+import { asLowerBound, formatOf } from "../metrics.ts";
+import { closeness } from "../run/measurements.ts";
+
+/** An operation, and the latency metrics to show for it. */
+export interface ShownOperation {
+  readonly operation: string;
+  readonly metrics: readonly SweepMetric[];
+}
+
+/** A latency at one load. */
+export interface LoadLatency {
+  readonly operation: string;
+  readonly metric: SweepMetric;
+  readonly offeredPerSecond: number;
+  /** Undefined if the point has not been run or the operation never completed. */
+  readonly simulated: Estimate | undefined;
+  readonly measuredNanos: number | undefined;
+  /** The relative error of the simulated mean against the measured value. */
+  readonly difference: number | undefined;
+}
+
+/**
+ * Returns the requested metric if there is one. Otherwise returns p50, p99 and any measured percentiles of
+ * each operation that has measurements, or of the default operation if none has.
+ */
+export function shownOperations(
+  { points }: SweepResult,
+  { operation, metric, isChosen }: SweepQuestion,
+): ShownOperation[] {
+  if (isChosen) return [{ operation, metrics: [metric] }];
+  const measured = points.flatMap(({ load }) => load!.measured);
+  const names = new Set(measured.map((each) => each.operation));
+  return [...(names.size > 0 ? names : [operation])].map((name) => {
+    const own = measured.filter((each) => each.operation === name).map((each) => each.metric);
+    const metrics = LATENCY_METRICS.filter((each) => ["p50", "p99", ...own].includes(each));
+    return { operation: name, metrics };
+  });
+}
+
+export function loadLatencies(
+  { points }: SweepResult,
+  { operation, metrics }: ShownOperation,
+): LoadLatency[] {
+  return metrics.flatMap((metric) =>
+    points.map((point): LoadLatency => {
+      const { offeredPerSecond, measured } = point.load!;
+      const simulated = measuredAt(point, { operation, metric });
+      const measuredNanos = measured.find(
+        (each) => each.operation === operation && each.metric === metric,
+      )?.nanos;
+      const isCompared = simulated !== undefined && measuredNanos !== undefined;
+      const difference = isCompared ? simulated.mean / measuredNanos - 1 : undefined;
+      return { operation, metric, offeredPerSecond, simulated, measuredNanos, difference };
+    }),
+  );
+}
+
+const isMeasured = ({ measuredNanos }: LoadLatency): boolean => measuredNanos !== undefined;
+
+/** Formats a load as `3,000/s`, which matches the variant names of the published scenarios. */
+const formatLoad = (perSecond: number): string =>
+  `${perSecond < 100 ? Number(perSecond.toPrecision(3)) : formatCount(Number(perSecond.toPrecision(4)))}/s`;
+
+/** The latencies of one operation, with one row for each load. */
+export function loadTable(result: SweepResult, shown: ShownOperation): Table {
+  const { points } = result;
+  const columns = shown.metrics.flatMap((metric): (ColumnOf<number> | false)[] => {
+    const latencies = loadLatencies(result, { ...shown, metrics: [metric] });
+    const hasMeasured = latencies.some(isMeasured);
+    return [
+      numberColumn(`${shown.operation} ${shownMetric(metric)}`, (i) =>
+        valueCellAt(points[i]!, { ...shown, metric }),
+      ),
+      hasMeasured && numberColumn("measured", (i) => optional(latencies[i]!.measuredNanos, formatNanos)),
+      hasMeasured && numberColumn("difference", (i) => optional(latencies[i]!.difference, formatDifference)),
+    ];
+  });
+  return tableOf(
+    `${shown.operation} by load`,
+    [...points.keys()],
+    [
+      numberColumn("load", (i) => formatLoad(points[i]!.load!.offeredPerSecond)),
+      points.some((point) => hasServiceFinding(findingsAt(point))) &&
+        textColumn("health", (i) => healthCell(findingsAt(points[i]!))),
+      points.some((point) => failuresAt(point, shown.operation)) &&
+        numberColumn("failures", (i) => failuresCellAt(points[i]!, shown.operation)),
+      ...columns,
+    ],
+    { notes: result.seeds.length > 1 ? ["Each value is the mean of the runs' values."] : [] },
+  );
+}
+
+export const failuresAt = ({ runs }: SweepPoint, operation: string): OperationFailures | undefined =>
+  combinedFailures(
+    runs.flatMap((run) => run ?? []),
+    operation,
+  );
+
+export const failuresCellAt = (point: SweepPoint, operation: string): Cell | string =>
+  point.runs.some((run) => run) ? failuresCell(failuresAt(point, operation)) : "";
+
+const runsAt = ({ runs }: SweepPoint): SweepRun[] => runs.flatMap((run) => run ?? []);
+
+export const findingsAt = (point: SweepPoint): Finding[] => assess(runsAt(point));
+
+/** Returns why a point's value is incomplete, or undefined if it is not. */
+export function caveatAt(
+  point: SweepPoint,
+  question: SweepQuestion,
+): "not recovered" | "survivors only" | undefined {
+  const runs = runsAt(point);
+  if (runs.some(({ service }) => isLowerBound(service, question))) return "not recovered";
+  return isLatencyMetric(question.metric) && hasStoppedServing(runs, question.operation)
+    ? "survivors only"
+    : undefined;
+}
+
+/** Formats the metric at a point, or returns undefined if it has no value there. */
+export function shownAt(point: SweepPoint, question: SweepQuestion): ShownEstimate | undefined {
+  const found = measuredAt(point, question);
+  if (found === undefined) return undefined;
+  const shown = formatOf(question.metric).estimate(found);
+  const caveat = caveatAt(point, question);
+  if (caveat === "survivors only") return { mean: `${shown.mean} (survivors)`, interval: null };
+  return caveat === undefined ? shown : asLowerBound(shown);
+}
+
+export function valueCellAt(point: SweepPoint, question: SweepQuestion): Cell {
+  const shown = shownAt(point, question);
+  return shown === undefined ? missingCell(point) : estimateCell(shown);
+}
+
+const optional = (value: number | undefined, format: (value: number) => string): string =>
+  value === undefined ? "" : format(value);
+
+/** The cell of a point that has no value: it was not run, or the operation never completed. */
+const missingCell = ({ runs }: SweepPoint): string => (runs.some((run) => run) ? "–" : "not run");
+
+/** Summarises the sweep in a few sentences, the most important first. */
+export function loadSentences(result: SweepResult, question: SweepQuestion): string[] {
+  const shown = shownOperations(result, question);
+  const latencies = shown.flatMap((each) => loadLatencies(result, each));
+  return latencies.some(isMeasured)
+    ? measuredSentences(latencies)
+    : shown.flatMap((each) => rise(result, each));
+}
+
+function measuredSentences(latencies: readonly LoadLatency[]): string[] {
+  const compared = latencies.filter(
+    (each): each is LoadLatency & { readonly difference: number } => each.difference !== undefined,
+  );
+  const missing = latencies.filter(isMeasured).length - compared.length;
+  const unfinished = missing === 0 ? [] : [`${missing} more measured latencies have not been simulated yet.`];
+  const kinds = closeness(compared);
+  if (kinds.length === 0) return unfinished;
+  const furthest = kinds.map(({ of }) => {
+    const { operation, metric, offeredPerSecond, difference } = of.reduce((most, each) =>
+      Math.abs(each.difference) > Math.abs(most.difference) ? each : most,
+    );
+    return `${formatDifference(difference)} (${operation} ${shownMetric(metric)} at ${formatLoad(offeredPerSecond)})`;
+  });
+  const loads = latencies.filter(isMeasured).map(({ offeredPerSecond }) => offeredPerSecond);
+  const lowest = Math.min(...loads);
+  const isBelow = latencies.some(({ offeredPerSecond }) => offeredPerSecond < lowest);
+  return [
+    `Simulated vs. measured latency: ${kinds.map(({ words }) => words).join(", ")}.`,
+    `Largest differences: ${furthest.join(" and ")}.`,
+    ...unfinished,
+    ...(isBelow ? [`There are no measurements below ${formatLoad(lowest)}.`] : []),
+  ];
+}
+
+/** Reports the latency at the lowest and the highest load, for sweeps without measurements. */
+function rise(result: SweepResult, shown: ShownOperation): string[] {
+  return shown.metrics.flatMap((metric) => {
+    const own = loadLatencies(result, { ...shown, metrics: [metric] }).filter(({ simulated }) => simulated);
+    const [first, last] = [own[0], own.at(-1)];
+    if (first === undefined || last === undefined || first === last) return [];
+    const describe = ({ simulated, offeredPerSecond }: LoadLatency): string =>
+      `${formatOf(metric).value(simulated!.mean)} at ${formatLoad(offeredPerSecond)}`;
+    return [`${shown.operation} ${shownMetric(metric)}: ${describe(first)}, ${describe(last)}.`];
+  });
+}

@@ -1,0 +1,324 @@
+/** The terminal report of a sweep, and the columns of its CSV and Parquet files. */
+
+import pc from "picocolors";
+import { isLowerBound, measureRun } from "../../../experiments/run/metrics.ts";
+import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
+import { effectsOf } from "../../../experiments/sweep/effects.ts";
+import type { SweepQuestion } from "../../../experiments/sweep/question.ts";
+import type { SweepResult } from "../../../experiments/sweep/result.ts";
+import type { SweepPoint, SweepRun } from "../../../experiments/sweep/sweep-types.ts";
+import {
+  FAULT_METRICS,
+  isLatencyMetric,
+  LATER_PERCENTILES,
+  ORIGINAL_PERCENTILES,
+} from "../../../scenarios/format/metrics.ts";
+import { readQuantity } from "../../charts/common/setting.ts";
+import type { Blocks, Column } from "../../render/columns.ts";
+import { firstRows, numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
+import { paragraph, shortened, textTable } from "../../render/text-table.ts";
+import { failureSentences } from "../failure-rates.ts";
+import { findingSentences, hasServiceFinding, healthCell } from "../findings.ts";
+import { formatOf, meanLabel } from "../metrics.ts";
+import { faultColumnName } from "../run/operations.ts";
+import {
+  caveatAt,
+  failuresAt,
+  failuresCellAt,
+  findingsAt,
+  loadSentences,
+  loadTable,
+  shownOperations,
+  valueCellAt,
+} from "./load-sweep.ts";
+import { sensitivitySentences, sensitivityTable } from "./sensitivity.ts";
+
+/** The terminal shows this many points. The files have all of them. */
+const POINTS_SHOWN_MAX = 40;
+
+/** The content of a sweep's report, for any kind of sweep. */
+export interface SweepSummary {
+  readonly title: string;
+  /** The worst findings. They come before everything else. */
+  readonly failures: readonly string[];
+  readonly sentences: readonly string[];
+  readonly tables: readonly Table[];
+}
+
+/** Names a point. A sensitivity analysis names only the constant that differs from its usual value. */
+function whereOf({ constants, over }: SweepResult, point: SweepPoint): string {
+  const settings = point.values.flatMap((value, i) =>
+    constants !== undefined && value === over[i]!.values[1]
+      ? []
+      : [`${over[i]!.path}=${shortened(value, 50)}`],
+  );
+  return settings.length === 0 ? "" : ` at ${settings.join(" ")}`;
+}
+
+export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): SweepSummary {
+  const { scenario, constants, points } = result;
+  const assessed = points.map((point) => ({
+    point,
+    findings: findingsAt(point),
+    where: whereOf(result, point),
+  }));
+  const failures = [
+    ...findingSentences(assessed, ["violation", "notRecovered", "outage", "overload"]),
+    ...failureSentences(
+      assessed.map(({ point, where }) => ({ failures: failuresAt(point, question.operation), where })),
+    ),
+    ...findingSentences(assessed, ["slowdown"]).slice(0, 1),
+    ...findingSentences(assessed, ["extrapolation"]),
+  ];
+  const what = meanLabel(question, result.seeds.length);
+  const kind = isLatencyMetric(question.metric) ? "latency" : question.metric;
+  if (isOverLoad(result)) {
+    return {
+      title: `${scenario}: ${kind} vs. load`,
+      failures,
+      sentences: [
+        loadSentences(result, question).join(" "),
+        ...shownOperations(result, question).flatMap(({ operation, metrics }) =>
+          shortRuns(result, { operation, metric: metrics.at(-1)! }),
+        ),
+      ],
+      tables: shownOperations(result, question).map((shown) => loadTable(result, shown)),
+    };
+  }
+  if (constants !== undefined) {
+    return {
+      title: `${scenario}: sensitivity of ${question.operation} ${kind}`,
+      failures,
+      sentences: [...sensitivitySentences(result, question), ...shortRuns(result, question)],
+      tables: [sensitivityTable(result, question)],
+    };
+  }
+  return {
+    title: `${scenario}: ${what}`,
+    failures,
+    sentences: [...effectSentences(result, question), ...shortRuns(result, question)],
+    tables: [pointsTable(result, question)],
+  };
+}
+
+function shortRuns({ points }: SweepResult, shown: Pick<SweepQuestion, "operation" | "metric">): string[] {
+  const counts = points.flatMap(({ runs }) =>
+    runs.map((run) => run?.operations.find(({ operation }) => operation === shown.operation)?.count ?? 0),
+  );
+  return shortRunWarnings(shown, counts);
+}
+
+export const isOverLoad = ({ points }: SweepResult): boolean => points.some(({ load }) => load !== undefined);
+
+export function renderSweep(result: SweepResult, question: SweepQuestion, colour: boolean): string {
+  const colours = pc.createColors(colour);
+  const { title, failures, sentences, tables } = sweepSummaryOf(result, question);
+  const shown = tables
+    .filter(({ rows }) => rows.length > 0)
+    .flatMap((table) => [textTable(firstRows(table, POINTS_SHOWN_MAX, "the files"), colours), ""]);
+  const paragraphs = sentences.length === 0 ? [] : [...sentences.map((sentence) => paragraph(sentence)), ""];
+  // For a grid sweep the table is the main result, so it comes before the ranking.
+  const isGrid = !isOverLoad(result) && result.constants === undefined;
+  return [
+    colours.bold(title),
+    "",
+    ...(failures.length === 0 ? [] : [...failures.map((each) => colours.yellow(paragraph(each))), ""]),
+    ...(isGrid ? [...shown, ...paragraphs] : [...paragraphs, ...shown]),
+    paragraph(factsOf(result)),
+    "",
+  ].join("\n");
+}
+
+/** Returns the footnote: the number of points and seeds, and where the runs came from. */
+function factsOf(result: SweepResult): string {
+  const { points, seeds, resumed, stopped, notContinued } = result;
+  const facts = [
+    `${points.length} point${points.length === 1 ? "" : "s"}, ${seeds.length} seed${seeds.length === 1 ? "" : "s"} each`,
+    ...(resumed > 0 ? [resumed === 1 ? "1 saved run was reused" : `${resumed} saved runs were reused`] : []),
+    ...(stopped
+      ? [notContinued ? missingRuns(result) : "stopped early; run the same command to continue"]
+      : []),
+  ];
+  return [`${facts.join("; ")}.`, ...versionSentences(result)].join(" ");
+}
+
+export function missingRuns({ points }: SweepResult): string {
+  const runs = points.flatMap((point) => point.runs);
+  return `${runs.filter((run) => !run).length} of ${runs.length} runs are missing`;
+}
+
+/** One row for each point: the values of the swept settings, and the metric. */
+function pointsTable({ over, points, seeds }: SweepResult, question: SweepQuestion): Table {
+  return tableOf("Points", points, [
+    ...over.map(({ path }, i) => textColumn(path, ({ values }: SweepPoint) => values[i]!)),
+    points.some((point) =>
+      findingsAt(point).some((each) => each.kind === "overload" || hasServiceFinding([each])),
+    ) && textColumn("health", (point) => healthCell(findingsAt(point))),
+    points.some((point) => failuresAt(point, question.operation)) &&
+      numberColumn("failures", (point) => failuresCellAt(point, question.operation)),
+    numberColumn(meanLabel(question, seeds.length), (point) => valueCellAt(point, question)),
+  ]);
+}
+
+/** Ranks the swept fields by their effect, if there are several. */
+export function effectSentences(result: SweepResult, question: SweepQuestion): string[] {
+  const effects = effectsOf(result, question);
+  if (effects.length < 2) return [];
+  if (result.points.some((point) => caveatAt(point, question)))
+    return ["The settings are not ranked, because service did not recover at some points."];
+  const format = formatOf(question.metric).value;
+  return effects.map(({ path, levels, range, bySeed }, i) => {
+    const sorted = [...levels].sort((a, b) => a.mean - b.mean);
+    const [least, most] = [sorted[0]!, sorted.at(-1)!];
+    const rank = i === 0 && range > 0 ? `${path} has the largest effect` : path;
+    return `${rank}: from ${format(least.mean)} at ${least.value} to ${format(most.mean)} at ${most.value}, a range of ${(100 * range).toFixed(0)}% of the mean${bySeed !== null && bySeed.low! <= 0 ? " (not significant)" : ""}.`;
+  });
+}
+
+/**
+ * Describes the bokisim versions that produced the runs and whether they agree. Returns nothing if all runs
+ * are from the current version.
+ */
+export function versionSentences(result: SweepResult): string[] {
+  const { points, bokisimVersion, repeated = [], notContinued } = result;
+  const counts = new Map<string, number>();
+  for (const run of points.flatMap(({ runs }) => runs)) {
+    if (!run) continue;
+    const version = versionOf(run, result);
+    counts.set(version, (counts.get(version) ?? 0) + 1);
+  }
+  const [[first] = [bokisimVersion], ...others] = counts;
+  const made =
+    others.length > 0
+      ? `Runs by bokisim version: ${[...counts].map(([version, count]) => `${count} by ${version}`).join(", ")}.`
+      : `The runs were produced by bokisim ${first}.`;
+  const held = repeated.map(
+    ({ variant, settings, seed, bokisimVersion: of, repeatedBy, same }) =>
+      `Version ${repeatedBy} repeated a run of ${of} (${[...(variant === undefined ? [] : [variant]), ...settings.map((each) => shortened(each, 50)), `seed ${seed}`].join(", ")}) and got ${same ? "the same digest" : "a different digest, so it added no runs"}.`,
+  );
+  return [
+    ...(others.length > 0 || first !== bokisimVersion ? [made] : []),
+    ...(others.length > 0 || notContinued === "model" ? held : []),
+    ...(notContinued === "scenario"
+      ? [`The scenario has changed since these runs were saved, so version ${bokisimVersion} added no runs.`]
+      : []),
+  ];
+}
+
+const versionOf = (run: SweepRun, { bokisimVersion }: SweepResult): string =>
+  run.bokisimVersion ?? bokisimVersion;
+
+const NANOS = (["mean", ...ORIGINAL_PERCENTILES, "max"] as const).map((each) => `${each}Nanos` as const);
+
+const UNIT_NAMES = {
+  nanos: "Nanos",
+  bytes: "Bytes",
+  bits: "BitsPerSecond",
+  rate: "PerSecond",
+  share: "Share",
+  number: "",
+} as const;
+
+/**
+ * Parses a field's values as numbers, if all are quantities of the same kind. Returns undefined otherwise.
+ */
+function numbersOf(
+  written: readonly string[],
+): { readonly unit: string; readonly byText: ReadonlyMap<string, number> } | undefined {
+  const read = written.map((text) => ({ text, quantity: readQuantity(text) }));
+  const dimensions = new Set(read.map(({ quantity }) => quantity?.dimension));
+  const [dimension] = dimensions;
+  if (dimension === undefined || dimensions.size > 1) return undefined;
+  return {
+    unit: UNIT_NAMES[dimension],
+    byText: new Map(read.map(({ text, quantity }) => [text, quantity!.value])),
+  };
+}
+
+const RUNS_AT_A_TIME = 20_000;
+
+/** Splits `sweepColumns` into lazily built blocks of about `RUNS_AT_A_TIME` runs. */
+export function sweepBlocks(result: SweepResult): Blocks {
+  const { points, seeds } = result;
+  const size = Math.max(1, Math.floor(RUNS_AT_A_TIME / seeds.length));
+  // Every block must have the same columns.
+  const withInstances = hasInstances(result);
+  return Array.from(
+    { length: Math.max(1, Math.ceil(points.length / size)) },
+    (_, i) => () =>
+      sweepColumns({ ...result, points: points.slice(i * size, (i + 1) * size) }, withInstances),
+  );
+}
+
+const INSTANCE_COLUMNS = [
+  "calls",
+  "coldCalls",
+  "rejected",
+  "started",
+  "evicted",
+  "busyGibSeconds",
+  "idleGibSeconds",
+] as const;
+
+const hasInstances = ({ points }: SweepResult): boolean =>
+  points.some(({ runs }) => runs.some((run) => run?.instances !== undefined));
+
+/** Returns one row per run and operation. The columns of swept fields are named after their paths. */
+export function sweepColumns(result: SweepResult, withInstances = hasInstances(result)): Column[] {
+  const { over, seeds, points } = result;
+  const rows = points.flatMap(({ values, runs }) =>
+    runs.flatMap((run, i) =>
+      (run?.operations ?? []).map((operation) => ({ values, seed: seeds[i]!, run: run!, operation })),
+    ),
+  );
+  const column = (
+    name: string,
+    type: Column["type"],
+    of: (row: (typeof rows)[number]) => string | number | null,
+  ): Column => ({
+    name,
+    type,
+    values: rows.map(of),
+  });
+  return [
+    ...over.flatMap(({ path, values: written }, i) => {
+      const text = column(path, "STRING", ({ values }) => values[i]!);
+      const numbers = numbersOf(written);
+      if (numbers === undefined) return [text];
+      const name = `${path}${numbers.unit}`;
+      const numeric = column(name, "DOUBLE", ({ values }) => numbers.byText.get(values[i]!)!);
+      return numbers.unit === "" ? [numeric] : [text, numeric];
+    }),
+    column("seed", "INT64", ({ seed }) => seed),
+    column("operation", "STRING", ({ operation }) => operation.operation),
+    column("count", "INT64", ({ operation }) => operation.count),
+    column("failed", "INT64", ({ operation }) => operation.failed),
+    column("unknown", "INT64", ({ operation }) => operation.unknown),
+    column("throughputPerSecond", "DOUBLE", ({ operation }) => operation.throughputPerSecond),
+    ...NANOS.map((name) =>
+      column(name, "DOUBLE", ({ operation }) => (operation.count === 0 ? null : operation[name])),
+    ),
+    column("digest", "STRING", ({ run }) => run.digest),
+    column("bokisimVersion", "STRING", ({ run }) => versionOf(run, result)),
+    // These come last, because scripts may address the earlier columns by position.
+    ...LATER_PERCENTILES.map((metric) =>
+      column(
+        `${metric}Nanos`,
+        "DOUBLE",
+        ({ run, operation }) => measureRun(run, { ...operation, metric }) ?? null,
+      ),
+    ),
+    ...(withInstances ? INSTANCE_COLUMNS : []).map((name) =>
+      column(`instances.${name}`, "DOUBLE", ({ run }) => run.instances?.[name] ?? null),
+    ),
+    ...FAULT_METRICS.map((metric) =>
+      column(faultColumnName(metric), "DOUBLE", ({ run, operation }) => {
+        const wanted = { operation: operation.operation, metric };
+        // Like `operations.csv`, the file has no recovery time for an operation that did not recover.
+        return metric === "recovery" && isLowerBound(run.service, wanted)
+          ? null
+          : (measureRun(run, wanted) ?? null);
+      }),
+    ),
+  ];
+}

@@ -1,0 +1,65 @@
+/** The end of a campaign's report: the faults that it covered, and its verdict. */
+
+import type { CampaignResult } from "../../../experiments/fuzz/campaign.ts";
+import { faultModelOf } from "../../../experiments/fuzz/coverage.ts";
+import { fuzzTargetOf } from "../../../models/registry.ts";
+import { type CampaignFault, isOptionalFault } from "../../../models/system/fuzz/fault-kinds.ts";
+import type { FaultModel } from "../../../models/system/fuzz/fuzzing.ts";
+import { groupBy } from "../../../sim/structures/group-by.ts";
+import { formatCount } from "../../render/format.ts";
+import { type Colours, paragraph } from "../../render/text-table.ts";
+
+const NO_BUDGET = "declare mayCrash to allow crashes";
+
+/** Lists the kinds of fault that were injected, and the others with the way to add them. */
+export function faultSummary({ campaign, faults }: CampaignResult, colours: Colours): string {
+  const model = faultModelOf(fuzzTargetOf(campaign), campaign);
+  const injected = Object.entries(faults.injected).map(([kind, runs]) => `${kind} (${formatCount(runs)})`);
+  const missed = [...groupBy(faults.missed, (kind) => whyMissed(kind, model))];
+  const leftOut = [...groupBy(faults.leftOut, (kind) => whyLeftOut(kind, model))];
+  const lines = campaign.calm
+    ? ["Injected: none. Left out: every kind, because of --no-faults."]
+    : [
+        injected.length === 0 ? "Injected: none." : `Injected (runs): ${injected.join(", ")}.`,
+        ...missed.map(([why, kinds]) => `Never occurred: ${kinds.join(", ")} (${why}).`),
+        ...leftOut.map(
+          ([why, kinds]) =>
+            `Left out: ${kinds.join(", ")} (${why ?? `add any with --faults, as in --faults ${kinds[0]}`}).`,
+        ),
+      ];
+  return [colours.bold("Fault kinds"), ...lines.map((line) => paragraph(line))].join("\n");
+}
+
+/** Returns undefined if `--faults` can add the kind. */
+const whyLeftOut = (kind: CampaignFault, { unavailable }: FaultModel): string | undefined =>
+  unavailable[kind] ?? (isOptionalFault(kind) ? undefined : NO_BUDGET);
+
+function whyMissed(kind: CampaignFault, { unavailable, byDefault, declared }: FaultModel): string {
+  const reason = unavailable[kind];
+  if (reason !== undefined) return reason;
+  if (byDefault.includes(kind)) return "try more runs";
+  if (kind === "crash" && !declared.includes(kind)) return NO_BUDGET;
+  const needsDisk = kind === "disk" || kind === "slowDisk" || kind === "diskCorruption";
+  return needsDisk ? "needs a process with hasDisk: true, or more runs" : "try more runs";
+}
+
+export function campaignVerdict(result: CampaignResult, colours: Colours): string {
+  const { outcome, failedRuns, succeeded, stopped, faults } = result;
+  const runs = `${formatCount(result.runs)} runs`;
+  const early = stopped ? " (stopped early)" : "";
+  if (outcome === "failed") return colours.red(`${formatCount(failedRuns)} of ${runs} failed${early}.`);
+  if (outcome === "passed") return colours.green(`No failures in ${runs}${early}.`);
+  if (succeeded === 0)
+    return colours.yellow(`Nothing was tested: no operation succeeded in ${runs}${early}.`);
+  const gaps = [
+    ["these declared faults never occurred", faults.missedDeclared],
+    ["no run reached these situations", result.missedSituations],
+  ] as const;
+  const buts = gaps.flatMap(([text, names]) => (names.length === 0 ? [] : [`${text}: ${names.join(", ")}`]));
+  // Scripts look for the words of a pass, which this has always been for a built-in system.
+  const start =
+    outcome === "incomplete" && faults.missedDeclared.length === 0
+      ? `No failures in ${runs}${early}. The campaign is incomplete, because`
+      : `Incomplete: none of ${runs} failed${early}, but`;
+  return colours.yellow(`${start} ${buts.join(", and ")}.`);
+}
