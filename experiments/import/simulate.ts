@@ -7,7 +7,7 @@ import { withMix } from "../../scenarios/import/application-yaml.ts";
 import { lengthOf, operationKey, type RecordedRequest } from "../../scenarios/import/executions.ts";
 import { filesOf, type Imported, type ImportedFiles } from "../../scenarios/import/import-traces.ts";
 import { ascending, rateText } from "../../scenarios/import/numbers.ts";
-import { APPLICATION_FILE, SCENARIO_FILE } from "../../scenarios/import/options.ts";
+import { APPLICATION_FILE, SCENARIO_FILE, SYSTEM_TRAITS } from "../../scenarios/import/options.ts";
 import { hasAllArrivals, type Recording } from "../../scenarios/import/recording.ts";
 import { serviceStation } from "../../scenarios/import/resources/stations.ts";
 import { connectionsText, runSizeOf, SECONDS_MAX } from "../../scenarios/import/scenario-yaml.ts";
@@ -142,7 +142,7 @@ export const isEvenlySpaced = (recording: Recording): boolean =>
 
 /** The application has the replicas of the highest load, and an autoscaler may have run fewer at another. */
 function replicaSettings({ application, stations, options }: Imported, index: number): string[] {
-  if (options.system !== "rpc" && options.system !== "openfaas") return [];
+  if (SYSTEM_TRAITS[options.system].limitsPer !== "replica") return [];
   return application.functions.flatMap(({ name, service }) => {
     const loads = serviceStation(stations, service)?.loads ?? [];
     const replicas = loads[index]?.replicas;

@@ -5,6 +5,7 @@ import { lengthOf } from "./executions.ts";
 import { flatSteps, type InferredApplication, type InferredFunction } from "./model.ts";
 import { counted, rateText, shareText } from "./numbers.ts";
 import type { ImportOptions } from "./options.ts";
+import { SYSTEM_TRAITS } from "./options.ts";
 import { knownLanguage } from "./overhead.ts";
 import { ampleServers, type Resources, type ServiceResources } from "./resources/resources.ts";
 import type { Step } from "./steps.ts";
@@ -61,7 +62,7 @@ export function applicationYaml(
     `name: ${options.name}`,
     `summary: ${counted(functions.length, "service")}, imported from ${counted(traces, "trace")}`,
     "# `run` and `capacity` warn about higher loads than these.",
-    `recorded: { rates: [${rates.map(rateText).join(", ")}], resources: ${options.system === "lambda" ? "assumed" : resources.basis} }`,
+    `recorded: { rates: [${rates.map(rateText).join(", ")}], resources: ${SYSTEM_TRAITS[options.system].limitsPer === undefined ? "assumed" : resources.basis} }`,
     ...section("variables", [
       ...(writer.hasTransport
         ? [
@@ -132,8 +133,9 @@ function functionYaml(
       ...indented(section("steps", writer.method(`${name}.${method.name}`, method, cpuShare))),
     ];
   });
-  // Nightcore has one replica on each node, which gets the limits of all recorded replicas.
-  const merged = system === "nightcore" ? replicas : 1;
+  const { limitsPer } = SYSTEM_TRAITS[system];
+  // The scenario has one node, so a limit per node combines the limits of all recorded replicas.
+  const merged = limitsPer === "node" ? replicas : 1;
   const limits = [
     ...(replicas > merged ? [`replicas: ${replicas} # instances in the traces`] : []),
     ...(cores === undefined ? [] : [`cores: ${cores * merged} # fitted`]),
@@ -142,7 +144,7 @@ function functionYaml(
   return [
     `${name}:${name === service ? "" : ` # ${printable(service)}`}`,
     `  language: ${language}`,
-    ...(system === "lambda" ? [] : indented(limits)),
+    ...(limitsPer === undefined ? [] : indented(limits)),
     ...(selfTime === "cpu" && cpuShare === 0
       ? ["  # Self time is `sleep`, because the recorded calls cannot all have been computing."]
       : []),

@@ -3,6 +3,21 @@
 export const IMPORT_SYSTEMS = ["rpc", "nightcore", "openfaas", "lambda"] as const;
 export const SELF_TIMES = ["cpu", "sleep"] as const;
 
+interface SystemTraits {
+  /** The scope of a service's cores and workers. Undefined if the system has neither nodes nor such limits. */
+  readonly limitsPer: "replica" | "node" | undefined;
+  /** Whether `nightcore.callTimeout` applies if a scenario does not set it. */
+  readonly hasDefaultTimeout: boolean;
+}
+
+/** The differences between systems that decide which resources and timeouts an import writes. */
+export const SYSTEM_TRAITS: Readonly<Record<ImportOptions["system"], SystemTraits>> = {
+  rpc: { limitsPer: "replica", hasDefaultTimeout: false },
+  openfaas: { limitsPer: "replica", hasDefaultTimeout: false },
+  nightcore: { limitsPer: "node", hasDefaultTimeout: true },
+  lambda: { limitsPer: undefined, hasDefaultTimeout: false },
+};
+
 export const APPLICATION_FILE = "app.yaml";
 export const SCENARIO_FILE = "scenario.yaml";
 

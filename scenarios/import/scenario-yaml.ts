@@ -3,7 +3,7 @@
 import { sum } from "../../sim/metrics/sum.ts";
 import type { InferredApplication } from "./model.ts";
 import { counted, rateText } from "./numbers.ts";
-import { APPLICATION_FILE, type ImportOptions } from "./options.ts";
+import { APPLICATION_FILE, type ImportOptions, SYSTEM_TRAITS } from "./options.ts";
 import { NODE_CORES_DEFAULT, type Resources } from "./resources/resources.ts";
 
 /** An unknown rate is chosen so that on average at most this many requests are in progress. */
@@ -82,7 +82,9 @@ export function scenarioYaml(
     10 * Math.min(drainSeconds, requests / rate),
   );
   const seconds = Math.min(SECONDS_MAX, Math.max(1, Number(wantedSeconds.toPrecision(1))));
-  const cores = nodeCores === NODE_CORES_DEFAULT || system === "lambda" ? "" : `coresPerNode: ${nodeCores}, `;
+  const { limitsPer, hasDefaultTimeout } = SYSTEM_TRAITS[system];
+  const cores =
+    nodeCores === NODE_CORES_DEFAULT || limitsPer === undefined ? "" : `coresPerNode: ${nodeCores}, `;
   const lines = [
     `# yaml-language-server: $schema=${schemas}/scenario.schema.json`,
     `# Runs the application that was imported from ${counted(application.traces, "trace")}.`,
@@ -101,7 +103,7 @@ export function scenarioYaml(
     "# The recorded times already include hyperthreading and CPU noise, so the model does not add them again.",
     `cluster: { ${cores}siblingSlowdown: 1, neighbourNoise: 0 }`,
     "network: { cpuJitter: 1 }",
-    ...(system === "nightcore" && drainSeconds > CALL_TIMEOUT_SECONDS
+    ...(hasDefaultTimeout && drainSeconds > CALL_TIMEOUT_SECONDS
       ? ["nightcore: { callTimeout: 0s } # recorded calls come close to the default timeout"]
       : []),
     "warmup: 1s",

@@ -1,4 +1,4 @@
-/** Draws a changing offered load behind the throughput, so that a burst can be told from its after-effects. */
+/** Adds the offered load to a throughput chart. The line shows when a burst began and ended. */
 
 import type { VariantResult } from "../../../experiments/run/result.ts";
 import type { Unit } from "../../render/format.ts";

@@ -35,7 +35,7 @@ const SERVERS_MAX = 512;
 const BISECTIONS = 7;
 const USUAL_CORES = [1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64];
 
-/** Returns the smallest slowdown that can be told from noise. */
+/** Returns the threshold above which a station's slowdown is statistically significant and worth fitting. */
 function visibleSlowdown({ noise, station: { loads } }: StationModel): number {
   const [low, high] = [loads[0]!.visits.length, loads.at(-1)!.visits.length];
   if (Math.min(low, high) < VISITS_MIN) return Infinity;
