@@ -11,6 +11,7 @@ export const WORKFLOW_INVARIANTS = {
   same: "all executions of a workflow instance return the same output",
   inOrder: "writes to an item are applied in log order, and at most once",
   skipped: "re-executing a finished instance repeats no write or call",
+  calleeEnds: "a callee runs until it returns or throws its own error, even if its caller catches failures",
 } as const;
 export type WorkflowInvariant = keyof typeof WORKFLOW_INVARIANTS;
 
@@ -29,6 +30,7 @@ export const BOKIFLOW_BUGS = {
   unlocksOthers: { description: "a transaction releases a lock that it failed to get", breaks: ["serial", "whole"] },
   skipsCommit: { description: "a re-execution skips a callee whose commit was logged but may not have finished", breaks: ["whole", "unlocked"] },
   unlocksEarly: { description: "a commit releases a lock before it writes the item", breaks: ["serial", "whole"] },
+  catchesFailures: { description: "a caller can catch the crash of its callee, and then ends without completing the callee", breaks: ["calleeEnds", "whole", "exception"] },
 } as const satisfies Bugs;
 
 // biome-ignore format: one bug per line reads as a table.

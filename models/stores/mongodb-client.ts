@@ -1,7 +1,7 @@
 /** The MongoDB client for function code, modelled on MongoDB's drivers. */
 
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import { now, RequestError } from "../boki/client/log-api.ts";
+import { now, OperationError } from "../boki/client/log-api.ts";
 import { ask, type FunctionSteps, type StoreRequest } from "../functions/requests.ts";
 import { expectKey, expectStored } from "../system/user-code/stored.ts";
 import { type Change, type Document, expectChange } from "./documents.ts";
@@ -10,12 +10,12 @@ import type { MongodbAnswer, MongodbArguments, MongodbCommand, Where } from "./m
 /**
  * Thrown if another client has written a document since the transaction began. The transaction is aborted.
  */
-export class WriteConflict extends RequestError {
+export class WriteConflict extends OperationError {
   override readonly name = "WriteConflict";
 }
 
 /** Thrown if a document with the same `_id` or unique field value already exists. */
-export class DuplicateKey extends RequestError {
+export class DuplicateKey extends OperationError {
   override readonly name = "DuplicateKey";
 }
 
@@ -111,5 +111,5 @@ function* command<Command extends MongodbCommand>(
   if (answer.refused === "conflict")
     throw new WriteConflict(`${name} on ${store} conflicts with another transaction`);
   if (answer.refused === "duplicate") throw new DuplicateKey(`${store} already has a document with this key`);
-  throw new RequestError(`the transaction is no longer open on ${store}`);
+  throw new OperationError(`the transaction is no longer open on ${store}`);
 }

@@ -86,8 +86,14 @@ export class RequestError extends Error {
   override readonly name: string = "RequestError";
 }
 
+/**
+ * The failure of an operation, as opposed to a `RequestError` that a program throws itself. The operation may
+ * succeed if the program runs again.
+ */
+export class OperationError extends RequestError {}
+
 /** Thrown when the log rejects an operation or cannot complete it. */
-export class LogError extends RequestError {
+export class LogError extends OperationError {
   override readonly name = "LogError";
   readonly outcome: OperationOutcome;
 
@@ -174,7 +180,7 @@ export function* invoke(input: CallInput): Steps<unknown> {
 }
 
 export function outputOf({ output, failed = false }: Reply, what: string): unknown {
-  if (failed) throw new RequestError(`${what} failed`);
+  if (failed) throw new OperationError(`${what} failed`);
   return output;
 }
 

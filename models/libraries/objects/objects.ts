@@ -14,7 +14,7 @@
  * write different ones both commit.
  */
 
-import { append, checkTail, LogError, RequestError, work } from "../../boki/client/log-api.ts";
+import { append, checkTail, LogError, OperationError, work } from "../../boki/client/log-api.ts";
 import { SEQNUM_MAX, type Seqnum, TAG_ALL } from "../../boki/protocol/identifiers.ts";
 import type { FunctionSteps as Steps } from "../../functions/requests.ts";
 import {
@@ -136,7 +136,7 @@ export function openObjects(options: ObjectsOptions = {}): Objects {
 const UNREADABLE: Snapshot = {
   // biome-ignore lint/correctness/useYield: it throws before its first request.
   *get() {
-    throw new RequestError(
+    throw new OperationError(
       "a snapshot of an empty log cannot be read (defect REF-12 of the released library)",
     );
   },

@@ -17,7 +17,7 @@ import {
   append,
   type LogEntry,
   now,
-  RequestError,
+  OperationError,
   readNext,
   readNextBlock,
   readPrev,
@@ -121,7 +121,7 @@ export function* popWaiting(
 export function* expectUntrimmed(tags: QueueTags, own: Seqnum): Steps<void> {
   const oldest = yield* readNext(tags.vacuums!, 0);
   if (oldest !== undefined && checkpointIn(tags, oldest)!.next > own)
-    throw new RequestError("a pop was so slow that a vacuum trimmed the records it needed");
+    throw new OperationError("a pop was so slow that a vacuum trimmed the records it needed");
 }
 
 export function isEmpty({ consumed, tail }: QueueState): boolean {

@@ -25,9 +25,13 @@ import {
   type ItemName,
   idOf,
   inEnvelope,
+  isOutcome,
   type LockedItem,
+  outcomeOf,
+  outputFor,
   TransactionAborted,
   type TransactionContext,
+  valueFrom,
   type WorkflowReply,
 } from "./invocation.ts";
 import { changeOf, conditionsOf, dynamoClient, ownTable, valuesIn } from "./items.ts";
@@ -42,25 +46,19 @@ export const runOnBeldi: Library = function* (body, invocation, context) {
   const ask = dynamoClient(context.store);
   const flow = beldi(invocation, context);
   yield* registerIntent(ask, context.method, invocation, causeOf(context));
-  let value: unknown;
-  let aborted = false;
+  let outcome: Omit<WorkflowReply, "locked"> = { value: undefined, aborted: false };
   if (part === undefined || part.task === "run") {
     if (part !== undefined) yield* flow.joinTransaction(part.id);
-    try {
-      value = yield* body(flow.workflow, input);
-    } catch (error) {
-      if (!(error instanceof TransactionAborted) || part === undefined) throw error;
-      aborted = true;
-    }
+    outcome = yield* outcomeOf(body(flow.workflow, input), invocation);
   } else yield* flow.finishTransaction(part);
-  const returned: WorkflowReply = { value, aborted, locked: flow.locked() };
+  const returned: WorkflowReply = { ...outcome, locked: flow.locked() };
   if (caller !== undefined) {
     const step = { table: LOG_TABLE, key: String(caller.instance), sort: String(caller.step) };
     const isFirst = { attribute: "RET", is: "absent" } as const;
     yield* ask("update", { ...step, set: { RET: returned }, when: [isFirst] });
   }
   yield* ask("delete", { table: INTENT_TABLE, key: String(instance) });
-  return caller === undefined ? value : returned;
+  return outputFor(invocation, returned);
 };
 
 /** Records in the intent table that an instance has started. */
@@ -163,10 +161,10 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
     return returned ?? ((yield* call(callee, inEnvelope(invocation))) as WorkflowReply);
   }
 
-  function resultOf({ value, aborted, locked: theirs }: WorkflowReply): unknown {
-    locked.push(...theirs);
-    if (aborted) throw new TransactionAborted();
-    return value;
+  /** Adopts all callees' locks, so that they are released even if a callee aborted, and then aborts if one did. */
+  function takeReplies(replies: readonly WorkflowReply[]): void {
+    locked.push(...replies.flatMap((each) => each.locked));
+    if (replies.some(({ aborted }) => aborted)) throw new TransactionAborted();
   }
 
   const currentContext = (): TransactionContext | undefined =>
@@ -208,7 +206,7 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
     yield* ask("delete", place);
     for (const callee of deferred.filter((each): each is DeferredCallee => "method" in each)) {
       const theirs: TransactionContext = { id, task, of: callee.instance, locked: all };
-      resultOf(yield* makeCall(yield* proposeCall(callee.method, undefined, theirs)));
+      takeReplies([yield* makeCall(yield* proposeCall(callee.method, undefined, theirs))]);
     }
     // The root releases the locks that several instances share, now that all of them have finished.
     const isShared = (item: LockedItem) => all.some((each) => each.by !== item.by && isSameItem(each, item));
@@ -235,7 +233,9 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
       yield* ask("delete", { table, key: String(key) });
     },
     *call(callee, input) {
-      return resultOf(yield* makeCall(yield* proposeCall(callee, input, currentContext())));
+      const reply = yield* makeCall(yield* proposeCall(callee, input, currentContext()));
+      takeReplies([reply]);
+      return valueFrom(callee, reply);
     },
     *callAsync(callee, input) {
       const { number, invocation, returned } = yield* proposeCall(callee, input, undefined, true);
@@ -250,9 +250,8 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
       const proposed: ProposedCall[] = [];
       for (const [callee, input] of calls) proposed.push(yield* proposeCall(callee, input, currentContext()));
       const returned = yield* all(proposed.map(makeCall));
-      // Collect all callees' locks first, so that they are released even if one callee aborted.
-      locked.push(...returned.flatMap((each) => each.locked));
-      return returned.map((each) => resultOf({ ...each, locked: [] }));
+      takeReplies(returned);
+      return returned.map((reply, i) => valueFrom(calls[i]![0], reply));
     },
     *transaction(body) {
       // A nested transaction joins the enclosing one.
@@ -266,10 +265,11 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
         yield* finishTransaction({ id, task: "commit", locked: [...locked] });
         return value;
       } catch (error) {
-        if (!(error instanceof TransactionAborted)) throw error;
+        if (current === undefined || !isOutcome(error)) throw error;
         current = undefined;
         yield* finishTransaction({ id, task: "abort", locked: [...locked] });
-        return undefined;
+        if (error instanceof TransactionAborted) return undefined;
+        throw error;
       }
     },
   };

@@ -26,8 +26,12 @@ import {
   type Invocation,
   idOf,
   inEnvelope,
+  isOutcome,
+  outcomeOf,
+  outputFor,
   TransactionAborted,
   type TransactionContext,
+  valueFrom,
   type WorkflowReply,
 } from "./invocation.ts";
 import { changeOf, conditionsOf, dynamoClient, emptyTable, valueIn, valuesIn } from "./items.ts";
@@ -53,8 +57,8 @@ export const runOnBokiFlow: Library = function* (body, invocation, context) {
   const { instance, caller, part, input, isAsync } = invocation;
   const flow = bokiflow(invocation, context);
   yield* catchUp(flow.steps);
-  // A re-executed caller repeats its synchronous calls. Only external and asynchronous calls need an intent
-  // that the restarter can re-execute.
+  // A caller fails with its synchronous callee (guard.ts), and repeats the call when it is re-executed. Only
+  // external and asynchronous calls need an intent that the restarter can re-execute.
   const isRoot = caller === undefined || isAsync;
   const stream = isRoot ? ROOTS : CALLED;
   const intent: Intent = isRoot
@@ -62,19 +66,14 @@ export const runOnBokiFlow: Library = function* (body, invocation, context) {
     : { instance };
   if (context.workflows.bug !== "beginsLate") yield* appendRecord([stream], { intent }, input);
   let returned: WorkflowReply = { value: undefined, aborted: false, locked: [] };
-  if (part === undefined || part.task === "run") {
-    try {
-      returned = { ...returned, value: yield* body(flow.workflow, input) };
-    } catch (error) {
-      if (!(error instanceof TransactionAborted) || part === undefined) throw error;
-      returned = { ...returned, aborted: true };
-    }
-  } else yield* flow.finishTransaction(part);
+  if (part === undefined || part.task === "run")
+    returned = { ...returned, ...(yield* outcomeOf(body(flow.workflow, input), invocation)) };
+  else yield* flow.finishTransaction(part);
   if (caller !== undefined) yield* logResult(caller.instance, caller.step, returned);
   if (context.workflows.bug === "beginsLate") yield* appendRecord([stream], { intent }, input);
   const ended = flow.transactions().map((transaction) => tagOf("end", transaction));
   yield* appendRecord([stream, ...ended], { intent: { instance, hasEnded: true } satisfies Intent });
-  return caller === undefined ? returned.value : returned;
+  return outputFor(invocation, returned);
 };
 
 function* beginning(method: string, invocation: Invocation): FunctionSteps<IntentStart> {
@@ -249,12 +248,25 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     return (steps.results.get(number) ?? (yield* call(callee, inEnvelope(invocation)))) as WorkflowReply;
   }
 
-  /** Returns a callee's value, or aborts the transaction if the callee aborted. */
-  function* resultOf({ number }: ProposedCall, returned: WorkflowReply): FunctionSteps<unknown> {
-    if (!returned.aborted) return returned.value;
+  /** Returns a callee's reply, or aborts the transaction if the callee aborted. */
+  function* replyOrAbort({ number }: ProposedCall, returned: WorkflowReply): FunctionSteps<WorkflowReply> {
+    if (!returned.aborted) return returned;
     yield* abort({ did: "abort", call: number });
     // Another execution of the callee succeeded and logged its result first.
-    return (steps.results.get(number) as WorkflowReply).value;
+    return steps.results.get(number) as WorkflowReply;
+  }
+
+  /** Runs a transaction's body. If the body throws an error of its own, rolls the transaction back first. */
+  function* runOrRollBack<Value>(id: Id, body: () => FunctionSteps<Value>): FunctionSteps<Value> {
+    try {
+      return yield* body();
+    } catch (error) {
+      if (error instanceof TransactionAborted || !isOutcome(error)) throw error;
+      yield* proposeOrAbort({ did: "throw" });
+      current = undefined;
+      yield* finishTransaction({ id, task: "abort" });
+      throw error;
+    }
   }
 
   const currentContext = (): TransactionContext | undefined =>
@@ -307,7 +319,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     *discard() {},
     *call(callee, input) {
       const proposed = yield* proposeCall(callee, input, currentContext());
-      return yield* resultOf(proposed, yield* makeCall(proposed));
+      return valueFrom(callee, yield* replyOrAbort(proposed, yield* makeCall(proposed)));
     },
     *callAsync(callee, input) {
       const { number, invocation } = yield* proposeCall(callee, input, undefined, true);
@@ -317,9 +329,10 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
       const proposed = [];
       for (const [callee, input] of calls) proposed.push(yield* proposeCall(callee, input, currentContext()));
       const returned = yield* all(proposed.map(makeCall));
-      const results = [];
-      for (const [i, each] of proposed.entries()) results.push(yield* resultOf(each, returned[i]!));
-      return results;
+      // An abort takes precedence over the error of an earlier callee.
+      const replies = [];
+      for (const [i, each] of proposed.entries()) replies.push(yield* replyOrAbort(each, returned[i]!));
+      return replies.map((reply, i) => valueFrom(calls[i]![0], reply));
     },
     *transaction(body) {
       // A nested transaction joins the enclosing one.
@@ -328,7 +341,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
       begun.push(id);
       current = id;
       try {
-        const value = yield* body();
+        const value = yield* runOrRollBack(id, body);
         current = undefined;
         yield* finishTransaction({ id, task: "commit" });
         return value;

@@ -7,7 +7,7 @@ import { checkTransactions } from "../../../histories/transactions/check.ts";
 import type { MicroOperation, Transaction } from "../../../histories/transactions/transaction.ts";
 import type { WorkflowInvariant } from "../../functions/workflow-mutations.ts";
 import type { Item, Tables, Update } from "../../stores/items.ts";
-import { ACCOUNTS, type Entries, type Moved, PARTS } from "./fuzz-workflows.ts";
+import { ACCOUNTS, type Entries, type Moved, PARTS, type Saga } from "./fuzz-workflows.ts";
 import type { Id } from "./invocation.ts";
 
 /** One completed execution of a workflow instance. */
@@ -66,7 +66,9 @@ export function checkEffects(
   };
   const [payments, mails, followed] = [counted("payments"), counted("mails"), counted("moves")];
   const [trips, parts] = [counted("trips"), counted("parts")];
-  for (const times of [payments, mails, followed, trips, parts].flatMap((each) => [...each.values()]))
+  const [rooms, bills, refunds] = [counted("rooms"), counted("bills"), counted("refunds")];
+  const counters = [payments, mails, followed, trips, parts, rooms, bills, refunds];
+  for (const times of counters.flatMap((each) => [...each.values()]))
     if (times !== 1) reportViolation("once", `an effect of a workflow was applied ${times} times`);
   const { bought = 0 } = (latestRow(tables, "shop", "all")?.V ?? {}) as { readonly bought?: number };
   if (payments.size !== bought || mails.size !== bought)
@@ -82,6 +84,20 @@ export function checkEffects(
   for (const { method, execution } of runs)
     if (method === "Shop.Buy" && !payments.has(String(execution)))
       reportViolation("ended", "a purchase finished without its payment");
+
+  for (const key of tables.get("sagas")?.keys() ?? []) {
+    const { route, declines } = latestRow(tables, "sagas", key)!.V as Saga;
+    const isRolledBack = declines && route === "transaction";
+    if (isRolledBack && rooms.has(key))
+      reportViolation("whole", "a transaction threw an error, but its write was applied");
+    if ((!isRolledBack && !rooms.has(key)) || bills.has(key) === declines)
+      reportViolation("calleeEnds", "a saga finished, but its callee did not");
+    else if (refunds.has(key) !== declines)
+      reportViolation(
+        "calleeEnds",
+        `a saga ${declines ? "missed" : "caught"} an error that its callee ${declines ? "threw" : "did not throw"}`,
+      );
+  }
 
   const moves = new Map(
     runs.flatMap(({ method, execution, output }) =>

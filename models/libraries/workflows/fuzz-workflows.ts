@@ -1,7 +1,7 @@
 /** Test workflows for fuzzing. Their effects can be counted afterwards, which effect-checks.ts does. */
 
 import { MILLISECOND } from "../../../sim/units.ts";
-import { sleep } from "../../boki/client/log-api.ts";
+import { RequestError, sleep } from "../../boki/client/log-api.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
 import type { Body, Workflow } from "./api.ts";
 import { type Id, TransactionAborted } from "./invocation.ts";
@@ -23,6 +23,8 @@ export interface Move {
   readonly givesUp: boolean;
   /** Write the two accounts concurrently instead of sequentially. */
   readonly atOnce?: boolean;
+  /** Catch and ignore every error of the calls, including an abort. */
+  readonly catches?: boolean;
 }
 const USUAL: Move = { first: 0, thinksMillis: 0, givesUp: false };
 
@@ -55,6 +57,43 @@ function* entriesOf(flow: Workflow, account: Account): FunctionSteps<Entries> {
 /** The parts of a trip. A separate workflow books each one. */
 export const PARTS = ["flight", "hotel", "car"] as const;
 
+/** The ways in which a saga reaches `Room.Hold`. `relay` goes through another workflow. */
+export const SAGA_ROUTES = ["call", "callAll", "relay", "transaction"] as const;
+
+/** The input of `Saga.Run`, which pays a refund if its callee fails. */
+export interface Saga {
+  readonly route: (typeof SAGA_ROUTES)[number];
+  /** The callee throws its own error between its two writes. */
+  readonly declines: boolean;
+}
+
+/** The input of `Room.Hold`. */
+interface Hold extends Pick<Saga, "declines"> {
+  readonly saga: Id;
+}
+
+function* hold(flow: Workflow, route: Saga["route"], input: Hold): FunctionSteps<unknown> {
+  switch (route) {
+    case "call":
+      return yield* flow.call("Room.Hold", input);
+    case "callAll":
+      return yield* flow.callAll([["Room.Hold", input]]);
+    case "relay":
+      return yield* flow.call("Room.Relay", input);
+    case "transaction":
+      return yield* flow.transaction(() => flow.call("Room.Hold", input));
+  }
+}
+
+/** Returns an empty result in place of any error. */
+function* ignoringErrors(steps: FunctionSteps<unknown>): FunctionSteps<unknown> {
+  try {
+    return yield* steps;
+  } catch {
+    return { written: [], read: [] } satisfies Added;
+  }
+}
+
 export const FUZZ_WORKFLOWS = {
   *"Shop.Buy"(flow) {
     const last = yield* flow.read("shop", "last");
@@ -81,8 +120,27 @@ export const FUZZ_WORKFLOWS = {
     yield* flow.change("parts", part as string, { add: { times: 1 } });
     return part;
   },
+  *"Saga.Run"(flow, input) {
+    const { route, declines } = input as Saga;
+    yield* flow.write("sagas", flow.id, input);
+    try {
+      yield* hold(flow, route, { saga: flow.id, declines });
+      return "held";
+    } catch (error) {
+      if (!(error instanceof RequestError)) throw error;
+      yield* flow.change("refunds", flow.id, { add: { times: 1 } });
+      return "refunded";
+    }
+  },
+  "Room.Relay": (flow, input) => flow.call("Room.Hold", input),
+  *"Room.Hold"(flow, input) {
+    const { saga, declines } = input as Hold;
+    yield* flow.change("rooms", saga, { add: { times: 1 } });
+    if (declines) throw new RequestError("declined");
+    yield* flow.change("bills", saga, { add: { times: 1 } });
+  },
   *"Bank.Move"(flow, input): FunctionSteps<Moved> {
-    const { first, thinksMillis, givesUp, atOnce = false } = (input as Move | undefined) ?? USUAL;
+    const { first, thinksMillis, givesUp, atOnce = false, catches } = (input as Move | undefined) ?? USUAL;
     const [from, to, reads] = [0, 1, 3].map((next) => ACCOUNTS[(first + next) % ACCOUNTS.length]!);
     const additions: readonly Addition[] = [
       { to: from!, move: flow.id, thinksMillis },
@@ -90,7 +148,10 @@ export const FUZZ_WORKFLOWS = {
     ];
     const moved = yield* flow.transaction(function* () {
       const added = atOnce ? [...(yield* flow.callAll(additions.map((each) => ["Account.Add", each])))] : [];
-      if (!atOnce) for (const each of additions) added.push(yield* flow.call("Account.Add", each));
+      for (const each of atOnce ? [] : additions) {
+        const steps = flow.call("Account.Add", each);
+        added.push(yield* catches === true ? ignoringErrors(steps) : steps);
+      }
       const [one, other] = added as [Added, Added];
       return {
         written: [[from!, one.written] as const, [to!, other.written] as const],

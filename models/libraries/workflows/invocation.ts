@@ -3,10 +3,10 @@
  * context.
  */
 
-import { choose } from "../../boki/client/log-api.ts";
+import { choose, OperationError, RequestError } from "../../boki/client/log-api.ts";
 import type { CallOf } from "../../functions/call.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
-import { userCodeError } from "../../system/user-code/user-code-error.ts";
+import { USER_CODE_ERROR, userCodeError } from "../../system/user-code/user-code-error.ts";
 
 /** The ID of a workflow instance or a transaction. It is stable across re-executions, and below 2^49. */
 export type Id = number;
@@ -52,6 +52,8 @@ export interface Invocation {
 /** The reply of a workflow to the workflow that called it. */
 export interface WorkflowReply {
   readonly value: unknown;
+  /** The message of the `RequestError` that the callee's own code threw, if it did. */
+  readonly error?: string;
   /** The callee aborted the enclosing transaction. */
   readonly aborted: boolean;
   /** Beldi only: the items that the callee and its own callees have locked. */
@@ -64,6 +66,42 @@ export interface WorkflowReply {
  */
 export class TransactionAborted extends Error {
   override readonly name = "TransactionAborted";
+}
+
+/** The error that a caller gets if its callee's own code has thrown a `RequestError`. */
+export class CalleeError extends RequestError {}
+
+/**
+ * Whether every execution of a body throws this error at the same point. A failed operation may succeed in
+ * another execution, and a misuse of the API ends the run.
+ */
+export const isOutcome = (error: unknown): boolean =>
+  !(error instanceof OperationError || (error instanceof Error && error.message.startsWith(USER_CODE_ERROR)));
+
+/** Runs a body, and returns how it ended. Throws if the execution has failed without ending the instance. */
+export function* outcomeOf(
+  steps: FunctionSteps<unknown>,
+  { part }: Invocation,
+): FunctionSteps<Omit<WorkflowReply, "locked">> {
+  try {
+    return { value: yield* steps, aborted: false };
+  } catch (error) {
+    if (error instanceof TransactionAborted && part !== undefined) return { value: undefined, aborted: true };
+    if (!(error instanceof RequestError && isOutcome(error))) throw error;
+    return { value: undefined, aborted: false, error: error.message };
+  }
+}
+
+/** Returns the output of an execution that has ended. Only a workflow that waits for it gets the whole reply. */
+export function outputFor({ caller, isAsync }: Invocation, reply: WorkflowReply): unknown {
+  if (reply.error !== undefined && (caller === undefined || isAsync)) throw new RequestError(reply.error);
+  return caller === undefined ? reply.value : reply;
+}
+
+/** Returns a callee's value, or throws its error in the caller. */
+export function valueFrom(callee: string, { value, error }: WorkflowReply): unknown {
+  if (error !== undefined) throw new CalleeError(`the call of ${callee} failed: ${error}`);
+  return value;
 }
 
 const ENVELOPE = "workflowCall";

@@ -1,7 +1,7 @@
 /**
  * The restarter (Beldi's intent collector): re-executes workflows that have started but not finished, because
- * a function, engine or caller failed. A re-executed caller repeats its synchronous calls, so only external
- * and asynchronous calls need a restart.
+ * a function, engine or caller failed. A caller fails with its synchronous callee (guard.ts) and repeats the
+ * call when it is re-executed, so only external and asynchronous calls need a restart.
  *
  * A workflow that is merely slow then runs twice concurrently, which is safe.
  */

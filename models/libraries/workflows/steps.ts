@@ -30,6 +30,8 @@ export type WorkflowStep =
   | { readonly did: "read" | "scan"; readonly table: string; readonly key?: string; readonly value: unknown }
   | { readonly did: "write"; readonly table: string; readonly key: string }
   | { readonly did: "call"; readonly method: string }
+  /** The body of a transaction threw an error. This step decides against a concurrent execution's abort. */
+  | { readonly did: "throw" }
   /**
    * The transaction aborts, because lock request number `claim` failed or the callee of step `call` aborted.
    */

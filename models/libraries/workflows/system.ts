@@ -20,7 +20,7 @@ import { defineSystem } from "../../system/definition.ts";
 import { ask, choose, type OperationResult, ok, type Step, sleep, unknown } from "../../system/requests.ts";
 import { count, time, type ValuesOf } from "../../system/settings.ts";
 import { type FuzzLogState, log } from "../queue/log.ts";
-import { ACCOUNTS, FUZZ_WORKFLOWS, type Move } from "./fuzz-workflows.ts";
+import { ACCOUNTS, FUZZ_WORKFLOWS, type Move, SAGA_ROUTES, type Saga } from "./fuzz-workflows.ts";
 import { type Id, idOf, inEnvelope } from "./invocation.ts";
 import { restart } from "./restart.ts";
 import { type FuzzStoreState, store } from "./store.ts";
@@ -150,6 +150,24 @@ function workflowsOn(
           atOnce: true,
         }),
         run: ({ topology, id, input }) => call(topology, "Bank.Move", idOf("client", id), input),
+      },
+      moveCatching: {
+        description: "Like `move`, but catch and ignore every error of the calls.",
+        input: ({ choose }): Move => ({
+          first: choose(ACCOUNTS.length),
+          thinksMillis: THINKS_MILLIS[choose(THINKS_MILLIS.length)]!,
+          givesUp: choose(6) === 0,
+          catches: true,
+        }),
+        run: ({ topology, id, input }) => call(topology, "Bank.Move", idOf("client", id), input),
+      },
+      saga: {
+        description: "Call a workflow that writes twice, and pay a refund if the call fails.",
+        input: ({ choose }): Saga => ({
+          route: SAGA_ROUTES[choose(SAGA_ROUTES.length)]!,
+          declines: choose(3) === 0,
+        }),
+        run: ({ topology, id, input }) => call(topology, "Saga.Run", idOf("client", id), input),
       },
       book: {
         description: "Book a trip: three concurrent calls, then a final write.",

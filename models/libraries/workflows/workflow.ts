@@ -15,6 +15,7 @@ import { expectSteps, userCodeError } from "../../system/user-code/user-code-err
 import type { Body, Library, Workflow } from "./api.ts";
 import { runOnBeldi } from "./beldi.ts";
 import { runOnBokiFlow } from "./bokiflow.ts";
+import { guarded } from "./guard.ts";
 import { openEnvelope, TransactionAborted } from "./invocation.ts";
 import { runUnsafe } from "./unsafe.ts";
 import { withValidation } from "./validate-arguments.ts";
@@ -51,7 +52,8 @@ export function workflow<const Given extends Arguments>(
       try {
         const body: Body = (flow, input) =>
           expectSteps(run(withYieldCheck(withValidation(flow), "flow."), given, input), call.method);
-        return yield* library(body, invocation, call);
+        const isGuarded = library !== runUnsafe && call.workflows.bug !== "catchesFailures";
+        return yield* library(isGuarded ? guarded(body) : body, invocation, call);
       } catch (error) {
         if (!(error instanceof TransactionAborted)) throw error;
         throw userCodeError(

@@ -34,6 +34,28 @@ test.for(["bokiflow", "beldi"] as const)(
   },
 );
 
+const sagaTrialOf = (seed: number) => ({
+  seed,
+  crashes: 1 + (seed % 4),
+  buyers: 0,
+  movers: seed % 3,
+  sagas: 3,
+});
+
+test.for(["bokiflow", "beldi"] as const)("callers that catch errors keep the guarantees of %s", (library) => {
+  for (let seed = 0; seed < 150; seed++) {
+    const each = sagaTrialOf(seed);
+    expect({ ...each, violated: runTrial(each, { library }) }).toEqual({ ...each, violated: [] });
+  }
+});
+
+test("if a caller can catch a crash, the checker reports calleeEnds", () => {
+  const violated = [...Array(20).keys()].flatMap((seed) =>
+    runTrial({ ...sagaTrialOf(seed), movers: 0 }, { library: "bokiflow", bug: "catchesFailures" }),
+  );
+  expect(violated).toContain("calleeEnds");
+});
+
 const OTHERWISE = "Error in user code: ";
 
 test.for<[Partial<WorkflowSettings>, string, Crowd?]>([

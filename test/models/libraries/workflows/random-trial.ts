@@ -15,6 +15,8 @@ import {
   ACCOUNTS,
   FUZZ_WORKFLOWS,
   type Move,
+  SAGA_ROUTES,
+  type Saga,
 } from "../../../../models/libraries/workflows/fuzz-workflows.ts";
 import {
   idOf,
@@ -32,6 +34,8 @@ export interface Trial {
   /** The numbers of purchase workflows and of transfer transactions. */
   readonly buyers: number;
   readonly movers: number;
+  /** The number of workflows that catch their callee's errors. With any, the transfers catch errors too. */
+  readonly sagas?: number;
   /** How many different first accounts the transfers use. Default: all. */
   readonly firsts?: number;
 }
@@ -49,7 +53,7 @@ export function drawsOf(seed: number): (options: number) => number {
 
 /** Returns the violated invariants and the errors that stopped a function. Empty if all is well. */
 export function runTrial(
-  { seed, crashes, buyers, movers, firsts = ACCOUNTS.length }: Trial,
+  { seed, crashes, buyers, movers, sagas = 0, firsts = ACCOUNTS.length }: Trial,
   settings: Partial<WorkflowSettings>,
 ): string[] {
   const invariants = new Set<string>();
@@ -71,7 +75,7 @@ export function runTrial(
     },
   );
   let clients = 0;
-  const call = (method: string, input?: Move) => {
+  const call = (method: string, input?: Move | Saga) => {
     const instance = idOf("client", clients++);
     return world.call(
       method,
@@ -79,9 +83,21 @@ export function runTrial(
     );
   };
   try {
-    const started = [...Array(buyers).fill("Shop.Buy"), ...Array(movers).fill("Bank.Move")];
+    const started = [
+      ...Array(sagas).fill("Saga.Run"),
+      ...Array(buyers).fill("Shop.Buy"),
+      ...Array(movers).fill("Bank.Move"),
+    ];
     for (const method of started) {
-      call(method, { first: draw(firsts), thinksMillis: draw(2), givesUp: draw(6) === 0 });
+      if (method === "Saga.Run")
+        call(method, { route: SAGA_ROUTES[draw(SAGA_ROUTES.length)]!, declines: draw(3) === 0 });
+      else
+        call(method, {
+          first: draw(firsts),
+          thinksMillis: draw(2),
+          givesUp: draw(6) === 0,
+          catches: sagas > 0,
+        });
       for (let steps = draw(1 + draw(60)); steps > 0; steps--) world.step();
       if (draw(3) === 0) world.call("Restarter.Run");
     }
