@@ -43,6 +43,7 @@ const SLOW = [
   "test/models/boki/invariants/{clean,mutants,views-clean}.test.ts",
   "test/models/libraries/{state-machines/boki,workflows/system}.test.ts",
   "test/models/logs/{explore,corfu/invariants}.test.ts",
+  "test/models/functions/serialized.test.ts",
   "test/models/{nightcore/fuzz/campaign,system/fault-model}.test.ts",
   "test/scenarios/{fuzz,cases/nemesis,cases/steps}.test.ts",
   "test/sim/explore/soundness/{soundness,values}.test.ts",

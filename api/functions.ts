@@ -4,6 +4,7 @@
  */
 
 import * as log from "../models/boki/client/log-api.ts";
+import { byValue } from "../models/functions/by-value.ts";
 import * as requests from "../models/functions/requests.ts";
 import * as objects from "../models/libraries/objects/objects.ts";
 import * as leases from "../models/libraries/queue/leases.ts";
@@ -34,26 +35,17 @@ export { type WorkflowProgram, workflow } from "../models/libraries/workflows/wo
 export type { Change, Document, Value } from "../models/stores/documents.ts";
 export { DuplicateKey, type MongodbSession, WriteConflict } from "../models/stores/mongodb-client.ts";
 
+/** Wraps operations that carry users' data. */
+const withData = <Api extends object>(api: Api): Api => withYieldCheck(byValue(api));
+
 /** The requests of function code. Call each with `yield*`. */
-export const {
-  append,
-  checkTail,
-  choose,
-  measured,
-  now,
-  readNext,
-  readNextBlock,
-  readPrev,
-  sample,
-  setAuxData,
-  sleep,
-  trim,
-  work,
-} = withYieldCheck(log);
-export const { all, ask, call, callAsync, cpu, publish, store } = withYieldCheck(requests);
-export const { openObjects } = withYieldCheck(objects);
-export const { pop, popWaiting, push } = withYieldCheck(queue);
-export const { confirm, takeLeased, vacuumLeased } = withYieldCheck(leases);
-export const { openQueue, popFrom, pushTo } = withYieldCheck(shards);
+export const { append, checkTail, readNext, readNextBlock, readPrev, setAuxData } = withData(log);
+export const { choose, measured, now, sample, sleep, trim, work } = withYieldCheck(log);
+export const { ask, call, callAsync } = withData(requests);
+export const { all, cpu, publish, store } = withYieldCheck(requests);
+export const { openObjects } = withData(objects);
+export const { pop, popWaiting, push } = withData(queue);
+export const { confirm, takeLeased, vacuumLeased } = withData(leases);
+export const { openQueue, popFrom, pushTo } = withData(shards);
 export const { trimBook, vacuum } = withYieldCheck(vacuuming);
-export const { mongodbTransaction, openMongodb } = withYieldCheck(mongodb);
+export const { mongodbTransaction, openMongodb } = withData(mongodb);

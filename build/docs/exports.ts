@@ -12,7 +12,7 @@ interface Export {
 
 const LIST = /^export (?:type )?\{([^}]+)\} from "(.+)";$/gm;
 /** Generator functions that an entry point wraps before it exports them under their own names. */
-const WRAPPED = /^export const \{([^}]+)\} = withYieldCheck\((\w+)\);$/gm;
+const WRAPPED = /^export const \{([^}]+)\} = (?:withYieldCheck|withData)\((\w+)\);$/gm;
 const OWN = /^export (?:const|type) (\w+)/gm;
 
 /** `entry` is a path such as `api/index.ts`. */

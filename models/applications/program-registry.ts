@@ -4,7 +4,8 @@
  */
 
 import type { Programs } from "../../sim/machine.ts";
-import type { Functions, ProgramEnvironment } from "../functions/functions.ts";
+import { serializedCopy } from "../functions/by-value.ts";
+import type { FunctionProgram, Functions, ProgramEnvironment } from "../functions/functions.ts";
 import { programsOf } from "../functions/functions.ts";
 import { checkYields } from "../system/user-code/missing-yield.ts";
 import { LIBRARY } from "../workloads/built-in-programs.ts";
@@ -36,9 +37,21 @@ export function useFunctions(functions: Functions): void {
     if (odd !== undefined)
       throw new TypeError(`${name}: the argument ${odd[0]} needs a number as its default, not ${odd[1]}`);
   }
-  const watched = Object.entries(functions).map(([name, each]) => [
-    name,
-    { ...each, run: (...given: Parameters<typeof each.run>) => checkYields(name, () => each.run(...given)) },
-  ]);
+  const watched = Object.entries(functions).map(([name, each]) => [name, asUserCode(name, each)]);
   known = { ...known, ...Object.fromEntries(watched) };
 }
+
+/**
+ * Every start and replay of a user's program gets its own copy of the inputs. The result needs no copy here,
+ * because the program has ended and its receiver makes one.
+ */
+const asUserCode = (name: string, program: FunctionProgram): FunctionProgram => ({
+  ...program,
+  run: (given, call) =>
+    checkYields(name, () =>
+      program.run(
+        { ...given },
+        { ...call, value: serializedCopy(call.value), variables: serializedCopy(call.variables) },
+      ),
+    ),
+});

@@ -1,5 +1,7 @@
 /** DynamoDB's data model: tables of items with atomic conditional updates. */
 
+import { canonical } from "../../histories/canonical.ts";
+
 /** An item's attributes by name. Items are immutable, so an update replaces the item. */
 export type Item = Readonly<Record<string, unknown>>;
 
@@ -133,10 +135,16 @@ function holds({ attribute, field, is, value }: Condition, item: Item): boolean 
     case "present":
       return found !== undefined;
     case "equal":
-      return found === value;
+      return isEqual(found, value);
     case "absentOrEqual":
-      return found === undefined || found === value;
+      return found === undefined || isEqual(found, value);
     case "below":
       return found === undefined || (found as number) < (value as number);
   }
 }
+
+/** DynamoDB compares maps and lists by their contents. */
+const isEqual = (a: unknown, b: unknown): boolean =>
+  a === b || (isCompound(a) && isCompound(b) && canonical(a) === canonical(b));
+
+const isCompound = (value: unknown): boolean => typeof value === "object" && value !== null;

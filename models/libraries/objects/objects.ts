@@ -43,7 +43,7 @@ import {
 import { attach, catchUp, decide, type ObjectsOptions, type ObjectView, UNREAD } from "./replay.ts";
 
 /**
- * A read-only view of objects. Each object is read from the log once, and later reads return the same
+ * A read-only view of objects. Each object is read from the log once, and later reads return an equal
  * document.
  */
 export interface Snapshot {

@@ -6,6 +6,7 @@
  * implementation: BokiFlow, Beldi or the unsafe baseline.
  */
 
+import { byValue, serializedCopy } from "../../functions/by-value.ts";
 import type { CallOf } from "../../functions/call.ts";
 import { type Arguments, type FunctionProgram, PROGRAM_FIELDS } from "../../functions/functions.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
@@ -50,8 +51,11 @@ export function workflow<const Given extends Arguments>(
       const invocation = yield* openEnvelope(call.value);
       const library = LIBRARIES[call.workflows.library];
       try {
-        const body: Body = (flow, input) =>
-          expectSteps(run(withYieldCheck(withValidation(flow), "flow."), given, input), call.method);
+        const body: Body = (flow, input) => {
+          const checked = withYieldCheck(withValidation(byValue(flow)), "flow.");
+          // The library keeps the input for a re-execution.
+          return expectSteps(run(checked, given, serializedCopy(input)), call.method);
+        };
         const isGuarded = library !== runUnsafe && call.workflows.bug !== "catchesFailures";
         return yield* library(isGuarded ? guarded(body) : body, invocation, call);
       } catch (error) {

@@ -172,14 +172,14 @@ class WatchedGenerator {
 for (const { prototype } of [CheckedProgram, WatchedGenerator])
   Object.setPrototypeOf(prototype, Object.getPrototypeOf(function* () {}).prototype);
 
-const isSteps = (value: unknown): value is Steps =>
+export const isSteps = (value: unknown): value is Steps =>
   typeof (value as Steps | undefined)?.next === "function" && Symbol.iterator in (value as Steps);
 
 /**
  * Whether a value is an API object, such as a transaction, and not data. Data has no functions, so checking
  * the first field is enough.
  */
-function isInterface(value: unknown): value is object {
+export function isInterface(value: unknown): value is object {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return false;
   for (const name in value) return typeof (value as Record<string, unknown>)[name] === "function";
   return false;
