@@ -37,7 +37,7 @@ const SLOW = [
   // Fuzz campaigns and exhaustive searches.
   "test/api/{history,property}.test.ts",
   "test/bench/search.test.ts",
-  "test/experiments/fuzz/campaign.test.ts",
+  "test/experiments/fuzz/{campaign,progress}.test.ts",
   "test/histories/{check,transactions/reference}.test.ts",
   "test/models/boki/{explore,modes,fuzz/bugs,fuzz/generate,fuzz/run-case,fuzz/shrink}.test.ts",
   "test/models/boki/invariants/{clean,mutants,views-clean}.test.ts",

@@ -4,6 +4,7 @@ import { systemOf } from "../../models/registry.ts";
 import { hasCrashedSince } from "../../models/system/fuzz/settling.ts";
 import type { PoolTraits } from "../../models/system/resource-pools.ts";
 import { collectHistory } from "../../models/system/run/history.ts";
+import { PROGRESS, PROGRESS_RULE, type RequestFate } from "../../models/system/run/progress.ts";
 import type { Running } from "../../models/system/run/running.ts";
 import type { System } from "../../models/system/system.ts";
 import { installZones } from "../../scenarios/format/faults/zones.ts";
@@ -120,6 +121,8 @@ export interface ReplicationResult {
   readonly lost: readonly { readonly operation: string; readonly count: number }[];
   /** Warnings about probable bugs in user code. Absent in replications of earlier versions. */
   readonly userCodeWarnings?: readonly string[];
+  /** Only if the scenario sets `progressWithin`. */
+  readonly requestFates?: readonly RequestFate[];
   /** The history, one line per operation. Undefined unless requested. */
   readonly history: readonly string[] | undefined;
   /** The trace requested by `ReplicationSpec.trace`. */
@@ -193,18 +196,21 @@ export function buildReplication(spec: ReplicationSpec, withFaults = hasFaults(s
  * Returns a function that runs the same seed without the faults until a simulation time, as the baseline for
  * their impact. Later calls continue that run.
  */
-function twinRunner({ scenario, seed, replication }: ReplicationSpec): (endNanos: Nanos) => Timeline[] {
+function twinRunner({ scenario, seed, replication }: ReplicationSpec): (endNanos: Nanos) => Replication {
   let twin: Replication | undefined;
   return (endNanos) => {
     if (twin === undefined) {
       twin = buildReplication({ scenario: twinOf(scenario), seed, replication, mode: "fast" }, true);
       twin.running.simulation.start();
     }
-    const { running, periods } = twin;
-    running.simulation.run(endNanos);
-    const whole = { fromNanos: running.startUpNanos, untilNanos: endNanos };
-    return timelinesOf(running.simulation.recorder, killedIn(running, periods), whole);
+    twin.running.simulation.run(endNanos);
+    return twin;
   };
+}
+
+function timelinesSoFar({ running, periods }: Replication): Timeline[] {
+  const whole = { fromNanos: running.startUpNanos, untilNanos: running.simulation.nowNanos };
+  return timelinesOf(running.simulation.recorder, killedIn(running, periods), whole);
 }
 
 /** The result of a replication without its violations. */
@@ -296,7 +302,7 @@ export function startReplication(
       ? faultsOf(scenario, replication, {
           running,
           faultLog,
-          runTwin: () => runTwin(simulation.nowNanos),
+          runTwin: () => timelinesSoFar(runTwin(simulation.nowNanos)),
           killed,
           unsuccessfulStarts,
         })
@@ -346,20 +352,40 @@ export function startReplication(
 
   function check(measured: Measured): ReplicationResult {
     // Copy the results first, because they refer to counters that settling would change.
-    const result = running.settle === undefined ? measured : structuredClone(measured);
+    const checksProgress = scenario.progressNanos !== undefined && stoppedAfterNanos === undefined;
+    const result = running.settle === undefined && !checksProgress ? measured : structuredClone(measured);
     const warnings = running.settle?.(periods) ?? [];
     invariants?.finish(simulation.nowNanos);
+    // The invariants do not cover the progress check, in which a call that loops would count as unanswered.
+    const violations = (invariants?.violations ?? []).map((each) => ({
+      ...each,
+      rule: system.invariants![each.invariant]!,
+    }));
+    const violationCounts = Object.fromEntries(invariants?.counts ?? []);
+    const twinAt = withFaults ? (nanos: Nanos) => runTwin(nanos).running : undefined;
+    const healedNanos = startUpNanos + healedFrom(scenario);
+    const progress = checksProgress ? running.checkProgress?.(healedNanos, twinAt) : undefined;
+    if (progress?.stall !== undefined) {
+      violations.push({
+        invariant: PROGRESS,
+        rule: PROGRESS_RULE,
+        atNanos: simulation.nowNanos,
+        message: progress.stall,
+      });
+      violationCounts[PROGRESS] = 1;
+    }
     return {
       ...result,
-      violations: (invariants?.violations ?? []).map(({ invariant, atNanos, message }) => ({
+      ...(progress && { requestFates: progress.requests }),
+      violations: violations.map(({ invariant, rule, atNanos, message }) => ({
         invariant,
-        rule: system.invariants![invariant]!,
+        rule,
         replication,
         atNanos: atNanos - startUpNanos,
         message,
       })),
-      violationCounts: Object.fromEntries(invariants?.counts ?? []),
-      userCodeWarnings: [...result.userCodeWarnings!, ...warnings],
+      violationCounts,
+      userCodeWarnings: [...result.userCodeWarnings!, ...warnings, ...(progress?.warnings ?? [])],
     };
   }
 

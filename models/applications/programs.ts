@@ -42,6 +42,9 @@ type ProgramStatus = "waiting" | "ended" | "failed";
  */
 const INSTANT_ROUNDS_MAX = 10_000;
 
+/** Counts the calls with which the restarter re-executes workflows. */
+export const RESTARTS_COUNTER = "workflows.restarted";
+
 const FAILED: Reply = { output: undefined, failed: true };
 const DONE: Reply = { output: undefined };
 
@@ -230,6 +233,7 @@ function issueRequest<Context>(
       const { input, inputBytes = 64, async = false, cause } = request;
       const method = lookUp(names.methods, input.program, `${program} calls`, "method");
       const caller = cause === undefined ? execution : { ...execution, ...cause };
+      if (cause !== undefined) out.count(RESTARTS_COUNTER);
       host.call(context, caller, task, method, inputBytes, async, out, input.args);
       return undefined;
     }

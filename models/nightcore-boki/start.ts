@@ -17,7 +17,7 @@ import { selectProcesses } from "../nightcore/deployment/role-selectors.ts";
 import type { NightcoreScenario } from "../nightcore/deployment/start.ts";
 import { createRuntimeChecker } from "../nightcore/invariants/invariants.ts";
 import { RUNTIME_INVARIANTS } from "../nightcore/invariants/violations.ts";
-import { loopingSince } from "../nightcore/worker/looping-requests.ts";
+import { executionsOf } from "../nightcore/worker/state.ts";
 import type { DiskConfig } from "../system/constants/hardware.ts";
 import type { Observer } from "../system/invariants.ts";
 import { type Checker, monitorInvariants, observerOf, type Reporter } from "../system/invariants.ts";
@@ -102,6 +102,7 @@ export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: Run
       deployment.simulation,
       scenario,
       resourcePoolsOf(runtimePart(deployment), application),
+      executionsOf,
     ),
     startUpNanos,
     holdersOf: (part) =>
@@ -110,7 +111,6 @@ export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: Run
         : (selectService(deployment.simulation, part) ??
           selectProcesses(part, runtimePart(deployment), functions)),
     diagnose: () => diagnoseLog(deployment.simulation, (role) => (role === "engines" ? undefined : "log")),
-    loopingSince: (nanos) => loopingSince(deployment, nanos),
     hasForgotten: (process, operation) => hasForgotten(deployment, process, operation),
     invariants,
     sections: {

@@ -27,6 +27,8 @@ export interface Scenario {
   readonly warmupNanos: Nanos;
   /** Whether the system's invariants are checked during the run. */
   readonly check: boolean;
+  /** How long the progress check waits, or 0 if it is off. Undefined leaves the choice to the command. @internal */
+  readonly progressNanos?: Nanos;
   readonly profile: Profile;
   /** The number of the injected bug, or 0 for none. */
   readonly mutation: number;

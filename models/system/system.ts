@@ -95,6 +95,8 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
    * has this member, that command runs the scenario itself under random faults instead of generating cases.
    */
   scenarioFaults?(scenario: S): readonly UntimedFault[];
+  /** The `progressNanos` that `fuzz SCENARIO` uses if the scenario has none. @internal */
+  progressDefault?(scenario: S): Nanos;
 
   /**
    * The model behind `bokisim explore`. A system that is too large to exhaust gives a core that is built from

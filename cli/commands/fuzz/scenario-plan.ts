@@ -81,7 +81,9 @@ function checkOptions(scenario: AnyScenario, name: string, options: FuzzOptions)
     );
   }
   const variants = variantsOf(scenario).map(({ scenario: alone }) => alone);
-  if (variants.some((each) => each.expectations.length === 0 && !hasInvariants(each)))
+  const isUnchecked = (each: AnyScenario): boolean =>
+    each.expectations.length === 0 && !hasInvariants(each) && each.progressNanos === 0;
+  if (variants.some(isUnchecked))
     throw new InputError(
       `${name}: no run could fail, because the scenario has no expectations. Add some under \`expect\`.`,
     );

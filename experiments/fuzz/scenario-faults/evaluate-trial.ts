@@ -1,6 +1,7 @@
 /** Runs one trial and reports its failures. */
 
 import { type CampaignFault, kindsPlanned } from "../../../models/system/fuzz/fault-kinds.ts";
+import { ALL_REQUESTS } from "../../../models/system/run/operation-names.ts";
 import { describeError } from "../../../scenarios/cases/describe-error.ts";
 import { isFaultMetric } from "../../../scenarios/format/metrics.ts";
 import type { AnyScenario, Expectation } from "../../../scenarios/format/scenario.ts";
@@ -10,6 +11,7 @@ import { evaluateExpectation } from "../../run/expectations.ts";
 import { instancesResult } from "../../run/instances.ts";
 import { type ReplicationResult, runReplication } from "../../run/replication.ts";
 import type { ExpectationResult } from "../../run/result.ts";
+import { type RequestCoverage, requestCoverageOf } from "./request-coverage.ts";
 
 /** One failure of a trial. */
 export type TrialFailure =
@@ -29,8 +31,9 @@ export interface TrialVerdict {
     readonly kinds: readonly CampaignFault[];
     readonly struck: boolean;
   }[];
-  /** The number of operations that succeeded in the measured period. */
+  /** The number of client requests that succeeded in the measured period. */
   readonly succeeded: number;
+  readonly requests: RequestCoverage;
   readonly digest: string;
   readonly events: number;
 }
@@ -59,7 +62,7 @@ export function evaluateTrial(
   } catch (error) {
     if (error instanceof ContractError || error instanceof StallError) throw error;
     const broken = [{ kind: "error", message: describeError(error) } as const];
-    return { broken, faults: [], succeeded: 0, digest: "", events: 0 };
+    return { broken, faults: [], succeeded: 0, requests: {}, digest: "", events: 0 };
   }
   const operations = operationResults([result], scenario.durationNanos / 1e9);
   const faults = faultsResult([result]);
@@ -83,7 +86,8 @@ export function evaluateTrial(
       kinds: kindsPlanned({ timed: [{ atNanos, fault }] }),
       struck: faults?.periods.some((each) => each.fault === labels[i] && each.fromNanos === atNanos) === true,
     })),
-    succeeded: operations.reduce((sum, { count }) => sum + count, 0),
+    succeeded: operations.find(({ operation }) => operation === ALL_REQUESTS)?.count ?? 0,
+    requests: requestCoverageOf(scenario, result),
     digest: result.digest,
     events: result.events,
   };

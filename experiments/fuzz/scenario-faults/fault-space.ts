@@ -56,6 +56,7 @@ export function faultSpacesOf(scenario: AnyScenario): FaultSpace[] {
           // Invariant checks take about a third of the run time, but find failures that no expectation
           // covers.
           ...(hasInvariants(alone) ? ["check=on"] : []),
+          ...progressSetting(alone),
         ],
         ...applicationsOf(scenario),
       },
@@ -65,6 +66,13 @@ export function faultSpacesOf(scenario: AnyScenario): FaultSpace[] {
       healNanos,
     };
   });
+}
+
+/** Turns the progress check on, unless the scenario decides about it. */
+function progressSetting(scenario: AnyScenario): string[] {
+  const nanos =
+    scenario.progressNanos === undefined ? systemOf(scenario).progressDefault?.(scenario) : undefined;
+  return nanos === undefined ? [] : [`progressWithin=${formatQuantity(TIME, nanos)}`];
 }
 
 /** Returns the scenario's distinct faults without their times, or undefined if it has none. */

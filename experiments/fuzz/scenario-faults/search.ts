@@ -15,6 +15,7 @@ import {
 import { kindOf } from "./evaluate-trial.ts";
 import { type FaultSpace, faultSpacesOf, type Trial } from "./fault-space.ts";
 import { generateTrial } from "./generate-trial.ts";
+import { bestOf, gapsOf, type RequestCoverage, type RequestGaps } from "./request-coverage.ts";
 import { FAULT_SEARCH, type SearchTask } from "./search-work.ts";
 import type { FailedTrial, ShrunkTrial, TrialBatch } from "./trials.ts";
 
@@ -44,6 +45,7 @@ export interface FaultSearchResult {
     /** How many runs failed in each way. */
     readonly failures: Readonly<Record<string, number>>;
     readonly faults: TrialBatch["faults"];
+    readonly requests: RequestGaps;
   }[];
   /** The kinds of fault that hit a target in some run, and all other kinds. */
   readonly faultKinds: {
@@ -52,7 +54,7 @@ export interface FaultSearchResult {
   };
   /** The labels of the faults that were generated but never hit a target, in any variant. */
   readonly missed: readonly string[];
-  /** The number of operations that succeeded, in all runs. */
+  /** The number of client requests that succeeded, in all runs. */
   readonly succeeded: number;
   readonly outcome: CampaignOutcome;
   readonly fromNanos: number;
@@ -96,6 +98,7 @@ export async function searchFaults(
         failedRuns: failed.length,
         failures,
         faults: target.faults,
+        requests: gapsOf(target.seen.requests),
       };
     }),
     ...coverageOf(targets, findings.length > 0),
@@ -116,7 +119,10 @@ function coverageOf(
   const labels = new Set(targets.flatMap(({ faults }) => Object.keys(faults)));
   const missed = [...labels].filter((label) => targets.every(({ faults }) => !faults[label]?.struck));
   const succeeded = targets.reduce((sum, { seen }) => sum + seen.succeeded, 0);
-  const withoutFailures = succeeded === 0 ? "untested" : missed.length > 0 ? "incomplete" : "passed";
+  const gaps = targets.map(({ seen }) => gapsOf(seen.requests));
+  const isUntested = gaps.some(({ isIdle, failed }) => isIdle || failed.length > 0);
+  const isIncomplete = missed.length > 0 || gaps.some(({ unanswered }) => unanswered.length > 0);
+  const withoutFailures = isUntested ? "untested" : isIncomplete ? "incomplete" : "passed";
   return {
     faultKinds: { injected, leftOut: FAULT_KINDS.filter((kind) => !injected.includes(kind)) },
     missed,
@@ -128,12 +134,12 @@ function coverageOf(
 interface VariantTarget extends SearchTarget<FailedTrial, FoundTrial> {
   /** The fault counts of all batches so far. */
   readonly faults: TrialBatch["faults"];
-  readonly seen: { readonly kinds: Set<CampaignFault>; succeeded: number };
+  readonly seen: { readonly kinds: Set<CampaignFault>; succeeded: number; requests: RequestCoverage };
 }
 
 function variantTarget(space: FaultSpace, seed: number): VariantTarget {
   const faults: Record<string, { drawn: number; struck: number }> = {};
-  const seen = { kinds: new Set<CampaignFault>(), succeeded: 0 };
+  const seen: VariantTarget["seen"] = { kinds: new Set(), succeeded: 0, requests: {} };
   const unshrunk = ({ kind, runs, first: { run, broken } }: FailureGroup<FailedTrial>): FoundTrial => {
     const trial = generateTrial(space, seed, run);
     const failure = broken.find((each) => kindOf(each) === kind)!;
@@ -155,6 +161,7 @@ function variantTarget(space: FaultSpace, seed: number): VariantTarget {
       }
       for (const kind of batch.kinds) seen.kinds.add(kind);
       seen.succeeded += batch.succeeded;
+      seen.requests = bestOf(seen.requests, batch.requests);
       return batch;
     },
     // Expectations are independent of each other, so a run counts towards all that it misses.

@@ -9,6 +9,7 @@ import type { Batch } from "../driver.ts";
 import { evaluateTrial, kindOf, type TrialFailure, type TrialVerdict } from "./evaluate-trial.ts";
 import { type FaultSpace, scenarioWith, type Trial } from "./fault-space.ts";
 import { generateTrial } from "./generate-trial.ts";
+import { bestOf, type RequestCoverage } from "./request-coverage.ts";
 
 /** Every tenth run is executed twice, to check that it depends only on the scenario and its programs. */
 const REPEAT_EVERY = 10;
@@ -24,6 +25,7 @@ export interface TrialBatch extends Batch<FailedTrial> {
   /** The kinds of the faults that found a target. */
   readonly kinds: readonly CampaignFault[];
   readonly succeeded: number;
+  readonly requests: RequestCoverage;
 }
 
 const baseOf = ({ text, file, overrides }: FaultSpace): AnyScenario => loadAny(text, file, overrides);
@@ -35,11 +37,13 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
   const injected = new Set<CampaignFault>();
   let events = 0;
   let succeeded = 0;
+  let requests: RequestCoverage = {};
   for (let run = from; run < from + count; run++) {
     const scenario = scenarioWith(space, base, generateTrial(space, seed, run));
     const verdict = evaluateTrial(scenario, base);
     events += verdict.events;
     succeeded += verdict.succeeded;
+    requests = bestOf(requests, verdict.requests);
     for (const { label, kinds, struck } of verdict.faults) {
       faults[label] ??= { drawn: 0, struck: 0 };
       faults[label].drawn++;
@@ -53,7 +57,7 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
     if (broken.length > 0) failed.push({ run, broken });
   }
   const simulatedNanos = count * (base.warmupNanos + base.durationNanos);
-  return { runs: count, events, simulatedNanos, failed, faults, kinds: [...injected], succeeded };
+  return { runs: count, events, simulatedNanos, failed, faults, kinds: [...injected], succeeded, requests };
 }
 
 function checkDeterminism(scenario: AnyScenario, { digest }: TrialVerdict): TrialFailure[] {

@@ -59,6 +59,7 @@ import {
   type Entry,
   type GeneratedRequest,
   NOTHING,
+  STOP,
 } from "./state.ts";
 
 /** The generator's event loop counts whole milliseconds, so it opens a timetable's connections this late. */
@@ -143,7 +144,12 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
     }
     if (typeof timer === "object") {
       if (timer.kind === "timeout") timeOut(state, timer.index, out);
-      else retry(state, timer.index, out);
+      else if (timer.kind === "backoff") retry(state, timer.index, out);
+      else sendProbe(state, timer.index, out);
+      return;
+    }
+    if (timer === STOP) {
+      state.isStopped = true;
       return;
     }
     if (timer === HEALTH_CHECK) {
@@ -181,7 +187,7 @@ function openingDelay(load: Load, index: number, out: ClientEffects): Nanos {
 /** Sends the next request of a connection whose timer has fired. */
 function sendDue(state: ClientState, index: number, out: ClientEffects): void {
   const { schedule, connections } = state;
-  if (hasStopped(schedule, out.now) || connections[index]!.broken) return;
+  if (state.isStopped || hasStopped(schedule, out.now) || connections[index]!.broken) return;
   send(state, index, generateRequest(state, index, wakeLane(schedule, index, out.now) ?? out.now, out), out);
 }
 
@@ -200,6 +206,7 @@ function pauseForCollection(state: ClientState, out: ClientEffects): void {
 
 /** Sends the next request of an open loop, or queues it if every connection is busy. */
 function takeArrival(state: ClientState, out: ClientEffects): void {
+  if (state.isStopped) return;
   const drawn = generateRequest(state, state.nextRequest, out.now, out);
   const index = take(state.free) ?? openConnection(state);
   if (index !== undefined) send(state, index, drawn, out);
@@ -208,6 +215,15 @@ function takeArrival(state: ClientState, out: ClientEffects): void {
     push(state.waiting, drawn);
   }
   armNextArrival(state.schedule, out.now, out);
+}
+
+/** Sends one request of a given kind, unless every connection is busy. */
+function sendProbe(state: ClientState, kind: number, out: ClientEffects): void {
+  const idle = state.connections.findIndex(({ request, broken }) => request === NOTHING && !broken);
+  const index = idle >= 0 ? idle : openConnection(state);
+  if (index === undefined) return;
+  keepOnly(state.free, (each) => each !== index);
+  send(state, index, requestOf(state, kind, index, out.now, out), out);
 }
 
 /** Opens another connection, if the load opens them on demand. Returns its index. */
@@ -232,7 +248,6 @@ function generateRequest(
   due: Nanos,
   out: ClientEffects,
 ): GeneratedRequest {
-  const { application } = state.config;
   const { shares } = state;
   const { cursor } = state.schedule;
   let kind = cursor?.operation ?? 0;
@@ -240,6 +255,18 @@ function generateRequest(
     const drawn = out.sample();
     while (kind < shares.length - 1 && drawn >= shares[kind]!) kind++;
   }
+  return requestOf(state, kind, number, due, out);
+}
+
+function requestOf(
+  state: ClientState,
+  kind: number,
+  number: number,
+  due: Nanos,
+  out: ClientEffects,
+): GeneratedRequest {
+  const { application } = state.config;
+  const { cursor } = state.schedule;
   const variables = application.variables.map((name) =>
     name === RECORDED_DURATION ? (cursor?.durationNanos ?? 0) : 0,
   );
@@ -383,7 +410,7 @@ function endAttempt(
 function continueConnection(state: ClientState, index: number, out: ClientEffects): void {
   const { broken, conversation } = state.connections[index]!;
   // A broken connection continues when it has been reopened.
-  if (broken) return;
+  if (broken || state.isStopped) return;
   if (isOpenLoop(state.schedule)) {
     const next = take(state.waiting);
     if (next !== undefined) send(state, index, next, out);

@@ -89,6 +89,8 @@ export interface ClientState extends RetryingCaller {
   /** The operation name and the cumulative share of each kind of request. */
   readonly names: readonly string[];
   readonly shares: readonly number[];
+  /** Set by `STOP`. The client then sends only probes. */
+  isStopped?: true;
 }
 
 /** A response, or a connection whose next request is due. */
@@ -97,12 +99,17 @@ type HttpResponse = Extract<ApplicationMessage, { kind: "httpResponse" }>;
 
 export const COLLECTS = "collects";
 export const COLLECTED = "collected";
-/** Timer n >= 0 starts the next request of connection n. Timer n < 0 reconnects to server -1 - n. */
+export const STOP = "stop";
+/**
+ * Timer n >= 0 starts the next request of connection n. Timer n < 0 reconnects to server -1 - n. `STOP` and
+ * `probe` come from outside the simulation (control.ts); a probe's `index` is a kind of request.
+ */
 export type ClientTimer =
   | typeof ARRIVAL
   | typeof COLLECTS
   | typeof COLLECTED
   | typeof HEALTH_CHECK
-  | { readonly kind: "timeout" | "backoff"; readonly index: number }
+  | typeof STOP
+  | { readonly kind: "timeout" | "backoff" | "probe"; readonly index: number }
   | number;
 export type ClientEffects = Effects<ApplicationMessage, ClientTimer>;

@@ -35,3 +35,13 @@ export function requestOperations({ requests }: Application): string[] {
   if (requests.length === 1) return [ALL_REQUESTS];
   return [ALL_REQUESTS, ...requests.map(({ name }) => `${ALL_REQUESTS} ${name}`)];
 }
+
+/** Returns the operation that measures each kind of request. */
+export const requestKinds = (application: Application): string[] =>
+  requestOperations(application).slice(-application.requests.length);
+
+/** Returns the operations that the application's programs record with `measured`. */
+export const declaredMeasures = ({ methods }: Application): string[] =>
+  methods.flatMap(({ code }) =>
+    code.flatMap((step) => (step.op === "program" ? (knownFunctions()[step.program]?.measures ?? []) : [])),
+  );

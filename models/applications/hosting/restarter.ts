@@ -11,6 +11,8 @@ import { hasWorkflows } from "../program-registry.ts";
 
 /** The name of the restarter function. */
 export const RESTARTER = "Restarter";
+/** The operation that measures its rounds. */
+export const RESTART_OPERATION = "restart";
 const NO_BYTES = { factor: 0, variables: [] };
 
 /** Returns the application and its clients, extended by the restarter function and its client if needed. */
@@ -37,7 +39,13 @@ export function withRestarter(
     ],
     outputBytes: NO_BYTES,
   };
-  const request = { name: "restart", entry: "direct", draws: [], code: [], inputBytes: NO_BYTES } as const;
+  const request = {
+    name: RESTART_OPERATION,
+    entry: "direct",
+    draws: [],
+    code: [],
+    inputBytes: NO_BYTES,
+  } as const;
   return {
     application: {
       ...application,

@@ -1,5 +1,6 @@
 /** The part of a scenario that is the same for every system that hosts applications. */
 
+import type { Nanos } from "../../../sim/units.ts";
 import type { WorkflowSettings } from "../../functions/workflow-settings.ts";
 import type { Scenario } from "../../system/scenario.ts";
 import type { Application } from "../application.ts";
@@ -12,4 +13,6 @@ export interface ApplicationScenario extends Scenario {
   readonly network: NetworkConfig;
   readonly workflows: WorkflowSettings;
   readonly clients: readonly ClientsConfig[];
+  /** The baselines use this setting too. */
+  readonly nightcore: { readonly callTimeoutNanos: Nanos };
 }

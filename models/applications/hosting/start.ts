@@ -5,9 +5,11 @@ import type { ResourcePool } from "../../system/resource-pools.ts";
 import type { Running, RunOptions } from "../../system/run/running.ts";
 import type { DeploymentConfig } from "../deployment.ts";
 import { functionPrograms } from "../program-registry.ts";
+import { checkProgress } from "../progress/check.ts";
 import { applicationResourcePools } from "../resource-pools.ts";
 import { placeReplicas } from "../resources.ts";
 import { describeCalls } from "./call-messages.ts";
+import { type ExecutionsOf, loopingSince, runningPrograms } from "./running-programs.ts";
 import type { ApplicationScenario } from "./scenario.ts";
 import { tablesNeverWritten } from "./unwritten-tables.ts";
 
@@ -33,13 +35,30 @@ export function deploymentOf(scenario: ApplicationScenario, options: RunOptions)
   };
 }
 
-/** Returns the members of `Running` that concern the application. `workers` lists the system's own pools. */
+/**
+ * Returns the members of `Running` that concern the application. `workers` lists the system's own pools, and
+ * `inWorker` reads the state of its workers.
+ */
 export function runningApplication(
   simulation: Simulation,
-  { application, cluster }: Pick<ApplicationScenario, "application" | "cluster">,
+  scenario: ApplicationScenario,
   workers: () => readonly ResourcePool[] = () => [],
-): Pick<Running, "simulation" | "resourcePools" | "poolOf" | "describeCall" | "userCodeWarnings"> {
+  inWorker?: ExecutionsOf,
+): Pick<
+  Running,
+  | "simulation"
+  | "resourcePools"
+  | "poolOf"
+  | "describeCall"
+  | "userCodeWarnings"
+  | "programs"
+  | "loopingSince"
+  | "checkProgress"
+> {
+  const { application, cluster } = scenario;
+  const programs = () => runningPrograms(simulation, inWorker);
   const others = applicationResourcePools(simulation, application);
+  const resourcePools = () => [...workers(), ...others()];
   const placement = placeReplicas(application.functions, cluster.nodes);
   const placed = new Map(
     application.functions.map(({ name, cores, workers }, fn) => [
@@ -49,9 +68,13 @@ export function runningApplication(
   );
   return {
     simulation,
-    resourcePools: () => [...workers(), ...others()],
+    resourcePools,
     poolOf: (station, role) => runtimePool(station, role, placed),
     describeCall: describeCalls(simulation, application),
+    programs,
+    checkProgress: (healedNanos, twinAt) =>
+      checkProgress(scenario, { simulation, programs, resourcePools }, healedNanos, twinAt),
+    loopingSince: (nanos) => loopingSince(simulation, programs(), nanos),
     userCodeWarnings: () => tablesNeverWritten(simulation, application),
   };
 }

@@ -7,6 +7,7 @@ import type { Application } from "../application.ts";
 import { COSTS } from "../costs.ts";
 import { CLUSTER_SETTINGS, type ClientsConfig } from "../deployment.ts";
 import { NETWORK_SETTINGS } from "../network.ts";
+import { progressDefault } from "../progress/check.ts";
 import { type HostFeatures, measurableOperations, requestOperations } from "./measured-operations.ts";
 import { serviceScalingSteps } from "./scaling-steps.ts";
 import type { ApplicationScenario } from "./scenario.ts";
@@ -30,6 +31,7 @@ type SharedMembers = Pick<
   | "extrapolation"
   | "runsUserCode"
   | "hasTimedWaits"
+  | "progressDefault"
   | "presentation"
 >;
 
@@ -92,6 +94,7 @@ export function hostsApplications(host: HostingSystem): SharedMembers {
     extrapolation: ({ application }, perSecond) => extrapolationWarning(application, perSecond),
     coreWaitWarnings,
     runsUserCode,
+    progressDefault,
     hasTimedWaits: ({ application: { stores, methods } }) =>
       stores.some(({ measured }) => measured !== undefined) ||
       methods.some(({ code }) => code.some(({ op }) => op === "sleep")),

@@ -9,7 +9,7 @@ import type { Running, RunOptions } from "../../system/run/running.ts";
 import type { EngineState } from "../engine/state.ts";
 import { createRuntimeInvariants } from "../invariants/invariants.ts";
 import type { NightcoreConfig } from "../protocol/config.ts";
-import { loopingSince } from "../worker/looping-requests.ts";
+import { executionsOf } from "../worker/state.ts";
 import { createNightcore, type NightcoreDeployment } from "./cluster.ts";
 import { measureHandlers } from "./handler-latency.ts";
 import { poolSizes } from "./pool-sizes.ts";
@@ -42,11 +42,15 @@ export function startNightcore(scenario: NightcoreScenario, options: RunOptions)
     ...observerOf(invariants?.observe, handlers),
   });
   return {
-    ...runningApplication(deployment.simulation, scenario, resourcePoolsOf(deployment, application)),
+    ...runningApplication(
+      deployment.simulation,
+      scenario,
+      resourcePoolsOf(deployment, application),
+      executionsOf,
+    ),
     startUpNanos,
     holdersOf: (part) =>
       selectService(deployment.simulation, part) ?? selectProcesses(part, deployment, functions),
-    loopingSince: (nanos) => loopingSince(deployment, nanos),
     invariants,
     sections: {
       pools: { functions, sizes: () => poolSizes(deployment, functions.length) },

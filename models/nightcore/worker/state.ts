@@ -199,3 +199,6 @@ export const WORKER_WORK = {
 export function clock(out: CodeEffects): Nanos {
   return out.now + out.spentNanos;
 }
+
+export const executionsOf = ({ slots }: WorkerState): Execution[] =>
+  [...slots.values()].flatMap(({ run }) => run?.execution ?? []);

@@ -7,6 +7,7 @@ import type { Nanos } from "../../../sim/units.ts";
 import type { InvariantMonitor } from "../invariants.ts";
 import type { ResourcePool } from "../resource-pools.ts";
 import type { DescribeCall } from "./call-messages.ts";
+import type { ProgramInProgress, ProgressReport } from "./progress.ts";
 import type { ResultSections } from "./result-sections.ts";
 
 export interface RunOptions {
@@ -47,6 +48,13 @@ export interface Running {
   readonly describeCall?: DescribeCall;
   /** Whether the process that began an operation has since exited by itself and lost the operation. */
   hasForgotten?(process: Address, operation: OperationId): boolean;
+  /** Only for an application. @internal */
+  programs?(): readonly ProgramInProgress[];
+  /**
+   * Called after the measurement if the scenario has `progressNanos`, and continues the simulation. The faults
+   * end at `healedNanos`. `twinAt` returns the same run without them, and is undefined if there are none. @internal
+   */
+  checkProgress?(healedNanos: Nanos, twinAt: ((nanos: Nanos) => Running) | undefined): ProgressReport;
   /** Returns the operations that last as long as the load and have made progress since `nanos`. */
   loopingSince?(nanos: Nanos): readonly OperationId[];
   /** Called at the end of a run that did not recover from a fault. Returns the reason and the remedy, if known. */

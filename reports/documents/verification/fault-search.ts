@@ -94,19 +94,46 @@ function kindsText({ faultKinds: { injected, leftOut } }: FaultSearchResult, col
   ].join("\n");
 }
 
-function verdict({ variants, stopped, outcome, missed }: FaultSearchResult, colours: Colours): string {
+/** Returns a clause for each kind of request that the search did not exercise. */
+function requestGaps(result: FaultSearchResult): string[] {
+  return result.variants.flatMap(({ variant, runs, requests: { isIdle, failed, unanswered } }) => {
+    const where = isAlone(result) ? "" : ` in "${variant}"`;
+    if (runs === 0) return [`no run finished${where}`];
+    if (isIdle) return [`no request succeeded${where}`];
+    return [
+      ...failed.map((kind) => `every "${kind}" failed, timed out or hung${where}`),
+      ...unanswered.map((kind) => `no "${kind}" was answered in the measured period${where}`),
+    ];
+  });
+}
+
+function verdict(result: FaultSearchResult, colours: Colours): string {
+  const { variants, stopped, outcome, missed } = result;
+  const gaps = requestGaps(result);
   const [runs, failed] = (["runs", "failedRuns"] as const).map((what) =>
     variants.reduce((sum, each) => sum + each[what], 0),
   ) as [number, number];
   const early = stopped ? " (stopped early)" : "";
   if (runs === 0)
     return colours.yellow("Nothing was tested, because the search stopped before any run finished.");
-  if (outcome === "untested")
-    return colours.yellow(`Nothing was tested: no operation succeeded in ${formatCount(runs)} runs${early}.`);
-  if (outcome === "incomplete")
+  if (outcome === "untested") {
+    const isIdle = variants.every(({ requests }) => requests.isIdle);
+    const [kind] = variants.flatMap(({ requests }) => requests.failed);
+    const intended =
+      isIdle || kind === undefined ? "" : ` If that is intended, expect \`${kind}.count = 0\`.`;
+    const head = isIdle ? "Nothing was tested" : "Not everything was tested";
+    const text = `${head}: in ${formatCount(runs)} runs${early}, ${gaps.join(", and ")}. \`bokisim run\` shows what happens to the requests.${intended}`;
+    return colours.yellow(paragraph(text, ""));
+  }
+  if (outcome === "incomplete") {
+    const clauses = [
+      ...gaps,
+      ...(missed.length === 0 ? [] : [`these faults never hit a target: ${missed.join(", ")}`]),
+    ];
     return colours.yellow(
-      `Incomplete: none of ${formatCount(runs)} runs failed${early}, but these faults never hit a target: ${missed.join(", ")}.`,
+      `Incomplete: none of ${formatCount(runs)} runs failed${early}, but ${clauses.join(", and ")}.`,
     );
+  }
   return failed === 0
     ? colours.green(`No failures in ${formatCount(runs)} runs${early}.`)
     : colours.red(`${formatCount(failed)} of ${formatCount(runs)} runs failed${early}.`);

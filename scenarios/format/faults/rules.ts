@@ -14,13 +14,13 @@ const EVERY_NANOS_MIN = 10_000;
 
 type TimedFields = Pick<CommonFields, "faults" | "heal" | "warmup" | "duration">;
 
-/** Returns the errors in the times of `faults` and `heal`. */
-export function faultTimeErrors(fields: TimedFields): Finding[] {
+/** Returns the errors in the times of `faults` and `heal`. With `hasDefaultFaults`, `heal` needs no `faults`. */
+export function faultTimeErrors(fields: TimedFields, hasDefaultFaults = false): Finding[] {
   // The length of the run is unknown. `timesNeedWarmup` reports that.
   if (fields.warmup === WARMUP_AUTO) return [];
   return [
     ...fields.faults.flatMap((fault, i) => timingErrors(fields, fault, ["faults", i])),
-    ...healErrors(fields),
+    ...healErrors(fields, hasDefaultFaults),
   ];
 }
 
@@ -108,10 +108,10 @@ function timingErrors(fields: TimedFields, fault: FaultFields, path: Path): Find
   return findings;
 }
 
-export function healErrors(fields: TimedFields): Finding[] {
+export function healErrors(fields: TimedFields, hasDefaultFaults = false): Finding[] {
   const { heal, faults } = fields;
   if (heal === undefined) return [];
-  if (faults.length === 0)
+  if (faults.length === 0 && !hasDefaultFaults)
     return [
       { path: ["heal"], related: [["faults"]], message: "has no effect, because the scenario has no faults" },
     ];

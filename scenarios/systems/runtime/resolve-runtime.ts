@@ -91,6 +91,7 @@ export function resolveRuntime(
     lambda: fields.lambda,
     network,
     clients,
+    ...(fields.progressWithin !== undefined && { progressNanos: fields.progressWithin }),
     measurements: resolveMeasured(fields),
     variants: [],
   };

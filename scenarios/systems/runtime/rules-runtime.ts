@@ -60,7 +60,8 @@ export function runtimeErrors(fields: RuntimeFields, application: Application): 
     ...workflowsFit(fields, application),
     ...targetsExist(fields, hostNames(fields, application), whyMissing),
     ...zoneErrors(fields.network.zones, whyMissing),
-    ...faultTimeErrors(fields),
+    // `fuzz` injects faults of its own into a scenario that lists none.
+    ...faultTimeErrors(fields, true),
     ...timesNeedWarmup(fields),
     ...measurementErrors(fields, measurableOn(fields.system, application), "request.p50"),
     ...expectationErrors(fields.expect, measurableOn(fields.system, application), mixes, disturbed, scaled),

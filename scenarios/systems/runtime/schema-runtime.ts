@@ -8,6 +8,7 @@ import {
   NETWORK_SETTINGS as LOG_NETWORK_SETTINGS,
 } from "../../../models/boki/protocol/config.ts";
 import { bugNumber } from "../../../models/nightcore/protocol/mutations.ts";
+import { SECOND } from "../../../sim/units.ts";
 import { timetableThreads } from "../../format/arrival-fields.ts";
 import { TIMES } from "../../format/distribution-fields.ts";
 import { asText, choice, count, quantity, scalar, text, word, wrong } from "../../format/fields.ts";
@@ -234,6 +235,15 @@ export const runtimeFields = z
       .array(workloadFields)
       .min(1, { error: "must have at least one workload" })
       .meta({ description: "The client workloads, which run concurrently." }),
+    progressWithin: quantity(
+      TIME,
+      {
+        description:
+          "After the run, checks that the application makes progress within this time, or `off`; see docs/guides/fuzzing.md.",
+        otherwise: "off, and at least 40s in `fuzz`",
+      },
+      { min: [SECOND, "1s"], word: ["off", 0], example: "40s" },
+    ).optional(),
     measured: commonFields.measured,
     clockError: commonFields.clockError,
   })

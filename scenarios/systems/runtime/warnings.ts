@@ -35,6 +35,14 @@ export function runtimeWarnings(fields: RuntimeFields): Finding[] {
       noEffectUnless(system !== "lambda", ["cluster", name], "system is lambda, which has no worker nodes"),
     ),
     ...timetableWarnings(fields),
+    ...(faults.length === 0
+      ? [
+          {
+            path: ["heal"],
+            message: "applies only to the faults that `fuzz` adds, because the scenario has none",
+          },
+        ]
+      : []),
   ];
 }
 

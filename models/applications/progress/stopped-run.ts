@@ -1,0 +1,84 @@
+/** A run whose load has stopped, and the ways to wait for it. */
+
+import type { OperationStats } from "../../../sim/metrics/recorder.ts";
+import type { Simulation } from "../../../sim/simulation.ts";
+import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
+import type { ResourcePool } from "../../system/resource-pools.ts";
+import type { ProgramInProgress } from "../../system/run/progress.ts";
+import type { Running } from "../../system/run/running.ts";
+import { awaitedRequests, stopLoad } from "../client/control.ts";
+import { requestKinds } from "../hosting/measured-operations.ts";
+import type { ApplicationScenario } from "../hosting/scenario.ts";
+
+export type Deployed = Pick<Running, "simulation" | "programs" | "resourcePools">;
+
+export const ADVICE = "If recovery is meant to take longer, raise `progressWithin`";
+
+/** Calls that poll without a pause would make the wait take minutes, so it is also limited in events. */
+const EVENTS_PER_SECOND = 50_000;
+/** An overloaded system can need several times the events of the run to work off its backlog. */
+const BACKLOG_FACTOR = 10;
+/** The limit on events applies only after this time. */
+const WAIT_NANOS_MIN: Nanos = 2 * SECOND;
+
+export interface Stopped {
+  readonly simulation: Simulation;
+  readonly programs: () => readonly ProgramInProgress[];
+  readonly resourcePools: () => readonly ResourcePool[];
+  readonly withinNanos: Nanos;
+  readonly eventsMax: number;
+  /** The requests that are meant to run for as long as the load, such as queue consumers, and their kinds. */
+  readonly loops: ReadonlySet<number>;
+  readonly loopKinds: ReadonlySet<string>;
+  /** The unanswered requests of the kinds that have succeeded before. */
+  readonly overdue: ReadonlySet<number>;
+}
+
+/** Stops the load of a run. */
+export function stopped(
+  scenario: ApplicationScenario,
+  { simulation, programs, resourcePools }: Deployed,
+): Stopped {
+  simulation.endSeries();
+  stopLoad(simulation);
+  const awaited = awaitedRequests(simulation);
+  const isAnswered = (kind: string): boolean => successesOf(simulation, kind) > 0;
+  const open = awaited.filter(({ kind, isClosedLoop }) => isClosedLoop && !isAnswered(kind));
+  const held = new Set(awaited.map(({ request }) => request));
+  const detached = programs!().filter(
+    ({ request, roundNanos }) => roundNanos !== undefined && !held.has(request),
+  );
+  const longestNanos = Math.max(
+    0,
+    ...requestKinds(scenario.application).map((kind) => statsOf(simulation, kind)?.maxNanos ?? 0),
+  );
+  const withinNanos = Math.max(scenario.progressNanos!, 2 * longestNanos);
+  return {
+    simulation,
+    programs: programs!,
+    resourcePools: resourcePools!,
+    withinNanos,
+    eventsMax: (EVENTS_PER_SECOND * withinNanos) / SECOND + BACKLOG_FACTOR * simulation.events,
+    loops: new Set([...open, ...detached].map(({ request }) => request)),
+    loopKinds: new Set(open.map(({ kind }) => kind)),
+    overdue: new Set(awaited.flatMap(({ request, kind }) => (isAnswered(kind) ? request : []))),
+  };
+}
+
+export const statsOf = ({ recorder }: Simulation, operation: string): OperationStats | undefined =>
+  recorder.results().find(({ name }) => name === operation);
+
+export const successesOf = (simulation: Simulation, operation: string): number =>
+  statsOf(simulation, operation)?.count ?? 0;
+
+/** Continues the run for up to `nanos`, and returns whether the condition became true. */
+export function waitUntil({ simulation, eventsMax }: Stopped, nanos: Nanos, isDone: () => boolean): boolean {
+  const { nowNanos: fromNanos, events } = simulation;
+  for (let waitedNanos = 0; waitedNanos < nanos; ) {
+    waitedNanos = Math.min(nanos, waitedNanos + Math.max(MILLISECOND, Math.ceil(waitedNanos / 4)));
+    simulation.run(fromNanos + waitedNanos);
+    if (isDone()) return true;
+    if (waitedNanos >= WAIT_NANOS_MIN && simulation.events - events > eventsMax) break;
+  }
+  return false;
+}
