@@ -2,6 +2,7 @@
 
 import * as experiments from "../experiments/run/library.ts";
 import type { ScenarioResult } from "../experiments/run/result.ts";
+import { LAMBDA_SETTINGS } from "../models/baselines/config.ts";
 import type { BokiScenario } from "../models/boki/scenario.ts";
 import { withFormerNames } from "../models/public/deprecated.ts";
 import { systemOf } from "../models/registry.ts";
@@ -83,7 +84,13 @@ function withOldSettings(scenario: Loaded<StandardScenario>): object {
   };
 }
 
-/** Keeps the released word for a renamed value, because programs may compare with it. */
-function withOldValues({ nightcore }: Loaded<RuntimeScenario>): object {
-  return nightcore.gatewayLost === "continue" ? { nightcore: { ...nightcore, gatewayLost: "goOn" } } : {};
+/** Keeps the released names of a renamed value and a renamed field, because programs may use them. */
+function withOldValues({ nightcore, written }: Loaded<RuntimeScenario>): object {
+  const lambda = withFormerNames(written.lambda as object, {
+    memoryPerCore: LAMBDA_SETTINGS.memoryPerCoreBytes,
+  });
+  return {
+    written: { ...written, lambda },
+    ...(nightcore.gatewayLost === "continue" && { nightcore: { ...nightcore, gatewayLost: "goOn" } }),
+  };
 }

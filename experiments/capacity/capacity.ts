@@ -9,6 +9,7 @@ import { loadAny } from "../../scenarios/systems/load.ts";
 import { estimate } from "../../sim/metrics/statistics.ts";
 import { runAll } from "../run/replications.ts";
 import { expectSeeds } from "../run/seeds.ts";
+import { studyWarnings } from "../run/study-warnings.ts";
 import { violatedIn } from "../run/violated.ts";
 import { findWarmup } from "../run/warmup.ts";
 import { eachOf } from "../runner/each-of.ts";
@@ -112,6 +113,7 @@ export async function findCapacity(
     signal,
   );
   const curves = options.curve === true ? await runCurves(found, options) : undefined;
+  const warnings = studyWarnings(planned.map(({ scenario }) => scenario));
   return {
     format: "bokisim-capacity-1",
     bokisimVersion: version,
@@ -140,6 +142,7 @@ export async function findCapacity(
       };
     }),
     ...(warmup === undefined ? {} : { warmup }),
+    ...(warnings.length > 0 && { warnings }),
     effort,
     ...(signal?.aborted === true ? { stopped: true } : {}),
   };

@@ -27,6 +27,7 @@ import { figuresOfRun, isLowerBound, measureRun, type RunFigures } from "../run/
 import type { Estimate, InstanceFigures, OperationFailures, VariantResult } from "../run/result.ts";
 import { runScenario } from "../run/run.ts";
 import { expectSeeds } from "../run/seeds.ts";
+import { studyWarnings } from "../run/study-warnings.ts";
 import { operationMissing } from "../run/system-queries.ts";
 import { type Violated, violatedIn } from "../run/violated.ts";
 import { type FoundWarmup, findWarmup, warmupSetting } from "../run/warmup.ts";
@@ -143,6 +144,8 @@ export interface ComparisonResult {
   readonly variants: readonly ComparedVariant[];
   /** With `warmup: auto`, the detected warm-up, which all variants share. */
   readonly warmup?: FoundWarmup;
+  /** Warnings about the settings that the study varies. Absent if there are none. */
+  readonly warnings?: readonly string[];
 }
 
 /** Thrown by `compare` if its options are invalid, for example if the metric is unknown. */
@@ -202,6 +205,7 @@ export async function compareScenarios(
     const found = warmup !== undefined && scenario.detectWarmup ? [warmupSetting(warmup.nanos)] : [];
     return { ...contender, set: [...contender.set, ...found], scenario };
   });
+  const warnings = studyWarnings(planned.map((each) => each.scenario));
   const firstSeed = options.seed ?? base.seed;
   const results: ReplicationSummary[][] = contenders.map(() => []);
   let seeds: number[] = [];
@@ -232,6 +236,7 @@ export async function compareScenarios(
       variants,
       ...(stopped ? { stopped } : {}),
       ...(warmup === undefined ? {} : { warmup }),
+      ...(warnings.length > 0 && { warnings }),
     };
   }
 }

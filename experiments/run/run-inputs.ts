@@ -7,6 +7,7 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 const NOT_RUN_INPUTS = new Set<string>([
   ...(["file", "source", "written", "summary", "remarks", "expectations", "measurements"] as const),
   "replications",
+  "inertSettings",
 ] satisfies (keyof AnyScenario)[]);
 
 export function runInputs({ variants, ...scenario }: AnyScenario): unknown {

@@ -33,6 +33,7 @@ import type { ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
 import { sampleWarnings } from "./sample-warnings.ts";
+import { studyWarnings } from "./study-warnings.ts";
 import { hasInvariants, replaysRecording, runsUserCode } from "./system-queries.ts";
 import { settleWarmup, unsteadyWarnings } from "./warmup.ts";
 import { warningsOf } from "./warnings.ts";
@@ -85,7 +86,10 @@ export async function runScenario(given: AnyScenario, options: RunOptions): Prom
       each === undefined || runs[i]!.variant !== variant.name ? [] : [each],
     );
     if (own.length === 0) return [];
-    return [variantResult(variant, own, found)];
+    const result = variantResult(variant, own, found);
+    // Like other warnings that concern all variants, these are attached to the first.
+    const shared = variant === variants[0] ? studyWarnings(variants.map((each) => each.scenario)) : [];
+    return [{ ...result, warnings: [...shared, ...result.warnings] }];
   });
   return {
     format: "bokisim-result-1",

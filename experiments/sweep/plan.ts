@@ -4,7 +4,9 @@ import { setImmediate } from "node:timers/promises";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { formatQuantity, RATE } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
+import { variantsOf } from "../../scenarios/format/variants.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
+import type { StudiedScenario } from "../run/study-warnings.ts";
 import type { RunKey } from "./journal-lines.ts";
 import { loadPoints } from "./load-points.ts";
 import type { Swept } from "./over.ts";
@@ -20,7 +22,7 @@ const RUNS_MAX = 1_000_000;
 const POINTS_AT_A_TIME = 20;
 
 /** One combination of values and the settings that produce it. */
-export interface Point extends Omit<RunKey, "seed">, Pick<SweepPoint, "values" | "load"> {
+export interface Point extends Omit<RunKey, "seed">, Pick<SweepPoint, "values" | "load">, StudiedScenario {
   /** The label shown in progress output: `boki.globalCut=100us cluster.storages=3`. */
   readonly label: string;
 }
@@ -64,8 +66,15 @@ export async function gridPlan(
     const settings = over.map(({ path }, i) => `${path}=${values[i]}`);
     // After an interruption nothing runs, so validation is skipped. Finished runs are still found, unless the
     // point changes the applications.
-    const applications = signal?.aborted === true ? usual : applicationsHash(loadPoint(subject, settings));
-    points.push({ values, settings, applications, label: settings.join(" ") });
+    const scenario = signal?.aborted === true ? undefined : loadPoint(subject, settings);
+    const applications = scenario === undefined ? usual : applicationsHash(scenario);
+    points.push({
+      values,
+      settings,
+      applications,
+      label: settings.join(" "),
+      inertSettings: scenario?.inertSettings,
+    });
   }
   return { over, points };
 }
@@ -86,13 +95,16 @@ export function loadPlan(subject: Subject): Plan {
   const points = found.points.map(({ load, settings }): Point => {
     const { variant, offeredPerSecond } = load;
     const value = formatQuantity(RATE, Number(offeredPerSecond.toPrecision(4)));
+    const scenario = loadPoint(subject, settings, variant);
     return {
       values: [value],
       label: `load=${value}`,
       ...(variant !== undefined && { variant }),
       settings,
       load,
-      applications: applicationsHash(loadPoint(subject, settings, variant)),
+      applications: applicationsHash(scenario),
+      // The loaded scenario is the file's base, and holds the selected variant.
+      inertSettings: variantsOf(scenario)[0]!.scenario.inertSettings,
     };
   });
   return { over: [{ path: "load", values: points.map(({ values: [load] }) => load!) }], points };

@@ -30,6 +30,8 @@ export interface SweepResult {
   readonly constants?: SweptConstants;
   /** The operations that the scenario is known to have. Present only if no run has finished. */
   readonly operations?: readonly string[];
+  /** Warnings about the settings that the study varies. Absent if there are none. */
+  readonly warnings?: readonly string[];
   /** The number of runs taken from the journal. */
   readonly resumed: number;
   /** Whether some runs are still missing. */

@@ -5,6 +5,7 @@ import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { settingsAlone, whichVariant } from "../../scenarios/format/variants.ts";
 import { hasPrograms } from "../../scenarios/programs/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
+import { studyWarnings } from "../run/study-warnings.ts";
 import { knownOperations, operationMissing } from "../run/system-queries.ts";
 import { eachOf } from "../runner/each-of.ts";
 import {
@@ -81,6 +82,7 @@ export async function runPlan(
 
   const missing = missingRuns(execution, finished).length;
   const operations = missing === wanted.length ? knownOperations(subject.scenario) : undefined;
+  const warnings = studyWarnings(points);
   return {
     format: "bokisim-sweep-1",
     bokisimVersion: version,
@@ -95,6 +97,7 @@ export async function runPlan(
       ...(point.load && { load: point.load }),
     })),
     ...(operations !== undefined && { operations }),
+    ...(warnings.length > 0 && { warnings }),
     stopped: missing > 0,
     ...(finished.repeated.length > 0 && { repeated: finished.repeated }),
     ...(notContinued !== undefined && { notContinued }),

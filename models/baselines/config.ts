@@ -62,7 +62,11 @@ export const LAMBDA_SETTINGS = {
   memoryPerCoreBytes: size(
     1_769 * MEBIBYTE,
     "The memory that gives a function one full core. A function whose `memory` is lower computes proportionally more slowly.",
-    { ...fromSource("The Lambda Developer Guide, on configuring a function's memory."), min: MEBIBYTE },
+    {
+      ...fromSource("The Lambda Developer Guide, on configuring a function's memory."),
+      min: MEBIBYTE,
+      formerName: "memoryPerCoreSize",
+    },
   ),
 };
 /** The scenario loader turns `memoryPerCore` into the `cores` of each function. */

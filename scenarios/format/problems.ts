@@ -61,3 +61,11 @@ export function shown(value: unknown): string {
   const text = typeof value === "string" ? JSON.stringify(value) : String(value);
   return text.length > 60 ? `${text.slice(0, 57)}...` : text;
 }
+
+const NAMES_SHOWN_MAX = 3;
+
+/** Lists the first few names and counts the others, as in `a, b, c and 4 more`. */
+export function abridged(names: readonly string[]): string {
+  const first = names.slice(0, NAMES_SHOWN_MAX).join(", ");
+  return names.length > NAMES_SHOWN_MAX ? `${first} and ${names.length - NAMES_SHOWN_MAX} more` : first;
+}

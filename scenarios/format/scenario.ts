@@ -82,10 +82,27 @@ export interface ScenarioFile {
   readonly measurements: readonly Measurement[];
   /** Warnings about fields that are valid but probably unintended. */
   readonly remarks?: readonly Problem[];
+  /** Absent if there are none. @internal */
+  readonly inertSettings?: readonly InertSetting[];
   /** The input needed to reproduce a result. Variants do not have it. */
   readonly source?: ScenarioSource;
   /** The scenario in file syntax, with overrides applied and defaults filled in. */
   readonly written: Readonly<Record<string, unknown>>;
+}
+
+/**
+ * A setting that lacks its usual effect in a scenario. A single run is still correct, but a study that varies
+ * the setting would suggest that it does not matter. @internal
+ */
+export interface InertSetting {
+  /** For example `memory`. */
+  readonly setting: string;
+  /** The part of the scenario that has the setting, such as a function. */
+  readonly owner: string;
+  /** Undefined if the scenario does not set it. */
+  readonly value: number | undefined;
+  /** Continues the sentence "This study varies the SETTING of OWNER, but". */
+  readonly reason: string;
 }
 
 /** A variant of a scenario. It may use a different system than the base scenario. */

@@ -81,6 +81,7 @@ export const nameInFile = (name: string): string =>
   name
     .replace(/Nanos$/, "")
     .replace(/BytesMax$/, "SizeLimit")
+    .replace(/PerCoreBytes$/, "PerCore")
     .replace(/Bytes$/, "Size")
     .replace(/^b(its|ytes)PerSecond$/, "bandwidth");
 

@@ -145,11 +145,22 @@ function functionYaml(
     `${name}:${name === service ? "" : ` # ${printable(service)}`}`,
     `  language: ${language}`,
     ...(limitsPer === undefined ? [] : indented(limits)),
+    ...indented(recordedMemoryLines(methods)),
     ...(selfTime === "cpu" && cpuShare === 0
       ? ["  # Self time is `sleep`, because the recorded calls cannot all have been computing."]
       : []),
     ...indented(section("methods", methodLines)),
   ];
+}
+
+/** Times that were recorded at several sizes are mixed, so they have no single size to be scaled from. */
+function recordedMemoryLines(methods: InferredFunction["methods"]): string[] {
+  const sizes = new Set(
+    methods.flatMap(({ recorded }) => recorded.executions.map(({ lambdaMebibytes }) => lambdaMebibytes)),
+  );
+  if (sizes.size > 1) return ["# No `recordedMemory`, because the calls do not all report the same memory."];
+  const [mebibytes] = sizes;
+  return mebibytes === undefined ? [] : [`recordedMemory: ${mebibytes}MiB`];
 }
 
 /** Returns enough threads for a queue's messages if the whole recording is repeated this often per second. */

@@ -1,5 +1,6 @@
 /** Interprets the names and attributes of spans, following OpenTelemetry's old and new semantic conventions. */
 
+import { MEBIBYTE } from "../../sim/units.ts";
 import type { Span } from "./span.ts";
 
 const first = ({ attributes }: Span, ...keys: string[]): string | undefined =>
@@ -82,3 +83,16 @@ export const queueOf = (span: Span): string =>
     first(span, "messaging.destination.name", "messaging.destination", "message_bus.destination") ??
       span.name,
   );
+
+const LAMBDA_MEBIBYTES_MIN = 128;
+const LAMBDA_MEBIBYTES_MAX = 10_240;
+
+/** Returns the memory in MiB of the Lambda function that recorded a span, if the span has it. */
+export function lambdaMebibytesOf(span: Span): number | undefined {
+  // Other providers have other rules for the CPU that a memory size gets.
+  if ((first(span, "cloud.provider") ?? "aws") !== "aws") return undefined;
+  const value = Number(first(span, "faas.max_memory"));
+  // The old conventions give MiB, and the new ones bytes.
+  const mebibytes = Math.round(value > LAMBDA_MEBIBYTES_MAX ? value / MEBIBYTE : value);
+  return mebibytes >= LAMBDA_MEBIBYTES_MIN && mebibytes <= LAMBDA_MEBIBYTES_MAX ? mebibytes : undefined;
+}

@@ -3,7 +3,7 @@
  * or a change of service starts an execution. Other spans are folded into the execution that contains them.
  */
 
-import { databaseCallOf, hasFailed, operationOf, peerOf, queueOf } from "./conventions.ts";
+import { databaseCallOf, hasFailed, lambdaMebibytesOf, operationOf, peerOf, queueOf } from "./conventions.ts";
 import type { Tally } from "./span.ts";
 import type { SpanNode } from "./trees.ts";
 
@@ -12,6 +12,8 @@ export interface Execution {
   readonly language: string;
   /** Identifies the replica, or is empty. */
   readonly instance: string;
+  /** The function's memory. Undefined unless the span comes from Lambda and reports it. */
+  readonly lambdaMebibytes: number | undefined;
   readonly operation: string;
   readonly failed: boolean;
   readonly start: number;
@@ -164,6 +166,7 @@ function executionOf(top: SpanNode, caller: Caller | undefined, notes: Tally): E
     service,
     language,
     instance: top.span.attributes["service.instance.id"] ?? "",
+    lambdaMebibytes: lambdaMebibytesOf(top.span),
     operation: operationOf(top.span),
     failed: hasFailed(top.span),
     start,

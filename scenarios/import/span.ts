@@ -86,13 +86,16 @@ const INSTANCE_KEYS = [
   "ip",
 ] as const;
 
-/** Copies the service's namespace and instance to a span's attributes, where Zipkin has them. */
+/** The attributes of a resource that the import reads from its spans. */
+const COPIED_KEYS = ["service.namespace", "cloud.provider", "faas.max_memory"] as const;
+
+/** Copies those attributes and the service's instance to a span's attributes, where Zipkin has them. */
 export function withResource(attributes: Attributes, resource: Attributes): Attributes {
-  const namespace = resource["service.namespace"];
+  const copied = COPIED_KEYS.flatMap((key) => (resource[key] === undefined ? [] : [[key, resource[key]]]));
   const instance = INSTANCE_KEYS.map((key) => resource[key]).find(Boolean);
   return {
     ...attributes,
-    ...(namespace !== undefined && { "service.namespace": namespace }),
+    ...Object.fromEntries(copied),
     ...(instance && { "service.instance.id": `${instance} ${resource["process.pid"] ?? ""}` }),
   };
 }

@@ -50,7 +50,7 @@ export const capacityTitle = ({ slo }: Pick<CapacityResult, "slo">): string =>
  * Returns the paragraphs below the table, each prefixed with its variant if there are several. Reasons to
  * distrust a result come before the bottlenecks.
  */
-export function capacitySentences({ variants }: CapacityResult): string[] {
+export function capacitySentences({ variants, warnings = [] }: CapacityResult): string[] {
   const paragraphs = (textOf: (variant: CapacityVariant) => string | undefined): string[] =>
     variants.flatMap((each) => {
       const text = textOf(each);
@@ -59,6 +59,7 @@ export function capacitySentences({ variants }: CapacityResult): string[] {
     });
   return [
     ...worstFindings({ variants }),
+    ...warnings,
     ...paragraphs(({ failures, perSecond }) =>
       perSecond === null ? failures && failuresText(failures) : undefined,
     ),

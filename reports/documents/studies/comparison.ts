@@ -142,6 +142,7 @@ export function verdicts(result: ComparisonResult): string[] {
       result.variants.map(({ variant, failures }) => ({ failures, where: ` with "${variant}"` })),
     ),
     ...differencesOf(result),
+    ...(result.warnings ?? []),
     ...findingSentences(assessed, ["slowdown", "extrapolation"]),
     ...unsuccessfulOf(result),
     ...shortRunWarnings(

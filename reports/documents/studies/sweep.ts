@@ -69,6 +69,7 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
     ),
     ...findingSentences(assessed, ["slowdown"]).slice(0, 1),
     ...findingSentences(assessed, ["extrapolation"]),
+    ...(result.warnings ?? []),
   ];
   const what = meanLabel(question, result.seeds.length);
   const kind = isLatencyMetric(question.metric) ? "latency" : question.metric;

@@ -9,13 +9,14 @@ import type { ScenarioOrigin, ScenarioSyntax } from "../scenario-syntax.ts";
 import { compileRead, type ReadApplication, readApplication } from "./applications/load.ts";
 import { recordedApplication } from "./applications/recorded.ts";
 import { applicationFormat } from "./applications/schema.ts";
-import { instanceWarnings } from "./instances.ts";
+import { instanceWarnings, withInstances } from "./instances.ts";
 import { bindRequests, timeoutWarnings } from "./replayed-requests.ts";
 import { resolveRuntime } from "./resolve-runtime.ts";
 import { runtimeErrors } from "./rules-runtime.ts";
 import type { RuntimeScenario } from "./scenario.ts";
 import { type RuntimeFields, runtimeFormat, runtimeReader } from "./schema-runtime.ts";
 import { serviceFaultWarnings } from "./services/faults.ts";
+import { functionMemories, inertMemories, memoryWarnings, withMemories } from "./services/memory.ts";
 import { withResources } from "./services/resources.ts";
 import { overrideErrors, serviceWarnings } from "./services/rules.ts";
 import { runtimeWarnings } from "./warnings.ts";
@@ -42,8 +43,9 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
     const compiled = fields.workload.map(({ mix = anyMix }) =>
       compileRead(read.content, { mix, variables, services, stores }),
     );
+    const memories = functionMemories(fields, read.content.fields, compiled[0]!);
     const { applications, replays, errors, warnings } = bindRequests(
-      compiled.map((each) => withResources(each, fields, read.content.fields)),
+      compiled.map((each) => withMemories(withResources(each, fields), memories)),
       recorded,
       fields.application === undefined,
     );
@@ -51,11 +53,15 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
     return findings.length > 0
       ? { findings }
       : {
-          scenario: resolveRuntime(fields, applications, file, written, replays),
+          scenario: {
+            ...resolveRuntime(fields, applications, file, written, replays),
+            ...inertMemories(memories),
+          },
           warnings: [
             ...applicationWarnings(read.content),
             ...instanceWarnings(fields, applications[0]!),
-            ...serviceWarnings(fields, read.content.fields, compiled[0]!, applications[0]!),
+            ...serviceWarnings(fields, compiled[0]!, applications[0]!),
+            ...memoryWarnings(memories, withInstances(applications[0]!, fields)),
             ...serviceFaultWarnings(fields, applications[0]!),
             ...timeoutWarnings(fields, applications[0]!, recorded),
             ...warnings,

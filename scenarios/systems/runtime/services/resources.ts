@@ -2,7 +2,6 @@
 
 import type { Application, FunctionSpec } from "../../../../models/applications/application.ts";
 import { ownOf } from "../../../../sim/structures/own-property.ts";
-import type { ApplicationFields } from "../applications/schema.ts";
 import { isNightcore, type Runtime } from "../scenario.ts";
 import type { RuntimeFields } from "../schema-runtime.ts";
 import { RESOURCES, type Resource } from "./schema.ts";
@@ -28,21 +27,9 @@ export function whyIgnored(
   return undefined;
 }
 
-/** Returns the memory that the scenario or the application gives a function, without the default. */
-export const writtenMemory = (
-  { instances }: RuntimeFields,
-  { functions }: ApplicationFields,
-  name: string,
-): number | undefined =>
-  ownOf(instances?.functions ?? {}, name)?.memory ?? instances?.memory ?? functions[name]!.memory;
-
 /** Applies `workers` and `pools`, and removes the resources that the runtime ignores. */
-export function withResources(
-  application: Application,
-  fields: RuntimeFields,
-  written: ApplicationFields,
-): Application {
-  const { system, workers: bounds, lambda } = fields;
+export function withResources(application: Application, fields: RuntimeFields): Application {
+  const { system, workers: bounds } = fields;
   const functions = application.functions.map((given): FunctionSpec => {
     const workers = workersOf(given, fields);
     const spec = {
@@ -52,8 +39,7 @@ export function withResources(
       maxWorkers: workers ?? bounds.max ?? given.maxWorkers,
     };
     for (const resource of RESOURCES) if (whyIgnored(system, given, resource)) delete spec[resource];
-    const memoryBytes = system === "lambda" ? writtenMemory(fields, written, given.name) : undefined;
-    return memoryBytes === undefined ? spec : { ...spec, cores: memoryBytes / lambda.memoryPerCoreBytes };
+    return spec;
   });
   return { ...application, functions };
 }

@@ -4,12 +4,11 @@ import type { Application, FunctionSpec, Instruction } from "../../../../models/
 import { groupBy } from "../../../../sim/structures/group-by.ts";
 import { ownOf } from "../../../../sim/structures/own-property.ts";
 import type { Finding, Path } from "../../../format/findings.ts";
-import { suggestion } from "../../../format/problems.ts";
+import { abridged, suggestion } from "../../../format/problems.ts";
 import type { ApplicationFields } from "../applications/schema.ts";
-import { withInstances } from "../instances.ts";
 import { isNightcore } from "../scenario.ts";
 import type { RuntimeFields } from "../schema-runtime.ts";
-import { whyIgnored, writtenMemory } from "./resources.ts";
+import { whyIgnored } from "./resources.ts";
 import { RESOURCES, type Resource, type WrittenPolicy } from "./schema.ts";
 
 /** Reports the overrides that do not fit the application. Call it before compiling the application. */
@@ -47,12 +46,7 @@ export const resourceErrors = (fields: RuntimeFields, { functions }: Application
   );
 
 /** `given` has the resources as written, and `deployed` has those that apply on the scenario's runtime. */
-export function serviceWarnings(
-  fields: RuntimeFields,
-  written: ApplicationFields,
-  given: Application,
-  deployed: Application,
-): Finding[] {
+export function serviceWarnings(fields: RuntimeFields, given: Application, deployed: Application): Finding[] {
   return [
     ...RESOURCES.flatMap((resource) =>
       findingsAbout(fields, given.functions, resource, (spec) => {
@@ -60,9 +54,7 @@ export function serviceWarnings(
         return reason && `has no effect: ${reason}`;
       }),
     ),
-    ...(fields.system === "lambda"
-      ? defaultMemory(fields, written, deployed)
-      : unusableCores(fields, deployed)),
+    ...(fields.system === "lambda" ? [] : unusableCores(fields, deployed)),
     ...nightcorePools(fields, given),
     ...unusedPolicies(fields, deployed),
   ];
@@ -95,21 +87,9 @@ function findingsAbout(
     ...[...inApplication].map(([message, all]) => ({
       path: ["application"],
       related,
-      message: `sets ${resource} for ${listed(all)}, which ${message}`,
+      message: `sets ${resource} for ${abridged(all.map(({ name }) => name))}, which ${message}`,
     })),
   ];
-}
-
-const NAMES_SHOWN_MAX = 3;
-
-function listed(functions: readonly { readonly name: string }[]): string {
-  const shown = functions
-    .slice(0, NAMES_SHOWN_MAX)
-    .map(({ name }) => name)
-    .join(", ");
-  return functions.length > NAMES_SHOWN_MAX
-    ? `${shown} and ${functions.length - NAMES_SHOWN_MAX} more`
-    : shown;
 }
 
 function unusableCores(fields: RuntimeFields, { functions }: Application): Finding[] {
@@ -124,30 +104,12 @@ function unusableCores(fields: RuntimeFields, { functions }: Application): Findi
   });
 }
 
-/** With the default memory, a function would look as cheap as the smallest size and as fast as a full core. */
-function defaultMemory(
-  fields: RuntimeFields,
-  written: ApplicationFields,
-  application: Application,
-): Finding[] {
-  const computing = new Set(
-    application.methods.flatMap(({ fn, code }) => (code.some(({ op }) => op === "cpu") ? [fn] : [])),
-  );
-  const unsized = withInstances(application, fields).functions.filter(
-    ({ name, instances }, fn) =>
-      instances !== undefined && computing.has(fn) && writtenMemory(fields, written, name) === undefined,
-  );
-  if (unsized.length === 0) return [];
-  const message = `sets no memory for ${listed(unsized)}, so each instance counts as 128MiB but computes on a full core, which Lambda gives only to much larger instances; set instances.memory`;
-  return [{ path: ["application"], related: [["system"], ["instances"]], message }];
-}
-
 /** The finding is not related to `system`, so a comparison with Nightcore, which uses the bounds, omits it. */
 function nightcorePools({ system }: RuntimeFields, { functions }: Application): Finding[] {
   const bounded = functions.filter(({ minWorkers, maxWorkers }) => minWorkers || maxWorkers);
   if (isNightcore(system) || bounded.length === 0) return [];
   const limit = system === "lambda" ? "maxInstances" : "workers";
-  const message = `sets minWorkers or maxWorkers for ${listed(bounded)}, which size only Nightcore's pools; on ${system}, "${limit}" limits the concurrent calls`;
+  const message = `sets minWorkers or maxWorkers for ${abridged(bounded.map(({ name }) => name))}, which size only Nightcore's pools; on ${system}, "${limit}" limits the concurrent calls`;
   return [{ path: ["application"], message }];
 }
 

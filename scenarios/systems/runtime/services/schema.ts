@@ -5,7 +5,7 @@ import type { CallPolicy, ServiceResources } from "../../../../models/applicatio
 import { FOREVER, MILLISECOND, SECOND } from "../../../../sim/units.ts";
 import { TIMES } from "../../../format/distribution-fields.ts";
 import { count, decimal, quantity, share } from "../../../format/fields.ts";
-import { TIME } from "../../../format/quantity.ts";
+import { SIZE, TIME } from "../../../format/quantity.ts";
 
 const OFF = ["off", 0] as const;
 
@@ -108,6 +108,15 @@ export const serviceFields = {
     description: "Fraction of the calls that fail after they have run.",
     otherwise: "0%",
   }).optional(),
+  recordedMemory: quantity(
+    SIZE,
+    {
+      description:
+        "The memory on Lambda at which the function's `cpu` times were measured. `system: lambda` scales them from this size to `memory`.",
+      otherwise: "unknown for recorded and imported times, and one core's memory for others",
+    },
+    { positive: true, example: "512MiB" },
+  ).optional(),
 };
 
 export const RESOURCES = ["replicas", "cores", "workers", "queueLimit"] as const;
