@@ -132,6 +132,14 @@ describe.skipIf(isMissing(BROWSER_PATH, "chromium"))("the play page", { timeout:
     expect(await page.locator("#error").count()).toBe(0);
   });
 
+  test("a link that version 0.13.0 wrote opens its scenario, with its fault", async () => {
+    const stored = (name) => readFileSync(join(import.meta.dirname, "../released/0.13.0/play", name), "utf8");
+    const cwd = folderWith({});
+    const page = await open(new URL(stored("link.txt").trim(), await writePage(cwd)).href);
+    await nodeOf(page, /^sequencer-1, .*down/).waitFor();
+    expect(await download(page, cwd)).toEqual(parse(stored("downloaded.yaml")));
+  });
+
   test("a link's text stays text, and the editor explains what is wrong with a scenario", async () => {
     const markup = `<img src=x onerror="alert(1)"></script>`;
     const url = await writePage(folderWith({}));

@@ -52,6 +52,14 @@ test.each([
   expect(json.variants[0].operations.find(({ operation }) => operation === "request").count).toBe(calls);
 });
 
+test("imported times keep their median on Lambda with less than a core's memory", async () => {
+  const medianOf = ({ variants }) =>
+    variants[0].operations.find(({ operation }) => operation === "request").p50Nanos.mean;
+  const stored = JSON.parse(readFileSync(join(cwd, "results/calls/result.json"), "utf8"));
+  const { json } = await command("run scenarios/calls.yaml --jobs 1");
+  expect(medianOf(json) / medianOf(stored)).toBeCloseTo(1, 1);
+});
+
 test.each([
   ["result", "run imported/scenario.yaml --set duration=20s --jobs 1"],
   ["result", "run scenarios/raft.yaml --jobs 1"],
