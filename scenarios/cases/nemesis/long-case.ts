@@ -16,7 +16,7 @@ import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { planOf } from "../run-case.ts";
 import { type Injected, Nemesis } from "./nemesis.ts";
 import { drawFailoverTactics, drawOpeningTactics, type Tactics } from "./tactics.ts";
-import { drawTimeScale } from "./time-scale.ts";
+import { drawTimeScale, type TimeScale } from "./time-scale.ts";
 import { trialRun } from "./trial-run.ts";
 
 /** The fraction of the long cases that are openings, if the system allows them. */
@@ -43,7 +43,9 @@ export function drawLongCase<Subject extends Case>(
   added: readonly OptionalFault[],
 ): Subject | undefined {
   const { hasOpenings = false, timeouts = [30, 60, 90] } = system.fuzz.longRuns!;
-  const context = contextOf(system, subject, streamOf);
+  const { scaleNanos, throwingCase } = timeScaleOf(system, subject, streamOf);
+  if (throwingCase !== undefined) return throwingCase;
+  const context = contextOf(system, subject, streamOf, scaleNanos);
   if (context === undefined) return undefined;
   const draw = streamOf("long run");
   return hasOpenings && draw.chance(OPENINGS)
@@ -51,15 +53,24 @@ export function drawLongCase<Subject extends Case>(
     : drawFailovers(context, subject, draw, added, draw.pick(timeouts));
 }
 
+/** Returns the time scale that the system declares, or else learns it in a trial run. */
+export function timeScaleOf<Subject extends Case>(
+  system: FuzzTarget<Subject>,
+  subject: Subject,
+  streamOf: (part: string) => Draw,
+): TimeScale<Subject> {
+  const scaleNanos = system.fuzz.longRuns!.timeScaleOf?.(subject);
+  return scaleNanos === undefined ? drawTimeScale(system, subject, streamOf("time scale")) : { scaleNanos };
+}
+
 /** Returns undefined if the system has no time scale. */
 export function contextOf<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
   streamOf: (part: string) => Draw,
+  scaleNanos: Nanos | undefined,
 ): Context<Subject> | undefined {
-  const { exposure: exposureOf, timeScaleOf } = system.fuzz.longRuns!;
-  const exposure = exposureOf(subject);
-  const scaleNanos = timeScaleOf?.(subject) ?? drawTimeScale(system, subject, streamOf("time scale"));
+  const exposure = system.fuzz.longRuns!.exposure(subject);
   return scaleNanos === undefined || exposure.servers.length === 0
     ? undefined
     : { system, scaleNanos, exposure, streamOf };
@@ -124,7 +135,7 @@ function runNemesis<Subject extends Case>(
 ): Injected {
   const { timed, repeated = [] } = planned.faults;
   const startUpNanos = system.fuzz.startUpOf(planned);
-  return trialRun(system, planned, { untilNanos: planned.healNanos, isChecked }, (deployed) => {
+  return trialRun(system, planned, { untilNanos: planned.healNanos, isChecked }, (deployed, guard) => {
     const { simulation, resolve } = deployed;
     const draw = streamOf(stream);
     const present = new Set(simulation.processes.map(({ name }) => name));
@@ -143,6 +154,7 @@ function runNemesis<Subject extends Case>(
       installLiveFaults(simulation, planOf(planned, startUpNanos), { resolve }),
       plan,
       draw,
+      guard,
     );
   });
 }

@@ -18,7 +18,7 @@ import type { StepTrigger } from "../../../sim/processes/step-hooks.ts";
 import { MICROSECOND, type Nanos } from "../../../sim/units.ts";
 import { type Action, drawAction } from "./actions.ts";
 import type { Tactics } from "./tactics.ts";
-import { STOP, type Trial } from "./trial-run.ts";
+import { type Guard, STOP, type Trial } from "./trial-run.ts";
 
 /** All times count from the end of the start-up, as in a case. */
 export interface NemesisPlan {
@@ -42,7 +42,7 @@ export interface Injected {
   /** Earlier than the planned end if the run became too long. */
   readonly endNanos: Nanos;
   readonly events: number;
-  /** Whether the trial run was checked, and violated a safety property. */
+  /** Whether the trial run threw an exception, or was checked and violated a safety property. */
   readonly hasFailed: boolean;
 }
 
@@ -91,7 +91,7 @@ export class Nemesis implements Trial<Injected> {
   private eventsAtStart: number | undefined;
   private endNanos: Nanos;
 
-  constructor(deployed: Deployed, live: LiveFaults, plan: NemesisPlan, draw: Draw) {
+  constructor(deployed: Deployed, live: LiveFaults, plan: NemesisPlan, draw: Draw, guard: Guard) {
     const { simulation } = deployed;
     const { spanNanos, startUpNanos, tactics } = plan;
     this.deployed = deployed;
@@ -104,19 +104,21 @@ export class Nemesis implements Trial<Injected> {
     this.parts = simulation.processes.map(({ name }) =>
       servers.includes(name) ? "server" : clients.includes(name) ? "client" : undefined,
     );
+    const beginStep = guard(this.beginStep.bind(this));
+    const afterWrite = guard(this.afterWrite.bind(this));
     simulation.followAllSteps({
       step: (process, trigger, out, run) => {
-        this.beginStep(process, trigger);
+        beginStep(process, trigger);
         const writes = process.host.disk?.writes;
         run(out);
-        if (process.host.disk?.writes !== writes) this.afterWrite(process);
+        if (process.host.disk?.writes !== writes) afterWrite(process);
       },
       crash: (_, run) => run(),
     });
-    simulation.transport.beforeSend = (process, message) => this.beforeSend(process, message);
+    simulation.transport.beforeSend = guard(this.beforeSend.bind(this));
     const { gapNanos } = tactics;
     if (gapNanos === undefined) return;
-    simulation.registerControl(TIMED_ACTION, () => this.actOnAny());
+    simulation.registerControl(TIMED_ACTION, guard(this.actOnAny.bind(this)));
     for (
       let atNanos = draw.between(0, gapNanos);
       atNanos < spanNanos;
@@ -125,7 +127,7 @@ export class Nemesis implements Trial<Injected> {
       simulation.at(startUpNanos + atNanos, TIMED_ACTION, undefined);
   }
 
-  result(): Injected {
+  result(hasThrown: boolean): Injected {
     const { faults, requestNanos, endNanos } = this;
     const { simulation, invariants } = this.deployed;
     return {
@@ -133,7 +135,7 @@ export class Nemesis implements Trial<Injected> {
       requestNanos,
       endNanos,
       events: simulation.events,
-      hasFailed: invariants.counts.size > 0,
+      hasFailed: hasThrown || invariants.counts.size > 0,
     };
   }
 

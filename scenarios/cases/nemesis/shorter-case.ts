@@ -4,13 +4,13 @@
  */
 
 import type { Case } from "../../../models/system/fuzz/case.ts";
-import { drawFrom } from "../../../models/system/fuzz/draw.ts";
+import { type Draw, drawFrom } from "../../../models/system/fuzz/draw.ts";
 import type { Failure, Verdict } from "../../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../../models/system/system.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
 import { MICROSECOND } from "../../../sim/units.ts";
 import { runCase } from "../run-case.ts";
-import { contextOf, drawFailovers, endedAt } from "./long-case.ts";
+import { contextOf, drawFailovers, endedAt, timeScaleOf } from "./long-case.ts";
 
 /** An ordinary case has at most this many faults, and shrinks well without the nemesis. */
 const ORDINARY_FAULTS_MAX = 12;
@@ -45,9 +45,8 @@ export function shortenLongCase<Subject extends Case>(
   };
   consider(subject);
   const faultFree = { ...subject, faults: { timed: [] } };
-  const context = contextOf(system, faultFree, (part) =>
-    drawFrom(streamFor(subject.seed, `shorter ${spent} ${part}`)),
-  );
+  const streamOf = (part: string): Draw => drawFrom(streamFor(subject.seed, `shorter ${spent} ${part}`));
+  const context = contextOf(system, faultFree, streamOf, timeScaleOf(system, faultFree, streamOf).scaleNanos);
   while (context !== undefined && spent < attempts && events < EVENTS_MAX) {
     const timeouts = (LENGTH_FACTOR * best.healNanos) / context.scaleNanos;
     if (timeouts < TIMEOUTS_MIN) break;

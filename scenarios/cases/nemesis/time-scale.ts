@@ -18,13 +18,32 @@ interface Timer {
   readonly isClients: boolean;
 }
 
-/** Returns the length of one timeout for a run, or undefined if the system sets no timer. */
+export interface TimeScale<Subject extends Case> {
+  /** The length of one timeout for a run, or undefined if the system sets no timer. */
+  readonly scaleNanos: Nanos | undefined;
+  /** The case that repeats the short run, if the system threw an exception in it. */
+  readonly throwingCase?: Subject | undefined;
+}
+
 export function drawTimeScale<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
   draw: Draw,
-): Nanos | undefined {
-  const timers = timersOf(system, subject).filter(({ nanos }) => nanos <= LONGEST_NANOS);
+): TimeScale<Subject> {
+  const brief = { ...subject, costs: false, requests: subject.requests.slice(0, REQUESTS_MAX) };
+  const untilNanos = lastRequestAt(system, brief) + 10 * MILLISECOND;
+  const { timers, hasThrown } = timersOf(system, brief, untilNanos);
+  return {
+    scaleNanos: drawTimeout(
+      timers.filter(({ nanos }) => nanos <= LONGEST_NANOS),
+      draw,
+    ),
+    // A case runs at least until its `healNanos`.
+    throwingCase: hasThrown ? { ...brief, healNanos: untilNanos } : undefined,
+  };
+}
+
+function drawTimeout(timers: readonly Timer[], draw: Draw): Nanos | undefined {
   if (timers.length === 0) return undefined;
   // The servers' longest timer is usually their failure detector.
   const longest = timers.toSorted(
@@ -36,35 +55,33 @@ export function drawTimeScale<Subject extends Case>(
 }
 
 /** Returns the longest delay of each kind of timer. */
-function timersOf<Subject extends Case>(system: FuzzTarget<Subject>, subject: Subject): Timer[] {
-  const brief = { ...subject, costs: false, requests: subject.requests.slice(0, REQUESTS_MAX) };
+function timersOf<Subject extends Case>(
+  system: FuzzTarget<Subject>,
+  brief: Subject,
+  untilNanos: Nanos,
+): { readonly timers: readonly Timer[]; readonly hasThrown: boolean } {
   const startUpNanos = system.fuzz.startUpOf(brief);
-  return trialRun(
-    system,
-    brief,
-    { untilNanos: lastRequestAt(system, brief) + 10 * MILLISECOND },
-    ({ simulation }) => {
-      const longest = new Map<string, Timer>();
-      let steps = 0;
-      const noteTimers = ({ role, timers }: Process): void => {
-        const isClients = role === "client";
-        for (const { name, live, sync, atNanos } of timers.values()) {
-          // A client's named timers begin its operations, and its numbered ones belong to them.
-          if (!live || sync || (isClients && typeof name !== "number")) continue;
-          const kind = `${role} ${typeof name === "number" ? "" : name.replaceAll(/\d+/g, "")}`;
-          const nanos = atNanos - simulation.nowNanos;
-          if (nanos > (longest.get(kind)?.nanos ?? 0)) longest.set(kind, { nanos, isClients });
-        }
-      };
-      simulation.followAllSteps({
-        step(process, _trigger, out, run) {
-          run(out);
-          noteTimers(process);
-          if (simulation.nowNanos >= startUpNanos && ++steps > STEPS_MAX) throw STOP;
-        },
-        crash: (_, run) => run(),
-      });
-      return { result: () => [...longest.values()] };
-    },
-  );
+  return trialRun(system, brief, { untilNanos }, ({ simulation }, guard) => {
+    const longest = new Map<string, Timer>();
+    let steps = 0;
+    const noteTimers = guard(({ role, timers }: Process): void => {
+      const isClients = role === "client";
+      for (const { name, live, sync, atNanos } of timers.values()) {
+        // A client's named timers begin its operations, and its numbered ones belong to them.
+        if (!live || sync || (isClients && typeof name !== "number")) continue;
+        const kind = `${role} ${typeof name === "number" ? "" : name.replaceAll(/\d+/g, "")}`;
+        const nanos = atNanos - simulation.nowNanos;
+        if (nanos > (longest.get(kind)?.nanos ?? 0)) longest.set(kind, { nanos, isClients });
+      }
+    });
+    simulation.followAllSteps({
+      step(process, _trigger, out, run) {
+        run(out);
+        noteTimers(process);
+        if (simulation.nowNanos >= startUpNanos && ++steps > STEPS_MAX) throw STOP;
+      },
+      crash: (_, run) => run(),
+    });
+    return { result: (hasThrown) => ({ timers: [...longest.values()], hasThrown }) };
+  });
 }

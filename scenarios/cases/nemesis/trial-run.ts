@@ -9,8 +9,15 @@ import { FOREVER, type Nanos } from "../../../sim/units.ts";
 
 /** Collects data during a trial run. `result` returns the data after the run ends. */
 export interface Trial<Result> {
-  result(): Result;
+  /** If the system threw an exception, the generated case must repeat this run, so that it reports the exception. */
+  result(hasThrown: boolean): Result;
 }
+
+/**
+ * Wraps a trial's callback that the simulation calls. An exception from the callback then ends the campaign.
+ * Otherwise it would count as the system's, and the case, which runs without the trial, would never report it.
+ */
+export type Guard = <Args extends unknown[]>(callback: (...args: Args) => void) => (...args: Args) => void;
 
 /** Ends a trial run from inside a step. */
 export const STOP: Error = new Error("the trial run is over");
@@ -20,7 +27,7 @@ export function trialRun<Subject extends Case, Result>(
   system: FuzzTarget<Subject>,
   subject: Subject,
   { untilNanos, isChecked = false }: { readonly untilNanos: Nanos; readonly isChecked?: boolean },
-  attach: (deployed: Deployed) => Trial<Result>,
+  attach: (deployed: Deployed, guard: Guard) => Trial<Result>,
 ): Result {
   const endNanos = system.fuzz.startUpOf(subject) + untilNanos;
   return runIsolated(
@@ -37,17 +44,31 @@ export function trialRun<Subject extends Case, Result>(
       const deployed = system.fuzz.deploy(subject, run);
       const { simulation } = deployed;
       simulation.recorder.deferHistograms();
-      const trial = attach(deployed);
+      // The errors are recorded, because a callback can run inside a step that catches them.
+      const trialErrors: unknown[] = [];
+      const guard: Guard =
+        (callback) =>
+        (...args) => {
+          try {
+            callback(...args);
+          } catch (error) {
+            if (error !== STOP) trialErrors.push(error);
+            throw error;
+          }
+        };
+      const trial = attach(deployed, guard);
+      let hasThrown = false;
       try {
         simulation.start();
         simulation.run(endNanos);
         if (isChecked) deployed.invariants.finish(endNanos);
       } catch (error) {
-        // The real run of the case reports an exception.
         if (error instanceof ContractError) throw error;
+        hasThrown = error !== STOP;
       }
+      if (trialErrors.length > 0) throw trialErrors[0];
       isolation?.finish();
-      return trial.result();
+      return trial.result(hasThrown);
     },
     { isTrial: true },
   );
