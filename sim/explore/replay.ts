@@ -6,7 +6,6 @@
 import { timerKey, timerName, timerOf } from "../events/timer-key.ts";
 import { type Address, CLOSED, type TimerValue } from "../machine.ts";
 import type { Process } from "../processes/process.ts";
-import { ContractError } from "../processes/step-errors.ts";
 import type { Simulation } from "../simulation.ts";
 import { stateDigest, stateEquals } from "../structures/compare.ts";
 import { MILLISECOND, type Nanos } from "../units.ts";
@@ -159,7 +158,8 @@ export class Replay {
     try {
       this.receive(envelope, choices);
     } catch (error) {
-      if (error instanceof ContractError) throw error;
+      // A receiver that throws has failed. Only other choices mean that the schedule no longer applies.
+      if (!(error instanceof ScheduleMismatch)) throw error;
       return false;
     } finally {
       out.hasDefaultChoices = false;

@@ -120,6 +120,12 @@ describe("the steps of a schedule", () => {
     expect(failuresOf([append], { mutation: "throws" })).toEqual(["exception@1"]);
   });
 
+  it("report an exception in a delivery that the receiver used to ignore", () => {
+    const options = { mutation: "throws" };
+    expect(run([{ ...append, ignored: true }], options).counts).toEqual({ exception: 1 });
+    expect(run([], { ...options, ending: "deadEnd" }).counts).toEqual({ exception: 1 });
+  });
+
   it("determine the digest, together with their results", () => {
     const digests = [
       run([append, appendOfSecond], { clients: 2 }),
