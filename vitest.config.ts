@@ -35,7 +35,7 @@ const SLOW = [
   "test/reports/render/write.test.ts",
   "test/scenarios/systems/runtime/programs.test.ts",
   // Fuzz campaigns and exhaustive searches.
-  "test/api/{history,property}.test.ts",
+  "test/api/{boki-cases,history,property}.test.ts",
   "test/bench/search.test.ts",
   "test/experiments/fuzz/{campaign,progress}.test.ts",
   "test/histories/{check,transactions/reference}.test.ts",

@@ -13,7 +13,8 @@ import { runCase, runCaseWithHistory } from "../../scenarios/cases/run-case.ts";
 import { type ShrinkOptions, shrinkCase } from "../../scenarios/cases/shrink.ts";
 import type { SmallerCase } from "../../scenarios/cases/shrink-loop.ts";
 import { sizeOf as sizeOfAny } from "../../scenarios/cases/size.ts";
-import { cases as bokiCases, type CaseOptions } from "../../scenarios/systems/boki/arbitraries.ts";
+import { type CaseOptions, warnOfCaseOptions } from "../../scenarios/systems/boki/arbitraries.ts";
+import { limitedCases } from "../../scenarios/systems/boki/limited-cases.ts";
 import * as boki from "../../scenarios/systems/boki/released-cases.ts";
 import { caseSyntaxOf } from "../../scenarios/systems/syntax.ts";
 import { CaseArbitrary, withReport } from "./arbitrary.ts";
@@ -50,14 +51,20 @@ export function cases<S extends TestedSystem>(options: SystemCaseOptions<S>): fc
 export function cases(options?: CaseOptions): fc.Arbitrary<boki.Case>;
 export function cases(options: SystemCaseOptions | CaseOptions = {}): fc.Arbitrary<unknown> {
   // `{ system: undefined }`, as after a wrong import, must not test Boki.
-  if (!("system" in options || "build" in options)) {
-    const target = targetOf("boki");
-    return bokiCases(options).map((subject) => withReport(subject, target, () => boki.present(subject), {}));
-  }
+  if (!("system" in options || "build" in options)) return releasedCases(options);
   if (!("system" in options)) throw new TypeError("cases() takes options; write cases({ system })");
   warnOfUnknownOptions("cases", options, { system: true, ...PROPERTY_OPTIONS });
   const target = targetOf(options.system);
   return new CaseArbitrary(target, campaignOf("cases", target, options), options);
+}
+
+function releasedCases(options: CaseOptions): fc.Arbitrary<boki.Case> {
+  warnOfCaseOptions(options);
+  const { target, campaign, toReleased } = limitedCases(options);
+  return new CaseArbitrary(target, campaign, {}).map((generated) => {
+    const subject = toReleased(generated);
+    return withReport(subject, targetOf("boki"), () => boki.present(subject), {});
+  });
 }
 
 /** @internal */

@@ -41,10 +41,12 @@ export function drawCase<Subject extends Case>(
 
 function drawUnlimited<Subject extends Case>(
   system: FuzzTarget<Subject>,
-  { system: name, seed, mutation, calm: faultFree, given, faults: asked = [], scenarioFaults = [] }: Campaign,
+  campaign: Campaign,
   index: number,
   mayExecute: boolean,
 ): Subject {
+  const { system: name, seed, mutation, calm: faultFree, given, faultsMax } = campaign;
+  const { faults: asked = [], scenarioFaults = [] } = campaign;
   const streamOf = (part: string): Draw => drawFrom(streamFor(seed, `campaign run ${index} ${part}`));
   const general = streamOf("general");
   const common = {
@@ -55,7 +57,7 @@ function drawUnlimited<Subject extends Case>(
     shuffleTies: general.chance(0.5),
     costs: streamOf("costs").chance(COSTED),
   };
-  const drawnNanos = general.spread(2 * MILLISECOND, 40 * MILLISECOND);
+  const drawnNanos = campaign.spanNanos ?? general.spread(2 * MILLISECOND, 40 * MILLISECOND);
   const isLong = mayExecute && streamOf("length").chance(system.fuzz.longRuns?.share ?? 0);
   const isFaulty = (general.chance(FAULTY) || isLong) && !faultFree;
   const { costs } = common;
@@ -67,11 +69,12 @@ function drawUnlimited<Subject extends Case>(
     ? drawLongCase(system, subject, streamOf, added)
     : system.fuzz.schedule?.(streamOf("schedule"), subject);
   if (scheduled !== undefined) return scheduled;
-  const spanNanos = system.fuzz.fillsSpan
-    ? drawnNanos
-    : Math.max(MILLISECOND, lastRequestAt(system, subject));
+  const spanNanos =
+    campaign.faultSpanNanos ??
+    (system.fuzz.fillsSpan ? drawnNanos : Math.max(MILLISECOND, lastRequestAt(system, subject)));
   const draw = streamOf("faults");
-  const { leastNanos, ...faults } = drawFaults(draw, system.fuzz.risks(draw, subject, added), spanNanos);
+  const risks = system.fuzz.risks(draw, subject, added);
+  const { leastNanos, ...faults } = drawFaults(draw, risks, spanNanos, { faultsMax });
   const staysDown = system.fuzz.lose?.(streamOf("lost"), subject, faults) ?? [];
   // All faults end at this time, and the liveness checks start.
   const healNanos = spanNanos + streamOf("heal").spread(MILLISECOND, LONGEST_FAULT_NANOS);

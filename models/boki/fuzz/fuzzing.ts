@@ -24,7 +24,7 @@ import { drawLost, risksOf } from "./risks.ts";
 import { drawRollingRestart } from "./rolling-restart.ts";
 
 /** Pairs of a node count and a setting that must not exceed it, because replicas need distinct nodes. */
-const REPLICAS_OF = [
+export const REPLICAS_OF = [
   ["sequencers", "metalogReplicas"],
   ["sequencers", "physicalLogs"],
   ["storages", "userlogReplicas"],
@@ -120,7 +120,7 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
  * Makes a case valid: caps replica counts at the node counts, and disables forced remote reads if there is
  * only one index replica.
  */
-function normalize(subject: LogCase): LogCase {
+export function normalize(subject: LogCase): LogCase {
   const cluster = { ...CASE_CLUSTER, ...subject.population };
   const boki = { ...CASE_BOKI, ...subject.settings };
   const settings: Record<string, unknown> = { ...subject.settings };

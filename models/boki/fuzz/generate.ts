@@ -26,6 +26,18 @@ export interface FixedCaseParts
   extends Partial<Pick<LogCase, "defects" | "population" | "settings" | "network">> {
   /** The approximate number of log operations in a case. */
   readonly operations?: number;
+  readonly limits?: CaseLimits;
+}
+
+/** Upper bounds that replace the generator's own. */
+export interface CaseLimits {
+  /** Per role, without spares. */
+  readonly nodesMax?: number;
+  readonly callsMax?: number;
+  readonly operationsPerCallMax?: number;
+  readonly logBooks?: number;
+  readonly tags?: number;
+  readonly reconfigurationsMax?: number;
 }
 
 const LINE_BITS_PER_SECOND = 10e9;
@@ -38,8 +50,8 @@ export function drawParts({
   costs,
   given,
 }: Drawing): Partial<LogCase> {
-  const { defects = [], operations, ...deployment } = given as FixedCaseParts;
-  const population = deployment.population ?? drawCluster(streamOf("cluster"));
+  const { defects = [], operations, limits = {}, ...deployment } = given as FixedCaseParts;
+  const population = deployment.population ?? drawCluster(streamOf("cluster"), limits);
   const flags = deployment.settings ?? drawBoki(streamOf("boki"), { ...CASE_CLUSTER, ...population });
   const network = deployment.network ?? drawNetwork(streamOf("network"));
   return {
@@ -51,8 +63,8 @@ export function drawParts({
       ...drawTimeouts(streamOf("patience"), isFaulty),
     },
     network: costs ? { ...network, bitsPerSecond: LINE_BITS_PER_SECOND } : network,
-    requests: drawCalls(streamOf("calls"), spanNanos, operations),
-    reconfigurations: faultFree ? [] : drawReconfigurations(streamOf("reconfigurations"), spanNanos),
+    requests: drawCalls(streamOf("calls"), spanNanos, operations, limits),
+    reconfigurations: faultFree ? [] : drawReconfigurations(streamOf("reconfigurations"), spanNanos, limits),
     startUpNanos: startUpFor(network),
   };
 }
@@ -88,10 +100,10 @@ function startUpFor(network: Partial<NetworkConfig>): Nanos {
   return Math.min(START_UP_NANOS, Math.max(START_UP_NANOS_MIN, millis * MILLISECOND));
 }
 
-function drawCluster(draw: Draw): Partial<CaseCluster> {
+function drawCluster(draw: Draw, { nodesMax = 5 }: CaseLimits): Partial<CaseCluster> {
   // 30% of the cases use the typical deployment of three nodes per role.
   const typical = draw.chance(0.3);
-  const nodes = (): number => (typical ? 3 : draw.between(1, 5));
+  const nodes = (): number => (typical ? Math.min(3, nodesMax) : draw.between(1, nodesMax));
   const spares = (): number => (draw.chance(0.6) ? 0 : draw.between(1, 2));
   return {
     engines: nodes(),
@@ -197,7 +209,13 @@ interface Swarm {
   readonly longestSleepNanos: Nanos;
 }
 
-function drawCalls(draw: Draw, spanNanos: Nanos, operations: number | undefined): CaseCall[] {
+function drawCalls(
+  draw: Draw,
+  spanNanos: Nanos,
+  operations: number | undefined,
+  limits: CaseLimits,
+): CaseCall[] {
+  const { callsMax, operationsPerCallMax = 20, logBooks = 4, tags = 4 } = limits;
   const weights = Object.fromEntries(
     Object.entries(WEIGHTS).map(([kind, weight]) => [
       kind,
@@ -206,12 +224,13 @@ function drawCalls(draw: Draw, spanNanos: Nanos, operations: number | undefined)
   ) as Swarm["weights"];
   const swarm: Swarm = {
     weights,
-    tags: draw.between(1, 4),
-    logBooks: draw.between(1, 4),
+    tags: draw.between(1, tags),
+    logBooks: draw.between(1, logBooks),
     longestSleepNanos: draw.spread(50 * MICROSECOND, 3 * MILLISECOND),
   };
   let left = operations ?? draw.between(60, 236);
-  const perCall = draw.between(6, 20);
+  const perCall = draw.between(Math.min(6, operationsPerCallMax), operationsPerCallMax);
+  if (callsMax !== undefined) left = perCall * draw.between(Math.ceil(callsMax / 2), callsMax);
   const calls: CaseCall[] = [];
   while (left > 0) {
     const list = drawOperations(draw, swarm, Math.min(left, perCall), true);
@@ -227,10 +246,12 @@ function drawCalls(draw: Draw, spanNanos: Nanos, operations: number | undefined)
     const logBook = draw.between(1, swarm.logBooks);
     const tag = draw.between(0, swarm.tags);
     const next: Operation = { op: "readNextBlock", tag, at: { back: 0, plus: 1 } };
-    const operations = Array.from({ length: draw.between(2, 6) }, () => next);
+    const length = Math.min(draw.between(2, 6), operationsPerCallMax);
+    const operations = Array.from({ length }, () => next);
     for (let left = draw.between(2, 5); left > 0; left--) calls.push({ atNanos: 0, logBook, operations });
   }
-  return calls;
+  if (callsMax === undefined || calls.length <= callsMax) return calls;
+  return draw.some(calls, callsMax);
 }
 
 function drawOperations(draw: Draw, swarm: Swarm, count: number, mayInvoke: boolean): Operation[] {
@@ -309,12 +330,16 @@ function drawPlace(draw: Draw): Place {
 // ---- Views ------------------------------------------------------------------------------------------------
 
 /**
- * Half of the cases have no reconfiguration. The rest have up to six, at similar intervals of roughly 0.3 to
+ * Half of the cases have no reconfiguration. The rest have up to six by default, at similar intervals of roughly 0.3 to
  * 15 ms.
  */
-function drawReconfigurations(draw: Draw, spanNanos: Nanos): Reconfiguration[] {
+function drawReconfigurations(
+  draw: Draw,
+  spanNanos: Nanos,
+  { reconfigurationsMax = 6 }: CaseLimits,
+): Reconfiguration[] {
   if (draw.chance(0.5)) return [];
-  const count = draw.pick([1, 1, 1, 2, 2, 3, 6]);
+  const count = Math.min(draw.pick([1, 1, 1, 2, 2, 3, reconfigurationsMax]), reconfigurationsMax);
   const gapNanos = draw.spread(300 * MICROSECOND, 15 * MILLISECOND);
   let atNanos = draw.between(0, Math.floor(spanNanos / MICROSECOND)) * MICROSECOND;
   return Array.from({ length: count }, () => {

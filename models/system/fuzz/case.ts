@@ -70,6 +70,12 @@ export interface Campaign {
    * generator.
    */
   readonly given: Given;
+  /** The `Drawing.spanNanos` of every case. Default: random. */
+  readonly spanNanos?: Nanos | undefined;
+  /** In a short run, faults begin within this time. Default: the time that the requests take. */
+  readonly faultSpanNanos?: Nanos | undefined;
+  /** The maximum number of faults that a short run draws from the system's `risks`. */
+  readonly faultsMax?: number | undefined;
 }
 
 /** @internal */

@@ -42,7 +42,10 @@ export function drawFaults(
   draw: Draw,
   risks: Readonly<Record<string, FaultGenerator>>,
   spanNanos: Nanos,
-  stretch = 1,
+  {
+    stretch = 1,
+    faultsMax = FAULTS_MAX,
+  }: { readonly stretch?: number; readonly faultsMax?: number | undefined } = {},
 ): FaultPlan & { readonly leastNanos: Nanos } {
   const weights = Object.fromEntries(
     Object.entries(risks).map(([name, { weight }]) => [name, draw.chance(ENABLED) ? weight : 0]),
@@ -50,7 +53,7 @@ export function drawFaults(
   const timed: TimedFault[] = [];
   const repeated: RepeatedFault[] = [];
   let earliestHealNanos: Nanos = 0;
-  for (let left = draw.between(1, FAULTS_MAX); left > 0; left--) {
+  for (let left = draw.between(1, faultsMax); left > 0; left--) {
     if (Object.values(weights).every((weight) => weight === 0)) break;
     const name = draw.weighted(weights);
     const { losesPower = false, once = false, leastNanos = 0, ...risk } = risks[name]!;

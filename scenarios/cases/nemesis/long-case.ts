@@ -90,7 +90,7 @@ export function drawFailovers<Subject extends Case>(
   const stretch = Math.max(1, Math.round(scaleNanos / ORDINARY_SCALE_NANOS));
   const { timed, repeated = [] } = numbered(
     draw.chance(WITH_ORDINARY_FAULTS)
-      ? drawFaults(draw, system.fuzz.risks(draw, subject, added), spanNanos, stretch)
+      ? drawFaults(draw, system.fuzz.risks(draw, subject, added), spanNanos, { stretch })
       : { timed: [] },
   );
   // A leader that gets no request during its term leaves no trace.

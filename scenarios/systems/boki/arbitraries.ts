@@ -1,8 +1,7 @@
 /**
- * fast-check arbitraries for users' property tests of Boki (docs/guides/fuzzing.md): clusters,
- * workloads, networks, fault schedules and complete cases. They shrink towards few nodes, few operations, no
- * faults and short times. fast-check can shrink only the choices that it makes itself, so these are separate
- * from the generators of `bokisim fuzz`.
+ * fast-check arbitraries for the parts of a Boki case, from which users assemble their own cases: clusters,
+ * workloads, networks and fault schedules. They shrink towards few nodes, few operations, no faults and short
+ * times. `cases` shares their options, but uses the generator of `bokisim fuzz` (limited-cases.ts).
  */
 
 import fc from "fast-check";
@@ -24,13 +23,15 @@ import type {
   Selector,
   TimedFault,
 } from "../../../sim/faults/fault.ts";
-import { numbered } from "../../../sim/faults/injector.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { type Case, EMPTY_CASE } from "./released-cases.ts";
 
 /** By default, calls, faults and reconfigurations start within this time. */
 const SPAN_NANOS: Nanos = 10 * MILLISECOND;
+
+/** The documented defaults of the options. @internal */
+export const DEFAULT_LIMITS = { nodesMax: 5, faultsMax: 4, reconfigurationsMax: 1 } as const;
 
 /** The number of nodes of each role, and the settings that depend on those numbers. */
 export type GeneratedCluster = Pick<Case, "cluster" | "boki">;
@@ -43,14 +44,18 @@ export interface ClusterOptions {
   readonly boki?: Partial<BokiConfig>;
 }
 
+function warnOfClusterOptions(options: ClusterOptions = {}): void {
+  warnOfUnknownOptions("clusters", options, { nodesMax: true, boki: true });
+  warnOfUnknownOptions<object>("clusters({ boki })", options.boki, BOKI_DEFAULTS);
+}
+
 /**
  * Generates clusters of 1 to `nodesMax` engines and storage nodes and 2 to `nodesMax` sequencers, with
  * replication factors that fit.
  */
 export function clusters(options: ClusterOptions = {}): fc.Arbitrary<GeneratedCluster> {
-  warnOfUnknownOptions("clusters", options, { nodesMax: true, boki: true });
-  const { nodesMax = 5, boki = {} } = options;
-  warnOfUnknownOptions<object>("clusters({ boki })", boki, BOKI_DEFAULTS);
+  warnOfClusterOptions(options);
+  const { nodesMax = DEFAULT_LIMITS.nodesMax, boki = {} } = options;
   const nodes = (least: number) => fc.integer({ min: least, max: Math.max(least, nodesMax) });
   return fc
     .record({
@@ -107,15 +112,17 @@ export interface WorkloadOptions {
   readonly spanNanos?: Nanos;
 }
 
+const WORKLOAD_OPTIONS = {
+  callsMax: true,
+  operationsPerCallMax: true,
+  logBooks: true,
+  tags: true,
+  spanNanos: true,
+} as const;
+
 /** Generates external function calls, each with a list of log operations. */
 export function workloads(options: WorkloadOptions = {}): fc.Arbitrary<CaseCall[]> {
-  warnOfUnknownOptions("workloads", options, {
-    callsMax: true,
-    operationsPerCallMax: true,
-    logBooks: true,
-    tags: true,
-    spanNanos: true,
-  });
+  warnOfUnknownOptions("workloads", options, WORKLOAD_OPTIONS);
   const { callsMax = 12, operationsPerCallMax = 16, logBooks = 3, tags = 3 } = options;
   const { spanNanos = SPAN_NANOS } = options;
   const operations = fc.array(operation(tags), {
@@ -229,7 +236,7 @@ interface FaultDraft {
 
 function faultPlans({
   kinds = FAULT_KINDS,
-  faultsMax = 4,
+  faultsMax = DEFAULT_LIMITS.faultsMax,
   spanNanos = SPAN_NANOS,
 }: FaultOptions): fc.Arbitrary<readonly FaultDraft[]> {
   if (kinds.length === 0) return fc.constant([]);
@@ -318,13 +325,8 @@ export interface CaseOptions {
   readonly fixed?: Partial<Pick<Case, "mutation" | "defects" | "settleNanos" | "shuffleTies">>;
 }
 
-/**
- * Generates complete cases: a cluster, a network, calls, reconfigurations, and faults that the protocol
- * should tolerate.
- *
- *     fc.assert(fc.property(cases({ faults: false }), (subject) => simulate(subject).failures.length === 0));
- */
-export function cases(options: CaseOptions = {}): fc.Arbitrary<Case> {
+/** @internal */
+export function warnOfCaseOptions(options: CaseOptions): void {
   warnOfUnknownOptions("cases", options, {
     cluster: true,
     workload: true,
@@ -332,36 +334,10 @@ export function cases(options: CaseOptions = {}): fc.Arbitrary<Case> {
     reconfigurationsMax: true,
     fixed: true,
   });
-  const { faults, reconfigurationsMax = 1, fixed = {} } = options;
+  const { cluster, workload, faults, fixed } = options;
+  warnOfClusterOptions(cluster);
+  warnOfUnknownOptions("workloads", workload, WORKLOAD_OPTIONS);
   if (faults !== false) warnOfUnknownOptions("cases({ faults })", faults, FAULT_OPTIONS);
   // The type lists only the fields that are safe to fix, but any field of a case takes effect.
   warnOfUnknownOptions<object>("cases({ fixed })", fixed, EMPTY_CASE);
-  const spanNanos = options.workload?.spanNanos ?? SPAN_NANOS;
-  // No part is generated from another, so that each one shrinks independently.
-  return fc
-    .record({
-      of: clusters(options.cluster),
-      drafts: faultPlans(faults === false ? { kinds: [] } : { spanNanos, ...faults }),
-      reconfigurations: fc.array(fc.record({ atNanos: times(0, spanNanos) }), {
-        maxLength: reconfigurationsMax,
-      }),
-      calls: workloads(options.workload),
-      latency: latencies(),
-      seed: fc.nat(1_000_000),
-    })
-    .map(({ of, drafts, reconfigurations, calls, latency, seed }): Case => {
-      const timed = drafts.flatMap((draft) => faultIn(of, draft) ?? []);
-      const ends = timed.map(({ atNanos, forNanos = 0 }) => atNanos + forNanos);
-      return {
-        ...EMPTY_CASE,
-        ...of,
-        seed,
-        network: { latency },
-        calls,
-        reconfigurations,
-        faults: { timed: numbered({ timed }).timed },
-        healNanos: Math.max(0, ...ends),
-        ...fixed,
-      };
-    });
 }

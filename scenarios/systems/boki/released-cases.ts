@@ -70,7 +70,8 @@ const nameOf = (mutation: number): string =>
 export const present = ({ mutation, ...fields }: Case): LogCase =>
   ({ system: "boki", ...upgraded(fields, firstLayout), mutation: nameOf(mutation) }) as LogCase;
 
-const released = ({ mutation, ...fields }: LogCase): Case =>
+/** Converts a case to the released layout. @internal */
+export const released = ({ mutation, ...fields }: LogCase): Case =>
   ({
     ...downgraded(fields, firstLayout),
     mutation: Mutation[mutation as keyof typeof Mutation],
