@@ -23,7 +23,7 @@ const SLOW = [
   "test/package/{package,tutorials}.test.ts",
   "test/released/declarations.test.ts",
   "test/reports/export/schemas.test.ts",
-  "test/docs/{contributing,custom-protocol,experiments-example,two-phase-commit}.test.ts",
+  "test/docs/{contributing,custom-protocol,experiments-example,property-example,two-phase-commit}.test.ts",
   "test/play/{browser,firefox,session}.test.ts",
   "test/reports/{browser,pages-browser,debugger/browser}.test.ts",
   "test/experiments/runner/queue/{connection,queue,retention}.test.ts",

@@ -3,13 +3,13 @@ import { runChecker } from "bokisim/histories";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 
-test("clients get Boki's guarantee, and learn the outcome of every append", () => {
+test("under faults, clients get Boki's guarantee, and no two appends get the same seqnum", () => {
   fc.assert(
-    fc.property(cases({ faults: false, reconfigurationsMax: 0 }), (testCase) => {
+    fc.property(cases({ faults: { kinds: ["crash", "partition"] } }), (testCase) => {
       const { history } = simulate(testCase, { history: true });
       expect(runChecker(history, "logbook").anomalies).toEqual([]);
-      const appends = history.operations.filter(({ name }) => name === "append");
-      expect(appends.filter(({ outcome }) => outcome === "unknown")).toEqual([]);
+      const appends = history.operations.filter(({ name, outcome }) => name === "append" && outcome === "ok");
+      expect(new Set(appends.map(({ output }) => output)).size).toBe(appends.length);
     }),
     { numRuns: 50, seed: 1 },
   );
