@@ -6,7 +6,13 @@
  */
 
 import type { Bytes, Nanos } from "../../sim/units.ts";
-import { type LogRequest, outputOf, type Reply, type RequestResult } from "../boki/client/log-api.ts";
+import {
+  type LogRequest,
+  outputOf,
+  type Reply,
+  RequestError,
+  type RequestResult,
+} from "../boki/client/log-api.ts";
 import type { CallInput } from "../boki/protocol/messages.ts";
 import { warnOfUnknownOptions } from "../system/user-code/option-names.ts";
 import type { CallOf } from "./call.ts";
@@ -155,7 +161,8 @@ export function* all<Values extends readonly unknown[]>(
       advance(index, request.op === "all" ? results.splice(0, request.requests.length) : results.shift()),
     );
   }
-  if (errors.length > 0) throw errors[0];
+  // Any other error is a bug in the program, which a failed request must not hide.
+  if (errors.length > 0) throw errors.find((each) => !(each instanceof RequestError)) ?? errors[0];
   return values as unknown as Values;
 }
 

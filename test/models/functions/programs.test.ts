@@ -292,3 +292,13 @@ describe("a function program", () => {
     expect(() => runningProgram(program)).toThrow(`Error in user code: ${message}`);
   });
 });
+
+test("a failed request does not hide a bug in a concurrent step", () => {
+  function* throwing(error: Error): FunctionSteps<void> {
+    yield* sleep(1);
+    throw error;
+  }
+  const steps = all([throwing(new RequestError("lost")), throwing(new TypeError("a bug"))]);
+  steps.next();
+  expect(() => steps.next([0, 0])).toThrow("a bug");
+});
