@@ -11,7 +11,6 @@ import { withYieldCheck } from "../models/system/user-code/missing-yield.ts";
 import { recordingSourceFile } from "../models/system/user-code/source-file.ts";
 import type { Tagged } from "../sim/machine.ts";
 
-export type { StateMachine } from "../models/public/define-state-machine.ts";
 export type {
   ClientArgs,
   Deployment,
@@ -34,6 +33,7 @@ export {
   time,
   type ValuesOf,
 } from "../models/public/settings.ts";
+export type { StateMachine } from "../models/public/state-machine.ts";
 export type {
   Checks,
   ChecksWithMemory,

@@ -10,10 +10,6 @@ import type { AnyDefinition } from "./system/definition.ts";
 import type { FuzzTarget, System } from "./system/system.ts";
 import { checkYields } from "./system/user-code/missing-yield.ts";
 
-const NAME = /^[a-z][a-z0-9-]*$/;
-/** Names of operations, settings and bugs appear in paths and expectations. */
-const WORD = /^[A-Za-z][\w-]*$/;
-
 const systems = new Map<unknown, System>(BUILT_IN.map((system) => [system.name, system]));
 
 export const allSystems = (): System[] => [...systems.values()];
@@ -79,35 +75,11 @@ export function userSystem(definition: AnyDefinition): FuzzTarget {
   return fromDefinition({ ...definition, operations: Object.fromEntries(operations) });
 }
 
-function errorIn(system: unknown): string | undefined {
-  if (typeof system !== "object" || system === null)
-    return "the default export is not a system; create one with defineSystem({ ... })";
-  const {
-    name,
-    summary,
-    settings,
-    build,
-    mayBeDown,
-    operations,
-    invariants = {},
-    mutations = {},
-  } = system as AnyDefinition;
-  if (typeof name !== "string" || !NAME.test(name))
-    return `a system needs a name of lower-case letters, digits and hyphens, not ${JSON.stringify(name)}`;
+/** `standardSystem` has checked the types of the fields. This checks the names that they refer to. */
+function errorIn(system: AnyDefinition): string | undefined {
+  const { name } = system;
   if (BUILT_IN.some((each) => each.name === name && !TEACHING.includes(each)))
     return `the name ${name} belongs to a built-in system; choose another`;
-  if (typeof summary !== "string") return `${name} needs a summary: a description in one line`;
-  if (typeof settings !== "object" || settings === null)
-    return `${name} needs settings; use {} if it has none`;
-  if (typeof build !== "function") return `${name} needs build(deployment), which adds its processes`;
-  if (mayBeDown !== undefined && typeof mayBeDown !== "function")
-    return `${name}: mayBeDown must be a function of the settings, such as () => ({ replica: 1 })`;
-  if (typeof operations !== "object" || operations === null || Object.keys(operations).length === 0)
-    return `${name} needs operations: at least one client operation`;
-  const odd = [operations, settings, invariants, mutations]
-    .flatMap((each) => Object.keys(each))
-    .find((each) => !WORD.test(each));
-  if (odd !== undefined) return `${name}: invalid name "${odd}"; use letters, digits, dashes and underscores`;
-  const error = invariantErrorIn(system as AnyDefinition);
+  const error = invariantErrorIn(system);
   return error === undefined ? undefined : `${name}: ${error}`;
 }

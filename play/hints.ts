@@ -1,14 +1,10 @@
-/** Reads and checks a system's `presentation`, which a JavaScript program writes without type checks. */
+/** Reads a system's `presentation`, and checks the roles and settings that it names. */
 
-import { z } from "zod";
 import { systemOf } from "../models/registry.ts";
 import type { SettingValues } from "../models/system/scenario.ts";
 import { suggestion } from "../models/system/user-code/suggestion.ts";
 import type { AnyScenario } from "../scenarios/format/scenario.ts";
 import { nameInFile } from "../scenarios/format/setting-fields.ts";
-
-const NAMES = z.array(z.string());
-const SHAPE = z.strictObject({ columns: z.array(NAMES), leaders: NAMES, sliders: NAMES }).partial();
 
 /** Returns undefined for a system that has a scenario syntax of its own. */
 function dynamicRolesOf(scenario: AnyScenario): readonly string[] | undefined {
@@ -26,8 +22,6 @@ export function leadersOf(scenario: AnyScenario): readonly string[] {
 export function hintErrorOf(scenario: AnyScenario): string | undefined {
   const { name, presentation = {}, settings } = systemOf(scenario);
   const subject = `The \`presentation\` of the system "${name}"`;
-  if (!SHAPE.safeParse(presentation).success)
-    return `${subject} is invalid. It may have \`columns\` (a list of lists of roles), \`leaders\` and \`sliders\` (lists of names).`;
   const roles = dynamicRolesOf(scenario);
   if (roles === undefined) return undefined;
   const leader = presentation.leaders?.find((each) => !roles.includes(each));

@@ -33,7 +33,7 @@ export function targetOf(system: TestedSystem): FuzzTarget {
       `there is no system "${system}" with fuzz cases${hint}${hint.endsWith("?") ? "" : "."} For a custom system, pass the value that defineSystem returned.`,
     );
   }
-  if (typeof system?.build !== "function")
+  if (typeof system !== "object" || system === null || !("build" in system || "operations" in system))
     throw new TypeError("expected the name of a system, or a value that defineSystem returned");
   if (!targets.has(system)) {
     const definition = standardSystem(system as System);

@@ -1,6 +1,5 @@
 /** Lists the kinds of fault that the fuzzer knows and an exploration does not cover. */
 
-import { declaredFaults } from "../../models/system/defined/fuzz-declaration.ts";
 import { type CampaignFault, FAULT_KINDS, isOptionalFault } from "../../models/system/fuzz/fault-kinds.ts";
 import type { Bounds, Model } from "../../sim/explore/model.ts";
 import type { ExplorePlan } from "./plan.ts";
@@ -33,6 +32,6 @@ export function faultsLeftOut({ definition, bounds }: ExplorePlan, model: Model)
     if (bound !== undefined) return !bounds[bound];
     return kind === "reorder" ? hasOrderedLink : !DELAYS.includes(kind);
   });
-  const declared = declaredFaults(definition);
+  const declared = definition.faults ?? {};
   return { leftOut, leftOutDeclared: leftOut.filter((kind) => isOptionalFault(kind) && declared[kind]) };
 }

@@ -11,8 +11,6 @@ import { checkYields } from "../system/user-code/missing-yield.ts";
 import { LIBRARY } from "../workloads/built-in-programs.ts";
 import type { Application } from "./application.ts";
 
-const WORD = /^[A-Za-z][\w-]*$/;
-
 let known: Functions = LIBRARY;
 
 export const knownFunctions = (): Functions => known;
@@ -24,19 +22,8 @@ export const functionPrograms = (surroundings: ProgramEnvironment): Programs =>
 export const hasWorkflows = ({ methods }: Application): boolean =>
   methods.some(({ code }) => code.some((step) => step.op === "program" && known[step.program]?.isWorkflow));
 
-/** Registers a user's programs. Throws `TypeError` if one is invalid. */
+/** Registers a user's programs, which `standardFunctions` has checked. */
 export function useFunctions(functions: Functions): void {
-  for (const [name, each] of Object.entries(functions)) {
-    if (!WORD.test(name))
-      throw new TypeError(`invalid function name "${name}"; use letters, digits, dashes and underscores`);
-    if (typeof each?.description !== "string")
-      throw new TypeError(`${name} needs a description: one sentence about what it does`);
-    if (typeof each.run !== "function")
-      throw new TypeError(`${name} needs a generator method *run() with its code`);
-    const odd = Object.entries(each.arguments ?? {}).find(([, value]) => !Number.isFinite(value));
-    if (odd !== undefined)
-      throw new TypeError(`${name}: the argument ${odd[0]} needs a number as its default, not ${odd[1]}`);
-  }
   const watched = Object.entries(functions).map(([name, each]) => [name, asUserCode(name, each)]);
   known = { ...known, ...Object.fromEntries(watched) };
 }

@@ -1,7 +1,5 @@
-/** The public `defineStateMachine` and its types (docs/guides/state-machines.md). */
+/** The public `defineStateMachine` (docs/guides/state-machines.md). */
 
-import type { Omittable } from "../../sim/omittable.ts";
-import type * as machines from "../libraries/state-machines/state-machine.ts";
 import * as replication from "../libraries/state-machines/system.ts";
 import type * as standard from "../system/definition.ts";
 import { descriptionsOf } from "../system/invariant-forms.ts";
@@ -11,7 +9,6 @@ import {
   described,
   type HasSays,
   type Members,
-  type Redescribed,
   readableSetting,
   withFormerNames,
   withSays,
@@ -19,27 +16,12 @@ import {
   withStandardNames,
 } from "./deprecated.ts";
 import type { Range, Setting, SettingDetails, ValuesOf } from "./settings.ts";
+import { conform } from "./shapes/shape.ts";
+import { STATE_MACHINE } from "./shapes/state-machine.ts";
+import { MUTATIONS } from "./shapes/system.ts";
+import { standardMutations } from "./standardize.ts";
+import type { StateMachine } from "./state-machine.ts";
 import { mapValues, type Table } from "./table.ts";
-
-interface Answers<State> {
-  /** @deprecated Use `evaluate`. */
-  answer: machines.Query<State>["evaluate"];
-}
-
-interface Query<State>
-  extends Redescribed<Omit<machines.Query<State>, "evaluate">>,
-    Omittable<Answers<State>> {
-  /** Returns the result of the query. It must not change the state. */
-  evaluate?: machines.Query<State>["evaluate"];
-}
-
-/** The argument of `defineStateMachine`: a state, and the commands and queries on it. */
-export interface StateMachine<State> extends Omit<machines.StateMachine<State>, "commands" | "queries"> {
-  /** The operations that change the state, by the names that a workload's `mix` uses. */
-  readonly commands: Table<Redescribed<machines.Command<State>>>;
-  /** The read-only operations. A query `get` also defines `getStale`, which reads a replica's local state. */
-  readonly queries?: Table<Query<State>>;
-}
 
 type Replicated = ReturnType<typeof replication.defineStateMachine>;
 
@@ -64,13 +46,23 @@ export function defineStateMachine<State extends object>(
   machine: StateMachine<State>,
   mutations?: Table<Bug>,
 ): System<ReplicatedSettings, ReturnType<Replicated["build"]>, Table<string> & Incomplete> {
-  const queries = mapValues(machine.queries, (query) => ({
-    ...described(query),
-    evaluate: (query.evaluate ?? query.answer)!,
-  }));
+  const owner = typeof machine?.name === "string" ? `the state machine "${machine.name}"` : "a state machine";
+  const valid = conform(STATE_MACHINE, machine, { owner, path: "" });
+  const bugs = conform(MUTATIONS, mutations, { owner, path: "mutations" });
   const system = replication.defineStateMachine(
-    { ...machine, commands: mapValues(machine.commands, described), queries },
-    mutations && mapValues(mutations, described),
+    {
+      ...valid,
+      commands: mapValues(valid.commands, described),
+      queries: mapValues(valid.queries ?? {}, (query) => ({
+        ...described(query),
+        evaluate: (query.evaluate ?? query.answer)!,
+      })),
+      invariants: mapValues(valid.invariants ?? {}, (each, name) => ({
+        description: `the state satisfies ${name}`,
+        ...(typeof each === "function" ? { holds: each } : each),
+      })),
+    },
+    bugs && standardMutations(bugs),
   );
   // A program may wrap this system and call its members with either set of names.
   const declared = mapValues<settings.Setting, settings.Setting>(system.settings, (setting) =>

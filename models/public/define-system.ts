@@ -106,7 +106,7 @@ export interface System<
   S extends Settings = Settings,
   Topology = unknown,
   I extends Invariants = Invariants & Incomplete,
-> extends Pick<standard.SystemDefinition, "name" | "summary" | "phases"> {
+> extends Pick<standard.SystemDefinition, "name" | "summary" | "phases" | "presentation"> {
   /** The settings that scenarios can change. */
   readonly settings: S;
   /** Returns the constraints between settings that these values violate. */

@@ -1,18 +1,26 @@
-/** Translates a user's definitions to the internal types, so that the rest of bokisim sees only standard names. */
+/**
+ * Checks a user's definitions (shapes/) and translates them to the internal types, so that the rest of bokisim sees
+ * only valid values and standard names. This happens when a definition is used, because a program may spread the
+ * result of `defineSystem` into another object.
+ */
 
 import type { Functions } from "../functions/functions.ts";
+import type * as bugs from "../system/bugs.ts";
 import type * as standard from "../system/definition.ts";
 import type * as settings from "../system/settings.ts";
-import type { System } from "./define-system.ts";
+import type { Bug, System } from "./define-system.ts";
 import { described, type Members, withDeprecatedMembers, withFormerNames } from "./deprecated.ts";
 import type { Conflict, Setting, Settings, ValuesOf } from "./settings.ts";
-import { mapValues } from "./table.ts";
+import { FUNCTIONS } from "./shapes/functions.ts";
+import { HOLDERS, PROCESS, ROLE } from "./shapes/process.ts";
+import { conform } from "./shapes/shape.ts";
+import { SYSTEM } from "./shapes/system.ts";
+import { mapValues, type Table } from "./table.ts";
 
-/**
- * Translates a user's system to the standard names. Invalid parts pass through, for `useSystem` to reject.
- */
-export function standardSystem(system: System): standard.AnyDefinition {
-  if (typeof system?.build !== "function") return system as standard.AnyDefinition;
+/** Throws `DefinitionError` if the system is invalid. The callbacks of the result check what they return. */
+export function standardSystem(given: System, isQuiet = false): standard.AnyDefinition {
+  const owner = typeof given.name === "string" ? `the system "${given.name}"` : "a system";
+  const system = conform(SYSTEM, given, { owner, path: "", isQuiet });
   const declared = standardSettings(system.settings);
   const { conflicts, mayCrash, mayBeDown, startUpNanos } = system;
   const readable = (values: ValuesOf<Settings>): ValuesOf<Settings> => withFormerNames(values, declared);
@@ -23,22 +31,27 @@ export function standardSystem(system: System): standard.AnyDefinition {
     isUserDefined: true,
     settings: declared,
     ...(conflicts && {
-      conflicts: (values) =>
-        conflicts.call(system, readable(values))?.map((each) => standardConflict(each, declared)),
+      conflicts: (values) => conflicts(readable(values))?.map((each) => standardConflict(each, declared)),
     }),
-    ...(startUpNanos && { startUpNanos: (values) => startUpNanos.call(system, readable(values)) }),
-    ...(mayCrash && { mayCrash: (values) => mayCrash.call(system, readable(values)) }),
-    ...(typeof mayBeDown === "function" && {
-      mayBeDown: (values) => mayBeDown.call(system, readable(values)),
-    }),
+    ...(startUpNanos && { startUpNanos: (values) => startUpNanos(readable(values)) }),
+    ...(mayCrash && { mayCrash: (values) => mayCrash(readable(values)) }),
+    ...(mayBeDown && { mayBeDown: (values) => mayBeDown(readable(values)) }),
     invariants: { ...system.invariants, ...system.promises },
-    mutations: mapValues(system.mutations ?? {}, (bug) => (typeof bug === "string" ? bug : described(bug))),
+    mutations: standardMutations(system.mutations ?? {}),
     build: (deployment) =>
       system.build({
         ...deployment,
         settings: readable(deployment.settings),
-        add: (role, { beside, ...spec }) =>
-          deployment.add(role, beside === undefined ? spec : { ...spec, colocateWith: beside }),
+        add(role, spec) {
+          conform(ROLE, role, { owner, path: "the first argument of add" });
+          const { beside, ...rest } = conform(PROCESS, spec, { owner, path: `add("${role}", ...)`, isQuiet });
+          return deployment.add(role, beside === undefined ? rest : { ...rest, colocateWith: beside });
+        },
+        addDynamicRole(role, holders) {
+          conform(ROLE, role, { owner, path: "the first argument of addDynamicRole" });
+          const path = `addDynamicRole("${role}", ...).holders`;
+          deployment.addDynamicRole(role, conform(HOLDERS, holders, { owner, path }));
+        },
       }),
     operations: mapValues(system.operations, (operation) => ({
       description: described(operation).description,
@@ -50,14 +63,22 @@ export function standardSystem(system: System): standard.AnyDefinition {
   } as standard.AnyDefinition;
 }
 
-/** Translates a user's function code to the standard names. */
-export const standardFunctions = (functions: Functions): Functions =>
-  mapValues(functions, (each) => (each?.says === undefined ? each : described(each)));
+/** Throws `DefinitionError` if a program is invalid. */
+export const standardFunctions = (functions: Functions, isQuiet = false): Functions =>
+  mapValues(
+    conform(FUNCTIONS, functions, { owner: "the argument of defineFunctions", path: "", isQuiet }),
+    described,
+  );
+
+export const standardMutations = (mutations: Table<string | Bug>): Table<bugs.Bug> =>
+  mapValues(mutations, (bug) => ({
+    breaks: [],
+    ...described(typeof bug === "string" ? { description: bug } : bug),
+  }));
 
 /** A program that extends a built-in system may override one of its settings under the old name. */
 function standardSettings(given: Settings): settings.Settings {
   const all = mapValues(given, standardSetting);
-  if (typeof all !== "object" || all === null) return all;
   const table: Record<string, settings.Setting> = { ...all };
   for (const [name, { formerName }] of Object.entries(all)) {
     if (formerName === undefined || formerName === name || !Object.hasOwn(all, formerName)) continue;

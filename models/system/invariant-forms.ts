@@ -25,6 +25,10 @@ export type LiveProcesses<R extends Roles> = {
 /** The result of a predicate: true if the invariant holds, and otherwise false or a message. */
 export type PredicateResult = boolean | string;
 
+/** Returns the message of the violation, or undefined if the predicate held. */
+export const violationIn = (result: PredicateResult): string | undefined =>
+  result === true ? undefined : result || "the predicate is false";
+
 /** An invariant over the states of processes. Create one with `always` or `eventually`. */
 export interface StateInvariant {
   readonly form: "always" | "eventually";

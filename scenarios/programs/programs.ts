@@ -6,7 +6,7 @@
 import { statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
-import { userCodeError } from "../../models/system/user-code/user-code-error.ts";
+import { USER_CODE_ERROR, userCodeError } from "../../models/system/user-code/user-code-error.ts";
 import { prepareModules } from "./modules.ts";
 import { loadError, type Program, ProgramError } from "./program-error.ts";
 import { hashModules } from "./program-hash.ts";
@@ -80,7 +80,7 @@ function register(definitions: readonly Definition[], { path, file }: Program): 
     try {
       definition.register();
     } catch (error) {
-      throw new ProgramError(`${path}: ${(error as Error).message}`);
+      throw new ProgramError(`${path}: ${(error as Error).message.replace(USER_CODE_ERROR, "")}`);
     }
     for (const name of definition.names) definedBy.set(name, { path, file, hash });
   }

@@ -18,15 +18,17 @@ export function definitionOf(exported: unknown, { warns, programHash }: Definiti
   if (typeof exported === "object" && exported !== null && "functions" in exported) {
     const functions = exported.functions as Parameters<typeof useFunctions>[0];
     return {
-      names: Object.keys(functions).map((name) => `program ${name}`),
-      register: () => useFunctions(standardFunctions(functions)),
+      names: Object.keys(functions ?? {}).map((name) => `program ${name}`),
+      register: () => useFunctions(standardFunctions(functions, !warns)),
     };
   }
   const system = exported as System;
   return {
     names: [`system ${system?.name}`],
     register() {
-      const definition = standardSystem(system);
+      if (typeof system !== "object" || system === null)
+        throw new TypeError("the default export is not a system; create one with defineSystem({ ... })");
+      const definition = standardSystem(system, !warns);
       useSystem(definition, () => programHash?.(system.name));
       if (warns) warnOfUnknownBreaks(definition);
     },

@@ -78,13 +78,13 @@ describe("an unusable module causes status 2 and a message that names it", () =>
       "has a function that does nothing",
       "idle.ts",
       "export default { functions: { pay: { description: 'Pays.' } } };\n",
-      "idle.ts: pay needs a generator method *run() with its code\n",
+      'idle.ts: the function "pay": run must be a generator method *run() with the code, but it is undefined\n',
     ],
     [
       "has a function whose argument is a string",
       "text.ts",
       "export default { functions: { pay: { description: 'Pays.', arguments: { who: 'me' }, *run() {} } } };\n",
-      "text.ts: pay: the argument who needs a number as its default, not me\n",
+      'text.ts: the function "pay": arguments.who must be a number, but it is "me"\n',
     ],
     [
       "has a syntax error in its types",

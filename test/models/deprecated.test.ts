@@ -4,11 +4,13 @@ import { expect, test } from "vitest";
 import { count, defineStateMachine, defineSystem, ok } from "../../api/system.ts";
 import { standardFunctions, standardSystem } from "../../models/public/standardize.ts";
 
+const idle = { start: () => ({}), receive() {}, timeout() {} };
+
 const old = defineSystem({
   name: "old",
   summary: "Uses only deprecated names",
   settings: { nodes: count(3, "Nodes.", { least: 1, most: 5, drawn: [1, 5] }) },
-  build: ({ add }) => add("node", { machine: undefined, config: undefined, beside: 0 }),
+  build: ({ add }) => add("node", { machine: idle, config: undefined, beside: 0 }),
   operations: {
     read: {
       says: "Read.",
@@ -36,7 +38,7 @@ test("a system's deprecated fields become the standard ones", () => {
     mutations: { stale: { description: "Reads are stale." } },
   });
   expect(old.settings.nodes.says).toBe("Nodes.");
-  expect(standardFunctions({ pay: { says: "Pays." } }).pay.description).toBe("Pays.");
+  expect(standardFunctions({ pay: { says: "Pays.", *run() {} } }).pay.description).toBe("Pays.");
 });
 
 test("a system's callbacks receive the deprecated members", () => {

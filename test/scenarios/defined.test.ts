@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { runReplication } from "../../experiments/run/replication.ts";
 import { hasInvariants } from "../../experiments/run/system-queries.ts";
+import { standardSystem } from "../../models/public/standardize.ts";
 import { fuzzTargetOf, useSystem } from "../../models/registry.ts";
 import type { SystemDefinition } from "../../models/system/definition.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
@@ -106,7 +107,7 @@ describe("a scenario of a custom system", () => {
 test("an invalid system definition is rejected with the reason", () => {
   const told = (system: object): string => {
     try {
-      useSystem(system as SystemDefinition);
+      useSystem(standardSystem(system));
       return "";
     } catch (error) {
       return (error as Error).message;

@@ -12,7 +12,7 @@ import type { Model } from "../../../histories/model.ts";
 import type { Address, Observed, OperationId } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import { stateDigest, stateEquals } from "../../../sim/structures/compare.ts";
-import { clonePlainParts, cloneState } from "../../../sim/structures/copy.ts";
+import { cloneState } from "../../../sim/structures/copy.ts";
 import type { ChecksWithMemory } from "../../system/definition.ts";
 import {
   apply,
@@ -26,7 +26,9 @@ import {
 import type { INVARIANTS } from "./mutations.ts";
 import type { OperationInput, OperationOutput } from "./operations.ts";
 import type { ServerState } from "./server-state.ts";
-import { type AnyStateMachine, initialState } from "./state-machine.ts";
+import { watchInvariants } from "./state-invariants.ts";
+import type { AnyStateMachine } from "./state-machine.ts";
+import { applyCommand, evaluateQuery, initialState, type StateHolder } from "./user-calls.ts";
 
 type ReportViolation = (invariant: keyof typeof INVARIANTS, message: string) => void;
 
@@ -67,15 +69,17 @@ interface Expected {
   /** The digests that `digestAt` has computed, by the number of commands. */
   readonly digests: Map<number, number>;
   /** A state after the first `count` commands, which `digestAt` moves forward. */
-  earlier: { readonly state: unknown; count: number } | undefined;
+  earlier: (StateHolder & { count: number }) | undefined;
 }
 
 export function machineChecks(
   machine: AnyStateMachine,
   machines: number,
-  reportViolation: ReportViolation,
+  report: (invariant: string, message: string) => void,
   servers: () => readonly (readonly [Address, ServerState | undefined])[] = () => [],
 ): ChecksWithMemory {
+  const reportViolation: ReportViolation = report;
+  const invariants = watchInvariants(machine, machines, report);
   const expected = Array.from(
     { length: machines },
     (): Expected => ({ replica: emptyReplica(machine), history: [], digests: new Map(), earlier: undefined }),
@@ -99,6 +103,7 @@ export function machineChecks(
       const effect = { position, digest: digestIfDue(replica), command, result };
       effects.set(command.id, effect);
       history.push(effect);
+      invariants.afterCommand(replica, command, position);
     }
   }
 
@@ -115,7 +120,7 @@ export function machineChecks(
     const { earlier } = reference;
     while (earlier.count < count) {
       const { name, input } = history[earlier.count++]!.command;
-      machine.commands[name]!.apply(earlier.state, clonePlainParts(input));
+      applyCommand(machine.commands[name]!, name, earlier, input);
     }
     digests.set(count, digestOf(earlier.state));
     return digests.get(count)!;
@@ -143,6 +148,7 @@ export function machineChecks(
 
   return {
     observe(at, observation: Observed) {
+      invariants.checkInitialState();
       const seen = observation as unknown as Observation;
       switch (seen.kind) {
         case "start":
@@ -200,6 +206,7 @@ export function machineChecks(
     memory: () => ({ effects, kept, returned, gaps, applied }),
 
     finish(history) {
+      invariants.checkInitialState();
       checkFinalStates();
       const operations = operationsIn(machine, history);
       checkEffects(machine, operations, effects, reportViolation);
@@ -313,13 +320,15 @@ const modelOf = ({ name, initial, commands, queries = {} }: AnyStateMachine): Mo
   operations: [...Object.keys(commands), ...Object.keys(queries)],
   initial: () => initialState({ initial }),
   step(state, { name: operation, input: given, output, outcome }) {
-    const after = cloneState(state);
-    const input = clonePlainParts((given as OperationInput).input);
+    const after = { state: cloneState(state) };
+    const { input } = given as OperationInput;
     const result =
       operation in commands
-        ? commands[operation]!.apply(after, input)
-        : queries[operation]!.evaluate(after, input);
-    return outcome !== "ok" || stateEquals(result, (output as OperationOutput).result) ? after : undefined;
+        ? applyCommand(commands[operation]!, operation, after, input)
+        : evaluateQuery(queries[operation]!, operation, after, input);
+    return outcome !== "ok" || stateEquals(result, (output as OperationOutput).result)
+      ? after.state
+      : undefined;
   },
   isReadOnly: ({ name: operation }) => operation in queries,
   // 53 bits, because 32 would produce a collision among some ten thousand states.

@@ -4,10 +4,11 @@
  */
 
 import { measuredDigest, stateDigest } from "../../../sim/structures/compare.ts";
-import { clonePlainParts, cloneState } from "../../../sim/structures/copy.ts";
+import { cloneState } from "../../../sim/structures/copy.ts";
 import { entries, type GrowMap, get, growMap, has, set } from "../../../sim/structures/grow-map.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { type AnyStateMachine, cloneResult, initialState, ofPlainState } from "./state-machine.ts";
+import type { AnyStateMachine } from "./state-machine.ts";
+import { applyCommand, copyState, initialState, ofPlainState, type StateHolder } from "./user-calls.ts";
 
 /** A command as it is stored in the log. */
 export interface Command {
@@ -19,8 +20,7 @@ export interface Command {
   readonly input: unknown;
 }
 
-export interface Replica {
-  state: unknown;
+export interface Replica extends StateHolder {
   /** The replica was restored from a snapshot of the log below this position. */
   readonly next: number;
   /** The results of commands by id, so that a retry gets the same result. */
@@ -64,8 +64,7 @@ export const emptyReplica = (machine: AnyStateMachine): Replica => ({
 /** Applies a command unless it is a duplicate. Returns whether it took effect. */
 export function apply(machine: AnyStateMachine, replica: Replica, { id, name, input }: Command): boolean {
   if (has(replica.results, id) || has(replica.olderResults, id)) return false;
-  // Every replica gets the same command object, and `apply` may keep or change its input.
-  const result = cloneResult(machine.commands[name]!.apply(replica.state, clonePlainParts(input)), name);
+  const result = applyCommand(machine.commands[name]!, name, replica, input);
   if (replica.results.size >= RESULTS_MIN) {
     replica.olderResults = replica.results;
     replica.results = growMap();
@@ -88,7 +87,7 @@ export const snapshotOf = (
 ): ReplicaSnapshot => ({
   machine,
   next,
-  state: ofPlainState(state, cloneState),
+  state: copyState({ state }),
   results: [...entries(results)],
   olderResults: [...entries(olderResults)],
 });

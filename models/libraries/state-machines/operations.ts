@@ -1,6 +1,7 @@
 /** The client operations. A client contacts a server that has a replica, and another one after a timeout. */
 
 import type { Address } from "../../../sim/machine.ts";
+import { cloneState } from "../../../sim/structures/copy.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import { type Suspects, unsuspected, withSuspect } from "../../logs/log-clients.ts";
 import type { ClientArgs, InputContext, Operation } from "../../system/definition.ts";
@@ -18,6 +19,7 @@ import {
 } from "../../system/requests.ts";
 import type { Message, ServerMessage } from "./messages.ts";
 import { type AnyStateMachine, staleName } from "./state-machine.ts";
+import { copyInput } from "./user-calls.ts";
 
 export interface Topology {
   /** The servers that replicate each state machine. */
@@ -56,7 +58,7 @@ export function operationsOf({
     (draw: InputContext & { readonly topology: Topology }): OperationInput => {
       const { id, topology } = draw;
       const machine = draw.choose(topology.hosts.length);
-      return own === undefined ? { id, machine } : { id, machine, input: own(draw) };
+      return own === undefined ? { id, machine } : { id, machine, input: copyInput(own(draw)) };
     };
   const query = (name: string, mayBeStale: boolean) => (client: ClientArgs<Topology>) =>
     askServer(client, failed(), ({ machine, input }) => ({
@@ -109,8 +111,9 @@ function* askServer(
     const servers = unsuspected(topology.hosts[given.machine]!, suspects, nowNanos);
     const to = servers[yield* choose(servers.length)]!;
     const answer = yield* ask<Message<"answer">>(to, message, requestTimeoutNanos);
+    // The server keeps the result for retries.
     if (answer !== undefined)
-      return ok({ result: answer.result, next: answer.next } satisfies OperationOutput);
+      return ok({ result: cloneState(answer.result), next: answer.next } satisfies OperationOutput);
     const others = (yield* recall<Suspects>()) ?? [];
     yield* remember(withSuspect(others, to, (yield* now()) + topology.suspectNanos));
     // A fixed timeout could be too short for a slow network.

@@ -1,6 +1,5 @@
 /** Replays the log on a server, and answers the clients that waited for it. */
 
-import { clonePlainParts } from "../../../sim/structures/copy.ts";
 import { type Requester, reply } from "../../logs/requester.ts";
 import {
   apply,
@@ -15,7 +14,8 @@ import {
 import { noteSaved } from "./log-snapshots.ts";
 import type { ServerMessage } from "./messages.ts";
 import type { Out, PendingQuery, ServerState } from "./server-state.ts";
-import { type AnyStateMachine, cloneResult } from "./state-machine.ts";
+import type { AnyStateMachine } from "./state-machine.ts";
+import { evaluateQuery } from "./user-calls.ts";
 
 /** Restores replicas from those snapshots that are ahead of them. */
 export function restoreFrom(state: ServerState, snapshots: readonly ReplicaSnapshot[]): void {
@@ -120,8 +120,7 @@ export function answerQuery(
   out: Out,
 ): void {
   const replica = state.replicas.get(query.machine)!;
-  const input = clonePlainParts(query.input);
-  const result = cloneResult(machine.queries![query.name]!.evaluate(replica.state, input), query.name);
+  const result = evaluateQuery(machine.queries![query.name]!, query.name, replica, query.input);
   sendResult(state, requester, result, Math.max(state.applied, replica.next), out);
 }
 

@@ -3,12 +3,12 @@
  * depend only on the state and the input.
  */
 
-import { ContractError } from "../../../sim/processes/step-errors.ts";
-import { cloneState } from "../../../sim/structures/copy.ts";
-import { findValue } from "../../../sim/structures/find-value.ts";
-import { isPlain } from "../../../sim/structures/plain-data.ts";
+import { BUILT_IN_FAILURES } from "../../system/defined/invariant-errors.ts";
 import type { InputContext } from "../../system/definition.ts";
+import type { PredicateResult } from "../../system/invariant-forms.ts";
 import { userCodeError } from "../../system/user-code/user-code-error.ts";
+import { INVARIANTS } from "./mutations.ts";
+import { initialState } from "./user-calls.ts";
 
 /** The argument of `defineStateMachine`. */
 export interface StateMachine<State> {
@@ -22,6 +22,13 @@ export interface StateMachine<State> {
   readonly commands: Readonly<Record<string, Command<State>>>;
   /** The read-only operations. Each also has a form that may return stale data: `getStale` for `get`. */
   readonly queries?: Readonly<Record<string, Query<State>>>;
+  /** The properties that the state must have initially and after every command, by name. */
+  readonly invariants?: Readonly<Record<string, Invariant<State>>>;
+}
+
+interface Invariant<State> {
+  readonly description: string;
+  holds(state: State): PredicateResult;
 }
 
 interface OperationSpec {
@@ -44,52 +51,27 @@ export interface Query<State> extends OperationSpec {
 // biome-ignore lint/suspicious/noExplicitAny: each machine has its own state type.
 export type AnyStateMachine = StateMachine<any>;
 
-/** Copies a result, so that later commands cannot change it. `by` names the command or query. */
-export function cloneResult<Value>(value: Value, by: string): Value {
-  if (typeof value !== "object" || value === null) return value;
-  try {
-    return cloneState(value);
-  } catch (error) {
-    throw new ContractError(`${by} must return plain data: ${(error as Error).message}`);
-  }
-}
-
-/** Calls a function that needs plain data. If the state is not plain, the error names the field. */
-export function ofPlainState<Result>(state: unknown, compute: (state: unknown) => Result): Result {
-  try {
-    return compute(state);
-  } catch (error) {
-    const found = findValue(state, (value) => !isPlain(value));
-    if (found === undefined) throw error;
-    throw new ContractError(
-      `the state of a state machine must be plain data, but ${found}; use objects, arrays, Map, Set, numbers, strings and booleans`,
-    );
-  }
-}
-
-/** Returns a copy of the initial state, because `initial` may return the same objects every time. */
-export const initialState = (machine: Pick<AnyStateMachine, "initial">): unknown =>
-  ofPlainState(machine.initial(), cloneState);
-
-/** Validates a definition. */
-export function expectMachine({ name, initial, commands, queries = {} }: AnyStateMachine): void {
-  if (Object.keys(commands ?? {}).length === 0)
-    throw userCodeError(`the state machine ${name} has no commands`);
+/** Validates the names and the initial state of a definition whose fields have the right types. */
+export function expectMachine({
+  name,
+  initial,
+  commands,
+  queries = {},
+  invariants = {},
+}: AnyStateMachine): void {
+  if (Object.keys(commands).length === 0) throw userCodeError(`the state machine ${name} has no commands`);
   const both = Object.keys(queries).find((query) => query in commands || staleName(query) in commands);
   if (both !== undefined)
     throw userCodeError(
       `the state machine ${name} has both a command and a query named ${both}; rename one of them`,
     );
-  for (const [operation, code] of [
-    ["initial", initial] as const,
-    ...Object.entries(commands).map(([each, { apply }]) => [`the command ${each}`, apply] as const),
-    ...Object.entries(queries).map(([each, { evaluate }]) => [`the query ${each}`, evaluate] as const),
-  ]) {
-    if (/^(Async|Generator)/.test(code?.constructor.name))
-      throw new ContractError(
-        `${operation} of ${name} must be an ordinary function, not async or a generator`,
-      );
-  }
+  const taken = Object.keys(invariants).find(
+    (each) => Object.hasOwn(INVARIANTS, each) || BUILT_IN_FAILURES.includes(each),
+  );
+  if (taken !== undefined)
+    throw userCodeError(
+      `the state machine ${name} has an invariant named ${taken}, as bokisim has; rename it`,
+    );
   const state = initialState({ initial });
   if (typeof state !== "object" || state === null)
     throw userCodeError(

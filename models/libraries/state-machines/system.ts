@@ -202,7 +202,12 @@ export function defineStateMachine<State extends object>(
       }
     },
     operations: operationsOf(machine),
-    invariants: INVARIANTS,
+    invariants: {
+      ...INVARIANTS,
+      ...Object.fromEntries(
+        Object.entries(machine.invariants ?? {}).map(([name, each]) => [name, each.description]),
+      ),
+    },
     check: ({ topology, reportViolation, stateOf }) =>
       machineChecks(machine, topology.hosts.length, reportViolation, () =>
         [...new Set(topology.hosts.flat())].map((at) => [at, stateOf(at) as ServerState | undefined]),

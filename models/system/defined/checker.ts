@@ -3,7 +3,6 @@
 import { violationOfPrefix } from "../../../sim/explore/history-prefix.ts";
 import type { Address } from "../../../sim/machine.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
-import { ContractError } from "../../../sim/processes/step-errors.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { AnyDefinition, RunView } from "../definition.ts";
@@ -11,15 +10,15 @@ import { describeWait } from "../fuzz/settling.ts";
 import {
   descriptionsOf,
   type LiveProcesses,
-  type PredicateResult,
   predicatesOf,
   type Roles,
   type Situation,
   type StateInvariant,
   situationsOf,
+  violationIn,
 } from "../invariant-forms.ts";
 import { type InvariantMonitor, monitorInvariants } from "../invariants.ts";
-import { expectNoDates, userCodeError } from "../user-code/user-code-error.ts";
+import { expectNoDates } from "../user-code/user-code-error.ts";
 
 /** Returns the read access that checks have to a deployment. All processes must have been added. */
 export function viewOf<Values, Topology>(
@@ -78,11 +77,11 @@ export function monitorDefinition(
         for (const [name, invariant] of declared) {
           if (invariant.form === "history") {
             const check = (events: readonly HistoryEvent[]) =>
-              violationIn(name, invariant.holds(events, view.nameOf));
+              violationIn(invariant.holds(events, view.nameOf));
             const message = violationOfPrefix({ check }, history, hasCrashedSince);
             if (message !== undefined) reportViolation(name, message);
           } else if (invariant.form === "eventually" && nowNanos >= quietNanos) {
-            const message = evaluate(name, invariant, view);
+            const message = evaluate(invariant, view);
             if (message !== undefined)
               reportViolation(name, `${message} (${describeWait(nowNanos - quietNanos)})`);
           }
@@ -100,7 +99,7 @@ export const HAS_SETTLED = "hasSettled()";
 export const unsettledIn = (system: AnyDefinition, view: View): string[] => [
   ...((system.hasSettled?.(view) ?? true) ? [] : [HAS_SETTLED]),
   ...predicatesOf(system.invariants)
-    .filter(([name, each]) => each.form === "eventually" && evaluate(name, each, view) !== undefined)
+    .filter(([, each]) => each.form === "eventually" && evaluate(each, view) !== undefined)
     .map(([name]) => name),
 ];
 
@@ -114,7 +113,7 @@ function watchAlways(
 ): void {
   let held = true;
   followRoles(simulation, invariant.roles, (event, address) => {
-    const message = evaluate(name, invariant, view);
+    const message = evaluate(invariant, view);
     if (held && message !== undefined) report(name, `${message} (after ${event} of ${view.nameOf(address)})`);
     held = message === undefined;
   });
@@ -129,18 +128,12 @@ export function watchSituations(
   const reached = new Set<string>();
   for (const [name, situation] of situationsOf(system.invariants))
     followRoles(simulation, situation.roles, () => {
-      if (!reached.has(name) && isReached(name, situation, view)) reached.add(name);
+      if (!reached.has(name) && isReached(situation, view)) reached.add(name);
     });
   return reached;
 }
 
-export function isReached(name: string, { roles, holds }: Situation, view: View): boolean {
-  const result: unknown = holds(view.processesOf(roles));
-  if (typeof result === "boolean") return result;
-  throw new ContractError(
-    `the situation ${name} returned a value of type ${typeof result}; it must return true or false`,
-  );
-}
+export const isReached = ({ roles, holds }: Situation, view: View): boolean => holds(view.processesOf(roles));
 
 /** Calls `check` whenever a process of the roles steps, starts or crashes. */
 function followRoles(
@@ -161,14 +154,5 @@ const addressesOf = ({ processes }: Pick<Simulation, "processes">, roles: readon
   processes.filter(({ role }) => roles.includes(role)).map(({ address }) => address);
 
 /** Returns the message of the violation, or undefined if the invariant holds. */
-export const evaluate = (name: string, { roles, holds }: StateInvariant, view: View): string | undefined =>
-  violationIn(name, holds(view.processesOf(roles)));
-
-/** Returns the message of the violation, or undefined if the predicate held. */
-export function violationIn(name: string, result: PredicateResult): string | undefined {
-  if (result === true) return undefined;
-  if (result === false || result === "") return "the predicate is false";
-  if (typeof result === "string") return result;
-  const found = (result as unknown) instanceof Promise ? "a promise" : `a value of type ${typeof result}`;
-  throw userCodeError(`the invariant ${name} returned ${found}; it must return true, false or a message`);
-}
+export const evaluate = ({ roles, holds }: StateInvariant, view: View): string | undefined =>
+  violationIn(holds(view.processesOf(roles)));

@@ -1,10 +1,12 @@
 /** Begins and completes the operations of a defined system, for the load generator and for exploration. */
 
 import type { Effects, OperationId } from "../../../sim/machine.ts";
+import { ContractError } from "../../../sim/processes/step-errors.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { ClientArgs, Operation } from "../definition.ts";
 import type { OperationResult, Step } from "../requests.ts";
-import { expectSteps, userCodeError } from "../user-code/user-code-error.ts";
+import { describeValue } from "../user-code/stored.ts";
+import { expectSteps } from "../user-code/user-code-error.ts";
 
 type Operations = Readonly<Record<string, Operation<unknown>>>;
 
@@ -55,7 +57,15 @@ export function completeOperation(
   name: string,
   out: Pick<Effects, "complete">,
 ): void {
-  if (result?.outcome === undefined)
-    throw userCodeError(`${describe(name)} returned no outcome; it must return ok(), failed() or unknown()`);
-  out.complete(operation, result.outcome, result.output);
+  const outcome = result?.outcome;
+  if (outcome !== "ok" && outcome !== "failed" && outcome !== "unknown") {
+    const found =
+      outcome === undefined
+        ? `no outcome, but ${describeValue(result)}`
+        : `the outcome ${describeValue(outcome)}`;
+    throw new ContractError(
+      `${describe(name)} returned ${found}; it must return ok(), failed() or unknown()`,
+    );
+  }
+  out.complete(operation, outcome, result.output);
 }

@@ -164,8 +164,7 @@ export function createSystem<S extends Settings, Topology>(
     settings,
     mutation,
     addDynamicRole(role, holders) {
-      if (!ROLE.test(role) || typeof holders !== "function")
-        throw userCodeError('addDynamicRole needs a one-word name, such as "leader", and a function');
+      if (!ROLE.test(role)) throw userCodeError('addDynamicRole needs a one-word name, such as "leader"');
       dynamicRoles.set(role, () => holders(view.stateOf, view.processesOf));
     },
     add(

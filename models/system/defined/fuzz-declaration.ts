@@ -1,9 +1,8 @@
-/** Validates the fault model of a `defineSystem` value, because a misspelt name would disable faults. */
+/** Validates the roles in the fault model of a `defineSystem` value, because a misspelt name would disable faults. */
 
 import { streamFor } from "../../../sim/random/streams.ts";
-import type { AnyDefinition, FaultDeclaration } from "../definition.ts";
+import type { AnyDefinition } from "../definition.ts";
 import { drawFrom } from "../fuzz/draw.ts";
-import { isOptionalFault, OPTIONAL_FAULTS } from "../fuzz/fault-kinds.ts";
 import { defaultsOf, type Setting, type Settings } from "../settings.ts";
 import { guess } from "../user-code/suggestion.ts";
 import { userCodeError } from "../user-code/user-code-error.ts";
@@ -13,24 +12,6 @@ type Values = Readonly<Record<string, unknown>>;
 
 /** The number of random combinations of settings that are searched for a role. */
 const COMBINATIONS = 100;
-
-/** Returns the system's `faults`. Throws if they are malformed. */
-export function declaredFaults({ name, faults = {} }: AnyDefinition): FaultDeclaration {
-  if (typeof faults !== "object" || faults === null || Array.isArray(faults))
-    throw userCodeError(
-      `faults of ${name} must be an object, such as { duplicate: true, clock: ["leader"] }`,
-    );
-  for (const [kind, targets] of Object.entries(faults)) {
-    if (!isOptionalFault(kind))
-      throw userCodeError(
-        `faults of ${name} has the unknown kind "${kind}"${guess(kind, OPTIONAL_FAULTS) || "."} The kinds are ${OPTIONAL_FAULTS.join(", ")}. Crashes are declared with mayCrash.`,
-      );
-    const isRoles = Array.isArray(targets) && targets.every((role) => typeof role === "string");
-    if (!isRoles && typeof targets !== "boolean" && targets !== undefined)
-      throw userCodeError(`faults.${kind} of ${name} must be true, false or a list of roles`);
-  }
-  return faults;
-}
 
 /**
  * Returns a function that throws if the fault model names an unknown role under the given settings. A role
@@ -60,7 +41,7 @@ export function roleChecker(system: AnyDefinition): (values: Values) => void {
     // Clients crash in any case, so naming them is harmless.
     for (const [role, most] of Object.entries(system.mayCrash?.(values) ?? {}))
       if (most > 0 && role !== "client") expectRole("mayCrash", role, values);
-    for (const [kind, roles] of Object.entries(declaredFaults(system)))
+    for (const [kind, roles] of Object.entries(system.faults ?? {}))
       for (const role of Array.isArray(roles) ? roles : []) expectRole(`faults.${kind}`, role, values);
   };
 }

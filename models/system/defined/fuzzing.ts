@@ -11,7 +11,7 @@ import { caseDefaultsOf, type Settings } from "../settings.ts";
 import { oneLine } from "../user-code/user-code-error.ts";
 import { allowsCrash, type CrashBudget, withinDownLimit } from "./crash-budget.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
-import { declaredFaults, roleChecker } from "./fuzz-declaration.ts";
+import { roleChecker } from "./fuzz-declaration.ts";
 import { deploy, MARKS } from "./fuzz-deploy.ts";
 import { drawParts } from "./fuzz-draw.ts";
 import { risksOf } from "./fuzz-faults.ts";
@@ -63,7 +63,7 @@ export function fuzzingOf(system: AnyDefinition): Fuzzing<DefinedCase> {
     draw: (drawing) => drawParts(system, drawing),
     faultModel(given) {
       const values = all({ settings: { ...given.settings } });
-      const faults = declaredFaults(system);
+      const faults = system.faults ?? {};
       // The defaults may conflict with the given settings. No case has such values.
       const isValid = (system.conflicts?.(values) ?? []).length === 0;
       if (isValid) checkRoles(values);
@@ -80,7 +80,7 @@ export function fuzzingOf(system: AnyDefinition): Fuzzing<DefinedCase> {
     risks(draw, of, added = []) {
       const values = all(of);
       checkRoles(values);
-      const declared = declaredFaults(system);
+      const declared = system.faults ?? {};
       return risksOf(draw, {
         ...rolesAndDisksIn(system, values),
         clients: clientsIn(of),

@@ -1,4 +1,4 @@
-/** Validates the invariants of a user's system: their forms, and the names of roles and invariants. */
+/** Validates the names of roles and invariants that a user's invariants and mutations refer to. */
 
 import type { AnyDefinition } from "../definition.ts";
 import { predicatesOf, situationsOf } from "../invariant-forms.ts";
@@ -8,14 +8,11 @@ import { warnOnce } from "../user-code/warn-once.ts";
 import { rolesIn } from "./processes.ts";
 
 /** The failures that the fuzzer detects in every system. */
-const BUILT_IN = ["stuck", "exception", "determinism"];
+export const BUILT_IN_FAILURES: readonly string[] = ["stuck", "exception", "determinism"];
 
 /** Returns a message for the first error, if there is one. */
 export function invariantErrorIn(system: AnyDefinition): string | undefined {
   const { invariants = {} } = system;
-  const malformed = Object.keys(invariants).find((name) => !isWellFormed(invariants[name]));
-  if (malformed !== undefined)
-    return `the invariant ${malformed} must be a description, always(description, roles, predicate), eventually(description, roles, predicate), sometimes(description, roles, predicate) or history(description, predicate)`;
   for (const [name, invariant] of [...predicatesOf(invariants), ...situationsOf(invariants)]) {
     if (invariant.form === "history") continue;
     const read = Object.keys(invariant.roles);
@@ -30,7 +27,7 @@ export function invariantErrorIn(system: AnyDefinition): string | undefined {
 
 /** Warns of each name in a mutation's `breaks` that is not an invariant. No run depends on those names. */
 export function warnOfUnknownBreaks({ name: system, invariants = {}, mutations = {} }: AnyDefinition): void {
-  const names = [...Object.keys(invariants), ...BUILT_IN];
+  const names = [...Object.keys(invariants), ...BUILT_IN_FAILURES];
   for (const [name, bug] of Object.entries(mutations)) {
     const breaks = typeof bug === "string" ? [] : (bug.breaks ?? []);
     for (const unknown of breaks.filter((each) => !names.includes(each))) {
@@ -38,17 +35,6 @@ export function warnOfUnknownBreaks({ name: system, invariants = {}, mutations =
       warnOnce(fact, () => fact + suggestion(unknown, names, "invariants"));
     }
   }
-}
-
-function isWellFormed(invariant: unknown): boolean {
-  if (typeof invariant === "string") return true;
-  const { form, description, roles, holds } = (invariant ?? {}) as Record<string, unknown>;
-  const hasRoles = typeof roles === "object" && roles !== null && !Array.isArray(roles);
-  return (
-    typeof description === "string" &&
-    typeof holds === "function" &&
-    (form === "history" || ((form === "always" || form === "eventually" || form === "sometimes") && hasRoles))
-  );
 }
 
 /**

@@ -5,10 +5,10 @@ import { STUCK } from "../../../sim/explore/model.ts";
 import type { Address } from "../../../sim/machine.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../constants/hardware.ts";
-import { evaluate, HAS_SETTLED, isReached, viewOf, violationIn } from "../defined/checker.ts";
+import { evaluate, HAS_SETTLED, isReached, viewOf } from "../defined/checker.ts";
 import { createSystem, type SystemDeployment } from "../defined/deployment.ts";
 import type { AnyDefinition } from "../definition.ts";
-import { descriptionsOf, predicatesOf, situationsOf } from "../invariant-forms.ts";
+import { descriptionsOf, predicatesOf, situationsOf, violationIn } from "../invariant-forms.ts";
 import { expectDeclared } from "../invariants.ts";
 import type { Isolation } from "../isolation/isolation.ts";
 import { oneLine } from "../user-code/user-code-error.ts";
@@ -110,7 +110,7 @@ function checksOf(
   const ofStates = (form: "always" | "eventually") =>
     declared.flatMap(([name, invariant]) =>
       invariant.form === form
-        ? [{ name, check: (view: StateView) => evaluate(name, invariant, runView(view)) }]
+        ? [{ name, check: (view: StateView) => evaluate(invariant, runView(view)) }]
         : [],
     );
   const hasSettled = {
@@ -123,13 +123,13 @@ function checksOf(
   return {
     sometimes: situationsOf(definition.invariants).map(([name, situation]) => ({
       name,
-      holds: (view) => isReached(name, situation, runView(view)),
+      holds: (view) => isReached(situation, runView(view)),
     })),
     always: ofStates("always"),
     eventually: [...ofStates("eventually"), ...(definition.hasSettled === undefined ? [] : [hasSettled])],
     history: declared.flatMap(([name, invariant]) =>
       invariant.form === "history"
-        ? [{ name, check: (events) => violationIn(name, invariant.holds(events, nameOf)) }]
+        ? [{ name, check: (events) => violationIn(invariant.holds(events, nameOf)) }]
         : [],
     ),
     createMonitor:

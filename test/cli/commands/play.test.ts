@@ -100,8 +100,8 @@ test.each([
 });
 
 test.each([
-  ['{ columns: ["server"] }', "list of lists"],
-  ["{ slider: [] }", "`sliders`"],
+  ['{ columns: ["server"] }', "columns[0] must be a list of roles"],
+  ["{ slider: [] }", '"sliders"'],
   ['{ leaders: ["boss"] }', "addDynamicRole"],
   ['{ sliders: ["settings.server"] }', "settings.servers"],
   ['{ sliders: ["servers"] }', "settings.servers"],

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { BUILT_IN } from "../../../models/built-in.ts";
+import { standardSystem } from "../../../models/public/standardize.ts";
 import { findFuzzTarget } from "../../../models/registry.ts";
 import { fromDefinition } from "../../../models/system/defined/system.ts";
 import { kindsPlanned, OPTIONAL_FAULTS } from "../../../models/system/fuzz/fault-kinds.ts";
@@ -11,7 +12,7 @@ const idle = { start: () => ({}), receive() {}, timeout() {} };
 
 /** The register, with three processes that have disks and an optional witness. */
 const systemWith = (members) =>
-  fromDefinition({
+  fromDefinition(standardSystem({
     ...register,
     settings: { ...register.settings, witness: onOff(false, "Adds a witness.") },
     build(deployment) {
@@ -21,7 +22,7 @@ const systemWith = (members) =>
       return register.build(deployment);
     },
     ...members,
-  });
+  }));
 
 const casesOf = (system, faults = [], length = 200) =>
   Array.from({ length }, (_, run) =>

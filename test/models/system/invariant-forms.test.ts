@@ -258,7 +258,7 @@ describe("names", () => {
   test.each([
     [{ invariants: { a: always("", { sevrer: server }, holds) } }, /sevrer.*server/],
     [{ invariants: { a: eventually("", {}, holds) } }, /no role/],
-    [{ invariants: { a: always("", holds) } }, /invariant a/],
+    [{ invariants: { a: always("", holds) } }, /invariants\.a\.roles/],
   ])("are validated when a system is loaded (%#)", (members, message) => {
     expect(() => useSystem(define(members))).toThrow(message);
   });

@@ -4,7 +4,7 @@ import { counter } from "../../../../models/libraries/state-machines/counter.ts"
 import { keyValues } from "../../../../models/libraries/state-machines/key-values.ts";
 import { MUTATIONS_OF_LISTS } from "../../../../models/libraries/state-machines/mutations.ts";
 import type { ServerState } from "../../../../models/libraries/state-machines/server-state.ts";
-import { defineStateMachine } from "../../../../models/libraries/state-machines/system.ts";
+import { defineStateMachine } from "../../../../models/public/define-state-machine.ts";
 import { DISK_DEFAULTS } from "../../../../models/system/constants/hardware.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
@@ -126,7 +126,7 @@ test("an invalid definition is rejected with an explanation", () => {
       ...more,
     });
   expect(define({})).not.toThrow();
-  expect(define({ commands: undefined })).toThrow("the state machine clicks has no commands");
+  expect(define({ commands: {} })).toThrow("the state machine clicks has no commands");
   expect(define({ queries: { click: {} } })).toThrow(/command and a query .* click/);
   expect(define({ initial: () => 0 })).toThrow(/initial state .* is 0/);
   const { violated } = runLog(define({})(), {

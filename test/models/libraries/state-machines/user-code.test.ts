@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { defineStateMachine } from "../../../../models/libraries/state-machines/system.ts";
+import { defineStateMachine } from "../../../../models/public/define-state-machine.ts";
 import { ContractError } from "../../../../sim/processes/step-errors.ts";
 import { MILLISECOND } from "../../../../sim/units.ts";
 import { runLog } from "../../logs/log-run.ts";
