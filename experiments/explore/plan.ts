@@ -2,6 +2,7 @@
 
 import { allSystems } from "../../models/registry.ts";
 import { bugNamed } from "../../models/system/bugs.ts";
+import { roleChecker } from "../../models/system/defined/fuzz-declaration.ts";
 import { rolesOf } from "../../models/system/defined/invariant-errors.ts";
 import type { AnyDefinition } from "../../models/system/definition.ts";
 import type { Subject, Workload } from "../../models/system/explore/declaration.ts";
@@ -132,7 +133,12 @@ function crashesOf(
     return crashes ?? Math.max(byDefault, 1);
   }
   const tolerated = Object.entries(definition.mayCrash?.(settings) ?? {});
-  if (tolerated.some(([role, count]) => role !== "client" && count > 0)) return crashes ?? byDefault;
+  if (tolerated.some(([role, count]) => role !== "client" && count > 0)) {
+    // A misspelt role would never crash. The roles in `faults` do not matter here.
+    if (definition.isUserDefined === true && (crashes ?? byDefault) > 0)
+      roleChecker({ ...definition, faults: {} })(settings);
+    return crashes ?? byDefault;
+  }
   if (!crashes) return 0;
   const reason =
     definition.mayCrash === undefined

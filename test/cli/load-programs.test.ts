@@ -87,6 +87,12 @@ describe("an unusable module causes status 2 and a message that names it", () =>
       'text.ts: the function "pay": arguments.who must be a number, but it is "me"\n',
     ],
     [
+      "has no table of functions",
+      "null.ts",
+      "export default { functions: null };\n",
+      "null.ts: the argument of defineFunctions must be an object of functions by name, but it is null\n",
+    ],
+    [
       "has a syntax error in its types",
       "types.ts",
       "const a = 1;\nlet b: = 2;\nexport default a;\n",
@@ -103,6 +109,23 @@ describe("an unusable module causes status 2 and a message that names it", () =>
     const { status, out, err } = await bokisim("validate", "my.yaml", "--load", file);
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err.slice(0, description.length)).toBe(description);
+  });
+
+  test("has a mayCrash that returns a list", async () => {
+    write(
+      "listed.ts",
+      edited("export default register;", 'export default { ...register, mayCrash: () => ["server"] };'),
+    );
+    const { status, err } = await bokisim(
+      "fuzz",
+      "--system",
+      "register",
+      "--load",
+      "listed.ts",
+      "--runs",
+      "5",
+    );
+    expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("mayCrash() must return") });
   });
 
   test("reuses the name of another module's system", async () => {

@@ -5,8 +5,17 @@
 
 import { violationIn } from "../../system/invariant-forms.ts";
 import type { Command } from "./commands.ts";
+import { INVARIANTS } from "./mutations.ts";
 import type { AnyStateMachine } from "./state-machine.ts";
 import { copyState, initialState, type StateHolder } from "./user-calls.ts";
+
+/** Describes the invariants of replication and of the state. A name that both have stands for both properties. */
+export function allInvariantsOf({ invariants = {} }: AnyStateMachine): Record<string, string> {
+  const all: Record<string, string> = { ...INVARIANTS };
+  for (const [name, { description }] of Object.entries(invariants))
+    all[name] = Object.hasOwn(INVARIANTS, name) ? `${description}, and ${all[name]}` : description;
+  return all;
+}
 
 export interface InvariantWatcher {
   /** Only the first call evaluates anything. Exploration ignores what a check reports while it is created. */

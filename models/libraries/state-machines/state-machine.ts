@@ -3,11 +3,9 @@
  * depend only on the state and the input.
  */
 
-import { BUILT_IN_FAILURES } from "../../system/defined/invariant-errors.ts";
 import type { InputContext } from "../../system/definition.ts";
 import type { PredicateResult } from "../../system/invariant-forms.ts";
 import { userCodeError } from "../../system/user-code/user-code-error.ts";
-import { INVARIANTS } from "./mutations.ts";
 import { initialState } from "./user-calls.ts";
 
 /** The argument of `defineStateMachine`. */
@@ -52,25 +50,12 @@ export interface Query<State> extends OperationSpec {
 export type AnyStateMachine = StateMachine<any>;
 
 /** Validates the names and the initial state of a definition whose fields have the right types. */
-export function expectMachine({
-  name,
-  initial,
-  commands,
-  queries = {},
-  invariants = {},
-}: AnyStateMachine): void {
+export function expectMachine({ name, initial, commands, queries = {} }: AnyStateMachine): void {
   if (Object.keys(commands).length === 0) throw userCodeError(`the state machine ${name} has no commands`);
   const both = Object.keys(queries).find((query) => query in commands || staleName(query) in commands);
   if (both !== undefined)
     throw userCodeError(
       `the state machine ${name} has both a command and a query named ${both}; rename one of them`,
-    );
-  const taken = Object.keys(invariants).find(
-    (each) => Object.hasOwn(INVARIANTS, each) || BUILT_IN_FAILURES.includes(each),
-  );
-  if (taken !== undefined)
-    throw userCodeError(
-      `the state machine ${name} has an invariant named ${taken}, as bokisim has; rename it`,
     );
   const state = initialState({ initial });
   if (typeof state !== "object" || state === null)

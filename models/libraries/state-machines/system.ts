@@ -9,11 +9,12 @@ import type { PhaseTable } from "../../system/phases.ts";
 import { cost, count, oneOf, size, time } from "../../system/settings.ts";
 import { machineChecks } from "./checks.ts";
 import { chosenLog, LOG_REPLIES, LOG_SETTINGS, LOG_TIMERS } from "./logs.ts";
-import { INVARIANTS, MUTATIONS, type Mutation } from "./mutations.ts";
+import { MUTATIONS, type Mutation } from "./mutations.ts";
 import { operationsOf, type Topology } from "./operations.ts";
 import { createServer } from "./server.ts";
 import type { ServerState } from "./server-state.ts";
 import { snapshots } from "./snapshot-store.ts";
+import { allInvariantsOf } from "./state-invariants.ts";
 import { expectMachine, type StateMachine } from "./state-machine.ts";
 
 const OWN_SETTINGS = {
@@ -202,12 +203,7 @@ export function defineStateMachine<State extends object>(
       }
     },
     operations: operationsOf(machine),
-    invariants: {
-      ...INVARIANTS,
-      ...Object.fromEntries(
-        Object.entries(machine.invariants ?? {}).map(([name, each]) => [name, each.description]),
-      ),
-    },
+    invariants: allInvariantsOf(machine),
     check: ({ topology, reportViolation, stateOf }) =>
       machineChecks(machine, topology.hosts.length, reportViolation, () =>
         [...new Set(topology.hosts.flat())].map((at) => [at, stateOf(at) as ServerState | undefined]),

@@ -94,7 +94,7 @@ export const PROCESS: Shape = objectOf<ProcessSpec<unknown, unknown, Tagged>>(
   {
     machine: MACHINE,
     config: anything,
-    name: optional(text),
+    name: omissible(text),
     colocateWith: optional(numeric(address)),
     beside: optional(numeric(address)),
     hasDisk: flag,

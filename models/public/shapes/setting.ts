@@ -24,7 +24,7 @@ const VALUES: Readonly<Record<Setting["kind"], Shape>> = {
   share: amount,
   onOff: tolerating(
     boolean,
-    (value) => [0, 1, "on", "off", null].includes(value as never),
+    (value) => [0, 1, "on", "off"].includes(value as never),
     (value) => value === 1 || value === "on",
   ),
   word: tolerating(text, (value) => typeof value === "number" || typeof value === "boolean"),
@@ -32,18 +32,24 @@ const VALUES: Readonly<Record<Setting["kind"], Shape>> = {
 
 const EXPECTED = "a setting from count, time, size, fraction, onOff or oneOf";
 
-function settingOf(value: Shape): Shape {
+function settingOf(strict: Shape): Shape {
+  const value = tolerating(strict, (given) => given === null);
   const values = listOf("a list of values", value);
   // The fuzzer cannot pick from an empty list.
   const tried = optional({
     ...values,
     read: (list: readonly unknown[], at) => (list.length === 0 ? undefined : conform(values, list, at)),
   });
-  const bound = optional(amount);
+  const bound = optional(
+    tolerating(
+      amount,
+      () => true,
+      () => undefined,
+    ),
+  );
   const fields = objectOf<Setting>(EXPECTED, {
     kind: word(Object.keys(VALUES)),
-    // Without a default, scenarios must give a value.
-    byDefault: tolerating(value, (given) => given === undefined),
+    byDefault: value,
     description: remark,
     says: remark,
     source: remark,

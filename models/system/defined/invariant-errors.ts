@@ -8,7 +8,7 @@ import { warnOnce } from "../user-code/warn-once.ts";
 import { rolesIn } from "./processes.ts";
 
 /** The failures that the fuzzer detects in every system. */
-export const BUILT_IN_FAILURES: readonly string[] = ["stuck", "exception", "determinism"];
+const BUILT_IN = ["stuck", "exception", "determinism"];
 
 /** Returns a message for the first error, if there is one. */
 export function invariantErrorIn(system: AnyDefinition): string | undefined {
@@ -27,7 +27,7 @@ export function invariantErrorIn(system: AnyDefinition): string | undefined {
 
 /** Warns of each name in a mutation's `breaks` that is not an invariant. No run depends on those names. */
 export function warnOfUnknownBreaks({ name: system, invariants = {}, mutations = {} }: AnyDefinition): void {
-  const names = [...Object.keys(invariants), ...BUILT_IN_FAILURES];
+  const names = [...Object.keys(invariants), ...BUILT_IN];
   for (const [name, bug] of Object.entries(mutations)) {
     const breaks = typeof bug === "string" ? [] : (bug.breaks ?? []);
     for (const unknown of breaks.filter((each) => !names.includes(each))) {

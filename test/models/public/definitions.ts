@@ -19,7 +19,7 @@ import {
 /** Returns a copy of `root` with another value at a path. The step `()` stands for a function's result. */
 export function replaced(root, [step, ...rest], value) {
   if (step === undefined) return value;
-  if (step === "()") return (...args) => replaced(root(...args), rest, value);
+  if (step === "()") return (...args) => replaced(root?.(...args), rest, value);
   const copy = Array.isArray(root) ? [...root] : { ...root };
   copy[step] = replaced(root?.[step], rest, value);
   return copy;
@@ -31,7 +31,8 @@ export const stepsOf = (path) => path.replaceAll("()", ".()").split(".");
 const server = {
   start: () => ({ last: 0 }),
   receive(state, from, message, out) {
-    out.observe?.({ kind: "issued", number: ++state.last });
+    state.last++;
+    out.observe?.({ kind: "issued", number: state.last });
     out.setTimer("reply", 1);
     out.send(from, replyTo(message, { kind: "number", number: state.last }));
   },
@@ -76,9 +77,13 @@ export const TICKETS = {
       const numbers = events.filter(({ type }) => type === "ok").map(({ value }) => value);
       return new Set(numbers).size === numbers.length;
     }),
-    natural: always("no number is negative", { server }, (live) => live.server.every(({ state }) => state.last >= 0)),
+    natural: always("no number is negative", { server }, (live) =>
+      live.server.every(({ state }) => state.last >= 0),
+    ),
     up: eventually("the server is up", { server }, (live) => live.server.length === 1),
-    used: sometimes("a number is taken", { server }, (live) => live.server.some(({ state }) => state.last > 0)),
+    used: sometimes("a number is taken", { server }, (live) =>
+      live.server.some(({ state }) => state.last > 0),
+    ),
     positive: "every number is positive",
   },
   check: ({ reportViolation }) => ({
@@ -129,7 +134,7 @@ export const ACCOUNT = {
   },
   queries: { balance: { description: "Reads the balance.", evaluate: ({ balance }) => balance } },
   invariants: {
-    covered: { description: "the balance is never negative", holds: ({ balance }) => balance >= 0 },
+    solvent: { description: "the balance is never negative", holds: ({ balance }) => balance >= 0 },
     integral: ({ balance }) => Number.isInteger(balance),
   },
 };

@@ -106,3 +106,22 @@ export const extended: object[] = [
     mutations: { inherited: { description: "", breaks: ["old"] } },
   }),
 ];
+
+export const presented: System[] = [
+  defineSystem({ ...plain, presentation: { columns: [["client"]], leaders: ["leader"], sliders: [] } }),
+  // @ts-expect-error: each column is a list.
+  defineSystem({ ...plain, presentation: { columns: ["client"] } }),
+];
+
+export const account: object = defineStateMachine({
+  name: "account",
+  summary: "",
+  initial: () => ({ balance: 0 }),
+  commands: {},
+  invariants: {
+    covered: ({ balance }) => balance >= 0,
+    bounded: { description: "the balance is small", holds: ({ balance }) => balance < 10 || `${balance}` },
+    // @ts-expect-error: the state has no such field.
+    misspelt: ({ balanse }) => balanse >= 0,
+  },
+});
