@@ -52,6 +52,7 @@ export function defineStateMachine<State extends object>(
   const system = replication.defineStateMachine(
     {
       ...valid,
+      isUserDefined: true,
       commands: mapValues(valid.commands, described),
       queries: mapValues(valid.queries ?? {}, (query) => ({
         ...described(query),

@@ -27,7 +27,7 @@ export type StateMachineInvariant<State> =
 
 /** The argument of `defineStateMachine`: a state, and the commands and queries on it. */
 export interface StateMachine<State>
-  extends Omit<machines.StateMachine<State>, "commands" | "queries" | "invariants"> {
+  extends Omit<machines.StateMachine<State>, "commands" | "queries" | "invariants" | "isUserDefined"> {
   /** The operations that change the state, by the names that a workload's `mix` uses. */
   readonly commands: Table<Redescribed<machines.Command<State>>>;
   /** The read-only operations. A query `get` also defines `getStale`, which reads a replica's local state. */

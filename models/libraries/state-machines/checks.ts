@@ -120,7 +120,7 @@ export function machineChecks(
     const { earlier } = reference;
     while (earlier.count < count) {
       const { name, input } = history[earlier.count++]!.command;
-      applyCommand(machine.commands[name]!, name, earlier, input);
+      applyCommand(machine, name, earlier, input);
     }
     digests.set(count, digestOf(earlier.state));
     return digests.get(count)!;
@@ -315,22 +315,25 @@ function checkOrder(operations: readonly Operation[], reportViolation: ReportVio
 }
 
 /** Returns the state machine as a model for the linearizability search. */
-const modelOf = ({ name, initial, commands, queries = {} }: AnyStateMachine): Model<unknown> => ({
-  name,
-  operations: [...Object.keys(commands), ...Object.keys(queries)],
-  initial: () => initialState({ initial }),
-  step(state, { name: operation, input: given, output, outcome }) {
-    const after = { state: cloneState(state) };
-    const { input } = given as OperationInput;
-    const result =
-      operation in commands
-        ? applyCommand(commands[operation]!, operation, after, input)
-        : evaluateQuery(queries[operation]!, operation, after, input);
-    return outcome !== "ok" || stateEquals(result, (output as OperationOutput).result)
-      ? after.state
-      : undefined;
-  },
-  isReadOnly: ({ name: operation }) => operation in queries,
-  // 53 bits, because 32 would produce a collision among some ten thousand states.
-  identify: (state) => stateDigest(state) * 2 ** 21 + (stateDigest(state, 1) >>> 11),
-});
+function modelOf(machine: AnyStateMachine): Model<unknown> {
+  const { name, commands, queries = {} } = machine;
+  return {
+    name,
+    operations: [...Object.keys(commands), ...Object.keys(queries)],
+    initial: () => initialState(machine),
+    step(state, { name: operation, input: given, output, outcome }) {
+      const after = { state: cloneState(state) };
+      const { input } = given as OperationInput;
+      const result =
+        operation in commands
+          ? applyCommand(machine, operation, after, input)
+          : evaluateQuery(machine, operation, after, input);
+      return outcome !== "ok" || stateEquals(result, (output as OperationOutput).result)
+        ? after.state
+        : undefined;
+    },
+    isReadOnly: ({ name: operation }) => operation in queries,
+    // 53 bits, because 32 would produce a collision among some ten thousand states.
+    identify: (state) => stateDigest(state) * 2 ** 21 + (stateDigest(state, 1) >>> 11),
+  };
+}

@@ -64,7 +64,7 @@ export const emptyReplica = (machine: AnyStateMachine): Replica => ({
 /** Applies a command unless it is a duplicate. Returns whether it took effect. */
 export function apply(machine: AnyStateMachine, replica: Replica, { id, name, input }: Command): boolean {
   if (has(replica.results, id) || has(replica.olderResults, id)) return false;
-  const result = applyCommand(machine.commands[name]!, name, replica, input);
+  const result = applyCommand(machine, name, replica, input);
   if (replica.results.size >= RESULTS_MIN) {
     replica.olderResults = replica.results;
     replica.results = growMap();

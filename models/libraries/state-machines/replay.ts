@@ -120,7 +120,7 @@ export function answerQuery(
   out: Out,
 ): void {
   const replica = state.replicas.get(query.machine)!;
-  const result = evaluateQuery(machine.queries![query.name]!, query.name, replica, query.input);
+  const result = evaluateQuery(machine, query.name, replica, query.input);
   sendResult(state, requester, result, Math.max(state.applied, replica.next), out);
 }
 

@@ -22,6 +22,8 @@ export interface StateMachine<State> {
   readonly queries?: Readonly<Record<string, Query<State>>>;
   /** The properties that the state must have initially and after every command, by name. */
   readonly invariants?: Readonly<Record<string, Invariant<State>>>;
+  /** Enables a copy of the state after each command, which built-in state machines do not pay for. @internal */
+  readonly isUserDefined?: boolean;
 }
 
 interface Invariant<State> {

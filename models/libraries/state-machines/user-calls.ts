@@ -5,7 +5,7 @@
 
 import { isDraft, original } from "immer";
 import { ContractError } from "../../../sim/processes/step-errors.ts";
-import { type CopyRules, cloneState, copyWith } from "../../../sim/structures/copy.ts";
+import { type CopyRules, clonePlainParts, cloneState, copyWith } from "../../../sim/structures/copy.ts";
 import { findValue } from "../../../sim/structures/find-value.ts";
 import { childrenOf, isPlain } from "../../../sim/structures/plain-data.ts";
 import { detachedCopy, hasHiddenState } from "../../system/isolation/detached-copy.ts";
@@ -25,24 +25,27 @@ const COPIED_VALUES_MAX = 256;
 export const initialState = (machine: { initial(): unknown }): unknown =>
   ofPlainState(machine.initial(), cloneState);
 
+/** The parts of a state machine's definition that this file needs. */
+interface Code {
+  readonly commands: Readonly<Record<string, { apply(state: unknown, input: unknown): unknown }>>;
+  readonly queries?: Readonly<Record<string, { evaluate(state: unknown, input: unknown): unknown }>>;
+  readonly isUserDefined?: boolean;
+}
+
 /** Applies a command to the holder's state, and returns its result. */
-export function applyCommand(
-  command: { apply(state: unknown, input: unknown): unknown },
-  name: string,
-  holder: StateHolder,
-  input: unknown,
-): unknown {
-  const result = copyResult(command.apply(ownState(holder), copyInput(input)), name);
-  if (holder.isLarge === undefined) detachState(holder);
+export function applyCommand(machine: Code, name: string, holder: StateHolder, input: unknown): unknown {
+  const result = copyResult(machine.commands[name]!.apply(ownState(holder), copyInput(input)), name);
+  if (machine.isUserDefined === true && holder.isLarge === undefined) {
+    // The command may have stored an object of its module, such as a default. The checks and snapshots reject
+    // the parts that are not plain data.
+    holder.state = clonePlainParts(holder.state);
+    if (isLarge(holder.state)) holder.isLarge = true;
+  }
   return result;
 }
 
-export const evaluateQuery = (
-  query: { evaluate(state: unknown, input: unknown): unknown },
-  name: string,
-  holder: StateHolder,
-  input: unknown,
-): unknown => copyResult(query.evaluate(ownState(holder), copyInput(input)), name);
+export const evaluateQuery = (machine: Code, name: string, holder: StateHolder, input: unknown): unknown =>
+  copyResult(machine.queries![name]!.evaluate(ownState(holder), copyInput(input)), name);
 
 export const copyState = ({ state }: StateHolder): unknown =>
   ofPlainState(isDraft(state) ? original(state as object) : state, cloneState);
@@ -57,18 +60,15 @@ function ownState(holder: StateHolder): unknown {
   return holder.state;
 }
 
-/** Replaces the state by a copy, because a command may have stored an object of its module, such as a default. */
-function detachState(holder: StateHolder): void {
-  let values = 0;
-  holder.state = copyWith(holder.state, {
-    isExact: false,
-    substitute(part, kind) {
-      values += childrenOf(part, kind).length + (kind === "typedArray" ? (part as Uint8Array).length : 0);
-      // The checks and snapshots reject a value that is not plain data, with its path.
-      return kind === "opaque" ? part : undefined;
-    },
-  });
-  if (values > COPIED_VALUES_MAX) holder.isLarge = true;
+function isLarge(state: unknown): boolean {
+  const values = [state];
+  for (const value of values) {
+    const children = childrenOf(value);
+    const length = ArrayBuffer.isView(value) ? (value as Uint8Array).length : children.length;
+    if (values.length + length > COPIED_VALUES_MAX) return true;
+    values.push(...children);
+  }
+  return false;
 }
 
 /** An input need not be plain data, as long as the state does not keep it. */

@@ -17,7 +17,10 @@ const code = (purpose: string): Shape => ({
 /** An operation without code matters only to the workloads that use it. */
 function operationCode(purpose: string): Shape {
   const [strict, lenient] = [code(purpose), whenUsed(code(purpose))];
-  return { ...lenient, read: (value, at) => conform(typeof value === "function" ? strict : lenient, value, at) };
+  return {
+    ...lenient,
+    read: (value, at) => conform(typeof value === "function" ? strict : lenient, value, at),
+  };
 }
 
 const COMMAND = objectOf<StateMachine<object>["commands"][string]>("an object with a description and apply", {

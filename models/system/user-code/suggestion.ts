@@ -11,7 +11,7 @@ export function suggestion(found: string, names: readonly string[], noun = "allo
   if (name !== "") return name;
   if (names.length === 0) return "";
   const more = names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : "";
-  return `; ${noun}: ${names.slice(0, NAMES_MAX).map(apart).join(", ")}${more}`;
+  return `; ${noun}: ${names.slice(0, NAMES_MAX).map(String).map(apart).join(", ")}${more}`;
 }
 
 /**
@@ -21,7 +21,8 @@ const NAMES_MAX = 60;
 
 /** Returns `; did you mean "x"?` or an empty string, for a message that already lists the valid names. */
 export function guess(found: string, names: readonly string[]): string {
-  const name = nearest(found, names);
+  // A JavaScript program may declare a choice between numbers.
+  const name = nearest(found, names.map(String));
   return name === undefined ? "" : `; did you mean "${name}"?`;
 }
 
