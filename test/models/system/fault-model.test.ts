@@ -12,17 +12,19 @@ const idle = { start: () => ({}), receive() {}, timeout() {} };
 
 /** The register, with three processes that have disks and an optional witness. */
 const systemWith = (members) =>
-  fromDefinition(standardSystem({
-    ...register,
-    settings: { ...register.settings, witness: onOff(false, "Adds a witness.") },
-    build(deployment) {
-      for (let i = 0; i < 3; i++)
-        deployment.add("store", { machine: idle, config: undefined, hasDisk: true });
-      if (deployment.settings.witness) deployment.add("witness", { machine: idle, config: undefined });
-      return register.build(deployment);
-    },
-    ...members,
-  }));
+  fromDefinition(
+    standardSystem({
+      ...register,
+      settings: { ...register.settings, witness: onOff(false, "Adds a witness.") },
+      build(deployment) {
+        for (let i = 0; i < 3; i++)
+          deployment.add("store", { machine: idle, config: undefined, hasDisk: true });
+        if (deployment.settings.witness) deployment.add("witness", { machine: idle, config: undefined });
+        return register.build(deployment);
+      },
+      ...members,
+    }),
+  );
 
 const casesOf = (system, faults = [], length = 200) =>
   Array.from({ length }, (_, run) =>
