@@ -18,6 +18,7 @@ import { describeHung, waitForCalls } from "./hung-calls.ts";
 import {
   ADVICE,
   type Deployed,
+  eventLimit,
   type Stopped,
   statsOf,
   stopped,
@@ -108,7 +109,8 @@ function finishWorkflows(
   for (let round = 0; ; round++) {
     const before = restarts();
     simulation.run(
-      simulation.nowNanos + Math.max(workflows.restartAfterNanos, round === 0 ? 0 : withinNanos / ATTEMPTS),
+      simulation.nowNanos +
+        Math.max(workflows.restartAfterNanos, round === 0 ? 0 : Math.ceil(withinNanos / ATTEMPTS)),
     );
     const answered = successesOf(simulation, RESTART_OPERATION);
     sendProbe(simulation, RESTART_OPERATION);
@@ -146,7 +148,8 @@ function probe(run: Stopped, kind: string, wanted: number): boolean {
   const { simulation, withinNanos } = run;
   const goal = successesOf(simulation, kind) + wanted;
   const isReached = (): boolean => successesOf(simulation, kind) >= goal;
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+  const isExhausted = eventLimit(run);
+  for (let attempt = 0; attempt < ATTEMPTS && !isExhausted(); attempt++) {
     sendProbe(simulation, kind);
     if (waitUntil(run, Math.ceil(withinNanos / ATTEMPTS), isReached)) return true;
   }

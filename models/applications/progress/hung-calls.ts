@@ -3,8 +3,13 @@
 import type { Nanos } from "../../../sim/units.ts";
 import { describeWait } from "../../system/fuzz/settling.ts";
 import type { ProgramInProgress } from "../../system/run/progress.ts";
-import { awaitedRequests } from "../client/control.ts";
-import { ADVICE, type Stopped, waitUntil } from "./stopped-run.ts";
+import { awaitedRequests, sendProbe } from "../client/control.ts";
+import { ADVICE, eventLimit, type Stopped, waitUntil } from "./stopped-run.ts";
+
+/** Bounds the requests that a wait sends, in case each one releases a call and then waits itself. */
+const NUDGES_MAX = 1_000;
+/** A call that waits for requests of its own kind, such as a batch, may need this many. */
+const PEERS_MAX = 10;
 
 /** The programs that were still running when no call had ended for `waitedNanos`. */
 interface Hung {
@@ -28,6 +33,7 @@ export function waitForCalls(run: Stopped): Hung | undefined {
   const isAwaited = (): boolean =>
     awaitedRequests(simulation).some(({ request, kind }) => !loops.has(request) && !run.loopKinds.has(kind));
   const ended = new Set<number>();
+  let nudges = 0;
   for (;;) {
     const before = blocked();
     const fromNanos = simulation.nowNanos;
@@ -37,6 +43,8 @@ export function waitForCalls(run: Stopped): Hung | undefined {
       const { size } = ended;
       const left = new Set(programs.map(({ request }) => request));
       for (const { request } of before) if (!left.has(request)) ended.add(request);
+      const isSlow = programs.length > 0 && simulation.nowNanos - fromNanos >= run.slowNanos;
+      if (isSlow && ended.size === size && nudges++ < NUDGES_MAX) sendOtherKinds(run);
       return ended.size > size || (programs.length === 0 && !isAwaited());
     });
     if (programs.length === 0 && !(hasChanged && isAwaited())) return undefined;
@@ -47,6 +55,36 @@ export function waitForCalls(run: Stopped): Hung | undefined {
     );
     return { programs, polling, waitedNanos: simulation.nowNanos - fromNanos };
   }
+}
+
+/** A call may wait for another request, as a consumer waits for a producer. Stopping the load must not starve it. */
+function sendOtherKinds({ simulation, answeredKinds }: Stopped): void {
+  const waiting = new Set(awaitedRequests(simulation).map(({ kind }) => kind));
+  for (const kind of answeredKinds) if (!waiting.has(kind)) sendProbe(simulation, kind);
+}
+
+/** Sends requests of all kinds, and returns the programs of the methods of which still no call ends. */
+function despitePeers(run: Stopped, hung: readonly ProgramInProgress[]): readonly ProgramInProgress[] {
+  const { simulation, answeredKinds, slowNanos } = run;
+  const isExhausted = eventLimit(run);
+  for (let i = 0; i < PEERS_MAX && !isExhausted(); i++) {
+    for (const kind of answeredKinds) sendProbe(simulation, kind);
+    simulation.run(simulation.nowNanos + slowNanos);
+  }
+  const left = new Set(run.programs().map(({ request }) => request));
+  return withoutRequestsOf(
+    hung,
+    new Set(hung.flatMap(({ request, method }) => (left.has(request) ? [] : method))),
+  );
+}
+
+/** Removes every request that runs one of the methods. */
+function withoutRequestsOf(
+  programs: readonly ProgramInProgress[],
+  methods: ReadonlySet<string>,
+): ProgramInProgress[] {
+  const excused = new Set(programs.flatMap(({ request, method }) => (methods.has(method) ? request : [])));
+  return programs.filter(({ request }) => !excused.has(request));
 }
 
 /** Returns a number for each request that changes whenever one of its programs completes an operation. */
@@ -63,12 +101,13 @@ export function describeHung(
   { programs, polling, waitedNanos }: Hung,
   getTwin: (() => Stopped) | undefined,
 ): string | undefined {
-  let stalled = programs.filter(({ request }) => run.overdue.has(request) && polling.has(request));
-  if (stalled.length === 0 && getTwin !== undefined) {
-    const usual = endlessMethods(getTwin());
-    const excused = new Set(programs.flatMap(({ request, method }) => (usual.has(method) ? request : [])));
-    stalled = programs.filter(({ request }) => !excused.has(request));
-  }
+  let suspects = programs.filter(({ request }) => run.overdue.has(request) && polling.has(request));
+  if (suspects.length === 0 && getTwin !== undefined)
+    suspects = withoutRequestsOf(programs, endlessMethods(getTwin()));
+  if (suspects.length === 0) return undefined;
+  // Further requests would wait for workers too.
+  const advice = starvation(run) ?? ADVICE;
+  const stalled = despitePeers(run, suspects);
   if (stalled.length === 0) return undefined;
   const methods = [...new Set(stalled.map(({ method }) => method))].sort().join(", ");
   const calls =
@@ -78,7 +117,7 @@ export function describeHung(
     ? `, and had made up to ${most} operations`
     : ", waiting for one operation";
   const limit = waitedNanos < run.withinNanos ? ". The wait ended early, at its limit of events" : "";
-  return `${calls} still running at least ${describeWait(waitedNanos)}${doing}${limit}. ${starvation(run) ?? ADVICE}`;
+  return `${calls} still running at least ${describeWait(waitedNanos)}${doing}${limit}. ${advice}`;
 }
 
 /** Includes the loops without rounds, because a fault can separate such a loop from its client. */

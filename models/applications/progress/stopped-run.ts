@@ -20,6 +20,7 @@ const EVENTS_PER_SECOND = 50_000;
 const BACKLOG_FACTOR = 10;
 /** The limit on events applies only after this time. */
 const WAIT_NANOS_MIN: Nanos = 2 * SECOND;
+const SLOW_NANOS_MIN: Nanos = 100 * MILLISECOND;
 
 export interface Stopped {
   readonly simulation: Simulation;
@@ -27,6 +28,10 @@ export interface Stopped {
   readonly resourcePools: () => readonly ResourcePool[];
   readonly withinNanos: Nanos;
   readonly eventsMax: number;
+  /** Twice the longest latency so far. A call that takes longer is waiting for something. */
+  readonly slowNanos: Nanos;
+  /** The kinds of request that have succeeded. */
+  readonly answeredKinds: readonly string[];
   /** The requests that are meant to run for as long as the load, such as queue consumers, and their kinds. */
   readonly loops: ReadonlySet<number>;
   readonly loopKinds: ReadonlySet<string>;
@@ -58,6 +63,8 @@ export function stopped(
     programs: programs!,
     resourcePools: resourcePools!,
     withinNanos,
+    slowNanos: Math.max(SLOW_NANOS_MIN, 2 * longestNanos),
+    answeredKinds: requestKinds(scenario.application).filter(isAnswered),
     eventsMax: (EVENTS_PER_SECOND * withinNanos) / SECOND + BACKLOG_FACTOR * simulation.events,
     loops: new Set([...open, ...detached].map(({ request }) => request)),
     loopKinds: new Set(open.map(({ kind }) => kind)),
@@ -71,14 +78,21 @@ export const statsOf = ({ recorder }: Simulation, operation: string): OperationS
 export const successesOf = (simulation: Simulation, operation: string): number =>
   statsOf(simulation, operation)?.count ?? 0;
 
+/** Returns a function that tells whether a wait that begins now has reached its limit of events. */
+export function eventLimit({ simulation, eventsMax }: Stopped): () => boolean {
+  const { nowNanos, events } = simulation;
+  return () => simulation.nowNanos - nowNanos >= WAIT_NANOS_MIN && simulation.events - events > eventsMax;
+}
+
 /** Continues the run for up to `nanos`, and returns whether the condition became true. */
-export function waitUntil({ simulation, eventsMax }: Stopped, nanos: Nanos, isDone: () => boolean): boolean {
-  const { nowNanos: fromNanos, events } = simulation;
-  for (let waitedNanos = 0; waitedNanos < nanos; ) {
+export function waitUntil(run: Stopped, nanos: Nanos, isDone: () => boolean): boolean {
+  const { simulation } = run;
+  const fromNanos = simulation.nowNanos;
+  const isExhausted = eventLimit(run);
+  for (let waitedNanos = 0; waitedNanos < nanos && !isExhausted(); ) {
     waitedNanos = Math.min(nanos, waitedNanos + Math.max(MILLISECOND, Math.ceil(waitedNanos / 4)));
     simulation.run(fromNanos + waitedNanos);
     if (isDone()) return true;
-    if (waitedNanos >= WAIT_NANOS_MIN && simulation.events - events > eventsMax) break;
   }
   return false;
 }

@@ -17,6 +17,7 @@ import type { Simulation } from "../../../sim/simulation.ts";
 
 const MILLISECOND = 1e6;
 const SECOND = 1e9;
+const STOCK = { table: "stock", key: "shared" };
 const LOCK = { table: "locks", key: "only" };
 
 /** Does some work under a lock, unless that is taken. `lease` is in seconds, and 0 means for ever. */
@@ -81,6 +82,25 @@ const PROGRAMS = {
     if (!(yield* api.ask("tables", "update", { table: "stock", key: "only", when, add: { sold: 1 } })))
       throw new api.RequestError("sold out");
     yield* api.sleep(40 * MILLISECOND);
+  }),
+  produces: program(() => api.ask("tables", "update", { ...STOCK, add: { left: 1 } })),
+  awaits: program(function* () {
+    const take = { ...STOCK, when: [{ attribute: "left", is: "present" }], add: { left: -1 } };
+    while (!(((yield* api.ask("tables", "get", STOCK)) as { left: number })?.left > 0))
+      yield* api.sleep(20 * MILLISECOND);
+    yield* api.ask("tables", "update", take);
+  }),
+  batches: program(function* () {
+    const joined = function* () {
+      return ((yield* api.ask("tables", "get", STOCK)) as { joined: number }).joined;
+    };
+    yield* api.ask("tables", "update", { ...STOCK, add: { joined: 1 } });
+    const full = 4 * Math.ceil((yield* joined()) / 4);
+    while ((yield* joined()) < full) yield* api.sleep(100 * MILLISECOND);
+  }),
+  forgets: program(function* ({ lease }) {
+    while (!(yield* tryWork(lease))) yield* api.sleep(200 * MILLISECOND);
+    if ((yield* api.now()) > SECOND) yield* api.ask("tables", "update", { ...LOCK, set: { since: 0 } });
   }),
   spins: program(function* ({ lease }) {
     while (!(yield* tryWork(lease))) for (let i = 0; i < 100; i++) yield* api.checkTail(1);
@@ -236,6 +256,27 @@ test("a loop that measures operations works, and an expectation can ask for a ki
     succeeded: 0,
     requests: { "request reports": "worked", "request fails": "rejected" },
   });
+});
+
+test("a call that waits for another request is not blamed for the end of the load", () => {
+  const workloads = fc.constantFrom<Partial<Record<Name, string>>>(
+    { produces: OPEN, awaits: CLOSED },
+    { produces: "{ poisson: { rate: 15/s } }", awaits: "{ poisson: { rate: 12/s } }" },
+    { produces: `${OPEN}, stop: 1s`, awaits: CLOSED },
+    { batches: "{ poisson: { rate: 15/s } }" },
+  );
+  const property = fc.property(fc.constantFrom(...RUNTIMES), workloads, fc.nat(), (system, chosen, seed) => {
+    // Nightcore's own invariants demand an answer soon after the faults.
+    const { failed } = runTrials(searchOf(system, chosen, "workers: { min: 32 }").space, seed, 0, 3);
+    expect(JSON.stringify(failed)).not.toMatch(/"progress"|"error"/);
+  });
+  fc.assert(property, { numRuns: 16 });
+});
+
+test("calls that block each other are reported without any fault", () => {
+  expect(failuresOf(searchOf("rpc", { forgets: OPEN, succeeds: OPEN }), 0, 1).join()).toContain(
+    "of forgets.forgets were still running",
+  );
 });
 
 test("calls that poll without a pause end the wait early", () => {
