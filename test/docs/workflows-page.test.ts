@@ -8,7 +8,7 @@ import { runReplication } from "../../experiments/run/replication.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { loadSystems } from "../../scenarios/systems/load-systems.ts";
 
-const [, program = "", application = "", scenario = "", audit = "", audited = "", crashes = ""] =
+const [, program = "", application = "", scenario = "", , audit = "", audited = "", crashes = ""] =
   readFileSync("docs/guides/workflows.md", "utf8")
     .split(/^```(?:ts|yaml)\n/m)
     .map((each) => each.split("```")[0]!);

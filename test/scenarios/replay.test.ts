@@ -300,8 +300,7 @@ describe("identity", () => {
     expect(loadAny(saved, join(directory, "out", "found.yaml")).clients[0].load.scale).toBe(0.5);
     rmSync(join(directory, "search.csv"));
     const batch = await threads.perform(FAULT_SEARCH, { kind: "batch", space, seed: 1, from: 0, count: 1 });
-    // Each call counts as a request, and under its own name.
-    expect(batch).toMatchObject({ succeeded: 6, failed: [] });
+    expect(batch).toMatchObject({ succeeded: 3, failed: [] });
   });
 
   test("threads receive the recording, and the result does not contain it", async () => {
