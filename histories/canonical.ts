@@ -3,7 +3,6 @@
  * are.
  */
 export function canonical(value: unknown): string {
-  if (typeof value === "bigint") return `{"BigInt":"${value}"}`;
   if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
   if (Array.isArray(value)) return `[${value.map(canonical).join(",")}]`;
   // Histories built by programs may contain maps, sets and dates. These have no enumerable properties, so

@@ -1,7 +1,5 @@
 /** DynamoDB's data model: tables of items with atomic conditional updates. */
 
-import { canonical } from "../../histories/canonical.ts";
-
 /** An item's attributes by name. Items are immutable, so an update replaces the item. */
 export type Item = Readonly<Record<string, unknown>>;
 
@@ -143,8 +141,18 @@ function holds({ attribute, field, is, value }: Condition, item: Item): boolean 
   }
 }
 
-/** DynamoDB compares maps and lists by their contents. */
-const isEqual = (a: unknown, b: unknown): boolean =>
-  a === b || (isCompound(a) && isCompound(b) && canonical(a) === canonical(b));
+/** DynamoDB compares maps and lists by their contents. An undefined field counts as absent. */
+function isEqual(a: unknown, b: unknown): boolean {
+  if (a === b) return true;
+  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
+  if (Object.prototype.toString.call(a) !== Object.prototype.toString.call(b)) return false;
+  const [left, right] = [contentsOf(a), contentsOf(b)];
+  return Object.keys({ ...left, ...right }).every((name) => isEqual(left[name], right[name]));
+}
 
-const isCompound = (value: unknown): boolean => typeof value === "object" && value !== null;
+function contentsOf(value: object): Item {
+  if (value instanceof Date) return { time: value.getTime() };
+  if (value instanceof Map) return Object.fromEntries(value);
+  if (value instanceof Set) return { members: [...value].sort() };
+  return value as Item;
+}

@@ -11,7 +11,7 @@ import {
   type LostTrial,
   searchFaults,
 } from "../../../experiments/fuzz/scenario-faults/search.ts";
-import { hasInvariants } from "../../../experiments/run/system-queries.ts";
+import { hasInvariants, runsUserCode } from "../../../experiments/run/system-queries.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { variantsOf } from "../../../scenarios/format/variants.ts";
@@ -81,8 +81,11 @@ function checkOptions(scenario: AnyScenario, name: string, options: FuzzOptions)
     );
   }
   const variants = variantsOf(scenario).map(({ scenario: alone }) => alone);
+  // Programs can throw or stop making progress.
   const isUnchecked = (each: AnyScenario): boolean =>
-    each.expectations.length === 0 && !hasInvariants(each) && each.progressNanos === 0;
+    each.expectations.length === 0 &&
+    !hasInvariants(each) &&
+    (!runsUserCode(each) || each.progressNanos === 0);
   if (variants.some(isUnchecked))
     throw new InputError(
       `${name}: no run could fail, because the scenario has no expectations. Add some under \`expect\`.`,

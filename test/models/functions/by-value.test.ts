@@ -76,8 +76,13 @@ test("a value that cannot be copied is shared, with a warning", () => {
 test("DynamoDB's conditions compare contents", () => {
   const tables = new Map();
   const item = { table: "t", key: "k" };
-  executeOnTables(tables, "update", { ...item, set: { V: { a: 1, b: [2] } } });
+  executeOnTables(tables, "update", { ...item, set: { V: { a: 1n, b: [2] } } });
   const holds = (value: unknown) =>
     executeOnTables(tables, "update", { ...item, when: [{ attribute: "V", is: "equal", value }] });
-  expect([{ b: [2], a: 1 }, { a: 1, b: [3] }, { a: 1 }, "x"].map(holds)).toEqual([true, false, false, false]);
+  expect([{ b: [2], a: 1n }, { a: 1n, b: [3] }, { a: 1n }, { a: 1n, b: { 0: 2 } }].map(holds)).toEqual([
+    true,
+    false,
+    false,
+    false,
+  ]);
 });
