@@ -4,7 +4,7 @@ import { systemOf } from "../../models/registry.ts";
 import { hasCrashedSince } from "../../models/system/fuzz/settling.ts";
 import type { PoolTraits } from "../../models/system/resource-pools.ts";
 import { collectHistory } from "../../models/system/run/history.ts";
-import { PROGRESS, PROGRESS_RULE, type RequestFate } from "../../models/system/run/progress.ts";
+import { PROGRESS, PROGRESS_RULE, type RequestKindStatus } from "../../models/system/run/progress.ts";
 import type { Running } from "../../models/system/run/running.ts";
 import type { System } from "../../models/system/system.ts";
 import { installZones } from "../../scenarios/format/faults/zones.ts";
@@ -122,7 +122,7 @@ export interface ReplicationResult {
   /** Warnings about probable bugs in user code. Absent in replications of earlier versions. */
   readonly userCodeWarnings?: readonly string[];
   /** Only if the scenario sets `progressWithin`. */
-  readonly requestFates?: readonly RequestFate[];
+  readonly requestStatuses?: readonly RequestKindStatus[];
   /** The history, one line per operation. Undefined unless requested. */
   readonly history: readonly string[] | undefined;
   /** The trace requested by `ReplicationSpec.trace`. */
@@ -376,7 +376,7 @@ export function startReplication(
     }
     return {
       ...result,
-      ...(progress && { requestFates: progress.requests }),
+      ...(progress && { requestStatuses: progress.requests }),
       violations: violations.map(({ invariant, rule, atNanos, message }) => ({
         invariant,
         rule,

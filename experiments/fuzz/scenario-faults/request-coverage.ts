@@ -1,6 +1,6 @@
 /** Judges whether a search exercised each kind of client request. Operations inside functions do not count. */
 
-import type { RequestFate } from "../../../models/system/run/progress.ts";
+import type { RequestKindStatus } from "../../../models/system/run/progress.ts";
 import type { AnyScenario, Expectation } from "../../../scenarios/format/scenario.ts";
 import type { ReplicationResult } from "../../run/replication.ts";
 
@@ -20,7 +20,7 @@ export type RequestCoverage = Readonly<Record<string, Achievement>>;
 
 export function requestCoverageOf(
   { expectations }: AnyScenario,
-  { operations, requestFates = [] }: ReplicationResult,
+  { operations, requestStatuses = [] }: ReplicationResult,
 ): RequestCoverage {
   const achievementOf = ({
     kind,
@@ -28,7 +28,7 @@ export function requestCoverageOf(
     isClosedLoop,
     isLooping,
     hasSucceeded,
-  }: RequestFate): Achievement | undefined => {
+  }: RequestKindStatus): Achievement | undefined => {
     const {
       count = 0,
       failed = 0,
@@ -41,9 +41,9 @@ export function requestCoverageOf(
     return isClosedLoop && failed === 0 ? "unanswered" : "failed";
   };
   return Object.fromEntries(
-    requestFates.flatMap((fate) => {
-      const achievement = achievementOf(fate);
-      return achievement === undefined ? [] : [[fate.kind, achievement]];
+    requestStatuses.flatMap((status) => {
+      const achievement = achievementOf(status);
+      return achievement === undefined ? [] : [[status.kind, achievement]];
     }),
   );
 }

@@ -7,7 +7,7 @@
 import type { Simulation } from "../../../sim/simulation.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { describeWait } from "../../system/fuzz/settling.ts";
-import type { ProgressReport, RequestFate } from "../../system/run/progress.ts";
+import type { ProgressReport, RequestKindStatus } from "../../system/run/progress.ts";
 import { awaitedRequests, sendProbe } from "../client/control.ts";
 import { declaredMeasures, requestKinds } from "../hosting/measured-operations.ts";
 import { RESTART_OPERATION } from "../hosting/restarter.ts";
@@ -68,7 +68,7 @@ export function checkProgress(
 function openRequests(
   { application }: ApplicationScenario,
   { simulation, programs }: Deployed,
-): Omit<RequestFate, "hasSucceeded">[] {
+): Omit<RequestKindStatus, "hasSucceeded">[] {
   const awaited = awaitedRequests(simulation);
   const looping = new Set(loopingSince(simulation, programs!(), 0));
   const hasMeasured = declaredMeasures(application).some((name) => successesOf(simulation, name) > 0);

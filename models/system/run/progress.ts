@@ -19,8 +19,8 @@ export interface ProgramInProgress {
   readonly operations: number;
 }
 
-/** What became of one kind of client request. @internal */
-export interface RequestFate {
+/** The status of one kind of client request at the end of a run. @internal */
+export interface RequestKindStatus {
   /** The operation that measures the kind, such as `request order`. */
   readonly kind: string;
   /** Whether a request was unanswered at the end of the measured period. */
@@ -37,6 +37,6 @@ export interface RequestFate {
 export interface ProgressReport {
   /** Describes the first lack of progress, if any. */
   readonly stall: string | undefined;
-  readonly requests: readonly RequestFate[];
+  readonly requests: readonly RequestKindStatus[];
   readonly warnings: readonly string[];
 }

@@ -210,7 +210,7 @@ test("a run lacks progress exactly if a crash has left a lock that never expires
 });
 
 test("a search counts a kind of request as tested exactly if it does its work", () => {
-  // For each workload: what it achieves, by its definition above.
+  // Each row has a program, its arrival pattern and the expected verdict.
   const kinds: [Name, string, "works" | "fails" | "unclear"][] = [
     ["succeeds", OPEN, "works"],
     ["sellsOut", OPEN, "works"],
@@ -330,7 +330,7 @@ test("the check changes no measurement, and `run` makes it only on request", () 
     );
     return runReplication({ scenario, seed: 1, replication: 0, mode: "checked" });
   };
-  const { violations, violationCounts, requestFates, ...measured } = resultWith(
+  const { violations, violationCounts, requestStatuses, ...measured } = resultWith(
     "heal: 1s\nprogressWithin: 2s",
   );
   expect(violationCounts).toEqual({ progress: 1 });

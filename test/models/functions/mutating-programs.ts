@@ -204,7 +204,7 @@ function workflowMedia(flow: api.Workflow): Record<(typeof WORKFLOW_PLACES)[numb
   };
 }
 
-/** What a program carries from one round to the next. */
+/** The state that a program passes to `again` for its next round. */
 interface Progress {
   next: number;
   firstKey: number;

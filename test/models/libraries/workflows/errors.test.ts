@@ -1,4 +1,4 @@
-/** What a workflow can catch, and what happens to its callees and transactions when it does. */
+/** Error handling in workflows: catchable errors, the completion of callees, and transaction rollback. */
 
 import { describe, expect, test } from "vitest";
 import { RequestError } from "../../../../models/boki/client/log-api.ts";
@@ -24,7 +24,7 @@ const CALLEES: Record<string, Body> = {
     }
     return found;
   },
-  // It commits only if nobody holds a lock.
+  // This transaction commits only if every lock has been released.
   "Data.Lock": (flow) =>
     flow.transaction(function* () {
       for (const key of ["room", "bill", "own"]) yield* flow.read("data", key);
