@@ -27,12 +27,12 @@ import { figuresOfRun, isLowerBound, measureRun, type RunFigures } from "../run/
 import type { Estimate, InstanceFigures, OperationFailures, VariantResult } from "../run/result.ts";
 import { runScenario } from "../run/run.ts";
 import { expectSeeds } from "../run/seeds.ts";
-import { studyWarnings } from "../run/study-warnings.ts";
 import { operationMissing } from "../run/system-queries.ts";
 import { type Violated, violatedIn } from "../run/violated.ts";
 import { type FoundWarmup, findWarmup, warmupSetting } from "../run/warmup.ts";
 import { eachOf } from "../runner/each-of.ts";
 import type { Workers } from "../runner/workers.ts";
+import { studyWarnings } from "./study-warnings.ts";
 
 export type ComparedMetric = Metric;
 

@@ -8,6 +8,7 @@ import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import { describeBottleneck } from "../bottlenecks/bottleneck.ts";
 import { offeredSteps } from "../bottlenecks/demand.ts";
+import { studyWarnings } from "../compare/study-warnings.ts";
 import { disturbedBy } from "../faults/results.ts";
 import { unfiredFaultWarnings } from "../faults/warnings.ts";
 import {
@@ -33,7 +34,6 @@ import type { ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
 import { sampleWarnings } from "./sample-warnings.ts";
-import { studyWarnings } from "./study-warnings.ts";
 import { hasInvariants, replaysRecording, runsUserCode } from "./system-queries.ts";
 import { settleWarmup, unsteadyWarnings } from "./warmup.ts";
 import { warningsOf } from "./warnings.ts";

@@ -6,7 +6,7 @@ import { formatQuantity, RATE } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { variantsOf } from "../../scenarios/format/variants.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import type { StudiedScenario } from "../run/study-warnings.ts";
+import type { StudiedScenario } from "../compare/study-warnings.ts";
 import type { RunKey } from "./journal-lines.ts";
 import { loadPoints } from "./load-points.ts";
 import type { Swept } from "./over.ts";

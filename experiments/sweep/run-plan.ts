@@ -5,7 +5,7 @@ import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { settingsAlone, whichVariant } from "../../scenarios/format/variants.ts";
 import { hasPrograms } from "../../scenarios/programs/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { studyWarnings } from "../run/study-warnings.ts";
+import { studyWarnings } from "../compare/study-warnings.ts";
 import { knownOperations, operationMissing } from "../run/system-queries.ts";
 import { eachOf } from "../runner/each-of.ts";
 import {
