@@ -198,6 +198,9 @@ export interface Effects<Message extends Tagged = Tagged, Timer extends TimerVal
    */
   readonly observe: ((observation: Observed) => void) | undefined;
 
+  /** `Simulation.interceptor`, which a model may ask for the faults to inject within a step. @internal */
+  readonly interceptor?: object | undefined;
+
   /** The cache of running generators. Pass it to `startProgram` and `resumeProgram` (sim/program.ts). */
   readonly programs: ProgramCache;
 }

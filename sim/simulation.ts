@@ -73,6 +73,8 @@ export type Control = (simulation: Simulation, argument: unknown) => void;
 /** The controls behind `Effects.crash`. */
 const CRASH_ITSELF = "crash itself";
 const RESTART = "restart";
+/** The control behind `interrupt`. */
+const INTERRUPT = "interrupt";
 
 /** A process that has crashed itself. `boots` identifies the incarnation. */
 interface EndedProcess {
@@ -135,6 +137,8 @@ export class Simulation {
   tracer: Tracer | undefined = undefined;
   /** @internal */
   stepHook: StepHook | undefined = undefined;
+  /** Steps see this object as `Effects.interceptor`. The kernel does not use it. @internal */
+  interceptor: object | undefined = undefined;
 
   private readonly instant: InstantEffects;
   private readonly step: StepEffects;
@@ -385,11 +389,17 @@ export class Simulation {
           break;
         default: {
           const [name, argument] = payload as [string, unknown];
+          if (name === INTERRUPT) return;
           this.controlOf(name)(this, argument);
         }
       }
     }
     this.nowNanos = untilNanos;
+  }
+
+  /** Makes `run` return at the current time, after the events that are already due. A step may call it. @internal */
+  interrupt(): void {
+    this.queue.push(this.nowNanos, 0, 0, metaOf(CONTROL, 0, 0, 0), [INTERRUPT, undefined]);
   }
 
   /** Throws if time has stopped advancing. With `eventsMax`, that limit decides instead. */

@@ -98,6 +98,19 @@ export function expireExchange(
   return expired;
 }
 
+/** Ends the exchange for which a task of the current execution waits, if there is one. */
+export function abandonExchange(
+  state: Exchanges,
+  task: number,
+  poolOf: (peer: number) => Connections,
+  out: CodeEffects,
+): void {
+  for (const exchange of numbersOf(state.outstanding)) {
+    const each = find(state.outstanding, exchange)!;
+    if (each.run === state.current && each.task === task) expireExchange(state, exchange, poolOf, out);
+  }
+}
+
 /** Whether a response belongs to an exchange that has timed out. It is true only once for each. */
 export const takeExpired = ({ expired }: Exchanges, exchange: number): boolean =>
   expired?.delete(exchange) === true;

@@ -88,6 +88,8 @@ export interface ExecutionHost<Context> {
   ): void;
   /** Resumes the task after `nanos`. */
   sleep(context: Context, execution: Execution, task: number, nanos: Nanos, out: CodeEffects): void;
+  /** Stops waiting for the task's request or sleep. The request may still take effect, but delivers no result. */
+  abandon(context: Context, task: number, out: CodeEffects): void;
   /** Calls `advance` for the task after `nanos`, which repeats the step that failed. */
   backOff(context: Context, task: number, nanos: Nanos, out: CodeEffects): void;
   /** Returns the process's retry budgets. */

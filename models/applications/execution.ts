@@ -29,7 +29,8 @@ import { beginAttempt, nextBackoff } from "./call-policy.ts";
 import { CPU_TIME } from "./costs.ts";
 import type { ExecutionHost, HostTimer } from "./execution-host.ts";
 import type { CallInput } from "./messages.ts";
-import { answerProgram, beginProgram, replyOf } from "./programs.ts";
+import { replyOf } from "./program-requests.ts";
+import { answerProgram, beginProgram } from "./programs.ts";
 import {
   type CodeEffects,
   ENDED,

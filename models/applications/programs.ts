@@ -7,28 +7,27 @@
 import { StallError } from "../../sim/processes/step-errors.ts";
 import { type Program, type Progress, resumeProgram, startProgram } from "../../sim/program.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { type Reply, RequestError, type RequestResult } from "../boki/client/log-api.ts";
-import { handleLocally } from "../boki/client/log-client.ts";
+import { type CallFailure, RequestError, type RequestResult } from "../boki/client/log-api.ts";
 import { Again, type RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
+import { neverWaits, REQUESTS_PER_STEP_MAX, USER_CODE_ERROR } from "../system/user-code/user-code-error.ts";
+import { abandonAll, answerAny, startAny } from "./open-requests.ts";
 import {
-  expectNumbers,
-  neverWaits,
-  REQUESTS_PER_STEP_MAX,
-  USER_CODE_ERROR,
-  userCodeError,
-} from "../system/user-code/user-code-error.ts";
-import { COMMANDS, CPU_TIME, WORKS } from "./costs.ts";
-import type { ExecutionHost } from "./execution-host.ts";
-import type { RunningProgram } from "./tasks.ts";
+  beginMonitored,
+  endMonitored,
+  issueMonitored,
+  resultMonitored,
+  stepMonitored,
+} from "./operation-faults.ts";
+import type { ProgramSite } from "./program-requests.ts";
 import {
   type CodeEffects,
   ENDED,
-  type Execution,
   FOR_PROGRAM,
   freeEndedTasks,
   newTask,
   type ProgramStep,
+  type RunningProgram,
 } from "./tasks.ts";
 
 /**
@@ -42,28 +41,6 @@ type ProgramStatus = "waiting" | "ended" | "failed";
  */
 const INSTANT_ROUNDS_MAX = 10_000;
 
-/** Counts the calls with which the restarter re-executes workflows. */
-export const RESTARTS_COUNTER = "workflows.restarted";
-
-const FAILED: Reply = { output: undefined, failed: true };
-const DONE: Reply = { output: undefined };
-
-export const replyOf = (ok: boolean): Reply => (ok ? DONE : FAILED);
-
-/** Wraps a call's return value as a reply. Returns undefined if the call returned no value. */
-export const resultOf = (value: unknown): Reply | undefined =>
-  value === undefined ? undefined : { output: value };
-
-/** A program step that is being executed, together with the host that serves its requests. */
-export interface ProgramSite<Context> {
-  readonly execution: Execution;
-  readonly task: number;
-  readonly step: ProgramStep;
-  readonly host: ExecutionHost<Context>;
-  readonly context: Context;
-  readonly out: CodeEffects;
-}
-
 type FunctionCode = Program<RunArguments, FunctionRequest, RequestResult, unknown>;
 
 export function beginProgram<Context>(
@@ -75,6 +52,7 @@ export function beginProgram<Context>(
   const args = { given, value, request, variables, method: step.method };
   const run = { id: host.nextRun(context), args, results: [] };
   execution.tasks[task]!.program = waitingProgram(run);
+  if (out.interceptor !== undefined) beginMonitored(place, args);
   return runUntilBlocked(place, () => startProgram(codeOf(step, out), run, out.programs));
 }
 
@@ -91,10 +69,13 @@ const waitingProgram = (run: RunningProgram["run"], roundNanos?: Nanos): Running
 export function answerProgram<Context>(
   place: ProgramSite<Context>,
   waiting: number,
-  result: RequestResult,
+  arrived: RequestResult,
 ): ProgramStatus {
   const { execution, task } = place;
   const program = execution.tasks[task]!.program!;
+  const result = program.monitored === undefined ? arrived : resultMonitored(place, waiting, arrived);
+  if (result === undefined) return "waiting";
+  if (program.open !== undefined) return continueProgram(place, answerAny(place, waiting, result));
   if (program.requests === undefined) return continueProgram(place, result);
   if (waiting === task) program.results.push(result);
   else {
@@ -126,20 +107,25 @@ function runUntilBlocked<Context>(
   const { execution, task, step, host, context, out } = place;
   const at = execution.tasks[task]!;
   let { run } = at.program!;
+  const { monitored } = at.program!;
   let next = first;
   let rounds = 0;
   for (let requests = 0; ; requests++) {
     let progress: Progress<FunctionRequest, unknown>;
     try {
-      progress = next();
+      progress = monitored === undefined ? next() : stepMonitored(place, next);
     } catch (error) {
+      if (monitored !== undefined) endMonitored(place, { error });
       // Any other error is a bug in the program.
       if (!(error instanceof RequestError)) throw error;
+      abandonAll(place);
       out.programs.delete(run.id);
+      execution.output = { failure: error.message } satisfies CallFailure;
       at.program = undefined;
       return "failed";
     }
     if (progress.done) {
+      abandonAll(place);
       if (progress.answer instanceof Again) {
         if (++rounds > INSTANT_ROUNDS_MAX)
           throw new StallError(
@@ -147,10 +133,12 @@ function runUntilBlocked<Context>(
           );
         const args = { ...run.args, value: progress.answer.value };
         at.program = waitingProgram({ id: host.nextRun(context), args, results: [] }, out.now);
+        if (monitored !== undefined) at.program.monitored = monitored;
         run = at.program.run;
         next = () => startProgram(codeOf(step, out), run, out.programs);
         continue;
       }
+      if (monitored !== undefined) endMonitored(place, { value: progress.answer });
       execution.output = progress.answer;
       at.program = undefined;
       return "ended";
@@ -164,7 +152,7 @@ function runUntilBlocked<Context>(
       if ((error as Error).message.startsWith(USER_CODE_ERROR)) out.programs.get(run.id)?.throw(error);
       throw error;
     }
-    if (result === undefined) return "waiting";
+    if (result === undefined || monitored?.hasCrashed) return "waiting";
     next = () => resumeProgram(codeOf(step, out), run, result, out.programs);
   }
 }
@@ -177,7 +165,9 @@ function performRequest<Context>(
   const { execution, task } = place;
   const program = execution.tasks[task]!.program!;
   program.requests = undefined;
-  if (request?.op !== "all") return issueRequest(place, task, request);
+  if (request?.op === "any") return startAny(place, request);
+  abandonAll(place);
+  if (request?.op !== "all") return issueMonitored(place, task, request);
   program.requests = request.requests;
   program.results = [];
   program.tasks = [];
@@ -199,7 +189,7 @@ function collect<Context>(
   while (results.length < requests.length) {
     const request = requests[results.length]!;
     const waiting = isSequential ? task : execution.tasks.push(newTask(FOR_PROGRAM, task)) - 1;
-    const result = issueRequest(place, waiting, request);
+    const result = issueMonitored(place, waiting, request);
     if (isSequential && result === undefined) return undefined;
     results.push(result);
     tasks.push(waiting);
@@ -208,95 +198,4 @@ function collect<Context>(
     else execution.tasks.pop();
   }
   return program.missing > 0 ? undefined : (results as RequestResult[]);
-}
-
-/** Passes one request to the host on behalf of a task. Returns the result if it is available immediately. */
-function issueRequest<Context>(
-  place: ProgramSite<Context>,
-  task: number,
-  request: FunctionRequest,
-): RequestResult | undefined {
-  const { execution, step, host, context, out } = place;
-  const { names, program } = step;
-  expectNumbers(request, program);
-  switch (request?.op) {
-    case "append":
-    case "readNext":
-    case "readPrev":
-    case "checkTail":
-    case "readNextBlock":
-    case "setAuxData":
-    case "trim":
-      host.operate(context, execution, task, request, out);
-      return undefined;
-    case "invoke": {
-      const { input, inputBytes = 64, async = false, cause } = request;
-      const method = lookUp(names.methods, input.program, `${program} calls`, "method");
-      const caller = cause === undefined ? execution : { ...execution, ...cause };
-      if (cause !== undefined) out.count(RESTARTS_COUNTER);
-      host.call(context, caller, task, method, inputBytes, async, out, input.args);
-      return undefined;
-    }
-    case "store": {
-      const { command, units, requestBytes, replyBytes, question } = request;
-      const { number, kind, measured } = lookUp(
-        names.stores,
-        request.store,
-        `${program} sends a request to`,
-        "store",
-      );
-      if (measured !== undefined && measured.latency === undefined)
-        throw userCodeError(`${program} sends a request to ${request.store}, but that store has no latency`);
-      if (measured === undefined && !(COMMANDS[kind] as readonly string[]).includes(command))
-        throw userCodeError(
-          `${program} sends the command ${command} to ${request.store}, but a ${kind} store has no such command`,
-        );
-      const sizes = { units, requestBytes, replyBytes };
-      const asked =
-        question === undefined ? { store: number, command } : { store: number, command, question };
-      host.store(context, execution, task, asked, sizes, out);
-      return undefined;
-    }
-    case "publish": {
-      const queue = lookUp(names.queues, request.queue, `${program} publishes to`, "queue");
-      host.publish(context, execution, task, queue, request.bytes, out);
-      return undefined;
-    }
-    case "sleep":
-      host.sleep(context, execution, task, request.nanos, out);
-      return undefined;
-    case "work":
-      if (!(request.work in WORKS))
-        throw userCodeError(`${program} uses the unknown kind of work ${request.work}`);
-      out.work(request.work, request.amount);
-      return DONE;
-    case "cpu":
-      out.work(CPU_TIME, request.nanos);
-      return DONE;
-    case "now":
-      return clock(out);
-    case "measured":
-    case "place":
-    case "choose":
-    case "sample":
-      return handleLocally(request, host.place(context), out);
-    default:
-      throw userCodeError(
-        `${program} yielded a value that is not a request; did you mean "yield* call(...)", with a star?`,
-      );
-  }
-}
-
-/** Returns the time that a program sees, which includes the CPU time spent so far in this step. */
-const clock = (out: CodeEffects): Nanos => out.now + out.spentNanos;
-
-function lookUp<Value>(
-  known: Readonly<Record<string, Value>>,
-  name: string,
-  who: string,
-  what: string,
-): Value {
-  if (!Object.hasOwn(known, name))
-    throw userCodeError(`${who} ${name}, but the application has no such ${what}`);
-  return known[name]!;
 }

@@ -6,6 +6,8 @@ import type { Nanos } from "../../sim/units.ts";
 import type { RequestResult } from "../boki/client/log-api.ts";
 import type { RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
+import type { OperationFault } from "../system/operations/faults.ts";
+import type { MonitoredCall } from "../system/operations/monitor.ts";
 import type { Instruction } from "./application.ts";
 
 /** The effects of a process that runs application code, whatever its messages and timers are. */
@@ -26,7 +28,24 @@ export interface RunningProgram {
   missing: number;
   /** When the program last restarted itself; undefined in its first round. */
   readonly roundNanos: Nanos | undefined;
+  /** Only while the program waits with `any`: its requests that have no result yet (open-requests.ts). */
+  open?: OpenRequest[] | undefined;
+  /** Only if the run injects or records faults at operations (operation-faults.ts). */
+  monitored?: MonitoredCall;
 }
+
+export interface OpenRequest {
+  readonly id: number;
+  readonly request: FunctionRequest;
+  /** The task that waits for the result. Undefined while a sequential host has not issued the request. */
+  task: number | undefined;
+}
+
+/** The rest of a fault at a task's request. It happens when the task is next resumed. */
+export type PendingFault =
+  | { readonly next: "issue"; readonly request: FunctionRequest }
+  | { readonly next: "deliver"; readonly result: RequestResult }
+  | { readonly next: "inject"; readonly request: FunctionRequest; readonly fault: OperationFault };
 
 export interface Task {
   /**
@@ -48,6 +67,7 @@ export interface Task {
   readonly loops: number[];
   /** The program that the task is running, if any. */
   program: RunningProgram | undefined;
+  pendingFault?: PendingFault | undefined;
 }
 
 /** The `pc` of a branch that has ended. */

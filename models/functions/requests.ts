@@ -45,7 +45,28 @@ export type FunctionRequest =
       readonly question?: unknown;
     }
   | { readonly op: "publish"; readonly queue: string; readonly bytes: Bytes }
-  | { readonly op: "cpu"; readonly nanos: Nanos };
+  | { readonly op: "cpu"; readonly nanos: Nanos }
+  | AnyRequest;
+
+/**
+ * Starts some requests and abandons others, then waits for the first result of any that is still open. Async
+ * functions make all their requests in this way (models/async/). Any other request abandons the open ones.
+ */
+export interface AnyRequest {
+  readonly op: "any";
+  readonly start: readonly { readonly id: number; readonly request: FunctionRequest }[];
+  readonly abandon: readonly number[];
+  /** False returns immediately, with the results that need no waiting. */
+  readonly waits: boolean;
+}
+
+/** The output of the reply to `any`. `process` and `run` together identify this execution of the program. */
+export interface AnyOutput {
+  readonly results: readonly { readonly id: number; readonly result: RequestResult }[];
+  readonly nowNanos: Nanos;
+  readonly process: number;
+  readonly run: number;
+}
 
 /** Function code that returns a value. Call it with `yield*`. */
 export type FunctionSteps<Value> = Generator<FunctionRequest, Value, RequestResult>;

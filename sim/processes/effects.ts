@@ -45,6 +45,7 @@ export interface World {
   readonly digest: Digest;
   readonly observer: ((at: Address, observation: Observed, nowNanos: Nanos) => void) | undefined;
   readonly tracer: Tracer | undefined;
+  readonly interceptor?: object | undefined;
   watch(watcher: Process, peer: Address): void;
   crashItself(process: Process, restartNanos: Nanos): void;
   setParallelism(process: Process, pool: number, threads: number): void;
@@ -106,6 +107,10 @@ abstract class BaseEffects implements Effects<Tagged, TimerValue> {
 
   get slowdown(): number {
     return 1 / this.process.speed;
+  }
+
+  get interceptor(): object | undefined {
+    return this.world.interceptor;
   }
 
   abstract send(to: Address, message: Tagged, connection?: number): void;

@@ -35,7 +35,7 @@ import { type HostTimer, NO_TASK } from "../execution-host.ts";
 import { collectGarbage } from "../garbage.ts";
 import { HEALTH_CHECK, probeReplicas, startHealthChecks, takeHealthReply } from "../health-checks.ts";
 import type { ApplicationMessage, HttpStatus } from "../messages.ts";
-import { resultOf } from "../programs.ts";
+import { resultOf } from "../program-requests.ts";
 import type { Execution } from "../tasks.ts";
 import {
   createHandOffs,
@@ -148,7 +148,8 @@ function handle(
       const run = find(state.runs, ask.run)!;
       run.outputBytes = message.outputBytes;
       if (message.output !== run.execution.request) run.output = message.output;
-      resumeTask(state, ask, message.status === 200, false, out, resultOf(message.value));
+      const ok = message.status === 200;
+      resumeTask(state, ask, ok, false, out, resultOf(message.value, ok));
       return;
     }
     case "storeReply": {
@@ -276,7 +277,7 @@ function resumeTask(
   state.current = number;
   const ended = ok
     ? resume(run.execution, task, last, code, HOST, state, out, result)
-    : fail(run.execution, task, code, HOST, state, out);
+    : fail(run.execution, task, code, HOST, state, out, result);
   if (ended) finish(state, number, out);
 }
 

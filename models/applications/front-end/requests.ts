@@ -8,6 +8,7 @@ import { callInput } from "../call-policy.ts";
 import { type Connections, NO_CONNECTION, occupy, openConnections } from "../connections.ts";
 import { CLIENT_WORK } from "../costs.ts";
 import {
+  abandonExchange,
   closeExchange,
   type Exchange,
   openExchange,
@@ -89,6 +90,11 @@ export const HOST: ExecutionHost<FrontEndState> = {
 
   sleep(state, _execution, task, nanos, out) {
     (out as FrontEndEffects).setTimer(`${SLEEP}${state.current} ${task}`, nanos);
+  },
+
+  abandon(state, task, out) {
+    (out as FrontEndEffects).cancelTimer(`${SLEEP}${state.current} ${task}`);
+    abandonExchange(state, task, (peer) => peerOf(state, peer), out);
   },
 
   backOff(state, task, nanos, out) {

@@ -13,7 +13,7 @@ import { declaredMeasures, requestKinds } from "../hosting/measured-operations.t
 import { RESTART_OPERATION } from "../hosting/restarter.ts";
 import { loopingSince } from "../hosting/running-programs.ts";
 import type { ApplicationScenario } from "../hosting/scenario.ts";
-import { RESTARTS_COUNTER } from "../programs.ts";
+import { RESTARTS_COUNTER } from "../program-requests.ts";
 import { describeHung, waitForCalls } from "./hung-calls.ts";
 import {
   ADVICE,

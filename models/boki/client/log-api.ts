@@ -61,6 +61,11 @@ export interface Reply {
   readonly failed?: boolean;
 }
 
+/** The output of a call whose program has thrown a `RequestError`, with its message. */
+export interface CallFailure {
+  readonly failure: string;
+}
+
 /**
  * The result of a request: a log result, a number (such as a time or a random value), a reply, or a list of
  * results.
@@ -180,8 +185,9 @@ export function* invoke(input: CallInput): Steps<unknown> {
 }
 
 export function outputOf({ output, failed = false }: Reply, what: string): unknown {
-  if (failed) throw new OperationError(`${what} failed`);
-  return output;
+  if (!failed) return output;
+  const { failure } = (output ?? {}) as Partial<CallFailure>;
+  throw new OperationError(typeof failure === "string" ? `${what} failed: ${failure}` : `${what} failed`);
 }
 
 /** Sleeps for `nanos` of simulated time. */

@@ -10,6 +10,7 @@ import { byValue, serializedCopy } from "../../functions/by-value.ts";
 import type { CallOf } from "../../functions/call.ts";
 import { type Arguments, type FunctionProgram, PROGRAM_FIELDS } from "../../functions/functions.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
+import { tracedCall } from "../../system/operations/trace.ts";
 import { withYieldCheck } from "../../system/user-code/missing-yield.ts";
 import { warnOfMisspeltFields } from "../../system/user-code/option-names.ts";
 import { expectSteps, userCodeError } from "../../system/user-code/user-code-error.ts";
@@ -49,6 +50,8 @@ export function workflow<const Given extends Arguments>(
     isWorkflow: true,
     *run(given, call) {
       const invocation = yield* openEnvelope(call.value);
+      const traced = tracedCall();
+      if (traced !== undefined) traced.instance = invocation.instance;
       const library = LIBRARIES[call.workflows.library];
       try {
         const body: Body = (flow, input) => {

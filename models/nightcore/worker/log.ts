@@ -228,6 +228,15 @@ function endOverdue(state: WorkerState, out: WorkerEffects): LogEnd[] {
   return ended;
 }
 
+/** Ends the operation for which a task of the current worker waits, if there is one. Its outcome is unknown. */
+export function abandonLogOperation(state: WorkerState, task: number, out: WorkerEffects): void {
+  for (const id of numbersOf(state.operations)) {
+    const operation = find(state.operations, id)!;
+    if (operation.client === state.current && operation.task === task)
+      end(state, id, operation, withoutRecord("timedOut"), 0, out);
+  }
+}
+
 function armTimeout(state: WorkerState, operationTimeoutNanos: Nanos, out: WorkerEffects): void {
   if (state.logTimeoutArmed) return;
   state.logTimeoutArmed = true;

@@ -20,6 +20,7 @@ import {
 } from "../../applications/connections.ts";
 import { CLIENT_WORK } from "../../applications/costs.ts";
 import {
+  abandonExchange,
   closeExchange,
   type Exchange,
   loseExchanges,
@@ -36,7 +37,7 @@ import { ENGINE_WORK } from "../engine/state.ts";
 import { CHANNELS_PER_PROCESS } from "../protocol/config.ts";
 import { type CallId, callIdOf, INLINE_BYTES_MAX, type NightcoreMessage } from "../protocol/messages.ts";
 import type { FileDirection, Observation } from "../protocol/observations.ts";
-import { endCallOf, sessionForCall, startLogOperation, startLogStep } from "./log.ts";
+import { abandonLogOperation, endCallOf, sessionForCall, startLogOperation, startLogStep } from "./log.ts";
 import {
   clock,
   type OpenCall,
@@ -98,6 +99,15 @@ export const HOST: ExecutionHost<WorkerState> = {
 
   sleep(state, _execution, task, nanos, out) {
     (out as WorkerEffects).setTimer(`${SLEEP}${state.current} ${task}`, nanos);
+  },
+
+  abandon(state, task, out) {
+    const slot = state.slots.get(state.current)!;
+    const at = slot.open.findIndex((each) => each.task === task);
+    if (at >= 0) expireCall(state, slot, at, out as WorkerEffects);
+    (out as WorkerEffects).cancelTimer(`${SLEEP}${state.current} ${task}`);
+    abandonExchange(state, task, (peer) => state.peers[peer]!, out);
+    abandonLogOperation(state, task, out as WorkerEffects);
   },
 
   backOff(state, task, nanos, out) {
@@ -194,6 +204,32 @@ export function closeCall(
     noteFileRemoved(state, closed.call, "input", out);
   }
   return closed;
+}
+
+/** Closes the open call at index `at` as failed, even if the callee completes it later. */
+export function abandonCall(state: WorkerState, slot: Slot, at: number, out: WorkerEffects): OpenCall {
+  const { client } = slot;
+  const given = closeCall(state, slot, at, out);
+  const { call, execution } = slot.run!;
+  out.observe?.({
+    kind: "resultTaken",
+    node: state.config.node,
+    client,
+    parent: call,
+    call: given.call,
+    of: given.call,
+    request: execution.request,
+    outputRequest: execution.request,
+    ok: false,
+  } satisfies Observation);
+  return given;
+}
+
+/** Like `abandonCall`, and remembers that the call's result may still arrive. */
+export function expireCall(state: WorkerState, slot: Slot, at: number, out: WorkerEffects): OpenCall {
+  state.expiredCalls ??= new Set();
+  state.expiredCalls.add(slot.open[at]!.call);
+  return abandonCall(state, slot, at, out);
 }
 
 export function noteFile(

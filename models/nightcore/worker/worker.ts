@@ -24,7 +24,7 @@ import { expireExchange, takeExpired } from "../../applications/exchanges.ts";
 import { advance, amountOf, fail, hasFailed, resume, startExecution } from "../../applications/execution.ts";
 import { type HostTimer, NO_TASK } from "../../applications/execution-host.ts";
 import { CALLS_PER_COLLECTION, collectGarbage } from "../../applications/garbage.ts";
-import { resultOf } from "../../applications/programs.ts";
+import { resultOf } from "../../applications/program-requests.ts";
 import type { RequestResult } from "../../boki/client/log-api.ts";
 import { firstNumber } from "../../system/first-number.ts";
 import { callCounter } from "../../system/run/call-counters.ts";
@@ -40,7 +40,9 @@ import { Bug } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { startSession, takeLogAnswer, takeLogTimer } from "./log.ts";
 import {
+  abandonCall,
   closeCall,
+  expireCall,
   HOST,
   loseConnections,
   noteFile,
@@ -115,7 +117,8 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
         const ask = takeOutstanding(state, message.exchange, out);
         if (ask === undefined) return;
         noteOutput(state.slots.get(ask.run), message.output);
-        resumeTask(state, ask.run, ask.task, message.status === 200, false, out, resultOf(message.value));
+        const ok = message.status === 200;
+        resumeTask(state, ask.run, ask.task, ok, false, out, resultOf(message.value, ok));
         return;
       }
       case "opResult": {
@@ -397,7 +400,7 @@ function takeReturned(state: WorkerState, message: Returned, out: WorkerEffects)
     if (state.language === "cpp") slot!.outputs.push(output.of);
     else noteFileRemoved(state, output.of, "output", out);
   }
-  resumeTask(state, client, taken.task, ok, false, out, ok ? resultOf(output.value) : undefined);
+  resumeTask(state, client, taken.task, ok, false, out, resultOf(output.value, ok));
 }
 
 /**
@@ -424,7 +427,7 @@ function timeOutPipe(state: WorkerState, client: ClientId, out: WorkerEffects): 
   const slot = state.slots.get(client);
   if (slot === undefined || slot.open.length === 0) return;
   out.count("worker.pipeTimeout");
-  abandonCall(state, slot, 0, out);
+  resumeTask(state, client, abandonCall(state, slot, 0, out).task, false, false, out);
 }
 
 /** Handles the timeout of a `call` step. */
@@ -433,26 +436,5 @@ function timeOutCall(state: WorkerState, call: CallId, out: WorkerEffects): void
   if (slot === undefined) return;
   const at = slot.open.findIndex((each) => each.call === call);
   out.count(callCounter("timeouts", slot.open[at]!.timedTarget!));
-  state.expiredCalls ??= new Set();
-  state.expiredCalls.add(call);
-  abandonCall(state, slot, at, out);
-}
-
-/** Fails the open call at index `at` for the caller, even if the callee completes it later. */
-function abandonCall(state: WorkerState, slot: Slot, at: number, out: WorkerEffects): void {
-  const { client } = slot;
-  const given = closeCall(state, slot, at, out);
-  const { call, execution } = slot.run!;
-  out.observe?.({
-    kind: "resultTaken",
-    node: state.config.node,
-    client,
-    parent: call,
-    call: given.call,
-    of: given.call,
-    request: execution.request,
-    outputRequest: execution.request,
-    ok: false,
-  } satisfies Observation);
-  resumeTask(state, client, given.task, false, false, out);
+  resumeTask(state, slot.client, expireCall(state, slot, at, out).task, false, false, out);
 }

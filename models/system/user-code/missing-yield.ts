@@ -6,6 +6,7 @@
  * Hot code, guarded by `npm run bench -- --only echo`: every request of user code passes through it.
  */
 
+import { tracedCall, whileTracing } from "../operations/trace.ts";
 import { errorAt, expectSteps, userCodeError } from "./user-code-error.ts";
 
 type Steps = Generator<unknown, unknown, unknown>;
@@ -28,7 +29,7 @@ export function withYieldCheck<Functions extends object>(functions: Functions, p
   const watched = Object.entries(functions).map(([name, each]) => {
     if (typeof each !== "function") return [name, each as unknown];
     const fullName = `${prefix}${name}`;
-    return [name, (...given: unknown[]) => watch(each(...given), fullName)];
+    return [name, (...given: unknown[]) => watch(traced(each(...given), fullName, given), fullName)];
   });
   return Object.fromEntries(watched) as Functions;
 }
@@ -79,7 +80,10 @@ class CheckedProgram<Request, Value, Result> {
   }
 
   throw(error: Error): never {
-    throw errorAt(error, callSiteOf(this.#program, this.#results));
+    throw errorAt(
+      error,
+      whileTracing(undefined, () => callSiteOf(this.#program, this.#results)),
+    );
   }
 
   return(value: Value): IteratorResult<Request, Value> {
@@ -116,8 +120,27 @@ function callSiteOf<Result>(
   }
 }
 
+/** The operations that return a handle, and the prefix of that handle's operations in messages. */
+const HANDLES: Readonly<Record<string, string>> = {
+  openObjects: "objects.",
+  "objects.begin": "transaction.",
+  "objects.snapshot": "snapshot.",
+  openMongodb: "mongodb.",
+};
+
+/** Adds an operation to the trace of its call, if there is one. `all` adds nothing to its parts. */
+function traced(result: unknown, name: string, given: readonly unknown[]): unknown {
+  const call = tracedCall();
+  if (call === undefined || name === "all" || isInterface(result)) return result;
+  const operation = call.operation(name, given);
+  if (operation === undefined) return result;
+  if (isSteps(result)) return call.follow(operation, result);
+  operation.outcome = "ok";
+  return result;
+}
+
 function watch(steps: unknown, name: string): unknown {
-  if (!isSteps(steps)) return isInterface(steps) ? withYieldCheck(steps) : steps;
+  if (!isSteps(steps)) return isInterface(steps) ? withYieldCheck(steps, HANDLES[name]) : steps;
   const own = unstarted;
   if (own === undefined) return steps;
   const watched = new WatchedGenerator(steps, name, own);
@@ -155,7 +178,7 @@ class WatchedGenerator {
     }
     const step = this.#steps.next(result);
     return step.done === true && isInterface(step.value)
-      ? { done: true, value: withYieldCheck(step.value) }
+      ? { done: true, value: withYieldCheck(step.value, HANDLES[this.#name]) }
       : step;
   }
 

@@ -1,0 +1,188 @@
+/**
+ * Injects the faults that the run's `OperationMonitor` places at a program's requests, and reports the program's
+ * start and end to its trace. This happens in the worker, where each request passes once, even if the program is
+ * replayed.
+ */
+
+import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import type { LogResult, Reply, RequestResult } from "../boki/client/log-api.ts";
+import type { RunArguments } from "../functions/functions.ts";
+import type { FunctionRequest } from "../functions/requests.ts";
+import { invocationIn, type WorkflowReply } from "../libraries/workflows/invocation.ts";
+import { type OperationFault, STALL_NANOS } from "../system/operations/faults.ts";
+import type { MonitoredCall, OperationMonitor } from "../system/operations/monitor.ts";
+import { showValue } from "../system/operations/show-value.ts";
+import { type Outcome, showOutcome, type TracedCall, whileTracing } from "../system/operations/trace.ts";
+import { issueRequest, type ProgramSite } from "./program-requests.ts";
+import type { PendingFault } from "./tasks.ts";
+
+/** The time after which an injected timeout fails its request. A stall covers the effects of a long wait. */
+const TIMEOUT_NANOS: Nanos = 10 * MILLISECOND;
+
+/** Log operations read `outcome`, and all other requests `failed`. */
+const TIMED_OUT: LogResult & Reply = {
+  outcome: "timedOut",
+  seqnum: 0,
+  record: undefined,
+  aux: undefined,
+  output: { failure: "timeout" },
+  failed: true,
+};
+
+/** The requests that leave the process, and whether they can change anything that matters. */
+const REMOTE: Partial<Record<FunctionRequest["op"], boolean>> = {
+  append: true,
+  trim: true,
+  invoke: true,
+  store: true,
+  publish: true,
+  readNext: false,
+  readPrev: false,
+  checkTail: false,
+  readNextBlock: false,
+  setAuxData: false,
+};
+const STORE_READS: ReadonlySet<string> = new Set(["get", "query", "scan", "find"]);
+
+export const isRemote = (request: FunctionRequest): boolean => REMOTE[request?.op] !== undefined;
+
+function describe(request: FunctionRequest): string {
+  if (request.op === "invoke") return `call of ${request.input.program}`;
+  return request.op === "store" ? `store ${request.command}` : request.op;
+}
+
+const monitorOf = <Context>({ out }: ProgramSite<Context>): OperationMonitor =>
+  out.interceptor as OperationMonitor;
+
+const callOf = <Context>({ execution, task }: ProgramSite<Context>): MonitoredCall | undefined =>
+  execution.tasks[task]!.program!.monitored;
+
+const tracedOf = <Context>(place: ProgramSite<Context>): TracedCall | undefined =>
+  monitorOf(place).trace?.callOf(callOf(place)!);
+
+export function beginMonitored<Context>(
+  place: ProgramSite<Context>,
+  { given, value, request }: RunArguments,
+): void {
+  const { execution, task, step } = place;
+  // A fault in the restarter would only postpone its work to its next round.
+  if (step.program === "workflow.restart") return;
+  const method = step.method || step.program;
+  const call = monitorOf(place).nextCall(method);
+  execution.tasks[task]!.program!.monitored = { method, call, operation: 0 };
+  monitorOf(place)
+    .trace?.begin(method, call, request)
+    .note(() => {
+      const { input = undefined, part = undefined } = invocationIn(value) ?? { input: value };
+      if (part !== undefined && part.task !== "run")
+        return `starts, to ${part.task} its part of a transaction`;
+      const shown = input === undefined && Object.keys(given).length > 0 ? given : input;
+      return shown === undefined ? "starts" : `starts with ${showValue(shown)}`;
+    });
+}
+
+/** Runs the program's code up to its next request. */
+export const stepMonitored = <Context, Value>(place: ProgramSite<Context>, step: () => Value): Value =>
+  whileTracing(tracedOf(place), step);
+
+export function endMonitored<Context>(place: ProgramSite<Context>, outcome: Outcome): void {
+  tracedOf(place)?.note(() => {
+    if ("error" in outcome) return showOutcome(outcome);
+    const isReply = invocationIn(place.execution.value)?.caller !== undefined;
+    const { value, error, aborted } = (isReply ? outcome.value : outcome) as Partial<WorkflowReply>;
+    if (error !== undefined || aborted)
+      return aborted ? "aborts the transaction" : `throws RequestError: ${error}`;
+    return value === undefined ? "returns" : `returns ${showValue(value)}`;
+  });
+}
+
+/** Like `issueRequest`, with the fault or the delay that the monitor gives this request. */
+export function issueMonitored<Context>(
+  place: ProgramSite<Context>,
+  task: number,
+  request: FunctionRequest,
+): RequestResult | undefined {
+  const call = callOf(place);
+  if (call === undefined || !isRemote(request)) return issueRequest(place, task, request);
+  if (call.hasCrashed) return undefined;
+  const fault = monitorOf(place).faultAt({
+    method: call.method,
+    call: call.call,
+    operation: ++call.operation,
+    description: describe(request),
+    hasEffect: request.op === "store" ? !STORE_READS.has(request.command) : REMOTE[request.op]!,
+    isCall: request.op === "invoke",
+  });
+  const issue: PendingFault = { next: "issue", request };
+  if (fault === undefined) {
+    const nanos = monitorOf(place).delay();
+    return nanos === 0 ? issueRequest(place, task, request) : hold(place, task, nanos, issue);
+  }
+  if (fault.when === "before" && fault.kind !== "duplicate")
+    return inject(place, task, fault, request, issue);
+  place.execution.tasks[task]!.pendingFault = { next: "inject", request, fault };
+  return issueRequest(place, task, request);
+}
+
+/** Returns the result that the program gets in place of the one that has arrived, or undefined for none yet. */
+export function resultMonitored<Context>(
+  place: ProgramSite<Context>,
+  task: number,
+  result: RequestResult,
+): RequestResult | undefined {
+  if (callOf(place)!.hasCrashed) return undefined;
+  const waiting = place.execution.tasks[task]!;
+  const pending = waiting.pendingFault;
+  if (pending === undefined) return result;
+  waiting.pendingFault = undefined;
+  if (pending.next !== "inject") return proceed(place, task, pending);
+  return inject(place, task, pending.fault, pending.request, { next: "deliver", result });
+}
+
+type Continuation = Exclude<PendingFault, { next: "inject" }>;
+
+/** `normally` is the next step of the request if the fault does not prevent it. */
+function inject<Context>(
+  place: ProgramSite<Context>,
+  task: number,
+  fault: OperationFault,
+  request: FunctionRequest,
+  normally: Continuation,
+): RequestResult | undefined {
+  monitorOf(place).inject(fault, describe(request), request, place.out.self);
+  switch (fault.kind) {
+    case "engine":
+    case "crash":
+      callOf(place)!.hasCrashed = true;
+      if (fault.kind === "crash") place.out.crash(0);
+      return undefined;
+    case "timeout":
+      return hold(place, task, TIMEOUT_NANOS, { next: "deliver", result: TIMED_OUT });
+    case "stall":
+      return hold(place, task, fault.forNanos ?? STALL_NANOS, normally);
+    case "duplicate":
+      return issueRequest(place, task, request);
+    case "storage":
+    case "primary":
+      return proceed(place, task, normally);
+  }
+}
+
+const proceed = <Context>(
+  place: ProgramSite<Context>,
+  task: number,
+  step: Continuation,
+): RequestResult | undefined =>
+  step.next === "deliver" ? step.result : issueRequest(place, task, step.request);
+
+function hold<Context>(
+  place: ProgramSite<Context>,
+  task: number,
+  nanos: Nanos,
+  next: Continuation,
+): undefined {
+  const { execution, host, context, out } = place;
+  execution.tasks[task]!.pendingFault = next;
+  host.sleep(context, execution, task, nanos, out);
+  return undefined;
+}

@@ -1,0 +1,148 @@
+/** Turns a trace into the text that explains a failure: the faults, each operation, and likely causes. */
+
+import type { Nanos } from "../../../sim/units.ts";
+import { sourceLineOf } from "../user-code/source-line.ts";
+import { STALL_NANOS } from "./faults.ts";
+import type { OperationTrace, TracedCall, TracedOperation, TraceEntry, TraceEvent } from "./trace.ts";
+
+/** Plain data, so that it can cross threads. */
+export interface OperationsExplanation {
+  /** A phrase for each fault that was injected at an operation. */
+  readonly faults: readonly string[];
+  /** One aligned line for each call, operation and fault, in order. */
+  readonly lines: readonly string[];
+  /** A sentence for each workflow step to which a re-execution gave other values. */
+  readonly hints: readonly string[];
+}
+
+export interface ExplanationOptions {
+  /** Times count from here. */
+  readonly startNanos: Nanos;
+  /** Returns the name by which the user knows a method. Default: the method's name. */
+  readonly nameOf?: (method: string) => string;
+}
+
+const LINES_MAX = 80;
+/** The lines that a long trace keeps at its start and its end, and on each side of a fault. */
+const CONTEXT_LINES = 15;
+const VALUE_LENGTH_MAX = 120;
+
+export function explainOperations(trace: OperationTrace, options: ExplanationOptions): OperationsExplanation {
+  const { startNanos, nameOf = (method) => method } = options;
+  const { entries } = trace;
+  // Call 0 is a client.
+  const labelOf = ({ method, number }: TracedCall): string =>
+    number === 0 ? method : `${nameOf(method)}#${number}`;
+  const kept = selected(entries);
+  const rows = kept.map((index) => {
+    const { atNanos, call, event } = entries[index]!;
+    return [`${((atNanos - startNanos) / 1e6).toFixed(1)} ms`, labelOf(call), textOf(event)] as const;
+  });
+  const [timeWidth, labelWidth] = [0, 1].map((column) =>
+    Math.max(0, ...rows.map((row) => row[column]!.length)),
+  );
+  const lines = rows.flatMap(([time, label, text], i) => {
+    const skipped = kept[i]! - (kept[i - 1] ?? -1) - 1;
+    const line = `${time.padStart(timeWidth!)}  ${label.padEnd(labelWidth!)}  ${text}`;
+    return skipped === 0 ? [line] : [`(${skipped} more lines)`, line];
+  });
+  return {
+    faults: entries.flatMap(({ call, event }) =>
+      event.kind === "fault" ? `${labelOf(call)}: ${faultText(event)}${lineOf(event.within)}` : [],
+    ),
+    lines: trace.isCut ? [...lines, "(later operations were not recorded)"] : lines,
+    hints: changedSteps(entries, labelOf),
+  };
+}
+
+/** Returns the indices of the entries to show. */
+function selected(entries: readonly TraceEntry[]): number[] {
+  const all = [...entries.keys()];
+  if (entries.length <= LINES_MAX) return all;
+  const centres = [0, entries.length - 1, ...all.filter((i) => entries[i]!.event.kind === "fault")];
+  return all.filter((i) => centres.some((centre) => Math.abs(i - centre) <= CONTEXT_LINES));
+}
+
+/** Returns an entry without its time and source line. Values are complete, so that two runs can be compared. */
+export function contentOf({ call, event }: TraceEntry): string {
+  const text =
+    event.kind === "operation" ? `${event.name}(${event.given}) -> ${event.outcome}` : textOf(event);
+  return `${call.method} ${call.number} ${event.kind === "note" ? event.text : text}`;
+}
+
+export function textOf(event: TraceEvent): string {
+  switch (event.kind) {
+    case "note":
+      return shortened(event.text);
+    case "fault":
+      return `*** ${faultText(event)}`;
+    case "operation": {
+      const { outcome = "no result" } = event;
+      const isVoid = outcome === "undefined" && !/read|get|check|find|call$/i.test(event.name);
+      return `${callText(event)} -> ${isVoid ? "ok" : shortened(outcome)}${lineOf(event)}`;
+    }
+  }
+}
+
+const shortened = (text: string): string =>
+  text.length > VALUE_LENGTH_MAX ? `${text.slice(0, VALUE_LENGTH_MAX - 3)}...` : text;
+
+const callText = ({ name, given }: TracedOperation): string => `${name}(${shortened(given)})`;
+
+function lineOf(operation: TracedOperation | undefined): string {
+  const line = operation && sourceLineOf(operation.site);
+  return line === undefined ? "" : `  (${line})`;
+}
+
+function faultText({ fault, description, within }: Extract<TraceEvent, { kind: "fault" }>): string {
+  const { kind, when, forNanos = STALL_NANOS } = fault;
+  let request = `the library's ${description}`;
+  if (within !== undefined)
+    request = description.startsWith(within.name)
+      ? callText(within)
+      : `the ${description} in ${callText(within)}`;
+  switch (kind) {
+    case "crash":
+      return `crash ${when} ${request}`;
+    case "timeout":
+      return `timeout of ${request}, which ${when === "after" ? "took effect" : "had no effect"}`;
+    case "stall":
+      return `stall of ${forNanos / 1e6} ms ${when} ${request}`;
+    case "duplicate":
+      return `duplicate of ${request}, sent ${when === "after" ? "after its reply" : "at the same time"}`;
+    case "engine":
+      return `crash of its engine's host ${when} ${request}`;
+    case "storage":
+      return `crash of a storage node ${when} ${request}`;
+    case "primary":
+      return `crash of the primary sequencer ${when} ${request}`;
+  }
+}
+
+/**
+ * The libraries skip a step that an earlier execution has completed, and compare only its table and key. If the
+ * values differ, some effects come from one execution and some from another.
+ */
+function changedSteps(entries: readonly TraceEntry[], labelOf: (call: TracedCall) => string): string[] {
+  const firsts = new Map<string, { readonly call: TracedCall; readonly event: TracedOperation }>();
+  const counts = new Map<TracedCall, number>();
+  const hints = new Map<number, string>();
+  for (const { call, event } of entries) {
+    if (call.instance === undefined || event.kind !== "operation" || !event.name.startsWith("flow."))
+      continue;
+    counts.set(call, (counts.get(call) ?? 0) + 1);
+    const step = `${call.instance} ${counts.get(call)}`;
+    const first = firsts.get(step);
+    if (first === undefined) firsts.set(step, { call, event });
+    else if (
+      first.event.name === event.name &&
+      first.event.given !== event.given &&
+      !hints.has(call.instance)
+    )
+      hints.set(
+        call.instance,
+        `A re-execution of a workflow used a different value. ${labelOf(first.call)} ran ${callText(first.event)}, but ${labelOf(call)} ran ${callText(event)}${lineOf(event).slice(1)}. A workflow may depend only on its input, flow.id and the results of its steps.`,
+      );
+  }
+  return [...hints.values()].slice(0, 3);
+}

@@ -1,0 +1,72 @@
+/**
+ * Faults at the operations of function code (docs/reference/testing.md, "Faults"). Bugs in such code need a fault
+ * at a particular moment, which a random time almost never hits. These moments can be listed: they are just
+ * before and just after each request that leaves the function's process. `bokisim/testing` and
+ * `bokisim fuzz SCENARIO` both take their faults from this list.
+ */
+
+import { type Nanos, SECOND } from "../../../sim/units.ts";
+
+/** Identifies a request in a run. Both numbers count from 1. */
+export interface OperationPoint {
+  readonly method: string;
+  /** Counts the executions of the method on all nodes, including re-executions. */
+  readonly call: number;
+  /** Counts the remote requests of that execution, including those that libraries make. */
+  readonly operation: number;
+}
+
+/** A request that a run has made, and at which another run can inject a fault. */
+export interface IssuedRequest extends OperationPoint {
+  /** For example `append`, or `update of tables`. */
+  readonly description: string;
+  readonly hasEffect: boolean;
+  /** Whether it calls a function. Only calls can be duplicated. */
+  readonly isCall: boolean;
+  readonly atNanos: Nanos;
+}
+
+/** The faults that affect only the function. A stall lasts for `STALL_NANOS` by default. */
+export const FUNCTION_FAULTS = ["crash", "timeout", "stall"] as const;
+/** Crashes of the function's engine, of a storage node and of the primary sequencer. */
+export const NODE_FAULTS = ["engine", "storage", "primary"] as const;
+export type OperationFaultKind =
+  | (typeof FUNCTION_FAULTS)[number]
+  | (typeof NODE_FAULTS)[number]
+  | "duplicate";
+
+export interface OperationFault extends OperationPoint {
+  readonly kind: OperationFaultKind;
+  /** Whether the fault comes before the request is sent, or after it has taken effect. */
+  readonly when: "before" | "after";
+  /** The length of a stall. */
+  readonly forNanos?: Nanos;
+}
+
+export const STALL_NANOS: Nanos = SECOND;
+
+/**
+ * Returns every single fault of these kinds, the most revealing first. Most bugs need a fault between an effect
+ * and the code that follows it, so the faults after requests with an effect lead the list.
+ */
+export function singleFaults(
+  requests: readonly IssuedRequest[],
+  kinds: readonly OperationFaultKind[],
+): OperationFault[] {
+  const placed = (hasEffect: boolean, when: OperationFault["when"]): OperationFault[] =>
+    kinds.flatMap((kind) =>
+      requests
+        .filter((each) => each.hasEffect === hasEffect)
+        .filter(({ isCall }) => kind !== "duplicate" || isCall)
+        .map(({ method, call, operation }) => ({ method, call, operation, kind, when })),
+    );
+  return [
+    ...placed(true, "after"),
+    ...placed(true, "before"),
+    ...placed(false, "after"),
+    ...placed(false, "before"),
+  ];
+}
+
+export const isSamePoint = (one: OperationPoint, other: OperationPoint): boolean =>
+  one.operation === other.operation && one.call === other.call && one.method === other.method;

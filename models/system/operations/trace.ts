@@ -1,0 +1,156 @@
+/** Records what function code does in the user's terms: calls, operations with their values, and faults. */
+
+import type { Nanos } from "../../../sim/units.ts";
+import { captureSite, type Site } from "../user-code/source-line.ts";
+import type { OperationFault, OperationPoint } from "./faults.ts";
+import { showValue } from "./show-value.ts";
+
+export type Outcome = { readonly value: unknown } | { readonly error: unknown };
+
+/** Values are stored as text, because the program may change them later. */
+export interface TracedOperation {
+  readonly kind: "operation";
+  readonly name: string;
+  readonly given: string;
+  readonly site: Site;
+  /** Undefined while the operation has no result. */
+  outcome: string | undefined;
+}
+
+export type TraceEvent =
+  | TracedOperation
+  | { readonly kind: "note"; readonly text: string }
+  | {
+      readonly kind: "fault";
+      readonly fault: OperationFault;
+      readonly description: string;
+      /** The user's operation that made the request. Undefined for a library's own bookkeeping. */
+      readonly within: TracedOperation | undefined;
+    };
+
+export interface TraceEntry {
+  readonly atNanos: Nanos;
+  readonly call: TracedCall;
+  readonly event: TraceEvent;
+}
+
+/** Bounds the memory and time that a long run spends on its trace. Faults are recorded even beyond it. */
+const ENTRIES_MAX = 5_000;
+
+type Steps = Generator<unknown, unknown, unknown>;
+
+export class OperationTrace {
+  readonly entries: TraceEntry[] = [];
+  /** Whether entries were dropped because of the limit. */
+  isCut = false;
+  readonly clock: { readonly nowNanos: Nanos };
+  /** The user's operation that made each request. */
+  readonly owners = new WeakMap<object, TracedOperation>();
+  private readonly calls = new Map<string, TracedCall>();
+
+  constructor(clock: { readonly nowNanos: Nanos }) {
+    this.clock = clock;
+  }
+
+  /** Starts the record of one execution. `request` is the number of the client request that caused it. */
+  begin(method: string, number: number, request: number): TracedCall {
+    const call = new TracedCall(this, method, number, request);
+    this.calls.set(`${number} ${method}`, call);
+    return call;
+  }
+
+  callOf({ method, call }: Omit<OperationPoint, "operation">): TracedCall | undefined {
+    return this.calls.get(`${call} ${method}`);
+  }
+
+  hasRoom(): boolean {
+    this.isCut ||= this.entries.length >= ENTRIES_MAX;
+    return !this.isCut;
+  }
+}
+
+/** One execution of a method. */
+export class TracedCall {
+  readonly method: string;
+  readonly number: number;
+  readonly request: number;
+  /** The ID of the workflow instance, which all its executions share. */
+  instance: number | undefined;
+  private readonly trace: OperationTrace;
+
+  constructor(trace: OperationTrace, method: string, number: number, request: number) {
+    this.trace = trace;
+    this.method = method;
+    this.number = number;
+    this.request = request;
+  }
+
+  note(text: () => string): void {
+    if (this.trace.hasRoom()) this.add({ kind: "note", text: text() });
+  }
+
+  fault(fault: OperationFault, description: string, request: object): void {
+    this.add({ kind: "fault", fault, description, within: this.trace.owners.get(request) });
+  }
+
+  /** Records that the user's code calls an operation now. Returns undefined if the trace is full. */
+  operation(name: string, given: readonly unknown[]): TracedOperation | undefined {
+    if (!this.trace.hasRoom()) return undefined;
+    const shown = given.map(showValue).join(", ");
+    const operation = {
+      kind: "operation",
+      name,
+      given: shown,
+      site: captureSite(),
+      outcome: undefined,
+    } as const;
+    this.add(operation);
+    return operation;
+  }
+
+  /** Runs an operation's steps, and records which requests they make and how they end. */
+  *follow(operation: TracedOperation, steps: Steps): Steps {
+    try {
+      for (let step = steps.next(); ; step = steps.next(yield step.value)) {
+        if (step.done === true) {
+          operation.outcome = showOutcome({ value: step.value });
+          return step.value;
+        }
+        const { requests = [step.value] } = step.value as { readonly requests?: readonly object[] };
+        for (const each of requests as readonly object[]) this.attribute(each, operation);
+      }
+    } catch (error) {
+      operation.outcome = showOutcome({ error });
+      throw error;
+    }
+  }
+
+  /** The requests of a transaction's body also pass through the transaction, so the first owner counts. */
+  attribute(request: object, operation: TracedOperation): void {
+    if (!this.trace.owners.has(request)) this.trace.owners.set(request, operation);
+  }
+
+  private add(event: TraceEvent): void {
+    this.trace.entries.push({ atNanos: this.trace.clock.nowNanos, call: this, event });
+  }
+}
+
+export function showOutcome(outcome: Outcome): string {
+  if ("error" in outcome) return `throws ${showValue(outcome.error)}`;
+  return showValue(outcome.value);
+}
+
+/** The call whose code is running, if it is traced. Only the trace depends on this state, so steps stay pure. */
+let running: TracedCall | undefined;
+
+export const tracedCall = (): TracedCall | undefined => running;
+
+export function whileTracing<Value>(call: TracedCall | undefined, code: () => Value): Value {
+  const outer = running;
+  running = call;
+  try {
+    return code();
+  } finally {
+    running = outer;
+  }
+}

@@ -1,0 +1,61 @@
+/** Finds the line of a user's code that called into bokisim. */
+
+/** An error, or an object that has only a stack trace. V8 formats the trace when it is first read. */
+export interface Site {
+  readonly stack?: string | undefined;
+}
+
+/** Enough for bokisim's wrappers, and for a few frames of a library between them and the user's code. */
+const FRAMES = 8;
+
+export function captureSite(frames = FRAMES): Site {
+  const site = {};
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = frames;
+  Error.captureStackTrace?.(site, captureSite);
+  Error.stackTraceLimit = stackTraceLimit;
+  return site;
+}
+
+const FRAME = /^ +at (?:async )?(?:.*? \()?(?:file:\/\/)?(.+?)(?:\?[^:\s]*)?:(\d+):\d+\)?$/;
+
+function frameOf(line: string): { readonly file: string; readonly line: string } | undefined {
+  const [, file, number] = FRAME.exec(line) ?? [];
+  return file === undefined ? undefined : { file: file.replaceAll("\\", "/"), line: number! };
+}
+
+let ownFolders: readonly string[] | undefined;
+
+/** bokisim's code is in one folder of an installed package, and in several folders of a clone. */
+function isOfUser(file: string): boolean {
+  if (ownFolders === undefined) {
+    const own = String(captureSite().stack).split("\n").map(frameOf).find(Boolean)?.file ?? "";
+    const [root, rest] = own.split("/models/system/user-code/");
+    const folders = ["sim", "models", "scenarios/sandbox", "api", "experiments"].map(
+      (each) => `${root}/${each}/`,
+    );
+    ownFolders = rest === undefined ? [own.replace(/[^/]*$/, "")] : folders;
+  }
+  const isOfLibrary = file.startsWith("node:") || file.includes("/node_modules/");
+  return !isOfLibrary && !ownFolders.some((folder) => file.startsWith(folder));
+}
+
+/** Returns the frames of a stack trace from the innermost one in the user's code, or none if there is none. */
+export function framesOfUser({ stack }: Site): string[] {
+  const lines = String(stack).split("\n");
+  const first = lines.map(frameOf).findIndex((frame) => frame !== undefined && isOfUser(frame.file));
+  return first < 0 ? [] : lines.slice(first);
+}
+
+/** Returns a place such as `order.ts:12`. Directories are omitted, because they differ between machines. */
+export function sourceLineOf(site: Site): string | undefined {
+  const frame = frameOf(framesOfUser(site)[0] ?? "");
+  return frame && `${frame.file.split("/").at(-1)}:${frame.line}`;
+}
+
+/** Makes an error point at the user's line in a stack trace, if it has one. */
+export function atSite<Thrown extends Error>(error: Thrown, site: Site): Thrown {
+  const frames = framesOfUser(site);
+  if (frames.length > 0) error.stack = [`${error.name}: ${error.message}`, ...frames].join("\n");
+  return error;
+}
