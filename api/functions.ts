@@ -11,18 +11,18 @@ import * as leases from "../models/libraries/queue/leases.ts";
 import * as queue from "../models/libraries/queue/queue.ts";
 import * as shards from "../models/libraries/queue/shards.ts";
 import * as vacuuming from "../models/libraries/queue/vacuum.ts";
-import * as workflows from "../models/libraries/workflows/workflow.ts";
-import { WORKFLOW } from "../models/public/shapes/functions.ts";
-import { conform } from "../models/public/shapes/shape.ts";
 import * as mongodb from "../models/stores/mongodb-client.ts";
 import { withYieldCheck } from "../models/system/user-code/missing-yield.ts";
 
+export type { AsyncObjects, AsyncSnapshot, AsyncTransaction, Context } from "../models/async/context.ts";
+export type { Flow } from "../models/async/flow.ts";
+export type { AsyncWorkflow, Handler, WorkflowHandler } from "../models/async/handlers.ts";
+export type { Duration } from "../models/async/timers.ts";
 export { LogError, RequestError } from "../models/boki/client/log-api.ts";
 export type { CallOf } from "../models/functions/call.ts";
 export {
   type Arguments,
   again,
-  defineFunctions,
   type FunctionProgram,
 } from "../models/functions/functions.ts";
 export type { FunctionSteps, StoreRequest } from "../models/functions/requests.ts";
@@ -35,15 +35,12 @@ export type { VacuumOptions } from "../models/libraries/queue/vacuum.ts";
 export type { ItemChange, Key, OnlyIf, Workflow } from "../models/libraries/workflows/api.ts";
 export { TransactionAborted } from "../models/libraries/workflows/invocation.ts";
 export type { WorkflowProgram } from "../models/libraries/workflows/workflow.ts";
+export { defineFunctions, workflow } from "../models/public/define-functions.ts";
 export type { Change, Document, Value } from "../models/stores/documents.ts";
 export { DuplicateKey, type MongodbSession, WriteConflict } from "../models/stores/mongodb-client.ts";
 
 /** Wraps operations that carry users' data. */
 const withData = <Api extends object>(api: Api): Api => withYieldCheck(byValue(api));
-
-/** Turns a workflow into a program for `defineFunctions`. */
-export const workflow: typeof workflows.workflow = (program) =>
-  workflows.workflow(conform(WORKFLOW, program, { owner: "a workflow", path: "" }));
 
 /** The requests of function code. Call each with `yield*`. */
 export const { append, checkTail, readNext, readNextBlock, readPrev, setAuxData } = withData(log);

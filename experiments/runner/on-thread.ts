@@ -6,6 +6,7 @@ import { replaceRecordings, type StoredRecordings } from "../../models/system/re
 import { userCodeError } from "../../models/system/user-code/user-code-error.ts";
 import { guardAgainstPrograms } from "../../scenarios/programs/program-guards.ts";
 import { expectSamePrograms, type LoadedPrograms } from "../../scenarios/programs/programs.ts";
+import { inSandboxIfNeeded } from "../../scenarios/sandbox/sandbox.ts";
 import { loadSystems } from "../../scenarios/systems/load-systems.ts";
 import { builtVersion } from "../run/code-version.ts";
 import { UPDATED } from "./workers.ts";
@@ -31,7 +32,8 @@ export function onThread<Task, Result, Progress = never>(
       if (code !== builtVersion()) throw new Error(UPDATED);
       await loadOnThisThread(programs);
       replaceRecordings(recordings);
-      const result = await perform(task, port === undefined ? () => {} : throttled(port));
+      const report = port === undefined ? () => {} : throttled<Progress>(port);
+      const result = await inSandboxIfNeeded(() => perform(task, report));
       if (programs.files.length > 0 && waitsForOutput) await flushOutput();
       return result;
     } finally {

@@ -19,13 +19,27 @@ export const knownFunctions = (): Functions => known;
 export const functionPrograms = (surroundings: ProgramEnvironment): Programs =>
   programsOf(known, surroundings);
 
-export const hasWorkflows = ({ methods }: Application): boolean =>
-  methods.some(({ code }) => code.some((step) => step.op === "program" && known[step.program]?.isWorkflow));
+const runsAny = ({ methods }: Application, kind: "isWorkflow" | "isAsync"): boolean =>
+  methods.some(({ code }) => code.some((step) => step.op === "program" && known[step.program]?.[kind]));
+
+export const hasWorkflows = (application: Application): boolean => runsAny(application, "isWorkflow");
+export const hasAsyncFunctions = (application: Application): boolean => runsAny(application, "isAsync");
 
 /** Registers a user's programs, which `standardFunctions` has checked. */
 export function useFunctions(functions: Functions): void {
   const watched = Object.entries(functions).map(([name, each]) => [name, asUserCode(name, each)]);
   known = { ...known, ...Object.fromEntries(watched) };
+}
+
+/** Registers programs only while `code` runs, so that a test leaves nothing behind. */
+export function withFunctions<Value>(functions: Functions, code: () => Value): Value {
+  const before = known;
+  useFunctions(functions);
+  try {
+    return code();
+  } finally {
+    known = before;
+  }
 }
 
 /**
@@ -35,10 +49,18 @@ export function useFunctions(functions: Functions): void {
 const asUserCode = (name: string, program: FunctionProgram): FunctionProgram => ({
   ...program,
   run: (given, call) =>
-    checkYields(name, () =>
-      program.run(
-        { ...given },
-        { ...call, value: serializedCopy(call.value), variables: serializedCopy(call.variables) },
-      ),
+    checkYields(
+      name,
+      () =>
+        program.run(
+          { ...given },
+          {
+            ...call,
+            program: name,
+            value: serializedCopy(call.value),
+            variables: serializedCopy(call.variables),
+          },
+        ),
+      program.isAsync,
     ),
 });

@@ -4,6 +4,7 @@ import type { Nanos } from "../../sim/units.ts";
 import type { Reply, RequestResult } from "../boki/client/log-api.ts";
 import { handleLocally } from "../boki/client/log-client.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
+import { guess } from "../system/user-code/suggestion.ts";
 import { expectNumbers, userCodeError } from "../system/user-code/user-code-error.ts";
 import { COMMANDS, CPU_TIME, WORKS } from "./costs.ts";
 import type { ExecutionHost } from "./execution-host.ts";
@@ -120,6 +121,8 @@ function lookUp<Value>(
   what: string,
 ): Value {
   if (!Object.hasOwn(known, name))
-    throw userCodeError(`${who} ${name}, but the application has no such ${what}`);
+    throw userCodeError(
+      `${who} ${name}, but the application has no such ${what}${guess(String(name), Object.keys(known))}`,
+    );
   return known[name]!;
 }

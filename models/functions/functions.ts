@@ -4,7 +4,6 @@
  */
 
 import type { Programs } from "../../sim/machine.ts";
-import { warnOfMisspeltFields } from "../system/user-code/option-names.ts";
 import type { Says } from "../system/user-code/says.ts";
 import { expectSteps } from "../system/user-code/user-code-error.ts";
 import type { CallOf } from "./call.ts";
@@ -39,6 +38,8 @@ export interface FunctionProgram<Given extends Arguments = Arguments> extends Sa
   readonly measures?: readonly string[];
   /** Set by `workflow`: the program runs on the scenario's workflow library. */
   readonly isWorkflow?: boolean;
+  /** The program runs an async function, which accepts any arguments. @internal */
+  readonly isAsync?: boolean;
   /**
    * The code. Its return value goes to the caller of the method. The simulator may replay it from the start,
    * so it must be deterministic: it reads the time, samples random numbers and stores data only through
@@ -53,21 +54,11 @@ export const PROGRAM_FIELDS: readonly (keyof FunctionProgram)[] = [
   "arguments",
   "measures",
   "isWorkflow",
+  "isAsync",
   "run",
 ];
 
 export type Functions = Readonly<Record<string, FunctionProgram>>;
-
-/** Declares function code by name. A module passed to `--load` exports the result as its default. */
-export const defineFunctions = <Given extends Readonly<Record<string, unknown>>>(
-  functions: {
-    readonly [Name in keyof Given]: FunctionProgram<Given[Name] extends Arguments ? Given[Name] : Arguments>;
-  },
-): { readonly functions: Functions } => {
-  for (const [name, program] of Object.entries<object>(functions ?? {}))
-    warnOfMisspeltFields(`the function "${name}"`, program, PROGRAM_FIELDS);
-  return { functions: functions as unknown as Functions };
-};
 
 /** The arguments of one execution of a program. */
 export interface RunArguments extends Pick<CallOf, "value" | "request" | "variables" | "method"> {
@@ -75,7 +66,7 @@ export interface RunArguments extends Pick<CallOf, "value" | "request" | "variab
 }
 
 /** The part of `CallOf` that is the same for all programs of an application. */
-export type ProgramEnvironment = Pick<CallOf, "workflows" | "store">;
+export type ProgramEnvironment = Pick<CallOf, "workflows" | "store" | "seed">;
 
 const ALONE: ProgramEnvironment = { workflows: WORKFLOW_DEFAULTS, store: undefined };
 

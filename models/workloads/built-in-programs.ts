@@ -4,12 +4,12 @@
  */
 
 import { MILLISECOND, SECOND } from "../../sim/units.ts";
-import { defineFunctions } from "../functions/functions.ts";
 import { type ObjectsOptions, RELEASED_DEFECTS } from "../libraries/objects/replay.ts";
 import { vacuumLeased } from "../libraries/queue/leases.ts";
 import { popMessage, pushMessage, vacuumedTags } from "../libraries/queue/measured.ts";
 import { popWaiting, UNSEEN } from "../libraries/queue/queue.ts";
 import { restart } from "../libraries/workflows/restart.ts";
+import { defineFunctions } from "../public/define-functions.ts";
 import { consumeFromLog, produceToLog } from "./log-consumers.ts";
 import { MOVIE } from "./movie.ts";
 import { consumeFromPulsar, consumeFromSqs, produceToPulsar, produceToSqs } from "./queue-clients.ts";

@@ -11,9 +11,9 @@ import { afterAll, expect, test } from "vitest";
 import { runReplication } from "../../experiments/run/replication.ts";
 import { useFunctions } from "../../models/applications/program-registry.ts";
 import { choose, measured, now } from "../../models/boki/client/log-api.ts";
-import { defineFunctions } from "../../models/functions/functions.ts";
 import { openObjects } from "../../models/libraries/objects/objects.ts";
 import type { ObjectsOptions } from "../../models/libraries/objects/replay.ts";
+import { defineFunctions } from "../../models/public/define-functions.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const ACCOUNTS = 8;

@@ -29,6 +29,7 @@ export function deploymentOf(scenario: ApplicationScenario, options: RunOptions)
     history,
     seriesIntervalNanos,
     programs: functionPrograms({
+      seed,
       workflows: scenario.workflows,
       store: application.stores.find(({ kind }) => kind === "dynamodb")?.name,
     }),

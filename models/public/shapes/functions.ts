@@ -29,6 +29,7 @@ const PROGRAM = withRule<FunctionProgram>(
       ),
     ),
     isWorkflow: flag,
+    isAsync: flag,
     run,
   }),
   ({ description, says }) =>

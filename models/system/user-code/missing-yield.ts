@@ -41,19 +41,22 @@ export function withYieldCheck<Functions extends object>(functions: Functions, p
 export function checkYields<Request, Value, Result>(
   who: string,
   program: () => Generator<Request, Value, Result>,
+  isAsync = false,
 ): Generator<Request, Value, Result> {
-  return new CheckedProgram(who, program) as unknown as Generator<Request, Value, Result>;
+  return new CheckedProgram(who, program, isAsync) as unknown as Generator<Request, Value, Result>;
 }
 
 /** The generator of `checkYields`. It is a class because another level of generators is slower. */
 class CheckedProgram<Request, Value, Result> {
   readonly #who: string;
+  readonly #isAsync: boolean;
   readonly #program: () => Generator<Request, Value, Result>;
   readonly #own: WatchedGenerator[] = [];
   readonly #results: Result[] = [];
   #steps: Generator<Request, Value, Result> | undefined;
 
-  constructor(who: string, program: () => Generator<Request, Value, Result>) {
+  constructor(who: string, program: () => Generator<Request, Value, Result>, isAsync: boolean) {
+    this.#isAsync = isAsync;
     this.#who = who;
     this.#program = program;
   }
@@ -72,9 +75,10 @@ class CheckedProgram<Request, Value, Result> {
     }
     if (step.done === true && own.length > 0) {
       const name = WatchedGenerator.nameOf(own[0]!);
-      this.throw(
-        userCodeError(`${this.#who} calls ${name}(...) without "yield*", so the call has no effect`),
-      );
+      const problem = this.#isAsync
+        ? `the generator ${name}(...), which has no effect in an async function; use the ${name} of its context`
+        : `${name}(...) without "yield*", so the call has no effect`;
+      this.throw(userCodeError(`${this.#who} calls ${problem}`));
     }
     return step;
   }

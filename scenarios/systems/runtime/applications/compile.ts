@@ -63,6 +63,18 @@ export function compileApplication(
 const numbersOf = (names: readonly string[]): Readonly<Record<string, number>> =>
   Object.fromEntries(names.map((name, number) => [name, number]));
 
+/** Lets a program call another by its own name, as it does in a test, if exactly one method runs that program. */
+function methodsByProgram({ functions }: ApplicationFields): Record<string, number> {
+  const runs = Object.values(functions)
+    .flatMap(({ methods }) => Object.values(methods))
+    .flatMap(({ steps }, method) =>
+      steps.flatMap(({ run }) => (run ? [[run.program, method] as const] : [])),
+    );
+  const methods = new Map<string, number | undefined>();
+  for (const [program, method] of runs) methods.set(program, methods.has(program) ? undefined : method);
+  return Object.fromEntries(runs.filter(([program]) => methods.get(program) !== undefined));
+}
+
 type StoreFields = ApplicationFields["stores"][string];
 
 const kindOf = ({ kind, latency, concurrency }: StoreFields): Pick<StoreSpec, "kind" | "measured"> =>
@@ -101,7 +113,7 @@ class Compiler {
       }
     });
     this.names = {
-      methods: numbersOf(this.methods.map(({ name }) => name)),
+      methods: { ...methodsByProgram(fields), ...numbersOf(this.methods.map(({ name }) => name)) },
       stores: Object.fromEntries(
         Object.entries(fields.stores).map(([name, store], number) => [name, { number, ...kindOf(store) }]),
       ),
@@ -482,7 +494,7 @@ class Compiler {
       this.report(path, `there is no program "${program}"${near}${own}`);
     }
     const names = Object.keys(found?.arguments ?? {});
-    for (const name of found === undefined ? [] : Object.keys(given)) {
+    for (const name of found === undefined || found.isAsync ? [] : Object.keys(given)) {
       if (names.includes(name)) continue;
       const others = names.length === 0 ? "; it takes no arguments" : suggestion(name, names, "it has");
       this.report([...path, "with", name], `${program} has no argument "${name}"${others}`);

@@ -1,0 +1,93 @@
+/** Turns async functions into programs (docs/guides/functions.md). */
+
+import { RequestError } from "../boki/client/log-api.ts";
+import type { CallOf } from "../functions/call.ts";
+import type { Arguments, FunctionProgram } from "../functions/functions.ts";
+import type { FunctionSteps } from "../functions/requests.ts";
+import { TransactionAborted } from "../libraries/workflows/invocation.ts";
+import { workflow } from "../libraries/workflows/workflow.ts";
+import { showValue } from "../system/operations/show-value.ts";
+import { isSteps } from "../system/user-code/missing-yield.ts";
+import { atSite } from "../system/user-code/source-line.ts";
+import { userCodeError } from "../system/user-code/user-code-error.ts";
+import { activate, awaiting } from "./activation.ts";
+import { type Context, contextOf, type Data } from "./context.ts";
+import { type Flow, runFlow } from "./flow.ts";
+import { isMisuse } from "./promised.ts";
+import type { Scope } from "./scope.ts";
+
+/** An async function. It takes and returns plain data. */
+export type Handler<Input = Data, Output = unknown> = (context: Context, input: Input) => Promise<Output>;
+
+/** The body of an async workflow. Operations on `context` are repeated when the workflow is re-executed. */
+export type WorkflowHandler<Input = Data, Output = unknown> = (
+  flow: Flow,
+  input: Input,
+  context: Context,
+) => Promise<Output>;
+
+/** The result of `workflow(async ...)`. */
+export interface AsyncWorkflow<Input = Data, Output = unknown> extends FunctionProgram {
+  /** Carries the types of the input and the result. It does not exist at run time. */
+  readonly signature?: (input: Input) => Output;
+}
+
+/** Whether a definition is meant as a `Handler`. A generator function is a program that lacks its object. */
+export const isHandler = (definition: unknown): definition is Handler =>
+  typeof definition === "function" && !/Generator/.test(Object.prototype.toString.call(definition));
+
+export const asyncProgram = (handler: Handler): FunctionProgram => ({
+  description: "An async function.",
+  isAsync: true,
+  run: (given, call) =>
+    activate(nameOf(call), call.seed!, (activation) =>
+      runHandler(activation.scope, () => handler(contextOf(activation), inputOf(call.value, given))),
+    ),
+});
+
+export function asyncWorkflow(handler: WorkflowHandler): FunctionProgram {
+  const description = "An async workflow.";
+  const programFor = (call: CallOf): FunctionProgram =>
+    workflow<Arguments>({
+      description,
+      run: (steps, given, input) =>
+        activate(nameOf(call), call.seed!, (activation) =>
+          runFlow(activation, steps, (flow) =>
+            runHandler(activation.scope, () => handler(flow, inputOf(input, given), contextOf(activation))),
+          ),
+        ),
+    });
+  return {
+    description,
+    isAsync: true,
+    isWorkflow: true,
+    run: (given, call) => programFor(call).run(given, call),
+  };
+}
+
+const nameOf = ({ program }: CallOf): string => program ?? "a function";
+
+/** A client of a scenario passes no value, so the function gets the numbers of its step's `with`. */
+const inputOf = (value: unknown, given: Arguments): unknown =>
+  value === undefined && Object.keys(given).length > 0 ? { ...given } : value;
+
+function* runHandler(scope: Scope, code: () => Promise<unknown>): FunctionSteps<unknown> {
+  let value: unknown;
+  try {
+    value = yield* awaiting(code);
+  } catch (error) {
+    if (error instanceof RequestError || error instanceof TransactionAborted || isBug(error)) throw error;
+    if (!(error instanceof Error)) throw new RequestError(showValue(error));
+    throw atSite(new RequestError(error.message), error);
+  }
+  if (isSteps(value))
+    throw userCodeError(`${scope.who} returned a generator; use the methods of its context`);
+  scope.expectAwaited();
+  return value;
+}
+
+/** These errors end the run. If they only failed the call, a test that tolerates failed calls would hide them. */
+const isBug = (error: unknown): boolean =>
+  [TypeError, ReferenceError, RangeError, SyntaxError].some((kind) => error instanceof kind) ||
+  (error instanceof Error && error.name === "AssertionError") ||
+  isMisuse(error);

@@ -1,0 +1,195 @@
+/**
+ * The event loop of one piece of async code: a call of a function, or the body of a test.
+ *
+ * The scope runs one callback at a time, such as the settling of a promise or a timer, and then all the microtasks
+ * that follow from it. Nothing else runs meanwhile, so the code depends only on the order of these callbacks. If its
+ * process crashes, the scope is dropped: its promises never settle, and no `finally` block runs.
+ */
+
+import type { RandomStream } from "../../sim/random/streams.ts";
+import type { Nanos } from "../../sim/units.ts";
+import type { Outcome } from "../system/operations/trace.ts";
+import { atSite, type Site } from "../system/user-code/source-line.ts";
+import { userCodeError } from "../system/user-code/user-code-error.ts";
+import { Timers } from "./timers.ts";
+
+/** The part that depends on Node.js (scenarios/sandbox/). Its globals act on `runningScope()`. */
+export interface Sandbox {
+  /** Runs a callback, and all the microtasks that follow from it. */
+  run(scope: Scope, callback: () => void): void;
+  /** Called after each `run`, when no scope is running. */
+  afterRun(): void;
+}
+
+let sandbox: Sandbox | undefined;
+let running: Scope | undefined;
+
+export function useSandbox(given: Sandbox | undefined): void {
+  sandbox = given;
+}
+
+/** Returns the scope whose code is running. */
+export const runningScope = (): Scope | undefined => running;
+
+/** An operation whose promise the code has received. */
+interface Promised {
+  readonly name: string;
+  readonly site: Site;
+  isAwaited: boolean;
+  isSettled: boolean;
+}
+
+/** A promise that notices whether anything waits for it. `await` calls `then`, because this is a subclass. */
+class WatchedPromise<Value> extends Promise<Value> {
+  static override readonly [Symbol.species] = Promise;
+  #promised: Promised | undefined;
+
+  static of<Value>(
+    promised: Promised,
+    executor: ConstructorParameters<typeof Promise<Value>>[0],
+  ): Promise<Value> {
+    const promise = new WatchedPromise<Value>(executor);
+    promise.#promised = promised;
+    return promise;
+  }
+
+  // biome-ignore lint/suspicious/noThenProperty: this class is a promise.
+  override then<A = Value, B = never>(
+    onValue?: ((value: Value) => A | PromiseLike<A>) | null,
+    onError?: ((reason: unknown) => B | PromiseLike<B>) | null,
+  ): Promise<A | B> {
+    if (this.#promised !== undefined) this.#promised.isAwaited = true;
+    return super.then(onValue, onError);
+  }
+}
+
+export class Scope {
+  /** Names the code in messages. */
+  readonly who: string;
+  readonly timers: Timers = new Timers();
+  nowNanos: Nanos = 0;
+  /** Set when the code has ended. Callbacks that are still pending never run. */
+  isOver = false;
+  /** Whether a race, a timer or an error may have made the code stop waiting for an operation on purpose. */
+  mayAbandon = false;
+  /** The latest operation, which locates a mistake that has no line of its own. */
+  latest: Site = {};
+  private failure: { readonly error: unknown } | undefined;
+  private readonly inbox: (() => void)[] = [];
+  private readonly unfinished = new Set<Promised>();
+  private readonly createStream: () => RandomStream;
+  private stream: RandomStream | undefined;
+
+  constructor(who: string, createStream: () => RandomStream) {
+    this.who = who;
+    this.createStream = createStream;
+  }
+
+  get random(): RandomStream {
+    return (this.stream ??= this.createStream());
+  }
+
+  post(callback: () => void): void {
+    this.inbox.push(callback);
+  }
+
+  /** Calls async code, and later `done` with its outcome. */
+  start(code: () => unknown, done: (outcome: Outcome) => void): void {
+    this.post(() => {
+      (async () => code())().then(
+        (value) => this.post(() => done({ value })),
+        (error: unknown) => this.post(() => done({ error })),
+      );
+    });
+  }
+
+  /** Ends the whole run with an error that the code cannot catch. */
+  fail(error: unknown): void {
+    this.failure ??= { error };
+  }
+
+  /** Like `fail`, for a mistake in the user's code. `problem` continues a sentence about the code. */
+  misuse(problem: string, site: Site): void {
+    this.fail(atSite(userCodeError(`${this.who} ${problem}`), site));
+  }
+
+  /** Runs callbacks and due timers until the code has to wait or has ended. Throws the error of `fail`. */
+  run(): void {
+    if (sandbox === undefined)
+      throw userCodeError(
+        `${this.who} is an async function, which cannot run here; use "bokisim run", or a generator`,
+      );
+    while (!this.isOver && this.failure === undefined) {
+      const callback = this.inbox.shift() ?? this.timers.takeDue(this.nowNanos)?.callback;
+      if (callback === undefined) return;
+      running = this;
+      try {
+        sandbox.run(this, callback);
+      } finally {
+        running = undefined;
+      }
+      sandbox.afterRun();
+    }
+    if (this.failure !== undefined) throw this.failure.error;
+  }
+
+  /**
+   * Whether the code may start an operation now. Otherwise it has outlived its call, or another call has resumed it
+   * through a promise that both share.
+   */
+  admits(name: string, site: Site): boolean {
+    if (running !== this) running?.misuse(`resumed ${name}(...) of another call. ${NOTHING_SHARED}`, site);
+    return running === this && !this.isOver;
+  }
+
+  /** Returns the promise of an operation. `begin` receives the function that settles it. */
+  promise<Value>(
+    name: string,
+    site: Site,
+    begin: (settle: (outcome: Outcome) => void) => void,
+  ): Promise<Value> {
+    const promised: Promised = { name, site, isAwaited: false, isSettled: false };
+    this.unfinished.add(promised);
+    this.latest = site;
+    let settle!: (outcome: Outcome) => void;
+    const promise = WatchedPromise.of<Value>(promised, (resolve, reject) => {
+      settle = (outcome) =>
+        this.post(() => {
+          promised.isSettled = true;
+          if (promised.isAwaited) this.unfinished.delete(promised);
+          if (!("error" in outcome)) return resolve(outcome.value as Value);
+          // The code may now skip the `await` of another operation, as it skips any other statement.
+          this.unfinished.clear();
+          this.mayAbandon = true;
+          reject(outcome.error);
+        });
+    });
+    begin(settle);
+    return promise;
+  }
+
+  /** Call it when the code has returned. Fails if the code has forgotten an `await`. */
+  expectAwaited(): void {
+    const unfinished = [...this.unfinished];
+    const ignored = unfinished.find(({ isAwaited }) => !isAwaited);
+    const open = this.mayAbandon ? undefined : unfinished.find(({ isSettled }) => !isSettled);
+    if (ignored !== undefined)
+      this.misuse(`never awaits ${ignored.name}(...); add the missing "await"`, ignored.site);
+    else if (open !== undefined)
+      this.misuse(
+        `returned while ${open.name}(...) was still running; add the missing "await" to the code that calls it`,
+        open.site,
+      );
+  }
+
+  /** Fails because the code waits although it has no operation and no timer. */
+  failAsStuck(): void {
+    this.misuse(
+      `awaits a promise that no simulated operation or timer can settle. ${NOTHING_SHARED}`,
+      this.latest,
+    );
+  }
+}
+
+const NOTHING_SHARED =
+  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O";

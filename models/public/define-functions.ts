@@ -1,0 +1,56 @@
+/** The exported `defineFunctions` and `workflow`. Both accept async functions as well as generators. */
+
+import type { Data } from "../async/context.ts";
+import {
+  type AsyncWorkflow,
+  asyncProgram,
+  asyncWorkflow,
+  type Handler,
+  isHandler,
+  type WorkflowHandler,
+} from "../async/handlers.ts";
+import {
+  type Arguments,
+  type FunctionProgram,
+  type Functions,
+  PROGRAM_FIELDS,
+} from "../functions/functions.ts";
+import * as workflows from "../libraries/workflows/workflow.ts";
+import { warnOfMisspeltFields } from "../system/user-code/option-names.ts";
+import { WORKFLOW } from "./shapes/functions.ts";
+import { conform } from "./shapes/shape.ts";
+
+/**
+ * Declares function code by name: async functions, workflows and generator programs. A module passed to `--load`
+ * exports the result as its default.
+ */
+export const defineFunctions = <Given extends Readonly<Record<string, unknown>>>(
+  functions: {
+    readonly [Name in keyof Given]:
+      | FunctionProgram<Given[Name] extends Arguments ? Given[Name] : Arguments>
+      | Handler;
+  },
+): { readonly functions: Functions } => {
+  const entries = Object.entries<object>(functions ?? {});
+  for (const [name, program] of entries)
+    warnOfMisspeltFields(`the function "${name}"`, program, PROGRAM_FIELDS);
+  if (!entries.some(([, each]) => isHandler(each))) return { functions: functions as unknown as Functions };
+  return {
+    functions: Object.fromEntries(
+      entries.map(([name, each]) => [name, isHandler(each) ? asyncProgram(each) : (each as FunctionProgram)]),
+    ),
+  };
+};
+
+/** Turns an async function, or an object with a generator, into a workflow whose effects happen exactly once. */
+export function workflow<Input = Data, Output = void>(
+  handler: WorkflowHandler<Input, Output>,
+): AsyncWorkflow<Input, Output>;
+export function workflow<const Given extends Arguments>(
+  program: workflows.WorkflowProgram<Given>,
+): FunctionProgram<Given>;
+export function workflow(program: WorkflowHandler | workflows.WorkflowProgram<Arguments>): FunctionProgram {
+  if (isHandler(program)) return asyncWorkflow(program as WorkflowHandler);
+  const given = program as workflows.WorkflowProgram<Arguments>;
+  return workflows.workflow(conform(WORKFLOW, given, { owner: "a workflow", path: "" }));
+}

@@ -1,0 +1,87 @@
+/** Reports what async code must not do, with its source line: real I/O, and errors that nothing handles. */
+
+import { createHook } from "node:async_hooks";
+import { runningScope, type Scope } from "../../models/async/scope.ts";
+import { showValue } from "../../models/system/operations/show-value.ts";
+import { captureSite, framesOfUser } from "../../models/system/user-code/source-line.ts";
+import type { AnyFunction, Patches } from "./patches.ts";
+
+/** Node's resources for I/O. Others, such as those of zlib, also exist during synchronous calls. */
+const REAL_IO =
+  /^(FSREQ|FILEHANDLE|FSEVENT|STATWATCHER|TCP|UDP|TLS|HTTP|PIPECONNECT|GETADDRINFO|GETNAMEINFO|QUERY|PROCESS|WORKER$)/;
+const REAL_TIMER = /^(Timeout|Immediate)$/;
+/** Node's own frames come before the user's. */
+const FRAMES = 50;
+
+const reportIo = (scope: Scope, what: string): void =>
+  scope.misuse(
+    `starts real I/O (${what}), which a simulation cannot wait for or repeat; use the operations of bokisim, or a fake`,
+    captureSite(FRAMES),
+  );
+
+const hook = createHook({
+  init(_id, type) {
+    const scope = type === "PROMISE" ? undefined : runningScope();
+    if (scope === undefined) return;
+    if (REAL_IO.test(type)) reportIo(scope, type);
+    else if (REAL_TIMER.test(type))
+      scope.misuse(
+        "starts a real timer, through a timer function that was saved before the run or is not simulated; call the global setTimeout",
+        captureSite(FRAMES),
+      );
+  },
+  // Saves time on the versions of Node.js that have this option.
+  ...({ trackPromises: false } as object),
+});
+
+/** A test may have replaced `fetch` with a fake. */
+const realFetch = globalThis.fetch;
+
+function reportUnhandled(scope: Scope, what: string, thrown: unknown): void {
+  const site = thrown instanceof Error && framesOfUser(thrown).length > 0 ? thrown : scope.latest;
+  scope.misuse(`has ${what}, which would end a real process: ${showValue(thrown)}`, site);
+}
+
+/** Runs a callback of the event loop. An exception must not reach Node, which would end the real process. */
+export function runCallback(scope: Scope, callback: AnyFunction, given: readonly unknown[] = []): void {
+  try {
+    callback(...given);
+  } catch (error) {
+    reportUnhandled(scope, "an uncaught exception", error);
+  }
+}
+
+/** Returns the function that stops watching. The patches are restored by their owner. */
+export function watchForMistakes(patches: Patches): () => void {
+  patches.simulate(process, "emit", (scope, given, real) => {
+    if (given[0] !== "unhandledRejection") return real(...given);
+    reportUnhandled(scope, "an unhandled rejection", given[1]);
+    return true;
+  });
+  for (const [owner, name] of [
+    [process, "nextTick"],
+    [globalThis, "queueMicrotask"],
+  ] as const)
+    patches.simulate(owner, name, (scope, [callback, ...given], real) =>
+      real(() => runCallback(scope, callback, given)),
+    );
+  if (globalThis.fetch === realFetch)
+    patches.simulate(globalThis, "fetch", (scope) => {
+      reportIo(scope, "fetch");
+      return new Promise(() => {});
+    });
+  // These end a wait early on purpose, so an operation that is still running was not forgotten.
+  for (const name of ["race", "any"])
+    patches.simulate(Promise, name, (scope, given, real) => {
+      scope.mayAbandon = true;
+      return real(...given);
+    });
+  patches.simulate(Promise, "all", (scope, given, real) =>
+    (real(...given) as Promise<unknown>).catch((error: unknown) => {
+      scope.mayAbandon = true;
+      throw error;
+    }),
+  );
+  hook.enable();
+  return () => hook.disable();
+}

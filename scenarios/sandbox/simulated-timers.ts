@@ -1,0 +1,131 @@
+/** Node's timer functions, on the virtual clock of the running scope. */
+
+import timers from "node:timers";
+import timerPromises from "node:timers/promises";
+import { promisify } from "node:util";
+import type { Scope } from "../../models/async/scope.ts";
+import type { Timer } from "../../models/async/timers.ts";
+import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import type { AnyFunction, Patches } from "./patches.ts";
+
+/** The pending timers that code has converted to a number, as it may before it clears them. */
+const numbered = new WeakMap<Scope, SimulatedTimeout[]>();
+
+/** Has the methods of Node's `Timeout`. A function's process stays alive anyway, so `unref` has no effect. */
+class SimulatedTimeout {
+  readonly #scope: Scope;
+  readonly #nanos: Nanos;
+  readonly #fire: () => void;
+  #timer: Timer | undefined;
+
+  constructor(scope: Scope, nanos: Nanos, repeats: boolean, callback: AnyFunction, given: unknown[]) {
+    if (typeof callback !== "function") throw new TypeError("the callback of a timer must be a function");
+    this.#scope = scope;
+    this.#nanos = nanos;
+    this.#fire = () => {
+      if (repeats) this.refresh();
+      scope.mayAbandon = true;
+      callback(...given);
+    };
+    this.refresh();
+  }
+
+  refresh(): this {
+    this.close();
+    this.#timer = this.#scope.timers.add(this.#scope.nowNanos + this.#nanos, this.#fire);
+    return this;
+  }
+
+  close(): this {
+    if (this.#timer !== undefined) this.#scope.timers.remove(this.#timer);
+    return this;
+  }
+
+  ref(): this {
+    return this;
+  }
+
+  unref(): this {
+    return this;
+  }
+
+  hasRef(): boolean {
+    return true;
+  }
+
+  [Symbol.toPrimitive](): number {
+    const known = numbered.get(this.#scope) ?? [];
+    numbered.set(this.#scope, known);
+    return known.includes(this) ? known.indexOf(this) + 1 : known.push(this);
+  }
+}
+
+/** As in Node, a delay is a whole number of milliseconds, and 1 ms if it is out of range. */
+function nanosOf(millis: unknown): Nanos {
+  const number = Number(millis);
+  return (number >= 1 && number < 2 ** 31 ? Math.trunc(number) : 1) * MILLISECOND;
+}
+
+function sleep(
+  scope: Scope,
+  nanos: Nanos,
+  value: unknown,
+  { signal }: { signal?: AbortSignal } = {},
+): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    const abort = (): void => {
+      timer.close();
+      const error = new Error("The operation was aborted", { cause: signal!.reason });
+      reject(Object.assign(error, { name: "AbortError", code: "ABORT_ERR" }));
+    };
+    const fire = (): void => {
+      signal?.removeEventListener("abort", abort);
+      resolve(value);
+    };
+    const timer = new SimulatedTimeout(scope, nanos, false, fire, []);
+    if (signal?.aborted) abort();
+    else signal?.addEventListener("abort", abort, { once: true });
+  });
+}
+
+export const TIMER_NAMES: readonly string[] = ["Timeout", "Interval", "Immediate"].flatMap((kind) => [
+  `set${kind}`,
+  `clear${kind}`,
+]);
+
+export function simulateTimers(patches: Patches): void {
+  patches.simulate(timerPromises, "setTimeout", (scope, [millis, value, options]) =>
+    sleep(scope, nanosOf(millis), value, options),
+  );
+  patches.simulate(timerPromises, "setImmediate", (scope, [value, options]) =>
+    sleep(scope, 0, value, options),
+  );
+  for (const owner of [globalThis, timers]) {
+    for (const name of ["setTimeout", "setInterval"])
+      patches.simulate(
+        owner,
+        name,
+        (scope, [callback, millis, ...given]) =>
+          new SimulatedTimeout(scope, nanosOf(millis), name === "setInterval", callback, given),
+      );
+    patches.simulate(
+      owner,
+      "setImmediate",
+      (scope, [callback, ...given]) => new SimulatedTimeout(scope, 0, false, callback, given),
+    );
+    for (const name of ["setTimeout", "setImmediate"] as const)
+      Object.defineProperty(owner[name], promisify.custom, { value: timerPromises[name] });
+    for (const name of ["clearTimeout", "clearInterval", "clearImmediate"])
+      patches.simulate(owner, name, (scope, [timer]) => {
+        if (timer instanceof SimulatedTimeout) timer.close();
+        else if (typeof timer !== "object") numbered.get(scope)?.[Number(timer) - 1]?.close();
+      });
+  }
+  patches.simulate(AbortSignal, "timeout", (scope, [millis]) => {
+    const controller = new AbortController();
+    const abort = (): void =>
+      controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));
+    new SimulatedTimeout(scope, nanosOf(millis), false, abort, []);
+    return controller.signal;
+  });
+}

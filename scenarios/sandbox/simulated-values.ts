@@ -1,0 +1,81 @@
+/** Clocks and random numbers that depend only on the running scope. */
+
+import nodeCrypto from "node:crypto";
+import { runningScope, type Scope } from "../../models/async/scope.ts";
+import { captureSite } from "../../models/system/user-code/source-line.ts";
+import { MILLISECOND, SECOND } from "../../sim/units.ts";
+import type { Patches } from "./patches.ts";
+
+/** The date at virtual time 0. */
+const EPOCH_MILLIS = Date.UTC(2025, 0, 1);
+/** Code that reads the clock this often at one instant is waiting for it to advance, which it never will. */
+const READINGS_MAX = 1_000_000;
+
+let readings = 0;
+let lastNanos = 0;
+
+function nanosOf(scope: Scope): number {
+  readings = scope.nowNanos === lastNanos ? readings + 1 : 0;
+  lastNanos = scope.nowNanos;
+  if (readings <= READINGS_MAX) return scope.nowNanos;
+  readings = 0;
+  scope.misuse(
+    "waits for the clock in a loop, but simulated time passes only while code awaits an operation or a timer",
+    captureSite(),
+  );
+  throw new Error("simulated time is not advancing");
+}
+
+const millisOf = (scope: Scope): number => EPOCH_MILLIS + Math.floor(nanosOf(scope) / MILLISECOND);
+
+export function simulateClocks(patches: Patches): void {
+  patches.simulate(Date, "now", millisOf);
+  const date = new Proxy(Date, {
+    construct(real, given, target) {
+      const scope = given.length === 0 ? runningScope() : undefined;
+      return Reflect.construct(
+        real,
+        scope === undefined ? given : [millisOf(scope)],
+        target === date ? real : target,
+      );
+    },
+    apply: (): string => String(new date()),
+  }) as DateConstructor;
+  patches.set(globalThis, "Date", date);
+  patches.simulate(performance, "now", (scope) => nanosOf(scope) / MILLISECOND);
+  patches.simulate(process.hrtime, "bigint", (scope) => BigInt(nanosOf(scope)));
+  patches.simulate(process, "hrtime", (scope, [[seconds, nanos] = [0, 0]]) => {
+    const elapsed = nanosOf(scope) - seconds * SECOND - nanos;
+    return [Math.floor(elapsed / SECOND), elapsed % SECOND];
+  });
+}
+
+function fill<View extends ArrayBufferView>({ random }: Scope, view: View): View {
+  const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
+  for (let i = 0; i < bytes.length; i++) bytes[i] = random.below(256);
+  return view;
+}
+
+/** Returns a version 4 UUID. */
+const uuidOf = ({ random }: Scope): string =>
+  "xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx".replaceAll(/[xy]/g, (digit) =>
+    (digit === "x" ? random.below(16) : 8 + random.below(4)).toString(16),
+  );
+
+export const CRYPTO_NAMES: readonly string[] = ["randomUUID", "randomBytes", "randomInt"];
+
+export function simulateRandomness(patches: Patches): void {
+  patches.simulate(Math, "random", ({ random }) => random.uniform());
+  patches.simulate(nodeCrypto.webcrypto, "randomUUID", uuidOf);
+  patches.simulate(nodeCrypto.webcrypto, "getRandomValues", (scope, [view]) => fill(scope, view));
+  patches.simulate(nodeCrypto, "randomUUID", uuidOf);
+  patches.simulate(nodeCrypto, "randomBytes", (scope, [size, callback]) => {
+    const bytes = fill(scope, Buffer.alloc(size));
+    return callback === undefined ? bytes : scope.post(() => callback(null, bytes));
+  });
+  patches.simulate(nodeCrypto, "randomInt", (scope, given) => {
+    const [max, min = 0] = given.filter((each) => typeof each === "number").reverse() as [number, number?];
+    const value = min + Math.floor(scope.random.uniform() * (max - min));
+    return typeof given.at(-1) === "function" ? scope.post(() => given.at(-1)(undefined, value)) : value;
+  });
+}
