@@ -69,6 +69,8 @@ function hasConstantLoad(scenario: AnyScenario, timelines: readonly Timeline[], 
     ...systemOf(scenario).countedOperations(scenario),
     ...timelines.map((each) => each.operation),
   ];
+  const loads = names.flatMap((name) => systemOf(scenario).offeredLoad(scenario, name));
+  if (loads.some(({ isLimited }) => isLimited)) return false;
   const endNanos = scenario.warmupNanos + scenario.durationNanos;
   return names.every((name) =>
     demandFor(scenario, name).every(

@@ -57,6 +57,8 @@ export interface ClientsConfig {
   readonly own?: RequestSpec;
   /** When the load stops, counted from the end of start-up. Default: never. */
   readonly stopNanos?: Nanos;
+  /** The load stops after this many requests, not counting retries. Default: unlimited. */
+  readonly requestsMax?: number;
   /** Default: no timeout and no retries. */
   readonly policy?: CallPolicy;
 }

@@ -207,7 +207,7 @@ export function addClients(
     ({ entry, method }, number): Entry =>
       entry === "web" ? { targets: webServers, number } : entryOf(method),
   );
-  return clients.map(({ name, load, mix, own, stopNanos, policy }, index) => {
+  return clients.map(({ name, load, mix, own, stopNanos, requestsMax, policy }, index) => {
     const connections = connectionCount(load);
     const config: ClientConfig = {
       ...(own === undefined
@@ -220,6 +220,7 @@ export function addClients(
       load,
       startNanos,
       stopNanos: stopNanos === undefined ? undefined : startNanos + stopNanos,
+      requestsMax,
       index,
       clients: clients.length,
       policy,

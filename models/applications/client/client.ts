@@ -88,6 +88,7 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
       bornNanos: out.now,
       // Numbering from the boot time keeps responses to an earlier incarnation from matching.
       nextRequest: Math.max(0, Math.floor(out.now / MICROSECOND)),
+      generated: 0,
       held: undefined,
       collectedNanos: Math.max(out.now, startNanos),
       schedule,
@@ -184,10 +185,15 @@ function openingDelay(load: Load, index: number, out: ClientEffects): Nanos {
   return load.generator === "go" ? Math.floor((STALL_INTERVAL * index) / load.clients) : 0;
 }
 
+/** Whether the client generates no more requests. Those that wait for a connection may still be sent. */
+function hasLoadEnded({ isStopped, generated, config }: ClientState): boolean {
+  return isStopped === true || generated === config.requestsMax;
+}
+
 /** Sends the next request of a connection whose timer has fired. */
 function sendDue(state: ClientState, index: number, out: ClientEffects): void {
   const { schedule, connections } = state;
-  if (state.isStopped || hasStopped(schedule, out.now) || connections[index]!.broken) return;
+  if (hasLoadEnded(state) || hasStopped(schedule, out.now) || connections[index]!.broken) return;
   send(state, index, generateRequest(state, index, wakeLane(schedule, index, out.now) ?? out.now, out), out);
 }
 
@@ -206,7 +212,7 @@ function pauseForCollection(state: ClientState, out: ClientEffects): void {
 
 /** Sends the next request of an open loop, or queues it if every connection is busy. */
 function takeArrival(state: ClientState, out: ClientEffects): void {
-  if (state.isStopped) return;
+  if (hasLoadEnded(state)) return;
   const drawn = generateRequest(state, state.nextRequest, out.now, out);
   const index = take(state.free) ?? openConnection(state);
   if (index !== undefined) send(state, index, drawn, out);
@@ -250,6 +256,7 @@ function generateRequest(
 ): GeneratedRequest {
   const { shares } = state;
   const { cursor } = state.schedule;
+  state.generated++;
   let kind = cursor?.operation ?? 0;
   if (cursor === undefined && shares.length > 1) {
     const drawn = out.sample();
@@ -419,7 +426,8 @@ function continueConnection(state: ClientState, index: number, out: ClientEffect
   }
   const bodyNanos = conversation === undefined ? 0 : bodyDelay(conversation, out.now);
   const due = continueLane<ClientTimer>(state.schedule, index, index, out, bodyNanos);
-  if (due !== undefined) send(state, index, generateRequest(state, index, due, out), out);
+  if (due !== undefined && !hasLoadEnded(state))
+    send(state, index, generateRequest(state, index, due, out), out);
 }
 
 // ---- Connections that break -------------------------------------------------------------------------------

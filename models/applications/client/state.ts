@@ -29,6 +29,8 @@ export interface ClientConfig {
   /** Requests start from `startNanos` until `stopNanos`, if that is given. */
   readonly startNanos: Nanos;
   readonly stopNanos: Nanos | undefined;
+  /** The load stops after this many requests, not counting retries and probes. Default: unlimited. */
+  readonly requestsMax?: number | undefined;
   /** This client's index among all `clients`, which keeps request numbers unique. */
   readonly index: number;
   readonly clients: number;
@@ -81,6 +83,8 @@ export interface ClientState extends RetryingCaller {
   /** When this incarnation booted. */
   readonly bornNanos: Nanos;
   nextRequest: number;
+  /** How many requests of the load this incarnation has generated. */
+  generated: number;
   /** Inputs that arrived during the generator's garbage collection; undefined outside a collection. */
   held: Held[] | undefined;
   /** When the last collection began, or else the load. */

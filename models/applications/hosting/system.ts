@@ -118,10 +118,17 @@ const runsUserCode = ({ application }: ApplicationScenario): boolean =>
   application.methods.some(({ code }) => code.some(({ op }) => op === "program"));
 
 function offeredBy(application: Application, clients: ClientsConfig): OfferedLoad {
-  const { name, load, stopNanos } = clients;
-  const rate = "rate" in load ? load.rate : undefined;
+  const { name, load, stopNanos, requestsMax } = clients;
+  const isLimited = requestsMax !== undefined;
+  const rate = "rate" in load && !isLimited ? load.rate : undefined;
   const steps = typeof rate === "object" ? rate : [{ fromNanos: 0, perSecond: rate }];
-  return { name, steps, stopNanos: stopOf(load, 0, stopNanos), requests: requestsOf(application, clients) };
+  return {
+    name,
+    steps,
+    stopNanos: stopOf(load, 0, stopNanos),
+    requests: requestsOf(application, clients),
+    ...(isLimited && { isLimited }),
+  };
 }
 
 /** Returns the operations that measure the clients' requests: all together, then each kind that they make. */

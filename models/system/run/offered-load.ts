@@ -9,10 +9,12 @@ export interface OfferedLoad {
   readonly name: string;
   /**
    * Each step lasts until the next. The rate is undefined for a closed loop, where responses determine it,
-   * and for a replay.
+   * for a replay, and for a limited load.
    */
   readonly steps: readonly { readonly fromNanos: Nanos; readonly perSecond: number | undefined }[];
   readonly stopNanos?: Nanos | undefined;
+  /** The load ends after a number of requests, at a time that only the run determines. */
+  readonly isLimited?: true;
   /**
    * The operations that measure its requests: first all requests together, then each kind. Given only by
    * systems whose functions measure further operations while they handle a request.

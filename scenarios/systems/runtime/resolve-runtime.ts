@@ -59,6 +59,7 @@ export function resolveRuntime(
         ...policyOf(`client-${workload.name}`, workload),
         mix: applications[i]!.mix,
         ...(workload.stop === undefined ? {} : { stopNanos: workload.stop }),
+        ...(workload.requests === undefined ? {} : { requestsMax: workload.requests }),
       }),
     ),
     workflows,

@@ -149,6 +149,15 @@ const workloadFields = z
       description: "When the workload stops, counted from the start of the warm-up.",
       otherwise: "end of the run",
     }).optional(),
+    requests: count(
+      {
+        description:
+          "The workload stops after this many requests, including those of the warm-up. Retries do not count.",
+        otherwise: "unlimited",
+      },
+      0,
+      1_000_000_000,
+    ).optional(),
     ...policyFields,
   })
   .meta({ description: "A group of clients with the same behaviour." });
