@@ -17,10 +17,12 @@ export const scenarioServices: Services = {
         import("../scenarios/format/replay/recording-files.ts"),
       ]);
     const scenario = loadAny(text, file, options);
+    // Only the first variant's history is recorded.
+    const { historyLines, recordCalls } = systemOf(variantsOf(scenario)[0]!.scenario);
     return {
       name: scenario.name,
-      // Only the first variant's history is recorded.
-      hasHistory: systemOf(variantsOf(scenario)[0]!.scenario).historyLines !== undefined,
+      hasHistory: historyLines !== undefined || recordCalls !== undefined,
+      hasSeparateCallHistory: historyLines !== undefined && recordCalls !== undefined,
       lengthNanos: scenario.detectWarmup ? undefined : scenario.warmupNanos + scenario.durationNanos,
       reads: applicationFiles(scenario, file),
       recordings: describeRecordings(scenario.source?.recordings),

@@ -13,8 +13,10 @@ export type RunOptions = Required<ScenarioRunOptions>;
 /** A validated scenario, ready to run. */
 export interface LoadedScenario {
   readonly name: string;
-  /** Whether the scenario uses a log, so that `--history` can record its operations. */
+  /** Whether the scenario uses a log or runs an application, so that `--history` has operations to record. */
   readonly hasHistory: boolean;
+  /** Whether it does both. The calls of its functions then go to a second file. */
+  readonly hasSeparateCallHistory?: boolean;
   /** The length including the warm-up, or undefined if the warm-up is detected automatically. */
   readonly lengthNanos: number | undefined;
   /** The application files that the scenario refers to. */

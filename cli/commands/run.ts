@@ -81,7 +81,7 @@ export function addRun(program: Command, services: Services, finish: (status: nu
     .option("--out <directory>", "output directory (default: out/<scenario name>)", parseDirectory)
     .option(
       "--history <file>",
-      'record all log operations of the first run as JSON Lines, for "bokisim check"',
+      'record the log operations and function calls of the first run as JSON Lines, for "bokisim check"',
     )
     .option("--trace <format>", "write a trace: perfetto (for ui.perfetto.dev) or otlp", traceFormat)
     .option(
@@ -131,7 +131,9 @@ async function run(services: Services, name: string, options: Options): Promise<
     ...(options.variant !== undefined && { variant: options.variant }),
   });
   if (options.history !== undefined && !scenario.hasHistory) {
-    throw new InputError(`--history: ${scenario.name} does not use a log, so there is no history to record`);
+    throw new InputError(
+      `--history: ${scenario.name} has neither a log nor an application, so there is no history to record`,
+    );
   }
   const { lengthNanos = Infinity } = scenario;
   if ((options.traceWindow?.fromNanos ?? 0) >= lengthNanos) {
@@ -159,6 +161,9 @@ async function run(services: Services, name: string, options: Options): Promise<
     options.history === undefined
       ? undefined
       : await openHistory(options.history, { scenario: file, reads, report });
+  const callsFile = scenario.hasSeparateCallHistory ? history?.callsFile : undefined;
+  const calls =
+    callsFile === undefined ? undefined : await openHistory(callsFile, { scenario: file, reads, report });
   // A history or a trace can be too large for the cache.
   const isCached = scenario.runs > 1 && options.history === undefined && trace === undefined;
   return runExperiment<ScenarioResult>(options, {
@@ -182,6 +187,7 @@ async function run(services: Services, name: string, options: Options): Promise<
           if (trace !== undefined) void loadTraceWriters();
         },
         onHistory: history?.take,
+        onCallHistory: calls?.take,
         trace,
         onTrace: (its) => {
           traced = its;
@@ -198,6 +204,11 @@ async function run(services: Services, name: string, options: Options): Promise<
     write: (result) => writeFiles(result, traced, options),
     async close() {
       await history?.close();
+      await calls?.close();
+      if (calls !== undefined && !options.quiet)
+        printToStderr(
+          `History: ${options.history} has the log's operations, and ${callsFile} has the function calls.\n`,
+        );
       // Without this note, users would assume that checking the history covers all runs.
       if (history !== undefined && scenario.runs > 1)
         printToStderr(

@@ -94,6 +94,7 @@ export async function simulate(
       workers: true,
       checked: true,
       onHistory: true,
+      onCallHistory: true,
       trace: true,
       onTrace: true,
       onProgress: true,

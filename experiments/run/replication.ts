@@ -35,6 +35,8 @@ export interface ReplicationSpec {
   readonly mode: "fast" | "checked";
   /** Whether to record the history of client operations and their results. */
   readonly history?: boolean;
+  /** Whether to record the clients' calls of functions, if the system hosts applications. */
+  readonly callHistory?: boolean;
   /** The causal trace to record. Only `runTraced` reads this field. */
   readonly trace?: TraceRequest | undefined;
   /** The approximate number of intervals in the time series. The default suits charts. */
@@ -125,6 +127,8 @@ export interface ReplicationResult {
   readonly requestStatuses?: readonly RequestKindStatus[];
   /** The history, one line per operation. Undefined unless requested. */
   readonly history: readonly string[] | undefined;
+  /** The lines of `System.recordCalls`. Absent unless requested. */
+  readonly callHistory?: readonly string[];
   /** The trace requested by `ReplicationSpec.trace`. */
   readonly trace?: Trace;
 }
@@ -261,6 +265,7 @@ export function startReplication(
   const { anatomy } = sections;
   const system = systemOf(scenario);
   const collector = history ? collectHistory(system, simulation) : undefined;
+  const callLines = spec.callHistory ? system.recordCalls?.(scenario, simulation) : undefined;
   prepare(running, periods);
   simulation.start();
   simulation.run(startUpNanos);
@@ -347,6 +352,7 @@ export function startReplication(
       ...unfinished(unanswered, killed),
       userCodeWarnings: running.userCodeWarnings?.() ?? [],
       history: collector?.lines(startUpNanos),
+      ...(callLines && { callHistory: callLines(startUpNanos) }),
     };
   }
 

@@ -43,8 +43,11 @@ export interface RunOptions extends ThreadOptions {
   readonly checked: boolean;
   /**
    * Called after all runs with the history of the first variant's first replication, one line per operation.
+   * The operations are those of the shared log or, on a system without a log, those of `onCallHistory`.
    */
   readonly onHistory?: ((lines: readonly string[]) => void) | undefined;
+  /** Like `onHistory`, with one line for each call that a client made to an application. */
+  readonly onCallHistory?: ((lines: readonly string[]) => void) | undefined;
   /** The trace to record for the first variant's first replication. `onTrace` receives it after all runs. */
   readonly trace?: TraceRequest | undefined;
   readonly onTrace?: ((trace: Trace) => void) | undefined;
@@ -63,15 +66,26 @@ export async function runScenario(given: AnyScenario, options: RunOptions): Prom
   const variants = variantsOf(scenario);
   const isCheckable = variants.some((variant) => hasInvariants(variant.scenario));
   const mode = options.checked ? "checked" : "fast";
+  const hasLog = systemOf(variants[0]!.scenario).historyLines !== undefined;
   const runs: Run[] = variants.flatMap((variant, i) =>
     Array.from({ length: variant.scenario.replications }, (_, replication) => {
       // Avoids sending the list of all variants with every run.
       const alone: AnyScenario = { ...variant.scenario, variants: [] };
       const seed = variant.scenario.seed + replication;
       const isFirst = i === 0 && replication === 0;
-      const history = isFirst && options.onHistory !== undefined;
+      const history = isFirst && hasLog && options.onHistory !== undefined;
+      const callHistory =
+        isFirst && (options.onCallHistory !== undefined || (!hasLog && options.onHistory !== undefined));
       const trace = isFirst ? options.trace : undefined;
-      const spec = { scenario: alone, seed, replication, mode, history, trace } as const;
+      const spec = {
+        scenario: alone,
+        seed,
+        replication,
+        mode,
+        history,
+        trace,
+        ...(callHistory && { callHistory }),
+      } as const;
       return { variant: variant.name, spec, source: scenario.source };
     }),
   );
@@ -79,7 +93,10 @@ export async function runScenario(given: AnyScenario, options: RunOptions): Prom
   const runsDone = results.filter((each) => each !== undefined).length;
   if (runsDone === 0) throw options.signal!.reason;
   const [first] = results;
-  if (first?.history !== undefined) options.onHistory?.(first.history);
+  if (first !== undefined) {
+    options.onHistory?.(first.history ?? first.callHistory ?? []);
+    options.onCallHistory?.(first.callHistory ?? []);
+  }
   if (first?.trace !== undefined) options.onTrace?.(first.trace);
   const variantResults = variants.flatMap((variant) => {
     const own = results.flatMap((each, i) =>

@@ -5,6 +5,7 @@
 
 import type { Address, Observed, OperationId } from "../../sim/machine.ts";
 import { type InFlight, oldestFirst } from "../../sim/structures/in-flight.ts";
+import type { ClientObservation } from "../applications/client/state.ts";
 import type { WorkerState as LogWorkerState } from "../boki/client/worker.ts";
 import type { Inspected } from "../boki/invariants/context.ts";
 import type { DeploymentView } from "../nightcore/deployment/role-selectors.ts";
@@ -64,8 +65,10 @@ export function runtimePart({ simulation, gateway, nodes }: NightcoreBokiDeploym
 /** The observation kinds that both models emit. They belong to the log if an engine emits them. */
 const BY_ROLE: ReadonlySet<string> = new Set(["callEnded"]);
 
-/** The observation kinds of the runtime. */
-const RUNTIME_KINDS: { readonly [Kind in RuntimeObservation["kind"]]: true } = {
+/** The observation kinds of the runtime and of its clients. */
+const RUNTIME_KINDS: { readonly [Kind in (RuntimeObservation | ClientObservation)["kind"]]: true } = {
+  attemptSent: true,
+  attemptSucceeded: true,
   callAdmitted: true,
   callArrived: true,
   callBegun: true,

@@ -9,6 +9,7 @@
 
 import type { Observed } from "../../sim/machine.ts";
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
+import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Bug } from "./bugs.ts";
 import type { AnyDefinition, Conflict } from "./definition.ts";
@@ -87,6 +88,11 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
   ): Iterable<string>;
   /** The kinds of observation that `historyLines` needs in addition to the clients' events. */
   readonly historyObservations?: readonly string[];
+  /**
+   * Records the clients' calls of functions in a simulation that has not started yet. Returns a function that
+   * formats the calls as lines for `bokisim check`, with times that count from `startNanos`.
+   */
+  recordCalls?(scenario: S, simulation: Simulation): (startNanos: Nanos) => string[];
 
   /** The fault model and case generator behind `fuzz --system`. */
   readonly fuzz?: Fuzzing<C>;

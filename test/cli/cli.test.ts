@@ -213,7 +213,7 @@ describe("run", () => {
   });
 });
 
-test("run rejects --history for a scenario without a log", async () => {
+test("run rejects --history for a scenario without a log or an application", async () => {
   const { status, err } = await ended(["run", "failed.yaml", "--history", "seen.jsonl"]);
   expect({ status, err }).toEqual({
     status: 2,

@@ -4,12 +4,14 @@
  */
 
 import { open, realpath } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { basename, dirname, extname, join } from "node:path";
 import { targetOf, writeAtomically } from "../../../scenarios/format/files/atomic-write.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import { overwritesAny, tryWriting } from "../../output.ts";
 
 export interface HistoryFile {
+  /** The path for a second history, such as `h.calls.jsonl` for `h.jsonl`. A pipe or a device has none. */
+  readonly callsFile: string | undefined;
   readonly take: (lines: readonly string[]) => void;
   /** Writes the lines passed to `take`. Writes nothing if the run did not finish. */
   readonly close: () => Promise<void>;
@@ -58,7 +60,13 @@ export async function openHistory(
     rejectOther("the output of another bokisim command");
   if (target.isReplaced) await tryWriting(dirname(target.file)).catch(reject);
   let taken: readonly string[] | undefined;
+  // A link such as /dev/stdout may be in a directory that is not meant for files.
+  const path = basename(target.file) === basename(file) ? file : target.file;
+  const extension = extname(path);
   return {
+    callsFile: target.isReplaced
+      ? `${path.slice(0, path.length - extension.length)}.calls${extension}`
+      : undefined,
     take(lines) {
       taken = lines;
     },

@@ -52,12 +52,14 @@ import { connectionCount, initialConnections, type Load } from "./load.ts";
 import {
   type ClientConfig,
   type ClientEffects,
+  type ClientObservation,
   type ClientState,
   type ClientTimer,
   COLLECTED,
   COLLECTS,
   type Entry,
   type GeneratedRequest,
+  isWorkload,
   NOTHING,
   STOP,
 } from "./state.ts";
@@ -342,6 +344,13 @@ function sendAttempt(
   if (state.lost.has(connection.server) || !isHealthy(state.health, connection.server))
     out.watch(connection.server);
   out.send(connection.server, message, onLink);
+  if (isWorkload(state.config))
+    out.observe?.({
+      kind: "attemptSent",
+      connection: index,
+      requestKind: kind,
+      input,
+    } satisfies ClientObservation);
 }
 
 /** Each attempt has its own number, so that a late response to an earlier attempt is ignored. */
@@ -358,7 +367,13 @@ function timeOut(state: ClientState, index: number, out: ClientEffects): void {
 function takeResponse(
   state: ClientState,
   from: Address,
-  { exchange, connection: onLink, status, output }: Extract<ApplicationMessage, { kind: "httpResponse" }>,
+  {
+    exchange,
+    connection: onLink,
+    status,
+    output,
+    value,
+  }: Extract<ApplicationMessage, { kind: "httpResponse" }>,
   out: ClientEffects,
 ): void {
   const index = findAwaiting(state, from, exchange, onLink);
@@ -367,6 +382,8 @@ function takeResponse(
     return;
   }
   if (status === 200 && output !== exchange) out.count("client.strangeOutput");
+  if (status === 200 && isWorkload(state.config))
+    out.observe?.({ kind: "attemptSucceeded", request: exchange, value } satisfies ClientObservation);
   endAttempt(state, index, outcomeOf(status), status, out);
 }
 

@@ -4,7 +4,7 @@ import { timerKey } from "../../../sim/events/timer-key.ts";
 import type { Address, OperationId } from "../../../sim/machine.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { ALL_REQUESTS } from "../../system/run/operation-names.ts";
-import { type ClientState, type ClientTimer, NOTHING, STOP } from "./state.ts";
+import { type ClientState, type ClientTimer, isWorkload, NOTHING, STOP } from "./state.ts";
 
 /** A request whose client waits for the response. */
 export interface AwaitedRequest {
@@ -39,7 +39,7 @@ export function awaitedRequests(simulation: Simulation): AwaitedRequest[] {
 /** Ends the scenario's workloads. The workflow restarter, which has an operation of its own, continues. */
 export function stopLoad(simulation: Simulation): void {
   for (const [address, { config }] of clientsOf(simulation))
-    if (config.operation === undefined) fire(simulation, address, STOP);
+    if (isWorkload(config)) fire(simulation, address, STOP);
 }
 
 /** Makes each client that sends this kind of request send one now, if it has an idle connection. */

@@ -42,6 +42,9 @@ export interface ClientConfig {
   readonly healthCheck?: HealthCheckConfig | undefined;
 }
 
+/** Whether the client runs a workload of the scenario, rather than the workflow restarter. */
+export const isWorkload = ({ operation }: ClientConfig): boolean => operation === undefined;
+
 /** A request that has been generated. */
 export interface GeneratedRequest {
   /** Its number in the application. */
@@ -100,6 +103,16 @@ export interface ClientState extends RetryingCaller {
 /** A response, or a connection whose next request is due. */
 type Held = { readonly from: Address; readonly response: HttpResponse } | number;
 type HttpResponse = Extract<ApplicationMessage, { kind: "httpResponse" }>;
+
+/** The attempts of a workload's requests, for its history. Each attempt has its own request number. */
+export type ClientObservation =
+  | {
+      readonly kind: "attemptSent";
+      readonly connection: number;
+      readonly requestKind: number;
+      readonly input: CallInput;
+    }
+  | { readonly kind: "attemptSucceeded"; readonly request: number; readonly value: unknown };
 
 export const COLLECTS = "collects";
 export const COLLECTED = "collected";

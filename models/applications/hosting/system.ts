@@ -8,6 +8,7 @@ import { COSTS } from "../costs.ts";
 import { CLUSTER_SETTINGS, type ClientsConfig } from "../deployment.ts";
 import { NETWORK_SETTINGS } from "../network.ts";
 import { progressDefault } from "../progress/check.ts";
+import { recordCalls } from "./call-history.ts";
 import { type HostFeatures, measurableOperations, requestOperations } from "./measured-operations.ts";
 import { serviceScalingSteps } from "./scaling-steps.ts";
 import type { ApplicationScenario } from "./scenario.ts";
@@ -32,6 +33,7 @@ type SharedMembers = Pick<
   | "runsUserCode"
   | "hasTimedWaits"
   | "progressDefault"
+  | "recordCalls"
   | "presentation"
 >;
 
@@ -95,6 +97,7 @@ export function hostsApplications(host: HostingSystem): SharedMembers {
     coreWaitWarnings,
     runsUserCode,
     progressDefault,
+    recordCalls,
     hasTimedWaits: ({ application: { stores, methods } }) =>
       stores.some(({ measured }) => measured !== undefined) ||
       methods.some(({ code }) => code.some(({ op }) => op === "sleep")),

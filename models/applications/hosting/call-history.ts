@@ -1,0 +1,69 @@
+/**
+ * Records the clients' requests as lines for `bokisim check` (docs/guides/histories.md, "Check your functions").
+ *
+ * An attempt that failed or timed out may have had effects, and may still have them after a retry has returned.
+ * Each attempt is therefore a separate operation, whose outcome is unknown unless the client received status 200.
+ */
+
+import type { Simulation } from "../../../sim/simulation.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import type { ClientObservation } from "../client/state.ts";
+import type { ApplicationScenario } from "./scenario.ts";
+
+interface Call {
+  readonly process: string;
+  readonly operation: string;
+  readonly input: unknown;
+  readonly invokedNanos: Nanos;
+  returned?: { readonly output: unknown; readonly nanos: Nanos };
+}
+
+/** See `System.recordCalls`. */
+export function recordCalls(
+  { application: { requests, variables } }: ApplicationScenario,
+  simulation: Simulation,
+): (startNanos: Nanos) => string[] {
+  const calls = new Map<number, Call>();
+  simulation.addObserver((at, observed, nowNanos) => {
+    const seen = observed as ClientObservation;
+    if (seen.kind === "attemptSent") {
+      const { name, draws } = requests[seen.requestKind]!;
+      const named = draws.map(({ variable }) => [variables[variable], seen.input.variables[variable]]);
+      calls.set(seen.input.request, {
+        process: `${simulation.processes[at]!.name}.${seen.connection}`,
+        operation: name,
+        input: Object.fromEntries(named),
+        invokedNanos: nowNanos,
+      });
+    } else if (seen.kind === "attemptSucceeded") {
+      calls.get(seen.request)!.returned = { output: jsonValueOf(seen.value), nanos: nowNanos };
+    }
+  });
+  return (startNanos) =>
+    Array.from(calls.values(), ({ invokedNanos, returned, ...call }) =>
+      JSON.stringify({
+        ...call,
+        invokedNanos: invokedNanos - startNanos,
+        ...(returned === undefined
+          ? { outcome: "unknown" }
+          : { output: returned.output, returnedNanos: returned.nanos - startNanos }),
+      }),
+    );
+}
+
+/** Returns a copy that JSON can hold. The checkers take null to mean "no value". */
+function jsonValueOf(value: unknown): unknown {
+  try {
+    return JSON.parse(JSON.stringify(value, replaceNonJson) ?? "null");
+  } catch {
+    // The value contains itself, or one of its getters or `toJSON` methods has thrown.
+    return "(not serializable)";
+  }
+}
+
+function replaceNonJson(_key: string, value: unknown): unknown {
+  if (value instanceof Map || value instanceof Set) return [...value];
+  if (typeof value === "bigint" || (typeof value === "number" && !Number.isFinite(value)))
+    return String(value);
+  return value;
+}
