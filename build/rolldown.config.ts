@@ -18,6 +18,7 @@ const options: RolldownOptions = {
     histories: "api/histories.ts",
     system: "api/system.ts",
     functions: "api/functions.ts",
+    testing: "api/testing.ts",
     cli: "cli/bokisim.ts",
   },
   platform: "node",

@@ -24,6 +24,8 @@ export function rejectionOf(scenario: AnyScenario): string | undefined {
   if (scenario.detectWarmup)
     return "A page cannot detect the warm-up. Set `warmup` to a time, or use `bokisim run`.";
   if (replaysRecording(scenario)) return "A page cannot replay a recording. Use `bokisim run`.";
+  if (systemOf(scenario).runsAsyncCode?.(scenario))
+    return "A page cannot run async functions, because they need Node.js. Use `bokisim run`, or write them as generators.";
   const hintError = hintErrorOf(scenario);
   if (hintError !== undefined) return hintError;
   const requests = offeredRequests(scenario);

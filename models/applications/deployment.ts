@@ -1,6 +1,7 @@
 /** The configuration for deploying an application, whichever system runs its functions. */
 
 import type { Address, Observed, Programs } from "../../sim/machine.ts";
+import type { AnyMachine } from "../../sim/processes/interpreter.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { RECONNECT_NANOS } from "../stores/messages.ts";
 import { PROCESSORS } from "../system/constants/hardware.ts";
@@ -61,6 +62,8 @@ export interface ClientsConfig {
   readonly requestsMax?: number;
   /** Default: no timeout and no retries. */
   readonly policy?: CallPolicy;
+  /** Replaces the load generator, for a client that a test controls. It receives a `ClientConfig`. @internal */
+  readonly machine?: AnyMachine;
 }
 
 export interface DeploymentConfig {

@@ -207,7 +207,7 @@ export function addClients(
     ({ entry, method }, number): Entry =>
       entry === "web" ? { targets: webServers, number } : entryOf(method),
   );
-  return clients.map(({ name, load, mix, own, stopNanos, requestsMax, policy }, index) => {
+  return clients.map(({ name, load, mix, own, stopNanos, requestsMax, policy, machine = client }, index) => {
     const connections = connectionCount(load);
     const config: ClientConfig = {
       ...(own === undefined
@@ -238,7 +238,7 @@ export function addClients(
         : plan.machine(`client-${name}`, CLIENT_CORES),
       {
         name: `client-${name}`,
-        machine: client,
+        machine,
         config,
         ...(isGo
           ? {

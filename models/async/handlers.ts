@@ -39,6 +39,7 @@ export const isHandler = (definition: unknown): definition is Handler =>
 export const asyncProgram = (handler: Handler): FunctionProgram => ({
   description: "An async function.",
   isAsync: true,
+  ...measuresOf(handler),
   run: (given, call) =>
     activate(nameOf(call), call.seed!, (activation) =>
       runHandler(activation.scope, () => handler(contextOf(activation), inputOf(call.value, given))),
@@ -61,9 +62,14 @@ export function asyncWorkflow(handler: WorkflowHandler): FunctionProgram {
     description,
     isAsync: true,
     isWorkflow: true,
+    ...measuresOf(handler),
     run: (given, call) => programFor(call).run(given, call),
   };
 }
+
+/** A function declares the operations that it measures as a property: `order.measures = ["payment"]`. */
+const measuresOf = (handler: object): Pick<FunctionProgram, "measures"> =>
+  "measures" in handler ? { measures: handler.measures as readonly string[] } : {};
 
 const nameOf = ({ program }: CallOf): string => program ?? "a function";
 

@@ -115,6 +115,8 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
 
   /** Whether a run can depend on programs loaded with `--load`. Default: false. */
   runsUserCode?(scenario: S): boolean;
+  /** Whether a run has async functions, which need Node.js. Default: false. @internal */
+  runsAsyncCode?(scenario: S): boolean;
   /** Whether operations wait for times that the user gave, which may be long at any load. Default: false. */
   hasTimedWaits?(scenario: S): boolean;
   /** Returns the hash of the user's program that defines the system. Built-in systems have none. */

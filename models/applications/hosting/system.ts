@@ -7,6 +7,7 @@ import type { Application } from "../application.ts";
 import { COSTS } from "../costs.ts";
 import { CLUSTER_SETTINGS, type ClientsConfig } from "../deployment.ts";
 import { NETWORK_SETTINGS } from "../network.ts";
+import { hasAsyncFunctions } from "../program-registry.ts";
 import { progressDefault } from "../progress/check.ts";
 import { recordCalls } from "./call-history.ts";
 import { type HostFeatures, measurableOperations, requestOperations } from "./measured-operations.ts";
@@ -31,6 +32,7 @@ type SharedMembers = Pick<
   | "scalingSteps"
   | "extrapolation"
   | "runsUserCode"
+  | "runsAsyncCode"
   | "hasTimedWaits"
   | "progressDefault"
   | "recordCalls"
@@ -96,6 +98,7 @@ export function hostsApplications(host: HostingSystem): SharedMembers {
     extrapolation: ({ application }, perSecond) => extrapolationWarning(application, perSecond),
     coreWaitWarnings,
     runsUserCode,
+    runsAsyncCode: ({ application }) => hasAsyncFunctions(application),
     progressDefault,
     recordCalls,
     hasTimedWaits: ({ application: { stores, methods } }) =>

@@ -127,6 +127,12 @@ export function* vacuumLeased(
   return yield* vacuumBy(RULES, NOTHING_LEASED, neededFrom, tags, options);
 }
 
+/** Returns the pushes that are not confirmed: those from `consumed` on, and the earlier ones in `held`. @internal */
+export function* unconfirmed(tags: QueueTags): Steps<{ consumed: Seqnum; held: readonly Seqnum[] }> {
+  const { consumed, leases, returned } = yield* catchUp(RULES, tags, NOTHING_LEASED, SEQNUM_MAX);
+  return { consumed, held: [...leases.map(({ push }) => push), ...returned] };
+}
+
 function* write({ queue }: QueueTags, written: Written): Steps<Seqnum> {
   return yield* append([queue], RECORD_BYTES, written);
 }

@@ -1,0 +1,82 @@
+/** Explains a failed run. The error stays the one that the test threw, so that a test runner shows its diff. */
+
+import { contentOf, explainOperations, textOf } from "../../models/system/operations/explanation.ts";
+import { showValue } from "../../models/system/operations/show-value.ts";
+import type { TraceEntry } from "../../models/system/operations/trace.ts";
+import { framesOfUser, sourceLineOf } from "../../models/system/user-code/source-line.ts";
+import { USER_CODE_ERROR } from "../../models/system/user-code/user-code-error.ts";
+import type { TestDeployment } from "./deployment.ts";
+import type { Run } from "./run.ts";
+import { formatSchedule } from "./schedule.ts";
+
+const STATE_SURVIVES =
+  "Variables outside the functions and the body keep their values between runs, and also survive a simulated crash. Keep state in the log or a store, and reset the test's own variables at the start of the body.";
+
+const errorOf = ({ outcome }: Run): unknown => ("error" in outcome ? outcome.error : undefined);
+
+/** Returns a description of the first difference between two runs of one schedule, if there is one. */
+export function differenceOf(first: Run, second: Run): string | undefined {
+  const [one, other] = [first, second].map(({ monitor }) => monitor.trace!.entries) as [
+    TraceEntry[],
+    TraceEntry[],
+  ];
+  const shown = (entry: TraceEntry | undefined): string =>
+    entry === undefined ? "(nothing)" : textOf(entry.event);
+  for (let i = 0; i < Math.max(one.length, other.length); i++) {
+    if (one[i] !== undefined && other[i] !== undefined && contentOf(one[i]!) === contentOf(other[i]!))
+      continue;
+    return `  first:  ${shown(one[i])}\n  second: ${shown(other[i])}\n${STATE_SURVIVES}`;
+  }
+  if ("error" in first.outcome === "error" in second.outcome) return undefined;
+  const ending = (run: Run): string =>
+    "error" in run.outcome ? `fails with ${showValue(errorOf(run))}` : "passes";
+  return `  first:  ${ending(first)}\n  second: ${ending(second)}\n${STATE_SURVIVES}`;
+}
+
+export interface FailureContext {
+  /** Introduces the faults, as in `Run 7 failed`. */
+  readonly subject: string;
+  /** Whether to print the option that replays the run. */
+  readonly hasReplay: boolean;
+  readonly difference?: string | undefined;
+}
+
+export function failureOf(run: Run, deployment: TestDeployment, context: FailureContext): Error {
+  const { schedule, monitor, startNanos } = run;
+  const { faults, lines, hints } = explainOperations(monitor.trace!, {
+    startNanos,
+    nameOf: deployment.nameOf,
+  });
+  const count = ["no fault", "one fault", "two faults"][faults.length] ?? `${faults.length} faults`;
+  const delays = schedule.hasDelays ? ", and with some requests delayed by a few milliseconds" : "";
+  const replay = formatSchedule(schedule, deployment);
+  const sections = [
+    [
+      `${context.subject} with ${count}${delays}${faults.length === 0 ? "." : ":"}`,
+      ...faults.map((each) => `  ${each}`),
+    ].join("\n"),
+    lines.map((line) => `  ${line}`).join("\n"),
+    ...hints,
+    context.difference &&
+      `The same run behaved differently when it was repeated, so a replay may too:\n${context.difference}`,
+    context.hasReplay && `To run only this case, add the option { replay: ${JSON.stringify(replay)} }.`,
+  ];
+  return withExplanation(errorOf(run), sections.filter(Boolean).join("\n\n"));
+}
+
+function withExplanation(thrown: unknown, explanation: string): Error {
+  const original = thrown instanceof Error ? thrown : new Error(`the test threw ${showValue(thrown)}`);
+  const line = sourceLineOf(original);
+  const own = original.message.startsWith(USER_CODE_ERROR)
+    ? original.message.slice(USER_CODE_ERROR.length)
+    : undefined;
+  const message = `${own === undefined ? original.message : `${own}${line === undefined ? "" : ` (${line})`}`}\n\n${explanation}\n`;
+  const frames =
+    framesOfUser(original).length > 0 ? framesOfUser(original) : String(original.stack).split("\n");
+  const stack = [`${original.name}: ${message}`, ...frames.filter((each) => /^ +at /.test(each))].join("\n");
+  // A copy, because the test may throw the same object in every run.
+  const copy: Error = Object.setPrototypeOf(new Error(), Object.getPrototypeOf(original));
+  const field = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true });
+  const fields = { ...Object.getOwnPropertyDescriptors(original), name: field(original.name) };
+  return Object.defineProperties(copy, { ...fields, message: field(message), stack: field(stack) });
+}

@@ -1,0 +1,63 @@
+/** Checks the options of a test, because JavaScript callers have no types. */
+
+import { nanosIn } from "../../models/async/timers.ts";
+import { showValue } from "../../models/system/operations/show-value.ts";
+import type { OptionNames } from "../../models/system/user-code/option-names.ts";
+import { suggestion } from "../../models/system/user-code/suggestion.ts";
+import type { CheckOptions } from "./types.ts";
+
+const isRecord = (value: unknown): value is object =>
+  typeof value === "object" &&
+  value !== null &&
+  [Object.prototype, null].includes(Object.getPrototypeOf(value));
+
+type Rule = readonly [expected: string, isValid: (value: unknown) => boolean];
+
+const oneOf = (...words: string[]): Rule => [
+  `one of ${words.join(", ")}`,
+  (value) => words.includes(value as string),
+];
+const listOf = ([expected, isValid]: Rule): Rule => [
+  `a list, each item ${expected}`,
+  (value) => Array.isArray(value) && value.every(isValid),
+];
+const integerFrom = (min: number): Rule => [
+  `an integer of at least ${min}`,
+  (value) => Number.isSafeInteger(value) && (value as number) >= min,
+];
+const TEXT: Rule = ["a string", (value) => typeof value === "string"];
+const NESTED: Rule = [
+  "an object of objects",
+  (value) => isRecord(value) && Object.values(value).every(isRecord),
+];
+
+const RULES: Readonly<Record<keyof OptionNames<CheckOptions>, Rule>> = {
+  library: oneOf("bokiflow", "beldi", "unsafe"),
+  profile: oneOf("intended", "published"),
+  tables: NESTED,
+  stores: NESTED,
+  set: listOf(TEXT),
+  seed: integerFrom(0),
+  stall: ['a time such as "5s"', (value) => nanosIn(value as never, "the option stall") >= 0],
+  replay: TEXT,
+  faults: listOf(oneOf("crash", "timeout", "stall", "duplicate", "node")),
+  runs: integerFrom(1),
+};
+
+/** A misspelt option is an error, because the test would silently check something else. */
+export function expectOptions(who: string, body: unknown, options: CheckOptions): void {
+  if (typeof body !== "function")
+    throw new TypeError(
+      `the second argument of ${who}() must be the test's body, such as async (cluster) => { ... }`,
+    );
+  if (!isRecord(options)) throw new TypeError(`the third argument of ${who}() must be an object of options`);
+  for (const [name, value] of Object.entries(options)) {
+    if (!Object.hasOwn(RULES, name))
+      throw new TypeError(
+        `${who}() has no option "${name}"${suggestion(name, Object.keys(RULES), "its options are")}`,
+      );
+    const [expected, isValid] = RULES[name as keyof CheckOptions];
+    if (value !== undefined && !isValid(value))
+      throw new TypeError(`the option ${name} must be ${expected}, but it is ${showValue(value)}`);
+  }
+}

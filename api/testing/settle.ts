@@ -1,0 +1,70 @@
+/** Decides when a cluster is quiet. */
+
+import { RESTART_OPERATION, RESTARTER } from "../../models/applications/hosting/restarter.ts";
+import { successesOf } from "../../models/applications/progress/stopped-run.ts";
+import type { DynamodbState } from "../../models/stores/dynamodb.ts";
+import type { Running } from "../../models/system/run/running.ts";
+import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import type { TestDeployment } from "./deployment.ts";
+
+/** Long enough for the requests of a crashed call to take effect, and for every index to catch up. */
+const QUIET_NANOS: Nanos = 20 * MILLISECOND;
+const POLL_NANOS_MIN: Nanos = 10 * MILLISECOND;
+
+/** The activity that only the test's cluster knows about. */
+export interface Activity {
+  /** The executions of functions so far. It reveals a call that began and ended between two polls. */
+  executions(): number;
+  openCalls(): number;
+  /** The end of the last injected fault that has a duration. */
+  faultsEndNanos(): Nanos;
+  store(): DynamodbState | undefined;
+}
+
+/** Yields the times to wait. Returns undefined when the cluster is quiet, or else what it is still doing. */
+export function* settling(
+  { simulation, resourcePools, programs }: Running,
+  { scenario, nameOf }: TestDeployment,
+  activity: Activity,
+  withinNanos: Nanos,
+): Generator<Nanos, string | undefined> {
+  const hasRestarter = scenario.clients.some(({ own }) => own !== undefined);
+  const isOccupied = (ofRestarter: boolean): boolean =>
+    resourcePools!().some(
+      ({ fn, busy, waiting }) => (fn === RESTARTER) === ofRestarter && busy + waiting > 0,
+    );
+  const fromNanos = Math.max(simulation.nowNanos, activity.faultsEndNanos());
+  // Only a round of the restarter that begins when every lost workflow is old enough shows that none is left.
+  const idleNanos = hasRestarter ? Math.max(QUIET_NANOS, scenario.workflows.restartAfterNanos) : QUIET_NANOS;
+  let busyNanos = fromNanos;
+  let executions = activity.executions();
+  let roundsNeeded: number | undefined;
+  for (;;) {
+    const { nowNanos } = simulation;
+    const isBusy =
+      isOccupied(false) ||
+      activity.openCalls() > 0 ||
+      ((activity.store()?.waiting.size ?? 0) > 0 && !isOccupied(true));
+    if (isBusy || activity.executions() !== executions) {
+      executions = activity.executions();
+      busyNanos = Math.max(busyNanos, nowNanos + POLL_NANOS_MIN);
+      roundsNeeded = undefined;
+    } else if (nowNanos >= busyNanos + idleNanos) {
+      const rounds = hasRestarter ? successesOf(simulation, RESTART_OPERATION) : 0;
+      roundsNeeded ??= hasRestarter ? rounds + (isOccupied(true) ? 2 : 1) : 0;
+      if (rounds >= roundsNeeded) return undefined;
+    }
+    const restartNanos = hasRestarter && !isBusy ? idleNanos + 2 * scenario.workflows.restartEveryNanos : 0;
+    if (nowNanos > fromNanos + withinNanos + restartNanos + QUIET_NANOS) {
+      const running = new Set(programs!().map(({ method }) => nameOf(method)));
+      running.delete(`${RESTARTER}.Run`);
+      if (running.size > 0)
+        return `${[...running].join(", ")} ${running.size === 1 ? "was" : "were"} still running`;
+      if (isBusy) return "a call was still waiting for a worker or a reply";
+      return roundsNeeded === undefined
+        ? "functions were still being called or restarted"
+        : "the restarter of workflows was failing";
+    }
+    yield Math.max(POLL_NANOS_MIN, Math.floor((nowNanos - fromNanos) / 20));
+  }
+}

@@ -1,0 +1,124 @@
+/** The public types of `bokisim/testing`. */
+
+import type { Data } from "../../models/async/context.ts";
+import type { AsyncWorkflow, Handler } from "../../models/async/handlers.ts";
+import type { Duration } from "../../models/async/timers.ts";
+import type { FunctionProgram } from "../../models/functions/functions.ts";
+import type { QueueTags } from "../../models/libraries/queue/replay.ts";
+
+/** The functions under test, by name: async functions, workflows and generator programs. */
+export type TestFunctions = Readonly<Record<string, Handler | FunctionProgram>>;
+
+type SignatureOf<Definition> = Definition extends (context: never, ...input: infer Input) => infer Output
+  ? { input: Input; output: Awaited<Output> }
+  : "signature" extends keyof Definition
+    ? Definition extends AsyncWorkflow<infer Input, infer Output>
+      ? { input: undefined extends Input ? [input?: Input] : [input: Input]; output: Output }
+      : never
+    : { input: [input?: unknown]; output: Data };
+
+/** A test's view of its simulated cluster. */
+export interface Cluster<Functions extends TestFunctions = TestFunctions> {
+  /**
+   * Calls a function through the gateway. Rejects with a `RequestError` if the function throws or crashes, or if the
+   * call times out. The call may then still have taken effect.
+   */
+  call<Name extends keyof Functions & string>(
+    name: Name,
+    ...input: SignatureOf<Functions[Name]>["input"]
+  ): Promise<SignatureOf<Functions[Name]>["output"]>;
+  /** Lets simulated time pass. */
+  sleep(duration: Duration): Promise<void>;
+  /**
+   * Waits until no call is running or queued, every workflow has finished, and every injected fault that has a
+   * duration has ended. Fails the test if that takes longer than `within`, which is 40 s by default.
+   */
+  settle(within?: Duration): Promise<void>;
+  /** Injects a fault, and returns a function that ends it. */
+  inject(fault: InjectedFault): () => void;
+  /** Runs code that prepares or checks the data. `checkEveryFault` places no fault while it runs. */
+  withoutFaults<Value>(code: () => Promise<Value>): Promise<Value>;
+  /** Returns the items of a DynamoDB table by key. */
+  table<Value = Data>(name: string): Record<string, Value>;
+  /** Returns the records of the log that have the tag, in log order. Without a tag, it returns all records. */
+  log<Value = Data>(tag?: number): StoredRecord<Value>[];
+  /** Returns the document of a BokiStore object. */
+  object<Value = Data>(name: string): Value;
+  /** Returns the messages of a BokiQueue that have not been popped or confirmed. A number is an `openQueue` tag. */
+  queue<Value = Data>(queue: QueueTags | number, shards?: number): Value[];
+  /** The test's calls so far. `historyOf` of `bokisim/histories` accepts this list. */
+  readonly history: CallRecord[];
+}
+
+/** A record of the shared log. */
+export interface StoredRecord<Value = Data> {
+  readonly seqnum: number;
+  readonly tags: readonly number[];
+  readonly value: Value;
+}
+
+/** One call of a test. A call that has failed or is still running has the outcome `unknown`. */
+export interface CallRecord {
+  readonly process: number;
+  /** The function's name. */
+  readonly operation: string;
+  readonly input: Data;
+  readonly output?: Data;
+  readonly outcome: "ok" | "unknown";
+  readonly invokedNanos: number;
+  readonly returnedNanos?: number;
+}
+
+/**
+ * A fault as a scenario writes it, such as `{ crash: "primary", for: "2s" }`. `at` counts from now. A fault without
+ * `for` lasts until the test ends it.
+ */
+export interface InjectedFault {
+  readonly at?: Duration;
+  readonly for?: Duration;
+  readonly [kind: string]: unknown;
+}
+
+/** The options of `runOnce`. */
+export interface TestOptions {
+  /** The library that runs workflows. Default: `bokiflow`. */
+  readonly library?: "bokiflow" | "beldi" | "unsafe";
+  /** `published` enables the defects of the released code. Default: `intended`. */
+  readonly profile?: "intended" | "published";
+  /** The initial items of DynamoDB's tables, as `cluster.table` returns them. */
+  readonly tables?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  /** Further stores, as an application declares them. The DynamoDB store `tables` always exists. */
+  readonly stores?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  /** Overrides fields of the cluster's scenario, like `--set`: `["cluster.nodes=3"]`. */
+  readonly set?: readonly string[];
+  /** Determines all latencies and random numbers. Default: 1. */
+  readonly seed?: number;
+  /** The length of a stall. Default: `"1s"`. */
+  readonly stall?: Duration;
+  /** Runs only the run that a failure has printed. */
+  readonly replay?: string;
+}
+
+/** The options of `checkEveryFault`. */
+export interface CheckOptions extends TestOptions {
+  /**
+   * The kinds of fault. `node` crashes an engine, a storage node or the primary sequencer, and `duplicate` delivers a
+   * call twice. Default: all but `duplicate`.
+   */
+  readonly faults?: readonly ("crash" | "timeout" | "stall" | "duplicate" | "node")[];
+  /** The maximum number of runs. Default: up to 2,000 for the single faults, and 150 more. */
+  readonly runs?: number;
+}
+
+/** The result of `checkEveryFault`: the runs that it has made, all of which passed. */
+export interface Coverage {
+  readonly runs: number;
+  /** The requests that functions and their libraries made in the run without faults. */
+  readonly operations: number;
+  readonly singleFaults: { readonly tried: number; readonly total: number };
+  /** False if `runs` was too small for all single faults. */
+  readonly isComplete: boolean;
+  readonly interleavings: number;
+  readonly pairs: number;
+  readonly nodeFailures: number;
+}
