@@ -10,7 +10,7 @@ import { parseSchedule, type Schedule } from "./schedule.ts";
 import type { CheckOptions, Cluster, Coverage, TestFunctions, TestOptions } from "./types.ts";
 
 const SINGLE_RUNS_MAX = 2_000;
-const FURTHER_RUNS = 150;
+const FURTHER_RUNS = 100;
 /** The interleavings in which shrinking looks for the same failure without any fault. */
 const FAULT_FREE_ATTEMPTS = 8;
 

@@ -36,10 +36,10 @@ export function clusterOf(simulated: SimulatedCluster, scope: Scope): Cluster {
     ) => Value,
   ): (...given: Given) => Value {
     return (...given) => {
-      if (!scope.admits(`cluster.${name}`, captureSite()))
-        throw new Error(`cluster.${name}(...) works only in the body of its test, while that runs`);
       const operation = traced.operation(`cluster.${name}`, given);
       const site = operation?.site ?? captureSite();
+      if (!scope.admits(`cluster.${name}`, site))
+        throw new Error(`cluster.${name}(...) works only in the body of its test, while that runs`);
       try {
         const value = code({ site, traced: operation }, ...given);
         if (operation !== undefined && !(value instanceof Promise))

@@ -69,6 +69,7 @@ export class SimulatedCluster implements Activity {
     });
     this.faults = installLiveFaults(simulation, { timed: [] }, { resolve: holdersOf });
     simulation.addObserver((_, observed) => this.log.observe(observed));
+    simulation.recorder.deferHistograms();
     simulation.start();
     simulation.run(startUpNanos);
     for (const [table, items] of Object.entries(serializedCopy(options.tables ?? {}))) {

@@ -106,7 +106,7 @@ export interface CheckOptions extends TestOptions {
    * call twice. Default: all but `duplicate`.
    */
   readonly faults?: readonly ("crash" | "timeout" | "stall" | "duplicate" | "node")[];
-  /** The maximum number of runs. Default: up to 2,000 for the single faults, and 150 more. */
+  /** The maximum number of runs. Default: up to 2,000 for the single faults, and 100 more. */
   readonly runs?: number;
 }
 

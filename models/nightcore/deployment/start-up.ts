@@ -43,8 +43,17 @@ export function startUpOf(
 
 const SAMPLES = 1_000;
 
+/** Sampling takes a tenth of a test's run, which builds the same deployment hundreds of times. */
+const P99S = new WeakMap<Distribution, Nanos>();
+
 /** Estimates the 99th percentile with a fixed seed, so that all replications have the same start-up. */
 function p99Of(delay: Distribution): Nanos {
-  const [sampler, stream] = [compile(delay), streamFor(0, "start-up")];
-  return Float64Array.from({ length: SAMPLES }, () => sampler.draw(stream)).sort()[0.99 * SAMPLES]!;
+  if (!P99S.has(delay)) {
+    const [sampler, stream] = [compile(delay), streamFor(0, "start-up")];
+    P99S.set(
+      delay,
+      Float64Array.from({ length: SAMPLES }, () => sampler.draw(stream)).sort()[0.99 * SAMPLES]!,
+    );
+  }
+  return P99S.get(delay)!;
 }
