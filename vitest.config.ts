@@ -35,6 +35,7 @@ const SLOW = [
   "test/reports/render/write.test.ts",
   "test/scenarios/systems/runtime/programs.test.ts",
   // Fuzz campaigns and exhaustive searches.
+  "test/api/testing/pairs/*.test.ts",
   "test/api/{boki-cases,history,property}.test.ts",
   "test/bench/search.test.ts",
   "test/experiments/fuzz/{campaign,progress}.test.ts",

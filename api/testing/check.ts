@@ -65,6 +65,7 @@ export async function checkEveryFault<Functions extends TestFunctions>(
     return coverage();
   }
 
+  for (const doubt of baseline.doubts) console.warn(doubt);
   const run = (schedule: Schedule): Promise<Run> => runBody(deployment, body as Body, schedule);
   async function attempt(schedule: Schedule): Promise<Run> {
     counts.runs++;

@@ -2,38 +2,34 @@
 
 import type { Scope } from "../../models/async/scope.ts";
 import { type Duration, nanosIn } from "../../models/async/timers.ts";
-import { outputOf, type Reply } from "../../models/boki/client/log-api.ts";
 import { TAG_ALL } from "../../models/boki/protocol/identifiers.ts";
 import { serializedCopy } from "../../models/functions/by-value.ts";
 import { openObjects } from "../../models/libraries/objects/objects.ts";
 import { shardTags } from "../../models/libraries/queue/shards.ts";
 import { type Outcome, showOutcome, type TracedOperation } from "../../models/system/operations/trace.ts";
 import { atSite, captureSite, type Site } from "../../models/system/user-code/source-line.ts";
-import { suggestion } from "../../models/system/user-code/suggestion.ts";
-import { SECOND } from "../../sim/units.ts";
-import { failure } from "./client.ts";
-import { methodOf } from "./deployment.ts";
+import { guess, suggestion } from "../../models/system/user-code/suggestion.ts";
+import { callerOf } from "./calls.ts";
 import { settling } from "./settle.ts";
 import { CLIENT, type SimulatedCluster } from "./simulated-cluster.ts";
 import { valuesOf } from "./stored-data.ts";
-import type { CallRecord, Cluster } from "./types.ts";
+import type { Cluster } from "./types.ts";
 
-/** As released, the gateway has no timeout, and a call whose worker has crashed gets no response. */
-const CALL_TIMEOUT_NANOS = 60 * SECOND;
+/** One use of a member by the body. `traced` is undefined if the trace is full. */
+interface Use {
+  readonly site: Site;
+  readonly traced: TracedOperation | undefined;
+}
 
 export function clusterOf(simulated: SimulatedCluster, scope: Scope): Cluster {
-  const { deployment, running, monitor, log } = simulated;
-  const { simulation, startUpNanos } = running;
+  const { deployment, running, monitor, log, history } = simulated;
+  const call = callerOf(simulated, scope);
   const traced = monitor.trace!.begin(CLIENT, 0, -1);
-  const history: CallRecord[] = [];
 
   /** Wraps a member so that it is traced. A mistake in its arguments fails the test, even if the body catches it. */
   function member<Given extends unknown[], Value>(
     name: string,
-    code: (
-      operation: { readonly site: Site; readonly traced: TracedOperation | undefined },
-      ...given: Given
-    ) => Value,
+    code: (use: Use, ...given: Given) => Value,
   ): (...given: Given) => Value {
     return (...given) => {
       const operation = traced.operation(`cluster.${name}`, given);
@@ -55,52 +51,20 @@ export function clusterOf(simulated: SimulatedCluster, scope: Scope): Cluster {
   /** Like `member`, for one that takes simulated time. */
   const asyncMember = <Given extends unknown[]>(
     name: string,
-    begin: (
-      settle: (outcome: Outcome) => void,
-      operation: Parameters<Parameters<typeof member>[1]>[0],
-      ...given: Given
-    ) => void,
+    begin: (settle: (outcome: Outcome) => void, use: Use, ...given: Given) => void,
   ) =>
-    member(name, (operation, ...given: Given) =>
-      scope.promise<never>(`cluster.${name}`, operation.site, (settle) => {
+    member(name, (use, ...given: Given) =>
+      scope.promise<never>(`cluster.${name}`, use.site, (settle) => {
         const end = (outcome: Outcome): void => {
-          if (operation.traced !== undefined) operation.traced.outcome = showOutcome(outcome);
-          settle(outcome);
+          if (use.traced !== undefined) use.traced.outcome = showOutcome(outcome);
+          settle("error" in outcome ? { error: atSite(outcome.error as Error, use.site) } : outcome);
         };
-        begin(end, operation, ...given);
+        begin(end, use, ...given);
       }),
     );
 
-  /** Sends one call, and records it in the history. */
-  function send(name: string, input: unknown, site: Site, done: (outcome: Outcome) => void): void {
-    const index = history.length;
-    const invokedNanos = simulation.nowNanos - startUpNanos;
-    history.push({ process: index, operation: name, input, outcome: "unknown", invokedNanos });
-    const timeout = scope.timers.add(scope.nowNanos + CALL_TIMEOUT_NANOS, () => {
-      cancel();
-      onReply(failure("timeout"));
-    });
-    const onReply = (reply: Reply): void => {
-      scope.timers.remove(timeout);
-      try {
-        const output = outputOf(reply, `the call of ${name}`);
-        history[index] = {
-          ...history[index]!,
-          outcome: "ok",
-          output,
-          returnedNanos: simulation.nowNanos - startUpNanos,
-        };
-        done({ value: serializedCopy(output) });
-      } catch (error) {
-        done({ error: atSite(error as Error, site) });
-      }
-    };
-    const cancel = simulated.send(methodOf(name), input, onReply);
-  }
-
-  let calls = 0;
   return {
-    call: asyncMember("call", (settle, { site, traced: operation }, name: string, given?: unknown) => {
+    call: asyncMember("call", (settle, { traced: operation }, name: string, given?: unknown) => {
       const names = Object.keys(deployment.functions);
       if (!names.includes(name))
         throw new TypeError(
@@ -108,26 +72,9 @@ export function clusterOf(simulated: SimulatedCluster, scope: Scope): Cluster {
         );
       if (given instanceof Promise)
         throw new TypeError('cluster.call(...) got a promise; add the missing "await"');
-      const input = serializedCopy(given);
-      const point = { method: CLIENT, call: 0, operation: ++calls };
-      const description = "cluster.call";
-      const fault = monitor.faultAt({ ...point, description, hasEffect: true, isCall: true });
-      if (fault === undefined)
-        return void scope.timers.add(scope.nowNanos + monitor.delay(), () => send(name, input, site, settle));
-      const duplicate = (done: (outcome: Outcome) => void): void => {
-        if (operation !== undefined) traced.attribute(point, operation);
-        monitor.inject(fault, description, point, 0);
-        send(name, input, site, done);
-      };
-      if (fault.when === "after") return send(name, input, site, () => scope.post(() => duplicate(settle)));
-      // The test gets the reply to the first request, when both have ended.
-      const outcomes: Outcome[] = [];
-      const collect = (index: number) => (outcome: Outcome) => {
-        outcomes[index] = outcome;
-        if (0 in outcomes && 1 in outcomes) settle(outcomes[0]!);
-      };
-      send(name, input, site, collect(0));
-      duplicate(collect(1));
+      const request = {};
+      if (operation !== undefined) traced.attribute(request, operation);
+      call(name, given, request, settle);
     }),
 
     sleep: asyncMember("sleep", (settle, _, duration: Duration) => {
@@ -144,8 +91,7 @@ export function clusterOf(simulated: SimulatedCluster, scope: Scope): Cluster {
         else if (value === undefined) settle({ value });
         else scope.fail(atSite(new Error(`the cluster did not settle within ${within}: ${value}`), site));
       };
-      // Calls that the body has just made are sent first.
-      scope.timers.add(scope.nowNanos, poll);
+      poll();
     }),
 
     inject: member("inject", (_, fault) => simulated.inject(deployment.resolve(fault))),
@@ -159,10 +105,13 @@ export function clusterOf(simulated: SimulatedCluster, scope: Scope): Cluster {
       }
     },
 
-    table: member(
-      "table",
-      (_, name) => serializedCopy(valuesOf(simulated.store()?.tables ?? new Map(), name)) as never,
-    ),
+    table: member("table", (_, name) => {
+      const { tables = new Map() } = simulated.store() ?? {};
+      const hint = tables.has(name) ? "" : guess(String(name), [...tables.keys()]);
+      if (hint !== "")
+        simulated.doubts.add(`The test reads the table "${name}", but nothing has written it${hint}`);
+      return serializedCopy(valuesOf(tables, name)) as never;
+    }),
 
     log: member("log", (_, tag = TAG_ALL) => {
       if (typeof tag !== "number") throw new TypeError("the tag of cluster.log(...) must be a number");

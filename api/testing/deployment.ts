@@ -66,7 +66,12 @@ function checked(given: TestFunctions): Functions {
   )
     throw new TypeError("the first argument is the result of defineFunctions; pass its member `functions`");
   try {
-    return standardFunctions(defineFunctions(given).functions);
+    const standard = Object.entries(defineFunctions(given).functions).map(([name, program]) => {
+      // The name of a loaded program has no dot.
+      const plain = name.replace(".", "-");
+      return [name, standardFunctions({ [plain]: program })[plain]!] as const;
+    });
+    return Object.fromEntries(standard);
   } catch (error) {
     if (!(error instanceof DefinitionError)) throw error;
     throw new TypeError(

@@ -47,7 +47,11 @@ export function failureOf(run: Run, deployment: TestDeployment, context: Failure
     startNanos,
     nameOf: deployment.nameOf,
   });
-  const count = ["no fault", "one fault", "two faults"][faults.length] ?? `${faults.length} faults`;
+  const injects = monitor.trace!.entries.some(
+    ({ event }) => event.kind === "operation" && event.name === "cluster.inject",
+  );
+  const placed = ["no fault", "one fault", "two faults"][faults.length] ?? `${faults.length} faults`;
+  const count = injects ? `${placed} besides those that the test injects` : placed;
   const delays = schedule.hasDelays ? ", and with some requests delayed by a few milliseconds" : "";
   const replay = formatSchedule(schedule, deployment);
   const sections = [

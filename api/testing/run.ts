@@ -21,11 +21,12 @@ export interface Run {
   readonly monitor: OperationMonitor;
   /** The time at which the body began. */
   readonly startNanos: Nanos;
+  readonly doubts: readonly string[];
 }
 
 /** These stop a test that never ends, after a few seconds of real time. */
 const EVENTS_MAX = 2_000_000;
-const TURNS_MAX = 500_000;
+const TURNS_MAX = 100_000;
 /** The limits are checked at least this often. */
 const SLICE_NANOS: Nanos = SECOND;
 
@@ -48,7 +49,10 @@ export const runBody = (deployment: TestDeployment, body: Body, schedule: Schedu
         ),
       };
     }
-    return { schedule, outcome, monitor: cluster.monitor, startNanos: cluster.running.startUpNanos };
+    const { monitor, running, history, doubts } = cluster;
+    if (history.every((call) => call.outcome !== "ok"))
+      doubts.add("In the run without faults, every call failed. The test may check nothing.");
+    return { schedule, outcome, monitor, startNanos: running.startUpNanos, doubts: [...doubts] };
   });
 
 function execute(cluster: SimulatedCluster, body: Body, seed: number): Outcome {

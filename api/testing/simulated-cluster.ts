@@ -2,7 +2,6 @@
 
 import { withFunctions } from "../../models/applications/program-registry.ts";
 import { nanosIn } from "../../models/async/timers.ts";
-import type { Reply } from "../../models/boki/client/log-api.ts";
 import { serializedCopy } from "../../models/functions/by-value.ts";
 import { startNightcoreBoki } from "../../models/nightcore-boki/start.ts";
 import type { DynamodbState } from "../../models/stores/dynamodb.ts";
@@ -20,6 +19,7 @@ import { TABLES, type TestDeployment } from "./deployment.ts";
 import type { Schedule } from "./schedule.ts";
 import type { Activity } from "./settle.ts";
 import { OrderedLog } from "./stored-data.ts";
+import type { CallRecord } from "./types.ts";
 
 /** The name of the test's client, in place of a method. */
 export const CLIENT = "test";
@@ -34,6 +34,9 @@ export class SimulatedCluster implements Activity {
   readonly running: Running;
   readonly monitor: OperationMonitor;
   readonly log: OrderedLog = new OrderedLog();
+  readonly history: CallRecord[] = [];
+  /** The signs that the test may check less than its author thinks. */
+  readonly doubts: Set<string> = new Set();
   private readonly faults: LiveFaults;
   private readonly calls = new Map<number, OutgoingCall>();
   /** The end of each injected fault that has a duration. */
@@ -79,7 +82,10 @@ export class SimulatedCluster implements Activity {
   }
 
   /** Sends a call, and returns a function that stops waiting for its reply. */
-  send(method: string, value: unknown, onReply: (reply: Reply) => void): () => void {
+  send(
+    { method, value, onReply }: Omit<OutgoingCall, "method"> & { method: string },
+    afterNanos: Nanos,
+  ): () => void {
     const { simulation } = this.running;
     const exchange = this.nextNumber++;
     this.calls.set(exchange, {
@@ -91,7 +97,7 @@ export class SimulatedCluster implements Activity {
       },
     });
     const client = simulation.processes[simulation.addressOf(`client-${CLIENT}`)]!;
-    simulation.timers.arm(client, timerKey(exchange), simulation.nowNanos);
+    simulation.timers.arm(client, timerKey(exchange), simulation.nowNanos + afterNanos);
     return () => void this.calls.delete(exchange);
   }
 

@@ -1,0 +1,85 @@
+/** Makes a test's calls: sends them, duplicates one if the run has that fault, and records their history. */
+
+import type { Scope } from "../../models/async/scope.ts";
+import { outputOf, type Reply } from "../../models/boki/client/log-api.ts";
+import { serializedCopy } from "../../models/functions/by-value.ts";
+import type { Outcome } from "../../models/system/operations/trace.ts";
+import { MICROSECOND, type Nanos, SECOND } from "../../sim/units.ts";
+import { failure } from "./client.ts";
+import { methodOf } from "./deployment.ts";
+import { CLIENT, type SimulatedCluster } from "./simulated-cluster.ts";
+
+/** As released, the gateway has no timeout, and a call whose worker has crashed gets no response. */
+const TIMEOUT_NANOS: Nanos = 60 * SECOND;
+/** A call that began at the instant of an earlier call's reply would count as concurrent with that call. */
+const PAUSE_NANOS: Nanos = MICROSECOND;
+
+type Done = (outcome: Outcome) => void;
+
+/** Returns the function that makes a call. `request` identifies the call in the trace. */
+export function callerOf(
+  cluster: SimulatedCluster,
+  scope: Scope,
+): (name: string, input: unknown, request: object, done: Done) => void {
+  const { monitor, history, running } = cluster;
+  const clock = (): Nanos => running.simulation.nowNanos - running.startUpNanos;
+  let calls = 0;
+
+  function send(name: string, input: unknown, done: Done): void {
+    const index = history.length;
+    history.push({
+      process: index,
+      operation: name,
+      input,
+      outcome: "unknown",
+      invokedNanos: clock() + PAUSE_NANOS,
+    });
+    const onReply = (reply: Reply): void => {
+      scope.timers.remove(timeout);
+      let output: unknown;
+      try {
+        output = outputOf(reply, `the call of ${name}`);
+      } catch (error) {
+        done({ error });
+        return;
+      }
+      history[index] = { ...history[index]!, outcome: "ok", output, returnedNanos: clock() };
+      done({ value: serializedCopy(output) });
+    };
+    const cancel = cluster.send(
+      { method: methodOf(name), value: input, onReply },
+      PAUSE_NANOS + monitor.delay(),
+    );
+    const timeout = scope.timers.add(scope.nowNanos + TIMEOUT_NANOS, () => {
+      cancel();
+      onReply(failure("timeout"));
+    });
+  }
+
+  return (name, given, request, done) => {
+    const input = serializedCopy(given);
+    const description = "cluster.call";
+    const fault = monitor.faultAt({
+      method: CLIENT,
+      call: 0,
+      operation: ++calls,
+      description,
+      hasEffect: true,
+      isCall: true,
+    });
+    if (fault === undefined) return send(name, input, done);
+    const duplicate = (then: Done): void => {
+      monitor.inject(fault, description, request, 0);
+      send(name, input, then);
+    };
+    if (fault.when === "after") return send(name, input, () => scope.post(() => duplicate(done)));
+    // The test gets the reply to the first request, when both have ended.
+    const outcomes: Outcome[] = [];
+    const collect = (index: number) => (outcome: Outcome) => {
+      outcomes[index] = outcome;
+      if (0 in outcomes && 1 in outcomes) done(outcomes[0]!);
+    };
+    send(name, input, collect(0));
+    duplicate(collect(1));
+  };
+}

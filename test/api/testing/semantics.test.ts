@@ -1,0 +1,272 @@
+import { randomBytes, randomInt, randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { promisify } from "node:util";
+import { defineFunctions, append as generatorAppend } from "bokisim/functions";
+import { check, historyOf, MODELS } from "bokisim/histories";
+import { checkEveryFault, RequestError, runOnce, workflow } from "bokisim/testing";
+import fc from "fast-check";
+import { describe, expect, test, vi } from "vitest";
+import { failureOf } from "./failures.ts";
+
+const resultOf = (f, input?, options?) => runOnce({ f }, (cluster) => cluster.call("f", input), options);
+
+describe("values", () => {
+  test("a function takes and returns any plain value, as a copy", async () => {
+    const input = { list: [1, null, "x"], when: new Date(5), ids: new Set([1n]) };
+    const output = await resultOf(async (_, given) => Object.assign(given, { seen: true }), input);
+    expect(output).toEqual({ ...input, seen: true });
+    expect(input).not.toHaveProperty("seen");
+  });
+
+  test("an error fails the call, and its message reaches the caller", async () => {
+    const functions = {
+      inner: async () => Promise.reject(new Error("card declined")),
+      outer: async ({ call }) =>
+        call("inner").catch((error) => [error instanceof RequestError, error.message]),
+    };
+    await runOnce(functions, async (cluster) => {
+      await expect(cluster.call("inner")).rejects.toThrow("the call of inner failed: card declined");
+      expect(await cluster.call("outer")).toEqual([true, "the call of inner failed: card declined"]);
+    });
+  });
+
+  test("a workflow's own error is its result, so it is not re-executed", async () => {
+    let executions = 0;
+    const f = workflow(async () => Promise.reject(new Error(`declined ${++executions}`)));
+    await runOnce({ f }, async (cluster) => {
+      await expect(cluster.call("f")).rejects.toThrow("declined 1");
+      await cluster.settle();
+    });
+    expect(executions).toBe(1);
+  });
+
+  test("generators and async functions call each other, also by the names of methods", async () => {
+    const { functions } = defineFunctions({
+      "Log.Add": { description: "Appends.", run: (_, { value }) => generatorAppend([1], 8, value) },
+      front: async ({ call }, value) => void (await call("Log.Add", value)),
+    });
+    await runOnce(functions, async (cluster) => {
+      await cluster.call("front", "hello");
+      expect(cluster.log(1)).toMatchObject([{ value: "hello", tags: [1] }]);
+    });
+  });
+
+  test("a MongoDB transaction takes an async body", async () => {
+    async function f({ mongodbTransaction, openMongodb }) {
+      await mongodbTransaction("db", 1, (db) => db.insert("users", [{ _id: "a", age: 3 }]));
+      return openMongodb("db").find("users", { _id: "a" });
+    }
+    expect(await resultOf(f, undefined, { stores: { db: { kind: "mongodb" } } })).toMatchObject({ age: 3 });
+  });
+});
+
+describe("simulated globals", () => {
+  const draw = async () => [
+    Date.now(),
+    new Date().toISOString(),
+    Date(),
+    performance.now(),
+    process.hrtime(),
+    process.hrtime.bigint(),
+    Math.random(),
+    crypto.randomUUID(),
+    randomUUID(),
+    randomBytes(8).toString("hex"),
+    randomInt(10, 1e9),
+    [...crypto.getRandomValues(new Uint32Array(2))],
+  ];
+
+  test("clocks and random numbers depend only on the seed", async () => {
+    const [first, again, other] = await Promise.all(
+      [1, 1, 2].map((seed) => resultOf(draw, undefined, { seed })),
+    );
+    expect(again).toEqual(first);
+    expect(first[1]).toMatch(/^2025-01-01T/);
+    expect(first[7]).toMatch(/^[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[89ab][\da-f]{3}-[\da-f]{12}$/);
+    for (let i = 6; i < first.length; i++) expect(other[i]).not.toEqual(first[i]);
+  });
+
+  test("concurrent calls draw different UUIDs", async () => {
+    const ids = await runOnce({ id: async () => randomUUID() }, (cluster) =>
+      Promise.all(Array.from({ length: 40 }, () => cluster.call("id"))),
+    );
+    expect(new Set(ids).size).toBe(40);
+  });
+
+  test.each([
+    () => new Promise((resolve) => setTimeout(resolve, 5_000).unref()),
+    () => sleep(5_000),
+    () => promisify(setTimeout)(5_000),
+    (context) => context.sleep("5s"),
+    () => sleep(9_000, 0, { signal: AbortSignal.timeout(5_000) }).catch(() => {}),
+  ])("a timer takes simulated time (%#)", async (wait) => {
+    async function f(context) {
+      const since = performance.now();
+      await wait(context);
+      return performance.now() - since;
+    }
+    expect(await resultOf(f)).toBeCloseTo(5_000, -1);
+  });
+
+  test("a date is an ordinary Date", async () => {
+    class Deadline extends Date {}
+    const f = async () => [new Date() instanceof Date, new Deadline(7) instanceof Deadline, new Date(7)];
+    expect(await resultOf(f)).toStrictEqual([true, true, new Date(7)]);
+  });
+});
+
+describe("faults", () => {
+  test.each([
+    ["crash", 0],
+    ["timeout", 1],
+  ])("after a %s, finally runs %i times", async (kind, times) => {
+    let ran = 0;
+    async function f({ append }) {
+      try {
+        await append([1], 8);
+      } finally {
+        ran++;
+      }
+    }
+    const records = await runOnce(
+      { f },
+      async (cluster) => {
+        await expect(cluster.call("f")).rejects.toThrow(RequestError);
+        return cluster.log(1).length;
+      },
+      { replay: `seed 1, ${kind} after f#1.1` },
+    );
+    await sleep(10);
+    expect([ran, records]).toEqual([times, 1]);
+  });
+
+  test.each(["crash", "timeout"])("a %s before an operation keeps it from taking effect", async (kind) => {
+    const body = async (cluster) => {
+      await cluster.call("f").catch(() => {});
+      await cluster.settle();
+      return cluster.log(1);
+    };
+    expect(
+      await runOnce({ f: ({ append }) => append([1], 8) }, body, { replay: `seed 1, ${kind} before f#1.1` }),
+    ).toEqual([]);
+  });
+
+  test("the loser of a race does not delay the reply", async () => {
+    const f = ({ append }) => Promise.race([append([1], 8), sleep(50, "timer")]);
+    await runOnce(
+      { f },
+      async (cluster) => {
+        const since = Date.now();
+        expect(await cluster.call("f")).toBe("timer");
+        expect(Date.now() - since).toBeLessThan(60);
+      },
+      { replay: "seed 1, stall after f#1.1" },
+    );
+  });
+
+  test("a test injects a fault itself, and ends it", () =>
+    runOnce({ f: ({ append }) => append([1], 8) }, async (cluster) => {
+      const heal = cluster.inject({ pause: "primary" });
+      const call = cluster.call("f");
+      await cluster.sleep("500ms");
+      expect(cluster.log(1)).toEqual([]);
+      heal();
+      await call;
+      expect(cluster.log(1)).toHaveLength(1);
+    }));
+
+  test("a duplicated call is tried only if the test asks for it", async () => {
+    const checkWith = (options) =>
+      checkEveryFault(
+        { f: ({ append }) => append([1], 8) },
+        async (cluster) => {
+          await cluster.call("f").catch(() => {});
+          await cluster.settle();
+          expect(cluster.log(1).length).toBeLessThanOrEqual(1);
+        },
+        options,
+      );
+    await checkWith({ runs: 30 });
+    const { faults, replay } = await failureOf(checkWith({ faults: ["duplicate"] }));
+    expect(faults).toEqual(["duplicate"]);
+    expect((await failureOf(checkWith({ replay }))).faults).toEqual(faults);
+  });
+});
+
+describe("checkEveryFault", () => {
+  const pay = workflow(async (flow, cents) => {
+    await flow.write("debits", "a", cents);
+    await flow.write("credits", "a", cents);
+  });
+  const balanced = (cents) => async (cluster) => {
+    await cluster.call("pay", cents).catch(() => {});
+    await cluster.settle();
+    expect(cluster.table("credits")).toEqual(cluster.table("debits"));
+  };
+
+  test.each(["bokiflow", "beldi"])("a workflow on %s survives every single fault", async (library) => {
+    const { operations, singleFaults, pairs, interleavings, nodeFailures } = await checkEveryFault(
+      { pay },
+      balanced(5),
+      { library },
+    );
+    expect(singleFaults).toEqual({ tried: 6 * operations, total: 6 * operations });
+    expect(Math.min(pairs, interleavings, nodeFailures)).toBeGreaterThan(10);
+  });
+
+  test("a failure keeps the assertion's values, and its replay fails in the same way", async () => {
+    const { error, message, replay } = await failureOf(
+      checkEveryFault({ pay }, balanced(5), { library: "unsafe" }),
+    );
+    expect(error).toMatchObject({ name: "AssertionError", actual: {}, expected: { a: 5 } });
+    expect(message).toMatch(/crash after .*flow\.write\("debits", "a", 5\) +\(semantics\.test\.ts:\d+\)/);
+    const replayed = await failureOf(runOnce({ pay }, balanced(5), { library: "unsafe", replay }));
+    const traceOf = (text) => text.match(/^ +[\d.]+ ms .*/gm);
+    expect(traceOf(replayed.message)).toEqual(traceOf(message));
+  });
+
+  test("as released, nothing finishes a crashed workflow", async () => {
+    const { faults } = await failureOf(checkEveryFault({ pay }, balanced(5), { profile: "published" }));
+    expect(faults).toEqual(["crash"]);
+  });
+
+  test("it says so if the budget cuts the single faults short", async () => {
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+    const coverage = await checkEveryFault({ pay }, balanced(5), { runs: 10 });
+    expect(coverage).toMatchObject({ runs: 10, isComplete: false, singleFaults: { tried: 8 }, pairs: 0 });
+    expect(warn.mock.calls).toEqual([[expect.stringContaining(`8 of ${coverage.singleFaults.total}`)]]);
+    warn.mockRestore();
+  });
+
+  test("fast-check shrinks the input of a failure", async () => {
+    const property = fc.asyncProperty(fc.integer({ min: 0, max: 1_000 }), async (cents) => {
+      await checkEveryFault({ pay }, balanced(cents), {
+        library: cents > 41 ? "unsafe" : "bokiflow",
+        runs: 4,
+      });
+    });
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+    expect((await fc.check(property, { seed: 1, numRuns: 5 })).counterexample).toEqual([42]);
+    warn.mockRestore();
+  });
+
+  test("the history of calls shows a stale read, unless the reader syncs first", async () => {
+    const checkWith = (syncs) => {
+      const write = async ({ append }, value) => void (await append([1], 8, value));
+      async function read({ append, checkTail }) {
+        if (syncs) await append([2], 8);
+        return (await checkTail(1))?.record.value ?? null;
+      }
+      return runOnce({ write, read }, async (cluster) => {
+        cluster.inject({ delay: { of: "sequencers", to: "engine-2", by: "5ms" } });
+        for (const value of [1, 2]) {
+          await cluster.call("write", value);
+          await Promise.all([cluster.call("read"), cluster.call("read"), cluster.call("read")]);
+        }
+        return check(historyOf(cluster.history, MODELS.register), MODELS.register).verdict;
+      });
+    };
+    expect(await checkWith(false)).toBe("violated");
+    expect(await checkWith(true)).toBe("linearizable");
+  });
+});
