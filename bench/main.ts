@@ -30,6 +30,7 @@ import { run as play } from "./play.ts";
 import { run as recordedDay } from "./recorded-day.ts";
 import { run as socialNetwork } from "./social-network.ts";
 import type { Row, Suite } from "./suite.ts";
+import { run as testing } from "./testing.ts";
 import { run as transactions } from "./transactions.ts";
 
 const suites: Record<string, Suite> = {
@@ -50,6 +51,7 @@ const suites: Record<string, Suite> = {
   linearizability,
   transactions,
   fuzz,
+  testing,
   explore,
   commands,
   play,

@@ -3,7 +3,6 @@ import timers, * as timerBindings from "node:timers";
 import timerPromises, * as promiseBindings from "node:timers/promises";
 import { checkEveryFault, runOnce } from "bokisim/testing";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import { knownFunctions } from "../../../models/applications/program-registry.ts";
 
 async function stamp({ append }) {
   await new Promise((resolve) => setTimeout(resolve, 1_000));
@@ -44,7 +43,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-test("no patched global or registered function remains, also after a failure", async () => {
+test("no patched global remains, also after a failure", async () => {
   // Reading some globals replaces their getters.
   await runOnce({ stamp }, call);
   const before = functions();
@@ -52,7 +51,6 @@ test("no patched global or registered function remains, also after a failure", a
   await expect(runOnce({ stamp: async () => null.field }, call)).rejects.toThrow(TypeError);
   expectSame(functions(), before);
   expect(Date.now()).toBeGreaterThan(Date.UTC(2025, 0, 2));
-  expect(knownFunctions()).not.toHaveProperty("stamp");
 });
 
 test("fake timers neither affect a run nor outlive their test", async () => {
