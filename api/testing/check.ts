@@ -65,7 +65,8 @@ export async function checkEveryFault<Functions extends TestFunctions>(
     return coverage();
   }
 
-  for (const doubt of baseline.doubts) console.warn(doubt);
+  if (baseline.history.every(({ outcome }) => outcome !== "ok"))
+    console.warn("In the run without faults, every call failed. The test may check nothing.");
   const run = (schedule: Schedule): Promise<Run> => runBody(deployment, body as Body, schedule);
   async function attempt(schedule: Schedule): Promise<Run> {
     counts.runs++;
@@ -123,6 +124,7 @@ async function firstRun(deployment: TestDeployment, body: Body): Promise<Run> {
   if (hasFailed(run)) throw failureOf(run, deployment, { subject: "The run failed", hasReplay: false });
   if (Object.keys(run.monitor.executions).length === 0)
     throw new Error("no function ran, so the test checked nothing; call one with await cluster.call(...)");
+  for (const doubt of run.doubts) console.warn(doubt);
   if (run.monitor.injected.length < schedule.faults.length)
     console.warn(
       "The replayed run never reached one of its faults, because the functions or the test have changed.",

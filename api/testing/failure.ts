@@ -1,5 +1,6 @@
 /** Explains a failed run. The error stays the one that the test threw, so that a test runner shows its diff. */
 
+import { OperationError } from "../../models/boki/client/log-api.ts";
 import { contentOf, explainOperations, textOf } from "../../models/system/operations/explanation.ts";
 import { showValue } from "../../models/system/operations/show-value.ts";
 import type { TraceEntry } from "../../models/system/operations/trace.ts";
@@ -11,6 +12,9 @@ import { formatSchedule } from "./schedule.ts";
 
 const STATE_SURVIVES =
   "Variables outside the functions and the body keep their values between runs, and also survive a simulated crash. Keep state in the log or a store, and reset the test's own variables at the start of the body.";
+
+const CALL_FAILED =
+  "A fault can make any call fail, as on a real cluster. If that is acceptable here, let the test catch the error or retry the call, and then check the data.";
 
 const errorOf = ({ outcome }: Run): unknown => ("error" in outcome ? outcome.error : undefined);
 
@@ -61,6 +65,7 @@ export function failureOf(run: Run, deployment: TestDeployment, context: Failure
     ].join("\n"),
     lines.map((line) => `  ${line}`).join("\n"),
     ...hints,
+    faults.length > 0 && errorOf(run) instanceof OperationError && CALL_FAILED,
     context.difference &&
       `The same run behaved differently when it was repeated, so a replay may too:\n${context.difference}`,
     context.hasReplay && `To run only this case, add the option { replay: ${JSON.stringify(replay)} }.`,

@@ -11,7 +11,7 @@ import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
 import type { Schedule } from "./schedule.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
-import type { Cluster } from "./types.ts";
+import type { CallRecord, Cluster } from "./types.ts";
 
 export type Body = (cluster: Cluster) => unknown;
 
@@ -21,6 +21,7 @@ export interface Run {
   readonly monitor: OperationMonitor;
   /** The time at which the body began. */
   readonly startNanos: Nanos;
+  readonly history: readonly CallRecord[];
   readonly doubts: readonly string[];
 }
 
@@ -50,9 +51,9 @@ export const runBody = (deployment: TestDeployment, body: Body, schedule: Schedu
       };
     }
     const { monitor, running, history, doubts } = cluster;
-    if (history.every((call) => call.outcome !== "ok"))
-      doubts.add("In the run without faults, every call failed. The test may check nothing.");
-    return { schedule, outcome, monitor, startNanos: running.startUpNanos, doubts: [...doubts] };
+    if (cluster.hasMissedTarget())
+      doubts.add("A fault of cluster.inject(...) had no target when it began, so it had no effect.");
+    return { schedule, outcome, monitor, startNanos: running.startUpNanos, history, doubts: [...doubts] };
   });
 
 function execute(cluster: SimulatedCluster, body: Body, seed: number): Outcome {

@@ -113,6 +113,11 @@ export class SimulatedCluster implements Activity {
     };
   }
 
+  /** Whether a fault has begun without a target, such as a running worker when none was running. */
+  hasMissedTarget(): boolean {
+    return this.faults.attempts.some(({ hadTarget }) => !hadTarget);
+  }
+
   private crashNode({ kind }: OperationFault, process: Address): void {
     const targets: Partial<Record<typeof kind, Selector>> = {
       engine: { names: [this.running.simulation.processes[process]!.name] },

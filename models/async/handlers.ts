@@ -4,7 +4,7 @@ import { RequestError } from "../boki/client/log-api.ts";
 import type { CallOf } from "../functions/call.ts";
 import type { Arguments, FunctionProgram } from "../functions/functions.ts";
 import type { FunctionSteps } from "../functions/requests.ts";
-import { TransactionAborted } from "../libraries/workflows/invocation.ts";
+import { invocationIn, TransactionAborted } from "../libraries/workflows/invocation.ts";
 import { workflow } from "../libraries/workflows/workflow.ts";
 import { showValue } from "../system/operations/show-value.ts";
 import { isSteps } from "../system/user-code/missing-yield.ts";
@@ -40,10 +40,15 @@ export const asyncProgram = (handler: Handler): FunctionProgram => ({
   description: "An async function.",
   isAsync: true,
   ...measuresOf(handler),
-  run: (given, call) =>
-    activate(nameOf(call), call.seed!, (activation) =>
+  run(given, call) {
+    if (invocationIn(call.value) !== undefined)
+      throw userCodeError(
+        `${nameOf(call)} is not a workflow, so flow.call(...) cannot call it; wrap it in workflow(...), or use the call of the context`,
+      );
+    return activate(nameOf(call), call.seed!, (activation) =>
       runHandler(activation.scope, () => handler(contextOf(activation), inputOf(call.value, given))),
-    ),
+    );
+  },
 });
 
 export function asyncWorkflow(handler: WorkflowHandler): FunctionProgram {

@@ -76,12 +76,12 @@ export function watchForMistakes(patches: Patches): () => void {
       scope.mayAbandon = true;
       return real(...given);
     });
-  patches.simulate(Promise, "all", (scope, given, real) =>
-    (real(...given) as Promise<unknown>).catch((error: unknown) => {
-      scope.mayAbandon = true;
-      throw error;
-    }),
-  );
+  // A handler on the result would hide an unhandled rejection, or delay the result by a microtask.
+  patches.simulate(Promise, "all", (scope, [parts], real) => {
+    for (const part of Array.isArray(parts) ? parts : [])
+      if (part instanceof Promise) part.catch(() => (scope.mayAbandon = true));
+    return real(parts);
+  });
   hook.enable();
   return () => hook.disable();
 }

@@ -128,6 +128,8 @@ class Injector implements LiveFaults {
   private active: Active[] = [];
   /** The occurrences that have ended without touching anything. */
   private readonly untouched = new Set<number>();
+  /** The added faults that have been ended early, possibly before they began. */
+  private readonly cancelled = new Set<number>();
 
   constructor(simulation: Simulation, plan: FaultPlan, options: FaultOptions) {
     const { timed, repeated = [], healAtNanos = FOREVER } = plan;
@@ -162,7 +164,10 @@ class Injector implements LiveFaults {
     const index = this.plan.push(this.planned({ ...entry, forNanos: forNanos - lateNanos }, number!)) - 1;
     if (lateNanos > 0) this.begin(index);
     else this.at(atNanos, BEGIN, index);
-    return () => this.finish(this.active.filter(({ plan }) => plan === index));
+    return () => {
+      this.cancelled.add(index);
+      this.finish(this.active.filter(({ plan }) => plan === index));
+    };
   }
 
   schedule(): void {
@@ -187,7 +192,7 @@ class Injector implements LiveFaults {
 
   begin(index: number): void {
     const now = this.simulation.nowNanos;
-    if (now >= this.healAtNanos) return;
+    if (now >= this.healAtNanos || this.cancelled.has(index)) return;
     const { entry, length, times, choices } = this.plan[index]!;
     let lengthNanos = "atNanos" in entry ? (entry.forNanos ?? FOREVER) : 0;
     if (length !== undefined) {

@@ -86,6 +86,11 @@ describe("a mistake in a function ends the test and points at its line", () => {
     expect([faults, message]).toEqual([["timeout"], expect.stringContaining("real I/O")]);
   });
 
+  test("a workflow that calls a plain function as a step", () =>
+    expect(runOnce({ f: workflow((flow) => flow.call("g")), g: async () => 1 }, tolerant)).rejects.toThrow(
+      "g is not a workflow",
+    ));
+
   test("a lock that two calls share", async () => {
     const mutex = new Mutex();
     const f = ({ append }) => mutex.runExclusive(() => append([1], 8));
@@ -110,6 +115,7 @@ describe("a mistake in the test", () => {
   const f = ({ append }) => append([1], 8);
 
   test.each([
+    ["catch the error or retry the call", async (cluster) => cluster.call("f")],
     ["no function ran", async (cluster) => cluster.settle()],
     ["never awaits cluster.call", async (cluster) => void cluster.call("f")],
     ["never awaits cluster.settle", async (cluster) => void ((await cluster.call("f")) && cluster.settle())],
@@ -137,6 +143,11 @@ describe("a mistake in the test", () => {
     ).rejects.toThrow("look for a loop that never ends"));
 
   test.each([
+    [
+      "had no target",
+      f,
+      (cluster) => cluster.inject({ crash: "any running worker" }) && cluster.sleep("1ms"),
+    ],
     ["every call failed", () => Promise.reject(new Error("no")), () => {}],
     [
       'did you mean "orders"',

@@ -51,6 +51,12 @@ describe("values", () => {
     });
   });
 
+  test("a test reads a table that is too large for a workflow's scan", () =>
+    runOnce({ order: workflow((flow, id) => flow.write("orders", id, "x".repeat(40))) }, async (cluster) => {
+      await Promise.all(Array.from({ length: 400 }, (_, id) => cluster.call("order", id)));
+      expect(Object.keys(cluster.table("orders"))).toHaveLength(400);
+    }));
+
   test("a MongoDB transaction takes an async body", async () => {
     async function f({ mongodbTransaction, openMongodb }) {
       await mongodbTransaction("db", 1, (db) => db.insert("users", [{ _id: "a", age: 3 }]));
@@ -166,6 +172,7 @@ describe("faults", () => {
 
   test("a test injects a fault itself, and ends it", () =>
     runOnce({ f: ({ append }) => append([1], 8) }, async (cluster) => {
+      cluster.inject({ crash: "gateway", at: "1ms" })();
       const heal = cluster.inject({ pause: "primary" });
       const call = cluster.call("f");
       await cluster.sleep("500ms");
