@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { runReplication } from "../../experiments/run/replication.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { loadSystems } from "../../scenarios/systems/load-systems.ts";
+import { replicate } from "./replicate.ts";
 
 const page = readFileSync("docs/guides/objects.md", "utf8");
 const [, program = "", application = "", scenario = ""] = page
@@ -23,21 +23,16 @@ writeFileSync(join(folder, "bank.app.yaml"), application);
 test("transfers complete without violations, and have the same digest in checked mode", async () => {
   await loadSystems([join(folder, "bank.mts")]);
   const run = (duration: string, mode: "fast" | "checked") =>
-    runReplication({
-      scenario: loadAny(
-        `${scenario.replace("2s", duration)}warmup: 0s\ncheck: on\n`,
-        join(folder, "bank.yaml"),
-      ),
-      seed: 1,
-      replication: 0,
+    replicate(
+      loadAny(`${scenario.replace("2s", duration)}warmup: 0s\ncheck: on\n`, join(folder, "bank.yaml")),
       mode,
-    });
-  const { operations, violations } = run("200ms", "fast");
+    );
+  const { operations, violations } = await run("200ms", "fast");
   const countOf = (name: string) => operations.find(({ operation }) => operation === name)!;
   expect(violations).toEqual([]);
   expect(countOf("request").count).toBeGreaterThan(70);
   expect(countOf("request").failed).toBe(0);
   // Each transfer appends a begin record, and a commit record unless the balance is too low.
   expect(countOf("append").count).toBeGreaterThan(countOf("request").count);
-  expect(run("30ms", "checked").digest).toBe(run("30ms", "fast").digest);
+  expect((await run("30ms", "checked")).digest).toBe((await run("30ms", "fast")).digest);
 });

@@ -23,6 +23,8 @@ const PAGES = [
   "docs/guides/functions.md",
   "docs/guides/workflows.md",
   "docs/guides/objects.md",
+  "docs/guides/queues.md",
+  "docs/guides/testing.md",
   "docs/guides/state-machines.md",
 ];
 const PROGRAM = /<!-- program: (\S+) -->\n```ts\n(.*?)^```\n(?:\n<!-- prints -->\n```\w*\n(.*?)^```\n)?/gms;

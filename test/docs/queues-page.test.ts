@@ -4,9 +4,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { runReplication } from "../../experiments/run/replication.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { loadSystems } from "../../scenarios/systems/load-systems.ts";
+import { replicate } from "./replicate.ts";
 
 const [, program = ""] = readFileSync("docs/guides/queues.md", "utf8").split(/^```ts\n/m);
 const folder = mkdtempSync(join(tmpdir(), "bokisim-queues-"));
@@ -38,7 +38,7 @@ test("jobs are pushed to the queue and popped from it", async () => {
     set: [],
     applications: { "jobs.app.yaml": APPLICATION },
   });
-  const { operations } = runReplication({ scenario, seed: 1, replication: 0, mode: "fast" });
+  const { operations } = await replicate(scenario);
   const countOf = (name: string) => operations.find(({ operation }) => operation === name)!.count;
   const orders = countOf("request order");
   expect(orders).toBeGreaterThan(50);

@@ -23,7 +23,7 @@ function sectionsOf(page: string): string[] {
 }
 
 describe("sections that the code cites", () => {
-  const references = ["sim", "models", "scenarios", "experiments", "reports", "play", "cli"]
+  const references = ["api", "sim", "models", "scenarios", "experiments", "reports", "play", "cli"]
     .flatMap(sourcesIn)
     .flatMap((path) =>
       [...unwrapped(path).matchAll(REFERENCE)].map(([, page, title]) => ({ path, page, title })),

@@ -18,6 +18,7 @@ import { brokenLinks, pagesIn } from "../docs/links.ts";
 import { programsOfPages } from "../docs/programs.ts";
 import { PROGRAM, PROGRAM_IN_JAVASCRIPT, SCENARIO } from "../models/system/program.ts";
 import { type Ended, type Installed, install, run, sizeOf } from "./installed.ts";
+import { followTestingTutorial, TESTING_TUTORIAL } from "./testing-tutorial.ts";
 
 const ROOT = new URL("../..", import.meta.url).pathname;
 const tool = (name: string): string => join(ROOT, "node_modules", ".bin", name);
@@ -274,16 +275,22 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
     expect(checked, checked.out).toMatchObject({ status: 0 });
   });
 
-  test.each(pages.map(({ page }) => page))("run: %s", async (page) => {
-    const { programs } = pages.find((each) => each.page === page)!;
-    expect(programs).not.toEqual([]);
-    for (const { file, prints } of programs) {
-      const [program, args] = file.endsWith(".test.mts")
-        ? [tool("vitest"), ["run", file, "--root", ".", "--testTimeout", "120000"]]
-        : [process.execPath, [file]];
-      const ended = await run(program!, args as string[], { cwd: folderOf(page) });
-      expect(ended, `${file}\n${ended.out}${ended.err}`).toMatchObject({ status: 0 });
-      if (prints !== undefined) expect(ended.out).toBe(prints);
-    }
-  });
+  test("the testing tutorial finds its bug, replays it, fixes it and draws its chart", () =>
+    followTestingTutorial(folderOf(TESTING_TUTORIAL), tool("vitest")));
+
+  test.each(pages.map(({ page }) => page).filter((page) => page !== TESTING_TUTORIAL))(
+    "run: %s",
+    async (page) => {
+      const { programs } = pages.find((each) => each.page === page)!;
+      expect(programs).not.toEqual([]);
+      for (const { file, prints } of programs) {
+        const [program, args] = file.endsWith(".test.mts")
+          ? [tool("vitest"), ["run", file, "--root", ".", "--testTimeout", "120000"]]
+          : [process.execPath, [file]];
+        const ended = await run(program!, args as string[], { cwd: folderOf(page) });
+        expect(ended, `${file}\n${ended.out}${ended.err}`).toMatchObject({ status: 0 });
+        if (prints !== undefined) expect(ended.out).toBe(prints);
+      }
+    },
+  );
 });
