@@ -3,14 +3,18 @@
 import { describe, expect, test } from "vitest";
 import { exportsOf } from "../../build/docs/exports.ts";
 
-describe.each(["api/index.ts", "api/kernel.ts", "api/histories.ts", "api/system.ts", "api/functions.ts"])(
-  "%s",
-  (entry) => {
-    const all = exportsOf(entry);
+describe.each([
+  "api/index.ts",
+  "api/kernel.ts",
+  "api/histories.ts",
+  "api/system.ts",
+  "api/functions.ts",
+  "api/testing.ts",
+])("%s", (entry) => {
+  const all = exportsOf(entry);
 
-    test("every export has a doc comment", () => {
-      expect(all.length).toBeGreaterThan(20);
-      expect(all.filter(({ comment }) => comment.trim().length < 10).map(({ name }) => name)).toEqual([]);
-    });
-  },
-);
+  test("every export has a doc comment", () => {
+    expect(all.length).toBeGreaterThan(20);
+    expect(all.filter(({ comment }) => comment.trim().length < 10).map(({ name }) => name)).toEqual([]);
+  });
+});
