@@ -43,7 +43,7 @@ export function callerOf(
         done({ error });
         return;
       }
-      history[index] = { ...history[index]!, outcome: "ok", output, returnedNanos: clock() };
+      history[index] = { ...history[index]!, outcome: "ok", output: output ?? null, returnedNanos: clock() };
       done({ value: serializedCopy(output) });
     };
     const cancel = cluster.send(

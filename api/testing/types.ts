@@ -63,6 +63,7 @@ export interface CallRecord {
   /** The function's name. */
   readonly operation: string;
   readonly input: Data;
+  /** Null if the function returned nothing, as the checkers expect. */
   readonly output?: Data;
   readonly outcome: "ok" | "unknown";
   readonly invokedNanos: number;

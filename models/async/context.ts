@@ -43,9 +43,11 @@ interface QueueOperations {
 /** Gives the `value` of every log record in a result the type `Data`. */
 type WithData<Value> = Value extends log.LogEntry
   ? log.LogEntry & { readonly record: { readonly value: Data } }
-  : Value extends object
-    ? { [Name in keyof Value]: WithData<Value[Name]> }
-    : Value;
+  : Value extends number
+    ? Value
+    : Value extends object
+      ? { [Name in keyof Value]: WithData<Value[Name]> }
+      : Value;
 
 /** An API whose generators return promises instead. */
 export type Promised<Api> = {
@@ -72,8 +74,8 @@ export interface AsyncObjects extends AsyncSnapshot, Promised<Pick<Objects, "loa
 }
 
 /**
- * The first parameter of an async function. Its methods take the same arguments as the generators of
- * `bokisim/functions`, return promises, and can be destructured.
+ * The first parameter of an async function. Its methods return promises and can be destructured. Except for
+ * `sleep`, they take the same arguments as the generators of `bokisim/functions`.
  */
 export interface Context extends Promised<LogOperations & Reads & Requests & QueueOperations> {
   /** BokiStore. It reads each object once in a call, unless you `refresh` it. */

@@ -4,11 +4,12 @@ import { RequestError } from "../boki/client/log-api.ts";
 import type { CallOf } from "../functions/call.ts";
 import type { Arguments, FunctionProgram } from "../functions/functions.ts";
 import type { FunctionSteps } from "../functions/requests.ts";
+import type { Workflow } from "../libraries/workflows/api.ts";
 import { invocationIn, TransactionAborted } from "../libraries/workflows/invocation.ts";
 import { workflow } from "../libraries/workflows/workflow.ts";
 import { showValue } from "../system/operations/show-value.ts";
 import { isSteps } from "../system/user-code/missing-yield.ts";
-import { atSite } from "../system/user-code/source-line.ts";
+import { atSite, sourceLineOf } from "../system/user-code/source-line.ts";
 import { userCodeError } from "../system/user-code/user-code-error.ts";
 import { activate, awaiting } from "./activation.ts";
 import { type Context, contextOf, type Data } from "./context.ts";
@@ -53,26 +54,27 @@ export const asyncProgram = (handler: Handler): FunctionProgram => ({
 
 export function asyncWorkflow(handler: WorkflowHandler): FunctionProgram {
   const description = "An async workflow.";
-  const programFor = (call: CallOf): FunctionProgram =>
-    workflow<Arguments>({
-      description,
-      run: (steps, given, input) =>
-        activate(nameOf(call), call.seed!, (activation) =>
-          runFlow(activation, steps, (flow) =>
-            runHandler(activation.scope, () => handler(flow, inputOf(input, given), contextOf(activation))),
-          ),
-        ),
-    });
-  return {
-    description,
-    isAsync: true,
-    isWorkflow: true,
-    ...measuresOf(handler),
-    run: (given, call) => programFor(call).run(given, call),
-  };
+  function* run(given: Arguments, call: CallOf): FunctionSteps<unknown> {
+    let scope: Scope | undefined;
+    const body = (steps: Workflow, _: Arguments, input: unknown): FunctionSteps<unknown> =>
+      activate(nameOf(call), call.seed!, (activation) => {
+        ({ scope } = activation);
+        return runFlow(activation, steps, (flow) =>
+          runHandler(activation.scope, () => handler(flow, inputOf(input, given), contextOf(activation))),
+        );
+      });
+    try {
+      return yield* workflow({ description, run: body }).run(given, call);
+    } catch (error) {
+      // The failure of a step bypasses the body (guard.ts), so the error has no line of the user's code.
+      const isBare = isMisuse(error) && sourceLineOf(error as Error) === undefined;
+      throw isBare && scope !== undefined ? atSite(error as Error, scope.latest) : error;
+    }
+  }
+  return { description, isAsync: true, isWorkflow: true, ...measuresOf(handler), run };
 }
 
-/** A function declares the operations that it measures as a property: `order.measures = ["payment"]`. */
+/** An async function declares the operations that it measures as a property: `pay.measures = ["payment"]`. */
 const measuresOf = (handler: object): Pick<FunctionProgram, "measures"> =>
   "measures" in handler ? { measures: handler.measures as readonly string[] } : {};
 

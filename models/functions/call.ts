@@ -14,7 +14,7 @@ export interface CallOf {
   readonly workflows: WorkflowSettings;
   /** The name of the application's DynamoDB store, or undefined if it has none. */
   readonly store: string | undefined;
-  /** The run's seed, from which an async function derives its random stream. @internal */
+  /** The run's seed, from which an async function derives its random stream. */
   readonly seed?: number;
   /** The name under which a user's program is registered. @internal */
   readonly program?: string;

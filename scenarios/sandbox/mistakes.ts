@@ -6,9 +6,11 @@ import { showValue } from "../../models/system/operations/show-value.ts";
 import { captureSite, framesOfUser } from "../../models/system/user-code/source-line.ts";
 import type { AnyFunction, Patches } from "./patches.ts";
 
-/** Node's resources for I/O. Others, such as those of zlib, also exist during synchronous calls. */
+/** The types of Node's resources. */
 const REAL_IO =
   /^(FSREQ|FILEHANDLE|FSEVENT|STATWATCHER|TCP|UDP|TLS|HTTP|PIPECONNECT|GETADDRINFO|GETNAMEINFO|QUERY|PROCESS|WORKER$)/;
+/** These also exist during synchronous calls, so they only locate code that later turns out to be stuck. */
+const THREAD_POOL = /^(ZLIB|\w+REQUEST)$/;
 const REAL_TIMER = /^(Timeout|Immediate)$/;
 /** Node's own frames come before the user's. */
 const FRAMES = 50;
@@ -24,6 +26,7 @@ const hook = createHook({
     const scope = type === "PROMISE" ? undefined : runningScope();
     if (scope === undefined) return;
     if (REAL_IO.test(type)) reportIo(scope, type);
+    else if (THREAD_POOL.test(type)) scope.latest = captureSite(FRAMES);
     else if (REAL_TIMER.test(type))
       scope.misuse(
         "starts a real timer, through a timer function that was saved before the run or is not simulated; call the global setTimeout",

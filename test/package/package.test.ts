@@ -233,7 +233,7 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
 
   beforeAll(() => {
     // The development dependencies of a user's project.
-    for (const name of ["vitest", "typescript", "@types/node"]) {
+    for (const name of ["vitest", "typescript", "@types/node", "async-mutex"]) {
       const link = join(package_.directory, "node_modules", name);
       mkdirSync(dirname(link), { recursive: true });
       symlinkSync(join(ROOT, "node_modules", name), link);
@@ -259,6 +259,7 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
     };
     writeFileSync(join(package_.directory, "my-log.ts"), PROGRAM);
     writeFileSync(join(package_.directory, "load.ts"), LOADS);
+    cpSync(join(ROOT, "test/package/typed-test.mts"), join(package_.directory, "typed-test.mts"));
     const ofPages = pages.flatMap(({ page, programs }) =>
       programs.map(({ file }) => join(folderOf(page), file)),
     );
@@ -268,12 +269,37 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
       cpSync(join(ROOT, "test/released", version, "programs"), released, { recursive: true });
       return readdirSync(released).map((name) => join(released, name));
     });
-    const files = [...ofPages, ...ofRelease, "my-log.ts", "load.ts"];
+    const files = [...ofPages, ...ofRelease, "my-log.ts", "load.ts", "typed-test.mts"];
     expect(ofPages.length).toBeGreaterThanOrEqual(pages.length);
     writeFileSync(join(package_.directory, "tsconfig.json"), JSON.stringify({ compilerOptions, files }));
     const checked = await run(tool("tsc"), ["-p", "."], { cwd: package_.directory });
     expect(checked, checked.out).toMatchObject({ status: 0 });
   });
+
+  // Async functions depend on internals of Node, and users' tests run on Vite's module runner, unlike ours.
+  test.each(BOKISIM_NODES === undefined ? ["this"] : [20, 22, 24, 26])(
+    "bokisim/testing passes its tests on Node %s",
+    async (node) => {
+      const folder = folderOf(`testing on ${node}`);
+      for (const name of ["failures.ts", "isolation.test.ts", "mistakes.test.ts", "semantics.test.ts"])
+        cpSync(join(ROOT, "test/api/testing", name), join(folder, name));
+      const args = [
+        join(ROOT, "node_modules/vitest/vitest.mjs"),
+        "run",
+        "--root",
+        ".",
+        "--testTimeout",
+        "120000",
+      ];
+      const ended = await run(typeof node === "number" ? nodeOf(node) : process.execPath, args, {
+        cwd: folder,
+      });
+      expect(ended, ended.out + ended.err).toMatchObject({
+        status: 0,
+        out: expect.stringContaining("3 passed"),
+      });
+    },
+  );
 
   test("the testing tutorial finds its bug, replays it, fixes it and draws its chart", () =>
     followTestingTutorial(folderOf(TESTING_TUTORIAL), tool("vitest")));

@@ -10,8 +10,14 @@ const order = workflow(async (flow, { id, cents }: { id: string; cents: number }
 });
 const sweep = workflow(async (flow) => (await flow.scan<string>("orders")).length);
 
-async function take({ takeLeased, readNext, objects }: Context, tag: number): Promise<string> {
-  const { taken } = await takeLeased({ queue: tag, pushes: tag + 1 }, NOTHING_LEASED);
+async function take(
+  { takeLeased, confirm, readNext, objects, now, measured }: Context,
+  tag: number,
+): Promise<string> {
+  const tags = { queue: tag, pushes: tag + 1 };
+  const { view, taken } = await takeLeased(tags, NOTHING_LEASED);
+  if (taken) await confirm(tags, view, taken.take);
+  await measured("take", await now());
   const { name } = await (await objects.begin()).get("user");
   return taken?.entry.record.value.text ?? (await readNext(tag, 0))?.record.value.text ?? name;
 }

@@ -42,6 +42,7 @@ describe("a mistake in a function ends the test and points at its line", () => {
     ["real I/O", 'stat(".")', () => stat(".")],
     ["real I/O", "execFile(", async () => void execFile(process.execPath, ["--version"])],
     ["real I/O", "fetch(", () => fetch("data:,")],
+    ["thread pool", "subtle.digest", () => crypto.subtle.digest("SHA-1", new Uint8Array(1))],
     ["real timer", "savedSetTimeout(", () => new Promise((resolve) => savedSetTimeout(resolve, 1))],
     ["unhandled rejection", '"lost"', async () => void Promise.reject(new Error("lost"))],
     [
@@ -90,6 +91,14 @@ describe("a mistake in a function ends the test and points at its line", () => {
     expect(runOnce({ f: workflow((flow) => flow.call("g")), g: async () => 1 }, tolerant)).rejects.toThrow(
       "g is not a workflow",
     ));
+
+  test("a re-execution that uses another key", async () => {
+    const f = workflow((flow) => flow.write("orders", crypto.randomUUID(), 1));
+    expect(await reportOf(checkEveryFault({ f }, tolerant))).toEqual({
+      headline: expect.stringContaining("not deterministic"),
+      source: expect.stringContaining("randomUUID"),
+    });
+  });
 
   test("a lock that two calls share", async () => {
     const mutex = new Mutex();

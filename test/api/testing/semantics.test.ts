@@ -262,7 +262,7 @@ describe("checkEveryFault", () => {
       const write = async ({ append }, value) => void (await append([1], 8, value));
       async function read({ append, checkTail }) {
         if (syncs) await append([2], 8);
-        return (await checkTail(1))?.record.value ?? null;
+        return (await checkTail(1))?.record.value;
       }
       return runOnce({ write, read }, async (cluster) => {
         cluster.inject({ delay: { of: "sequencers", to: "engine-2", by: "5ms" } });
