@@ -35,7 +35,8 @@ class StepQueue {
   }
 
   add(start: Parameters<Scheduler>[0]): void {
-    if (this.steps.push(start) === 1) this.startFirst();
+    // A transaction takes every step that is added after its start, so the running code adds its steps first.
+    if (this.steps.push(start) === 1) this.scope.post(() => this.startFirst());
   }
 
   *untilEmpty(): FunctionSteps<void> {
