@@ -37,6 +37,8 @@ const SLOW = [
   // Fuzz campaigns and exhaustive searches.
   "test/api/testing/pairs/*.test.ts",
   "test/api/{boki-cases,history,property}.test.ts",
+  "test/api/testing/oracles/*.test.ts",
+  "test/models/async/generators.test.ts",
   "test/bench/search.test.ts",
   "test/experiments/fuzz/{campaign,progress}.test.ts",
   "test/histories/{check,transactions/reference}.test.ts",
