@@ -11,6 +11,7 @@ import { type CallFailure, RequestError, type RequestResult } from "../boki/clie
 import { Again, type RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
 import { neverWaits, REQUESTS_PER_STEP_MAX, USER_CODE_ERROR } from "../system/user-code/user-code-error.ts";
+import { NO_TASK } from "./execution-host.ts";
 import { abandonAll, answerAny, startAny } from "./open-requests.ts";
 import {
   beginMonitored,
@@ -192,7 +193,8 @@ function collect<Context>(
     const result = issueMonitored(place, waiting, request);
     if (isSequential && result === undefined) return undefined;
     results.push(result);
-    tasks.push(waiting);
+    // A request that has its result gives its task back, and the next request gets the same number.
+    tasks.push(result === undefined ? waiting : NO_TASK);
     if (isSequential) continue;
     if (result === undefined) program.missing++;
     else execution.tasks.pop();

@@ -212,6 +212,12 @@ describe("a function program", () => {
     expect(trace).toEqual(["append", "readPrev", "call 1 64 12"]);
   });
 
+  test("keeps the results of all in order if some need no waiting", () => {
+    const { answer, execution } = runningProgram(() => all([work("json", 2), call("F.A")]));
+    answer(0, true, { output: 1 });
+    expect(execution.output).toEqual([undefined, 1]);
+  });
+
   test("can catch a failed request; an uncaught failure fails the call", () => {
     function* careful(): FunctionSteps<string> {
       try {
