@@ -337,6 +337,8 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     *transaction(body) {
       // A nested transaction joins the enclosing one.
       if (current !== undefined) return yield* body();
+      // The end of a workflow frees its read locks, which is too late for its own next transaction, such as a retry.
+      if (begun.length > 0 && !workflows.locksOutlive) yield* appendRecord([tagOf("end", begun.at(-1)!)], {});
       const id = idOf(instance, "transaction", begun.length);
       begun.push(id);
       current = id;
