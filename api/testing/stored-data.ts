@@ -98,13 +98,16 @@ export class OrderedLog {
  */
 export function valuesOf(tables: Tables, name: string): Record<string, unknown> {
   const entries = [...(tables.get(name) ?? [])].flatMap(([key, rows]): (readonly [string, unknown])[] => {
-    let row = rows.get("");
-    if (row === undefined || !isOfLibrary(row))
+    if (![...rows.values()].every(isOfLibrary))
       return [...rows].map(([sort, item]) => [sort === "" ? key : `${key}/${sort}`, item]);
-    while (row.NEXTROW !== undefined) row = rows.get(row.NEXTROW as string)!;
-    return row.V === undefined ? [] : [[key, row.V]];
+    let row = rows.get("");
+    while (row?.NEXTROW !== undefined) row = rows.get(row.NEXTROW as string);
+    return row?.V === undefined ? [] : [[key, row.V]];
   });
   return Object.fromEntries(entries);
 }
 
-const isOfLibrary = (item: Item): boolean => "V" in item || "MADE" in item || "VERSION" in item;
+const ATTRIBUTES = ["V", "VERSION", "CHANGES", "MADE", "LOGS", "LOGSIZE", "HOLDER", "ROW", "NEXTROW"];
+
+const isOfLibrary = (item: Item): boolean =>
+  ("V" in item || "MADE" in item) && Object.keys(item).every((name) => ATTRIBUTES.includes(name));

@@ -5,6 +5,8 @@
 
 import type { FunctionSteps } from "../functions/requests.ts";
 import type { Key, Workflow } from "../libraries/workflows/api.ts";
+import { TransactionAborted } from "../libraries/workflows/invocation.ts";
+import { userCodeError } from "../system/user-code/user-code-error.ts";
 import { type Activation, awaiting } from "./activation.ts";
 import type { Data, Promised } from "./context.ts";
 import { promised, type Scheduler } from "./promised.ts";
@@ -26,6 +28,8 @@ export interface Flow extends Promised<Pick<Workflow, "id" | "write" | "change" 
 
 /** The steps of a workflow's body, or of a transaction's body, that have not ended. */
 class StepQueue {
+  /** Set when the body and all its steps have ended. */
+  isClosed = false;
   private readonly scope: Scope;
   private readonly steps: Parameters<Scheduler>[0][] = [];
   private onEmpty: (() => void) | undefined;
@@ -35,17 +39,13 @@ class StepQueue {
   }
 
   add(start: Parameters<Scheduler>[0]): void {
-    // A transaction takes every step that is added after its start, so the running code adds its steps first.
-    if (this.steps.push(start) === 1) this.scope.post(() => this.startFirst());
+    if (this.steps.push(start) === 1) this.startFirst();
   }
 
-  *untilEmpty(): FunctionSteps<void> {
-    if (this.steps.length > 0) yield* awaiting(() => new Promise<void>((resolve) => this.whenEmpty(resolve)));
-  }
-
-  private whenEmpty(resolve: () => void): void {
-    if (this.steps.length === 0) resolve();
-    else this.onEmpty = resolve;
+  /** Resolves when no step is left. Code that awaits the remaining steps may still add more. */
+  async close(): Promise<void> {
+    while (this.steps.length > 0) await new Promise<void>((resolve) => (this.onEmpty = resolve));
+    this.isClosed = true;
   }
 
   private startFirst(): void {
@@ -59,25 +59,43 @@ class StepQueue {
   }
 }
 
+// biome-ignore lint/correctness/useYield: it throws before its first request.
+function* tooLate(): FunctionSteps<never> {
+  throw new TransactionAborted("the transaction of this step has already ended");
+}
+
 /** Runs a workflow's body. It ends only when all its steps have ended, because half a step must not remain. */
-export function runFlow(
+export function* runFlow(
   activation: Activation,
   workflow: Workflow,
   body: (flow: Flow) => FunctionSteps<unknown>,
 ): FunctionSteps<unknown> {
-  let queue: StepQueue;
-  function* withQueue<Value>(steps: FunctionSteps<Value>): FunctionSteps<Value> {
-    const outer = queue;
-    queue = new StepQueue(activation.scope);
-    try {
-      return yield* steps;
-    } finally {
-      yield* queue.untilEmpty();
-      queue = outer;
-    }
-  }
-  const transaction: Workflow["transaction"] = (inner) => workflow.transaction(() => withQueue(inner()));
-  return withQueue(
-    body(promised(activation, { ...workflow, transaction }, "flow.", (start) => queue.add(start))),
+  const { scope } = activation;
+  const outermost = new StepQueue(scope);
+  // A step belongs to the transaction whose body has asked for it, even if another branch runs concurrently.
+  const queueOf = (): StepQueue => (scope.local() as StepQueue | undefined) ?? outermost;
+  const steps = Object.entries(workflow).map(([name, step]) => [
+    name,
+    typeof step === "function"
+      ? (...given: unknown[]) => (queueOf().isClosed ? tooLate() : step(...given))
+      : step,
+  ]);
+  const flow = promised<Flow>(activation, Object.fromEntries(steps), "flow.", (start) =>
+    queueOf().add(start),
   );
+  const transaction: Flow["transaction"] = (inner) =>
+    flow.transaction(async () => {
+      if (typeof inner !== "function") throw userCodeError("flow.transaction(...) needs an async function");
+      const queue = new StepQueue(scope);
+      try {
+        return await scope.withLocal(queue, inner);
+      } finally {
+        await queue.close();
+      }
+    });
+  try {
+    return yield* body({ ...flow, transaction });
+  } finally {
+    yield* awaiting(() => outermost.close());
+  }
 }

@@ -19,6 +19,8 @@ export interface Sandbox {
   run(scope: Scope, callback: () => void): void;
   /** Called after each `run`, when no scope is running. */
   afterRun(): void;
+  /** An `AsyncLocalStorage`. */
+  readonly storage: { run<Value>(local: unknown, code: () => Value): Value; getStore(): unknown };
 }
 
 let sandbox: Sandbox | undefined;
@@ -93,6 +95,21 @@ export class Scope {
     this.inbox.push(callback);
   }
 
+  /** Runs async code in which `local` returns a value, also after an `await` and in timers. */
+  withLocal<Value>(local: unknown, code: () => Value): Value {
+    return sandbox!.storage.run(local, code);
+  }
+
+  local(): unknown {
+    return sandbox!.storage.getStore();
+  }
+
+  /** Call it when a timer or a sleep has ended. If the code was waiting for more, this may have been a timeout. */
+  noteWakeUp(): void {
+    this.mayAbandon ||=
+      this.timers.nextNanos !== undefined || [...this.unfinished].some(({ isSettled }) => !isSettled);
+  }
+
   /** Calls async code, and later `done` with its outcome. */
   start(code: () => unknown, done: (outcome: Outcome) => void): void {
     this.post(() => {
@@ -157,6 +174,7 @@ export class Scope {
         this.post(() => {
           promised.isSettled = true;
           if (promised.isAwaited) this.unfinished.delete(promised);
+          if (name === "sleep") this.noteWakeUp();
           if (!("error" in outcome)) return resolve(outcome.value as Value);
           // The code may now skip the `await` of another operation, as it skips any other statement.
           this.unfinished.clear();

@@ -5,6 +5,7 @@
  * concurrently therefore never see them.
  */
 
+import { AsyncLocalStorage } from "node:async_hooks";
 import nodeCrypto, * as cryptoBindings from "node:crypto";
 import timers, * as timerBindings from "node:timers";
 import timerPromises, * as timerPromiseBindings from "node:timers/promises";
@@ -22,6 +23,8 @@ const BUILTINS: readonly Builtin[] = [
   [timerPromises, timerPromiseBindings],
   [nodeCrypto, cryptoBindings],
 ];
+
+const storage = new AsyncLocalStorage();
 
 /** Runs synchronous code that may simulate async functions. */
 export function inSandbox<Value>(code: () => Value): Promise<Value> {
@@ -41,11 +44,13 @@ export function inSandbox<Value>(code: () => Value): Promise<Value> {
           drainMicrotasks();
         },
         afterRun: flushConsole,
+        storage,
       });
       return code();
     } finally {
       useSandbox(undefined);
       stopWatching?.();
+      storage.disable();
       patches.restore();
     }
   });

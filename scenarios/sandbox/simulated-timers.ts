@@ -1,5 +1,6 @@
 /** Node's timer functions, on the virtual clock of the running scope. */
 
+import { AsyncResource } from "node:async_hooks";
 import timers from "node:timers";
 import timerPromises from "node:timers/promises";
 import { promisify } from "node:util";
@@ -22,10 +23,14 @@ class SimulatedTimeout {
     if (typeof callback !== "function") throw new TypeError("the callback of a timer must be a function");
     this.#scope = scope;
     this.#nanos = nanos;
+    // As in Node, the callback sees every `AsyncLocalStorage` as it was when the timer was set.
+    const resource = new AsyncResource("SimulatedTimeout", { requireManualDestroy: true });
     this.#fire = () => {
-      if (repeats) this.refresh();
-      scope.mayAbandon = true;
-      callback(...given);
+      const fired = this.#timer;
+      scope.noteWakeUp();
+      resource.runInAsyncScope(callback, this, ...given);
+      // The callback may have cleared or refreshed the timer.
+      if (repeats && this.#timer === fired) this.refresh();
     };
     this.refresh();
   }
@@ -38,6 +43,7 @@ class SimulatedTimeout {
 
   close(): this {
     if (this.#timer !== undefined) this.#scope.timers.remove(this.#timer);
+    this.#timer = undefined;
     return this;
   }
 

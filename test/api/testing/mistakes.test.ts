@@ -1,6 +1,7 @@
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { stat } from "node:fs/promises";
+import { promisify } from "node:util";
 import { gzipSync } from "node:zlib";
 import { Mutex } from "async-mutex";
 import { append as generatorAppend } from "bokisim/functions";
@@ -37,6 +38,11 @@ describe("a mistake in a function ends the test and points at its line", () => {
     ],
     ["never awaits flow.write", 'write("t", 1', workflow(async (flow) => void flow.write("t", 1, 1))],
     ["append(...) was still running", "// helper", async (context) => void log(context)],
+    [
+      "append(...) was still running",
+      "// helper",
+      async (context) => void ((await promisify(setTimeout)(1, true)) && log(context)),
+    ],
     ["got a promise", 'write("t", 2', workflow((flow) => flow.write("t", 2, flow.read("t", 1)))],
     ["use the append of its context", "generatorAppend(", async () => void (await generatorAppend([1], 8))],
     ["real I/O", 'stat(".")', () => stat(".")],
@@ -115,6 +121,11 @@ test.each([
     ({ append }) => Promise.all([append([1], 8), Promise.reject(1)]).catch(() => {}),
   ],
   ["an operation that is awaited later", async ({ append }) => (await Promise.all([append([1], 8)])).length],
+  [
+    "the loser of a hand-written timeout",
+    ({ append, sleep }) =>
+      new Promise((resolve) => [append([1], 8), sleep("10us")].map((each) => each.then(resolve))),
+  ],
   ["synchronous compression", async () => gzipSync("text").length],
 ])("%s is not a mistake", async (_, f) => {
   expect(await runOnce({ f }, (cluster) => cluster.call("f").then(() => "returned"))).toBe("returned");

@@ -3,7 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { defineFunctions, append as generatorAppend } from "bokisim/functions";
 import { check, historyOf, MODELS } from "bokisim/histories";
-import { checkEveryFault, RequestError, runOnce, workflow } from "bokisim/testing";
+import { checkEveryFault, RequestError, runOnce, TransactionAborted, workflow } from "bokisim/testing";
 import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
 import { failureOf } from "./failures.ts";
@@ -64,6 +64,49 @@ describe("values", () => {
     }
     expect(await resultOf(f, undefined, { stores: { db: { kind: "mongodb" } } })).toMatchObject({ age: 3 });
   });
+});
+
+describe.each(["bokiflow", "beldi"])("transactions on %s", (library) => {
+  const tableAfter = (handler) =>
+    runOnce({ f: workflow(handler) }, (cluster) => cluster.call("f").then(() => cluster.table("t")), {
+      library,
+    });
+  const aborting = (flow, more = async () => {}) =>
+    flow.transaction(async () => {
+      await flow.write("t", "inside", 1);
+      await Promise.all([more(), flow.read("t", "x").then(() => Promise.reject(new TransactionAborted()))]);
+    });
+
+  test.each([0, 1, 4, 10, 30])("a step of another branch is not rolled back, %i ms later", async (millis) => {
+    const f = (flow) =>
+      Promise.all([aborting(flow), sleep(millis).then(() => flow.write("t", "outside", 1))]);
+    expect(await tableAfter(f)).toEqual({ outside: 1 });
+  });
+
+  test.each([0, 4, 500])("a branch of an aborted transaction writes nothing, %i ms later", async (millis) => {
+    async function f(flow) {
+      const late = () =>
+        new Promise((resolve) => setTimeout(() => resolve(flow.write("t", "late", 1)), millis));
+      await aborting(flow, late);
+      await sleep(1_000);
+    }
+    expect(await tableAfter(f)).toEqual({});
+  });
+
+  test("the read locks of a transaction do not abort the workflow's next one", async () => {
+    async function f(flow) {
+      await flow.transaction(() => flow.read("t", "a"));
+      await flow.transaction(() => flow.write("t", "a", 1));
+    }
+    expect(await tableAfter(f)).toEqual({ a: 1 });
+  });
+});
+
+test("an item that a function has written with ask is read whole, whatever its attributes are called", async () => {
+  const items = { a: { VERSION: 3 }, b: { V: 3, name: "x" } };
+  const f = ({ ask }) =>
+    Promise.all(Object.entries(items).map(([key, set]) => ask("tables", "update", { table: "t", key, set })));
+  expect(await runOnce({ f }, (cluster) => cluster.call("f").then(() => cluster.table("t")))).toEqual(items);
 });
 
 describe("simulated globals", () => {

@@ -7,8 +7,7 @@ import { runOnce } from "../../../../api/testing.ts";
 
 const MICROTASKS = ["queueMicrotask", "nextTick", "then", "finally", "catch", "await", "thenable", "adopt"];
 const COMBINATORS = ["all", "allSettled", "race", "any"];
-/** These kinds differ from Node. The last test shows how, and the property leaves them out. */
-const KNOWN_DIFFERENCES = ["timerInInterval"];
+
 /**
  * A program uses only one of these lists, and all its timers have one delay. Node then runs its tasks first in,
  * first out, however busy the machine is.
@@ -147,7 +146,7 @@ const simulated = (input) =>
 test.for(Object.keys(TASKS))("microtasks and %s run in Node's order", async (tasks) => {
   const kinds = [...MICROTASKS, ...COMBINATORS, ...TASKS[tasks]];
   const inputs = fc.record({
-    trees: treesOf(kinds.filter((kind) => !KNOWN_DIFFERENCES.includes(kind))),
+    trees: treesOf(kinds),
     millis: fc.constantFrom(undefined, 0, 1, 2, 2.5),
     resumes: fc.boolean(),
   });
@@ -157,10 +156,4 @@ test.for(Object.keys(TASKS))("microtasks and %s run in Node's order", async (tas
     }),
     { numRuns: 100 },
   );
-});
-
-test.fails.for(KNOWN_DIFFERENCES)("%s runs in Node's order", async (kind) => {
-  const tree = (name, ...children) => ({ kind: name, rejects: false, children });
-  const input = { trees: [tree(kind), tree("then", tree("then", tree("then")))], millis: 1, resumes: false };
-  expect(await simulated(input)).toEqual(await onNode(input));
 });
