@@ -145,10 +145,14 @@ type Continuation = Exclude<PendingFault, { next: "inject" }>;
 function inject<Context>(
   place: ProgramSite<Context>,
   task: number,
-  fault: OperationFault,
+  planned: OperationFault,
   request: FunctionRequest,
   normally: Continuation,
 ): RequestResult | undefined {
+  const { untilHealNanos } = monitorOf(place);
+  if (untilHealNanos <= 0) return proceed(place, task, normally);
+  const isCutShort = planned.kind === "stall" && (planned.forNanos ?? STALL_NANOS) > untilHealNanos;
+  const fault = isCutShort ? { ...planned, forNanos: untilHealNanos } : planned;
   monitorOf(place).inject(fault, describe(request), request, place.out.self);
   switch (fault.kind) {
     case "engine":

@@ -6,6 +6,7 @@
 import type { Address } from "../../../sim/machine.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { ownOf } from "../../../sim/structures/own-property.ts";
+import type { Nanos } from "../../../sim/units.ts";
 import { type IssuedRequest, isSamePoint, type OperationFault, type OperationPoint } from "./faults.ts";
 import { OperationTrace } from "./trace.ts";
 
@@ -15,6 +16,8 @@ export interface MonitorOptions {
   readonly records: boolean;
   /** Returns how long to hold back a request that has no fault, to vary the interleaving. Default: 0. */
   readonly delayOf?: (() => number) | undefined;
+  /** The simulation time after which no fault is injected, and at which stalls end. Default: never. */
+  readonly healNanos?: Nanos;
   /** Called when a fault is injected, with the process that runs the function. It must crash the nodes. */
   readonly onFault?: (fault: OperationFault, process: Address) => void;
 }
@@ -46,6 +49,11 @@ export class OperationMonitor {
   /** The number of executions of each method so far. */
   get executions(): Readonly<Record<string, number>> {
     return this.calls;
+  }
+
+  /** The time that is left for faults. */
+  get untilHealNanos(): Nanos {
+    return (this.options.healNanos ?? Number.POSITIVE_INFINITY) - this.simulation.nowNanos;
   }
 
   /** Returns the number of a new execution of a method. */
