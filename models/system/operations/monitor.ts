@@ -75,7 +75,8 @@ export class OperationMonitor {
 
   /** Notes that a fault is injected now. `request` is the object that the program has yielded. */
   inject(fault: OperationFault, description: string, request: object, process: Address): void {
-    this.injected.push({ fault, requestsBefore: this.requests.length });
+    // In checked mode, `fault` can be a draft that is revoked after the step.
+    this.injected.push({ fault: { ...fault }, requestsBefore: this.requests.length });
     this.trace?.callOf(fault)?.fault(fault, description, request);
     this.options.onFault?.(fault, process);
   }
