@@ -17,8 +17,9 @@ export function twinOf(scenario: AnyScenario): AnyScenario {
       fault.kind !== "reset",
   );
   const kept = standing.length < timed.length + repeated.length ? standing : [];
+  const { operationFaults, ...rest } = scenario;
   return {
-    ...scenario,
+    ...rest,
     check: false,
     faults: {
       ...scenario.faults,

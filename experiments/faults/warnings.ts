@@ -8,16 +8,25 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { sum } from "../../sim/metrics/sum.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { reconfigurationsOf } from "../run/system-queries.ts";
+import { operationFaultsEnd } from "./operation-faults.ts";
 import type { ReplicationFaults } from "./results.ts";
 
 export function unfiredFaultWarnings(
   scenario: AnyScenario,
-  replications: readonly { readonly faults?: ReplicationFaults | undefined }[],
+  replications: readonly {
+    readonly faults?: ReplicationFaults | undefined;
+    readonly firedOperationFaults?: readonly boolean[];
+  }[],
 ): string[] {
   const runs = replications.flatMap(({ faults }) => faults ?? []);
   return [
     ...scenario.faults.labels.flatMap((_, index) => faultWarnings(scenario, index, runs)),
     ...reconfigurationWarnings(scenario, runs),
+    ...(scenario.operationFaults ?? []).flatMap(({ kind, when, operation, method, call }, index) => {
+      const unfired = replications.filter((each) => !each.firedOperationFaults?.[index]).length;
+      if (unfired === 0) return [];
+      return `"${kind} ${when} operation ${operation} of ${method}#${call}" never fired${inSome(unfired, replications.length)}: that request was not made before ${time(operationFaultsEnd(scenario))}, when faults end.`;
+    }),
   ];
 }
 

@@ -2,6 +2,8 @@
 
 import { systemOf } from "../../models/registry.ts";
 import { hasCrashedSince } from "../../models/system/fuzz/settling.ts";
+import type { OperationsExplanation } from "../../models/system/operations/explanation.ts";
+import type { OperationMonitor } from "../../models/system/operations/monitor.ts";
 import type { PoolTraits } from "../../models/system/resource-pools.ts";
 import { collectHistory } from "../../models/system/run/history.ts";
 import { PROGRESS, PROGRESS_RULE, type RequestKindStatus } from "../../models/system/run/progress.ts";
@@ -18,6 +20,7 @@ import { latencyBuckets, withBuckets } from "../../sim/metrics/histogram.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
+import { explainRun, firedIn, monitorOperations, operationFaultsEnd } from "../faults/operation-faults.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
 import { type Timeline, timelinesOf } from "../faults/timeline.ts";
 import { twinOf } from "../faults/twin.ts";
@@ -39,6 +42,8 @@ export interface ReplicationSpec {
   readonly callHistory?: boolean;
   /** The causal trace to record. Only `runTraced` reads this field. */
   readonly trace?: TraceRequest | undefined;
+  /** Whether to record the requests and operations of function code. Needs fast mode. */
+  readonly recordsOperations?: boolean;
   /** The approximate number of intervals in the time series. The default suits charts. */
   readonly points?: number;
   /** Ends the run early once it is certain to miss one of these bounds. */
@@ -125,6 +130,10 @@ export interface ReplicationResult {
   readonly userCodeWarnings?: readonly string[];
   /** Only if the scenario sets `progressWithin`. */
   readonly requestStatuses?: readonly RequestKindStatus[];
+  /** Whether each of the scenario's `operationFaults` was injected. Absent if it has none. */
+  readonly firedOperationFaults?: readonly boolean[];
+  /** Only with `recordsOperations`. */
+  readonly operationTrace?: OperationsExplanation;
   /** The history, one line per operation. Undefined unless requested. */
   readonly history: readonly string[] | undefined;
   /** The lines of `System.recordCalls`. Absent unless requested. */
@@ -169,6 +178,7 @@ export interface Replication {
   readonly running: Traceable;
   readonly periods: readonly FaultPeriod[];
   readonly faultLog: FaultLog;
+  readonly monitor: OperationMonitor | undefined;
   readonly intervalNanos: Nanos;
 }
 
@@ -182,7 +192,7 @@ export function buildReplication(spec: ReplicationSpec, withFaults = hasFaults(s
   const deployed = system.start(scenario, {
     seed,
     mode,
-    completions: withFaults,
+    completions: withFaults || scenario.operationFaults !== undefined,
     history,
     seriesIntervalNanos: Math.min(intervalNanos, STEP_NANOS_MAX),
     healedFromNanos: healedFrom(scenario),
@@ -193,7 +203,8 @@ export function buildReplication(spec: ReplicationSpec, withFaults = hasFaults(s
   const faultLog = installFaults(running.simulation, shiftPlan(plan, running.startUpNanos), {
     resolve: (part) => running.holdersOf(part),
   });
-  return { running, periods: faultLog.periods, faultLog, intervalNanos };
+  const monitor = monitorOperations(scenario, running, spec.recordsOperations === true);
+  return { running, periods: faultLog.periods, faultLog, monitor, intervalNanos };
 }
 
 /**
@@ -260,7 +271,7 @@ export function startReplication(
   const totalNanos = warmupNanos + durationNanos;
   const withFaults = hasFaults(scenario);
   const built = buildReplication(spec);
-  const { running, periods, faultLog, intervalNanos } = built;
+  const { running, periods, faultLog, monitor, intervalNanos } = built;
   const { simulation, startUpNanos, invariants, sections = {} } = running;
   const { anatomy } = sections;
   const system = systemOf(scenario);
@@ -351,6 +362,7 @@ export function startReplication(
       overdue: overdueIn(running, killed),
       ...unfinished(unanswered, killed),
       userCodeWarnings: running.userCodeWarnings?.() ?? [],
+      ...(scenario.operationFaults && { firedOperationFaults: firedIn(scenario, monitor!) }),
       history: collector?.lines(startUpNanos),
       ...(callLines && { callHistory: callLines(startUpNanos) }),
     };
@@ -360,6 +372,8 @@ export function startReplication(
     // Copy the results first, because they refer to counters that settling would change.
     const checksProgress = scenario.progressNanos !== undefined && stoppedAfterNanos === undefined;
     const result = running.settle === undefined && !checksProgress ? measured : structuredClone(measured);
+    // The requests of the progress check would hide the end of the run.
+    const operationTrace = explainRun(scenario, built);
     const warnings = running.settle?.(periods) ?? [];
     invariants?.finish(simulation.nowNanos);
     // The invariants do not cover the progress check, in which a call that loops would count as unanswered.
@@ -368,7 +382,8 @@ export function startReplication(
       rule: system.invariants![each.invariant]!,
     }));
     const violationCounts = Object.fromEntries(invariants?.counts ?? []);
-    const twinAt = withFaults ? (nanos: Nanos) => runTwin(nanos).running : undefined;
+    const twinAt =
+      withFaults || scenario.operationFaults ? (nanos: Nanos) => runTwin(nanos).running : undefined;
     const healedNanos = startUpNanos + healedFrom(scenario);
     const progress = checksProgress ? running.checkProgress?.(healedNanos, twinAt) : undefined;
     if (progress?.stall !== undefined) {
@@ -382,6 +397,7 @@ export function startReplication(
     }
     return {
       ...result,
+      ...(operationTrace && { operationTrace }),
       ...(progress && { requestStatuses: progress.requests }),
       violations: violations.map(({ invariant, rule, atNanos, message }) => ({
         invariant,
@@ -496,10 +512,10 @@ function shiftPlan({ timed, repeated = [], healAtNanos }: FaultPlan, byNanos: Na
 /**
  * Returns the time since start-up at which all faults have healed. Liveness invariants apply from then on.
  */
-function healedFrom({ faults: { plan } }: AnyScenario): Nanos {
-  const { timed, repeated = [], healAtNanos = Number.POSITIVE_INFINITY } = plan;
-  if (timed.length + repeated.length === 0) return 0;
+function healedFrom(scenario: AnyScenario): Nanos {
+  const { timed, repeated = [], healAtNanos = Number.POSITIVE_INFINITY } = scenario.faults.plan;
   const ends = [
+    scenario.operationFaults === undefined ? 0 : operationFaultsEnd(scenario),
     ...timed.map(({ atNanos, forNanos = Number.POSITIVE_INFINITY, fault }) =>
       fault.kind === "reset" ? atNanos : atNanos + forNanos,
     ),

@@ -3,6 +3,7 @@
  * Times are integer nanoseconds of simulated time unless the name says otherwise.
  */
 
+import type { OperationsExplanation } from "../../models/system/operations/explanation.ts";
 import type { ByPercentile, ByStoredPercentile, Percentile } from "../../scenarios/format/metrics.ts";
 import type { ScenarioSource } from "../../scenarios/format/scenario.ts";
 import type { Impact } from "../faults/impact.ts";
@@ -441,6 +442,8 @@ export interface VariantResult {
   readonly anatomy: readonly AnatomyResult[];
   /** Absent if the scenario has no faults and no reconfigurations. */
   readonly faults?: FaultsResult;
+  /** What the function code did in the first replication. Only with `operationFaults`, and not in checked mode. */
+  readonly operationTrace?: OperationsExplanation;
   readonly expectations: readonly ExpectationResult[];
   /** Absent if the scenario lists no measurements of a real system. */
   readonly measurements?: readonly MeasurementResult[];

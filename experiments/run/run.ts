@@ -77,6 +77,7 @@ export async function runScenario(given: AnyScenario, options: RunOptions): Prom
       const callHistory =
         isFirst && (options.onCallHistory !== undefined || (!hasLog && options.onHistory !== undefined));
       const trace = isFirst ? options.trace : undefined;
+      const recordsOperations = replication === 0 && mode === "fast" && alone.operationFaults !== undefined;
       const spec = {
         scenario: alone,
         seed,
@@ -85,6 +86,7 @@ export async function runScenario(given: AnyScenario, options: RunOptions): Prom
         history,
         trace,
         ...(callHistory && { callHistory }),
+        ...(recordsOperations && { recordsOperations }),
       } as const;
       return { variant: variant.name, spec, source: scenario.source };
     }),
@@ -181,6 +183,7 @@ export function variantResult(
     series: { ...seriesResult(first), ...(offered.length > 1 && { offered }) },
     anatomy: anatomyResults(replications),
     ...(faults === undefined ? {} : { faults }),
+    ...(first.operationTrace && { operationTrace: first.operationTrace }),
     ...(scenario.measurements.length > 0 && {
       measurements: measurementResults(scenario.measurements, operations, replications),
     }),

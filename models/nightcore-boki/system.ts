@@ -12,7 +12,7 @@ import { COSTS as LOG_COSTS } from "../boki/deployment/costs.ts";
 import { COSTS as RUNTIME_COSTS } from "../nightcore/deployment/costs.ts";
 import { NIGHTCORE_SETTINGS } from "../nightcore/protocol/config.ts";
 import { BUGS } from "../nightcore/protocol/mutations.ts";
-import { engineAborts, NIGHTCORE_SCALING, TRANSIENT_FAULTS } from "../nightcore/system.ts";
+import { engineAborts, methodsCrashedBy, NIGHTCORE_SCALING, TRANSIENT_FAULTS } from "../nightcore/system.ts";
 import type { System } from "../system/system.ts";
 import { COMBINED_PHASES } from "./phases.ts";
 import { COMBINED_INVARIANTS, type NightcoreBokiScenario, startNightcoreBoki } from "./start.ts";
@@ -47,6 +47,7 @@ export const nightcoreBoki: System<NightcoreBokiScenario> = {
   warnings: (counters) => [...engineAborts(counters), ...callTimeoutWarnings(counters)],
   historyLines,
   historyObservations: HISTORY_OBSERVATIONS,
+  methodsCrashedBy,
   // Replacing a crashed node of the log takes seconds, so a scenario that is long enough lists such crashes
   // itself.
   scenarioFaults: (scenario) => [

@@ -1,6 +1,12 @@
 /** Nightcore as a `System`. The roles are in the folders next to this file (docs/models/nightcore.md). */
 
-import { HOST_SCALING, hostsApplications, storeFaults } from "../applications/hosting/system.ts";
+import type { ApplicationScenario } from "../applications/hosting/scenario.ts";
+import {
+  HOST_SCALING,
+  hostsApplications,
+  programMethods,
+  storeFaults,
+} from "../applications/hosting/system.ts";
 import { callTimeoutWarnings } from "../applications/hosting/warnings.ts";
 import type { FuzzTarget, Scaling, UntimedFault } from "../system/system.ts";
 import { COSTS } from "./deployment/costs.ts";
@@ -38,6 +44,12 @@ export const TRANSIENT_FAULTS: readonly UntimedFault[] = [
   { pause: "gateway" },
 ];
 
+/** See `System.methodsCrashedBy`. An operation cannot be tied to a node, so a fault `on node N` has no methods. */
+export function methodsCrashedBy({ application }: ApplicationScenario, { crash }: UntimedFault): string[] {
+  const match = typeof crash === "string" ? /\brunning workers?(?: of (\S+))?$/.exec(crash) : null;
+  return match === null ? [] : programMethods(application, match[1]);
+}
+
 /** Warns about engines that aborted without a fault, as the released code does in some situations. */
 export function engineAborts(counters: ReadonlyMap<string, number>): string[] {
   return Object.entries(CRASH_CAUSES).flatMap(([cause, text]) => {
@@ -61,6 +73,7 @@ export const nightcore: FuzzTarget<RuntimeCase, NightcoreScenario> = {
   warnings: (counters) => [...engineAborts(counters), ...callTimeoutWarnings(counters)],
   fuzz: NIGHTCORE_FUZZING,
   explored: nightcoreCore,
+  methodsCrashedBy,
   scenarioFaults: (scenario) => [
     ...TRANSIENT_FAULTS,
     ...storeFaults(scenario),

@@ -6,6 +6,7 @@ import type { FaultPlan } from "../../sim/faults/fault.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { DiskConfig, HostNetworkConfig } from "./constants/hardware.ts";
 import type { Arrival } from "./load/arrivals.ts";
+import type { OperationFault } from "./operations/faults.ts";
 
 /** The protocol as designed, or as released. */
 export type Profile = "intended" | "published";
@@ -35,6 +36,8 @@ export interface Scenario {
   /** Overrides of CPU costs by name, in nanoseconds. */
   readonly costs: Readonly<Record<string, number>>;
   readonly faults: ScenarioFaults;
+  /** Faults at the requests of function code. Absent if there are none. @internal */
+  readonly operationFaults?: readonly OperationFault[];
   /** A system may measure a costly operation only if one of these two lists names it. */
   readonly expectations: readonly { readonly operation: string | undefined }[];
   readonly measurements: readonly { readonly operation: string }[];

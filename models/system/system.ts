@@ -101,6 +101,11 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
    * has this member, that command runs the scenario itself under random faults instead of generating cases.
    */
   scenarioFaults?(scenario: S): readonly UntimedFault[];
+  /**
+   * Returns the methods whose code a fault would crash in mid-call. `fuzz SCENARIO` places faults at their
+   * operations. @internal
+   */
+  methodsCrashedBy?(scenario: S, fault: UntimedFault): readonly string[];
   /** The `progressNanos` that `fuzz SCENARIO` uses if the scenario has none. @internal */
   progressDefault?(scenario: S): Nanos;
 

@@ -3,6 +3,7 @@
 import type { ExpectationResult } from "../../experiments/run/result.ts";
 import {
   formatAvailability,
+  formatCount,
   formatGibSeconds,
   formatNanos,
   formatNumber,
@@ -38,5 +39,7 @@ export function formatMeasured({
   if (/\/s$/.test(bound) || /throughput|perSecond/i.test(expression)) return formatPerSecond(measured);
   if (/utilisation|hitRate|share/i.test(expression)) return formatShare(measured);
   if (/\.(p\d+|mean|max|latency)/.test(expression)) return formatNanos(measured);
+  if (/\b(count|failed|unknown)\s*[<>=]/.test(expression) && Number.isInteger(measured))
+    return formatCount(measured);
   return formatNumber(measured);
 }

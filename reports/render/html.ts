@@ -10,6 +10,7 @@ import { callsTable } from "../documents/run/calls.ts";
 import { instancesTable, variantInstancesTable } from "../documents/run/instances.ts";
 import { measurementsTable } from "../documents/run/measurements.ts";
 import { operationsTable, variantsTable } from "../documents/run/operation-tables.ts";
+import { operationTraceCard } from "../documents/run/operation-trace.ts";
 import { poolsTable } from "../documents/run/pools.ts";
 import { summaryOf, VERDICT_WORDS, verdictOf } from "../documents/run/summary.ts";
 import { givenText, measuredText, onlyVariant, settingsText, stoppedText } from "../documents/run/variant.ts";
@@ -114,6 +115,7 @@ function variantBody(result: ScenarioResult, variant: VariantResult, charts: Cha
     tableCard(callsTable([variant])),
     tableCard(instancesTable(variant, FUNCTIONS_LISTED_MAX)),
     tableCard(violationsTable(variant)),
+    operationTraceCard(variant.operationTrace),
     isOnly ? "" : warningsList(variant),
     tableCard(expectationsTable(variant)),
     ...faultTables(variant.faults).map(tableCard),

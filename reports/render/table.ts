@@ -8,6 +8,7 @@ import { comparedCostsTable, costsTable } from "../documents/faults/fault-summar
 import { faultTables } from "../documents/faults/faults.ts";
 import { formatMeasured } from "../documents/measured.ts";
 import { callsTable } from "../documents/run/calls.ts";
+import { failureText } from "../documents/run/failure-text.ts";
 import { instancesTable, variantInstancesTable } from "../documents/run/instances.ts";
 import { measurementsTable } from "../documents/run/measurements.ts";
 import {
@@ -15,6 +16,7 @@ import {
   narrowOperationsTables,
   variantsTable,
 } from "../documents/run/operation-tables.ts";
+import { operationTraceText } from "../documents/run/operation-trace.ts";
 import { poolsTable } from "../documents/run/pools.ts";
 import { type RunSummary, summaryOf } from "../documents/run/summary.ts";
 import { givenText, measuredText, onlyVariant, settingsText, stoppedText } from "../documents/run/variant.ts";
@@ -47,11 +49,19 @@ export function renderTable(result: ScenarioResult, options: TableOptions): stri
   const colours = pc.createColors(options.colour);
   const { details } = options;
   const [only, ...others] = result.variants;
+  // If a fault at an operation breaks the application, the operations explain that, and latencies do not.
+  const isExplained = !result.held && !details && others.length === 0 && only?.operationTrace !== undefined;
   const sections = [
     header(result, colours),
-    summary(summaryOf(result), colours),
+    summary(
+      isExplained ? { verdict: "failed", sentences: [failureText(result)] } : summaryOf(result),
+      colours,
+    ),
     failures(result, details, colours),
+    ...result.variants.map((variant) => operationTrace(variant, result, colours)),
   ];
+  const hint = colours.dim("  --details shows all measurements.");
+  if (isExplained) return `${[...sections, hint].join("\n\n")}\n`;
   const show = (...tables: Table[]) => sections.push(...tables.map((table) => textTable(table, colours)));
   if (others.length > 0) show(capped(comparedCostsTable(result)), variantsTable(result, { brief: !details }));
   else if (only !== undefined && !details) show(capped(costsTable(only.faults)), briefOperationsTable(only));
@@ -66,7 +76,7 @@ export function renderTable(result: ScenarioResult, options: TableOptions): stri
     }
   }
   show(measurementsTable(result));
-  if (!details) sections.push(colours.dim("  --details shows all measurements."));
+  if (!details) sections.push(hint);
   return `${sections.filter((section) => section !== "").join("\n\n")}\n`;
 }
 
@@ -101,6 +111,13 @@ function summary({ verdict, sentences }: RunSummary, colours: Colours): string {
   }[verdict];
   const [first = "", ...others] = sentences.map((each) => paragraph(each));
   return [`${paint(MARKS[verdict])} ${first.trimStart()}`, ...others].join("\n");
+}
+
+function operationTrace(variant: VariantResult, { variants }: ScenarioResult, colours: Colours): string {
+  if (variant.operationTrace === undefined) return "";
+  const where = variants.length > 1 ? ` in ${variant.variant}` : "";
+  const title = colours.bold(`Function calls${where} (seed ${variant.seeds[0]})`);
+  return `${title}\n${operationTraceText(variant.operationTrace, colours)}`;
 }
 
 function variantTitle(variant: VariantResult, colours: Colours): string {

@@ -26,9 +26,9 @@ of failure is shrunk and saved with its space-time diagram. Replay it with "boki
 Targets:
   no arguments            Boki's shared log
   a scenario of the log   the same, with the scenario's cluster, Boki settings and network
-  a scenario that runs    that scenario under random faults, to find faults that violate its
-    functions             expectations. Its \`faults\` field selects the kinds of fault, and none is
-                          injected after \`heal\`. All variants get the same faults.
+  a scenario that runs    that scenario under faults at the operations of its code and at random
+    functions             times, to find faults that violate its expectations. Its \`faults\` field
+                          selects the kinds of fault, and none is injected after \`heal\`.
   --system nightcore      the function runtime, with random applications, loads and settings, and
                           faults of workers, launchers, engines, hosts, gateway, clients and
                           connections

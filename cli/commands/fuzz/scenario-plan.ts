@@ -4,6 +4,7 @@
  */
 
 import { basename } from "node:path";
+import { writtenFault } from "../../../experiments/fuzz/scenario-faults/fault-space.ts";
 import { scenarioText } from "../../../experiments/fuzz/scenario-faults/found-scenario.ts";
 import {
   type FaultSearchResult,
@@ -37,6 +38,7 @@ export function scenarioPlan(
       return running;
     },
     kindOf: ({ space, kind }) => `${space.variant} ${kind}`,
+    mergedKindsOf: ({ space, mergedKinds }) => mergedKinds.map((kind) => `${space.variant} ${kind}`),
     async caseFile(finding) {
       const { headingOf } = await loadReport();
       const title = titleOf(scenario, finding, seed);
@@ -117,16 +119,21 @@ function resultJson({ findings, ...rest }: FaultSearchResult, files: FindingFile
     format: "bokisim-fault-search-1",
     bokisimVersion: BOKISIM_VERSION,
     ...rest,
-    findings: findings.map(({ space, run, runs, kind, trial, broken, attempts }, i) => ({
-      variant: space.variant,
-      run,
-      runs,
-      kind,
-      file: files[i],
-      attempts,
-      broken,
-      ...trial,
-    })),
+    findings: findings.map(
+      ({ space, run, runs, kind, trial, broken, alsoBroken, attempts, operationTrace }, i) => ({
+        variant: space.variant,
+        run,
+        runs,
+        kind,
+        file: files[i],
+        attempts,
+        broken,
+        alsoBroken,
+        ...trial,
+        operationFaults: (trial.operationFaults ?? []).map(writtenFault),
+        operationTrace,
+      }),
+    ),
   };
 }
 

@@ -32,6 +32,8 @@ export interface FuzzPlan<Finding, Result extends { readonly findings: readonly 
   run(options: DriverOptions<Finding>): Promise<Result>;
   /** Identifies a finding's kind of failure within the search. */
   kindOf(finding: Finding): string;
+  /** The further kinds of failure that a finding stands for. Default: none. */
+  mergedKindsOf?(finding: Finding): readonly string[];
   caseFile(finding: Finding): Promise<CaseFile>;
   lostCaseFile(error: CaseLost): Promise<CaseFile>;
   /** Writes further files, such as diagrams, next to a finding's case file. */
@@ -98,7 +100,10 @@ export async function runFuzzSession<Finding, Result extends { readonly findings
   }
   // Batches end in any order, so an early file may hold a later run than the finding that supersedes it.
   // Early files of kinds that were not shrunk stay.
-  const kinds = result.findings.map((finding) => plan.kindOf(finding));
+  const kinds = result.findings.flatMap((finding) => [
+    plan.kindOf(finding),
+    ...(plan.mergedKindsOf?.(finding) ?? []),
+  ]);
   for (const { kind, file } of writeErrors.length === 0 ? savedEarly : [])
     if (file !== undefined && kinds.includes(kind) && !files.includes(file)) await found.remove(file);
 

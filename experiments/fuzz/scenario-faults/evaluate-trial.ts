@@ -1,6 +1,7 @@
 /** Runs one trial and reports its failures. */
 
 import { type CampaignFault, kindsPlanned } from "../../../models/system/fuzz/fault-kinds.ts";
+import type { OperationFaultKind } from "../../../models/system/operations/faults.ts";
 import { ALL_REQUESTS } from "../../../models/system/run/operation-names.ts";
 import { describeError } from "../../../scenarios/cases/describe-error.ts";
 import { isFaultMetric } from "../../../scenarios/format/metrics.ts";
@@ -9,7 +10,12 @@ import { ContractError, StallError } from "../../../sim/processes/step-errors.ts
 import { faultsResult, operationResults } from "../../run/aggregate.ts";
 import { evaluateExpectation } from "../../run/expectations.ts";
 import { instancesResult } from "../../run/instances.ts";
-import { type ReplicationResult, runReplication } from "../../run/replication.ts";
+import {
+  buildReplication,
+  type Replication,
+  type ReplicationResult,
+  runReplication,
+} from "../../run/replication.ts";
 import type { ExpectationResult } from "../../run/result.ts";
 import { type RequestCoverage, requestCoverageOf } from "./request-coverage.ts";
 
@@ -50,6 +56,31 @@ export function kindOf(broken: TrialFailure): string {
   }
 }
 
+export const operationFaultLabel = (kind: OperationFaultKind): string => `${kind} at an operation`;
+
+/** Runs a trial's scenario without its checks, to record what its function code does until a time or an error. */
+export function recordTrial(
+  given: AnyScenario,
+  untilNanos = given.warmupNanos + given.durationNanos,
+): Replication {
+  const scenario = { ...given, check: false };
+  const built = buildReplication({
+    scenario,
+    seed: scenario.seed,
+    replication: 0,
+    mode: "fast",
+    recordsOperations: true,
+  });
+  const { simulation, startUpNanos } = built.running;
+  try {
+    simulation.start();
+    simulation.run(startUpNanos + untilNanos);
+  } catch {
+    // `evaluateTrial` reports the error. The record up to it is still valid.
+  }
+  return built;
+}
+
 /** Runs a trial's scenario. Failed expectations are numbered by their position in the second argument. */
 export function evaluateTrial(
   scenario: AnyScenario,
@@ -81,11 +112,19 @@ export function evaluateTrial(
         return [{ kind: "expectation", number, expectation }];
       }),
     ],
-    faults: plan.timed.map(({ atNanos, fault }, i) => ({
-      label: labels[i]!,
-      kinds: kindsPlanned({ timed: [{ atNanos, fault }] }),
-      struck: faults?.periods.some((each) => each.fault === labels[i] && each.fromNanos === atNanos) === true,
-    })),
+    faults: [
+      ...(scenario.operationFaults ?? []).map(({ kind }, i) => ({
+        label: operationFaultLabel(kind),
+        kinds: kind === "crash" ? [kind] : [],
+        struck: result.firedOperationFaults![i]!,
+      })),
+      ...plan.timed.map(({ atNanos, fault }, i) => ({
+        label: labels[i]!,
+        kinds: kindsPlanned({ timed: [{ atNanos, fault }] }),
+        struck:
+          faults?.periods.some((each) => each.fault === labels[i] && each.fromNanos === atNanos) === true,
+      })),
+    ],
     succeeded: operations.find(({ operation }) => operation === ALL_REQUESTS)?.count ?? 0,
     requests: requestCoverageOf(scenario, result),
     digest: result.digest,

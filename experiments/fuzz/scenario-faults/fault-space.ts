@@ -5,6 +5,11 @@
  */
 
 import { systemOf } from "../../../models/registry.ts";
+import {
+  FUNCTION_FAULTS,
+  type OperationFault,
+  type OperationFaultKind,
+} from "../../../models/system/operations/faults.ts";
 import { valueAt } from "../../../scenarios/format/findings.ts";
 import { isFaultMetric } from "../../../scenarios/format/metrics.ts";
 import { formatQuantity, TIME } from "../../../scenarios/format/quantity.ts";
@@ -23,6 +28,21 @@ export interface Trial {
   readonly faults: readonly FaultSpec[];
   /** A factor on the scenario's request rates. */
   readonly load: number;
+  readonly operationFaults?: readonly OperationFault[];
+  /** The limit on the requests of each workload, by name. Only shrinking sets it. */
+  readonly requests?: Readonly<Record<string, number>>;
+  /** Whether the warm-up becomes part of the measured period, so that the first request counts. */
+  readonly measuresWarmup?: boolean;
+}
+
+/** The faults that a search may place at the operations of function code. */
+interface OperationSpace {
+  readonly methods: readonly string[];
+  readonly kinds: readonly OperationFaultKind[];
+  /** The labels of the timed faults that crash these methods too, but only by luck. */
+  readonly covers: readonly string[];
+  /** The single faults, in the order in which they are tried. Empty until a pilot run has listed them. */
+  readonly singles: readonly OperationFault[];
 }
 
 /** One variant of a scenario, with the faults that may be injected and their time window. */
@@ -33,6 +53,7 @@ export interface FaultSpace {
   readonly text: string;
   readonly overrides: Overrides;
   readonly mayFail: readonly FaultSpec[];
+  readonly operations: OperationSpace;
   /** Faults start at or after this time, counted from the start of the warm-up, and end by `healNanos`. */
   readonly fromNanos: number;
   readonly healNanos: number;
@@ -44,6 +65,9 @@ export function faultSpacesOf(scenario: AnyScenario): FaultSpace[] {
     const { warmupNanos, durationNanos, faults, written } = alone;
     const healNanos = faults.plan.healAtNanos ?? warmupNanos + Math.floor(durationNanos / 2);
     const isAlone = scenario.variants.length === 0;
+    const listed = withoutTimes(written.faults);
+    const mayFail = listed ?? systemOf(alone).scenarioFaults?.(alone) ?? [];
+    const methodsOf = (fault: FaultSpec) => systemOf(alone).methodsCrashedBy?.(alone, fault) ?? [];
     return {
       variant: name,
       file: scenario.file,
@@ -60,7 +84,14 @@ export function faultSpacesOf(scenario: AnyScenario): FaultSpace[] {
         ],
         ...applicationsOf(scenario),
       },
-      mayFail: withoutTimes(written.faults) ?? systemOf(alone).scenarioFaults?.(alone) ?? [],
+      mayFail,
+      operations: {
+        methods: [...new Set(mayFail.flatMap(methodsOf))],
+        // A scenario that lists its faults does not claim to tolerate any others.
+        kinds: listed === undefined ? FUNCTION_FAULTS : ["crash"],
+        covers: mayFail.flatMap((fault) => (methodsOf(fault).length > 0 ? `crash ${fault.crash}` : [])),
+        singles: [],
+      },
       // If `heal` lies within the warm-up, the faults must start there too.
       fromNanos: healNanos > warmupNanos ? warmupNanos : 0,
       healNanos,
@@ -89,8 +120,8 @@ function withoutTimes(written: unknown): readonly FaultSpec[] | undefined {
 /** Returns the `--set` values that turn the scenario into the trial. */
 export function settingsOf(
   { overrides, healNanos }: FaultSpace,
-  { written, expectations }: Pick<AnyScenario, "written" | "expectations">,
-  { seed, faults, load }: Trial,
+  { written, expectations, warmupNanos, durationNanos }: AnyScenario,
+  { seed, faults, load, operationFaults = [], requests = {}, measuresWarmup }: Trial,
 ): string[] {
   const workloads = (written.workload ?? []) as readonly unknown[];
   // Rates that change over time stay as they are.
@@ -107,12 +138,31 @@ export function settingsOf(
     ...(faults.length === 0 && ofFaults!.length > 0 ? [`expect=${JSON.stringify(others)}`] : []),
     `seed=${seed}`,
     `faults=${JSON.stringify(faults)}`,
-    `heal=${faults.length === 0 ? "" : formatQuantity(TIME, healNanos)}`,
+    `operationFaults=${operationFaults.length === 0 ? "" : JSON.stringify(operationFaults.map(writtenFault))}`,
+    `heal=${faults.length + operationFaults.length === 0 ? "" : formatQuantity(TIME, healNanos)}`,
+    ...Object.entries(requests).map(([name, count]) => `workload.${name}.requests=${count}`),
+    ...(measuresWarmup ? ["warmup=0s", `duration=${formatQuantity(TIME, warmupNanos + durationNanos)}`] : []),
     ...(load === 1
       ? []
       : [...settingsFor(rates, load), ...workloads.flatMap((each, i) => scaledReplay(each, i, load))]),
   ];
 }
+
+/** Returns a fault at an operation in scenario syntax. */
+export const writtenFault = ({
+  method,
+  call,
+  operation,
+  kind,
+  when,
+  forNanos,
+}: OperationFault): FaultSpec => ({
+  in: method,
+  call,
+  operation,
+  [kind]: when,
+  ...(forNanos !== undefined && { for: formatQuantity(TIME, forNanos) }),
+});
 
 /** Returns the `--set` value that multiplies the calls of a workload, if it replays a file. */
 function scaledReplay(workload: unknown, index: number, factor: number): string[] {
@@ -123,3 +173,6 @@ function scaledReplay(workload: unknown, index: number, factor: number): string[
 
 export const scenarioWith = (space: FaultSpace, base: AnyScenario, trial: Trial): AnyScenario =>
   loadAny(space.text, space.file, { ...space.overrides, set: settingsOf(space, base, trial) });
+
+/** Returns the variant that the trials are derived from. */
+export const baseOf = ({ text, file, overrides }: FaultSpace): AnyScenario => loadAny(text, file, overrides);

@@ -28,7 +28,8 @@ export function scenarioText(
     const read = readSetting(setting);
     if (read.ok) applySetting(content, read.path, read.value);
   }
-  const { variants, sweep, replications, seed, faults, heal, application, ...rest } = content;
+  const { variants, sweep, replications, seed, faults, operationFaults, heal, application, ...rest } =
+    content;
   const moved = (path: unknown): string => relative(directory, fileNamed(String(path), file));
   for (const { arrival } of rest.workload as { arrival: { file?: string | Record<string, unknown> } }[]) {
     const recording: Record<string, unknown> | undefined =
@@ -40,6 +41,6 @@ export function scenarioText(
     arrival.file = { ...recording, ...Object.fromEntries(paths) };
   }
   const applicationFile = application === undefined ? {} : { application: moved(application) };
-  const broken = trial.faults.length === 0 ? {} : { faults, heal };
+  const broken = { ...(trial.faults.length > 0 && { faults }), operationFaults, heal };
   return yamlText({ ...rest, name, seed, ...applicationFile, ...broken }, heading);
 }

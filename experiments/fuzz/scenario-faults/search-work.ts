@@ -4,6 +4,7 @@ import type { Work } from "../../runner/workers.ts";
 import type { FaultSpace, Trial } from "./fault-space.ts";
 
 export type SearchTask =
+  | { readonly kind: "pilot"; readonly space: FaultSpace; readonly seed: number }
   | {
       readonly kind: "batch";
       readonly space: FaultSpace;

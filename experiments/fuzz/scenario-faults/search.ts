@@ -1,9 +1,13 @@
-/** A fault search: fuzzing a user's scenario with generated faults. All variants get the same faults. */
+/** A fault search: fuzzing a user's scenario with generated faults. All variants get the same timed faults. */
 
 import { type CampaignFault, FAULT_KINDS } from "../../../models/system/fuzz/fault-kinds.ts";
+import type { OperationFault } from "../../../models/system/operations/faults.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import type { ThreadOptions } from "../../run/replications.ts";
 import { settleWarmup } from "../../run/warmup.ts";
+import { eachOf } from "../../runner/each-of.ts";
+import { threads } from "../../runner/threads.ts";
+import { WorkLost } from "../../runner/workers.ts";
 import type { CampaignOutcome } from "../coverage.ts";
 import {
   type DriverOptions,
@@ -12,7 +16,7 @@ import {
   groupFailures,
   type SearchTarget,
 } from "../driver.ts";
-import { kindOf } from "./evaluate-trial.ts";
+import { kindOf, operationFaultLabel, type TrialFailure } from "./evaluate-trial.ts";
 import { type FaultSpace, faultSpacesOf, type Trial } from "./fault-space.ts";
 import { generateTrial } from "./generate-trial.ts";
 import { bestOf, gapsOf, type RequestCoverage, type RequestGaps } from "./request-coverage.ts";
@@ -31,7 +35,11 @@ export interface FoundTrial extends ShrunkTrial {
   /** How many runs of the variant fail in this way. */
   readonly runs: number;
   readonly kind: string;
-  /** The trial as generated. */
+  /** The run that was shrunk: the first that failed in this way without timed faults, or else `run`. */
+  readonly shrunkRun: number;
+  /** The kinds of failure that this finding stands for, besides its own. */
+  readonly mergedKinds: readonly string[];
+  /** The trial of `shrunkRun` as generated. */
   readonly original: Trial;
 }
 
@@ -46,6 +54,8 @@ export interface FaultSearchResult {
     readonly failures: Readonly<Record<string, number>>;
     readonly faults: TrialBatch["faults"];
     readonly requests: RequestGaps;
+    /** The single faults at operations that were listed and tried, and the pairs that were tried. */
+    readonly operationFaults: { readonly listed: number; readonly singles: number; readonly pairs: number };
   }[];
   /** The kinds of fault that hit a target in some run, and all other kinds. */
   readonly faultKinds: {
@@ -77,8 +87,9 @@ export async function searchFaults(
   const startedMillis = performance.now();
   const pilots: ThreadOptions = { jobs, workers, ...(signal && { signal }) };
   const { scenario } = await settleWarmup(given, pilots);
-  const pilotMillis = performance.now() - startedMillis;
   const spaces = faultSpacesOf(scenario);
+  if (timeMillis > 0) await listPlacements(spaces, options);
+  const pilotMillis = performance.now() - startedMillis;
   const targets = spaces.map((space) => variantTarget(space, seed));
   const { totals, findings, runningMillis, stopped } = await driveFuzzing(targets, {
     ...options,
@@ -99,6 +110,7 @@ export async function searchFaults(
         failures,
         faults: target.faults,
         requests: gapsOf(target.seen.requests),
+        operationFaults: { listed: spaces[i]!.operations.singles.length, ...target.tried },
       };
     }),
     ...coverageOf(targets, findings.length > 0),
@@ -106,9 +118,46 @@ export async function searchFaults(
     healNanos: spaces[0]!.healNanos,
     events: totals.reduce((sum, { events }) => sum + events, 0),
     wallMillis: pilotMillis + runningMillis,
-    findings,
+    findings: merged(findings),
     stopped,
   };
+}
+
+/** Replaces each space by one with the single faults from its pilot run. */
+async function listPlacements(spaces: FaultSpace[], options: FaultSearchOptions): Promise<void> {
+  const { jobs, workers = threads, seed, signal } = options;
+  const list = async (space: FaultSpace, stop: AbortSignal, i: number): Promise<void> => {
+    if (space.operations.methods.length === 0) return;
+    try {
+      const task: SearchTask = { kind: "pilot", space, seed };
+      const singles = (await workers.perform(FAULT_SEARCH, task, { signal: stop })) as OperationFault[];
+      spaces[i] = { ...space, operations: { ...space.operations, singles } };
+    } catch (error) {
+      // If the pilot kills its process, so does run 0, which the driver reports with its case.
+      if (!(error instanceof WorkLost)) throw error;
+    }
+  };
+  await eachOf([...spaces], jobs, list, signal);
+}
+
+/** Drops a missed expectation if another finding comes from the same run, and its shrunk trial misses both. */
+function merged(findings: readonly FoundTrial[]): FoundTrial[] {
+  let kept = [...findings];
+  for (const { space, shrunkRun, kind } of findings.toReversed()) {
+    const own = kept.find((each) => each.space === space && each.kind === kind)!;
+    const kinds = [kind, ...own.mergedKinds];
+    const into = kept.find(
+      (each) =>
+        each.space === space &&
+        each.shrunkRun === shrunkRun &&
+        each.broken.kind === "expectation" &&
+        kinds.every((one) => each.alsoBroken.map(kindOf).includes(one)),
+    );
+    if (into === undefined) continue;
+    const mergedKinds = [...into.mergedKinds, ...kinds];
+    kept = kept.flatMap((each) => (each === own ? [] : each === into ? { ...into, mergedKinds } : each));
+  }
+  return kept;
 }
 
 function coverageOf(
@@ -117,7 +166,11 @@ function coverageOf(
 ): Pick<FaultSearchResult, "faultKinds" | "missed" | "succeeded" | "outcome"> {
   const injected = FAULT_KINDS.filter((kind) => targets.some(({ seen }) => seen.kinds.has(kind)));
   const labels = new Set(targets.flatMap(({ faults }) => Object.keys(faults)));
-  const missed = [...labels].filter((label) => targets.every(({ faults }) => !faults[label]?.struck));
+  const hasHit = (label: string, { faults, covers }: VariantTarget): boolean =>
+    Boolean(
+      faults[label]?.struck || (covers.includes(label) && faults[operationFaultLabel("crash")]?.struck),
+    );
+  const missed = [...labels].filter((label) => !targets.some((target) => hasHit(label, target)));
   const succeeded = targets.reduce((sum, { seen }) => sum + seen.succeeded, 0);
   const gaps = targets.map(({ seen }) => gapsOf(seen.requests));
   const isUntested = gaps.some(({ isIdle, failed }) => isIdle || failed.length > 0);
@@ -134,19 +187,37 @@ function coverageOf(
 interface VariantTarget extends SearchTarget<FailedTrial, FoundTrial> {
   /** The fault counts of all batches so far. */
   readonly faults: TrialBatch["faults"];
+  readonly covers: readonly string[];
+  readonly tried: { singles: number; pairs: number };
   readonly seen: { readonly kinds: Set<CampaignFault>; succeeded: number; requests: RequestCoverage };
 }
 
 function variantTarget(space: FaultSpace, seed: number): VariantTarget {
   const faults: Record<string, { drawn: number; struck: number }> = {};
   const seen: VariantTarget["seen"] = { kinds: new Set(), succeeded: 0, requests: {} };
-  const unshrunk = ({ kind, runs, first: { run, broken } }: FailureGroup<FailedTrial>): FoundTrial => {
-    const trial = generateTrial(space, seed, run);
-    const failure = broken.find((each) => kindOf(each) === kind)!;
-    return { space, run, runs, kind, original: trial, trial, broken: failure, attempts: 0 };
+  const tried = { singles: 0, pairs: 0 };
+  /** The failing trials without timed faults, which shrink to the fewest requests. */
+  const untimed: FailedTrial[] = [];
+  const unshrunk = ({ kind, runs, first }: FailureGroup<FailedTrial>): FoundTrial => {
+    const isOfKind = (each: TrialFailure): boolean => kindOf(each) === kind;
+    const { run, trial, broken } = untimed.find((each) => each.broken.some(isOfKind)) ?? first;
+    const failure = { broken: broken.find(isOfKind)!, alsoBroken: [], mergedKinds: [] };
+    return {
+      space,
+      run: first.run,
+      shrunkRun: run,
+      runs,
+      kind,
+      original: trial,
+      trial,
+      ...failure,
+      attempts: 0,
+    };
   };
   return {
     faults,
+    covers: space.operations.covers,
+    tried,
     seen,
     // Runs of a scenario take much longer than generated cases.
     batchSize: 4,
@@ -160,6 +231,10 @@ function variantTarget(space: FaultSpace, seed: number): VariantTarget {
         total.struck += struck;
       }
       for (const kind of batch.kinds) seen.kinds.add(kind);
+      untimed.push(...batch.failed.filter(({ trial }) => trial.faults.length === 0));
+      untimed.sort((a, b) => a.run - b.run);
+      tried.singles += batch.singles;
+      tried.pairs += batch.pairs;
       seen.succeeded += batch.succeeded;
       seen.requests = bestOf(seen.requests, batch.requests);
       return batch;

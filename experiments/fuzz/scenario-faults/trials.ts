@@ -1,14 +1,24 @@
 /** Executes consecutive trials of a fault search on one thread, and shrinks failing trials. */
 
 import type { CampaignFault } from "../../../models/system/fuzz/fault-kinds.ts";
+import type { OperationsExplanation } from "../../../models/system/operations/explanation.ts";
 import { oneByOne, type Pass, shorter } from "../../../scenarios/cases/pass.ts";
 import { shrinkLoop } from "../../../scenarios/cases/shrink-loop.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
-import { loadAny } from "../../../scenarios/systems/load.ts";
+import { ownOf } from "../../../sim/structures/own-property.ts";
+import { explainRun } from "../../faults/operation-faults.ts";
+import { runsUserCode } from "../../run/system-queries.ts";
 import type { Batch } from "../driver.ts";
-import { evaluateTrial, kindOf, type TrialFailure, type TrialVerdict } from "./evaluate-trial.ts";
-import { type FaultSpace, scenarioWith, type Trial } from "./fault-space.ts";
-import { generateTrial } from "./generate-trial.ts";
+import {
+  evaluateTrial,
+  kindOf,
+  recordTrial,
+  type TrialFailure,
+  type TrialVerdict,
+} from "./evaluate-trial.ts";
+import { baseOf, type FaultSpace, scenarioWith, settingsOf, type Trial } from "./fault-space.ts";
+import { generateTrial, singleFaultOf, triesPair } from "./generate-trial.ts";
+import { withSecondFault } from "./placements.ts";
 import { bestOf, type RequestCoverage } from "./request-coverage.ts";
 
 /** Every tenth run is executed twice, to check that it depends only on the scenario and its programs. */
@@ -16,6 +26,7 @@ const REPEAT_EVERY = 10;
 
 export interface FailedTrial {
   readonly run: number;
+  readonly trial: Trial;
   readonly broken: readonly TrialFailure[];
 }
 
@@ -24,11 +35,12 @@ export interface TrialBatch extends Batch<FailedTrial> {
   readonly faults: Readonly<Record<string, { readonly drawn: number; readonly struck: number }>>;
   /** The kinds of the faults that found a target. */
   readonly kinds: readonly CampaignFault[];
+  /** The number of runs that tried a single fault at an operation, and that tried a pair. */
+  readonly singles: number;
+  readonly pairs: number;
   readonly succeeded: number;
   readonly requests: RequestCoverage;
 }
-
-const baseOf = ({ text, file, overrides }: FaultSpace): AnyScenario => loadAny(text, file, overrides);
 
 export function runTrials(space: FaultSpace, seed: number, from: number, count: number): TrialBatch {
   const base = baseOf(space);
@@ -37,9 +49,15 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
   const injected = new Set<CampaignFault>();
   let events = 0;
   let succeeded = 0;
+  let singles = 0;
+  let pairs = 0;
   let requests: RequestCoverage = {};
   for (let run = from; run < from + count; run++) {
-    const scenario = scenarioWith(space, base, generateTrial(space, seed, run));
+    const generated = generateTrial(space, seed, run);
+    const trial = triesPair(space, run) ? withSecondFault(space, base, generated, run) : generated;
+    if (singleFaultOf(space, run) !== undefined) singles++;
+    if (trial.operationFaults?.length === 2) pairs++;
+    const scenario = scenarioWith(space, base, trial);
     const verdict = evaluateTrial(scenario, base);
     events += verdict.events;
     succeeded += verdict.succeeded;
@@ -54,10 +72,21 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
       ...verdict.broken,
       ...(run % REPEAT_EVERY === 0 ? checkDeterminism(scenario, verdict) : []),
     ];
-    if (broken.length > 0) failed.push({ run, broken });
+    if (broken.length > 0) failed.push({ run, trial, broken });
   }
   const simulatedNanos = count * (base.warmupNanos + base.durationNanos);
-  return { runs: count, events, simulatedNanos, failed, faults, kinds: [...injected], succeeded, requests };
+  return {
+    runs: count,
+    events,
+    simulatedNanos,
+    failed,
+    faults,
+    kinds: [...injected],
+    singles,
+    pairs,
+    succeeded,
+    requests,
+  };
 }
 
 function checkDeterminism(scenario: AnyScenario, { digest }: TrialVerdict): TrialFailure[] {
@@ -70,36 +99,85 @@ function checkDeterminism(scenario: AnyScenario, { digest }: TrialVerdict): Tria
 export interface ShrunkTrial {
   readonly trial: Trial;
   readonly broken: TrialFailure;
+  /** The other expectations that the shrunk trial misses. */
+  readonly alsoBroken: readonly TrialFailure[];
   readonly attempts: number;
+  /** What the function code does in the shrunk trial, if that can explain the failure. */
+  readonly operationTrace?: OperationsExplanation;
 }
 
-/** Removes faults and then lowers the load, as long as the trial still has a failure of this kind. */
+/** Removes faults and then requests, as long as the trial still has a failure of this kind. */
 export function shrinkTrial(space: FaultSpace, trial: Trial, kind: string, attempts: number): ShrunkTrial {
   const base = baseOf(space);
-  const shrunk = shrinkLoop<Trial, TrialVerdict>({
+  const verdicts = new Map<string, TrialVerdict>();
+  const verdictOf = (each: Trial): TrialVerdict => {
+    const key = settingsOf(space, base, each).join("\n");
+    if (!verdicts.has(key)) verdicts.set(key, evaluateTrial(scenarioWith(space, base, each), base));
+    return verdicts.get(key)!;
+  };
+  const faultFreeFailures = (each: Trial): string[] =>
+    verdictOf({ ...each, faults: [], operationFaults: [] }).broken.map(kindOf);
+  /** Whether the lower load itself breaks something, as `audit.count > 0` breaks without audits. */
+  const isTooSmall = (each: Trial): boolean =>
+    (each.load < 1 || each.requests !== undefined || each.measuresWarmup === true) &&
+    faultFreeFailures(each).some(
+      (one) => !faultFreeFailures({ seed: each.seed, faults: [], load: 1 }).includes(one),
+    );
+  const lowersLoad = canLowerLoad(base, kind, () => faultFreeFailures(trial));
+  const shrunk = shrinkLoop<Trial, boolean>({
     subject: trial,
-    run: (each) => evaluateTrial(scenarioWith(space, base, each), base),
-    hasFailed: ({ broken }) => broken.some((each) => kindOf(each) === kind),
-    passes: [fewerFaults, ...(canLowerLoad(base, kind) ? [lessLoad] : [])],
+    run: (each) => verdictOf(each).broken.some((one) => kindOf(one) === kind) && !isTooSmall(each),
+    hasFailed: (fails) => fails,
+    passes: [fewerFaults, fewerOperationFaults, ...(lowersLoad ? loadPasses(base, trial) : [])],
     attempts,
     seeds: [OTHER_SEEDS],
+    // A limit on the requests does not shift the earlier ones, so other seeds would rarely help.
+    seedsMax: (candidate, best) => (candidate.requests === best.requests ? OTHER_SEEDS.length : 0),
   });
-  const broken = shrunk.verdict.broken.find((each) => kindOf(each) === kind);
-  return { trial: shrunk.case, broken: broken!, attempts: shrunk.attempts };
+  const { broken } = verdictOf(shrunk.case);
+  // Among the calls of many requests, only a fault at an operation or an error points at the relevant ones.
+  const isExplained =
+    Boolean(shrunk.case.operationFaults?.length) || kind === "error" || isLimited(base, shrunk.case);
+  const scenario = scenarioWith(space, base, shrunk.case);
+  const operationTrace =
+    isExplained && runsUserCode(scenario) ? explainRun(scenario, recordTrial(scenario)) : undefined;
+  return {
+    trial: shrunk.case,
+    broken: broken.find((each) => kindOf(each) === kind)!,
+    alsoBroken: broken.filter((each) => each.kind === "expectation" && kindOf(each) !== kind),
+    attempts: shrunk.attempts,
+    ...(operationTrace && { operationTrace }),
+  };
 }
 
 const OTHER_SEEDS = [1, 2, 3, 4];
 
 /**
  * Whether a lower load only makes this failure rarer, so that shrinking may lower the load. This is not true
- * of percentiles or of lower bounds on counts and rates, which a lower load could fail by itself.
+ * of percentiles or of lower bounds on counts and rates, which a lower load could fail by itself. The
+ * exception is `count > 0`, if it takes a fault to break it.
  */
-function canLowerLoad({ expectations }: AnyScenario, kind: string): boolean {
+function canLowerLoad(
+  { expectations }: AnyScenario,
+  kind: string,
+  faultFreeFailures: () => string[],
+): boolean {
   const expectation = expectations.find((_, i) => `expect${i + 1}` === kind);
   if (expectation === undefined) return true;
-  const { metric, comparison } = expectation;
+  const { metric, comparison, value } = expectation;
+  if (metric === "count" && comparison === ">" && value === 0) return !faultFreeFailures().includes(kind);
   return ["failed", "unknown", "count"].includes(metric) && !comparison.startsWith(">");
 }
+
+/** A lower rate helps only if timed faults need a steady load, or if too many requests are needed to limit them. */
+function loadPasses(base: AnyScenario, { faults, operationFaults }: Trial): Pass<Trial>[] {
+  if (faults.length > 0) return [lessLoad, fewerRequests(base)];
+  if (operationFaults !== undefined) return [firstCalls(base), fewerRequests(base)];
+  return [fewerRequests(base), (trial) => (isLimited(base, trial) ? oneByOne(trial, []) : lessLoad(trial))];
+}
+
+const isLimited = (base: AnyScenario, { requests = {} }: Trial): boolean =>
+  Object.keys(requests).length === workloadsOf(base).length;
 
 /** The load factors that shrinking tries. A lower load would leave too few requests to observe. */
 const LOADS = [1 / 64, 1 / 16, 1 / 4, 1 / 2];
@@ -116,3 +194,47 @@ const lessLoad: Pass<Trial> = (trial) =>
     trial,
     LOADS.map((load) => (of: Trial) => (of.load > load ? { ...of, load } : undefined)),
   );
+
+const fewerOperationFaults: Pass<Trial> = (trial) =>
+  shorter(
+    trial,
+    ({ operationFaults = [] }) => operationFaults,
+    (of, operationFaults) => ({ ...of, operationFaults }),
+  );
+
+/** Moves the faults to the first calls of their methods, so that no earlier request is needed. */
+function firstCalls({ warmupNanos }: AnyScenario): Pass<Trial> {
+  const moved = ({ operationFaults: faults = [], ...rest }: Trial): Trial => ({
+    ...rest,
+    operationFaults: faults.map((fault) => {
+      const calls = new Set(faults.flatMap(({ method, call }) => (method === fault.method ? call : [])));
+      return { ...fault, call: [...calls].filter((call) => call <= fault.call).length };
+    }),
+  });
+  return (trial) =>
+    oneByOne(trial, [(of) => (warmupNanos > 0 ? { ...of, measuresWarmup: true } : undefined), moved]);
+}
+
+const workloadsOf = ({ written }: AnyScenario) =>
+  written.workload as readonly { readonly name: string; readonly requests?: number }[];
+
+/** The limits that shrinking tries before it bisects. A case with more requests is unreadable anyway. */
+const REQUEST_LIMITS = [0, 1, 2, 4, 16, 128];
+
+/** Finds the lowest limit on the requests of each workload. */
+const fewerRequests = (base: AnyScenario): Pass<Trial> =>
+  function* (trial) {
+    let best = trial;
+    for (const { name, requests = Number.POSITIVE_INFINITY } of workloadsOf(base)) {
+      let tooFew = -1;
+      let enough = ownOf(best.requests ?? {}, name) ?? requests;
+      for (;;) {
+        const limit =
+          REQUEST_LIMITS.find((each) => each > tooFew && each < enough) ?? Math.ceil((tooFew + enough) / 2);
+        if (limit === enough) break;
+        const candidate = { ...best, requests: { ...best.requests, [name]: limit } };
+        if (yield candidate) [best, enough] = [candidate, limit];
+        else tooFew = limit;
+      }
+    }
+  };

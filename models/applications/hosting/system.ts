@@ -120,8 +120,15 @@ export function hostsApplications(host: HostingSystem): SharedMembers {
 export const storeFaults = ({ application }: ApplicationScenario): UntimedFault[] =>
   application.stores.length === 0 ? [] : [{ pause: "any store" }];
 
+/** Returns the methods that run function code, optionally only those of one function. */
+export const programMethods = ({ methods, functions }: Application, functionName?: string): string[] =>
+  methods
+    .filter(({ code }) => code.some(({ op }) => op === "program"))
+    .filter(({ fn }) => functionName === undefined || functions[fn]!.name === functionName)
+    .map(({ name }) => name);
+
 const runsUserCode = ({ application }: ApplicationScenario): boolean =>
-  application.methods.some(({ code }) => code.some(({ op }) => op === "program"));
+  programMethods(application).length > 0;
 
 function offeredBy(application: Application, clients: ClientsConfig): OfferedLoad {
   const { name, load, stopNanos, requestsMax } = clients;

@@ -1,9 +1,17 @@
 /** Turns a trace into the text that explains a failure: the faults, each operation, and likely causes. */
 
+import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { sourceLineOf } from "../user-code/source-line.ts";
 import { STALL_NANOS } from "./faults.ts";
-import type { OperationTrace, TracedCall, TracedOperation, TraceEntry, TraceEvent } from "./trace.ts";
+import {
+  affectedByFaults,
+  type OperationTrace,
+  TracedCall,
+  type TracedOperation,
+  type TraceEntry,
+  type TraceEvent,
+} from "./trace.ts";
 
 /** Plain data, so that it can cross threads. */
 export interface OperationsExplanation {
@@ -20,20 +28,33 @@ export interface ExplanationOptions {
   readonly startNanos: Nanos;
   /** Returns the name by which the user knows a method. Default: the method's name. */
   readonly nameOf?: (method: string) => string;
+  /** Further lines to show at their times, such as timed faults. */
+  readonly events?: readonly { readonly atNanos: Nanos; readonly text: string }[];
+  /** Whether a long trace shows only the calls around its faults and the last of each method. Default: false. */
+  readonly focusesOnFaults?: boolean;
 }
 
 const LINES_MAX = 80;
 /** The lines that a long trace keeps at its start and its end, and on each side of a fault. */
 const CONTEXT_LINES = 15;
+/** For each method. Retries can repeat the same call many times. */
+const AFFECTED_CALLS_MAX = 4;
 const VALUE_LENGTH_MAX = 120;
 
 export function explainOperations(trace: OperationTrace, options: ExplanationOptions): OperationsExplanation {
-  const { startNanos, nameOf = (method) => method } = options;
-  const { entries } = trace;
+  const { startNanos, nameOf = (method) => method, events = [], focusesOnFaults = false } = options;
+  const outside = new TracedCall(trace, "", 0, -1);
+  const entries = [
+    ...trace.entries,
+    ...events.map(
+      ({ atNanos, text }): TraceEntry => ({ atNanos, call: outside, event: { kind: "note", text } }),
+    ),
+  ].sort((a, b) => a.atNanos - b.atNanos);
   // Call 0 is a client.
   const labelOf = ({ method, number }: TracedCall): string =>
     number === 0 ? method : `${nameOf(method)}#${number}`;
-  const kept = selected(entries);
+  const isCentre = ({ call, event }: TraceEntry): boolean => event.kind === "fault" || call === outside;
+  const kept = selected(entries, isCentre, focusesOnFaults ? relevantCalls(trace) : undefined);
   const rows = kept.map((index) => {
     const { atNanos, call, event } = entries[index]!;
     return [`${((atNanos - startNanos) / 1e6).toFixed(1)} ms`, labelOf(call), textOf(event)] as const;
@@ -42,7 +63,7 @@ export function explainOperations(trace: OperationTrace, options: ExplanationOpt
     Math.max(0, ...rows.map((row) => row[column]!.length)),
   );
   const lines = rows.flatMap(([time, label, text], i) => {
-    const skipped = kept[i]! - (kept[i - 1] ?? -1) - 1;
+    const skipped = kept[i]! - (kept[i - 1] ?? -1 - trace.dropped) - 1;
     const line = `${time.padStart(timeWidth!)}  ${label.padEnd(labelWidth!)}  ${text}`;
     return skipped === 0 ? [line] : [`(${skipped} more lines)`, line];
   });
@@ -55,12 +76,35 @@ export function explainOperations(trace: OperationTrace, options: ExplanationOpt
   };
 }
 
+/**
+ * Returns the calls that matter in a long trace with faults: those with a fault, the first that a fault has
+ * affected, and the last of each method, which show the final state.
+ */
+function relevantCalls(trace: OperationTrace): ReadonlySet<TracedCall> | undefined {
+  const { entries } = trace;
+  const faulted = entries.flatMap(({ call, event }) => (event.kind === "fault" ? call : []));
+  if (faulted.length === 0) return undefined;
+  const isAffected = affectedByFaults(trace);
+  const byMethod = groupBy([...new Set(entries.map(({ call }) => call))], ({ method }) => method);
+  const others = [...byMethod.values()].flatMap((calls) => [
+    ...calls.filter(isAffected).slice(0, AFFECTED_CALLS_MAX),
+    calls.at(-1)!,
+  ]);
+  return new Set([...faulted, ...others, entries.at(-1)!.call]);
+}
+
 /** Returns the indices of the entries to show. */
-function selected(entries: readonly TraceEntry[]): number[] {
-  const all = [...entries.keys()];
-  if (entries.length <= LINES_MAX) return all;
-  const centres = [0, entries.length - 1, ...all.filter((i) => entries[i]!.event.kind === "fault")];
-  return all.filter((i) => centres.some((centre) => Math.abs(i - centre) <= CONTEXT_LINES));
+function selected(
+  entries: readonly TraceEntry[],
+  isCentre: (entry: TraceEntry) => boolean,
+  calls: ReadonlySet<TracedCall> | undefined,
+): number[] {
+  let all = [...entries.keys()];
+  if (all.length > LINES_MAX && calls !== undefined)
+    all = all.filter((i) => calls.has(entries[i]!.call) || isCentre(entries[i]!));
+  if (all.length <= LINES_MAX) return all;
+  const centres = [0, all.length - 1, ...all.flatMap((index, i) => (isCentre(entries[index]!) ? i : []))];
+  return all.filter((_, i) => centres.some((centre) => Math.abs(i - centre) <= CONTEXT_LINES));
 }
 
 /** Returns an entry without its time and source line. Values are complete, so that two runs can be compared. */
@@ -78,7 +122,9 @@ export function textOf(event: TraceEvent): string {
       return `*** ${faultText(event)}`;
     case "operation": {
       const { outcome = "no result" } = event;
-      const isVoid = outcome === "undefined" && !/read|get|check|find|call$/i.test(event.name);
+      // A write to an object returns a list with one result for each change.
+      const isEmpty = /^\[?undefined(, undefined)*\]?$/.test(outcome);
+      const isVoid = isEmpty && !/read|get|check|find|call$/i.test(event.name);
       return `${callText(event)} -> ${isVoid ? "ok" : shortened(outcome)}${lineOf(event)}`;
     }
   }
@@ -107,7 +153,7 @@ function faultText({ fault, description, within }: Extract<TraceEvent, { kind: "
     case "timeout":
       return `timeout of ${request}, which ${when === "after" ? "took effect" : "had no effect"}`;
     case "stall":
-      return `stall of ${forNanos / 1e6} ms ${when} ${request}`;
+      return `stall of ${Number((forNanos / 1e6).toFixed(3))} ms ${when} ${request}`;
     case "duplicate":
       return `duplicate of ${request}, sent ${when === "after" ? "after its reply" : "at the same time"}`;
     case "engine":

@@ -37,12 +37,19 @@ export interface TraceEntry {
 /** Bounds the memory and time that a long run spends on its trace. Faults are recorded even beyond it. */
 const ENTRIES_MAX = 5_000;
 
+/** With `keepsLatest`, this many entries before the first fault always stay. */
+const LEAD_ENTRIES = 1_000;
+
 type Steps = Generator<unknown, unknown, unknown>;
 
 export class OperationTrace {
   readonly entries: TraceEntry[] = [];
   /** Whether entries were dropped because of the limit. */
   isCut = false;
+  /** Whether a full trace drops its oldest entries, until it has a fault. A long run then shows its fault or its end. */
+  keepsLatest = false;
+  /** How many entries were dropped from the start. */
+  dropped = 0;
   readonly clock: { readonly nowNanos: Nanos };
   /** The user's operation that made each request. */
   readonly owners = new WeakMap<object, TracedOperation>();
@@ -64,9 +71,24 @@ export class OperationTrace {
   }
 
   hasRoom(): boolean {
+    if (this.keepsLatest && this.entries.length >= ENTRIES_MAX) {
+      const fault = this.entries.findIndex(({ event }) => event.kind === "fault");
+      this.keepsLatest = fault < 0;
+      const count = (fault < 0 ? this.entries.length : fault) - LEAD_ENTRIES;
+      this.dropped += this.entries.splice(0, Math.max(0, count)).length;
+    }
     this.isCut ||= this.entries.length >= ENTRIES_MAX;
     return !this.isCut;
   }
+}
+
+/** Returns a test for the calls that serve the same client request or workflow instance as a call with a fault. */
+export function affectedByFaults({ entries }: OperationTrace): (call: TracedCall) => boolean {
+  const faulted = entries.flatMap(({ call, event }) => (event.kind === "fault" ? call : []));
+  return ({ request, instance }) =>
+    faulted.some(
+      (each) => each.request === request || (instance !== undefined && each.instance === instance),
+    );
 }
 
 /** One execution of a method. */

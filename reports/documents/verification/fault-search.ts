@@ -2,11 +2,14 @@
 
 import pc from "picocolors";
 import type { TrialFailure } from "../../../experiments/fuzz/scenario-faults/evaluate-trial.ts";
+import type { Trial } from "../../../experiments/fuzz/scenario-faults/fault-space.ts";
 import type { FaultSearchResult, FoundTrial } from "../../../experiments/fuzz/scenario-faults/search.ts";
+import { showable } from "../../../scenarios/format/characters.ts";
 import { formatCount, formatNanos, formatShare } from "../../render/format.ts";
 import { numberColumn, tableOf, textColumn } from "../../render/table-description.ts";
 import { type Colours, paragraph, textTable } from "../../render/text-table.ts";
 import { formatMeasured } from "../measured.ts";
+import { operationTraceText } from "../run/operation-trace.ts";
 
 /** `commands` has the command that replays each finding, or undefined where its file could not be written. */
 export function renderFaultSearch(
@@ -20,7 +23,7 @@ export function renderFaultSearch(
     faultsTable(result, colours),
     ...result.findings.map((found, i) => findingText(found, commands[i], colours)),
     kindsText(result, colours),
-    verdict(result, colours),
+    [...operationsText(result), verdict(result, colours)].join("\n"),
   ];
   return `${sections.filter((each) => each !== "").join("\n\n")}\n`;
 }
@@ -55,7 +58,7 @@ function faultsTable({ variants }: FaultSearchResult, colours: Colours): string 
   }
   const table = tableOf(
     "Faults",
-    [...all],
+    [...all].sort(([a], [b]) => (a < b ? -1 : 1)),
     [
       textColumn("fault", ([label]) => label),
       numberColumn("generated", ([, { drawn }]) => formatCount(drawn)),
@@ -68,16 +71,37 @@ function faultsTable({ variants }: FaultSearchResult, colours: Colours): string 
 }
 
 function findingText(found: FoundTrial, command: string | undefined, colours: Colours): string {
-  const { space, broken, run, runs } = found;
+  const { space, broken, run, runs, operationTrace } = found;
   const where = space.variant === "base" ? "" : ` in "${space.variant}"`;
   return [
     `${colours.red(titleOf(broken))}${where}`,
-    ...detailsOf(broken).map((line) => paragraph(line)),
+    ...[...detailsOf(broken), ...alsoText(found)].map((line) => paragraph(line)),
     paragraph(
       `First seen in run ${run}; ${formatCount(runs)} run${runs === 1 ? " fails" : "s fail"} this way. ${shrunkText(found)}`,
     ),
+    ...(operationTrace === undefined ? [] : ["", operationTraceText(operationTrace, colours), ""]),
     ...(command === undefined ? [] : [`  replay: ${command}`]),
   ].join("\n");
+}
+
+const alsoText = ({ alsoBroken }: FoundTrial): string[] =>
+  alsoBroken.map((each) => `In the same case, ${titleOf(each)}. ${detailsOf(each)}`);
+
+/** Describes how many of the faults at operations were tried, if the function code has any. */
+function operationsText({ variants }: FaultSearchResult): string[] {
+  const [listed, singles, pairs] = (["listed", "singles", "pairs"] as const).map((what) =>
+    variants.reduce((sum, each) => sum + each.operationFaults[what], 0),
+  ) as [number, number, number];
+  if (listed === 0) return [];
+  const what = "single faults at the operations of sample calls";
+  if (singles === listed)
+    return [
+      `Tried all ${formatCount(listed)} ${what}, and ${formatCount(pairs)} pair${pairs === 1 ? "" : "s"}.`,
+    ];
+  const runs = 2 * Math.max(...variants.map((each) => each.operationFaults.listed));
+  return [
+    `Tried only ${formatCount(singles)} of ${formatCount(listed)} ${what}. To try all, use --runs ${runs}.`,
+  ];
 }
 
 function kindsText({ faultKinds: { injected, leftOut } }: FaultSearchResult, colours: Colours): string {
@@ -141,12 +165,14 @@ function verdict(result: FaultSearchResult, colours: Colours): string {
 
 /** Returns the header comment of the scenario that reproduces a finding. */
 export function headingOf(found: FoundTrial, command: string): string[] {
-  const { space, broken, original, run, attempts } = found;
+  const { space, broken, original, shrunkRun: run, attempts, operationTrace } = found;
   const where = space.variant === "base" ? "" : `, variant "${space.variant}"`;
-  const drawn = original.faults.length;
+  const drawn = faultsIn(original);
   return [
     `${titleOf(broken)}.`,
     ...detailsOf(broken),
+    ...alsoText(found),
+    ...(operationTrace?.faults ?? []).map((fault) => `Fault in ${showable(fault)}`),
     "",
     `Found by \`${command}\`, run ${run}${where}, with ${drawn === 0 ? "no fault" : drawn === 1 ? "one fault" : `${drawn} faults`}. ${attempts === 0 ? "Not shrunk." : shrunkText(found)}`,
     "To replay it, pass this file to `bokisim run`.",
@@ -177,12 +203,15 @@ function detailsOf(broken: TrialFailure): string[] {
   }
 }
 
-function shrunkText({ trial: { faults, load } }: FoundTrial): string {
-  const which =
-    faults.length === 0
-      ? "The smallest case has no faults"
-      : faults.length === 1
-        ? "The smallest case has one fault"
-        : `The smallest case has ${faults.length} faults`;
-  return `${which}${load === 1 ? "" : `, at ${formatShare(load)} of the load`}.`;
+const faultsIn = ({ faults, operationFaults = [] }: Trial): number => faults.length + operationFaults.length;
+
+function shrunkText({ trial }: FoundTrial): string {
+  const { load, requests = {} } = trial;
+  const faults = ["no faults", "one fault"][faultsIn(trial)] ?? `${faultsIn(trial)} faults`;
+  const limits = Object.entries(requests).map(
+    ([name, count]) => `${["no request", "one request"][count] ?? `${count} requests`} of "${name}"`,
+  );
+  const parts =
+    limits.length === 0 ? faults : `${[faults, ...limits.slice(0, -1)].join(", ")} and ${limits.at(-1)}`;
+  return `The smallest case has ${parts}${load === 1 ? "" : `, at ${formatShare(load)} of the load`}.`;
 }

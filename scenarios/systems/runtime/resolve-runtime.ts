@@ -29,6 +29,7 @@ import { resolveMeasured } from "../../format/measured.ts";
 import type { Loaded } from "../../format/scenario.ts";
 import { hostNames } from "./hosts.ts";
 import { withInstances } from "./instances.ts";
+import { resolveOperationFaults } from "./operation-faults.ts";
 import type { Runtime, RuntimeScenario } from "./scenario.ts";
 import { measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
@@ -64,6 +65,7 @@ export function resolveRuntime(
     ),
     workflows,
   );
+  const operationFaults = resolveOperationFaults(fields);
   return {
     system,
     name,
@@ -79,6 +81,7 @@ export function resolveRuntime(
     costs: Object.fromEntries(Object.entries(fields.costs).map(([name, { value }]) => [name, value])),
     ...resolveZones(zones),
     faults: withServiceFaults(resolveFaults(fields, hostNames(fields, application)), system),
+    ...(operationFaults.length > 0 && { operationFaults }),
     expectations: resolveExpectations(fields.expect, measurableOn(fields.system, application)),
     written,
     application,

@@ -26,6 +26,7 @@ import { formatQuantity, TIME } from "../../format/quantity.ts";
 import { zoneCanCrash } from "../boki/rules-faults.ts";
 import { hostNames } from "./hosts.ts";
 import { instanceErrors, withInstances } from "./instances.ts";
+import { operationFaultErrors } from "./operation-faults.ts";
 import { resolveNightcore } from "./resolve-runtime.ts";
 import { isNightcore, measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
@@ -62,6 +63,7 @@ export function runtimeErrors(fields: RuntimeFields, application: Application): 
     ...zoneErrors(fields.network.zones, whyMissing),
     // `fuzz` injects faults of its own into a scenario that lists none.
     ...faultTimeErrors(fields, true),
+    ...operationFaultErrors(fields, application),
     ...timesNeedWarmup(fields),
     ...measurementErrors(fields, measurableOn(fields.system, application), "request.p50"),
     ...expectationErrors(fields.expect, measurableOn(fields.system, application), mixes, disturbed, scaled),

@@ -21,6 +21,7 @@ import { sectionOf } from "../../format/setting-fields.ts";
 import { formatOf } from "../../format/zod-format.ts";
 import { bokiFields, withReplicas } from "../boki/schema-cluster.ts";
 import { value } from "./applications/schema.ts";
+import { operationFaultFields } from "./operation-faults.ts";
 import { RUNTIMES } from "./scenario.ts";
 import { lambdaFields, openFaasFields, rpcFields } from "./schema-baselines.ts";
 import { instancesSection } from "./schema-instances.ts";
@@ -244,6 +245,14 @@ export const runtimeFields = z
       .array(workloadFields)
       .min(1, { error: "must have at least one workload" })
       .meta({ description: "The client workloads, which run concurrently." }),
+    operationFaults: z
+      .array(operationFaultFields)
+      .meta({
+        description:
+          "Faults at particular requests of function code, as `fuzz` saves them; see docs/guides/fuzzing.md.",
+        otherwise: "none",
+      })
+      .optional(),
     progressWithin: quantity(
       TIME,
       {

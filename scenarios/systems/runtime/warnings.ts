@@ -9,7 +9,7 @@ import { isNightcore, type Runtime } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 
 export function runtimeWarnings(fields: RuntimeFields): Finding[] {
-  const { system, log, boki, faults } = fields;
+  const { system, log, boki, faults, operationFaults = [] } = fields;
   const hasLog = system === "nightcore-boki";
   return [
     ...(hasLog && faults.length === 0 ? idleNodes(log, boki, "log") : []),
@@ -35,7 +35,7 @@ export function runtimeWarnings(fields: RuntimeFields): Finding[] {
       noEffectUnless(system !== "lambda", ["cluster", name], "system is lambda, which has no worker nodes"),
     ),
     ...timetableWarnings(fields),
-    ...(faults.length === 0
+    ...(faults.length + operationFaults.length === 0
       ? [
           {
             path: ["heal"],
