@@ -35,12 +35,20 @@ export const longestFault = ({ fromNanos, healNanos }: FaultSpace): Nanos =>
  * fault, because the second needs a pilot run (placements.ts).
  */
 export function generateTrial(space: FaultSpace, seed: number, run: number): Trial {
-  const draw = drawFrom(streamFor(seed, `fault search run ${run}`));
+  const draw = drawOf(seed, run);
   const placed = triesPair(space, run)
     ? pickFault(draw, space.operations.singles)
     : singleFaultOf(space, run);
   // With the seed of the pilot run, the same requests are made up to the fault.
-  if (placed !== undefined) return { ...generateTrial(space, seed, 0), operationFaults: [placed] };
+  if (placed !== undefined) return { ...timedTrial(space, seed, 0), operationFaults: [placed] };
+  return timedTrial(space, seed, run);
+}
+
+const drawOf = (seed: number, run: number): Draw => drawFrom(streamFor(seed, `fault search run ${run}`));
+
+/** Generates a trial with faults at random times. */
+export function timedTrial(space: FaultSpace, seed: number, run: number): Trial {
+  const draw = drawOf(seed, run);
   const simulation = { seed: draw.between(1, 1_000_000_000), load: 1 };
   if (run === 0) return { ...simulation, faults: [] };
   const count = draw.between(1, FAULTS_MAX);

@@ -6,11 +6,12 @@ import {
   type OperationFault,
   singleFaults,
 } from "../../../models/system/operations/faults.ts";
-import type { OperationMonitor } from "../../../models/system/operations/monitor.ts";
 import { affectedByFaults } from "../../../models/system/operations/trace.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
+import { type Nanos, SECOND } from "../../../sim/units.ts";
+import type { Replication } from "../../run/replication.ts";
 import { recordTrial } from "./evaluate-trial.ts";
 import { baseOf, type FaultSpace, scenarioWith, type Trial } from "./fault-space.ts";
 import { generateTrial, longestFault, pickFault } from "./generate-trial.ts";
@@ -18,29 +19,52 @@ import { generateTrial, longestFault, pickFault } from "./generate-trial.ts";
 /** Without these limits, one method with many paths or one long loop would take all the runs. */
 const CALLS_PER_METHOD_MAX = 5;
 const REQUESTS_PER_CALL_MAX = 100;
+/** The first pilot run continues after the faults end, to see the whole path of the calls that are in flight. */
+const OVERRUN_NANOS: Nanos = SECOND;
 
-/** Returns the single faults at the first call of each method with each distinct sequence of effects. */
+/** Returns the single faults at one call of each method for each distinct sequence of effects. */
 export function listSingleFaults(space: FaultSpace, seed: number): OperationFault[] {
-  const { requests } = runPilot(space, baseOf(space), generateTrial(space, seed, 0));
-  const chosen = [...groupBy(requests, ({ method }) => method).values()].flatMap((ofMethod) => {
-    const calls = [...groupBy(ofMethod, ({ call }) => call).values()];
-    const paths = groupBy(
-      calls.map((call) => call.slice(0, REQUESTS_PER_CALL_MAX)),
+  const scenario = scenarioWith(space, baseOf(space), generateTrial(space, seed, 0));
+  const pilot = recordTrial(scenario, space.healNanos + OVERRUN_NANOS);
+  const isEligible = eligibleIn(space, pilot);
+  const chosen = [...groupBy(pilot.monitor!.requests, ({ method }) => method).values()].flatMap(
+    (ofMethod) => {
+      const calls = [...groupBy(ofMethod, ({ call }) => call).values()].filter((call) =>
+        call.some(isEligible),
+      );
       // The number of reads mostly depends on caches, not on the path through the code.
-      (call) => call.flatMap(({ hasEffect, description }) => (hasEffect ? description : [])).join(),
-    );
-    return [...paths.values()].slice(0, CALLS_PER_METHOD_MAX).flatMap(([first]) => first!);
-  });
+      const paths = groupBy(calls, (call) =>
+        call.flatMap((each) => (each.hasEffect ? each.description : [])).join(),
+      );
+      return [...paths.values()]
+        .slice(0, CALLS_PER_METHOD_MAX)
+        .map((alike) => alike.find((call) => call.every(isEligible)) ?? alike[0]!)
+        .flatMap((call) => call.filter(isEligible).slice(0, REQUESTS_PER_CALL_MAX));
+    },
+  );
   return faultsAt(space, chosen);
 }
 
-/** Adds a fault at a request that follows the trial's fault, if possible in the recovery from that fault. */
-export function withSecondFault(space: FaultSpace, base: AnyScenario, trial: Trial, run: number): Trial {
-  const { requests, monitor } = runPilot(space, base, trial);
-  const isAffected = affectedByFaults(monitor.trace!);
-  const affected = requests.filter((request) => isAffected(monitor.trace!.callOf(request)!));
-  const faults = faultsAt(space, (affected.length > 0 ? affected : requests).slice(0, REQUESTS_PER_CALL_MAX));
-  if (faults.length === 0 || monitor.injected.length === 0) return trial;
+/**
+ * Adds a fault in the recovery from the trial's fault: in the calls that it has affected, or else in the next call.
+ * Returns undefined if no request follows before the faults end.
+ */
+export function withSecondFault(
+  space: FaultSpace,
+  base: AnyScenario,
+  trial: Trial,
+  run: number,
+): Trial | undefined {
+  const pilot = recordTrial(scenarioWith(space, base, trial), space.healNanos);
+  const { requests, injected, trace } = pilot.monitor!;
+  if (injected.length === 0) return undefined;
+  const later = requests.slice(injected[0]!.requestsBefore).filter(eligibleIn(space, pilot));
+  const isAffected = affectedByFaults(trace!);
+  const affected = later.filter((request) => isAffected(trace!.callOf(request)!));
+  const next = later.find(({ operation }) => operation === 1);
+  const ofNext = later.filter(({ method, call }) => method === next?.method && call === next.call);
+  const faults = faultsAt(space, (affected.length > 0 ? affected : ofNext).slice(0, REQUESTS_PER_CALL_MAX));
+  if (faults.length === 0) return undefined;
   const second = pickFault(drawFrom(streamFor(trial.seed, `second fault of run ${run}`)), faults);
   return { ...trial, operationFaults: [...trial.operationFaults!, second] };
 }
@@ -52,17 +76,10 @@ function faultsAt(space: FaultSpace, requests: readonly IssuedRequest[]): Operat
   );
 }
 
-/** Runs a trial until faults end. Returns the requests that may get a fault, after the trial's own fault. */
-function runPilot(
-  space: FaultSpace,
-  base: AnyScenario,
-  trial: Trial,
-): { readonly requests: IssuedRequest[]; readonly monitor: OperationMonitor } {
-  const pilot = recordTrial(scenarioWith(space, base, trial), space.healNanos - 1);
-  const monitor = pilot.monitor!;
-  const fromNanos = pilot.running.startUpNanos + space.fromNanos;
-  const requests = monitor.requests
-    .slice(monitor.injected[0]?.requestsBefore ?? 0)
-    .filter(({ method, atNanos }) => space.operations.methods.includes(method) && atNanos >= fromNanos);
-  return { requests, monitor };
-}
+/** Returns a test for the requests of a pilot run that may get a fault. */
+const eligibleIn =
+  ({ operations, fromNanos, healNanos }: FaultSpace, { running: { startUpNanos } }: Replication) =>
+  ({ method, atNanos }: IssuedRequest): boolean =>
+    atNanos >= startUpNanos + fromNanos &&
+    atNanos < startUpNanos + healNanos &&
+    operations.methods.includes(method);

@@ -17,7 +17,7 @@ import {
   type TrialVerdict,
 } from "./evaluate-trial.ts";
 import { baseOf, type FaultSpace, scenarioWith, settingsOf, type Trial } from "./fault-space.ts";
-import { generateTrial, singleFaultOf, triesPair } from "./generate-trial.ts";
+import { generateTrial, singleFaultOf, timedTrial, triesPair } from "./generate-trial.ts";
 import { withSecondFault } from "./placements.ts";
 import { bestOf, type RequestCoverage } from "./request-coverage.ts";
 
@@ -54,7 +54,9 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
   let requests: RequestCoverage = {};
   for (let run = from; run < from + count; run++) {
     const generated = generateTrial(space, seed, run);
-    const trial = triesPair(space, run) ? withSecondFault(space, base, generated, run) : generated;
+    const trial = triesPair(space, run)
+      ? (withSecondFault(space, base, generated, run) ?? timedTrial(space, seed, run))
+      : generated;
     if (singleFaultOf(space, run) !== undefined) singles++;
     if (trial.operationFaults?.length === 2) pairs++;
     const scenario = scenarioWith(space, base, trial);
@@ -128,7 +130,7 @@ export function shrinkTrial(space: FaultSpace, trial: Trial, kind: string, attem
     subject: trial,
     run: (each) => verdictOf(each).broken.some((one) => kindOf(one) === kind) && !isTooSmall(each),
     hasFailed: (fails) => fails,
-    passes: [fewerFaults, fewerOperationFaults, ...(lowersLoad ? loadPasses(base, trial) : [])],
+    passes: [fewerFaults, fewerOperationFaults, ...(lowersLoad ? loadPasses(space, base, trial) : [])],
     attempts,
     seeds: [OTHER_SEEDS],
     // A limit on the requests does not shift the earlier ones, so other seeds would rarely help.
@@ -170,9 +172,10 @@ function canLowerLoad(
 }
 
 /** A lower rate helps only if timed faults need a steady load, or if too many requests are needed to limit them. */
-function loadPasses(base: AnyScenario, { faults, operationFaults }: Trial): Pass<Trial>[] {
+function loadPasses(space: FaultSpace, base: AnyScenario, { faults, operationFaults }: Trial): Pass<Trial>[] {
   if (faults.length > 0) return [lessLoad, fewerRequests(base)];
-  if (operationFaults !== undefined) return [firstCalls(base), fewerRequests(base)];
+  if (operationFaults !== undefined)
+    return [firstCalls(base), fewerRequests(base), otherOperations(space, base)];
   return [fewerRequests(base), (trial) => (isLimited(base, trial) ? oneByOne(trial, []) : lessLoad(trial))];
 }
 
@@ -214,6 +217,25 @@ function firstCalls({ warmupNanos }: AnyScenario): Pass<Trial> {
   return (trial) =>
     oneByOne(trial, [(of) => (warmupNanos > 0 ? { ...of, measuresWarmup: true } : undefined), moved]);
 }
+
+const OTHER_OPERATIONS_MAX = 12;
+
+/**
+ * A crash also ends the other calls in its process, so the fault may have hit the wrong operation of another call.
+ * If the case still has several requests, this pass tries other operations with a single request.
+ */
+const otherOperations = ({ operations }: FaultSpace, base: AnyScenario): Pass<Trial> =>
+  function* (trial) {
+    const limits = workloadsOf(base).map(
+      ({ name }) => [name, ownOf(trial.requests ?? {}, name) ?? Infinity] as const,
+    );
+    if (limits.every(([, limit]) => limit <= 1)) return;
+    const requests = Object.fromEntries(limits.map(([name, limit]) => [name, Math.min(limit, 1)]));
+    for (const fault of operations.singles
+      .filter(({ kind }) => kind === "crash")
+      .slice(0, OTHER_OPERATIONS_MAX))
+      if (yield { ...trial, requests, operationFaults: [{ ...fault, call: 1 }] }) return;
+  };
 
 const workloadsOf = ({ written }: AnyScenario) =>
   written.workload as readonly { readonly name: string; readonly requests?: number }[];

@@ -124,7 +124,7 @@ export function textOf(event: TraceEvent): string {
       const { outcome = "no result" } = event;
       // A write to an object returns a list with one result for each change.
       const isEmpty = /^\[?undefined(, undefined)*\]?$/.test(outcome);
-      const isVoid = isEmpty && !/read|get|check|find|call$/i.test(event.name);
+      const isVoid = isEmpty && !/read|get|check|find|call$|^ask$/i.test(event.name);
       return `${callText(event)} -> ${isVoid ? "ok" : shortened(outcome)}${lineOf(event)}`;
     }
   }
