@@ -40,7 +40,7 @@ const SLOW = [
   "test/api/testing/oracles/*.test.ts",
   "test/models/async/generators.test.ts",
   "test/bench/search.test.ts",
-  "test/experiments/fuzz/{campaign,progress}.test.ts",
+  "test/experiments/fuzz/{campaign,operation-faults,progress}.test.ts",
   "test/histories/{check,transactions/reference}.test.ts",
   "test/models/boki/{explore,modes,fuzz/bugs,fuzz/generate,fuzz/run-case,fuzz/shrink}.test.ts",
   "test/models/boki/invariants/{clean,mutants,views-clean}.test.ts",
