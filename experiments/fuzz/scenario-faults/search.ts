@@ -150,7 +150,6 @@ function merged(findings: readonly FoundTrial[]): FoundTrial[] {
       (each) =>
         each.space === space &&
         each.shrunkRun === shrunkRun &&
-        each.broken.kind === "expectation" &&
         kinds.every((one) => each.alsoBroken.map(kindOf).includes(one)),
     );
     if (into === undefined) continue;

@@ -1,7 +1,7 @@
 /** End-to-end tests of fault models, `fuzz --faults`, and campaigns that test nothing. */
 
 import { execFile } from "node:child_process";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -172,4 +172,70 @@ expect: [request.failed < 1000]`,
     status: 4,
     outcome: "untested",
   });
+});
+
+test("a search finds a bug between two operations of an async function, and `run` explains it again", async () => {
+  const writeBank = (isWorkflow: boolean) =>
+    writeFileSync(
+      join(directory, "bank.mjs"),
+      `import { defineFunctions, workflow } from "bokisim/functions";
+const debit = workflow(async (flow) => flow.write("debits", flow.id, 5));
+const credit = workflow(async (flow) => flow.write("credits", flow.id, 5));
+const separately = async ({ call }) => {
+  await call("Ledger.Debit");
+  await call("Ledger.Credit");
+};
+const together = workflow(async (flow) => {
+  await flow.call("Ledger.Debit");
+  await flow.call("Ledger.Credit");
+});
+const audit = workflow(async (flow) => {
+  const [debits, credits] = [await flow.scan("debits"), await flow.scan("credits")];
+  if (debits.length !== credits.length) throw new Error("the books do not balance");
+});
+export default defineFunctions({ debit, credit, audit, move: ${isWorkflow ? "together" : "separately"} });`,
+    );
+  writeFileSync(
+    join(directory, "bank.app.yaml"),
+    `name: bank
+stores: { tables: { kind: dynamodb } }
+functions:
+  Bank: { language: go, methods: { Move: { steps: [{ run: move }] } } }
+  Ledger: { language: go, methods: { Debit: { steps: [{ run: debit }] }, Credit: { steps: [{ run: credit }] } } }
+  Auditor: { language: go, methods: { Audit: { steps: [{ run: audit }] } } }
+requests: { move: { call: Bank.Move }, audit: { call: Auditor.Audit } }
+mixes: { moves: { move: 1 }, audits: { audit: 1 } }`,
+  );
+  writeFileSync(
+    join(directory, "bank.yaml"),
+    `name: bank
+system: nightcore-boki
+application: bank.app.yaml
+warmup: 0s
+duration: 6s
+workflows: { restartEvery: 1s }
+workload:
+  - { name: users, arrival: { constantRate: { rate: 3/s } }, mix: moves, stop: 2s }
+  - { name: auditors, arrival: { constantRate: { rate: [{ from: 5500ms, rate: 4/s }] } }, mix: audits }
+heal: 2s
+expect: [request audit.failed = 0, request audit.count > 0]`,
+  );
+  const search = "fuzz bank.yaml --load bank.mjs --runs 8 --jobs 1 --json --quiet --out bank-found";
+  writeBank(false);
+  const found = await bokisim(search);
+  const [finding, ...others] = JSON.parse(found.out).findings;
+  expect([found.status, others, readdirSync(join(directory, "bank-found")).length]).toEqual([1, [], 1]);
+  expect(finding).toMatchObject({
+    faults: [],
+    operationFaults: [{ in: "Bank.Move", call: 1, operation: 1, crash: "after" }],
+    requests: { users: 1, auditors: 1 },
+    operationTrace: { faults: [expect.stringMatching(/Ledger\.Debit.*bank\.mjs:5/)] },
+  });
+  const replayed = await bokisim(`run ${finding.file} --load bank.mjs --quiet`);
+  expect(replayed.status).toBe(1);
+  for (const line of finding.operationTrace.lines) expect(replayed.out).toContain(line);
+  expect(replayed.out).not.toContain("p99");
+
+  writeBank(true);
+  expect((await bokisim(search)).status).toBe(0);
 });
