@@ -65,7 +65,9 @@ export function callerOf(
       operation: ++calls,
       description,
       hasEffect: true,
+      isBookkeeping: false,
       isCall: true,
+      atNanos: monitor.nowNanos,
     });
     if (fault === undefined) return send(name, input, done);
     const duplicate = (then: Done): void => {

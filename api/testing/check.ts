@@ -10,7 +10,9 @@ import { parseSchedule, type Schedule } from "./schedule.ts";
 import type { CheckOptions, Cluster, Coverage, TestFunctions, TestOptions } from "./types.ts";
 
 const SINGLE_RUNS_MAX = 2_000;
-const FURTHER_RUNS = 100;
+/** By default, a small test uses the time that Vitest's timeout of 5 s leaves it, and every test gets some further runs. */
+const RUNS_MIN = 110;
+const FURTHER_RUNS_MIN = 25;
 /** The interleavings in which shrinking looks for the same failure without any fault. */
 const FAULT_FREE_ATTEMPTS = 8;
 
@@ -81,9 +83,7 @@ export async function checkEveryFault<Functions extends TestFunctions>(
     });
   }
 
-  const runsMax =
-    options.runs ??
-    2 + Math.min(singles.length, SINGLE_RUNS_MAX) + (singles.length > SINGLE_RUNS_MAX ? 0 : FURTHER_RUNS);
+  const { runs: runsMax = defaultRuns(singles.length) } = options;
   if (counts.runs < runsMax) {
     counts.runs++;
     const difference = differenceOf(baseline, await run(baseline.schedule));
@@ -112,6 +112,10 @@ export async function checkEveryFault<Functions extends TestFunctions>(
   }
   return coverage();
 }
+
+/** The first two runs have no fault. */
+const defaultRuns = (singles: number): number =>
+  singles > SINGLE_RUNS_MAX ? 2 + SINGLE_RUNS_MAX : Math.max(RUNS_MIN, 2 + singles + FURTHER_RUNS_MIN);
 
 const hasFailed = ({ outcome }: Run): boolean => "error" in outcome;
 

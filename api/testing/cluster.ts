@@ -34,7 +34,7 @@ export function clusterOf(simulated: SimulatedCluster, scope: Scope): Cluster {
     return (...given) => {
       const operation = traced.operation(`cluster.${name}`, given);
       const site = operation?.site ?? captureSite();
-      if (!scope.admits(`cluster.${name}`, site))
+      if (!scope.admits(`cluster.${name}`))
         throw new Error(`cluster.${name}(...) works only in the body of its test, while that runs`);
       try {
         const value = code({ site, traced: operation }, ...given);

@@ -3,6 +3,7 @@
 import {
   type IssuedRequest,
   isSamePoint,
+  isUsersEffect,
   NODE_FAULTS,
   type OperationFault,
   singleFaults,
@@ -58,29 +59,30 @@ const PAIRS_MAX = 20_000;
 
 /**
  * Returns pairs in random order. The second fault hits a request that follows the first fault in its run, such as one of
- * a retry. The likely pairs are two crashes, each just after an effect.
+ * a retry. The likely pairs are two crashes, each just after one of the user's effects.
  */
 function pairs(
   { tried, requests, faultsAt }: FaultSpace,
   isLikely: boolean,
   random: RandomStream,
 ): OperationFault[][] {
-  const isRevealing = (fault: OperationFault, among: readonly IssuedRequest[]): boolean =>
-    fault.kind === "crash" &&
-    fault.when === "after" &&
-    among.some((each) => each.hasEffect && isSamePoint(each, fault));
   const share = Math.ceil(PAIRS_MAX / Math.max(1, tried.length));
+  const isFirstLikely = likelyAmong(requests);
   const all = tried.flatMap(({ fault, later }) => {
-    const isFirstLikely = isRevealing(fault, requests);
-    if (isLikely && !isFirstLikely) return [];
-    const seconds = faultsAt(later).filter(
-      (second) => (isFirstLikely && isRevealing(second, later)) === isLikely,
-    );
+    const isSecondLikely = isFirstLikely(fault) ? likelyAmong(later) : undefined;
+    if (isLikely && isSecondLikely === undefined) return [];
+    const seconds = faultsAt(later).filter((second) => (isSecondLikely?.(second) ?? false) === isLikely);
     return shuffled(seconds, random)
       .slice(0, share)
       .map((second) => [fault, second]);
   });
   return shuffled(all, random);
+}
+
+function likelyAmong(requests: readonly IssuedRequest[]): (fault: OperationFault) => boolean {
+  const effects = requests.filter(isUsersEffect);
+  return (fault) =>
+    fault.kind === "crash" && fault.when === "after" && effects.some((each) => isSamePoint(each, fault));
 }
 
 function shuffled<Item>(items: Item[], random: RandomStream): Item[] {

@@ -15,6 +15,8 @@ const POLL_NANOS_MIN: Nanos = 10 * MILLISECOND;
 export interface Activity {
   /** The executions of functions so far. It reveals a call that began and ended between two polls. */
   executions(): number;
+  /** False if no call has failed and no fault has done more than delay one. Every workflow then ends by itself. */
+  mayHaveLostCalls(): boolean;
   openCalls(): number;
   /** The end of the last injected fault that has a duration. */
   faultsEndNanos(): Nanos;
@@ -34,27 +36,29 @@ export function* settling(
       ({ fn, busy, waiting }) => (fn === RESTARTER) === ofRestarter && busy + waiting > 0,
     );
   const fromNanos = Math.max(simulation.nowNanos, activity.faultsEndNanos());
-  // Only a round of the restarter that begins when every lost workflow is old enough shows that none is left.
-  const idleNanos = hasRestarter ? Math.max(QUIET_NANOS, scenario.workflows.restartAfterNanos) : QUIET_NANOS;
   let busyNanos = fromNanos;
   let executions = activity.executions();
   let roundsNeeded: number | undefined;
   for (;;) {
     const { nowNanos } = simulation;
+    // Only a round of the restarter that begins when every lost workflow is old enough shows that none is left.
+    const needsRound = hasRestarter && activity.mayHaveLostCalls();
+    const idleNanos = Math.max(QUIET_NANOS, needsRound ? scenario.workflows.restartAfterNanos : 0);
     const isBusy =
       isOccupied(false) ||
       activity.openCalls() > 0 ||
       ((activity.store()?.waiting.size ?? 0) > 0 && !isOccupied(true));
     if (isBusy || activity.executions() !== executions) {
       executions = activity.executions();
-      busyNanos = Math.max(busyNanos, nowNanos + POLL_NANOS_MIN);
+      busyNanos = Math.max(busyNanos, isBusy ? nowNanos + POLL_NANOS_MIN : nowNanos);
       roundsNeeded = undefined;
     } else if (nowNanos >= busyNanos + idleNanos) {
-      const rounds = hasRestarter ? successesOf(simulation, RESTART_OPERATION) : 0;
-      roundsNeeded ??= hasRestarter ? rounds + (isOccupied(true) ? 2 : 1) : 0;
+      if (!needsRound) return undefined;
+      const rounds = successesOf(simulation, RESTART_OPERATION);
+      roundsNeeded ??= rounds + (isOccupied(true) ? 2 : 1);
       if (rounds >= roundsNeeded) return undefined;
     }
-    const restartNanos = hasRestarter && !isBusy ? idleNanos + 2 * scenario.workflows.restartEveryNanos : 0;
+    const restartNanos = needsRound && !isBusy ? idleNanos + 2 * scenario.workflows.restartEveryNanos : 0;
     if (nowNanos > fromNanos + withinNanos + restartNanos + QUIET_NANOS) {
       const running = new Set(programs!().map(({ method }) => nameOf(method)));
       running.delete(`${RESTARTER}.Run`);
@@ -65,6 +69,8 @@ export function* settling(
         ? "functions were still being called or restarted"
         : "the restarter of workflows was failing";
     }
-    yield Math.max(POLL_NANOS_MIN, Math.floor((nowNanos - fromNanos) / 20));
+    // A call that begins while the cluster seems idle shows in `executions`, so that time needs no polls.
+    const idleLeftNanos = isBusy ? 0 : busyNanos + idleNanos - nowNanos;
+    yield Math.max(POLL_NANOS_MIN, idleLeftNanos, Math.floor((nowNanos - fromNanos) / 20));
   }
 }

@@ -133,6 +133,13 @@ export class SimulatedCluster implements Activity {
     return Object.values(this.monitor.executions).reduce((sum, count) => sum + count, 0);
   }
 
+  mayHaveLostCalls(): boolean {
+    const { failures, injected } = this.monitor;
+    return (
+      failures > 0 || this.faults.attempts.length > 0 || injected.some(({ fault }) => fault.kind !== "stall")
+    );
+  }
+
   openCalls(): number {
     return this.calls.size;
   }

@@ -107,7 +107,7 @@ export interface CheckOptions extends TestOptions {
    * call twice. Default: all but `duplicate`.
    */
   readonly faults?: readonly ("crash" | "timeout" | "stall" | "duplicate" | "node")[];
-  /** The maximum number of runs. Default: up to 2,000 for the single faults, and 100 more. */
+  /** The maximum number of runs. Default: one for each of up to 2,000 single faults and 25 more, but at least 110. */
   readonly runs?: number;
 }
 

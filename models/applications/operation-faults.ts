@@ -9,6 +9,7 @@ import type { LogResult, Reply, RequestResult } from "../boki/client/log-api.ts"
 import type { RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
 import { invocationIn, type WorkflowReply } from "../libraries/workflows/invocation.ts";
+import { isMadeUp } from "../libraries/workflows/items.ts";
 import { type OperationFault, STALL_NANOS } from "../system/operations/faults.ts";
 import type { MonitoredCall, OperationMonitor } from "../system/operations/monitor.ts";
 import { showValue } from "../system/operations/show-value.ts";
@@ -51,6 +52,11 @@ function describe(request: FunctionRequest): string {
   return request.op === "store" ? `store ${request.command}` : request.op;
 }
 
+function isBookkeeping(request: FunctionRequest, { trace }: OperationMonitor): boolean {
+  if (request.op === "store") return isMadeUp(String((request.question as { table?: unknown })?.table));
+  return request.op === "append" && /^flow\.|\.begin$|^$/.test(trace?.owners.get(request)?.name ?? "");
+}
+
 const monitorOf = <Context>({ out }: ProgramSite<Context>): OperationMonitor =>
   out.interceptor as OperationMonitor;
 
@@ -86,6 +92,7 @@ export const stepMonitored = <Context, Value>(place: ProgramSite<Context>, step:
   whileTracing(tracedOf(place), step);
 
 export function endMonitored<Context>(place: ProgramSite<Context>, outcome: Outcome): void {
+  if ("error" in outcome) monitorOf(place).failures++;
   tracedOf(place)?.note(() => {
     if ("error" in outcome) return showOutcome(outcome);
     const isReply = invocationIn(place.execution.value)?.caller !== undefined;
@@ -111,7 +118,9 @@ export function issueMonitored<Context>(
     operation: ++call.operation,
     description: describe(request),
     hasEffect: request.op === "store" ? !STORE_READS.has(request.command) : REMOTE[request.op]!,
+    isBookkeeping: isBookkeeping(request, monitorOf(place)),
     isCall: request.op === "invoke",
+    atNanos: monitorOf(place).nowNanos,
   });
   const issue: PendingFault = { next: "issue", request };
   if (fault === undefined) {

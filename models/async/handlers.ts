@@ -10,11 +10,10 @@ import { workflow } from "../libraries/workflows/workflow.ts";
 import { showValue } from "../system/operations/show-value.ts";
 import { isSteps } from "../system/user-code/missing-yield.ts";
 import { atSite, sourceLineOf } from "../system/user-code/source-line.ts";
-import { userCodeError } from "../system/user-code/user-code-error.ts";
+import { isMisuse, userCodeError } from "../system/user-code/user-code-error.ts";
 import { activate, awaiting } from "./activation.ts";
 import { type Context, contextOf, type Data } from "./context.ts";
 import { type Flow, runFlow } from "./flow.ts";
-import { isMisuse } from "./promised.ts";
 import type { Scope } from "./scope.ts";
 
 /** An async function. It takes and returns plain data. */
@@ -67,7 +66,7 @@ export function asyncWorkflow(handler: WorkflowHandler): FunctionProgram {
       return yield* workflow({ description, run: body }).run(given, call);
     } catch (error) {
       // The failure of a step bypasses the body (guard.ts), so the error has no line of the user's code.
-      const isBare = isMisuse(error) && sourceLineOf(error as Error) === undefined;
+      const isBare = isMisuse(error) && sourceLineOf(error) === undefined;
       throw isBare && scope !== undefined ? atSite(error as Error, scope.latest) : error;
     }
   }

@@ -2,9 +2,9 @@
 
 import type { FunctionSteps } from "../functions/requests.ts";
 import type { Outcome } from "../system/operations/trace.ts";
-import { isInterface, isSteps } from "../system/user-code/missing-yield.ts";
+import { isInterface, isLocating, isSteps } from "../system/user-code/missing-yield.ts";
 import { atSite, captureSite, type Site } from "../system/user-code/source-line.ts";
-import { USER_CODE_ERROR, userCodeError } from "../system/user-code/user-code-error.ts";
+import { isMisuse, userCodeError } from "../system/user-code/user-code-error.ts";
 import { type Activation, awaiting } from "./activation.ts";
 
 /** Decides when an operation starts. It must call `start` once; `start` calls `done` when the operation has ended. */
@@ -14,11 +14,8 @@ const IMMEDIATELY: Scheduler = (start) => start(() => {});
 
 type Method = (...given: unknown[]) => unknown;
 
-/** The user's call, and a few frames of a library such as p-map above it. */
-const SITE_FRAMES = 4;
-
-export const isMisuse = (error: unknown): boolean =>
-  error instanceof Error && error.message.startsWith(USER_CODE_ERROR);
+/** Stands for a stack trace, which would cost as much as the rest of an operation. */
+const NO_SITE: Site = {};
 
 /** Wraps each method of an API, and of the handles that it returns or passes to a callback. */
 export function promised<Api>(activation: Activation, api: object, prefix = "", schedule = IMMEDIATELY): Api {
@@ -39,13 +36,13 @@ function operationOf(activation: Activation, name: string, method: Method, sched
   };
   /** An error that the library has created would otherwise point only at the library. */
   const located = (error: unknown, site: Site, hasCallback: boolean): unknown => {
-    if (error instanceof Error && !hasCallback) atSite(error, site);
+    if (error instanceof Error && site !== NO_SITE && !hasCallback) atSite(error, site);
     if (isMisuse(error)) scope.fail(error);
     return error;
   };
   return (...given) => {
-    const site = captureSite(SITE_FRAMES);
-    if (!scope.admits(name, site)) return new Promise(() => {});
+    const site = isLocating() ? captureSite() : NO_SITE;
+    if (!scope.admits(name)) return new Promise(() => {});
     let result: unknown;
     try {
       result = method(...given.map(asArgument));

@@ -9,7 +9,7 @@
 import type { RandomStream } from "../../sim/random/streams.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Outcome } from "../system/operations/trace.ts";
-import { atSite, type Site } from "../system/user-code/source-line.ts";
+import { atSite, captureSite, type Site } from "../system/user-code/source-line.ts";
 import { userCodeError } from "../system/user-code/user-code-error.ts";
 import { Timers } from "./timers.ts";
 
@@ -154,8 +154,9 @@ export class Scope {
    * Whether the code may start an operation now. Otherwise it has outlived its call, or another call has resumed it
    * through a promise that both share.
    */
-  admits(name: string, site: Site): boolean {
-    if (running !== this) running?.misuse(`resumed ${name}(...) of another call. ${NOTHING_SHARED}`, site);
+  admits(name: string): boolean {
+    if (running !== this)
+      running?.misuse(`resumed ${name}(...) of another call. ${NOTHING_SHARED}`, captureSite());
     return running === this && !this.isOver;
   }
 

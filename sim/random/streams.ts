@@ -28,6 +28,20 @@ const TWO_POW_32 = 2 ** 32;
 const TWO_POW_MINUS_32 = 2 ** -32;
 const TWO_POW_MINUS_53 = 2 ** -53;
 
+/** A test repeats one small deployment with one seed hundreds of times, and seeding would take 6% of its time. */
+const SEEDED = new Map<string, RandomState>();
+const SEEDED_MAX = 1_000;
+
+function seededState(seed: string): RandomState {
+  let state = SEEDED.get(seed);
+  if (state === undefined) {
+    if (SEEDED.size === SEEDED_MAX) SEEDED.clear();
+    state = alea(seed, { state: true }).state();
+    SEEDED.set(seed, state);
+  }
+  return state;
+}
+
 /**
  * A random stream (`streamFor`), for code outside machines. Machines use `Effects.choose` and
  * `Effects.sample`.
@@ -49,7 +63,7 @@ export class RandomStream {
   }
 
   private begin(): void {
-    this.restore(alea(this.seed!, { state: true }).state());
+    this.restore(seededState(this.seed!));
     // The first samples of similar seeds are correlated: for "link 1", "link 2" and so on, chi-squared is 6
     // sigma off. Over a million names, no correlation is measurable after 8 samples.
     for (let i = 0; i < DRAWS_DISCARDED; i++) this.next32();

@@ -6,7 +6,7 @@
 import { choose, OperationError, RequestError } from "../../boki/client/log-api.ts";
 import type { CallOf } from "../../functions/call.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
-import { USER_CODE_ERROR, userCodeError } from "../../system/user-code/user-code-error.ts";
+import { isMisuse, userCodeError } from "../../system/user-code/user-code-error.ts";
 
 /** The ID of a workflow instance or a transaction. It is stable across re-executions, and below 2^49. */
 export type Id = number;
@@ -75,8 +75,7 @@ export class CalleeError extends RequestError {}
  * Whether every execution of a body throws this error at the same point. A failed operation may succeed in
  * another execution, and a misuse of the API ends the run.
  */
-export const isOutcome = (error: unknown): boolean =>
-  !(error instanceof OperationError || (error instanceof Error && error.message.startsWith(USER_CODE_ERROR)));
+export const isOutcome = (error: unknown): boolean => !(error instanceof OperationError || isMisuse(error));
 
 /** Runs a body, and returns how it ended. Throws if the execution has failed without ending the instance. */
 export function* outcomeOf(

@@ -115,7 +115,8 @@ function operate(
     describeOperation(request, session.call, session.logBook, request.op === "append" ? data : 0),
   );
   const operation: OpenLogOperation = {
-    ...session,
+    call: session.call,
+    logBook: session.logBook,
     number: run.request,
     request,
     data,

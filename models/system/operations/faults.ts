@@ -21,6 +21,8 @@ export interface IssuedRequest extends OperationPoint {
   /** For example `append`, or `update of tables`. */
   readonly description: string;
   readonly hasEffect: boolean;
+  /** Whether it only records a library's own progress, such as a step of a workflow. */
+  readonly isBookkeeping: boolean;
   /** Whether it calls a function. Only calls can be duplicated. */
   readonly isCall: boolean;
   readonly atNanos: Nanos;
@@ -45,27 +47,31 @@ export interface OperationFault extends OperationPoint {
 
 export const STALL_NANOS: Nanos = SECOND;
 
+/** Whether a request changes the user's data or calls a function. Most bugs need a fault next to such a request. */
+export const isUsersEffect = ({ hasEffect, isBookkeeping }: IssuedRequest): boolean =>
+  hasEffect && !isBookkeeping;
+
 /**
- * Returns every single fault of these kinds, the most revealing first. Most bugs need a fault between an effect
- * and the code that follows it, so the faults after requests with an effect lead the list.
+ * Returns every single fault of these kinds, the most revealing first: the user's effects in the first execution of
+ * each method, then the other effects, and then the reads.
  */
 export function singleFaults(
   requests: readonly IssuedRequest[],
   kinds: readonly OperationFaultKind[],
 ): OperationFault[] {
-  const placed = (hasEffect: boolean, when: OperationFault["when"]): OperationFault[] =>
-    kinds.flatMap((kind) =>
-      requests
-        .filter((each) => each.hasEffect === hasEffect)
-        .filter(({ isCall }) => kind !== "duplicate" || isCall)
-        .map(({ method, call, operation }) => ({ method, call, operation, kind, when })),
+  const firstCalls = new Map(requests.map(({ method, call }) => [method, call] as const).reverse());
+  const rankOf = (request: IssuedRequest): number =>
+    isUsersEffect(request) && request.call === firstCalls.get(request.method) ? 0 : request.hasEffect ? 1 : 2;
+  return [0, 1, 2].flatMap((rank) => {
+    const group = requests.filter((request) => rankOf(request) === rank);
+    return (["after", "before"] as const).flatMap((when) =>
+      kinds.flatMap((kind) =>
+        group
+          .filter(({ isCall }) => kind !== "duplicate" || isCall)
+          .map(({ method, call, operation }) => ({ method, call, operation, kind, when })),
+      ),
     );
-  return [
-    ...placed(true, "after"),
-    ...placed(true, "before"),
-    ...placed(false, "after"),
-    ...placed(false, "before"),
-  ];
+  });
 }
 
 export const isSamePoint = (one: OperationPoint, other: OperationPoint): boolean =>

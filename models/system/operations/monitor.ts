@@ -30,6 +30,8 @@ export class OperationMonitor {
   readonly trace: OperationTrace | undefined;
   /** While this is positive, requests are neither listed nor given a fault. */
   suspensions = 0;
+  /** The executions that have ended with an error. */
+  failures = 0;
   private readonly simulation: Simulation;
   private readonly options: MonitorOptions;
   private calls: Record<string, number> = {};
@@ -51,6 +53,10 @@ export class OperationMonitor {
     return this.calls;
   }
 
+  get nowNanos(): Nanos {
+    return this.simulation.nowNanos;
+  }
+
   /** The time that is left for faults. */
   get untilHealNanos(): Nanos {
     return (this.options.healNanos ?? Number.POSITIVE_INFINITY) - this.simulation.nowNanos;
@@ -62,9 +68,9 @@ export class OperationMonitor {
   }
 
   /** Notes a request, and returns its fault, if it has one. */
-  faultAt(request: Omit<IssuedRequest, "atNanos">): OperationFault | undefined {
+  faultAt(request: IssuedRequest): OperationFault | undefined {
     if (this.suspensions > 0) return undefined;
-    if (this.options.records) this.requests.push({ ...request, atNanos: this.simulation.nowNanos });
+    if (this.options.records) this.requests.push(request);
     return this.options.faults.find((each) => isSamePoint(each, request));
   }
 

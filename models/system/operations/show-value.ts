@@ -1,6 +1,6 @@
 /** Shows a user's value on one line, as source code would write it. */
 
-import { oneLine } from "../user-code/user-code-error.ts";
+import { oneLine, USER_CODE_ERROR } from "../user-code/user-code-error.ts";
 
 const DEPTH_MAX = 6;
 const ITEMS_MAX = 50;
@@ -13,7 +13,7 @@ function shown(value: unknown, depth: number): string {
   if (typeof value === "function") return "...";
   if (typeof value === "bigint") return `${value}n`;
   if (typeof value !== "object" || value === null) return String(value);
-  if (value instanceof Error) return oneLine(`${value.name}: ${value.message}`);
+  if (value instanceof Error) return oneLine(`${value.name}: ${value.message.replace(USER_CODE_ERROR, "")}`);
   if (value instanceof Date) return `Date(${value.toJSON()})`;
   if (depth > DEPTH_MAX) return "...";
   const listed = <Item>(items: readonly Item[], show: (item: Item) => string): string =>

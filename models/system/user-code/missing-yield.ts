@@ -7,7 +7,8 @@
  */
 
 import { tracedCall, whileTracing } from "../operations/trace.ts";
-import { errorAt, expectSteps, userCodeError } from "./user-code-error.ts";
+import { sourceLineOf } from "./source-line.ts";
+import { errorAt, expectSteps, isMisuse, userCodeError } from "./user-code-error.ts";
 
 type Steps = Generator<unknown, unknown, unknown>;
 
@@ -23,6 +24,9 @@ let unstarted: WatchedGenerator[] | undefined;
  */
 let callSites: Map<WatchedGenerator, Error> | undefined;
 const TRACED_REQUESTS_MAX = 10_000;
+
+/** Whether a program is being replayed to find the line of an error. */
+export const isLocating = (): boolean => callSites !== undefined;
 
 /** Wraps API functions so that the generators they return are tracked. */
 export function withYieldCheck<Functions extends object>(functions: Functions, prefix = ""): Functions {
@@ -70,6 +74,8 @@ class CheckedProgram<Request, Value, Result> {
       if (this.#steps === undefined) this.#steps = expectSteps(this.#program(), this.#who);
       else this.#results.push(result);
       step = this.#steps.next(result);
+    } catch (error) {
+      throw this.#isAsync ? this.#located(error) : error;
     } finally {
       unstarted = others;
     }
@@ -81,6 +87,17 @@ class CheckedProgram<Request, Value, Result> {
       this.throw(userCodeError(`${this.#who} calls ${problem}`));
     }
     return step;
+  }
+
+  /** Async code takes stack traces only in a replay, which then fails with the same error at the user's line. */
+  #located(error: unknown): unknown {
+    if (!isMisuse(error) || sourceLineOf(error) !== undefined) return error;
+    try {
+      whileTracing(undefined, () => callSiteOf(this.#program, this.#results));
+    } catch (again) {
+      if (isMisuse(again) && again.message === error.message) return again;
+    }
+    return error;
   }
 
   throw(error: Error): never {

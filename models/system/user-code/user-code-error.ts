@@ -10,6 +10,10 @@ export { USER_CODE_ERROR };
 
 export const userCodeError = (message: string): Error => new Error(`${USER_CODE_ERROR}${message}`);
 
+/** Whether an error reports a mistake in a user's code. */
+export const isMisuse = (error: unknown): error is Error =>
+  error instanceof Error && error.message.startsWith(USER_CODE_ERROR);
+
 /** Gives `error` the stack frames of `place`, so that it points at the user's code. */
 export function errorAt(error: Error, place: Error | undefined): Error {
   const [, ...frames] = place?.stack?.split("\n") ?? [];

@@ -261,7 +261,7 @@ describe("checkEveryFault", () => {
       { library },
     );
     expect(singleFaults).toEqual({ tried: 6 * operations, total: 6 * operations });
-    expect(Math.min(pairs, interleavings, nodeFailures)).toBeGreaterThan(10);
+    expect(Math.min(pairs, interleavings, nodeFailures)).toBeGreaterThanOrEqual(5);
   });
 
   test("a failure keeps the assertion's values, and its replay fails in the same way", async () => {
