@@ -9,6 +9,7 @@ const LOADING_PROGRAMS = [
   "test/api/property.test.ts",
   "test/cli/commands/run-explored-case.test.ts",
   "test/cli/commands/explore.test.ts",
+  "test/cli/call-history.test.ts",
   "test/docs/**/*.test.ts",
   "test/experiments/capacity/known-answers.test.ts",
   "test/experiments/faults/known-answers.test.ts",
