@@ -442,7 +442,7 @@ export interface VariantResult {
   readonly anatomy: readonly AnatomyResult[];
   /** Absent if the scenario has no faults and no reconfigurations. */
   readonly faults?: FaultsResult;
-  /** What the function code did in the first replication. Only with `operationFaults`, and not in checked mode. */
+  /** The operations of function code in the first replication. Only with `operationFaults`, and not in checked mode. */
   readonly operationTrace?: OperationsExplanation;
   readonly expectations: readonly ExpectationResult[];
   /** Absent if the scenario lists no measurements of a real system. */

@@ -1,4 +1,4 @@
-/** Reports what async code must not do, with its source line: real I/O, and errors that nothing handles. */
+/** Reports the mistakes of async code, with their source lines: real I/O, and errors that nothing handles. */
 
 import { createHook } from "node:async_hooks";
 import { runningScope, type Scope } from "../../models/async/scope.ts";

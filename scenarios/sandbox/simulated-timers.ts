@@ -66,7 +66,7 @@ class SimulatedTimeout {
   }
 }
 
-/** As in Node, a delay is a whole number of milliseconds, and 1 ms if it is out of range. */
+/** As in Node, a delay is an integer number of milliseconds, and 1 ms if it is out of range. */
 function nanosOf(millis: unknown): Nanos {
   const number = Number(millis);
   return (number >= 1 && number < 2 ** 31 ? Math.trunc(number) : 1) * MILLISECOND;

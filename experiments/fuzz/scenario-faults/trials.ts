@@ -104,7 +104,7 @@ export interface ShrunkTrial {
   /** The other expectations that the shrunk trial misses. */
   readonly alsoBroken: readonly TrialFailure[];
   readonly attempts: number;
-  /** What the function code does in the shrunk trial, if that can explain the failure. */
+  /** The operations of function code in the shrunk trial, if they can explain the failure. */
   readonly operationTrace?: OperationsExplanation;
 }
 

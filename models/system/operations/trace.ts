@@ -1,4 +1,4 @@
-/** Records what function code does in the user's terms: calls, operations with their values, and faults. */
+/** The trace of function code in the user's terms: calls, operations with their values, and faults. */
 
 import type { Nanos } from "../../../sim/units.ts";
 import { captureSite, type Site } from "../user-code/source-line.ts";

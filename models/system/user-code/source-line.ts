@@ -1,18 +1,18 @@
 /** Finds the line of a user's code that called into bokisim. */
 
-/** An error, or an object that has only a stack trace. V8 formats the trace when it is first read. */
+/** An object with a stack trace. V8 formats the trace when it is first read. */
 export interface Site {
   readonly stack?: string | undefined;
 }
 
 /** Enough for bokisim's wrappers, and for a few frames of a library between them and the user's code. */
-const FRAMES = 8;
+const FRAMES = 9;
 
 export function captureSite(frames = FRAMES): Site {
-  const site = {};
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = frames;
-  Error.captureStackTrace?.(site, captureSite);
+  // On Node.js 20, `Error.captureStackTrace` would format the trace immediately, with the source maps of a test runner.
+  const site = new Error();
   Error.stackTraceLimit = stackTraceLimit;
   return site;
 }
