@@ -66,6 +66,7 @@ export function callerOf(
       description,
       hasEffect: true,
       isBookkeeping: false,
+      isContinuation: false,
       isCall: true,
       atNanos: monitor.nowNanos,
     });

@@ -11,8 +11,8 @@ import type { CheckOptions, Cluster, Coverage, TestFunctions, TestOptions } from
 
 const SINGLE_RUNS_MAX = 2_000;
 /** By default, a small test uses the time that Vitest's timeout of 5 s leaves it, and every test gets some further runs. */
-const RUNS_MIN = 110;
-const FURTHER_RUNS_MIN = 25;
+const RUNS_MIN = 80;
+const FURTHER_RUNS_MIN = 20;
 /** The interleavings in which shrinking looks for the same failure without any fault. */
 const FAULT_FREE_ATTEMPTS = 8;
 

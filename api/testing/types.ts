@@ -107,7 +107,7 @@ export interface CheckOptions extends TestOptions {
    * call twice. Default: all but `duplicate`.
    */
   readonly faults?: readonly ("crash" | "timeout" | "stall" | "duplicate" | "node")[];
-  /** The maximum number of runs. Default: one for each of up to 2,000 single faults and 25 more, but at least 110. */
+  /** The maximum number of runs. Default: one for each of up to 2,000 single faults and 20 more, but at least 80. */
   readonly runs?: number;
 }
 

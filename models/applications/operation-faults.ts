@@ -103,6 +103,19 @@ export function endMonitored<Context>(place: ProgramSite<Context>, outcome: Outc
   });
 }
 
+/** See `IssuedRequest.isContinuation`. It must see every request of the call. */
+function continues<Context>(place: ProgramSite<Context>, request: FunctionRequest): boolean {
+  const traced = isRemote(request) || request?.op === "now" ? tracedOf(place) : undefined;
+  if (traced === undefined) return false;
+  const before = traced.lastOwner;
+  const owner = request.op === "now" ? undefined : monitorOf(place).trace!.owners.get(request);
+  traced.lastOwner = owner;
+  // The calls of `callAll` are concurrent, and the user's code runs between the requests of a MongoDB transaction.
+  return (
+    owner !== undefined && owner === before && request.op !== "invoke" && owner.name !== "mongodbTransaction"
+  );
+}
+
 /** Like `issueRequest`, with the fault or the delay that the monitor gives this request. */
 export function issueMonitored<Context>(
   place: ProgramSite<Context>,
@@ -110,7 +123,9 @@ export function issueMonitored<Context>(
   request: FunctionRequest,
 ): RequestResult | undefined {
   const call = callOf(place);
-  if (call === undefined || !isRemote(request)) return issueRequest(place, task, request);
+  if (call === undefined) return issueRequest(place, task, request);
+  const isContinuation = continues(place, request);
+  if (!isRemote(request)) return issueRequest(place, task, request);
   if (call.hasCrashed) return undefined;
   const fault = monitorOf(place).faultAt({
     method: call.method,
@@ -119,6 +134,7 @@ export function issueMonitored<Context>(
     description: describe(request),
     hasEffect: request.op === "store" ? !STORE_READS.has(request.command) : REMOTE[request.op]!,
     isBookkeeping: isBookkeeping(request, monitorOf(place)),
+    isContinuation,
     isCall: request.op === "invoke",
     atNanos: monitorOf(place).nowNanos,
   });

@@ -23,6 +23,8 @@ export interface IssuedRequest extends OperationPoint {
   readonly hasEffect: boolean;
   /** Whether it only records a library's own progress, such as a step of a workflow. */
   readonly isBookkeeping: boolean;
+  /** Whether it directly follows another request of the same library operation, with none of the user's code between. */
+  readonly isContinuation: boolean;
   /** Whether it calls a function. Only calls can be duplicated. */
   readonly isCall: boolean;
   readonly atNanos: Nanos;
@@ -52,7 +54,21 @@ export const isUsersEffect = ({ hasEffect, isBookkeeping }: IssuedRequest): bool
   hasEffect && !isBookkeeping;
 
 /**
- * Returns every single fault of these kinds, the most revealing first: the user's effects in the first execution of
+ * Within one library operation, a crash or a stall before a request is the same fault as after the previous request. For
+ * a read, it makes no difference whether a crash or a timeout comes before or after it.
+ */
+function isRedundant(
+  { isContinuation, hasEffect }: IssuedRequest,
+  kind: OperationFaultKind,
+  when: OperationFault["when"],
+): boolean {
+  if (!isContinuation) return false;
+  if (kind === "crash") return when === "before" || !hasEffect;
+  return when === "before" && (kind === "stall" || (kind === "timeout" && !hasEffect));
+}
+
+/**
+ * Returns every distinct single fault of these kinds, the most revealing first: the user's effects in the first execution of
  * each method, then the other effects, and then the reads.
  */
 export function singleFaults(
@@ -67,7 +83,7 @@ export function singleFaults(
     return (["after", "before"] as const).flatMap((when) =>
       kinds.flatMap((kind) =>
         group
-          .filter(({ isCall }) => kind !== "duplicate" || isCall)
+          .filter((request) => (kind === "duplicate" ? request.isCall : !isRedundant(request, kind, when)))
           .map(({ method, call, operation }) => ({ method, call, operation, kind, when })),
       ),
     );

@@ -98,6 +98,8 @@ export class TracedCall {
   readonly request: number;
   /** The ID of the workflow instance, which all its executions share. */
   instance: number | undefined;
+  /** The operation that made the latest request, unless the clock has been read since. */
+  lastOwner: TracedOperation | undefined;
   private readonly trace: OperationTrace;
 
   constructor(trace: OperationTrace, method: string, number: number, request: number) {
