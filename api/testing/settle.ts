@@ -15,7 +15,7 @@ const POLL_NANOS_MIN: Nanos = 10 * MILLISECOND;
 export interface Activity {
   /** The executions of functions so far. It reveals a call that began and ended between two polls. */
   executions(): number;
-  /** False if no call has failed and no fault has done more than delay one. Every workflow then ends by itself. */
+  /** False if there has been no fault, failed call or re-execution. Every workflow then ends by itself. */
   mayHaveLostCalls(): boolean;
   openCalls(): number;
   /** The end of the last injected fault that has a duration. */

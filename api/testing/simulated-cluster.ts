@@ -1,6 +1,7 @@
 /** The simulation behind one run of a test: the deployment, its faults, and the test's client. */
 
 import { withFunctions } from "../../models/applications/program-registry.ts";
+import { RESTARTS_COUNTER } from "../../models/applications/program-requests.ts";
 import { nanosIn } from "../../models/async/timers.ts";
 import { serializedCopy } from "../../models/functions/by-value.ts";
 import { startNightcoreBoki } from "../../models/nightcore-boki/start.ts";
@@ -135,9 +136,9 @@ export class SimulatedCluster implements Activity {
 
   mayHaveLostCalls(): boolean {
     const { failures, injected } = this.monitor;
-    return (
-      failures > 0 || this.faults.attempts.length > 0 || injected.some(({ fault }) => fault.kind !== "stall")
-    );
+    // A late duplicate execution can log the intent of a callee that has already ended.
+    const hasRestarted = this.running.simulation.recorder.counts().has(RESTARTS_COUNTER);
+    return failures + injected.length + this.faults.attempts.length > 0 || hasRestarted;
   }
 
   openCalls(): number {
