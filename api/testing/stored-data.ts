@@ -93,8 +93,9 @@ export class OrderedLog {
 }
 
 /**
- * Returns a table's values by key. The workflow libraries keep a value in the attribute `V`, and Beldi chains the rows
- * of one item. An item that a function has written with `ask` is returned whole, with any sort key after a slash.
+ * Returns a table's values by key. The workflow libraries keep a value in the attribute `V`, and Beldi stores an
+ * item as a chain of rows. For an item that a function has written with `ask`, the result has all its attributes, and
+ * its key is `partition/sort` if it has a sort key.
  */
 export function valuesOf(tables: Tables, name: string): Record<string, unknown> {
   const entries = [...(tables.get(name) ?? [])].flatMap(([key, rows]): (readonly [string, unknown])[] => {

@@ -37,8 +37,8 @@ export function explainRun(
 ): OperationsExplanation | undefined {
   const trace = run.monitor?.trace;
   if (trace === undefined || trace.entries.length === 0) return undefined;
-  const events = run.periods.flatMap(({ index, struck, fromNanos, untilNanos }) => [
-    { atNanos: fromNanos, text: `*** ${labels[index]} (${struck.slice(0, 3).join(", ")})` },
+  const events = run.periods.flatMap(({ index, struck: targets, fromNanos, untilNanos }) => [
+    { atNanos: fromNanos, text: `*** ${labels[index]} (${targets.slice(0, 3).join(", ")})` },
     ...(untilNanos === undefined ? [] : [{ atNanos: untilNanos, text: `*** end of ${labels[index]}` }]),
   ]);
   return explainOperations(trace, { startNanos: run.running.startUpNanos, events, focusesOnFaults: true });

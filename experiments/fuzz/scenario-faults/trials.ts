@@ -155,9 +155,9 @@ export function shrinkTrial(space: FaultSpace, trial: Trial, kind: string, attem
 const OTHER_SEEDS = [1, 2, 3, 4];
 
 /**
- * Whether a lower load only makes this failure rarer, so that shrinking may lower the load. This is not true
- * of percentiles or of lower bounds on counts and rates, which a lower load could fail by itself. The
- * exception is `count > 0`, if it takes a fault to break it.
+ * Whether a lower load only makes this failure rarer, so that shrinking may lower the load. A lower load can
+ * itself violate a bound on a percentile, or a lower bound on a count or a rate. Shrinking therefore keeps the
+ * load for those, except for a `count > 0` that fails only with a fault.
  */
 function canLowerLoad(
   { expectations }: AnyScenario,
