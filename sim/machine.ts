@@ -172,6 +172,16 @@ export interface Effects<Message extends Tagged = Tagged, Timer extends TimerVal
    * CPU time.
    */
   work(kind: string, amount: number): void;
+  /** The nominal CPU time of the work that this step has reported so far. Absent without a cost model. @internal */
+  readonly workNanos?: Nanos;
+  /** Whether this much work should be a computation instead of a part of this step. @internal */
+  needsComputation?(nanos: Nanos): boolean;
+  /**
+   * Moves `nanos` of the reported work out of this step and into a computation, which the host can preempt. The
+   * computation begins when the timer that this step set last would expire, and the timer expires when the
+   * computation ends. Absent without a cost model. @internal
+   */
+  computeBeforeTimer?(nanos: Nanos): void;
 
   /** Returns a random integer in [0, options). Use it for every nondeterministic choice. */
   choose(options: number): number;
@@ -235,6 +245,8 @@ export interface CostModel<Message extends Tagged = Tagged> {
   sizeBytes(message: Message): Bytes;
   /** The cost of putting a thread to sleep and waking it. Default: none. */
   readonly idle?: IdleCosts;
+  /** The process's CPU limit in cores, which is enforced as a quota per period. @internal */
+  readonly quotaCores?: number | undefined;
   /**
    * The time that a reader thread (`Pool.reads`) spends on a message before the destination thread gets it.
    * Without readers, the destination thread pays it in addition to `receiveNanos`.
@@ -272,6 +284,6 @@ export interface IdleCosts {
    * work of any of them, on its own core and with warm caches.
    */
   readonly shared?: boolean;
-  /** The thread does not take new work on its core while another thread waits for that core. @internal */
-  readonly yields?: boolean;
+  /** The runtime takes the thread away from a computation after this much work. Default: never. @internal */
+  readonly preemptNanos?: Nanos;
 }

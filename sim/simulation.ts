@@ -9,6 +9,7 @@
 
 import { EventQueue } from "./events/event-queue.ts";
 import {
+  COMPUTE,
   CONTROL,
   DELIVER,
   DOWN,
@@ -373,6 +374,9 @@ export class Simulation {
         case WAKE_CORES:
           executor.wakeCores(this.hosts[target]!);
           break;
+        case COMPUTE:
+          executor.computations.wake(this.hosts[target]!);
+          break;
         case HAND_OFF:
           if (incarnationOf(meta) === incarnations[target]) {
             executor.arrive(processes[target]!, threadOf(meta), jobOf(JOB_HAND_OFF, trace), source, payload);
@@ -602,6 +606,11 @@ export class Simulation {
     if (costs !== undefined) this.executor.setParallelism(process, poolStart[pool]!, threads);
   }
 
+  /** Sets a process's CPU speed, as a fraction of normal. It also applies to running computations. @internal */
+  setSpeed(address: Address, speed: number): void {
+    this.executor.setSpeed(this.processes[address]!, speed);
+  }
+
   /** Stalls a host's disk until `untilNanos`, which also delays the syncs in progress. */
   stallDisk(host: Host, untilNanos: Nanos): void {
     const { disk } = host;
@@ -649,7 +658,7 @@ export class Simulation {
 
   /** Whether a `slowCpu` fault has lengthened a step of the process since a time. @internal */
   wasSlowedSince(address: Address, nanos: Nanos): boolean {
-    return (this.executor.slowedAtNanos.get(address) ?? -1) >= nanos;
+    return this.executor.wasSlowedSince(this.processes[address]!, nanos);
   }
 
   private resetCounts(): void {
@@ -658,7 +667,9 @@ export class Simulation {
     let before: Process | undefined;
     for (const each of this.processes) {
       const process = standInFor(each);
-      if (process !== before) for (const thread of process.threads) thread.resetCounts(now);
+      if (process === before) continue;
+      for (const thread of process.threads) thread.resetCounts(now);
+      process.quota?.station.resetCounts(now);
       before = process;
     }
     for (const { cores, nic, disk } of this.hosts) {

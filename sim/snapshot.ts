@@ -7,9 +7,10 @@
  * hosts, processes and controls; machines, cost models and routing come from there. Take it outside `run`.
  */
 
-import { TIMER, typeOf } from "./events/events.ts";
+import { COMPUTE, TIMER, typeOf } from "./events/events.ts";
 import type { TimerEntry } from "./events/timer-entry.ts";
 import type { Clock } from "./faults/clock.ts";
+import { CoreSharing, type SharingState } from "./hosts/computing/core-sharing.ts";
 import type { WaitingJob } from "./hosts/job-queue.ts";
 import type { Unwritten } from "./hosts/outbox.ts";
 import type { SavedStation } from "./hosts/station.ts";
@@ -46,13 +47,20 @@ interface SavedProcess {
   choices: unknown;
   cpu: unknown;
   threads: object[];
+  quota: object | undefined;
 }
 
 interface Content {
   own: object;
   events: { timeNanos: Nanos; target: number; source: number; meta: number; payload: unknown }[];
   processes: SavedProcess[];
-  hosts: { cores: object; lines: object[]; disk: object | undefined; neighbours: object | undefined }[];
+  hosts: {
+    cores: object;
+    lines: object[];
+    disk: object | undefined;
+    neighbours: object | undefined;
+    sharing: SharingState | undefined;
+  }[];
   network: object;
   recorder: object;
   digest: { a: number; b: number };
@@ -78,11 +86,12 @@ export function saveSimulation(simulation: Simulation): Snapshot {
     own: simulation.saveOwn(),
     events,
     processes: simulation.processes.map(saveProcess),
-    hosts: simulation.hosts.map(({ cores, nic, disk, neighbours }) => ({
+    hosts: simulation.hosts.map(({ cores, nic, disk, neighbours, sharing }) => ({
       cores: cores.save(),
       lines: [nic.out.save(), nic.in.save()],
       disk: disk?.save(),
       neighbours: neighbours?.save(),
+      sharing: sharing?.state,
     })),
     network: simulation.network.save(simulation.processes),
     recorder: simulation.recorder.save(),
@@ -111,19 +120,21 @@ export function restoreSimulation(simulation: Simulation, snapshot: Snapshot): v
     const process = processes[index]!;
     restoreProcess(process.asleep && !saved.asleep ? simulation.prepare(process) : process, saved);
   });
-  queue.reset(snapshot.atNanos);
-  for (const { timeNanos, target, source, meta, payload } of content.events) {
-    const slot = queue.push(timeNanos, target, source, meta, payload);
-    if (typeOf(meta) === TIMER) (payload as TimerEntry).ticket = queue.ticket(slot);
-  }
-  content.hosts.forEach(({ cores, lines, disk, neighbours }, index) => {
+  content.hosts.forEach(({ cores, lines, disk, neighbours, sharing }, index) => {
     const host = hosts[index]!;
     host.cores.restore(cores);
     host.nic.out.restore(lines[0]!);
     host.nic.in.restore(lines[1]!);
     if (disk !== undefined) host.disk?.restore(disk);
     if (neighbours !== undefined) host.neighbours?.restore(neighbours);
+    host.sharing = sharing && new CoreSharing(host.cores, host.siblingSlowdown, processes, sharing);
   });
+  queue.reset(snapshot.atNanos);
+  for (const { timeNanos, target, source, meta, payload } of content.events) {
+    const slot = queue.push(timeNanos, target, source, meta, payload);
+    if (typeOf(meta) === TIMER) (payload as TimerEntry).ticket = queue.ticket(slot);
+    if (typeOf(meta) === COMPUTE) hosts[target]!.sharing!.ticket = queue.ticket(slot);
+  }
   simulation.network.restore(content.network, processes);
   simulation.recorder.restore(content.recorder);
   simulation.digest.restore(content.digest);
@@ -146,6 +157,7 @@ function saveProcess(process: Process): SavedProcess {
     choices: process.choices.save(),
     cpu: process.cpu.save(),
     threads: process.threads.map((thread) => thread.save()),
+    quota: process.quota?.save(),
   };
 }
 
@@ -155,6 +167,7 @@ function restoreProcess(process: Process, saved: SavedProcess): void {
   saved.threads.forEach((thread, at) => {
     process.threads[at]!.restore(thread);
   });
+  if (saved.quota !== undefined) process.quota?.restore(saved.quota);
   if (saved.asleep) return;
   process.timerTurn = timerTurn;
   process.held.splice(0, process.held.length, ...saved.held);

@@ -6,7 +6,6 @@ import { systemOf } from "../../models/registry.ts";
 import { readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { mean, sum } from "../../sim/metrics/sum.ts";
-import { SECOND } from "../../sim/units.ts";
 import { counterSums, sumsByName } from "./aggregate.ts";
 import type { ReplicationResult } from "./replication.ts";
 import { replaysRecording } from "./system-queries.ts";
@@ -33,21 +32,8 @@ export function warningsOf(scenario: AnyScenario, replications: readonly Replica
     ...(shouldBeSteady ? driftOf(replications[0]!.series, warmupNanos) : []),
     ...undeliveredOf(replications),
     ...(systemOf(scenario).warnings?.(counterSums(replications)) ?? []),
-    ...coreWaitsOf(scenario, replications[0]!),
     ...unfinishedOf(replications),
   ];
-}
-
-/** Little's law gives the wait, because a station's own mean omits the jobs that never got a core. */
-function coreWaitsOf(scenario: AnyScenario, { stations }: ReplicationResult): readonly string[] {
-  const [worst] = stations
-    .filter(({ kind, servers, jobsPerSecond }) => kind === "cores" && servers > 1 && jobsPerSecond > 0)
-    .map(({ station, queueLength, jobsPerSecond }) => ({
-      station,
-      waitNanos: (SECOND * queueLength) / jobsPerSecond,
-    }))
-    .sort((a, b) => b.waitNanos - a.waitNanos);
-  return (worst && systemOf(scenario).coreWaitWarnings?.(scenario, worst.station, worst.waitNanos)) ?? [];
 }
 
 /**

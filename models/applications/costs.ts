@@ -4,7 +4,7 @@
  */
 
 import type { CostModel, IdleCosts } from "../../sim/machine.ts";
-import type { Bytes, Nanos } from "../../sim/units.ts";
+import { type Bytes, MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { defaultsOf } from "../system/settings.ts";
 import type { Language, StoreKind } from "./application.ts";
 import { COST_SETTINGS } from "./cost-table.ts";
@@ -148,6 +148,9 @@ export function applicationNanos(costs: Costs, runner: Runner): (kind: string, a
   }
 }
 
+/** Go's runtime preempts a goroutine that has run for this long. Node.js and Python's event loops never preempt. */
+const GO_SLICE_NANOS: Nanos = 10 * MILLISECOND;
+
 /**
  * Returns the CPU time that a language's runtime needs to go idle and to wake up. C++ has no such cost,
  * because its threads block directly in a system call.
@@ -156,7 +159,9 @@ export function idleOf(
   { wakeRuntime, leaveRuntime }: Pick<Costs, "wakeRuntime" | "leaveRuntime">,
   language: Language,
 ): { readonly idle?: IdleCosts } {
-  return language === "cpp" ? {} : { idle: { wakeNanos: wakeRuntime, leaveNanos: leaveRuntime } };
+  if (language === "cpp") return {};
+  const idle = { wakeNanos: wakeRuntime, leaveNanos: leaveRuntime };
+  return { idle: language === "go" ? { ...idle, preemptNanos: GO_SLICE_NANOS } : idle };
 }
 
 /** The request or status line plus headers, as the authors' clients and the gateway write them. */

@@ -100,6 +100,8 @@ export interface ExecutionHost<Context> {
   nextRun(context: Context): number;
   /** Whether the code blocks on each request, so that it must issue several requests sequentially. */
   isSequential(context: Context): boolean;
+  /** Whether each call has a core of its own and no more, so that its branches compute one after another. */
+  hasOneCorePerCall(context: Context): boolean;
   /** Returns the address by which the code identifies the node that it runs on. */
   place(context: Context): Address;
 }

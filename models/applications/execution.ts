@@ -26,6 +26,7 @@ import {
   variableOf,
 } from "./application.ts";
 import { beginAttempt, nextBackoff } from "./call-policy.ts";
+import { compute, isLong, workOf } from "./computing.ts";
 import { CPU_TIME } from "./costs.ts";
 import type { ExecutionHost, HostTimer } from "./execution-host.ts";
 import type { CallInput } from "./messages.ts";
@@ -59,7 +60,23 @@ function nanosOf({ nanos, times }: Duration, variables: readonly number[], out: 
   return Math.min(FOREVER, Math.round(amountOf(times, variables) * Math.max(0, out.sample(nanos))));
 }
 
-/** Runs a task until it waits or ends. Returns true if the whole body has ended. */
+/** The instructions that others cannot observe, so that the work around them forms a single computation. */
+const IS_LOCAL: Readonly<Partial<Record<Instruction["op"], true>>> = {
+  work: true,
+  cpu: true,
+  jump: true,
+  branch: true,
+  ifLast: true,
+  ifFirst: true,
+  repeat: true,
+  next: true,
+  draw: true,
+};
+
+/**
+ * Runs a task until it waits or ends. Returns true if the whole body has ended. `siblingsNanos` is the work that
+ * earlier branches of the same `parallel` have left in this step.
+ */
 export function advance<Context>(
   execution: Execution,
   task: number,
@@ -67,10 +84,18 @@ export function advance<Context>(
   host: ExecutionHost<Context>,
   context: Context,
   out: CodeEffects,
+  siblingsNanos: Nanos = 0,
 ): boolean {
   const at = execution.tasks[task]!;
+  const earlierNanos = workOf(out);
   for (;;) {
     const step = code[at.pc]!;
+    const nanos = workOf(out) - earlierNanos;
+    if (nanos > 0 && IS_LOCAL[step.op] === undefined && isLong(out, nanos, siblingsNanos)) {
+      at.isComputing = true;
+      compute(execution, task, nanos, host, context, out);
+      return false;
+    }
     switch (step.op) {
       case "work":
         out.work(step.work, amountOf(step.amount, execution.variables));
@@ -149,7 +174,7 @@ export function advance<Context>(
       case "program": {
         const given: Record<string, number> = {};
         for (const { name, amount } of step.given) given[name] = amountOf(amount, execution.variables);
-        const status = beginProgram({ execution, task, step, host, context, out }, given);
+        const status = beginProgram({ execution, task, step, host, context, out, earlierNanos }, given);
         if (status === "waiting") return false;
         if (status === "failed") return fail(execution, task, code, host, context, out);
         at.pc++;
@@ -216,6 +241,10 @@ export function resume<Context>(
   result?: RequestResult,
 ): boolean {
   const at = execution.tasks[task]!;
+  if (at.isComputing === true) {
+    at.isComputing = false;
+    return advance(execution, task, code, host, context, out);
+  }
   const step = code[at.pc];
   if (step === undefined || step.op === "program")
     return deliverToProgram(execution, task, result ?? replyOf(true), code, host, context, out);
@@ -268,7 +297,11 @@ function deliverToProgram<Context>(
   const task = pc === FOR_PROGRAM ? parent : waiting;
   const at = execution.tasks[task]!;
   const step = code[at.pc] as ProgramStep;
-  const status = answerProgram({ execution, task, step, host, context, out }, waiting, result);
+  const status = answerProgram(
+    { execution, task, step, host, context, out, earlierNanos: workOf(out) },
+    waiting,
+    result,
+  );
   if (status === "waiting") return false;
   if (status === "failed") return fail(execution, task, code, host, context, out);
   at.pc++;
@@ -304,7 +337,9 @@ function split<Context>(
   at.open = branches.length + 1;
   const first = execution.tasks.length;
   for (const pc of branches) execution.tasks.push(newTask(pc, task));
-  for (let i = 0; i < branches.length; i++) advance(execution, first + i, code, host, context, out);
+  const earlierNanos = workOf(out);
+  for (let i = 0; i < branches.length; i++)
+    advance(execution, first + i, code, host, context, out, workOf(out) - earlierNanos);
   at.open--;
   return at.open > 0 ? false : join(execution, task, code, host, context, out);
 }

@@ -6,6 +6,7 @@ import { handleLocally } from "../boki/client/log-client.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
 import { guess } from "../system/user-code/suggestion.ts";
 import { expectNumbers, userCodeError } from "../system/user-code/user-code-error.ts";
+import { compute, isLong, workOf } from "./computing.ts";
 import { COMMANDS, CPU_TIME, WORKS } from "./costs.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import type { CodeEffects, Execution, ProgramStep } from "./tasks.ts";
@@ -32,6 +33,8 @@ export interface ProgramSite<Context> {
   readonly host: ExecutionHost<Context>;
   readonly context: Context;
   readonly out: CodeEffects;
+  /** The work that the kernel's step had reported before this task ran. */
+  readonly earlierNanos: Nanos;
 }
 
 /** Passes one request to the host on behalf of a task. Returns the result if it is available immediately. */
@@ -93,10 +96,10 @@ export function issueRequest<Context>(
       if (!(request.work in WORKS))
         throw userCodeError(`${program} uses the unknown kind of work ${request.work}`);
       out.work(request.work, request.amount);
-      return DONE;
+      return afterWork(place, task);
     case "cpu":
       out.work(CPU_TIME, request.nanos);
-      return DONE;
+      return afterWork(place, task);
     case "now":
       return clock(out);
     case "measured":
@@ -109,6 +112,15 @@ export function issueRequest<Context>(
         `${program} yielded a value that is not a request; did you mean "yield* call(...)", with a star?`,
       );
   }
+}
+
+/** Returns the result of a request for work, unless the task's work has become long enough to be a computation. */
+function afterWork<Context>(place: ProgramSite<Context>, task: number): RequestResult | undefined {
+  const { execution, host, context, out, earlierNanos } = place;
+  const nanos = workOf(out) - earlierNanos;
+  if (!isLong(out, nanos)) return DONE;
+  compute(execution, task, nanos, host, context, out);
+  return undefined;
 }
 
 /** Returns the time that a program sees, which includes the CPU time spent so far in this step. */

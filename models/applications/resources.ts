@@ -22,26 +22,12 @@ export function numberReplicas(placement: readonly (readonly number[])[]): numbe
   return placement.map((replicas) => replicas.map(() => next++));
 }
 
-/** Returns how many of a replica's threads may compute at the same time. */
-export const threadsWithin = ({ cores = Infinity }: ServiceResources, threads: number): number =>
-  Math.min(threads, Math.ceil(cores));
+/** Returns how many of a replica's threads may run at the same time. Go sizes its pool by the CPU limit. */
+export const threadsWithin = ({ language, cores = Infinity }: FunctionSpec, threads: number): number =>
+  language === "go" ? Math.min(threads, Math.ceil(cores)) : threads;
 
-/** Slows a replica's threads so that together they use at most its cores. */
-export function withinCores<Message extends Tagged>(
-  given: CostModel<Message>,
-  { replicas, cores, workers = Infinity }: FunctionSpec,
-  threads: number,
-): CostModel<Message> {
-  if (cores === undefined && replicas === undefined) return given;
-  // Steps are not preempted. A replica with a backlog would otherwise keep its core, and starve the threads that
-  // are queued there even while other cores are idle.
-  const costs = { ...given, ...(given.idle && { idle: { ...given.idle, yields: true } }) };
-  const factor = Math.min(threads, workers) / (cores ?? Infinity);
-  if (factor <= 1) return costs;
-  return {
-    ...costs,
-    receiveNanos: (message) => Math.round(factor * costs.receiveNanos(message)),
-    sendNanos: (message) => Math.round(factor * costs.sendNanos(message)),
-    workNanos: (kind, amount) => Math.round(factor * costs.workNanos(kind, amount)),
-  };
-}
+/** Adds a replica's CPU limit to its costs. */
+export const withinCores = <Message extends Tagged>(
+  costs: CostModel<Message>,
+  { cores }: FunctionSpec,
+): CostModel<Message> => (cores === undefined ? costs : { ...costs, quotaCores: cores });

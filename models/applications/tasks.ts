@@ -67,6 +67,8 @@ export interface Task {
   readonly loops: number[];
   /** The program that the task is running, if any. */
   program: RunningProgram | undefined;
+  /** Whether the task waits for the work before `pc`, so that it has not executed that instruction yet. */
+  isComputing?: boolean;
   pendingFault?: PendingFault | undefined;
 }
 
@@ -86,6 +88,8 @@ export interface Execution {
   readonly tasks: Task[];
   /** The return value of the last program that ran, which is passed back to the caller. */
   output: unknown;
+  /** Only if the call has a single core: when the computations that it has started will have ended. */
+  computesUntilNanos?: Nanos;
 }
 
 export type ProgramStep = Extract<Instruction, { op: "program" }>;

@@ -112,7 +112,7 @@ export function serverOptions(
 ): { readonly costs: CostModel<ApplicationMessage>; readonly pools: readonly Pool[] } {
   const pool = threadsOf(spec.language, spec.workers ?? handlers, nodeCores)[0]!;
   const running = { ...pool, threads: threadsWithin(spec, pool.threads) };
-  const limited = withinCores(costs, spec, running.threads);
+  const limited = withinCores(costs, spec);
   if (ioThreads === 0 && spec.workers === undefined) return { costs: limited, pools: [running] };
   return {
     costs: {

@@ -5,12 +5,12 @@
  * limit, which all functions share, and holds the environments of functions that have instance settings.
  */
 
-import type { Address } from "../../sim/machine.ts";
+import type { Address, CostModel } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { createBuilder } from "../applications/builder.ts";
 import { frontEnd } from "../applications/front-end/front-end.ts";
+import type { ApplicationMessage } from "../applications/messages.ts";
 import { createTcpRouting } from "../applications/network.ts";
-import { withinCores } from "../applications/resources.ts";
 import {
   addClients,
   addServices,
@@ -89,15 +89,16 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
     links,
   );
   functions.forEach((spec, fn) => {
-    const { name, language } = spec;
+    const { name, language, cores } = spec;
+    const hasOneCorePerCall = language === "node" || language === "python" || (cores ?? Infinity) < 2;
     plan.add(
       "worker",
       plan.machine(`environments-${name}`, concurrency),
       {
         name: `worker-${name}`,
         machine: frontEnd,
-        config: { ...frontEnds, ...methodsOf(application, fn), threads: concurrency },
-        costs: withinCores(httpCosts(costs, plan.applicationCosts, language), spec, 1),
+        config: { ...frontEnds, ...methodsOf(application, fn), threads: concurrency, hasOneCorePerCall },
+        costs: slowedTo(httpCosts(costs, plan.applicationCosts, language), cores),
         pools: [{ name: "environments", threads: concurrency, shared: true }],
       },
       links,
@@ -110,6 +111,18 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
   const { simulation } = plan;
   const sections = instanceSections(simulation, functions, [gatewayAddress], ({ pool }: ProxyState) => pool);
   return { simulation, gateway: gatewayAddress, workers, webServers, clients, sections };
+}
+
+/** An environment with less than a core is that much slower. One process stands for all, so they share no quota. */
+function slowedTo(costs: CostModel<ApplicationMessage>, cores = 1): CostModel<ApplicationMessage> {
+  if (cores >= 1) return costs;
+  const factor = 1 / cores;
+  return {
+    ...costs,
+    receiveNanos: (message) => Math.round(factor * costs.receiveNanos(message)),
+    sendNanos: (message) => Math.round(factor * costs.sendNanos(message)),
+    workNanos: (kind, amount) => Math.round(factor * costs.workNanos(kind, amount)),
+  };
 }
 
 /** Names the limits that caused failed or late calls. No station's utilization shows them. */

@@ -53,6 +53,7 @@ export function workerCosts(
     timerNanos: (timer) => runtime.timerNanos(timer),
     workNanos: (kind, amount) => runtime.workNanos(kind, amount),
     sizeBytes: (message) => (isRuntimeMessage(message) ? runtime.sizeBytes(message) : log.sizeBytes(message)),
+    quotaCores: runtime.quotaCores,
     ...(runtime.idle === undefined ? {} : { idle: runtime.idle }),
   };
 }

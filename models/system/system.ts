@@ -70,8 +70,6 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
   reconfigurations?(scenario: S): readonly { readonly atNanos: Nanos }[];
   /** Returns warnings about a variant, given its counters summed over all replications. */
   warnings?(counters: ReadonlyMap<string, number>): readonly string[];
-  /** Returns warnings about a host whose steps waited this long for a core on average, the longest of any host. */
-  coreWaitWarnings?(scenario: S, station: string, waitNanos: Nanos): readonly string[];
   /** Names a limit that rejected calls, given the same counters. Rejected calls saturate no station or pool. */
   rejectingLimit?(counters: ReadonlyMap<string, number>): string | undefined;
   /**
@@ -149,7 +147,7 @@ export interface Constants {
   readonly sections: Readonly<Record<string, Settings>>;
 }
 
-export type StationKind = "threads" | "cores" | "disk" | "nic";
+export type StationKind = "threads" | "cores" | "quota" | "disk" | "nic";
 
 /** Paths of scenario fields, as `--set` takes them. Each list has the most direct remedy first. */
 export interface Scaling {

@@ -22,6 +22,7 @@ export const RESOURCES = {
   "faults of the network": ["faultDelay"],
   "waiting for a thread": ["thread"],
   "waiting for a core": ["core"],
+  "throttled by a CPU limit": ["throttled"],
   "waking up": ["wakeUp"],
   CPU: ["reading", "cpu", "begin"],
   disk: ["sync", "diskRead"],

@@ -21,6 +21,8 @@ export const CONTROL = 5;
 
 /** A reader thread has read a message and passes it to its destination thread. */
 export const READ = 6;
+/** A computation begins or may have ended, or a CPU quota is used up or refilled. The target is a host. */
+export const COMPUTE = 7;
 
 /** The incarnation of a process that is down. No event matches it. */
 export const DOWN = -1;

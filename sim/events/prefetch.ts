@@ -11,7 +11,7 @@
 
 import type { Process } from "../processes/process.ts";
 import type { EventQueue } from "./event-queue.ts";
-import { CONTROL, threadOf, typeOf, WAKE_CORES } from "./events.ts";
+import { COMPUTE, CONTROL, threadOf, typeOf, WAKE_CORES } from "./events.ts";
 
 /**
  * The smallest deployment for which prefetching pays. A thousand processes without hosts run slower with it.
@@ -47,7 +47,7 @@ export class Prefetcher {
       const slot = slots[i]!;
       const meta = queue.metas[slot]!;
       const type = typeOf(meta);
-      if (type === WAKE_CORES || type === CONTROL) continue;
+      if (type === WAKE_CORES || type === COMPUTE || type === CONTROL) continue;
       const process = processes[queue.targets[slot]!]!;
       receivers[count] = process;
       threads[count++] = threadOf(meta);

@@ -40,16 +40,36 @@ export class Timers {
     let entry = known;
     if (entry?.live) this.disarm(entry);
     if (entry === undefined || entry.waits) {
-      entry = { key, name: nameOfKey(key), live: true, waits: false, atNanos, sync, ticket: 0, trace: 0 };
+      const name = nameOfKey(key);
+      entry = {
+        key,
+        name,
+        live: true,
+        waits: false,
+        atNanos,
+        sync,
+        ticket: 0,
+        trace: 0,
+        computation: undefined,
+      };
       if (known === undefined) process.timers.add(entry);
       else process.timers.replace(entry);
     } else {
       entry.live = true;
       entry.atNanos = atNanos;
       entry.sync = sync;
+      entry.computation = undefined;
     }
     this.tracer?.timerSet(entry, process);
     this.schedule(process, entry);
+  }
+
+  /** Removes the event of a timer that was just set, because a computation decides when it expires. */
+  detach(process: Process, key: TimerName): TimerEntry {
+    const entry = process.timers.get(key)!;
+    this.queue.cancel(entry.ticket);
+    entry.waits = true;
+    return entry;
   }
 
   private schedule(process: Process, entry: TimerEntry): void {

@@ -394,7 +394,7 @@ class Injector implements LiveFaults {
     for (const address of affected) {
       let slower = 1;
       for (const { fault } of active(address)) slower *= fault.factor;
-      this.simulation.processes[address]!.speed = 1 / slower;
+      this.simulation.setSpeed(address, 1 / slower);
     }
   }
 

@@ -1,7 +1,8 @@
 /**
  * Executes the steps of processes that have a cost model. A job acquires its thread, then a core of the host,
  * and then runs (docs/reference/kernel.md). The host model's effects on CPU time are in hyperthreads.ts,
- * cpu-caches.ts, wake-ups.ts and neighbours.ts.
+ * cpu-caches.ts, wake-ups.ts, time-slices.ts and neighbours.ts. Work that is too long for a step is a computation
+ * (computing/), from which steps take the cores that they need.
  *
  * A step is atomic: a crash happens before or after it. Its messages leave when its CPU time ends, even if
  * the process crashes in between. A crash discards the jobs that wait for a thread or a core, and the
@@ -23,10 +24,12 @@ import type { Host, Process } from "../processes/process.ts";
 import type { InputId, InputKind } from "../trace/records.ts";
 import type { Tracer } from "../trace/tracer.ts";
 import { FOREVER, type Nanos, toNanos } from "../units.ts";
+import { Computations, type Threads } from "./computing/computations.ts";
 import { cacheRefillNanos } from "./cpu-caches.ts";
 import { hyperthreadFactor } from "./hyperthreads.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Station } from "./station.ts";
+import { SLICE_NANOS } from "./time-slices.ts";
 import {
   runtimeWakeNanos,
   spinNanos,
@@ -72,9 +75,10 @@ export function traceOfJob(job: number): InputId {
   return job >> KIND_BITS;
 }
 
-export class Executor {
+export class Executor implements Threads {
+  readonly computations: Computations;
   /** The time at which each process last used CPU time under a `slowCpu` fault. */
-  readonly slowedAtNanos = new Map<Address, Nanos>();
+  private readonly slowedAtNanos = new Map<Address, Nanos>();
   private readonly clock: { readonly nowNanos: Nanos };
   private readonly queue: EventQueue;
   private readonly processes: readonly Process[];
@@ -106,6 +110,7 @@ export class Executor {
     this.transport = transport;
     this.timers = timers;
     this.step = step;
+    this.computations = new Computations(clock, queue, processes, incarnations, this);
   }
 
   /** Delivers a message to a thread, through a reader thread if the process has any. */
@@ -139,12 +144,33 @@ export class Executor {
     const now = this.clock.nowNanos;
     const its = this.tracer === undefined ? job : this.traced(this.tracer, process, job, source, payload);
     const server = station.freeServer(now);
-    if (server >= 0) {
+    const waitNanos =
+      server >= 0 && station.preempted > 0 ? preemptionWait(process, station, server, now) : 0;
+    if (server >= 0 && waitNanos === 0) {
       this.execute(process, thread, server, ANY_CORE, its, source, payload);
       return;
     }
     station.enqueue(its, source, 0, now, payload);
-    this.ensureThreadWake(process, thread, station);
+    this.ensureThreadWake(process, thread, station, now + waitNanos);
+  }
+
+  queueTimer(process: Process, thread: number, timer: TimerEntry): void {
+    this.arrive(process, thread, jobOf(JOB_TIMER, timer.trace), 0, timer);
+  }
+
+  continueWith(process: Process, thread: number, timer: TimerEntry): void {
+    const station = process.threads[thread]!;
+    const now = this.clock.nowNanos;
+    let job = jobOf(JOB_TIMER, timer.trace);
+    if (this.tracer !== undefined) job = this.traced(this.tracer, process, job, 0, timer);
+    const server = station.idleServer(now);
+    if (server < 0) {
+      station.enqueue(job, 0, 0, now, timer);
+      return;
+    }
+    // The thread has computed until now, so it needs no wake-up.
+    station.release(server, now);
+    this.execute(process, thread, server, ANY_CORE, job, 0, timer);
   }
 
   /** Handles an expired timer. Successive timers run on the threads of their pool round-robin. */
@@ -153,7 +179,7 @@ export class Executor {
     const size = process.poolStations[pool]!;
     const thread = process.poolStart[pool]! + (size === 1 ? 0 : process.timerTurn++ % size);
     entry.waits = true;
-    this.arrive(process, thread, jobOf(JOB_TIMER, entry.trace), 0, entry);
+    this.queueTimer(process, thread, entry);
   }
 
   /** Records the job's arrival with the tracer, and returns the job with its possibly new trace ID. */
@@ -195,31 +221,45 @@ export class Executor {
       for (let queue = cores.nextQueue(index); queue.length > 0; queue = cores.nextQueue(index)) {
         const core = cores.serverFor(index, now);
         if (core < 0) break;
-        const job = queue.headKind;
-        const source = queue.headSource;
-        const payload = queue.headPayload;
-        const process = this.processes[ownerAddress(queue.headOwner)]!;
-        const thread = queue.headOwner % THREADS_MAX;
-        cores.dequeue(queue, index, now);
-        this.execute(process, thread, process.threads[thread]!.heldServer(), core, job, source, payload);
-        this.ensureThreadWake(process, thread, process.threads[thread]!);
+        this.runNext(cores, index, core);
       }
+    }
+    while (cores.queueEach) {
+      const overdue = cores.serverAwaitedSince(now - SLICE_NANOS);
+      const core = overdue < 0 ? -1 : cores.idleServer(now);
+      if (core < 0) break;
+      this.runNext(cores, overdue, core);
     }
     this.ensureCoresWake(host);
   }
 
-  /** Handles a crash: discards the process's jobs that wait for a thread or a core. */
+  /** Runs the next job of a run queue on a free core. */
+  private runNext(cores: Station, index: number, core: number): void {
+    const queue = cores.nextQueue(index);
+    const job = queue.headKind;
+    const source = queue.headSource;
+    const payload = queue.headPayload;
+    const process = this.processes[ownerAddress(queue.headOwner)]!;
+    const thread = queue.headOwner % THREADS_MAX;
+    cores.dequeue(queue, index, this.clock.nowNanos);
+    this.execute(process, thread, process.threads[thread]!.heldServer(), core, job, source, payload);
+    this.ensureThreadWake(process, thread, process.threads[thread]!);
+  }
+
+  /** Handles a crash: discards the process's computations, and its jobs that wait for a thread or a core. */
   abandon(process: Process): void {
     const now = this.clock.nowNanos;
+    this.computations.abandon(process);
     for (const thread of process.threads) thread.clear(now);
     process.cores.drop(now, (owner) => ownerAddress(owner) === process.address);
     process.suspended.length = 0;
     for (const outbox of process.outboxes ?? []) outbox.length = 0;
+    this.computations.plan(process.host);
   }
 
   /**
    * Handles a pause. Jobs that wait for a core are set aside and keep their threads. Jobs that wait for a
-   * thread stay queued.
+   * thread stay queued, and computations stop.
    */
   suspend(process: Process): void {
     const dropped = process.cores.drop(
@@ -227,12 +267,16 @@ export class Executor {
       (owner) => ownerAddress(owner) === process.address,
     );
     process.suspended.push(...dropped);
+    this.computations.plan(process.host);
   }
 
-  /**
-   * Ends a pause. The jobs that were set aside look for a core again, and threads continue with their queues.
-   */
   resume(process: Process): void {
+    this.computations.plan(process.host);
+    this.runSuspended(process);
+  }
+
+  /** The jobs that were set aside look for a core again, and threads continue with their queues. */
+  runSuspended(process: Process): void {
     for (const { kind, source, owner, payload } of process.suspended.splice(0)) {
       const thread = owner % THREADS_MAX;
       this.execute(process, thread, process.threads[thread]!.heldServer(), ANY_CORE, kind, source, payload);
@@ -269,6 +313,30 @@ export class Executor {
     this.ensureCoresWake(process.host);
   }
 
+  /** Sets a job aside until its process's quota is refilled. The job keeps its thread meanwhile. */
+  private awaitQuota(
+    process: Process,
+    thread: number,
+    server: number,
+    job: number,
+    source: Address,
+    payload: unknown,
+  ): void {
+    const now = this.clock.nowNanos;
+    process.threads[thread]!.hold(server);
+    const owner = process.address * THREADS_MAX + thread;
+    process.suspended.push({ kind: job, source, owner, arrivalNanos: now, payload });
+    this.tracer?.throttles(traceOfJob(job), process.quota!.refillNanos - now);
+    this.computations.awaitRefill(process);
+    this.computations.plan(process.host);
+  }
+
+  /** Frees the thread of a job that has become obsolete. */
+  private release(process: Process, station: Station, server: number): void {
+    station.release(server, this.clock.nowNanos);
+    if (station.preempted > 0) this.computations.plan(process.host);
+  }
+
   /**
    * Defers the write of an outbox that already had `earlier` messages. The write is queued behind the jobs
    * that were waiting when the first message was added, so a turn ends even if jobs keep arriving.
@@ -282,18 +350,40 @@ export class Executor {
   setParallelism(process: Process, thread: number, threads: number): void {
     const station = process.threads[thread]!;
     station.limitTo(threads, this.clock.nowNanos);
-    // A higher limit may free a thread before the pending wake-up, which is then superseded.
+    this.reconsider(process, thread);
+  }
+
+  setSpeed(process: Process, speed: number): void {
+    if (process.speed !== 1 && this.computations.isComputing(process))
+      this.slowedAtNanos.set(process.address, this.clock.nowNanos);
+    process.speed = speed;
+    this.computations.plan(process.host);
+  }
+
+  wasSlowedSince(process: Process, nanos: Nanos): boolean {
+    if (process.speed !== 1 && this.computations.isComputing(process)) return true;
+    return (this.slowedAtNanos.get(process.address) ?? -1) >= nanos;
+  }
+
+  /** A thread may have become free before the pending wake-up, which is then superseded. */
+  reconsider(process: Process, thread: number): void {
+    const station = process.threads[thread]!;
     if (station.wakePending && station.nextFreeNanos() < station.wakeAtNanos) station.wakePending = false;
     this.ensureThreadWake(process, thread, station);
   }
 
   /** Schedules a wake-up for the time when the thread becomes free, if jobs are queued for it. */
-  private ensureThreadWake(process: Process, thread: number, station: Station): void {
+  private ensureThreadWake(
+    process: Process,
+    thread: number,
+    station: Station,
+    notBeforeNanos: Nanos = 0,
+  ): void {
     if (station.wakePending || station.waiting === 0) return;
     const freeAt = station.nextFreeNanos();
-    // The thread is waiting for a core, whose wake-up will restart it.
+    // The thread is held by a computation or waits for a core. The end of either will restart it.
     if (freeAt === FOREVER) return;
-    const at = Math.max(this.clock.nowNanos, freeAt);
+    const at = Math.max(this.clock.nowNanos, freeAt, notBeforeNanos);
     station.wakePending = true;
     station.wakeAtNanos = at;
     const meta = metaOf(WAKE_THREAD, thread, this.incarnations[process.address]!, 0);
@@ -306,7 +396,13 @@ export class Executor {
     // With one run queue, the pending wake-up is always the earliest. With several, another core may be free
     // sooner.
     if (cores.wakePending && !cores.queueEach) return;
-    const at = Math.max(this.clock.nowNanos, cores.nextFreeNanos());
+    const now = this.clock.nowNanos;
+    let at = Math.max(now, cores.nextFreeNanos());
+    const overdue = cores.queueEach ? cores.serverAwaitedSince(at - SLICE_NANOS) : -1;
+    if (overdue >= 0) {
+      const anyFreeAt = cores.idleServer(now) >= 0 ? now : cores.nextEndNanos(now);
+      at = Math.min(at, Math.max(anyFreeAt, cores.awaitedSinceNanos(overdue) + SLICE_NANOS));
+    }
     if (cores.wakePending && cores.wakeAtNanos <= at) return;
     cores.wakePending = true;
     cores.wakeAtNanos = at;
@@ -332,12 +428,27 @@ export class Executor {
     const kind = kindOfJob(job);
     const freeAt = station.freeAtNanos(server);
     const waitedForCore = freeAt === FOREVER;
-    if (kind === JOB_TIMER && !(payload as TimerEntry).live) {
-      // The timer was cancelled or set again while the job waited.
-      if (waitedForCore) station.release(server, now);
-      return;
+    const { cores, host, quota } = process;
+    host.sharing?.advance(now);
+    if (kind === JOB_TIMER) {
+      const timer = payload as TimerEntry;
+      if (!timer.live) {
+        // The timer was cancelled or set again while the job waited.
+        if (waitedForCore) this.release(process, station, server);
+        return;
+      }
+      if (timer.computation?.hasBegun === false) {
+        station.hold(server);
+        this.computations.begin(process, thread, timer);
+        this.computations.plan(host);
+        return;
+      }
     }
     if (!waitedForCore) this.tracer?.getsThread(traceOfJob(job), now);
+    if (quota?.isUsedUp(now) === true) {
+      this.awaitQuota(process, thread, server, job, source, payload);
+      return;
+    }
 
     const spinning = given === ANY_CORE ? takeSharedSpinningCore(process, now) : -1;
     let core = spinning < 0 ? given : spinning;
@@ -347,20 +458,20 @@ export class Executor {
       return;
     }
     if (kind === JOB_HAND_OFF && this.transport.isStale(process, payload as HandOff)) {
-      station.release(server, now);
+      this.release(process, station, server);
       return;
     }
 
     // A job that takes over a spinning thread needs no wake-up and finds warm caches.
-    const { cores, host } = process;
-    const idleNanos = spinning < 0 ? now - station.idleSinceNanos(server) : 0;
-    const spin = spinNanos(process);
+    const idleNanos = spinning < 0 ? Math.max(0, now - station.idleSinceNanos(server)) : 0;
+    let spin = spinNanos(process);
     const slept = idleNanos > spin;
     const starts = slept && !waitedForCore ? now + wakeLatencyNanos(process) : now;
     let factor = cpuFactor(process);
     if (host.neighbours !== undefined) factor *= host.neighbours.factorAt(now);
+    const computing = host.sharing === undefined ? 0 : computingBeside(process, station, waitedForCore, now);
     if (host.siblingSlowdown !== undefined)
-      factor *= hyperthreadFactor(cores, core, host.siblingSlowdown, now);
+      factor *= hyperthreadFactor(cores, core, computing, host.siblingSlowdown, now);
     let resumeNanos = slept ? runtimeWakeNanos(process) : 0;
     // A reader touches little besides the message, so cold caches do not slow it.
     const reads = kind === JOB_IO && payload !== undefined;
@@ -372,17 +483,30 @@ export class Executor {
     this.tracer?.begins(traceOfJob(job), thread, server, now, starts);
     if (!reads) this.transport.stepNumber++;
     const isStep = kind === JOB_MESSAGE || kind === JOB_TIMER;
+    const { step } = this;
+    if (computing > 0 && isStep && !process.urgent) {
+      step.rivals = Math.max(0, (computing + cores.busyServers(now) + 1) / cores.servers - 1);
+      step.cpuBeforeNanos = this.worksNanos - starts;
+    }
     const ends = isStep
       ? this.runStep(process, thread, kind, source, payload)
       : this.runIo(process, thread, kind, source, payload);
 
     if (process.speed !== 1 && ends > starts) this.slowedAtNanos.set(process.address, now);
     // A thread that waits for the disk stays occupied, but releases its core.
-    const blocked = isStep ? this.step.blockedNanos : 0;
-    station.occupy(server, ends, ends - starts);
+    const blocked = isStep ? step.blockedNanos : 0;
+    const descheduled = isStep ? step.descheduledNanos : 0;
+    const cpuNanos = ends - starts - blocked - descheduled;
+    const computes = step.computations.length > 0;
+    if (computes) spin = 0;
+    station.occupy(server, ends, cpuNanos + blocked);
     station.ranOn(server, core);
-    cores.occupy(core, ends - blocked + spin, ends - starts - blocked + spin);
-    if (process.idle?.shared === true) cores.markSpinning(core);
+    cores.occupy(core, starts + cpuNanos + spin, cpuNanos + spin);
+    if (process.idle?.shared === true && !computes) cores.markSpinning(core);
+    quota?.chargeStep(cpuNanos, now);
+    if (computes) this.computations.schedule(process, thread, server, step.computations.splice(0));
+    else if (host.sharing !== undefined && this.computations.isComputing(process))
+      this.computations.plan(host);
   }
 
   /** Gives a message or timer to the state machine. Returns when the job ends. */
@@ -394,6 +518,7 @@ export class Executor {
     let taken = this.worksNanos;
     if (kind === JOB_TIMER) {
       const entry = payload as TimerEntry;
+      if (entry.computation !== undefined) this.tracer?.computed(entry.computation.times);
       this.timers.take(process, entry);
       taken += toNanos(costs.timerNanos(entry.name) * factor);
       step.enter(process, taken);
@@ -403,6 +528,7 @@ export class Executor {
       step.enter(process, taken);
       process.bound.receive(process.cell, source, payload as Tagged, step);
     }
+    if (step.rivals > 0) step.cpuBeforeNanos += taken - this.worksNanos;
     const { outboxes } = process;
     const outbox = outboxes !== undefined && thread < outboxes.length ? outboxes[thread] : undefined;
     const unwritten = outbox === undefined ? 0 : outbox.length;
@@ -412,7 +538,8 @@ export class Executor {
         ends = outbox.write(this.transport, process, thread, factor, this.clock.nowNanos, ends);
       } else this.awaitWrite(process, thread, outbox, unwritten, ends);
     }
-    this.tracer?.ends(taken, ends - step.blockedNanos, ends);
+    this.tracer?.descheduled(step.descheduledNanos);
+    this.tracer?.ends(taken + step.descheduledNanos, ends - step.blockedNanos, ends);
     return ends;
   }
 
@@ -435,6 +562,23 @@ export class Executor {
     this.passOn(process, source, reading, ends);
     return ends;
   }
+}
+
+/**
+ * Samples how long a job waits for a pool whose free threads all run preempted computations: until one of their
+ * slices ends. A thread that has just finished a job is still looking for the next one.
+ */
+function preemptionWait(process: Process, station: Station, server: number, now: Nanos): Nanos {
+  const threads = station.freeServers(now);
+  if (station.preempted < threads || now - station.idleSinceNanos(server) <= spinNanos(process)) return 0;
+  return toNanos((process.cpu.uniform() * process.idle!.preemptNanos!) / threads);
+}
+
+/** Returns how many threads compute beside a job, which may take its own thread from a preempted computation. */
+function computingBeside({ host }: Process, station: Station, holdsThread: boolean, now: Nanos): number {
+  const threads = host.sharing!.runnableThreads(now);
+  const takesThread = !holdsThread && station.preempted > 0 && station.preempted >= station.freeServers(now);
+  return takesThread ? Math.max(0, threads - 1) : threads;
 }
 
 function nameOfInput(kind: number, payload: unknown): TimerName {

@@ -1,6 +1,7 @@
 /**
  * Hyperthreads: two of a host's cores share a physical core, so a step is slower if its sibling is busy when
- * the step begins (docs/reference/kernel.md). A step that is already running keeps its end time.
+ * the step begins (docs/reference/kernel.md). A step that is already running keeps its end time. A computation is
+ * slower only while its sibling is busy.
  *
  * Hot code, guarded by `npm run bench -- --only boki`.
  */
@@ -8,9 +9,18 @@
 import type { Nanos } from "../units.ts";
 import type { Station } from "./station.ts";
 
-/** Returns the factor on the CPU time of a step that begins now on `core`. */
-export function hyperthreadFactor(cores: Station, core: number, siblingSlowdown: number, now: Nanos): number {
-  if (!cores.queueEach) return meanFactor(cores.servers, cores.busyServers(now), siblingSlowdown);
+/** Returns the factor on the CPU time of a step that begins now on `core`, while `computing` threads compute. */
+export function hyperthreadFactor(
+  cores: Station,
+  core: number,
+  computing: number,
+  siblingSlowdown: number,
+  now: Nanos,
+): number {
+  if (!cores.queueEach || computing > 0) {
+    const othersBusy = Math.min(cores.servers - 1, cores.busyServers(now) + computing);
+    return meanFactor(cores.servers, othersBusy, siblingSlowdown);
+  }
   return cores.freeAtNanos(siblingOf(core, cores.servers)) > now ? siblingSlowdown : 1;
 }
 
@@ -30,4 +40,10 @@ function meanFactor(cores: number, othersBusy: number, siblingSlowdown: number):
   const busy = othersBusy + 1;
   if (busy <= physical) return 1;
   return 1 + ((siblingSlowdown - 1) * 2 * (busy - physical)) / busy;
+}
+
+/** Returns the mean speed of `busy` threads that have spread over the physical cores. */
+export function meanSpeed(cores: number, busy: number, siblingSlowdown: number): number {
+  const paired = 2 * (busy - Math.ceil(cores / 2));
+  return paired <= 0 ? 1 : (busy - paired + paired / siblingSlowdown) / busy;
 }

@@ -41,6 +41,11 @@ export class Neighbours {
     return this.factor;
   }
 
+  /** Returns the mean factor over `nanos` from now. It has the variance of a mean over that many spells. */
+  factorOver(nanos: Nanos, nowNanos: Nanos): number {
+    return 1 + (this.factorAt(nowNanos) - 1) / Math.sqrt(1 + nanos / (2 * SPELL_NANOS));
+  }
+
   /** Samples idle periods too, so that the variants of a comparison see the same noise at the same times. */
   private drawUpTo(nowNanos: Nanos): void {
     const { sigma, stream } = this;

@@ -8,14 +8,18 @@ import { type Nanos, SECOND } from "../units.ts";
 import type { Station, StationCounts } from "./station.ts";
 
 /**
- * The counters of a thread pool or of a host's cores since the end of the warm-up. `stationMeans` converts
+ * The counters of a thread pool, a host's cores or a process's CPU limit since the end of the warm-up. `stationMeans` converts
  * them to means.
  */
 export interface StationRow {
-  /** `process/pool`, or `host/cores`. */
+  /** `process/pool`, `host/cores` or `process/cpu limit`. */
   readonly station: string;
   readonly role: string;
-  readonly kind: "threads" | "cores";
+  /**
+   * A `quota` is a CPU limit. Its utilisation is the fraction of the limit in use, and its mean queue length is the
+   * fraction of time for which the process is throttled.
+   */
+  readonly kind: "threads" | "cores" | "quota";
   /** The number of servers. For a shared pool, its parallelism at the end of the run. */
   readonly servers: number;
   /** The total service time that was available: the integral of the number of servers over time. */
@@ -56,8 +60,8 @@ export type IsPooled = (station: string, role: string) => boolean;
 const FIRST_HOST = 2 ** 52;
 
 function serversOf(process: Process): Servers[] {
-  const { address, name, role, pools, threads, poolStart, poolStations } = process;
-  return pools.map((pool, index) => {
+  const { address, name, role, pools, threads, poolStart, poolStations, quota } = process;
+  const all = pools.map((pool, index): Servers => {
     const start = poolStart[index]!;
     return {
       sortKey: address * THREADS_MAX + index,
@@ -69,6 +73,11 @@ function serversOf(process: Process): Servers[] {
       followed: undefined,
     };
   });
+  if (quota === undefined) return all;
+  const sortKey = address * THREADS_MAX + pools.length;
+  const stations = [quota.station];
+  const station = `${name}/cpu limit`;
+  return [...all, { sortKey, station, role, kind: "quota", stations, isShared: false, followed: undefined }];
 }
 
 const serversIn = (stations: readonly Station[]): number =>
@@ -154,6 +163,12 @@ export class StationReport {
     return this.servers;
   }
 
+  /** Computations add to the counters only on demand. */
+  private countComputations(nowNanos: Nanos): void {
+    this.discover();
+    for (const { sharing } of this.known) sharing?.count(nowNanos);
+  }
+
   private add(servers: Servers): void {
     servers.followed = this.kept.get(servers.sortKey);
     this.servers.push(servers);
@@ -206,6 +221,7 @@ export class StationReport {
 
   /** Yields each station's counters since the end of the warm-up. A pool is summed over its threads. */
   *rows(nowNanos: Nanos, isPooled?: IsPooled): Generator<readonly [StationRow, count: number]> {
+    this.countComputations(nowNanos);
     for (const [{ station, role, kind, stations, isShared }, count] of this.all(isPooled)) {
       const row = {
         station,
@@ -230,7 +246,7 @@ export class StationReport {
 
   closeInterval(nowNanos: Nanos): void {
     const { closedAtNanos, intervals } = this;
-    this.discover();
+    this.countComputations(nowNanos);
     for (const servers of this.active) {
       const { stations, isShared } = servers;
       if (!isShared && isQuiet(stations, closedAtNanos, servers.followed?.areaBefore ?? 0)) {
@@ -261,6 +277,7 @@ export class StationReport {
 
   /** Called before the counters are reset, so that the current interval keeps the work done so far. */
   beforeReset(nowNanos: Nanos): void {
+    this.countComputations(nowNanos);
     for (const servers of this.discover()) {
       const { stations, isShared } = servers;
       if (!isShared && servers.followed === undefined && isQuiet(stations, 0, 0)) continue;

@@ -73,13 +73,19 @@ export class Station {
   private used = 0;
   /** Whether a wake-up event for the queue is already scheduled. */
   wakePending = false;
-  /** Whether each server has its own queue. Queued jobs do not migrate to another server. */
+  /** Whether each server has its own queue. */
   readonly queueEach: boolean;
   /** The queue for all servers, or one for each. */
   readonly queues: readonly JobQueue[];
   /** A high-priority queue for each entry of `queues`. Undefined if the station has no urgent jobs. */
   private urgentQueues: readonly JobQueue[] | undefined = undefined;
   private queueLengthMax = 0;
+  /** For a thread pool: the number of preempted computations, which take turns on its free threads. */
+  preempted = 0;
+  /** The end of the latest interval in `countShare`. */
+  private sharedUntilNanos: Nanos = 0;
+  /** With a queue per server: no queued job arrived before this time. It saves most searches for the oldest. */
+  private oldestBoundNanos: Nanos = 0;
   /** Called once, when the next job arrives. It lets the report stop polling an idle station. */
   onNextJob: (() => void) | undefined = undefined;
 
@@ -105,7 +111,7 @@ export class Station {
     this.urgentQueues ??= this.newQueues();
   }
 
-  /** Returns when a server becomes free, or FOREVER while it is held by a job that waits for a core. */
+  /** Returns when a server becomes free, or FOREVER while it is held (`hold`). */
   freeAtNanos(server: number): Nanos {
     return this.words[this.at + FREE_AT + server]!;
   }
@@ -149,9 +155,22 @@ export class Station {
     return this.freeAtNanos(queue) <= nowNanos ? queue : -1;
   }
 
-  /** Whether a queued job could run on this server. */
-  isContended(server: number): boolean {
-    return this.queueEach ? this.isAwaited(server) : this.waiting > 0;
+  /** Returns when the oldest job of a server's queues arrived, or FOREVER if they are empty. */
+  awaitedSinceNanos(server: number): Nanos {
+    const queue = this.queues[server]!;
+    const urgent = this.urgentQueues?.[server];
+    const since = queue.length > 0 ? queue.headArrivalNanos : FOREVER;
+    return urgent !== undefined && urgent.length > 0 ? Math.min(since, urgent.headArrivalNanos) : since;
+  }
+
+  /** With a queue per server: returns the server of the oldest job if that arrived by `nanos`, and otherwise -1. */
+  serverAwaitedSince(nanos: Nanos): number {
+    if (this.waiting === 0 || this.oldestBoundNanos > nanos) return -1;
+    let found = 0;
+    for (let server = 1; server < this.servers; server++)
+      if (this.awaitedSinceNanos(server) < this.awaitedSinceNanos(found)) found = server;
+    this.oldestBoundNanos = this.awaitedSinceNanos(found);
+    return this.oldestBoundNanos <= nanos ? found : -1;
   }
 
   /** With a queue per server: whether jobs are queued for this one. */
@@ -203,6 +222,21 @@ export class Station {
     // Branch-free, because mispredictions here would cost as much as the rest of the step.
     for (let i = at + FREE_AT; i < end; i++) busy += Number(words[i]! > nowNanos);
     return busy;
+  }
+
+  /** Returns how many more servers may be busy. */
+  freeServers(nowNanos: Nanos): number {
+    return Math.max(0, this.limit - this.busyServers(nowNanos));
+  }
+
+  /** Returns the first time after `nanos` at which a job ends, or FOREVER. */
+  nextEndNanos(nanos: Nanos): Nanos {
+    let first: Nanos = FOREVER;
+    for (let server = 0; server < this.used; server++) {
+      const end = this.freeAtNanos(server);
+      if (end > nanos && end < first) first = end;
+    }
+    return first;
   }
 
   /**
@@ -282,6 +316,7 @@ export class Station {
   ): void {
     if (this.onNextJob !== undefined) this.notifyActive();
     this.settleQueueArea(nowNanos);
+    if (this.waiting === 0) this.oldestBoundNanos = nowNanos;
     const queues = urgent ? this.urgentQueues! : this.queues;
     queues[server]!.push(kind, source, owner, nowNanos, payload);
     this.countWaiting(server, 1);
@@ -307,6 +342,21 @@ export class Station {
     words[at + JOBS]!++;
   }
 
+  /** Counts an interval of `nanos` in which computations kept `busy` servers busy, and `waiting` of them waited. */
+  countShare(busy: number, waiting: number, nanos: Nanos, untilNanos: Nanos): void {
+    if (this.onNextJob !== undefined) this.notifyActive();
+    this.words[this.at + BUSY]! += busy * nanos;
+    this.words[this.at + QUEUE_AREA]! += waiting * nanos;
+    this.words[this.at + WAIT]! += waiting * nanos;
+    this.queueLengthMax = Math.max(this.queueLengthMax, this.waiting + waiting);
+    this.sharedUntilNanos = untilNanos;
+  }
+
+  /** Counts a job that occupies no server. */
+  countJob(): void {
+    this.words[this.at + JOBS]!++;
+  }
+
   private notifyActive(): void {
     const { onNextJob } = this;
     this.onNextJob = undefined;
@@ -320,8 +370,9 @@ export class Station {
     words[at + FREE_AT + server] = nowNanos;
   }
 
-  /** Reserves a server for a job that is waiting for a core. The wait does not count as work. */
+  /** Reserves a server for a computation, or for a job that waits for a core. This does not count as work. */
   hold(server: number): void {
+    if (this.freeAtNanos(server) === FOREVER) return;
     if (server >= this.used) this.used = server + 1;
     const { words, at, servers } = this;
     words[at + FREE_AT + servers + server] = words[at + FREE_AT + server]!;
@@ -335,7 +386,7 @@ export class Station {
     return freeAt === FOREVER ? words[at + FREE_AT + servers + server]! : freeAt;
   }
 
-  /** Frees a held server whose job was cancelled. */
+  /** Frees a held server. */
   release(server: number, nowNanos: Nanos): void {
     if (server >= this.used) this.used = server + 1;
     this.words[this.at + FREE_AT + server] = nowNanos;
@@ -344,7 +395,7 @@ export class Station {
   /** Whether the queue is empty and no server has worked since `nanos`. */
   isIdleSince(nanos: Nanos): boolean {
     const { words, at, used, waiting } = this;
-    if (waiting > 0) return false;
+    if (waiting > 0 || this.sharedUntilNanos > nanos) return false;
     for (let server = 0; server < used; server++) if (words[at + FREE_AT + server]! > nanos) return false;
     return true;
   }
@@ -437,12 +488,12 @@ export class Station {
   }
 
   save(): object {
-    const { queueLengthMax, wakePending, limit, used } = this;
+    const { queueLengthMax, wakePending, limit, used, preempted, sharedUntilNanos, oldestBoundNanos } = this;
     return {
       numbers: this.words.slice(this.at, this.at + this.size),
       waiting: this.queues.map((queue) => queue.toArray()),
       urgent: this.urgentQueues?.map((queue) => queue.toArray()) ?? [],
-      fields: { queueLengthMax, wakePending, limit, used },
+      fields: { queueLengthMax, wakePending, limit, used, preempted, sharedUntilNanos, oldestBoundNanos },
     };
   }
 

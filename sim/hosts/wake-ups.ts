@@ -11,6 +11,7 @@
 import type { Process } from "../processes/process.ts";
 import { type Nanos, toNanos } from "../units.ts";
 import type { Station } from "./station.ts";
+import { SLICE_NANOS } from "./time-slices.ts";
 
 /** Returns how long a thread of the process spins on its core after a job. */
 export function spinNanos({ idle }: Process): Nanos {
@@ -21,7 +22,7 @@ export function spinNanos({ idle }: Process): Nanos {
 export function takeSharedSpinningCore({ cores, idle }: Process, now: Nanos): number {
   if (idle?.shared !== true) return -1;
   const core = cores.spinningServer(now, idle.leaveNanos);
-  if (core >= 0 && idle.yields === true && cores.isContended(core)) return -1;
+  if (core >= 0 && isOverdue(cores, core, now)) return -1;
   if (core >= 0) cores.interrupt(core, now);
   return core;
 }
@@ -38,9 +39,14 @@ export function takeOwnSpinningCore(
   if (now >= leavesAt) return -1;
   const core = thread.lastCore(server);
   if (cores.freeAtNanos(core) !== leavesAt) return -1;
-  if (idle.yields === true && cores.isContended(core)) return -1;
+  if (isOverdue(cores, core, now)) return -1;
   cores.interrupt(core, now);
   return core;
+}
+
+/** Whether a job has waited a time slice for this core, so that a thread with a backlog must give it up. */
+function isOverdue(cores: Station, core: number, now: Nanos): boolean {
+  return cores.waiting > 0 && now - cores.awaitedSinceNanos(cores.queueEach ? core : 0) >= SLICE_NANOS;
 }
 
 /** Samples the delay until a sleeping thread runs. The delay is not CPU time. */

@@ -10,8 +10,10 @@ import { isDraft, original } from "immer";
 import { timerKey, timerName } from "../events/timer-key.ts";
 import type { Timers } from "../events/timers.ts";
 import { momentOf, readingAt, trueLength } from "../faults/clock.ts";
+import type { Requested } from "../hosts/computing/computations.ts";
 import type { Disk } from "../hosts/disk.ts";
 import type { Outbox } from "../hosts/outbox.ts";
+import { descheduledNanos, needsComputation } from "../hosts/time-slices.ts";
 import type {
   Address,
   Effects,
@@ -253,6 +255,14 @@ export class StepEffects extends BaseEffects {
   blockedNanos: Nanos = 0;
   /** The factor on the step's CPU time. */
   factor = 1;
+  /** The other runnable threads for each core, if computations take all cores, and otherwise 0. */
+  rivals = 0;
+  /** With rivals: the CPU time that the step used to receive its input. */
+  cpuBeforeNanos: Nanos = 0;
+  /** The time for which those threads kept the last flushed step off its core. */
+  descheduledNanos: Nanos = 0;
+  /** The computations of the last flushed step. The caller of `flush` removes them. */
+  readonly computations: Requested[] = [];
   /**
    * The number of messages that this step has sent. Array entries beyond it are left over from earlier steps.
    */
@@ -266,7 +276,9 @@ export class StepEffects extends BaseEffects {
   private timersSet = 0;
   private readonly timerKeys: TimerName[] = [];
   private readonly timerAfterNanos: Nanos[] = [];
-  private workNanos = 0;
+  /** The work that each of those timers waits for, or 0. */
+  private readonly timerWorkNanos: Nanos[] = [];
+  workNanos = 0;
   private readBytes: Bytes = 0;
   private readCount = 0;
 
@@ -308,6 +320,16 @@ export class StepEffects extends BaseEffects {
     const i = this.timersSet++;
     this.timerKeys[i] = key;
     this.timerAfterNanos[i] = afterNanos;
+    this.timerWorkNanos[i] = 0;
+  }
+
+  needsComputation(nanos: Nanos): boolean {
+    return needsComputation(this.process, nanos, this.world.nowNanos);
+  }
+
+  computeBeforeTimer(nanos: Nanos): void {
+    this.workNanos -= nanos;
+    this.timerWorkNanos[this.timersSet - 1] = nanos;
   }
 
   work(kind: string, amount: number): void {
@@ -341,6 +363,16 @@ export class StepEffects extends BaseEffects {
     let end = this.momentNanos + toNanos(cpuNanos * factor);
     this.workNanos = 0;
     this.blockedNanos = 0;
+    this.descheduledNanos = 0;
+    if (this.rivals > 0) {
+      this.descheduledNanos = descheduledNanos(
+        this.cpuBeforeNanos + cpuNanos * factor,
+        this.rivals,
+        process.cpu,
+      );
+      end += this.descheduledNanos;
+      this.rivals = 0;
+    }
     if (this.readCount > 0) end = this.readDisk(end);
     if (world.tracer !== undefined) world.tracer.effectNanos = end;
     for (let i = 0; i < sends; i++) {
@@ -373,6 +405,12 @@ export class StepEffects extends BaseEffects {
     for (let i = 0; i < timersSet; i++) {
       const key = timerKeys[i]!;
       const after = timerAfterNanos[i]!;
+      const workNanos = this.timerWorkNanos[i]!;
+      if (workNanos > 0) {
+        world.timers.arm(process, key, endNanos);
+        this.computations.push({ timer: world.timers.detach(process, key), workNanos, afterNanos: after });
+        continue;
+      }
       let at = Math.min(FOREVER, endNanos + after);
       if (after < 0) at = this.disk().syncDoneNanos(world.nowNanos, endNanos);
       if (after !== SYNC_ONLY) world.timers.arm(process, key, at, after === WHEN_SYNCED);
@@ -388,6 +426,9 @@ export class StepEffects extends BaseEffects {
       if (this.timerAfterNanos[i]! < 0) {
         this.timerAfterNanos[i] = SYNC_ONLY;
       } else {
+        // The work was reported, so it is still done.
+        this.workNanos += this.timerWorkNanos[i]!;
+        this.timerWorkNanos.copyWithin(i, i + 1, this.timersSet);
         this.timerKeys.copyWithin(i, i + 1, this.timersSet);
         this.timerAfterNanos.copyWithin(i, i + 1, this.timersSet);
         this.timersSet--;

@@ -59,6 +59,7 @@ const SHARED: Record<Exclude<keyof Process, keyof LazyProcess>, true> = {
   choices: true,
   cpu: true,
   idle: true,
+  quota: true,
   wakeSampler: true,
   jitterSampler: true,
   held: true,
@@ -116,6 +117,7 @@ export class LazyProcesses {
     const process = createProcess({ ...options, name }, address, host, this.seed, this.mode);
     Object.assign(process, { up, boots, speed, clock });
     for (const [i, thread] of process.threads.entries()) thread.countWith(sleeper.threads[i]!);
+    process.quota?.station.countWith(sleeper.quota!.station);
     return process;
   }
 }

@@ -3,6 +3,8 @@
 import { THREADS_MAX } from "../events/events.ts";
 import { TimerTable } from "../events/timer-table.ts";
 import type { Clock } from "../faults/clock.ts";
+import type { CoreSharing } from "../hosts/computing/core-sharing.ts";
+import { CpuQuota } from "../hosts/computing/cpu-quota.ts";
 import { Disk, type DiskProfile } from "../hosts/disk.ts";
 import type { WaitingJob } from "../hosts/job-queue.ts";
 import { Neighbours } from "../hosts/neighbours.ts";
@@ -31,8 +33,8 @@ export interface HostOptions {
   readonly siblingSlowdown?: number;
   /**
    * Gives each core its own run queue, as in Linux. A runnable thread takes the core that it last ran on if
-   * that is idle, or else the next idle one. If none is idle, it waits for its last core, even if another
-   * becomes idle first. Default: one queue for all cores.
+   * that is idle, or else the next idle one. If none is idle, it waits for its last core, and moves to
+   * another idle one only after 3 ms. Default: one queue for all cores.
    */
   readonly runQueues?: boolean;
   /**
@@ -128,6 +130,8 @@ export interface Host {
   readonly coldCachesNanos: Nanos;
   /** Undefined if the host has no noisy neighbours. @internal */
   readonly neighbours: Neighbours | undefined;
+  /** Undefined until the host has a computation or a throttled process. @internal */
+  sharing: CoreSharing | undefined;
   /** @internal */
   readonly nic: Nic;
   readonly disk: Disk | undefined;
@@ -173,6 +177,8 @@ export interface Process extends Endpoint {
   readonly cpu: RandomStream;
   /** The cost model's `idle`. @internal */
   readonly idle: IdleCosts | undefined;
+  /** Undefined if the process has no CPU limit. @internal */
+  readonly quota: CpuQuota | undefined;
   /** @internal */
   readonly wakeSampler: Sampler | undefined;
   /** @internal */
@@ -186,7 +192,7 @@ export interface Process extends Endpoint {
   clock: Clock | undefined;
   /** The inputs that have arrived during a pause, in order. @internal */
   readonly held: HeldInput[];
-  /** During a pause: the jobs that hold a thread and need a core. @internal */
+  /** While the process is paused or throttled: the jobs that hold a thread and need a core. @internal */
   readonly suspended: WaitingJob[];
   /** A counter that assigns timers to a pool's threads round-robin. @internal */
   timerTurn: number;
@@ -222,6 +228,7 @@ export function createHost(options: HostOptions, index: number, seed: string): H
       neighbourNoise === 0
         ? undefined
         : new Neighbours(neighbourNoise, streamFor(seed, `neighbours ${options.name}`)),
+    sharing: undefined,
     nic: createNic(options.bitsPerSecond ?? 0),
     disk:
       options.disk &&
@@ -281,6 +288,10 @@ export function createProcess(
     nic: host.nic,
     cpu: streamFor(seed, `cpu ${name}`),
     idle: costs?.idle && { ...costs.idle, leaveNanos: toNanos(costs.idle.leaveNanos) },
+    quota:
+      costs?.quotaCores === undefined
+        ? undefined
+        : new CpuQuota(costs.quotaCores, streamFor(seed, `quota ${name}`).uniform()),
     wakeSampler: options.wakeLatency && compile(options.wakeLatency),
     jitterSampler: options.cpuJitter && compile(options.cpuJitter),
     handOffNanos: options.handOffNanos ?? 0,

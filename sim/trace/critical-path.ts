@@ -35,6 +35,8 @@ export const PARTS = [
   "reading",
   "thread",
   "core",
+  /** The process has used up its CPU quota. */
+  "throttled",
   "wakeUp",
   "cpu",
   "diskRead",
@@ -94,6 +96,7 @@ const PART_FROM: readonly Part[] = [
 const SENT = MOMENTS.indexOf("sent");
 const RECEIVED = MOMENTS.indexOf("received");
 const ARRIVED = MOMENTS.indexOf("arrived");
+const ON_THREAD = MOMENTS.indexOf("onThread");
 const ON_CORE = MOMENTS.indexOf("onCore");
 const ENDED = MOMENTS.indexOf("ended");
 const ARRIVES: Readonly<Record<InputKind, Part>> = {
@@ -133,7 +136,10 @@ export function followPath(
     const free = joined ? freeFrom(tracer, next, id) : startNanos;
     for (let moment = ENDED - 1; moment >= ARRIVED; moment--) {
       const from = tracer.momentAt(id, moment);
-      if (!Number.isNaN(from)) take(id, PART_FROM[moment]!, Math.max(from, free));
+      if (Number.isNaN(from)) continue;
+      const throttledNanos = moment === ON_THREAD ? tracer.throttledNanosOf(id) : 0;
+      take(id, PART_FROM[moment]!, Math.max(from + throttledNanos, free));
+      take(id, "throttled", Math.max(from, free));
     }
     if (joined) {
       // The input may have arrived while the disk was already syncing earlier writes.
@@ -167,7 +173,7 @@ function beginOf(
   const { startNanos, begunNanos, begunBy, completedBy } = operation;
   if (begunBy !== completedBy || startNanos >= begunNanos) return operation;
   let step = tracer.stepBefore(completedBy);
-  while (tracer.has(step) && tracer.momentAt(step, ON_CORE) > startNanos) step = tracer.stepBefore(step);
+  while (tracer.has(step) && tracer.stepNanosOf(step) > startNanos) step = tracer.stepBefore(step);
   return { begunNanos: startNanos, begunBy: step };
 }
 

@@ -5,7 +5,7 @@
 
 import type { Address, TimerName } from "../machine.ts";
 import type { Nanos } from "../units.ts";
-import { type InputId, type InputKind, MOMENTS } from "./records.ts";
+import type { InputId, InputKind } from "./records.ts";
 import type { Tracer } from "./tracer.ts";
 
 /**
@@ -56,7 +56,6 @@ const NOWHERE: Section = { hops: [], to: 0 };
 const LOOKS_MAX = 200_000;
 /** The maximum depth of nested searches. */
 const DEPTH_MAX = 500;
-const ON_CORE = MOMENTS.indexOf("onCore");
 const ADDRESSES = 2 ** 24;
 
 /** The state that nested searches share. */
@@ -173,8 +172,7 @@ class Search {
         found = true;
         break;
       }
-      if (!tracer.has(id) || tracer.momentAt(id, ON_CORE) < this.sinceNanos || shared.looks++ > LOOKS_MAX)
-        break;
+      if (!tracer.has(id) || tracer.stepNanosOf(id) < this.sinceNanos || shared.looks++ > LOOKS_MAX) break;
       if (this.beginsAnother(id)) break;
       const key = this.keyOf(id, successor);
       const link = this.known.get(key) ?? this.viaDependency(id, successor, main);
@@ -309,7 +307,7 @@ class Search {
     const key = this.keyOf(id, answer);
     const known = shared.answers.get(key);
     if (known !== undefined || shared.answers.has(key)) return known;
-    const sinceNanos = tracer.momentAt(asked, ON_CORE);
+    const sinceNanos = tracer.stepNanosOf(asked);
     const within = new Search(tracer, dependencyOf, asked, sinceNanos, loose, shared);
     const hops = within.way(tracer.causeOf(id), this.successorAtCause(id, answer));
     const found = hops && [{ id, joined: false }, ...hops];
@@ -340,7 +338,7 @@ class Search {
   private *stepsBefore(id: InputId): Generator<InputId> {
     const { tracer, target, sinceNanos } = this;
     for (let step = tracer.stepBefore(id); tracer.has(step); step = tracer.stepBefore(step)) {
-      if (step !== target && tracer.momentAt(step, ON_CORE) < sinceNanos) return;
+      if (step !== target && tracer.stepNanosOf(step) < sinceNanos) return;
       yield step;
     }
   }

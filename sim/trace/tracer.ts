@@ -9,7 +9,7 @@
  * one check per step and per effect. The digest is the same with and without it.
  */
 
-import type { TimerEntry } from "../events/timer-entry.ts";
+import type { ComputationTimes, TimerEntry } from "../events/timer-entry.ts";
 import type { Address, OperationId, Outcome, Tagged, TimerName } from "../machine.ts";
 import { FOREVER, type Nanos, toNanos } from "../units.ts";
 import {
@@ -78,6 +78,10 @@ export class Tracer {
   private readonly integers: Int32Array;
   /** The correlation key of each message (`TraceOptions.keyOf`), or NaN. */
   private readonly keys: Float64Array;
+  /** When each step changed its process's state. That is `onCore`, unless the step was preempted. */
+  private readonly stepTimes: Float64Array;
+  /** The part of each input's time between `onThread` and `onCore` in which its process was throttled. */
+  private readonly throttledTimes: Float64Array;
   private recording: boolean;
   /** The ID of each message, by its slot in the event queue. */
   private bySlot = new Int32Array(1_024);
@@ -96,6 +100,8 @@ export class Tracer {
     this.moments = new Float64Array(this.capacity * M);
     this.integers = new Int32Array(this.capacity * INTEGERS);
     this.keys = new Float64Array(this.capacity);
+    this.stepTimes = new Float64Array(this.capacity);
+    this.throttledTimes = new Float64Array(this.capacity);
     this.recording = fromNanos <= 0;
   }
 
@@ -140,6 +146,14 @@ export class Tracer {
   /** Returns the correlation key of an input, or NaN. */
   keyOf(id: InputId): number {
     return this.keys[this.at(id)]!;
+  }
+  /** Returns when an input's step ran, or NaN. It never decreases from one step to the next. @internal */
+  stepNanosOf(id: InputId): number {
+    return this.stepTimes[this.at(id)]!;
+  }
+  /** @internal */
+  throttledNanosOf(id: InputId): Nanos {
+    return this.throttledTimes[this.at(id)]!;
   }
   /** Returns the previous step of the same process, or 0 if none is recorded. */
   stepBefore(id: InputId): InputId {
@@ -286,6 +300,7 @@ export class Tracer {
     this.effectNanos = nowNanos;
     this.current = this.has(id) ? id : 0;
     if (this.current === 0) return;
+    this.stepTimes[this.at(id)] = nowNanos;
     this.set(id, ON_CORE, nowNanos);
     this.set(id, STARTED, startsNanos);
     const at = this.at(id) * INTEGERS;
@@ -294,6 +309,36 @@ export class Tracer {
     this.integers[at + SERVER] = server;
     this.integers[at + BEFORE] = this.latest[process] ?? 0;
     this.latest[process] = id;
+  }
+
+  /** Records that an input has its thread, but waits this long for its process's quota. @internal */
+  throttles(id: InputId, nanos: Nanos): void {
+    if (this.has(id)) this.throttledTimes[this.at(id)]! += nanos;
+  }
+
+  /**
+   * Records the computation that the running step's timer waited for. Its waits and its CPU time were
+   * interleaved, and are recorded as if all waits had come first. @internal
+   */
+  computed({ cpuNanos, threadWaitNanos, throttledNanos, pausedNanos }: ComputationTimes): void {
+    const id = this.current;
+    if (id === 0) return;
+    const arrived = this.momentAt(id, ARRIVED);
+    // A timer that was set before the trace began has a record only from the end of its computation.
+    const onCore = Math.max(arrived, this.momentAt(id, ON_CORE) - toNanos(cpuNanos));
+    const reached = Math.min(onCore, arrived + toNanos(pausedNanos));
+    this.set(id, REACHED, reached);
+    this.set(id, ON_THREAD, Math.min(onCore, reached + toNanos(threadWaitNanos)));
+    this.set(id, STARTED, onCore + this.momentAt(id, STARTED) - this.momentAt(id, ON_CORE));
+    this.set(id, ON_CORE, onCore);
+    this.throttles(id, toNanos(throttledNanos));
+  }
+
+  /** Records that the running step lost its core for this long, as if that had happened before it began. @internal */
+  descheduled(nanos: Nanos): void {
+    const id = this.current;
+    if (id === 0 || nanos === 0) return;
+    for (const moment of [ON_CORE, STARTED]) this.set(id, moment, this.momentAt(id, moment) + nanos);
   }
 
   /** Records the end of the running step. @internal */
@@ -382,6 +427,8 @@ export class Tracer {
     integers[at + SERVER] = -1;
     integers[at + BEFORE] = 0;
     this.keys[this.at(id)] = Number.NaN;
+    this.stepTimes[this.at(id)] = Number.NaN;
+    this.throttledTimes[this.at(id)] = 0;
     const first = this.at(id) * M;
     moments.fill(Number.NaN, first, first + M);
     moments[first + SENT] = sentNanos;

@@ -111,6 +111,7 @@ export const HOST: ExecutionHost<FrontEndState> = {
   caller: (state) => state,
   nextRun: (state) => state.nextExchange++,
   isSequential: () => false,
+  hasOneCorePerCall: ({ config }) => config.hasOneCorePerCall === true,
   place: ({ config }) => config.runtimes[0]?.address ?? 0,
 };
 

@@ -54,6 +54,8 @@ export interface FrontEndConfig {
   readonly callsPerCollection?: number;
   /** Whether separate I/O threads read requests and write responses. */
   readonly handsOver?: boolean;
+  /** See `ExecutionHost.hasOneCorePerCall`. */
+  readonly hasOneCorePerCall?: boolean;
   /** The delay before a broken connection is reopened. Default: `RECONNECT_NANOS`. */
   readonly reconnectWaitNanos?: Nanos;
 }

@@ -13,7 +13,7 @@ import { recordCalls } from "./call-history.ts";
 import { type HostFeatures, measurableOperations, requestOperations } from "./measured-operations.ts";
 import { serviceScalingSteps } from "./scaling-steps.ts";
 import type { ApplicationScenario } from "./scenario.ts";
-import { coreWaitWarnings, extrapolationWarning } from "./warnings.ts";
+import { extrapolationWarning } from "./warnings.ts";
 
 export interface HostingSystem extends HostFeatures {
   /** The system's own CPU costs, in addition to those of applications. */
@@ -28,7 +28,6 @@ type SharedMembers = Pick<
   | "countedOperations"
   | "constants"
   | "scaling"
-  | "coreWaitWarnings"
   | "scalingSteps"
   | "extrapolation"
   | "runsUserCode"
@@ -96,7 +95,6 @@ export function hostsApplications(host: HostingSystem): SharedMembers {
     scaling: HOST_SCALING,
     scalingSteps: serviceScalingSteps,
     extrapolation: ({ application }, perSecond) => extrapolationWarning(application, perSecond),
-    coreWaitWarnings,
     runsUserCode,
     runsAsyncCode: ({ application }) => hasAsyncFunctions(application),
     progressDefault,

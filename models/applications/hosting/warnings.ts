@@ -1,8 +1,6 @@
 /** Warnings about the results of an application, on every runtime. */
 
-import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { Application } from "../application.ts";
-import type { ApplicationScenario } from "./scenario.ts";
 
 /** Names the one timeout that applies without being written in a step or a workload. */
 export function callTimeoutWarnings(counters: ReadonlyMap<string, number>): string[] {
@@ -11,22 +9,6 @@ export function callTimeoutWarnings(counters: ReadonlyMap<string, number>): stri
   if (calls === 0) return [];
   return [
     `nightcore.callTimeout expired for ${calls} ${calls === 1 ? "call" : "calls"}. An abandoned call keeps running if it has started. Set nightcore.callTimeout to 0s for no timeout.`,
-  ];
-}
-
-/**
- * The run queues were calibrated on steps of microseconds. A real scheduler would preempt or migrate a thread
- * that waits for milliseconds.
- */
-export function coreWaitWarnings(
-  { application, cluster }: ApplicationScenario,
-  station: string,
-  waitNanos: Nanos,
-): string[] {
-  const hasCpuSteps = application.methods.some(({ code }) => code.some(({ op }) => op === "cpu"));
-  if (!cluster.runQueues || !hasCpuSteps || waitNanos < MILLISECOND) return [];
-  return [
-    `Steps waited ${(waitNanos / MILLISECOND).toFixed(1)} ms on average for ${station}. The model neither preempts a cpu step nor moves a waiting thread to an idle core, so this result may be much too pessimistic. Compare it with --set cluster.runQueues=off.`,
   ];
 }
 

@@ -223,7 +223,6 @@ function addNode(
       costs: withinCores(
         workerCosts(costs, settings, language, applicationNanos(applicationCosts, language)),
         spec,
-        threads,
       ),
       pools: [{ name: "handlers", threads, shared: true }],
     };

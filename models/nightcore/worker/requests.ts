@@ -125,6 +125,7 @@ export const HOST: ExecutionHost<WorkerState> = {
   caller: (state) => state,
   nextRun: (state) => state.nextExchange++,
   isSequential: ({ language }) => language === "cpp",
+  hasOneCorePerCall: () => false,
   place: ({ config }) => config.engine,
 };
 

@@ -65,13 +65,14 @@ const COSTS = objectOf<CostModel>("an object of functions, such as { receiveNano
   sizeBytes: cost(nonNegative("a non-negative number of bytes")),
   skipsReader: cost(finished("true or false")),
   pool: cost(optional(nonNegative("the index of a thread pool"))),
+  quotaCores: optional(numeric(number)),
   idle: optional(
     whenUsed(
       objectOf<IdleCosts>("an object with leaveNanos and wakeNanos", {
         leaveNanos: numeric(nanos),
         wakeNanos: numeric(nanos),
         shared: flag,
-        yields: flag,
+        preemptNanos: optional(numeric(nanos)),
       }),
     ),
   ),

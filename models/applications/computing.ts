@@ -1,0 +1,33 @@
+/**
+ * Long work of application code. A kernel step is atomic and keeps its core, so the code hands long work to the
+ * host's scheduler as a computation, and continues in a later step (docs/models/services.md).
+ */
+
+import type { Nanos } from "../../sim/units.ts";
+import type { ExecutionHost } from "./execution-host.ts";
+import type { CodeEffects, Execution } from "./tasks.ts";
+
+/** Returns the CPU time of the work that the step has reported. It is 0 without a cost model. */
+export const workOf = (out: CodeEffects): Nanos => out.workNanos ?? 0;
+
+/** Whether a task's work is too long for a step that already has the work of its sibling branches. */
+export const isLong = (out: CodeEffects, nanos: Nanos, siblingsNanos: Nanos = 0): boolean =>
+  nanos > 0 && out.needsComputation!(nanos + siblingsNanos);
+
+/** Turns work that the step has reported into a computation, and resumes the task when that has ended. */
+export function compute<Context>(
+  execution: Execution,
+  task: number,
+  nanos: Nanos,
+  host: ExecutionHost<Context>,
+  context: Context,
+  out: CodeEffects,
+): void {
+  let waitNanos = 0;
+  if (host.hasOneCorePerCall(context)) {
+    waitNanos = Math.max(0, (execution.computesUntilNanos ?? 0) - out.now);
+    execution.computesUntilNanos = out.now + waitNanos + nanos * (out.slowdown ?? 1);
+  }
+  host.sleep(context, execution, task, waitNanos, out);
+  out.computeBeforeTimer!(nanos);
+}

@@ -1,0 +1,41 @@
+/**
+ * The effects of Linux's time slices on steps, which the kernel does not slice (docs/reference/kernel.md).
+ *
+ * Hot code, guarded by `npm run bench -- --only boki`.
+ */
+
+import type { Process } from "../processes/process.ts";
+import type { RandomStream } from "../random/streams.ts";
+import { MICROSECOND, MILLISECOND, type Nanos, toNanos } from "../units.ts";
+
+/**
+ * Linux's default time slice. A job that has waited this long for its core moves to an idle one, and no spinning
+ * thread overtakes it.
+ */
+export const SLICE_NANOS: Nanos = 3 * MILLISECOND;
+
+/** Linux would rarely preempt work up to this length, so it stays in its step, where it costs no events. */
+const STEP_WORK_NANOS_MAX: Nanos = 250 * MICROSECOND;
+
+/**
+ * Whether work must share the cores as a computation. A thread that wakes usually preempts one that has run for
+ * long, so work of up to a slice stays in its step while long computations take all cores.
+ */
+export function needsComputation({ host }: Process, workNanos: Nanos, nowNanos: Nanos): boolean {
+  if (workNanos <= STEP_WORK_NANOS_MAX) return false;
+  return workNanos > SLICE_NANOS || host.sharing?.isTakenByLong(nowNanos) !== true;
+}
+
+/** One short step in this many fails to preempt a computation. It is fitted to the recording in data/scheduler/. */
+const STEPS_PER_WAIT = 3;
+
+/**
+ * Samples how long a step of `cpuNanos` is off its core, on a host where each core has `rivals` other runnable
+ * threads. Most short steps run immediately, and the others wait for a turn of each rival. The mean is the delay
+ * under equal shares, so that splitting work into short steps gains nothing.
+ */
+export function descheduledNanos(cpuNanos: Nanos, rivals: number, stream: RandomStream): Nanos {
+  if (cpuNanos === 0) return 0;
+  const turnNanos = Math.min(SLICE_NANOS, STEPS_PER_WAIT * cpuNanos);
+  return toNanos(Math.floor(cpuNanos / turnNanos + stream.uniform()) * rivals * turnNanos);
+}
