@@ -174,8 +174,8 @@ export interface Effects<Message extends Tagged = Tagged, Timer extends TimerVal
   work(kind: string, amount: number): void;
   /** The nominal CPU time of the work that this step has reported so far. Absent without a cost model. @internal */
   readonly workNanos?: Nanos;
-  /** Whether this much work should be a computation instead of a part of this step. @internal */
-  needsComputation?(nanos: Nanos): boolean;
+  /** Whether the host would run this much work ahead of its computations, as a part of this step. @internal */
+  runsAhead?(nanos: Nanos): boolean;
   /**
    * Moves `nanos` of the reported work out of this step and into a computation, which the host can preempt. The
    * computation begins when the timer that this step set last would expire, and the timer expires when the

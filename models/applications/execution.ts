@@ -26,7 +26,7 @@ import {
   variableOf,
 } from "./application.ts";
 import { beginAttempt, nextBackoff } from "./call-policy.ts";
-import { compute, isLong, workOf } from "./computing.ts";
+import { compute, isLong, type WorkSource, workOf } from "./computing.ts";
 import { CPU_TIME } from "./costs.ts";
 import type { ExecutionHost, HostTimer } from "./execution-host.ts";
 import type { CallInput } from "./messages.ts";
@@ -88,10 +88,11 @@ export function advance<Context>(
 ): boolean {
   const at = execution.tasks[task]!;
   const earlierNanos = workOf(out);
+  let source: WorkSource = "work";
   for (;;) {
     const step = code[at.pc]!;
     const nanos = workOf(out) - earlierNanos;
-    if (nanos > 0 && IS_LOCAL[step.op] === undefined && isLong(out, nanos, siblingsNanos)) {
+    if (nanos > 0 && IS_LOCAL[step.op] === undefined && isLong(nanos + siblingsNanos, source, out)) {
       at.isComputing = true;
       compute(execution, task, nanos, host, context, out);
       return false;
@@ -102,6 +103,7 @@ export function advance<Context>(
         at.pc++;
         break;
       case "cpu":
+        source = "cpu";
         out.work(CPU_TIME, nanosOf(step.time, execution.variables, out));
         at.pc++;
         break;

@@ -6,7 +6,7 @@ import { handleLocally } from "../boki/client/log-client.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
 import { guess } from "../system/user-code/suggestion.ts";
 import { expectNumbers, userCodeError } from "../system/user-code/user-code-error.ts";
-import { compute, isLong, workOf } from "./computing.ts";
+import { compute, isLong, type WorkSource, workOf } from "./computing.ts";
 import { COMMANDS, CPU_TIME, WORKS } from "./costs.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import type { CodeEffects, Execution, ProgramStep } from "./tasks.ts";
@@ -96,10 +96,10 @@ export function issueRequest<Context>(
       if (!(request.work in WORKS))
         throw userCodeError(`${program} uses the unknown kind of work ${request.work}`);
       out.work(request.work, request.amount);
-      return afterWork(place, task);
+      return afterWork(place, task, "work");
     case "cpu":
       out.work(CPU_TIME, request.nanos);
-      return afterWork(place, task);
+      return afterWork(place, task, "cpu");
     case "now":
       return clock(out);
     case "measured":
@@ -115,10 +115,10 @@ export function issueRequest<Context>(
 }
 
 /** Returns the result of a request for work, unless the task's work has become long enough to be a computation. */
-function afterWork<Context>(place: ProgramSite<Context>, task: number): RequestResult | undefined {
+function afterWork<Context>(place: ProgramSite<Context>, task: number, source: WorkSource): RequestResult | undefined {
   const { execution, host, context, out, earlierNanos } = place;
   const nanos = workOf(out) - earlierNanos;
-  if (!isLong(out, nanos)) return DONE;
+  if (!isLong(nanos, source, out)) return DONE;
   compute(execution, task, nanos, host, context, out);
   return undefined;
 }

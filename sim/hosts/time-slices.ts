@@ -6,7 +6,7 @@
 
 import type { Process } from "../processes/process.ts";
 import type { RandomStream } from "../random/streams.ts";
-import { MICROSECOND, MILLISECOND, type Nanos, toNanos } from "../units.ts";
+import { MILLISECOND, type Nanos, toNanos } from "../units.ts";
 
 /**
  * Linux's default time slice. A job that has waited this long for its core moves to an idle one, and no spinning
@@ -14,16 +14,12 @@ import { MICROSECOND, MILLISECOND, type Nanos, toNanos } from "../units.ts";
  */
 export const SLICE_NANOS: Nanos = 3 * MILLISECOND;
 
-/** Linux would rarely preempt work up to this length, so it stays in its step, where it costs no events. */
-const STEP_WORK_NANOS_MAX: Nanos = 250 * MICROSECOND;
-
 /**
- * Whether work must share the cores as a computation. A thread that wakes usually preempts one that has run for
- * long, so work of up to a slice stays in its step while long computations take all cores.
+ * Whether work should stay in its step, which runs ahead of computations. A thread that wakes usually preempts one
+ * that has run for long, so this holds for work of up to a slice while long computations take all cores.
  */
-export function needsComputation({ host }: Process, workNanos: Nanos, nowNanos: Nanos): boolean {
-  if (workNanos <= STEP_WORK_NANOS_MAX) return false;
-  return workNanos > SLICE_NANOS || host.sharing?.isTakenByLong(nowNanos) !== true;
+export function runsAhead({ host }: Process, workNanos: Nanos, nowNanos: Nanos): boolean {
+  return workNanos <= SLICE_NANOS && host.sharing?.isTakenByLong(nowNanos) === true;
 }
 
 /** One short step in this many fails to preempt a computation. It is fitted to the recording in data/scheduler/. */

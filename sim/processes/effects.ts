@@ -13,7 +13,7 @@ import { momentOf, readingAt, trueLength } from "../faults/clock.ts";
 import type { Requested } from "../hosts/computing/computations.ts";
 import type { Disk } from "../hosts/disk.ts";
 import type { Outbox } from "../hosts/outbox.ts";
-import { descheduledNanos, needsComputation } from "../hosts/time-slices.ts";
+import { descheduledNanos, runsAhead } from "../hosts/time-slices.ts";
 import type {
   Address,
   Effects,
@@ -323,8 +323,8 @@ export class StepEffects extends BaseEffects {
     this.timerWorkNanos[i] = 0;
   }
 
-  needsComputation(nanos: Nanos): boolean {
-    return needsComputation(this.process, nanos, this.world.nowNanos);
+  runsAhead(nanos: Nanos): boolean {
+    return runsAhead(this.process, nanos, this.world.nowNanos);
   }
 
   computeBeforeTimer(nanos: Nanos): void {
