@@ -669,7 +669,7 @@ export class Simulation {
       const process = standInFor(each);
       if (process === before) continue;
       for (const thread of process.threads) thread.resetCounts(now);
-      process.quota?.station.resetCounts(now);
+      process.quota?.resetCounts(now);
       before = process;
     }
     for (const { cores, nic, disk } of this.hosts) {

@@ -10,7 +10,7 @@ import { type Nanos, SECOND } from "../../sim/units.ts";
 export interface StationRow {
   readonly station: string;
   readonly role: string;
-  readonly kind: "threads" | "cores" | "quota" | "disk" | "nic";
+  readonly kind: "threads" | "cores" | "disk" | "nic";
   readonly servers: number;
   readonly utilisation: number;
   readonly queueLength: number;

@@ -66,7 +66,7 @@ export interface StationResult {
   readonly station: string;
   /** The role of the process, such as `storage`. */
   readonly role: string;
-  readonly kind: "threads" | "cores" | "quota" | "disk" | "nic";
+  readonly kind: "threads" | "cores" | "disk" | "nic";
   readonly servers: number;
   /** The fraction of time that its servers were busy, from 0 to 1. */
   readonly utilisation: Estimate;

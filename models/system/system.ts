@@ -147,7 +147,7 @@ export interface Constants {
   readonly sections: Readonly<Record<string, Settings>>;
 }
 
-export type StationKind = "threads" | "cores" | "quota" | "disk" | "nic";
+export type StationKind = "threads" | "cores" | "disk" | "nic";
 
 /** Paths of scenario fields, as `--set` takes them. Each list has the most direct remedy first. */
 export interface Scaling {

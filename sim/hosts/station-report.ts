@@ -5,33 +5,32 @@ import type { Address } from "../machine.ts";
 import { standInFor } from "../processes/lazy-processes.ts";
 import type { Host, Process } from "../processes/process.ts";
 import { type Nanos, SECOND } from "../units.ts";
+import type { CpuQuota, QuotaCounts } from "./computing/cpu-quota.ts";
 import type { Station, StationCounts } from "./station.ts";
 
 /**
- * The counters of a thread pool, a host's cores or a process's CPU limit since the end of the warm-up. `stationMeans` converts
+ * The counters of a thread pool or of a host's cores since the end of the warm-up. `stationMeans` converts
  * them to means.
  */
 export interface StationRow {
-  /** `process/pool`, `host/cores` or `process/cpu limit`. */
+  /** `process/pool`, or `host/cores`. */
   readonly station: string;
   readonly role: string;
-  /**
-   * A `quota` is a CPU limit. Its utilisation is the fraction of the limit in use, and its mean queue length is the
-   * fraction of time for which the process is throttled.
-   */
-  readonly kind: "threads" | "cores" | "quota";
+  readonly kind: "threads" | "cores";
   /** The number of servers. For a shared pool, its parallelism at the end of the run. */
   readonly servers: number;
   /** The total service time that was available: the integral of the number of servers over time. */
   readonly capacityNanos: number;
   readonly counts: StationCounts;
+  /** Only for the first pool of a process with a CPU limit. @internal */
+  readonly quota?: QuotaCounts;
 }
 
 /** The utilisation and queueing of a station in each interval (`SimulationOptions.seriesIntervalNanos`). */
 export interface SeriesOfStation {
   readonly station: string;
   readonly role: string;
-  /** The utilisation in each interval, averaged over the servers. */
+  /** The utilisation in each interval, averaged over the servers, or that of the CPU limit if it is higher. */
   readonly busyShare: number[];
   /**
    * The total waiting time of jobs in each interval. Divided by the interval, it is the mean queue length.
@@ -49,6 +48,8 @@ interface Servers {
   readonly stations: readonly Station[];
   /** Whether this is a shared pool, whose process sets how many threads may run concurrently. */
   readonly isShared: boolean;
+  /** The process's CPU limit, if it has one and this is its first pool. */
+  readonly quota?: CpuQuota | undefined;
   /** Undefined until the station has done any work. */
   followed: SeriesState | undefined;
 }
@@ -61,7 +62,7 @@ const FIRST_HOST = 2 ** 52;
 
 function serversOf(process: Process): Servers[] {
   const { address, name, role, pools, threads, poolStart, poolStations, quota } = process;
-  const all = pools.map((pool, index): Servers => {
+  return pools.map((pool, index) => {
     const start = poolStart[index]!;
     return {
       sortKey: address * THREADS_MAX + index,
@@ -70,14 +71,10 @@ function serversOf(process: Process): Servers[] {
       kind: "threads",
       stations: pools.length === 1 ? threads : threads.slice(start, start + poolStations[index]!),
       isShared: pool.shared === true && pool.threads > 1,
+      quota: index === 0 ? quota : undefined,
       followed: undefined,
     };
   });
-  if (quota === undefined) return all;
-  const sortKey = address * THREADS_MAX + pools.length;
-  const stations = [quota.station];
-  const station = `${name}/cpu limit`;
-  return [...all, { sortKey, station, role, kind: "quota", stations, isShared: false, followed: undefined }];
 }
 
 const serversIn = (stations: readonly Station[]): number =>
@@ -118,6 +115,7 @@ interface SeriesState {
   readonly queueAreaNanos: number[];
   busyBefore: number;
   areaBefore: number;
+  quotaBusyBefore: number;
   /** Used only for a shared pool. Other capacities follow from the elapsed time. */
   capacityBefore: number;
 }
@@ -222,7 +220,7 @@ export class StationReport {
   /** Yields each station's counters since the end of the warm-up. A pool is summed over its threads. */
   *rows(nowNanos: Nanos, isPooled?: IsPooled): Generator<readonly [StationRow, count: number]> {
     this.countComputations(nowNanos);
-    for (const [{ station, role, kind, stations, isShared }, count] of this.all(isPooled)) {
+    for (const [{ station, role, kind, stations, isShared, quota }, count] of this.all(isPooled)) {
       const row = {
         station,
         role,
@@ -230,6 +228,7 @@ export class StationReport {
         servers: isShared ? stations[0]!.parallelism : serversIn(stations),
         capacityNanos: capacityOf(stations, nowNanos),
         counts: sumCounts(stations.map((each) => each.counts(nowNanos))),
+        ...(quota !== undefined && { quota: quota.counts(nowNanos) }),
       };
       yield [row, count];
     }
@@ -248,8 +247,8 @@ export class StationReport {
     const { closedAtNanos, intervals } = this;
     this.countComputations(nowNanos);
     for (const servers of this.active) {
-      const { stations, isShared } = servers;
-      if (!isShared && isQuiet(stations, closedAtNanos, servers.followed?.areaBefore ?? 0)) {
+      const { stations, isShared, quota } = servers;
+      if (!isShared && quota === undefined && isQuiet(stations, closedAtNanos, servers.followed?.areaBefore ?? 0)) {
         this.rest(servers);
         continue;
       }
@@ -259,7 +258,11 @@ export class StationReport {
         ? capacityOf(stations, nowNanos) - followed.capacityBefore
         : serversIn(stations) * (nowNanos - closedAtNanos);
       fillUp(followed, intervals);
-      followed.busyShare.push((busyNanos - followed.busyBefore) / capacityNanos);
+      const quotaBusyNanos = quota?.counts(nowNanos).busyNanos ?? 0;
+      const quotaShare = (quotaBusyNanos - followed.quotaBusyBefore) / (nowNanos - closedAtNanos);
+      const share = (busyNanos - followed.busyBefore) / capacityNanos;
+      followed.busyShare.push(quota === undefined ? share : Math.max(share, quotaShare));
+      followed.quotaBusyBefore = quotaBusyNanos;
       followed.queueAreaNanos.push(queueAreaNanos - followed.areaBefore);
       followed.busyBefore = busyNanos;
       followed.areaBefore = queueAreaNanos;
@@ -279,12 +282,13 @@ export class StationReport {
   beforeReset(nowNanos: Nanos): void {
     this.countComputations(nowNanos);
     for (const servers of this.discover()) {
-      const { stations, isShared } = servers;
+      const { stations, isShared, quota } = servers;
       if (!isShared && servers.followed === undefined && isQuiet(stations, 0, 0)) continue;
       const followed = follow(servers);
       const { busyNanos, queueAreaNanos } = sumCounts(stations.map((each) => each.counts(nowNanos)));
       followed.busyBefore -= busyNanos;
       followed.areaBefore -= queueAreaNanos;
+      followed.quotaBusyBefore -= quota?.counts(nowNanos).busyNanos ?? 0;
       followed.capacityBefore -= isShared ? capacityOf(stations, nowNanos) : 0;
     }
   }
@@ -319,6 +323,7 @@ function follow(servers: Servers): SeriesState {
     queueAreaNanos: [],
     busyBefore: 0,
     areaBefore: 0,
+    quotaBusyBefore: 0,
     capacityBefore: 0,
   };
   return servers.followed;

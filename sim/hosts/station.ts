@@ -352,11 +352,6 @@ export class Station {
     this.sharedUntilNanos = untilNanos;
   }
 
-  /** Counts a job that occupies no server. */
-  countJob(): void {
-    this.words[this.at + JOBS]!++;
-  }
-
   private notifyActive(): void {
     const { onNextJob } = this;
     this.onNextJob = undefined;

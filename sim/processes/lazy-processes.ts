@@ -117,7 +117,6 @@ export class LazyProcesses {
     const process = createProcess({ ...options, name }, address, host, this.seed, this.mode);
     Object.assign(process, { up, boots, speed, clock });
     for (const [i, thread] of process.threads.entries()) thread.countWith(sleeper.threads[i]!);
-    process.quota?.station.countWith(sleeper.quota!.station);
     return process;
   }
 }

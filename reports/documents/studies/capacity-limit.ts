@@ -80,13 +80,7 @@ function conditionText({ expression, operation, value, place }: BrokenCondition)
   return `${expression} fails${isNamed ? "" : ` for ${operation}`} (${formatMeasured({ expression, measured: value, held: false })})`;
 }
 
-const UNITS = {
-  threads: "thread",
-  cores: "core",
-  quota: "CPU limit",
-  disk: "disk",
-  nic: "network interface",
-} as const;
+const UNITS = { threads: "thread", cores: "core", disk: "disk", nic: "network interface" } as const;
 
 const serversText = ({ kind, servers }: BusyStation): string =>
   `${formatCount(servers)} ${UNITS[kind]}${servers === 1 ? "" : "s"}`;

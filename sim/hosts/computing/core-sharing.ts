@@ -201,11 +201,10 @@ export class CoreSharing {
     const used = Math.round(threads * coreShare);
     this.cores.countShare(used, threads - used, nanos, untilNanos);
     for (const lane of this.state.lanes) {
-      if (lane.state !== "running") continue;
+      if (lane.state === "paused") continue;
       const busy = lane.threads * coreShare;
       this.poolOf(lane).countShare(busy, lane.timers.length - lane.threads, nanos, untilNanos);
-      const { quota } = this.processes[lane.address]!;
-      quota?.station.countShare(busy / quota.cores, 0, nanos, untilNanos);
+      this.processes[lane.address]!.quota?.count(busy * nanos, untilNanos - nanos);
     }
   }
 }

@@ -4,30 +4,32 @@
  */
 
 import { FOREVER, MILLISECOND, type Nanos } from "../../units.ts";
-import { Station } from "../station.ts";
 
 const PERIOD_NANOS: Nanos = 100 * MILLISECOND;
 /** Amounts of CPU time are fractional, so a smaller remainder is a rounding error. */
 export const ROUNDING_NANOS = 0.5;
 
-interface SavedQuota {
-  readonly periodEndNanos: Nanos;
-  readonly usedNanos: number;
-  readonly station: object;
+/** The counters of a CPU limit since they were last reset. */
+export interface QuotaCounts {
+  /** The time that the work would have taken at exactly the limit. Bursts therefore never make it exceed the window. */
+  readonly busyNanos: number;
+  /** The time for which the process had work but no quota. */
+  readonly throttledNanos: number;
 }
 
 /** Time must not decrease between calls. @internal */
 export class CpuQuota {
-  /**
-   * The counters for reports. The utilisation is the fraction of the limit in use. One job is queued while the
-   * process has throttled work, so the mean queue length is the fraction of time for which it is throttled.
-   */
-  readonly station = new Station(1);
-  readonly cores: number;
+  private readonly cores: number;
   private readonly quotaNanos: number;
   private periodEndNanos: Nanos;
   /** A step is not interrupted, so this can exceed the quota. The excess counts against later periods. */
   private usedNanos = 0;
+  /** Since when work has waited for the next period, or undefined if none waits. */
+  private awaitedSinceNanos: Nanos | undefined = undefined;
+  private throttledNanos = 0;
+  /** The counted work, and when it would all be done, at exactly the limit. */
+  private busyNanos = 0;
+  private busyUntilNanos = 0;
 
   /** `phase`, from 0 to 1, keeps the periods of different processes from ending together. */
   constructor(cores: number, phase: number) {
@@ -57,8 +59,7 @@ export class CpuQuota {
   chargeStep(cpuNanos: Nanos, nowNanos: Nanos): void {
     this.enterPeriodOf(nowNanos);
     this.usedNanos += cpuNanos;
-    this.station.countJob();
-    this.station.countShare(cpuNanos / this.cores, 0, 1, nowNanos);
+    this.count(cpuNanos, nowNanos);
   }
 
   /** Charges the steady use of `cores` over an interval, which must end by `usedUpAtNanos`. */
@@ -78,22 +79,38 @@ export class CpuQuota {
 
   /** Whether work waits for the next period. */
   get isAwaited(): boolean {
-    return this.station.waiting > 0;
+    return this.awaitedSinceNanos !== undefined;
   }
 
   setAwaited(isAwaited: boolean, nowNanos: Nanos): void {
-    if (isAwaited) this.station.enqueue(0, 0, 0, nowNanos, undefined);
-    else this.station.dequeue(this.station.nextQueue(0), 0, nowNanos);
+    this.throttledNanos = this.counts(nowNanos).throttledNanos;
+    this.awaitedSinceNanos = isAwaited ? nowNanos : undefined;
   }
 
-  save(): SavedQuota {
-    return { periodEndNanos: this.periodEndNanos, usedNanos: this.usedNanos, station: this.station.save() };
+  /** Counts CPU time that the process uses from `fromNanos` on. */
+  count(cpuNanos: number, fromNanos: Nanos): void {
+    this.busyNanos += cpuNanos / this.cores;
+    this.busyUntilNanos = Math.max(this.busyUntilNanos, fromNanos) + cpuNanos / this.cores;
+  }
+
+  counts(nowNanos: Nanos): QuotaCounts {
+    return {
+      busyNanos: this.busyNanos - Math.max(0, this.busyUntilNanos - nowNanos),
+      throttledNanos: this.throttledNanos + nowNanos - (this.awaitedSinceNanos ?? nowNanos),
+    };
+  }
+
+  resetCounts(nowNanos: Nanos): void {
+    const { busyNanos, throttledNanos } = this.counts(nowNanos);
+    this.busyNanos -= busyNanos;
+    this.throttledNanos -= throttledNanos;
+  }
+
+  save(): object {
+    return { ...this };
   }
 
   restore(saved: object): void {
-    const { periodEndNanos, usedNanos, station } = saved as SavedQuota;
-    this.periodEndNanos = periodEndNanos;
-    this.usedNanos = usedNanos;
-    this.station.restore(station);
+    Object.assign(this, saved);
   }
 }
