@@ -62,7 +62,7 @@ const SLOW = [
   "test/scenarios/{fault-scenarios,stack,stack-profiles}.test.ts",
   "test/scenarios/systems/runtime/services/*.test.ts",
   "test/sim/hosts/queueing.test.ts",
-  "test/validation/accuracy.test.ts",
+  "test/validation/{accuracy,scheduler}.test.ts",
   "test/experiments/import/{behaviour,fit}.test.ts",
 ];
 

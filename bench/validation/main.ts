@@ -19,6 +19,7 @@ import { errorChart } from "./chart.ts";
 import { summaryTable, updatePage } from "./page.ts";
 import { type Point, pointsOf } from "./points.ts";
 import { measuredScenarios, resultOf } from "./runs.ts";
+import { compareWithLinux } from "./scheduler.ts";
 
 const PAGE = "docs/results/validation.md";
 const CHART = "docs/images/validation.svg";
@@ -38,6 +39,6 @@ for (const [index, scenario] of scenarios.entries()) {
   points.push(...pointsOf(await resultOf(scenario, options)));
 }
 
-await writeAtomically(join(ROOT, PAGE), updatePage(read(PAGE), points));
+await writeAtomically(join(ROOT, PAGE), updatePage(read(PAGE), points, compareWithLinux()));
 await writeAtomically(join(ROOT, CHART), await chartSvg(errorChart(points)));
 console.log(`${summaryTable(points)}\n\nWrote ${PAGE} and ${CHART}.`);

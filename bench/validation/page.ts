@@ -5,13 +5,15 @@ import type { MeasurementResult } from "../../experiments/run/result.ts";
 import { isClose } from "../../reports/documents/run/measurements.ts";
 import { MILLISECOND } from "../../sim/units.ts";
 import { formatError, GROUPS, isAccurate, METRICS, type Point, type PointSet, SETS } from "./points.ts";
+import { CLOSE_FACTOR, type ComparedClass, factorsOf } from "./scheduler.ts";
 
-export function updatePage(page: string, points: readonly Point[]): string {
+export function updatePage(page: string, points: readonly Point[], linux: readonly ComparedClass[]): string {
   const tables: Readonly<Record<string, () => string>> = {
     summary: () => summaryTable(points),
     validation: () => pointTable(points, "validation"),
     calibration: () => pointTable(points, "calibration"),
     speedups: () => speedupTable(points),
+    scheduler: () => schedulerTable(linux),
   };
   return fillTables(page, tables);
 }
@@ -65,6 +67,22 @@ function pointTable(points: readonly Point[], set: PointSet): string {
     );
   const latencyHeads = METRICS.flatMap((metric) => [`measured ${metric}`, `simulated ${metric}`, "error"]);
   return table(["scenario", "variant", "operation", "utilisation", ...latencyHeads], rows);
+}
+
+export function schedulerTable(classes: readonly ComparedClass[]): string {
+  const rows = classes.map((each) => [
+    code(each.workload),
+    each.request,
+    ...factorsOf(each).flatMap((factor, i) => {
+      const simulated = milliseconds(each.simulatedNanos[i]!);
+      return [milliseconds(each.linuxNanos[i]!), factor <= CLOSE_FACTOR ? simulated : `**${simulated}**`];
+    }),
+  ]);
+  const heads = ["p50", "p90", "p99"].flatMap((metric) => [`Linux ${metric}`, `simulated ${metric}`]);
+  const factors = classes.flatMap(factorsOf);
+  const close = countOf(factors, (factor) => factor <= CLOSE_FACTOR);
+  const summary = `**${close} percentiles are within a factor of ${CLOSE_FACTOR}**, and the largest factor is ${Math.max(...factors).toFixed(1)}.`;
+  return `${summary}\n\n${table(["workload", "request", ...heads], rows)}`;
 }
 
 /** Each entry pairs the variants of a scenario whose names differ only in the system. */

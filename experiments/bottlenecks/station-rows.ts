@@ -17,6 +17,7 @@ export interface StationRow {
   readonly queueLengthMax: number;
   readonly waitMeanNanos: number;
   readonly jobsPerSecond: number;
+  readonly throttledShare?: number;
 }
 
 /** Returns one row per station. The stations of one pool are merged into a single row. */
@@ -33,11 +34,17 @@ export function stationRows({ simulation, poolOf }: Running, windowNanos: Nanos)
       waitNanos: number;
       area: number;
       max: number;
+      /** The number of processes with a CPU limit, and their total throttled time. */
+      limited: number;
+      throttledNanos: number;
     }
   >();
   const isPooled = (station: string, role: string) => poolOf?.(station, role) !== undefined;
   for (const [row, alike] of simulation.stationReport.rows(simulation.nowNanos, isPooled)) {
-    const { station, role, kind, servers, capacityNanos, counts } = row;
+    const { station, role, kind, servers, capacityNanos, quota } = row;
+    // A process that uses all of its CPU limit is saturated, although its threads are idle while it is throttled.
+    const limitNanos = (capacityNanos * (quota?.busyNanos ?? 0)) / windowNanos;
+    const counts = limitNanos > row.counts.busyNanos ? { ...row.counts, busyNanos: limitNanos } : row.counts;
     const name = poolOf?.(station, role);
     if (name === undefined) {
       rows.push({
@@ -47,6 +54,7 @@ export function stationRows({ simulation, poolOf }: Running, windowNanos: Nanos)
         servers,
         queueLengthMax: counts.queueLengthMax,
         ...stationMeans(counts, capacityNanos, windowNanos),
+        ...(quota !== undefined && { throttledShare: quota.throttledNanos / windowNanos }),
       });
       continue;
     }
@@ -59,6 +67,8 @@ export function stationRows({ simulation, poolOf }: Running, windowNanos: Nanos)
       waitNanos: 0,
       area: 0,
       max: 0,
+      limited: 0,
+      throttledNanos: 0,
     };
     // A row stands for several stations only if all of them were idle, so only the capacity is multiplied.
     pool.servers += alike * servers;
@@ -68,9 +78,12 @@ export function stationRows({ simulation, poolOf }: Running, windowNanos: Nanos)
     pool.waitNanos += counts.waitNanos;
     pool.area += counts.queueAreaNanos;
     pool.max = Math.max(pool.max, counts.queueLengthMax);
+    pool.limited += quota === undefined ? 0 : alike;
+    pool.throttledNanos += quota?.throttledNanos ?? 0;
     pools.set(name, pool);
   }
-  for (const [station, { role, servers, capacityNanos, busyNanos, jobs, waitNanos, area, max }] of pools) {
+  for (const [station, pool] of pools) {
+    const { role, servers, capacityNanos, busyNanos, jobs, waitNanos, area, max, limited } = pool;
     const counts = { busyNanos, jobs, waitNanos, queueAreaNanos: area, queueLengthMax: max };
     rows.push({
       station,
@@ -79,6 +92,7 @@ export function stationRows({ simulation, poolOf }: Running, windowNanos: Nanos)
       servers,
       queueLengthMax: max,
       ...stationMeans(counts, capacityNanos, windowNanos),
+      ...(limited > 0 && { throttledShare: pool.throttledNanos / (limited * windowNanos) }),
     });
   }
   const roles = new Map<Host, string>();

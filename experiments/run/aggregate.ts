@@ -90,7 +90,7 @@ export function stationResults(replications: readonly ReplicationResult[]): Stat
   for (const { stations } of replications) for (const row of stations) byName.get(row.station)!.push(row);
   return names.map((name) => {
     const runs = byName.get(name)!;
-    const { station, role, kind, servers } = runs[0]!;
+    const { station, role, kind, servers, throttledShare } = runs[0]!;
     return {
       station,
       role,
@@ -101,6 +101,7 @@ export function stationResults(replications: readonly ReplicationResult[]): Stat
       queueLengthMax: Math.max(...runs.map((run) => run.queueLengthMax)),
       waitMeanNanos: measuredOver(runs.map((run) => run.waitMeanNanos)),
       jobsPerSecond: measuredOver(runs.map((run) => run.jobsPerSecond)),
+      ...(throttledShare !== undefined && { throttledShare: measuredOver(runs.map((run) => run.throttledShare ?? 0)) }),
     };
   });
 }

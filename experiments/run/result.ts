@@ -68,7 +68,7 @@ export interface StationResult {
   readonly role: string;
   readonly kind: "threads" | "cores" | "disk" | "nic";
   readonly servers: number;
-  /** The fraction of time that its servers were busy, from 0 to 1. */
+  /** The fraction of time that its servers were busy, or the fraction of its CPU limit in use if that is higher. */
   readonly utilisation: Estimate;
   /** The time-weighted mean number of waiting jobs, excluding those in service. */
   readonly queueLength: Estimate;
@@ -80,6 +80,8 @@ export interface StationResult {
   /** The mean time that a job waited. It is 0 if there were no jobs. */
   readonly waitMeanNanos: Estimate;
   readonly jobsPerSecond: Estimate;
+  /** Only with a CPU limit: the fraction of time for which a replica had work but no quota, averaged over replicas. */
+  readonly throttledShare?: Estimate;
 }
 
 export interface MessageResult {

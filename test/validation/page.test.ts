@@ -45,7 +45,7 @@ describe("the generated tables", () => {
   });
 
   test("replace stale rows, mark misses and keep the surrounding text", () => {
-    const page = updatePage("before\n<!-- generated: validation -->\nstale\n<!-- end -->\nafter", points);
+    const page = updatePage("before\n<!-- generated: validation -->\nstale\n<!-- end -->\nafter", points, []);
     expect(page).toMatch(/^before\n[\s\S]*\nafter$/);
     expect(page).not.toContain("stale");
     expect(cellsOf(page).slice(2)).toEqual([

@@ -14,6 +14,7 @@ import { retrySentences } from "./calls.ts";
 import { failureText } from "./failure-text.ts";
 import { coldStartSentences } from "./instances.ts";
 import { lostMessages } from "./lost-messages.ts";
+import { throttlingSentences } from "./throttling.ts";
 
 export interface RunSummary {
   readonly verdict: Verdict;
@@ -74,7 +75,7 @@ export function summaryOf(result: ScenarioResult): RunSummary {
         ? [...faultSentences(only.faults, result.warmupNanos), only.bottleneck]
         : shortfalls(result);
   found.unshift(...coldStartSentences(result));
-  found.push(...accuracyCaveat(result));
+  found.push(...throttlingSentences(result), ...accuracyCaveat(result));
   const text = verdictText(result, verdict);
   const where = ({ variant }: VariantResult): string => (others.length === 0 ? "" : ` in "${variant}"`);
   const failures = failureSentences(

@@ -56,6 +56,11 @@ export function stationsTable({ stations }: VariantResult, limit = BUSIEST_STATI
         tone: utilisation.mean >= 0.9 ? "bad" : utilisation.mean >= 0.7 ? "warning" : undefined,
         bar: utilisation.mean,
       })),
+      shown.some(({ throttledShare }) => throttledShare !== undefined) &&
+        numberColumn("throttled", ({ throttledShare }) =>
+          throttledShare === undefined ? "" : estimateCell(estimateShare(throttledShare)),
+          { interval: "omitted" },
+        ),
       numberColumn("mean queue", ({ queueLength }) => estimateCell(estimateNumber(queueLength))),
       numberColumn("max queue", ({ queueLengthMax }) => formatCount(queueLengthMax)),
       numberColumn(

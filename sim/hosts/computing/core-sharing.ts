@@ -119,7 +119,10 @@ export class CoreSharing {
     const atTheseRates = this.firstChange(nowNanos);
     const stepEnd = this.nextStepEnd(nowNanos);
     if (atTheseRates <= stepEnd || stepEnd === FOREVER) return atTheseRates;
+    // No lane can be faster than with all its threads, and with only the present threads as rivals.
+    const { threads } = this;
     this.share(AFTER_STEPS);
+    this.divideCores(Math.max(1, threads), 0);
     return Math.max(stepEnd, this.firstChange(nowNanos));
   }
 
@@ -145,14 +148,17 @@ export class CoreSharing {
 
   /** Calculates the shares that apply at a time. */
   private share(atNanos: Nanos): void {
-    const { cores, siblingSlowdown } = this;
     let threads = 0;
     for (const lane of this.state.lanes) {
       lane.threads = lane.state === "running" ? lane.timers.length : 0;
       if (lane.isPreempted) lane.threads = Math.min(lane.threads, this.poolOf(lane).freeServers(atNanos));
       threads += lane.threads;
     }
-    const steps = cores.busyServers(atNanos);
+    this.divideCores(threads, this.cores.busyServers(atNanos));
+  }
+
+  private divideCores(threads: number, steps: number): void {
+    const { cores, siblingSlowdown } = this;
     const used = Math.min(threads, cores.servers - steps);
     this.threads = threads;
     this.coreShare = threads === 0 ? 0 : used / threads;

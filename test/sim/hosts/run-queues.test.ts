@@ -61,6 +61,13 @@ describe("a run queue per core", () => {
     expect(counts).toMatchObject({ jobs: 3, busyNanos: 1_150, waitNanos: 980, queueAreaNanos: 980 });
   });
 
+  test("moves a thread that has waited 3 ms to an idle core", () => {
+    const startOf = (otherNanos) =>
+      startsOf([job(0, 0, 100e6), job(10, 1, otherNanos), job(20, 3, 50)], 4, 2).starts[3];
+    expect(startOf(100)).toEqual([[3_000_020, "job 2"]]);
+    expect(startOf(7e6)).toEqual([[7_000_010, "job 2"]]);
+  });
+
   test("lets a runnable thread move to any idle core and stay there", () => {
     const jobs = [job(0, 0, 1_000), job(10, 2, 100), job(200, 1, 500), job(300, 2, 50)];
     // Thread 2 moves to core 1 and prefers it from then on. At its next job, thread 1 occupies that core.

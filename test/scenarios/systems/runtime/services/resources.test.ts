@@ -87,32 +87,6 @@ test.each([
   expect(request.p99Nanos).toBeLessThan(300e6);
 });
 
-test("a run warns if the run queues of its cores double the p99, and not at a low load", () => {
-  const application = applicationOf(service([{ cpu: "10ms" }]));
-  application.functions.front.methods.Do.steps.unshift({ cpu: "2ms" });
-  const warns = ({ warnings }) => warnings.join().includes("cluster.runQueues");
-  let doubled = 0;
-  fc.assert(
-    fc.property(
-      fc.constantFrom(2, 4, 8),
-      fc.noBias(fc.integer({ min: 5, max: 75 })),
-      (coresPerNode, perCore) => {
-        const workload = [{ name: "users", arrival: { poisson: { rate: `${coresPerNode * perCore}/s` } } }];
-        const [own, shared] = [true, false].map((runQueues) =>
-          run("rpc", application, { duration: "10s", cluster: { coresPerNode, runQueues }, workload }),
-        );
-        expect(warns(shared)).toBe(false);
-        if (perCore < 15) expect(warns(own)).toBe(false);
-        if (own.request.p99Nanos < 2 * shared.request.p99Nanos) return;
-        doubled++;
-        expect(warns(own)).toBe(true);
-      },
-    ),
-    { numRuns: 25, endOnFailure: true },
-  );
-  expect(doubled).toBeGreaterThan(0);
-});
-
 test("Lambda gives CPU in proportion to memory, up to one core", () => {
   fc.assert(
     fc.property(fc.integer({ min: 128, max: 3_000 }), (memory) => {

@@ -1,0 +1,22 @@
+/** The sentence about CPU limits that delayed work. */
+
+import type { ScenarioResult } from "../../../experiments/run/result.ts";
+
+/** Less throttling than this fraction of the time appears only in the table of stations. */
+const THROTTLED_SHARE_MIN = 0.01;
+
+/** Names the most throttled station. Bursts can use up a quota even if the mean utilisation is low. */
+export function throttlingSentences({ variants }: ScenarioResult): string[] {
+  const [worst] = variants
+    .flatMap(({ variant, stations }) =>
+      stations.flatMap(({ station, throttledShare: { mean } = { mean: 0 } }) =>
+        mean >= THROTTLED_SHARE_MIN ? [{ variant, station, share: mean }] : [],
+      ),
+    )
+    .sort((a, b) => b.share - a.share);
+  if (worst === undefined) return [];
+  const where = variants.length === 1 ? "" : ` in "${worst.variant}"`;
+  return [
+    `${worst.station} was throttled by its CPU limit (\`cores\`) for ${(100 * worst.share).toFixed(0)}% of the time${where}.`,
+  ];
+}
