@@ -11,6 +11,7 @@ const LOADING_PROGRAMS = [
   "test/cli/commands/explore.test.ts",
   "test/cli/call-history.test.ts",
   "test/docs/**/*.test.ts",
+  "test/experiments/bottlenecks/backlog-oracle.test.ts",
   "test/experiments/capacity/known-answers.test.ts",
   "test/experiments/faults/known-answers.test.ts",
   "test/models/teaching/replaced.test.ts",
@@ -54,6 +55,7 @@ const SLOW = [
   "test/sim/explore/soundness/{soundness,values}.test.ts",
   "test/sim/{explore/probe,explore/random,explore/teaching,faults/runs}.test.ts",
   // Long simulations, mostly to compare statistics with theory or measurements.
+  "test/experiments/bottlenecks/backlog-oracle.test.ts",
   "test/experiments/capacity/{capacity,known-answers,steady-state}.test.ts",
   "test/experiments/faults/{boki,known-answers}.test.ts",
   "test/experiments/{compare/comparison,explain/explain,run/warmup,sweep/stale,sweep/sweep,sweep/versions}.test.ts",

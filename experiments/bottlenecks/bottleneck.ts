@@ -52,7 +52,11 @@ export function saturatedStation(stations: readonly StationResult[]): StationRes
 }
 
 function bottleneckSentence(limits: BottleneckEvidence): string {
-  const { stations } = limits;
+  const { stations, backlog } = limits;
+  const behind = stations.find(({ station }) => station === backlog?.place);
+  // Work that waits in a cache or in a batch is in no station's queue.
+  if (behind !== undefined && backlog?.sustainableShare !== undefined)
+    return `${behind.station} is the bottleneck: the load needs ${(100 / backlog.sustainableShare).toFixed(0)}% of its capacity${peersOf(behind, stations)}.`;
   const constant = saturatedStation(stations);
   if (constant !== undefined) {
     const queue = constant.queueLength.mean.toFixed(constant.queueLength.mean < 10 ? 1 : 0);
@@ -65,6 +69,7 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
   if (pool !== undefined && (station === undefined || lengthOf(pool.full) > 2 * lengthOf(station.full)))
     return causeSentences(pool, limits);
   if (station !== undefined) return stationSentence(station);
+  if (backlog !== undefined) return `The bottleneck is the backlog for ${backlog.place}.`;
   // Rejected calls form no queue, so no pool appears saturated.
   if (limits.rejectingLimit !== undefined) return `${limits.rejectingLimit} was the bottleneck.`;
   const [rejecting] = (limits.instances?.functions ?? []).toSorted(

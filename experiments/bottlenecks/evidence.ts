@@ -2,7 +2,7 @@
 
 import type { Nanos } from "../../sim/units.ts";
 import type { OccupancySeries, ReplicationResult } from "../run/replication.ts";
-import type { CallResult, InstancesResult, StationResult } from "../run/result.ts";
+import type { BacklogResult, CallResult, InstancesResult, StationResult } from "../run/result.ts";
 import type { Service } from "./demand.ts";
 
 export interface BottleneckEvidence {
@@ -20,6 +20,8 @@ export interface BottleneckEvidence {
   readonly instances?: InstancesResult | undefined;
   /** Set if the load is recorded, so that a mean over the run says little about its peaks. */
   readonly isRecorded?: boolean;
+  /** Set if work piled up. */
+  readonly backlog?: BacklogResult | undefined;
   /** Set if fewer requests were served than offered. */
   readonly short: Service | undefined;
 }

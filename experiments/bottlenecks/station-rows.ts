@@ -118,12 +118,17 @@ export function stationRows({ simulation, poolOf }: Running, windowNanos: Nanos)
     if (disk !== undefined) {
       const queue = disk.queueCounts(simulation.nowNanos);
       const jobs = disk.reads + disk.syncs;
+      // Write-back begins seconds after a write, so the busy time of a short run misses unsynced writes.
+      const usedNanos = Math.max(
+        disk.busyNanos(simulation.nowNanos),
+        Math.min(disk.demandNanos, windowNanos),
+      );
       rows.push({
         station: `${host.name}/disk`,
         role,
         kind: "disk",
         servers: 1,
-        utilisation: disk.busyNanos(simulation.nowNanos) / windowNanos,
+        utilisation: usedNanos / windowNanos,
         queueLength: queue.areaNanos / windowNanos,
         queueLengthMax: queue.lengthMax,
         waitMeanNanos: jobs === 0 ? 0 : queue.areaNanos / jobs,

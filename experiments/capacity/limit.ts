@@ -21,8 +21,10 @@ export interface BrokenCondition {
    * `answered` and `failed`, and the growth per second for `backlog`. Null if there was nothing to measure.
    */
   readonly value: number | null;
-  /** For `backlog`, the pool that the work waits for, such as `workers of Mail`. */
+  /** For `backlog`, the resource that the work waits for, such as `workers of Mail`. */
   readonly place?: string;
+  /** For `backlog`, the unit of its growth. Absent for calls, messages and records. */
+  readonly unit?: "bytes";
 }
 
 /** The busiest stations at one load. */

@@ -25,7 +25,7 @@ export function sustainedLoad(perSecond: number, probes: readonly Probe[]): numb
   return Math.min(perSecond, Math.max(...probes.map(({ servedPerSecond }) => servedPerSecond)));
 }
 
-/** Lowers a capacity until the scenario's own replications, as `run` executes them, are not overloaded at it. */
+/** Lowers a capacity until the scenario's own replications, as `run` executes them, sustain it. */
 export async function withoutOverload(
   search: VariantSearch,
   capacity: Estimate,
@@ -48,7 +48,7 @@ export async function withoutOverload(
       ),
     );
     const variant = variantResult({ name: subject.variant, settings: {}, scenario }, runs, undefined);
-    if (!isOverloaded(healthOf(variant))) break;
+    if (!isOverloaded(healthOf(variant)) && variant.backlog === undefined) break;
   }
   const { mean, low, high } = capacity;
   return {

@@ -5,6 +5,7 @@ import { ScenarioError } from "../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
+import { growingBacklog, LIKELY, worstBacklog } from "../bottlenecks/backlog.ts";
 import { demandFor, requestsWithin } from "../bottlenecks/demand.ts";
 import type { LatencyBound } from "../run/early-stop.ts";
 import { evaluateExpectation } from "../run/expectations.ts";
@@ -17,7 +18,6 @@ import { lackingSamples } from "../run/sample-warnings.ts";
 import { SETTLING_POINTS, type Settling, settlingOf, type Tolerance } from "../run/steady-state.ts";
 import { hasFaults } from "../run/system-queries.ts";
 import { warmupSetting } from "../run/warmup.ts";
-import { growingBacklog } from "./backlog.ts";
 import { boundedLatency, type Condition, operationsCovered } from "./conditions.ts";
 import { allowedFailures, failedShareOf } from "./failures.ts";
 import { type BrokenCondition, type BusyStations, busyStations } from "./limit.ts";
@@ -141,13 +141,17 @@ export async function runProbe(subject: Subject, request: ProbeRequest, signal: 
   } else if (isBehind) {
     broken.push({ expression: "answered", operation: null, value: completed });
   }
-  const backlog = growingBacklog(run.occupancy, warmupNanos);
+  // If the load has already failed, a growing queue at a station is probably just the clients' own calls.
+  const backlog =
+    growingBacklog(run.occupancy, warmupNanos) ??
+    (broken.length === 0 ? worstBacklog(run, scenario, LIKELY) : undefined);
   if (backlog !== undefined) {
     broken.push({
       expression: "backlog",
       operation: null,
       value: backlog.growthPerSecond,
       place: backlog.place,
+      ...(backlog.unit && { unit: backlog.unit }),
     });
   }
 

@@ -13,7 +13,7 @@ export interface CapacityProbe {
   readonly held: boolean;
   /** The measured value for each condition, or null if there was nothing to measure. */
   readonly measured: readonly { readonly expression: string; readonly value: number | null }[];
-  /** The pool with a growing backlog, such as `workers of Mail`. Absent if there was none. */
+  /** The resource with a growing backlog, such as `workers of Mail`. Absent if there was none. */
   readonly backlog?: string;
   /** The fraction of operations that failed, timed out or were lost. Absent if none did. */
   readonly failedShare?: number;

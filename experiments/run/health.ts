@@ -5,7 +5,7 @@
 
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { serviceIn } from "../faults/service.ts";
-import type { OperationFailures, ServiceResult, VariantResult } from "./result.ts";
+import type { BacklogResult, OperationFailures, ServiceResult, VariantResult } from "./result.ts";
 import { type Violated, violatedIn } from "./violated.ts";
 
 /** The facts about one or more replications that an assessment needs. */
@@ -17,6 +17,8 @@ export interface RunHealth extends Violated {
    * versions.
    */
   readonly shortfall?: { readonly offeredPerSecond: number; readonly servedPerSecond: number };
+  /** Absent if no work piled up, and in runs of earlier versions. */
+  readonly backlog?: BacklogResult;
   /** The effect of faults on each operation. Empty without faults, and absent in runs before 0.12.0. */
   readonly service?: readonly ServiceResult[];
   /** Why the scenario's recordings do not support this load. It continues the words "The load". */
@@ -28,6 +30,7 @@ export const healthOf = (variant: VariantResult): RunHealth => ({
   ...violatedIn([variant]),
   ...(variant.failures && { failures: variant.failures }),
   ...(variant.shortfall && { shortfall: variant.shortfall }),
+  ...(variant.backlog && { backlog: variant.backlog }),
   service: serviceIn(variant.faults),
   ...(variant.extrapolation !== undefined && { extrapolation: variant.extrapolation }),
 });
@@ -50,6 +53,7 @@ export type Finding =
   | { readonly kind: "violation"; readonly invariants: readonly string[] }
   | ServiceFinding
   | { readonly kind: "overload"; readonly offeredPerSecond: number; readonly servedPerSecond: number }
+  | ({ readonly kind: "backlog" } & BacklogResult)
   | { readonly kind: "failures"; readonly operations: readonly string[] }
   | { readonly kind: "extrapolation"; readonly reason: string };
 
@@ -58,6 +62,7 @@ export function assess(runs: readonly RunHealth[]): Finding[] {
   const invariants = [...new Set(runs.flatMap(({ violated = [] }) => violated))].sort();
   const service = runs.flatMap((run) => run.service ?? []);
   const overloaded = runs.find(isOverloaded)?.shortfall;
+  const backlog = runs.find((run) => run.backlog !== undefined)?.backlog;
   const failing = [
     ...new Set(runs.flatMap(({ failures = [] }) => failures.map(({ operation }) => operation))),
   ];
@@ -68,6 +73,7 @@ export function assess(runs: readonly RunHealth[]): Finding[] {
     serviceFinding("notRecovered", service, ({ notRecovered = "" }) => 1 + states.indexOf(notRecovered)),
     serviceFinding("outage", service, (each) => (each.notRecovered === "stopped" ? 0 : each.outageNanos)),
     overloaded && { kind: "overload", ...overloaded },
+    !overloaded && backlog && { kind: "backlog", ...backlog },
     failing.length > 0 && { kind: "failures", operations: failing },
     serviceFinding("slowdown", service, ({ slowdown }) =>
       slowdown === undefined ? 0 : slowdown.degradedP99Nanos / Math.max(1, slowdown.baselineP99Nanos),

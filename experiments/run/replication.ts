@@ -20,6 +20,7 @@ import { latencyBuckets, withBuckets } from "../../sim/metrics/histogram.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
+import { type BackgroundSeries, watchBackground } from "../bottlenecks/watch-background.ts";
 import { explainRun, firedIn, monitorOperations, operationFaultsEnd } from "../faults/operation-faults.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
 import { type Timeline, timelinesOf } from "../faults/timeline.ts";
@@ -63,6 +64,8 @@ export interface OccupancySeries {
     readonly count: number[];
     readonly busy: number[];
     readonly waiting: number[];
+    /** Empty or absent unless the pool has `ResourcePool.started`. */
+    readonly started?: number[];
   })[];
 }
 
@@ -111,6 +114,8 @@ export interface ReplicationResult {
   readonly instances?: readonly InstanceTotals[];
   /** The resource pools, in which calls wait outside any station. */
   readonly occupancy: OccupancySeries;
+  /** The other places where work can pile up. */
+  readonly background: BackgroundSeries;
   /** Phases of sampled appends, in nanoseconds. */
   readonly anatomy:
     | { readonly phases: readonly string[]; readonly appends: readonly (readonly number[])[] }
@@ -282,6 +287,7 @@ export function startReplication(
   simulation.run(startUpNanos);
   const pools = watchPools(running, Math.floor(totalNanos / SLICES));
   const occupancy = watchOccupancy(running, Math.floor(totalNanos / SLICES));
+  const background = watchBackground(running, scenario, totalNanos / SLICES);
   const instances = watchInstances(running, warmupNanos, Math.floor(totalNanos / SLICES));
   const runner = instances ?? simulation;
   let stoppedAfterNanos: Nanos | undefined;
@@ -304,6 +310,7 @@ export function startReplication(
   function endSlice(): void {
     pools?.look();
     instances?.look();
+    background.look(simulation.nowNanos - startUpNanos);
     report({ simulatedNanos: simulation.nowNanos - startUpNanos, events: simulation.events });
     const measuredNanos = simulation.nowNanos - startUpNanos - warmupNanos;
     const mayStop = slice < SLICES && measuredNanos >= MEASURED_SHARE_MIN * durationNanos;
@@ -357,6 +364,7 @@ export function startReplication(
       },
       ...(instances && { instances: instances.totals() }),
       occupancy: occupancy.series,
+      background: background.series(),
       anatomy,
       faults,
       overdue: overdueIn(running, killed),
@@ -481,16 +489,17 @@ function watchOccupancy({ resourcePools }: Running, intervalNanos: Nanos) {
   const series: OccupancySeries = { intervalNanos, pools: [] };
   const look = (): void => {
     for (const pool of resourcePools?.() ?? []) {
-      const { name, count, busy, waiting } = pool;
+      const { name, count, busy, waiting, started } = pool;
       let one = seen.get(name);
       if (one === undefined) {
-        one = { ...pool, count: [], busy: [], waiting: [] };
+        one = { ...pool, count: [], busy: [], waiting: [], started: [] };
         seen.set(name, one);
         series.pools.push(one);
       }
       one.count.push(count);
       one.busy.push(busy);
       one.waiting.push(waiting);
+      if (started !== undefined) one.started?.push(started);
     }
   };
   return { look, series };

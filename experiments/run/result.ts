@@ -409,6 +409,20 @@ export interface ViolationResult {
   readonly message: string;
 }
 
+/** Work that kept piling up at one resource. The load is not sustainable, even if latencies look good. */
+export interface BacklogResult {
+  /** The resource that the work waits for, such as `storage-1/disk` or `workers of Mail`. */
+  readonly place: string;
+  /** The growth of the backlog, in `unit`. */
+  readonly growthPerSecond: number;
+  /** Absent if the backlog is a number of calls, messages or records. */
+  readonly unit?: "bytes";
+  /** The fraction of the measured load that the resource keeps up with. Absent if the run does not show it. */
+  readonly sustainableShare?: number;
+  /** The throughput of the main operation if all workloads are scaled by `sustainableShare`. */
+  readonly sustainable?: { readonly operation: string; readonly perSecond: number };
+}
+
 export interface VariantResult {
   /** The variant's name; `base` when the scenario has no variants. */
   readonly variant: string;
@@ -430,6 +444,8 @@ export interface VariantResult {
    * closed-loop clients.
    */
   readonly shortfall?: { readonly offeredPerSecond: number; readonly servedPerSecond: number };
+  /** Absent if no work piled up, if the run was overloaded, and in results of earlier versions. */
+  readonly backlog?: BacklogResult;
   /** Absent if no function has instance settings. */
   readonly instances?: InstancesResult;
   /** Absent if no call has a timeout or retries, and no service rejected a call. */

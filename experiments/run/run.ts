@@ -6,6 +6,7 @@ import { variantsOf } from "../../scenarios/format/variants.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
+import { backlogResult } from "../bottlenecks/backlog.ts";
 import { describeBottleneck } from "../bottlenecks/bottleneck.ts";
 import { offeredSteps } from "../bottlenecks/demand.ts";
 import { studyWarnings } from "../compare/study-warnings.ts";
@@ -28,6 +29,7 @@ import { builtVersion } from "./code-version.ts";
 import { evaluateExpectations } from "./expectations.ts";
 import { extrapolationOf } from "./extrapolation.ts";
 import { failureResults, shortfallOf } from "./failures.ts";
+import { isOverloaded } from "./health.ts";
 import { instancesResult } from "./instances.ts";
 import { measurementResults } from "./measurements.ts";
 import type { ReplicationResult } from "./replication.ts";
@@ -151,6 +153,10 @@ export function variantResult(
   const offered = offeredSteps(scenario) ?? [];
   const calls = callResults(replications);
   const extrapolation = extrapolationOf(scenario, replications);
+  // In an overloaded run the clients' own calls pile up, and the served rate is already the sustainable one.
+  const backlog = isOverloaded({ ...(short && { shortfall: short }), failures })
+    ? undefined
+    : backlogResult(scenario, replications, operations);
   return {
     variant,
     settings,
@@ -172,8 +178,10 @@ export function variantResult(
       rejectingLimit: systemOf(scenario).rejectingLimit?.(counterSums(replications)),
       isRecorded: replaysRecording(scenario),
       short,
+      backlog,
     }),
     ...(short === undefined ? {} : { shortfall: short }),
+    ...(backlog && { backlog }),
     ...(instances && { instances }),
     ...(calls.length > 0 && { calls }),
     ...(extrapolation !== undefined && { extrapolation }),

@@ -82,6 +82,15 @@ const run = z.object({
     .exactOptional(),
   extrapolation: z.string().exactOptional(),
   shortfall: z.object({ offeredPerSecond: z.number(), servedPerSecond: z.number() }).exactOptional(),
+  backlog: z
+    .object({
+      place: z.string(),
+      growthPerSecond: z.number(),
+      unit: z.literal("bytes").exactOptional(),
+      sustainableShare: z.number().exactOptional(),
+      sustainable: z.object({ operation: z.string(), perSecond: z.number() }).exactOptional(),
+    })
+    .exactOptional(),
   service: z
     .array(
       z.object({

@@ -43,6 +43,7 @@ function consumersOf(simulation: SimulationView, application: Application): () =
         count,
         busy,
         waiting: queue === undefined ? 0 : fifoLength(queue.waiting) + given - busy,
+        started: queue?.nextDelivery ?? 0,
       };
     });
 }

@@ -260,6 +260,15 @@ function throttle(state: ProxyState, exchange: number, counter: string, out: Pro
   }
 }
 
+/** Counts the asynchronous calls that have been throttled, and have not been forwarded since. */
+export function throttledCalls({ open }: ProxyState): number {
+  let calls = 0;
+  for (const { retryNanos, connection } of open.values()) {
+    if (retryNanos > RETRY_NANOS_MIN && connection === NO_CONNECTION) calls++;
+  }
+  return calls;
+}
+
 function forward(state: ProxyState, exchange: number, out: ProxyEffects): void {
   const call = state.open.get(exchange)!;
   const peer = state.peers[call.upstream]!;

@@ -29,6 +29,7 @@ export function baselineResourcePools(
         count: 0,
         busy: 0,
         waiting: 0,
+        started: 0,
       };
       for (const replica of replicas) {
         const state = simulation.stateOf(replica) as FrontEndState | undefined;
@@ -36,6 +37,7 @@ export function baselineResourcePools(
         pool.count += workers;
         pool.busy += state.admitted;
         pool.waiting += fifoLength(state.backlog);
+        pool.started += state.nextRun;
       }
       return pool;
     };

@@ -10,6 +10,7 @@ import { callTimeoutWarnings } from "../applications/hosting/warnings.ts";
 import { RUNTIME_PHASES } from "../nightcore/deployment/phases.ts";
 import type { Running } from "../system/run/running.ts";
 import type { System } from "../system/system.ts";
+import { gatewayRetries } from "./background-work.ts";
 import {
   type BaselineConfig,
   LAMBDA_SETTINGS,
@@ -78,6 +79,7 @@ function baseline(
       return {
         ...runningApplication(simulation, scenario, pools),
         ...(sections && { sections }),
+        ...(name !== "rpc" && { backgroundWork: () => [gatewayRetries(simulation)] }),
         // The servers are up from the start.
         startUpNanos: 0,
         holdersOf: (part) => selectService(simulation, part) ?? selectBaselineProcesses(simulation, name),

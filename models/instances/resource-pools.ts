@@ -24,9 +24,11 @@ export function instanceOccupancy(
     if (instances === undefined) return undefined;
     let count = 0;
     let idle = 0;
+    let admitted = 0;
     for (const pool of pools) {
       count += pool.functions[fn]!.size;
       idle += pool.functions[fn]!.idle.length;
+      admitted += pool.functions[fn]!.totals.calls - pool.functions[fn]!.totals.rejected;
     }
     return {
       name: `instances of ${name}`,
@@ -36,6 +38,7 @@ export function instanceOccupancy(
       count,
       busy: count - idle,
       waiting: waiting[fn]!,
+      started: admitted - waiting[fn]!,
     };
   });
 }

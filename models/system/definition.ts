@@ -16,6 +16,7 @@ import type { Invariants, LiveProcesses, Roles } from "./invariant-forms.ts";
 import type { PhaseTable } from "./phases.ts";
 import type { Presentation } from "./presentation.ts";
 import type { OperationResult, Step } from "./requests.ts";
+import type { BackgroundWork } from "./run/background-work.ts";
 import type { Settings, ValuesOf } from "./settings.ts";
 
 /** The argument of `defineSystem`. The public variant of this type is in models/public/define-system.ts. */
@@ -68,6 +69,8 @@ export interface SystemDefinition<S extends Settings = Settings, Topology = unkn
   readonly explore?: ExploreDeclaration<ValuesOf<S>>;
   /** Hints for `bokisim play`: the order of the roles in the picture, and the settings that get sliders. */
   readonly presentation?: Presentation;
+  /** Returns the queues in which work can pile up although no client waits for it. @internal */
+  backgroundWork?(run: RunView<ValuesOf<S>, Topology>): readonly BackgroundWork[];
   /** Enables checks for mistakes, which built-in systems do not pay for. @internal */
   readonly isUserDefined?: boolean;
 }

@@ -24,4 +24,6 @@ export interface ResourcePool extends PoolTraits {
   readonly busy: number;
   /** The number of calls, requests or messages that wait for a slot. */
   readonly waiting: number;
+  /** The running total of those that got a slot, if the model keeps one. Only its increases have a meaning. */
+  readonly started?: number | undefined;
 }

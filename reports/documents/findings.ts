@@ -1,8 +1,14 @@
 /** Presents the assessment of runs (experiments/run/health.ts). Every command starts with these sentences. */
 
 import type { Finding, ServiceFinding } from "../../experiments/run/health.ts";
-import type { ServiceResult } from "../../experiments/run/result.ts";
-import { formatAvailability, formatNanos, formatPerSecond } from "../render/format.ts";
+import type { BacklogResult, ServiceResult } from "../../experiments/run/result.ts";
+import {
+  formatAvailability,
+  formatBytes,
+  formatNanos,
+  formatPerSecond,
+  formatShare,
+} from "../render/format.ts";
 import type { Cell } from "../render/table-description.ts";
 
 /** The findings of one variant or point. `where` is empty or a phrase such as ` in "small"`. */
@@ -68,6 +74,8 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
     }
     case "overload":
       return `The system is overloaded${where}: it served ${formatPerSecond(finding.servedPerSecond)} of the ${formatPerSecond(finding.offeredPerSecond)} offered, so its latencies depend on the length of the run.`;
+    case "backlog":
+      return backlogSentence(finding, where);
     case "extrapolation":
       return `The load${where} ${finding.reason}`;
     case "failures":
@@ -77,6 +85,24 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
       return `${operation} was slower${where}${causeOf(finding)}: its p99 rose from ${formatNanos(slowdown!.baselineP99Nanos)} to ${formatNanos(slowdown!.degradedP99Nanos)}.`;
     }
   }
+}
+
+/** Returns a clause such as `the backlog for storage-1/disk grows by 5.2 MB/s`. */
+export const backlogClause = ({
+  place,
+  growthPerSecond,
+  unit,
+}: Pick<BacklogResult, "place" | "growthPerSecond" | "unit">): string =>
+  `the backlog for ${place} grows by ${unit === "bytes" ? `${formatBytes(growthPerSecond)}/s` : formatPerSecond(growthPerSecond)}`;
+
+function backlogSentence(backlog: BacklogResult, where: string): string {
+  const { sustainableShare, sustainable } = backlog;
+  const rate = sustainable && ` (${sustainable.operation} at ${formatPerSecond(sustainable.perSecond)})`;
+  const limit =
+    sustainableShare === undefined
+      ? ""
+      : ` At the same cost per operation, about ${formatShare(sustainableShare)} of this throughput is sustainable${rate ?? ""}.`;
+  return `Work piles up${where}, which latencies may not show yet: ${backlogClause(backlog)}.${limit}`;
 }
 
 function notRecoveredSentence(finding: ServiceFinding, where: string): string {
@@ -111,6 +137,7 @@ const CELLS: Readonly<Record<Finding["kind"], Cell>> = {
   notRecovered: { text: "not recovered", tone: "bad" },
   outage: { text: "outage", tone: "warning" },
   overload: { text: "overloaded", tone: "warning" },
+  backlog: { text: "backlog", tone: "warning" },
   failures: { text: "failures", tone: "warning" },
   slowdown: { text: "slower", tone: "warning" },
   extrapolation: { text: "extrapolated", tone: "warning" },
@@ -122,4 +149,4 @@ export const healthCell = ([worst]: readonly Finding[]): Cell =>
 
 /** Whether a table needs a column of `healthCell`, because its other columns do not show the worst finding. */
 export const hasServiceFinding = (findings: readonly Finding[]): boolean =>
-  findings.some(({ kind }) => kind === "notRecovered" || kind === "outage" || kind === "violation");
+  findings.some(({ kind }) => ["notRecovered", "outage", "violation", "backlog"].includes(kind));

@@ -76,6 +76,8 @@ export class Disk {
   private deviceBusyFromNanos = 0;
   private deviceFreeAtNanos = 0;
   private bookedNanos = 0;
+  /** The work that was still to be done when the counters were reset. */
+  private carriedOverNanos = 0;
   /** Reads and syncs that wait for the device. Write-back delays them, but is not counted as a job. */
   private readonly queue = new QueueMeter();
   /** The end of the current stall. */
@@ -207,6 +209,19 @@ export class Disk {
     return this.bookedNanos - this.aheadNanos(nowNanos);
   }
 
+  /**
+   * The device time that the writes, reads and syncs since the last reset need. Unlike the busy time, it
+   * includes writes that are still in the cache. @internal
+   */
+  get demandNanos(): number {
+    return this.bookedNanos + this.transferNanos(this.unsyncedBytes) - this.carriedOverNanos;
+  }
+
+  /** @internal */
+  get bytesPerSecond(): number {
+    return this.profile.bytesPerSecond;
+  }
+
   /** @internal */
   queueCounts(nowNanos: Nanos): QueueCounts {
     return this.queue.counts(nowNanos);
@@ -217,6 +232,7 @@ export class Disk {
     this.queue.resetCounts(nowNanos);
     this.settle(nowNanos);
     this.bookedNanos = this.aheadNanos(nowNanos);
+    this.carriedOverNanos = this.bookedNanos + this.transferNanos(this.unsyncedBytes);
     this.writtenBytes = 0;
     this.writes = 0;
     this.reads = 0;
@@ -415,7 +431,7 @@ export class Disk {
   /** @internal */
   save(): object {
     const { unsyncedFrom, unsyncedBytes, writesEver, transferredBefore } = this;
-    const { deviceBusyFromNanos, deviceFreeAtNanos, bookedNanos, stalledUntilNanos } = this;
+    const { deviceBusyFromNanos, deviceFreeAtNanos, bookedNanos, carriedOverNanos, stalledUntilNanos } = this;
     const { writtenBytes, writes, reads, syncs } = this;
     return {
       tables: this.tables.save(),
@@ -433,6 +449,7 @@ export class Disk {
         deviceBusyFromNanos,
         deviceFreeAtNanos,
         bookedNanos,
+        carriedOverNanos,
         stalledUntilNanos,
         writtenBytes,
         writes,

@@ -60,6 +60,11 @@ export class Line {
     return this.words[this.at + WAIT]!;
   }
 
+  /** The line time of the messages booked, including those that have not passed yet. @internal */
+  get demandNanos(): number {
+    return this.words[this.at + BOOKED]!;
+  }
+
   /**
    * Books the line for `lineNanos` from `readyNanos`, which must not be in the past. Returns when the last
    * bit has passed.

@@ -6,6 +6,7 @@ import { injectsFaults } from "../../system/scenario.ts";
 import { createInvariants } from "../invariants/invariants.ts";
 import type { BokiScenario } from "../scenario.ts";
 import { APPEND_PHASES, createAppendAnatomy } from "./append-anatomy.ts";
+import { flushThreads } from "./background-work.ts";
 import { createDeployment, type Deployment, START_UP_NANOS } from "./cluster.ts";
 import { diagnoseLog } from "./diagnosis.ts";
 import { resourcePoolsOf } from "./resource-pools.ts";
@@ -56,6 +57,7 @@ export function startBoki(scenario: BokiScenario, options: RunOptions): Running 
       anatomy: { phases: APPEND_PHASES, appends: anatomy.appends },
     },
     diagnose: () => diagnoseLog(deployment.simulation, () => "cluster"),
+    backgroundWork: () => flushThreads(deployment.simulation, scenario.costs),
     resourcePools: () => resourcePoolsOf(deployment),
     poolOf: (station, role) =>
       role === "worker" && !station.endsWith("/cores")

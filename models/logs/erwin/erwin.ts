@@ -254,6 +254,19 @@ export const erwin = defineSystem({
     };
   },
 
+  backgroundWork: ({ topology, stateOf }) => [
+    {
+      kind: "queue",
+      name: "ordering",
+      sample() {
+        const states = topology.replicas.map((address) => stateOf(address) as ReplicaState | undefined);
+        const leader = states.find((state) => state?.isLeading);
+        const started = Math.max(...states.map((state) => state?.next ?? 0));
+        return { waiting: leader?.log.size ?? 0, started };
+      },
+    },
+  ],
+
   operations: {
     append: { description: "Append a record without waiting for its position.", run: append },
     place: { description: "Append a record and wait for its position.", run: place },

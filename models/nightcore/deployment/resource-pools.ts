@@ -21,7 +21,9 @@ export function resourcePoolsOf(deployment: DeploymentView, application: Applica
   const order = calleesFirst(application);
   const traits = traitsOf(application, deployment.nodes.length);
   const instancesOf = instanceSampler(application, deployment.nodes.length);
+  const hasBackground = traits.some(({ background }) => background);
   return () => {
+    const started = hasBackground ? startedCalls(deployment, functions.length) : [];
     const instances = instancesOf(
       deployment.nodes.flatMap(
         ({ engine }) =>
@@ -32,7 +34,18 @@ export function resourcePoolsOf(deployment: DeploymentView, application: Applica
     const workers = order.flatMap((fn): ResourcePool[] => {
       const { workers: count, running: busy, waiting } = sizes[fn]!;
       const { name, kind, countMax, background, calls } = traits[fn]!;
-      const pool = { name, kind, countMax, background, fn: functions[fn]!.name, calls, count, busy, waiting };
+      const pool = {
+        name,
+        kind,
+        countMax,
+        background,
+        fn: functions[fn]!.name,
+        calls,
+        count,
+        busy,
+        waiting,
+        started: started[fn],
+      };
       return instances[fn] === undefined ? [pool] : [pool, instances[fn]];
     });
     const gateway = deployment.simulation.stateOf(deployment.gateway) as GatewayState | undefined;
@@ -52,6 +65,16 @@ export function resourcePoolsOf(deployment: DeploymentView, application: Applica
       },
     ];
   };
+}
+
+/** Returns, by function, the number of calls that were dispatched to its current workers. */
+function startedCalls({ simulation, nodes }: DeploymentView, functionCount: number): number[] {
+  const started = new Array<number>(functionCount).fill(0);
+  for (const { engine } of nodes) {
+    const state = simulation.stateOf(engine) as EngineState | undefined;
+    for (const worker of state?.workers ?? []) if (worker !== undefined) started[worker.fn]! += worker.calls;
+  }
+  return started;
 }
 
 const hasInstances = ({ functions }: Application): boolean =>

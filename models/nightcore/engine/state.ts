@@ -89,7 +89,7 @@ export interface Worker {
   /** Whether the message channel is open. Until it is, messages are buffered in `held`. */
   open: boolean;
   readonly held: EngineToWorker[];
-  /** The number of calls dispatched to the worker. Only injected bugs read it. */
+  /** The number of calls dispatched to the worker. Only injected bugs and reports read it. */
   calls: number;
 }
 

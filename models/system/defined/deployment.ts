@@ -12,6 +12,7 @@ import type { Deployment, SystemDefinition } from "../definition.ts";
 import type { InvariantMonitor } from "../invariants.ts";
 import { withCheckedStates } from "../isolation/checked-states.ts";
 import type { Isolation } from "../isolation/isolation.ts";
+import type { BackgroundWork } from "../run/background-work.ts";
 import type { SystemNetwork } from "../scenario.ts";
 import type { Settings, ValuesOf } from "../settings.ts";
 import { userCodeError } from "../user-code/user-code-error.ts";
@@ -52,6 +53,7 @@ export interface SystemDeployment<Topology = unknown> {
   readonly faultTolerant: readonly Address[];
   /** Returns the system's liveness conditions that are false now. */
   unsettled(): readonly string[];
+  backgroundWork(): readonly BackgroundWork[];
   /** The `sometimes` situations that the run has reached, if it is checked. */
   readonly reached: ReadonlySet<string>;
   /** Stops the clients from starting further operations. */
@@ -244,6 +246,7 @@ export function createSystem<S extends Settings, Topology>(
     dynamicRoles,
     faultTolerant,
     unsettled: () => unsettledIn(system, view),
+    backgroundWork: () => system.backgroundWork?.(view) ?? [],
     reached: check ? watchSituations(system, simulation, view) : new Set(),
     stopLoad() {
       isLoadStopped = true;

@@ -31,12 +31,13 @@ export function startDefined(
     mutation: Object.keys(system.mutations ?? {})[mutation - 1],
     clients: workloads.map(({ stopNanos = FOREVER, ...workload }) => ({ ...workload, stopNanos })),
   });
-  const { simulation, nodes, dynamicRoles, invariants, startUpNanos } = deployment;
+  const { simulation, nodes, dynamicRoles, invariants, startUpNanos, backgroundWork } = deployment;
   return {
     simulation,
     startUpNanos,
     holdersOf: (part) => dynamicRoles.get(part)?.() ?? nodes,
     invariants,
+    backgroundWork,
     ...(check && { settle: (periods) => settleRun(system, deployment, quietNanos, periods) }),
   };
 }

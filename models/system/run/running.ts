@@ -6,6 +6,7 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { InvariantMonitor } from "../invariants.ts";
 import type { ResourcePool } from "../resource-pools.ts";
+import type { BackgroundWork } from "./background-work.ts";
 import type { DescribeCall } from "./call-messages.ts";
 import type { ProgramInProgress, ProgressReport } from "./progress.ts";
 import type { ResultSections } from "./result-sections.ts";
@@ -40,6 +41,8 @@ export interface Running {
    * first.
    */
   resourcePools?(): readonly ResourcePool[];
+  /** Returns the system's own places where work can pile up. Disks and network interfaces need no entry. */
+  backgroundWork?(): readonly BackgroundWork[];
   /**
    * Returns the result row that a station is merged into: `worker-3.17/main` belongs to `engine-3/workers`.
    */

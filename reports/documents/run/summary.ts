@@ -94,7 +94,7 @@ export function summaryOf(result: ScenarioResult): RunSummary {
   }));
   const worst = [
     ...result.variants.flatMap((each) => lostMessages(each, where(each))).slice(0, VARIANTS_SHOWN_MAX),
-    ...findingSentences(assessed, ["notRecovered", "outage", "overload"]),
+    ...findingSentences(assessed, ["notRecovered", "outage", "overload", "backlog"]),
     ...failures,
     ...result.variants.flatMap((each) => retrySentences(each, where(each))).slice(0, VARIANTS_SHOWN_MAX),
     ...findingSentences(assessed, ["slowdown", "extrapolation"]),

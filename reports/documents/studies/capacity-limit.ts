@@ -2,6 +2,7 @@
 
 import type { BrokenCondition, BusyStation, CapacityLimit } from "../../../experiments/capacity/limit.ts";
 import { formatCount, formatPerSecond, formatShare } from "../../render/format.ts";
+import { backlogClause } from "../findings.ts";
 import { formatMeasured } from "../measured.ts";
 
 /**
@@ -71,8 +72,8 @@ function fixSentences({ full, lifted }: CapacityLimit): string[] {
 }
 
 /** Describes a failed condition, such as `p99<10ms fails for call appends (17.33 ms)`. */
-function conditionText({ expression, operation, value, place }: BrokenCondition): string {
-  if (place !== undefined) return `the backlog for ${place} grows by ${formatPerSecond(value!)}`;
+function conditionText({ expression, operation, value, place, unit }: BrokenCondition): string {
+  if (place !== undefined) return backlogClause({ place, growthPerSecond: value!, ...(unit && { unit }) });
   if (expression === "answered") return `only ${formatShare(value!)} of the calls complete`;
   if (expression === "recovered") return "service does not recover from the faults";
   if (expression === "failed") return `${formatShare(value!)} of the operations fail or time out`;

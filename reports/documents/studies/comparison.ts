@@ -136,7 +136,7 @@ export function verdicts(result: ComparisonResult): string[] {
     where: ` with "${variant}"`,
   }));
   return [
-    ...findingSentences(assessed, ["violation", "notRecovered", "outage", "overload"]),
+    ...findingSentences(assessed, ["violation", "notRecovered", "outage", "overload", "backlog"]),
     ...earlierOverloadOf(result),
     ...failureSentences(
       result.variants.map(({ variant, failures }) => ({ failures, where: ` with "${variant}"` })),

@@ -63,7 +63,7 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
     where: whereOf(result, point),
   }));
   const failures = [
-    ...findingSentences(assessed, ["violation", "notRecovered", "outage", "overload"]),
+    ...findingSentences(assessed, ["violation", "notRecovered", "outage", "overload", "backlog"]),
     ...failureSentences(
       assessed.map(({ point, where }) => ({ failures: failuresAt(point, question.operation), where })),
     ),

@@ -1,7 +1,7 @@
 /** The detection of growing backlogs. */
 
 import { expect, test } from "vitest";
-import { growingBacklog } from "../../../experiments/capacity/backlog.ts";
+import { growingBacklog } from "../../../experiments/bottlenecks/backlog.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 
 /** A run of one second with a 200 ms warm-up, sampled every 10 ms. */

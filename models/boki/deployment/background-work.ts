@@ -1,0 +1,33 @@
+/** The work that Boki does after it has acknowledged an append. */
+
+import type { Simulation } from "../../../sim/simulation.ts";
+import { SECOND } from "../../../sim/units.ts";
+import type { BackgroundServer } from "../../system/run/background-work.ts";
+import { orderedCount } from "../storage/shards.ts";
+import type { StorageState } from "../storage/state.ts";
+import { COSTS } from "./costs.ts";
+
+/**
+ * Returns the flush thread of each storage node. The thread takes all unflushed records in one step, so its
+ * queue never has more than one job. The demand leaves out the host's noise and contention, and is therefore
+ * a lower bound.
+ */
+export function flushThreads(
+  simulation: Simulation,
+  { flushRecord = COSTS.flushRecord }: Readonly<Partial<Record<string, number>>>,
+): BackgroundServer[] {
+  if (flushRecord === 0) return [];
+  return simulation.processes
+    .filter(({ role }) => role === "storage")
+    .map(({ name, address }) => ({
+      kind: "server",
+      name: `${name}/flush`,
+      unitsPerSecond: SECOND / flushRecord,
+      demandNanos() {
+        const state = simulation.stateOf(address) as StorageState | undefined;
+        let records = 0;
+        for (const log of state?.logs.values() ?? []) records += orderedCount(log);
+        return records * flushRecord;
+      },
+    }));
+}

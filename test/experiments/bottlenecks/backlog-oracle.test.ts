@@ -1,0 +1,220 @@
+/**
+ * Backlogs of systems whose limit follows from their inputs: a bandwidth divided by a size, or a number of
+ * workers divided by a service time.
+ */
+
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import fc from "fast-check";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { capacity, loadSystems } from "../../../api/index.ts";
+import { assess, healthOf } from "../../../experiments/run/health.ts";
+import { runReplication } from "../../../experiments/run/replication.ts";
+import type { VariantResult } from "../../../experiments/run/result.ts";
+import { variantResult } from "../../../experiments/run/run.ts";
+import { findingSentences } from "../../../reports/documents/findings.ts";
+import { loadAny } from "../../../scenarios/systems/load.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "bokisim-backlog-"));
+beforeAll(() => loadSystems([fileURLToPath(new URL("write-behind-system.ts", import.meta.url))]));
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function run(fields: object, seed = 1): VariantResult {
+  const scenario = loadAny(JSON.stringify({ name: "backlog", ...fields }), join(folder, "s.yaml"), {
+    set: [],
+  });
+  const replication = runReplication({ scenario, seed, replication: 0, mode: "fast" });
+  return variantResult({ name: "base", settings: {}, scenario }, [replication], undefined);
+}
+
+const poisson = (perSecond: number): object => ({ poisson: { rate: `${Math.round(perSecond)}/s` } });
+
+/** The offered load as a multiple of the limit. A short run cannot decide a load close to 1. */
+const loads = fc
+  .oneof(fc.integer({ min: 20, max: 85 }), fc.integer({ min: 150, max: 600 }))
+  .map((n) => n / 100);
+const seeds = fc.integer({ min: 1, max: 1_000 });
+
+function expectLimit(result: VariantResult, load: number, place: RegExp, limitPerSecond: number): void {
+  if (load < 1) {
+    expect(result.backlog).toBeUndefined();
+    return;
+  }
+  expect(result.backlog?.place).toMatch(place);
+  expect(Math.abs(result.backlog!.sustainable!.perSecond / limitPerSecond - 1)).toBeLessThan(0.1);
+  expect(result.bottleneck).not.toMatch(/^No /);
+  expect(assess([healthOf(result)])[0]?.kind).toBe("backlog");
+}
+
+/** For each resource, the fields with which it sustains a given number of writes per second. */
+const RESOURCES = {
+  "server-1/disk": (limit: number) => ({
+    settings: { diskBytes: 1e4 },
+    disk: { bandwidth: `${10 * limit}kB/s` },
+  }),
+  // The sender and the receiver have the same limit, so either may be named.
+  "/nic-": (limit: number) => ({
+    settings: { copyBytes: 1e5 },
+    network: { bandwidth: `${100 * limit}kB/s` },
+  }),
+  "backup-1/io": (limit: number) => ({ settings: { applyTime: `${Math.round(1e6 / limit)}us` } }),
+};
+type Resource = keyof typeof RESOURCES;
+
+const writeBehind = (resource: Resource, limit: number, arrival: object, more: object = {}): object => ({
+  system: "write-behind",
+  warmup: "500ms",
+  duration: "4s",
+  workload: [{ name: "writers", mix: { write: "100%" }, arrival }],
+  ...RESOURCES[resource](limit),
+  ...more,
+});
+
+test("a user's system has a backlog exactly if its load exceeds a resource's limit", () => {
+  const resources = fc.constantFrom(...(Object.keys(RESOURCES) as Resource[]));
+  // Write-back begins after five seconds, so the times lie on both sides of that.
+  const times = fc.record({
+    warmup: fc.constantFrom("0s", "300ms", "6s"),
+    duration: fc.constantFrom("3s", "8s"),
+  });
+  fc.assert(
+    fc.property(
+      resources,
+      fc.integer({ min: 80, max: 150 }),
+      loads,
+      times,
+      seeds,
+      (of, limit, load, more, seed) =>
+        expectLimit(run(writeBehind(of, limit, poisson(load * limit), more), seed), load, RegExp(of), limit),
+    ),
+    { numRuns: 30 },
+  );
+});
+
+test("Boki's unsynced writes are limited by the bandwidth of its disks", () => {
+  const sizes = fc.integer({ min: 1_024, max: 2_400 });
+  const replicas = fc.integer({ min: 1, max: 3 });
+  fc.assert(
+    fc.property(sizes, replicas, loads, seeds, (bytes, userlogReplicas, load, seed) => {
+      // Each engine's records go to `userlogReplicas` of the three nodes.
+      const limit = 300;
+      const bandwidth = `${Math.round((limit * bytes * userlogReplicas) / 3)}B/s`;
+      const fields = {
+        duration: "2s",
+        cluster: { engines: 3, storages: 3, sequencers: 3 },
+        boki: { userlogReplicas },
+        disk: { bandwidth },
+        workload: [{ name: "writers", recordSize: `${bytes}B`, arrival: poisson(load * limit) }],
+      };
+      expectLimit(run(fields, seed), load, /storage-\d\/disk/, limit);
+    }),
+    { numRuns: 8 },
+  );
+});
+
+const SYSTEMS = ["rpc", "openfaas", "nightcore", "nightcore-boki"];
+
+function mailer(limitedBy: string, servers: number, millis: number): string {
+  const steps = [{ sleep: `${millis}ms` }];
+  const api = (step: object): object => ({ language: "go", methods: { Get: { steps: [step] } } });
+  const mail = { language: "go", [limitedBy]: servers, methods: { Send: { steps } } };
+  const parts =
+    limitedBy === "threads"
+      ? {
+          functions: { api: api({ publish: { to: "mail" } }) },
+          queues: { mail: { consumer: { name: "mail", threads: servers, steps } } },
+        }
+      : { functions: { api: api({ callAsync: "mail.Send" }), mail } };
+  const application = { name: "mailer", ...parts, requests: { get: { call: "api.Get" } } };
+  writeFileSync(join(folder, "mailer.yaml"), JSON.stringify(application));
+  return "mailer.yaml";
+}
+
+test("asynchronous calls and queue messages are limited by their workers on every runtime", () => {
+  const limits = fc.constantFrom(
+    ...SYSTEMS.map((system) => [system, "workers"] as const),
+    ...SYSTEMS.slice(1).map((system) => [system, "maxInstances"] as const),
+    ...[...SYSTEMS, "lambda"].map((system) => [system, "threads"] as const),
+  );
+  const sizes = fc.tuple(fc.integer({ min: 2, max: 4 }), fc.integer({ min: 30, max: 60 }));
+  fc.assert(
+    fc.property(limits, sizes, loads, seeds, ([system, limitedBy], [servers, millis], load, seed) => {
+      const limit = (servers * 1_000) / millis;
+      const application = mailer(limitedBy, servers, millis);
+      const workload = [{ name: "users", arrival: poisson(load * limit) }];
+      expectLimit(run({ system, application, duration: "4s", workload }, seed), load, / mail/, limit);
+    }),
+    { numRuns: 20 },
+  );
+});
+
+test("Lambda's retries of throttled asynchronous calls are a backlog", () => {
+  const fields = { system: "lambda", application: mailer("maxInstances", 2, 40), duration: "3s" };
+  const at = (rate: number) => run({ ...fields, workload: [{ name: "users", arrival: poisson(rate) }] });
+  expect(at(150).backlog?.place).toBe("throttled asynchronous calls");
+  expect(at(10).backlog).toBeUndefined();
+});
+
+test("Boki's flush thread and Erwin's ordering can fall behind", () => {
+  const workload = [{ name: "writers", mix: { append: "100%" }, arrival: poisson(400) }];
+  const cluster = { engines: 2, storages: 3, sequencers: 3 };
+  expectLimit(run({ duration: "2s", cluster, costs: { flushRecord: "5ms" }, workload }), 2, /flush/, 200);
+  const erwin = { system: "erwin", duration: "2s", workload };
+  expect(run({ ...erwin, disk: { bandwidth: "400kB/s" } }).backlog).toBeDefined();
+  expect(run({ ...erwin, disk: { bandwidth: "2MB/s" } }).backlog).toBeUndefined();
+});
+
+test("bursts at a sustainable mean rate are no backlog, wherever they lie in the run", () => {
+  const bursts = fc.record({ at: fc.integer({ min: 6, max: 40 }), tenths: fc.integer({ min: 1, max: 5 }) });
+  fc.assert(
+    fc.property(bursts, seeds, ({ at, tenths }, seed) => {
+      // The burst adds 200 writes to 80, and the disk can take 400.
+      const mix = { write: "100%" };
+      const times = { start: `${100 * at}ms`, stop: `${100 * (at + tenths)}ms` };
+      const workload = [
+        { name: "steady", mix, arrival: poisson(20) },
+        { name: "burst", mix, arrival: poisson(2_000 / tenths), ...times },
+      ];
+      const result = run(writeBehind("server-1/disk", 100, {}, { workload }), seed);
+      expect(result.backlog).toBeUndefined();
+      expect(result.bottleneck).toMatch(/^No bottleneck/);
+    }),
+    { numRuns: 15 },
+  );
+});
+
+test("a disk's utilisation includes the writes that are still in its cache", () => {
+  const { stations } = run(writeBehind("server-1/disk", 400, poisson(240)));
+  expect(stations.find(({ kind }) => kind === "disk")!.utilisation.mean).toBeCloseTo(0.6, 1);
+});
+
+test("closed-loop clients get the sustainable rate too", () => {
+  const arrival = { closedLoop: { clients: 1 } };
+  const result = run(writeBehind("server-1/disk", 100, arrival, { warmup: "10ms", duration: "200ms" }));
+  expectLimit(result, 2, /disk/, 100);
+  const [sentence] = findingSentences([{ findings: assess([healthOf(result)]), where: "" }], ["backlog"]);
+  expect(sentence).toMatch(/server-1\/disk grows by [\d.]+ MiB\/s.*write at (9\d|10\d)/);
+});
+
+test("a temporary fault neither causes nor hides a backlog, and a permanent one can cause one", () => {
+  const slow = { at: "1500ms", disk: { of: "server-1", slow: "4x" } };
+  const at = (rate: number, fault: object) =>
+    run(writeBehind("server-1/disk", 200, poisson(rate), { faults: [fault] })).backlog;
+  expect(at(100, { ...slow, for: "2900ms" })).toBeUndefined();
+  expect(at(600, { ...slow, for: "500ms" })?.sustainableShare).toBeCloseTo(1 / 3, 1);
+  expect(at(100, slow)?.sustainableShare).toBeCloseTo(0.5, 1);
+});
+
+test.each<Resource>(["server-1/disk", "backup-1/io"])(
+  "capacity stops at the limit of %s",
+  async (resource) => {
+    const scenario = { name: "backlog", ...writeBehind(resource, 100, poisson(150), { duration: "10s" }) };
+    const source = { text: JSON.stringify(scenario), file: "backlog.yaml" };
+    const [variant] = (await capacity(source, { slo: ["p99<50ms"], precision: 0.04, seeds: 1, jobs: 1 }))
+      .variants;
+    expect(Math.abs(variant!.perSecond!.mean / 100 - 1)).toBeLessThan(0.1);
+    expect(variant!.limit!.broken).toMatchObject([{ expression: "backlog", place: resource }]);
+  },
+);
