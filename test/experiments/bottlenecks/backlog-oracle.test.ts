@@ -32,9 +32,9 @@ function run(fields: object, seed = 1): VariantResult {
 const poisson = (perSecond: number): object => ({ poisson: { rate: `${Math.round(perSecond)}/s` } });
 
 /** The offered load as a multiple of the limit. A short run cannot decide a load close to 1. */
-const loads = fc
-  .oneof(fc.integer({ min: 20, max: 85 }), fc.integer({ min: 150, max: 600 }))
-  .map((n) => n / 100);
+const lightLoads = fc.integer({ min: 20, max: 85 }).map((percent) => percent / 100);
+const heavyLoads = fc.integer({ min: 150, max: 600 }).map((percent) => percent / 100);
+const loads = fc.oneof(lightLoads, heavyLoads);
 const seeds = fc.integer({ min: 1, max: 1_000 });
 
 function expectLimit(result: VariantResult, load: number, place: RegExp, limitPerSecond: number): void {
@@ -132,21 +132,22 @@ function mailer(limitedBy: string, servers: number, millis: number): string {
   return "mailer.yaml";
 }
 
-test("asynchronous calls and queue messages are limited by their workers on every runtime", () => {
-  const limits = fc.constantFrom(
-    ...SYSTEMS.map((system) => [system, "workers"] as const),
-    ...SYSTEMS.slice(1).map((system) => [system, "maxInstances"] as const),
-    ...[...SYSTEMS, "lambda"].map((system) => [system, "threads"] as const),
-  );
+test.each([
+  ...SYSTEMS.map((system) => [system, "workers"] as const),
+  ...SYSTEMS.slice(1).map((system) => [system, "maxInstances"] as const),
+  ...[...SYSTEMS, "lambda"].map((system) => [system, "threads"] as const),
+])("asynchronous work on %s is limited by its %s", (system, limitedBy) => {
   const sizes = fc.tuple(fc.integer({ min: 2, max: 4 }), fc.integer({ min: 30, max: 60 }));
   fc.assert(
-    fc.property(limits, sizes, loads, seeds, ([system, limitedBy], [servers, millis], load, seed) => {
+    fc.property(sizes, lightLoads, heavyLoads, seeds, ([servers, millis], light, heavy, seed) => {
       const limit = (servers * 1_000) / millis;
       const application = mailer(limitedBy, servers, millis);
-      const workload = [{ name: "users", arrival: poisson(load * limit) }];
-      expectLimit(run({ system, application, duration: "4s", workload }, seed), load, / mail/, limit);
+      for (const load of [light, heavy]) {
+        const workload = [{ name: "users", arrival: poisson(load * limit) }];
+        expectLimit(run({ system, application, duration: "3s", workload }, seed), load, / mail/, limit);
+      }
     }),
-    { numRuns: 20 },
+    { numRuns: 2 },
   );
 });
 
