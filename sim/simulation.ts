@@ -38,6 +38,7 @@ import type { Address, Tagged, TimerName } from "./machine.ts";
 import { Digest } from "./metrics/digest.ts";
 import { Recorder } from "./metrics/recorder.ts";
 import { Network } from "./network/network.ts";
+import { type Connection, RETRANSMIT } from "./network/retransmissions.ts";
 import { type Corrupt, type MessageCount, Transport } from "./network/transport.ts";
 import { Watches } from "./network/watches.ts";
 import { InstantEffects, StepEffects } from "./processes/effects.ts";
@@ -211,6 +212,7 @@ export class Simulation {
     this.shuffler =
       options.shuffleTies === true ? new TieShuffler(queue, streamFor(this.seed, "ties")) : undefined;
     this.registerControl("interval", () => this.closeInterval());
+    this.registerControl(RETRANSMIT, (_, each) => this.transport.retransmissions.expire(each as Connection));
     this.registerControl("warm", () => this.resetCounts());
     this.registerControl(CRASH_ITSELF, (_, ended) => this.endItself(ended as EndedProcess));
     this.registerControl(RESTART, (_, ended) => {
@@ -445,6 +447,7 @@ export class Simulation {
     this.transport.tracer = tracer;
     this.timers.tracer = tracer;
     this.executor.tracer = tracer;
+    this.transport.retransmissions.tracer = tracer;
     this.network.moments = tracer.link;
     if (this.shuffler !== undefined) this.shuffler.tracer = tracer;
     return tracer;

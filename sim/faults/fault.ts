@@ -32,6 +32,11 @@ export interface LinkRule {
   /** The probability that a message is lost. */
   readonly lossShare?: number;
   /**
+   * The probability that a packet is lost. A connection retransmits the packet as TCP does, which delays its
+   * message and the later ones. A datagram is lost with any of its packets.
+   */
+  readonly packetLossShare?: number;
+  /**
    * The probability that a message is duplicated. The copy arrives one more sample of the link's latency
    * later, in no particular order.
    */

@@ -9,6 +9,7 @@
 
 import type { Address, Tagged } from "../machine.ts";
 import type { Endpoint, Link } from "../network/link.ts";
+import { log } from "../random/deterministic-math.ts";
 import { compile, type Sampler } from "../random/sampling.ts";
 import { type RandomState, type RandomStream, streamFor } from "../random/streams.ts";
 import { FOREVER, type Nanos } from "../units.ts";
@@ -40,6 +41,8 @@ interface ActiveRule {
 /** The combined effect of all rules on one message. @internal */
 export interface Fate {
   lost: boolean;
+  /** Whether packet loss applies. `lostPackets` samples it, once per transmission. */
+  mayLosePackets: boolean;
   reorder: boolean;
   slowdown: number;
   extraNanos: number;
@@ -58,6 +61,22 @@ const covers = (active: ActiveRule, link: Link, from: Endpoint, to: Endpoint): b
   active.to.has(to.address) &&
   active.pairs?.has(from.address * PAIR + to.address) !== false;
 
+/**
+ * Samples the number of successes in `trials`. It skips from one occurrence of the rarer outcome to the next, so
+ * a message of many packets needs few random numbers.
+ */
+function binomial(stream: RandomStream, trials: number, probability: number): number {
+  if (trials === 1) return stream.uniform() < probability ? 1 : 0;
+  if (probability > 0.5) return trials - binomial(stream, trials, 1 - probability);
+  const logMiss = log(1 - probability);
+  if (trials === 0 || !(logMiss < 0)) return 0;
+  let successes = 0;
+  for (let tried = 0; ; successes++) {
+    tried += 1 + Math.floor(log(1 - stream.uniform()) / logMiss);
+    if (tried > trials) return successes;
+  }
+}
+
 /** @internal */
 export class LinkRules {
   private readonly seed: string;
@@ -70,6 +89,7 @@ export class LinkRules {
   /** Reused for every message, so it is valid only until the next call of `fateOf`. */
   private readonly fate: Fate = {
     lost: false,
+    mayLosePackets: false,
     reorder: false,
     slowdown: 1,
     extraNanos: 0,
@@ -129,6 +149,35 @@ export class LinkRules {
     return fate;
   }
 
+  /** Returns how many of `count` packets the active rules drop. */
+  lostPackets(link: Link, from: Endpoint, to: Endpoint, count: number): number {
+    let left = count;
+    for (const active of this.rules) {
+      const share = active.rule.packetLossShare;
+      if (share === undefined || !covers(active, link, from, to)) continue;
+      const lost = binomial(this.streamOf(active.streams, from, to), left, share);
+      if (lost > 0) this.effective.add(active.name);
+      left -= lost;
+    }
+    return count - left;
+  }
+
+  /** Samples the round trip of a link that loses packets, with the delays that rules add in each direction. */
+  roundTripNanos(link: Link, from: Endpoint, to: Endpoint): number {
+    const lossy = this.rules.find(
+      (each) => each.rule.packetLossShare !== undefined && covers(each, link, from, to),
+    )!;
+    const stream = this.streamOf(lossy.streams, from, to);
+    let nanos = link.sampler.draw(stream) + link.sampler.draw(stream);
+    for (const active of this.rules) {
+      // A delay of some kinds of message stands for a slow service, and does not delay acknowledgements.
+      if (active.extra === undefined || active.coverage.kinds !== undefined) continue;
+      if (covers(active, link, from, to)) nanos += active.extra.draw(stream);
+      if (covers(active, link, to, from)) nanos += active.extra.draw(stream);
+    }
+    return nanos;
+  }
+
   /** Whether a message that arrives now survives an earlier crash of its receiver. */
   outlivesRestart(link: Link, from: Endpoint, to: Endpoint): boolean {
     const active = this.rules.find((each) => each.rule.outlivesRestart && covers(each, link, from, to));
@@ -140,6 +189,7 @@ export class LinkRules {
   private cleanFate(): Fate {
     const { fate } = this;
     fate.lost = false;
+    fate.mayLosePackets = false;
     fate.reorder = false;
     fate.slowdown = 1;
     fate.extraNanos = 0;
@@ -157,6 +207,7 @@ export class LinkRules {
   ): void {
     const { lossShare, corruptShare, duplicateShare } = rule;
     if (rule.blocked === true) fate.lost = true;
+    if (rule.packetLossShare !== undefined) fate.mayLosePackets = true;
     if (rule.reorder === true) fate.reorder = true;
     if (rule.slowdown !== undefined) fate.slowdown *= rule.slowdown;
     if (

@@ -60,8 +60,8 @@ const ARRIVALS = 2;
 const FLOOR = 0;
 const FIRST = 1;
 
-/** Used instead of an index into `lanes` for an unordered message. */
-const NO_SLOT = -1;
+/** Used instead of an index into `lanes` for an unordered message. @internal */
+export const NO_SLOT = -1;
 
 /** Returns the link from one process to another. It is called once per pair, at the first message. */
 export type Routing = (from: Endpoint, to: Endpoint) => LinkProfile;
@@ -85,8 +85,8 @@ export class Network {
   private readonly wake: (sleeper: Address) => void;
   private readonly rules: LinkRules;
   /**
-   * Whether any fault rule is active. While this and `limited` are false, messages take a fast path.
-   * @internal
+   * Whether any fault rule is active, or a connection still waits for a retransmission. While this and
+   * `limited` are false, messages take a fast path. @internal
    */
   faulty = false;
   /**
@@ -95,6 +95,7 @@ export class Network {
    */
   moments: Float64Array | undefined = undefined;
   private limited = false;
+  private stalled = false;
   private distance: Distance | undefined = undefined;
   /** The number of connection resets, for each directed pair that has had any. */
   private readonly resets = new Map<string, number>();
@@ -181,7 +182,23 @@ export class Network {
 
   removeRule(name: string): void {
     this.rules.remove(name);
-    this.faulty = this.rules.count > 0;
+    this.faulty = this.stalled || this.rules.count > 0;
+  }
+
+  /** Records whether any connection waits for a retransmission. @internal */
+  setStalled(stalled: boolean): void {
+    this.stalled = stalled;
+    this.faulty = stalled || this.rules.count > 0;
+  }
+
+  /** Returns how many of `count` packets the active faults drop. @internal */
+  lostPackets(from: Endpoint, to: Endpoint, count: number): number {
+    return count === 0 ? 0 : this.rules.lostPackets(this.link(from, to), from, to, count);
+  }
+
+  /** Samples the round trip of a link that has just lost a packet. @internal */
+  roundTripNanos(from: Endpoint, to: Endpoint): number {
+    return this.rules.roundTripNanos(this.link(from, to), from, to);
   }
 
   /**
@@ -356,7 +373,7 @@ export class Network {
       }[];
     };
     this.rules.restore(state.rules);
-    this.faulty = this.rules.count > 0;
+    this.faulty = this.stalled || this.rules.count > 0;
     this.resets.clear();
     for (const [name, count] of state.resets) this.resets.set(name, count);
     this.incoming.clear();

@@ -12,7 +12,8 @@ import type { Process } from "../processes/process.ts";
 import type { Tracer } from "../trace/tracer.ts";
 import { type Bytes, type Nanos, toNanos } from "../units.ts";
 import type { Link } from "./link.ts";
-import { connectionOwner, LOST, type Network, ownerThread } from "./network.ts";
+import { connectionOwner, LOST, type Network, NO_SLOT, ownerThread } from "./network.ts";
+import { type Connection, packetsOf, Retransmissions } from "./retransmissions.ts";
 import type { Watches } from "./watches.ts";
 
 /** The number and the total size of the sent messages of one kind. */
@@ -43,6 +44,7 @@ export class Transport {
   tracer: Tracer | undefined = undefined;
   /** Called before the network decides the fate of a message. It may add or remove link rules. */
   beforeSend: ((from: Process, message: Tagged) => void) | undefined = undefined;
+  readonly retransmissions: Retransmissions;
 
   private readonly queue: EventQueue;
   private readonly network: Network;
@@ -75,6 +77,9 @@ export class Transport {
     this.watches = watches;
     this.corrupt = corrupt;
     this.wake = wake;
+    this.retransmissions = new Retransmissions(queue, network, processes, (count) => {
+      this.lostMessages += count;
+    });
     this.kindOf("");
   }
 
@@ -114,15 +119,19 @@ export class Transport {
     const laterNanos = link.pinned ? writerDelay(from, message) : 0;
     let arrival: number;
     let fate: Fate | undefined;
+    let lossy: Connection | undefined;
     if (network.isPlain(link)) {
       arrival = toNanos(readyNanos + laterNanos + link.sampler.draw(link.stream));
       this.tracer?.link.fill(readyNanos, 0, 2).fill(arrival, 2);
       arrival = network.inOrder(link, slot, arrival);
     } else {
-      if (network.faulty) fate = network.fateOf(link, from, target, message, readyNanos);
+      if (network.faulty) {
+        fate = network.fateOf(link, from, target, message, readyNanos);
+        lossy = this.lossyConnection(link, from, target, connection, slot, sizeBytes, fate);
+      }
       arrival = network.arrivalNanos(
         link,
-        slot,
+        lossy === undefined ? slot : NO_SLOT,
         from,
         target,
         nowNanos,
@@ -135,6 +144,10 @@ export class Transport {
     if (arrival === LOST) {
       this.lostMessages++;
       this.tracer?.lost(message.kind, from.address, to, readyNanos);
+      return;
+    }
+    if (lossy !== undefined) {
+      this.sendPackets(link, lossy, readyNanos, arrival, message, sizeBytes, fate);
       return;
     }
     if (fate !== undefined) {
@@ -156,22 +169,96 @@ export class Transport {
     readyNanos: Nanos,
     arrivalNanos: Nanos,
     sent: Tagged,
-    { corruptedBy, copiesAfterNanos }: Fate,
+    fate: Fate,
   ): void {
-    const arriving = corruptedBy === undefined ? sent : this.corrupt(sent, (n) => corruptedBy.below(n));
-    if (arriving === undefined) {
-      this.lostMessages++;
-      this.tracer?.lost(sent.kind, from.address, target.address, readyNanos);
-      return;
-    }
-    const takes = target.costs === undefined ? 0 : receivingThread(link, connection, from, target, arriving);
-    const kind = this.kindOf(arriving.kind);
-    const meta = metaOf(DELIVER, takes, this.incarnations[target.address]!, kind);
-    for (const after of [0, ...copiesAfterNanos]) {
+    const arriving = this.arriving(from, target, readyNanos, sent, fate);
+    if (arriving === undefined) return;
+    const meta = this.deliveryMeta(link, connection, from, target, arriving);
+    for (const after of [0, ...fate.copiesAfterNanos]) {
       const arrival = toNanos(arrivalNanos + after);
       const event = this.queue.push(arrival, target.address, from.address, meta, arriving);
       this.tracer?.sent(event, arriving, from.address, target.address, readyNanos, arrival);
     }
+  }
+
+  /**
+   * Returns the connection of a message that may have to wait for a retransmission. A datagram is never
+   * retransmitted, so a lost packet changes its fate instead.
+   */
+  private lossyConnection(
+    link: Link,
+    from: Process,
+    target: Process,
+    number: number,
+    slot: number,
+    sizeBytes: Bytes,
+    fate: Fate | undefined,
+  ): Connection | undefined {
+    if (link.connections === 0) {
+      if (fate?.mayLosePackets && this.network.lostPackets(from, target, packetsOf(sizeBytes)) > 0)
+        fate.lost = true;
+      return undefined;
+    }
+    // A message to a crashed process must not hold up the connections of its next incarnation.
+    if (!target.up) return undefined;
+    const connection: Connection = { from: from.address, to: target.address, number, slot };
+    return fate?.mayLosePackets || this.retransmissions.isStalled(connection) ? connection : undefined;
+  }
+
+  /** Like `deliverFaulty`, but the delivery is scheduled only once all packets have got through. */
+  private sendPackets(
+    link: Link,
+    connection: Connection,
+    readyNanos: Nanos,
+    arrivalNanos: Nanos,
+    sent: Tagged,
+    sizeBytes: Bytes,
+    fate: Fate | undefined,
+  ): void {
+    const [from, target] = [this.processes[connection.from]!, this.processes[connection.to]!];
+    const message = this.arriving(from, target, readyNanos, sent, fate);
+    if (message === undefined) return;
+    this.retransmissions.send(connection, {
+      message,
+      meta: this.deliveryMeta(link, connection.number, from, target, message),
+      readyNanos,
+      arrivalNanos,
+      mayOvertake: fate?.reorder === true,
+      copies: [0, ...(fate?.copiesAfterNanos ?? [])].map((afterNanos) => ({
+        afterNanos,
+        trace: this.tracer?.held(message, from.address, target.address, readyNanos) ?? 0,
+      })),
+      missing: packetsOf(sizeBytes),
+      sentNanos: readyNanos,
+    });
+  }
+
+  /** Returns the message after any corruption, or counts it as lost if the corruption destroys it. */
+  private arriving(
+    from: Process,
+    target: Process,
+    readyNanos: Nanos,
+    sent: Tagged,
+    fate: Fate | undefined,
+  ): Tagged | undefined {
+    const stream = fate?.corruptedBy;
+    const arriving = stream === undefined ? sent : this.corrupt(sent, (n) => stream.below(n));
+    if (arriving === undefined) {
+      this.lostMessages++;
+      this.tracer?.lost(sent.kind, from.address, target.address, readyNanos);
+    }
+    return arriving;
+  }
+
+  private deliveryMeta(
+    link: Link,
+    connection: number,
+    from: Process,
+    target: Process,
+    message: Tagged,
+  ): number {
+    const takes = target.costs === undefined ? 0 : receivingThread(link, connection, from, target, message);
+    return metaOf(DELIVER, takes, this.incarnations[target.address]!, this.kindOf(message.kind));
   }
 
   /** Hands a message off to the thread that owns its connection. */
@@ -254,6 +341,7 @@ export class Transport {
       }
     }
     if (broken.size === 0) return;
+    this.retransmissions.disconnect(({ from, to }) => broken.has(from * this.processes.length + to));
     const lost: number[] = [];
     queue.forEachInOrder((slot) => {
       if (typeOf(queue.metas[slot]!) !== DELIVER) return;
@@ -313,12 +401,17 @@ export class Transport {
   save(): object {
     const { lostMessages, stepNumber } = this;
     const kinds = this.kindNames.map((name, index) => [name, this.counts[index]!, this.bytes[index]!]);
-    return { kinds, numbers: { lostMessages, stepNumber } };
+    return { kinds, numbers: { lostMessages, stepNumber }, stalls: this.retransmissions.save() };
   }
 
   restore(saved: object): void {
-    const { kinds, numbers } = saved as { kinds: [string, number, number][]; numbers: object };
+    const {
+      kinds,
+      numbers,
+      stalls = [],
+    } = saved as { kinds: [string, number, number][]; numbers: object; stalls?: object };
     Object.assign(this, numbers);
+    this.retransmissions.restore(stalls);
     this.kindIndex.clear();
     this.kindNames.length = 0;
     for (const [name, count, bytes] of kinds) {

@@ -203,6 +203,9 @@ export class Lifecycle {
     timers.cancelAll(process);
     this.executor.abandon(process);
     network.disconnect(process);
+    this.world.transport.retransmissions.disconnect(
+      ({ from, to }) => from === process.address || to === process.address,
+    );
     for (const [watcher, atNanos] of notified) network.holdBack(network.link(process, watcher), atNanos);
     process.generators.clear();
     process.cell[0] = undefined;

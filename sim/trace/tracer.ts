@@ -27,6 +27,7 @@ const M = MOMENTS.length;
 const indexOf = (moment: Moment): number => MOMENTS.indexOf(moment);
 const SENT = indexOf("sent");
 const LINE_FREE = indexOf("lineFree");
+const DELAYED = indexOf("delayed");
 const RECEIVED = indexOf("received");
 const ARRIVED = indexOf("arrived");
 const TO_READ = indexOf("toRead");
@@ -208,6 +209,25 @@ export class Tracer {
   ): void {
     const id = this.add("message", message.kind, to, from, sentNanos, arrivedNanos, true);
     this.mark(slot, id);
+    this.describe(id, message, from, to);
+  }
+
+  /** Records a message that may wait for a retransmission. It counts as lost until `released`. @internal */
+  held(message: Tagged, from: Address, to: Address, sentNanos: Nanos): InputId {
+    const id = this.add("message", message.kind, to, from, sentNanos, Number.NaN, true);
+    this.describe(id, message, from, to);
+    return id;
+  }
+
+  /** Records that a held message is now in a slot of the queue, and that a fault delayed it. @internal */
+  released(slot: number, id: InputId, delayNanos: Nanos, arrivedNanos: Nanos): void {
+    this.mark(slot, id);
+    if (!this.has(id)) return;
+    for (const moment of [DELAYED, RECEIVED]) this.set(id, moment, this.momentAt(id, moment) + delayNanos);
+    this.set(id, ARRIVED, arrivedNanos);
+  }
+
+  private describe(id: InputId, message: Tagged, from: Address, to: Address): void {
     if (id === 0) return;
     this.keys[this.at(id)] = this.options.keyOf?.(message) ?? Number.NaN;
     this.options.onMessage?.(id, message, from, to);

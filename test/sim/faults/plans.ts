@@ -25,6 +25,7 @@ const linkRules: fc.Arbitrary<LinkRule> = fc.record(
   {
     blocked: flag,
     lossShare: share,
+    packetLossShare: share,
     duplicateShare: share,
     corruptShare: share,
     extraLatency: lengths,
