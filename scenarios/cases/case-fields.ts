@@ -109,6 +109,7 @@ const faultSchemas = {
     rule: z.strictObject({
       blocked: z.boolean().optional(),
       lossShare: share.optional(),
+      packetLossShare: share.optional(),
       duplicateShare: share.optional(),
       corruptShare: share.optional(),
       extraLatency: distribution.optional(),

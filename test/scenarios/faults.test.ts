@@ -184,7 +184,7 @@ test("the names that selectors accept match the deployed processes", () => {
 });
 
 const KINDS =
-  "crash, pause, slowCpu, reset, partition, loss, duplicate, corrupt, delay, reorder, bandwidth, disk, clock";
+  "crash, pause, slowCpu, reset, partition, loss, packetLoss, duplicate, corrupt, delay, reorder, bandwidth, disk, clock";
 
 describe("validation of", () => {
   test.each([
@@ -297,7 +297,7 @@ describe("validation of", () => {
     ],
     [
       "storage-1",
-      '30:10  faults.0: found "storage-1", which is not a mapping of fields; valid fields: at, every, for, from, until, crash, pause, slowCpu, reset, partition, loss, duplicate, corrupt, delay, reorder, bandwidth, disk, clock',
+      '30:10  faults.0: found "storage-1", which is not a mapping of fields; valid fields: at, every, for, from, until, crash, pause, slowCpu, reset, partition, loss, packetLoss, duplicate, corrupt, delay, reorder, bandwidth, disk, clock',
     ],
   ])("faults: [%s] reports an error", (fault, message) => {
     expect(mistakes(`${EXAMPLE}faults: [${fault}]\n`)).toEqual([`x.yaml:${message}`]);

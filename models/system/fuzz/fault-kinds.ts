@@ -58,7 +58,7 @@ function kindsOf(fault: Fault, targets: readonly string[]): CampaignFault[] {
         partition: rule.blocked,
         // A checksum detects a corrupted message, so the receiver sees a loss.
         loss: rule.lossShare || rule.corruptShare,
-        delay: rule.extraLatency || rule.slowdown,
+        delay: rule.extraLatency || rule.slowdown || rule.packetLossShare,
         duplicate: rule.duplicateShare,
         reorder: rule.reorder,
         lateMessage: rule.outlivesRestart,

@@ -123,6 +123,8 @@ const RESOLVERS: {
     };
   },
   loss: (link) => resolveLink(link, { lossShare: link.share }, `loss ${formatShare(link.share)}`),
+  packetLoss: (link) =>
+    resolveLink(link, { packetLossShare: link.share }, `packet loss ${formatShare(link.share)}`),
   duplicate: (link) =>
     resolveLink(link, { duplicateShare: link.share }, `duplicates ${formatShare(link.share)}`),
   corrupt: (link) => resolveLink(link, { corruptShare: link.share }, `corruption ${formatShare(link.share)}`),

@@ -159,7 +159,13 @@ export const faultKinds = {
     .optional(),
   reset: resetFields.optional(),
   partition: partitionFields.optional(),
-  loss: linkFault("Drops messages.", { share: shareOf("Fraction of messages dropped.") }).optional(),
+  loss: linkFault("Drops whole messages, which the network does not retransmit. See also `packetLoss`.", {
+    share: shareOf("Fraction of messages dropped."),
+  }).optional(),
+  packetLoss: linkFault(
+    "Drops packets, like `tc netem loss`. TCP retransmits them, so messages arrive late and in order.",
+    { share: shareOf("Fraction of packets dropped.") },
+  ).optional(),
   duplicate: linkFault("Delivers messages twice.", {
     share: shareOf("Fraction of messages duplicated."),
   }).optional(),
