@@ -1,13 +1,17 @@
 /**
- * Warnings about faults and reconfigurations that did not happen. Without them, a result would suggest that
- * the system tolerated a fault that it never met.
+ * Warnings about faults that may not do what the user meant. If a fault or a reconfiguration did not happen, a
+ * result would suggest that the system tolerated it. If `loss` was meant as packet loss, a result would show an
+ * outage that TCP prevents.
  */
 
-import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
+import { formatQuantity, readable, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { sum } from "../../sim/metrics/sum.ts";
 import type { Nanos } from "../../sim/units.ts";
+import { sumsByName } from "../run/aggregate.ts";
 import { reconfigurationsOf } from "../run/system-queries.ts";
+import { amountOf } from "../run/warnings.ts";
+import type { BlockedOperations } from "./blocked-operations.ts";
 import { operationFaultsEnd } from "./operation-faults.ts";
 import type { ReplicationFaults } from "./results.ts";
 
@@ -27,6 +31,26 @@ export function unfiredFaultWarnings(
       if (unfired === 0) return [];
       return `"${kind} ${when} operation ${operation} of ${method}#${call}" never fired${inSome(unfired, replications.length)}: that request was not made before ${time(operationFaultsEnd(scenario))}, when faults end.`;
     }),
+  ];
+}
+
+/** Returns one warning if dropped messages left operations waiting in any replication. */
+export function blockedWarnings(
+  scenario: AnyScenario,
+  replications: readonly { readonly blocked?: BlockedOperations }[],
+): string[] {
+  const found = replications.flatMap(({ blocked }) => blocked ?? []);
+  if (found.length === 0) return [];
+  const labels = new Set(
+    found.flatMap(({ faults }) => faults.map((index) => `"${scenario.faults.labels[index]}"`)),
+  );
+  const counts = sumsByName(found.map((each) => each.counts));
+  // The total for `request` includes the request types, and the operations that those requests wait for.
+  const shown = [...counts].filter(([operation]) => operation === "request" || !counts.has("request"));
+  const amounts = shown.map(([operation, count]) => amountOf(count, operation));
+  const followed = readable(TIME, Math.min(...found.map(({ followedNanos }) => followedNanos)));
+  return [
+    `${[...labels].join(" and ")} dropped messages that were never sent again: ${amounts.join(" and ")} still had no response ${followed} after the run ended${inSome(found.length, replications.length)}. To model lost packets, which TCP retransmits, use \`packetLoss\`. Otherwise, set a timeout.`,
   ];
 }
 

@@ -21,6 +21,7 @@ import type { Simulation } from "../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
 import { type BackgroundSeries, watchBackground } from "../bottlenecks/watch-background.ts";
+import { type BlockedOperations, type EndedRun, watchBlocked } from "../faults/blocked-operations.ts";
 import { explainRun, firedIn, monitorOperations, operationFaultsEnd } from "../faults/operation-faults.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
 import { type Timeline, timelinesOf } from "../faults/timeline.ts";
@@ -45,6 +46,8 @@ export interface ReplicationSpec {
   readonly trace?: TraceRequest | undefined;
   /** Whether to record the requests and operations of function code. Needs fast mode. */
   readonly recordsOperations?: boolean;
+  /** Whether to continue after the end, to find the operations that dropped messages left waiting. */
+  readonly findsBlocked?: boolean;
   /** The approximate number of intervals in the time series. The default suits charts. */
   readonly points?: number;
   /** Ends the run early once it is certain to miss one of these bounds. */
@@ -131,6 +134,8 @@ export interface ReplicationResult {
   readonly overdue?: readonly { readonly operation: string; readonly count: number }[];
   /** Operations whose function was killed before they completed. */
   readonly lost: readonly { readonly operation: string; readonly count: number }[];
+  /** Only with `findsBlocked`, and only if there are any. */
+  readonly blocked?: BlockedOperations;
   /** Warnings about probable bugs in user code. Absent in replications of earlier versions. */
   readonly userCodeWarnings?: readonly string[];
   /** Only if the scenario sets `progressWithin`. */
@@ -225,6 +230,25 @@ function twinRunner({ scenario, seed, replication }: ReplicationSpec): (endNanos
     }
     twin.running.simulation.run(endNanos);
     return twin;
+  };
+}
+
+const endedRun = ({ running, periods, faultLog }: Replication): EndedRun => ({
+  running,
+  faultLog,
+  killed: () => killedIn(running, periods),
+});
+
+/** Returns a function that runs another scenario with the same seed until a simulation time. */
+function controlRunner({
+  seed,
+  replication,
+}: ReplicationSpec): (scenario: AnyScenario, endNanos: Nanos) => EndedRun {
+  return (scenario, endNanos) => {
+    const control = buildReplication({ scenario, seed, replication, mode: "fast" });
+    control.running.simulation.start();
+    control.running.simulation.run(endNanos);
+    return endedRun(control);
   };
 }
 
@@ -379,7 +403,11 @@ export function startReplication(
   function check(measured: Measured): ReplicationResult {
     // Copy the results first, because they refer to counters that settling would change.
     const checksProgress = scenario.progressNanos !== undefined && stoppedAfterNanos === undefined;
-    const result = running.settle === undefined && !checksProgress ? measured : structuredClone(measured);
+    const findBlocked = spec.findsBlocked
+      ? watchBlocked(scenario, endedRun(built), controlRunner(spec))
+      : undefined;
+    const continues = running.settle !== undefined || checksProgress || findBlocked !== undefined;
+    const result = continues ? structuredClone(measured) : measured;
     // The requests of the progress check would hide the end of the run.
     const operationTrace = explainRun(scenario, built);
     const warnings = running.settle?.(periods) ?? [];
@@ -403,8 +431,10 @@ export function startReplication(
       });
       violationCounts[PROGRESS] = 1;
     }
+    const blocked = findBlocked?.();
     return {
       ...result,
+      ...(blocked && { blocked }),
       ...(operationTrace && { operationTrace }),
       ...(progress && { requestStatuses: progress.requests }),
       violations: violations.map(({ invariant, rule, atNanos, message }) => ({

@@ -10,8 +10,9 @@ import { backlogResult } from "../bottlenecks/backlog.ts";
 import { describeBottleneck } from "../bottlenecks/bottleneck.ts";
 import { offeredSteps } from "../bottlenecks/demand.ts";
 import { studyWarnings } from "../compare/study-warnings.ts";
+import { dropsMessages } from "../faults/blocked-operations.ts";
 import { disturbedBy } from "../faults/results.ts";
-import { unfiredFaultWarnings } from "../faults/warnings.ts";
+import { blockedWarnings, unfiredFaultWarnings } from "../faults/warnings.ts";
 import {
   anatomyResults,
   cacheResults,
@@ -89,6 +90,7 @@ export async function runScenario(given: AnyScenario, options: RunOptions): Prom
         trace,
         ...(callHistory && { callHistory }),
         ...(recordsOperations && { recordsOperations }),
+        ...(dropsMessages(alone) && { findsBlocked: true }),
       } as const;
       return { variant: variant.name, spec, source: scenario.source };
     }),
@@ -204,6 +206,7 @@ export function variantResult(
       ...sampleWarnings(scenario.expectations, operations),
       ...unsteadyWarnings(variant, scenario, found ?? []),
       ...unfiredFaultWarnings(scenario, replications),
+      ...blockedWarnings(scenario, replications),
       ...warningsOf(scenario, replications),
     ],
   };

@@ -132,7 +132,7 @@ export const isFailureCount = (warning: string): boolean =>
   /^\d[\d,]* [^.:]*(?:\.\S[^.:]*)* (?:failed|ended without a known result)\.$/.test(warning);
 
 /** Formats a count of operations: `7 appends`, `1 readPrev operation`, `574 calls of writers`. */
-function amountOf(count: number, operation: string): string {
+export function amountOf(count: number, operation: string): string {
   const [kind = "", ...rest] = operation.split(" ");
   const ending = count === 1 ? "" : "s";
   const amount = readableCount(count);

@@ -3,6 +3,7 @@
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { ResourcePool } from "../../system/resource-pools.ts";
 import type { Running, RunOptions } from "../../system/run/running.ts";
+import { stopLoad } from "../client/control.ts";
 import type { DeploymentConfig } from "../deployment.ts";
 import { functionPrograms } from "../program-registry.ts";
 import { checkProgress } from "../progress/check.ts";
@@ -54,6 +55,7 @@ export function runningApplication(
   | "userCodeWarnings"
   | "programs"
   | "loopingSince"
+  | "stopLoad"
   | "checkProgress"
 > {
   const { application, cluster } = scenario;
@@ -76,6 +78,7 @@ export function runningApplication(
     checkProgress: (healedNanos, twinAt) =>
       checkProgress(scenario, { simulation, programs, resourcePools }, healedNanos, twinAt),
     loopingSince: (nanos) => loopingSince(simulation, programs(), nanos),
+    stopLoad: () => stopLoad(simulation),
     userCodeWarnings: () => tablesNeverWritten(simulation, application),
   };
 }

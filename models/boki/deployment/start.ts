@@ -1,10 +1,12 @@
 /** Builds the deployment for one run of a scenario of Boki's log. */
 
+import { timerKey } from "../../../sim/events/timer-key.ts";
 import { observerOf } from "../../system/invariants.ts";
 import type { Running, RunOptions } from "../../system/run/running.ts";
 import { injectsFaults } from "../../system/scenario.ts";
 import { createInvariants } from "../invariants/invariants.ts";
 import type { BokiScenario } from "../scenario.ts";
+import { STOP } from "../workload/client.ts";
 import { APPEND_PHASES, createAppendAnatomy } from "./append-anatomy.ts";
 import { flushThreads } from "./background-work.ts";
 import { createDeployment, type Deployment, START_UP_NANOS } from "./cluster.ts";
@@ -55,6 +57,11 @@ export function startBoki(scenario: BokiScenario, options: RunOptions): Running 
     sections: {
       viewChanges: viewChanges?.changes ?? [],
       anatomy: { phases: APPEND_PHASES, appends: anatomy.appends },
+    },
+    stopLoad() {
+      const { processes, timers, nowNanos } = deployment.simulation;
+      for (const process of processes)
+        if (process.role === "client" && process.up) timers.arm(process, timerKey(STOP), nowNanos);
     },
     diagnose: () => diagnoseLog(deployment.simulation, () => "cluster"),
     backgroundWork: () => flushThreads(deployment.simulation, scenario.costs),

@@ -59,6 +59,8 @@ export interface ClientState {
   open: Map<number, OpenRequest>;
   /** Whether the timer that checks for timeouts is set. */
   timeoutArmed: boolean;
+  /** Set by the timer `STOP`. Loops that are running continue. */
+  isStopped?: true;
   readonly schedule: Schedule;
   /** The seed for the phases of paced loops (pace.ts). */
   readonly phases: number;
@@ -67,6 +69,8 @@ export interface ClientState {
 }
 
 const TIMEOUT = "giveUp";
+/** A timer that is set from outside the simulation, to end the workload early. */
+export const STOP = "stop";
 /** How many times per timeout period the client checks for timeouts. */
 const CHECKS_PER_TIMEOUT = 4;
 const PHASES = 2 ** 31;
@@ -116,7 +120,8 @@ export const client: Machine<ClientConfig, ClientState, BokiMessage> = {
     }
     const { schedule, config } = state;
     const { arrival } = config.workload;
-    if (hasStopped(schedule, out.now)) return;
+    if (timer === STOP) state.isStopped = true;
+    if (state.isStopped || hasStopped(schedule, out.now)) return;
     if (isOpenLoop(schedule)) {
       callOnce(state, -1, undefined, out);
       armNextArrival(schedule, out.now, out);

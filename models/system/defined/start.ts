@@ -38,6 +38,7 @@ export function startDefined(
     holdersOf: (part) => dynamicRoles.get(part)?.() ?? nodes,
     invariants,
     backgroundWork,
+    stopLoad: deployment.stopLoad,
     ...(check && { settle: (periods) => settleRun(system, deployment, quietNanos, periods) }),
   };
 }

@@ -35,6 +35,8 @@ export interface Running {
    * the system has settled, and returns warnings.
    */
   settle?(periods: readonly FaultPeriod[]): readonly string[];
+  /** Called after the measurement. Stops the clients from beginning new operations. */
+  stopLoad?(): void;
   readonly sections?: ResultSections;
   /**
    * Returns the resource pools in which calls wait outside any station. Pools that others depend on come

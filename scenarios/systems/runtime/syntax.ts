@@ -62,7 +62,7 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
             ...instanceWarnings(fields, applications[0]!),
             ...serviceWarnings(fields, compiled[0]!, applications[0]!),
             ...memoryWarnings(memories, withInstances(applications[0]!, fields)),
-            ...serviceFaultWarnings(fields, applications[0]!),
+            ...serviceFaultWarnings(fields),
             ...timeoutWarnings(fields, applications[0]!, recorded),
             ...warnings,
           ],

@@ -1,6 +1,5 @@
 /** Adapts network faults to services and stores (docs/models/services.md, "Faults"). */
 
-import type { Application } from "../../../../models/applications/application.ts";
 import { serviceNamedBy } from "../../../../models/applications/hosting/service-selector.ts";
 import type { ScenarioFaults } from "../../../../models/system/scenario.ts";
 import type { Fault, Selector } from "../../../../sim/faults/fault.ts";
@@ -9,7 +8,6 @@ import { targetsOf } from "../../../format/faults/rules.ts";
 import type { Finding } from "../../../format/findings.ts";
 import { isNightcore, type Runtime } from "../scenario.ts";
 import type { RuntimeFields } from "../schema-runtime.ts";
-import { stepsOf } from "./rules.ts";
 
 /** The messages by which a function's process returns a result, on any runtime. */
 const RESPONSES = ["httpResponse", "done", "returned"];
@@ -49,25 +47,12 @@ function selectsServices(selector: Selector, system: Runtime): boolean {
   return role === undefined ? isService(selector) : roles.includes(role);
 }
 
-export function serviceFaultWarnings(
-  { system, faults, nightcore }: RuntimeFields,
-  application: Application,
-): Finding[] {
-  const waitsForever = stepsOf(application).some(
-    (step) =>
-      (step.op === "store" || (step.op === "call" && !nightcore.callTimeoutNanos)) &&
-      step.policy?.timeoutNanos === undefined,
-  );
+export function serviceFaultWarnings({ system, faults }: RuntimeFields): Finding[] {
   return faults.flatMap((fault, i): Finding[] => {
     const path = ["faults", i];
     const services = targetsOf(fault, path).filter(({ target }) => isService(target.selector));
-    if (services.length === 2 && system !== "rpc") {
-      const message = `has no effect: on ${system}, calls pass through the runtime, so two services have no link; name only the callee`;
-      return [{ path, related: [["system"]], message }];
-    }
-    if (isNightcore(system) || !waitsForever || (fault.loss ?? fault.corrupt) === undefined) return [];
-    const message =
-      "loses messages, which are not retransmitted, so a step without a timeout waits forever; set a timeout in services and stores";
-    return [{ path, message }];
+    if (services.length !== 2 || system === "rpc") return [];
+    const message = `has no effect: on ${system}, calls pass through the runtime, so two services have no link; name only the callee`;
+    return [{ path, related: [["system"]], message }];
   });
 }

@@ -152,7 +152,6 @@ test.each(["rpc", "openfaas", "nightcore", "lambda"])(
 test.each([
   ["rpc", { services: { back: { replicas: 3, cores: 4 } } }, /needs 12 cores on one node/],
   ["lambda", { instances: { coldStart: "1s" } }, /sets no memory for back/],
-  ["rpc", { faults: [{ at: "1s", loss: { of: "service back", share: "1%" } }] }, /waits forever/],
   [
     "lambda",
     { faults: [{ at: "1s", partition: { of: "service back", from: "service front" } }] },
