@@ -241,9 +241,7 @@ test("a datagram is lost with any of its packets, and a pipe loses nothing", () 
 });
 
 test("a sender stops retransmitting after 15 attempts, the last at 805 s", () => {
-  const got = [800, 810].map((seconds) =>
-    arrivals(evenly(1, 1), link(5), [lossy(1, seconds * SECOND)]),
-  );
+  const got = [800, 810].map((seconds) => arrivals(evenly(1, 1), link(5), [lossy(1, seconds * SECOND)]));
   expect(got.map(({ length }) => length)).toEqual([1, 0]);
 });
 
