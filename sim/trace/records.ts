@@ -97,7 +97,7 @@ export interface TracedOperation {
 
 /** The limits of a trace, and its callbacks. */
 export interface TraceOptions {
-  /** The number of records kept, rounded up to a power of two. Each needs 150 bytes. Default: 262,144. */
+  /** The number of records kept, rounded up to a power of two. Each needs 176 bytes. Default: 262,144. */
   readonly recordsMax?: number;
   /** Stops recording after `recordsMax` records, which keeps the first ones instead of the newest. */
   readonly untilFull?: boolean;

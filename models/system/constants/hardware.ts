@@ -106,7 +106,7 @@ export const PROCESSORS = {
   ),
   runQueues: onOff(
     true,
-    "Each CPU has its own run queue, as in Linux. A thread that finds no idle CPU waits for the one it last ran on.",
+    "Each CPU has its own run queue, as in Linux. A thread that finds no idle CPU waits for the one it last ran on, or for any after 3 ms.",
     fitted("How medians rise with load. With one shared queue they rise too little."),
   ),
 };
