@@ -85,9 +85,13 @@ export const NIGHTCORE_SETTINGS = {
     ["intended", "shipped", "none"],
     "How `growthInterval` is enforced: as intended, as shipped (with the comparison inverted), or not at all.",
   ),
-  alwaysGrow: onOff(false, "Grow a worker pool up to its maximum size, ignoring the concurrency hint.", {
-    source: flag("always_request_worker_if_possible"),
-  }),
+  alwaysGrow: onOff(
+    false,
+    "Ignore the concurrency hint: grow a worker pool up to its maximum size, and never shrink it.",
+    {
+      source: flag("always_request_worker_if_possible"),
+    },
+  ),
   queueingLimit: number(
     0,
     "Drop internal calls that have been queued for longer than this multiple of the mean handler time; 0 never drops.",
@@ -127,7 +131,10 @@ export const NIGHTCORE_SETTINGS = {
   fifo: onOff(true, "Keep arriving calls from overtaking those in the dispatch queue."),
   // A limit of 0 would strand the queued calls.
   limitAtLeastOne: onOff(true, "Keep the concurrency limit at 1 or more."),
-  shrinking: onOff(true, "Stop idle workers while a pool is more than twice its concurrency hint."),
+  shrinking: onOff(
+    true,
+    "Stop idle workers while a pool is more than twice its concurrency hint. Has no effect with `alwaysGrow`.",
+  ),
   failureHandling: onOff(
     true,
     "Detect and recover from failures of workers, launchers, engines and the gateway.",

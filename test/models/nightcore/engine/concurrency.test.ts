@@ -237,6 +237,29 @@ test("an oversized pool shrinks to twice the concurrency hint, but not below its
   }
 });
 
+test("a pool that grows regardless of the concurrency hint keeps its workers between bursts", () => {
+  const burst: Distribution = { kind: "constant", value: SECOND / 8_000 };
+  const lull: Distribution = { kind: "constant", value: SECOND / 1_000 };
+  const node = loneNode({
+    functions: [{ minWorkers: 1, maxWorkers: 40, service: { kind: "constant", value: 2 * MILLISECOND } }],
+    phases: [
+      { fromNanos: READY, gap: burst },
+      { fromNanos: SECOND, gap: lull },
+      { fromNanos: 6 * SECOND, gap: burst },
+    ],
+    settings: { alwaysGrow: true, concurrencyLimiter: false, growthThrottle: "none" },
+  });
+  node.simulation.run(2 * SECOND);
+  const { workers } = node.engine().dispatchers[0]!;
+  node.simulation.run(6 * SECOND);
+  expect(node.engine().dispatchers[0]!.workers).toBe(workers);
+
+  // No call of the second burst waits for a launch.
+  const before = latenciesNanos(node).length;
+  node.simulation.run(6 * SECOND + 200 * MILLISECOND);
+  expect(Math.max(...latenciesNanos(node).slice(before))).toBeLessThan(2.1 * MILLISECOND);
+});
+
 test("checked mode gives the same run as fast mode, also with pools that crash", () => {
   fc.assert(
     fc.property(
