@@ -3,14 +3,13 @@
 # What does each of Nightcore's three design features contribute? SocialNetwork runs at 4,000 req/s on one
 # node. The first variant has none of the features, and each later variant adds one.
 #
-# - Without managed concurrency, every call that finds no idle worker starts a new one, and all workers run
-#   concurrently. The node therefore starts many processes just when CPUs are scarce.
+# - Without managed concurrency, every call that finds no idle worker starts a new one, up to 64 per function.
+#   All workers run concurrently, and none is ever stopped.
 # - Without the internal fast path, functions call each other through the gateway.
 # - Without low-latency channels, workers use sockets, and each message has the cost of an RPC framework.
 #
-# Compare the p99 latencies. The first variant collapses with some seeds and not with others, even after a
-# longer warm-up, which is why there are six replications. This command finds the load that each variant
-# sustains:
+# Compare the p99 latencies. The fast path and the channels lower them, but managed concurrency does not
+# (docs/results/studies.md). This command finds the load that each variant sustains:
 #
 #     npx bokisim capacity nightcore-ideas --slo "p99<20ms"
 name: nightcore-ideas

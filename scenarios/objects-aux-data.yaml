@@ -7,7 +7,8 @@
 #
 # - shared: engines cache aux data and send it to the storage nodes, where other engines find it.
 # - of each engine: engines only cache it, so each engine replays every object itself.
-# - none: engines have no cache, so every call replays the objects that it reads.
+# - none: engines have no cache, so every call replays the objects that it reads, and also fetches each of
+#   their records from a storage node.
 #
 # The workload `before` loads the initial users and posts during the warm-up.
 name: objects-aux-data

@@ -2,8 +2,10 @@
 #
 # What does a crash cost workflows? One of four worker servers loses power for two seconds.
 #
-# About 6% of the requests fail on each library, so compare the p99 latencies. BokiFlow's servers share a log, and log
-# reads on the surviving servers are slow while one server is down. Beldi's servers share only the store.
+# About 6% of the requests fail on each library, so compare the p99 latencies. On BokiFlow, only three of the
+# four servers index the log. The fourth sends its reads to the others, and retries those that went to the
+# crashed server after `boki.readRetry`. `--set boki.indexReplicas=4` removes that tail. Beldi does not use
+# the log.
 name: workflow-crash
 summary: Workflows on BokiFlow, Beldi and a baseline while a worker server is without power
 system: nightcore-boki
