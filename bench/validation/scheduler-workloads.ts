@@ -17,7 +17,11 @@ export interface Workload {
 }
 
 const fixed = (perSecond: number, cpuMs: number): RequestType => ({ perSecond, cpuMs });
-const exponential = (perSecond: number, cpuMs: number): RequestType => ({ perSecond, cpuMs, isExponential: true });
+const exponential = (perSecond: number, cpuMs: number): RequestType => ({
+  perSecond,
+  cpuMs,
+  isExponential: true,
+});
 
 /** A name ends with the load in percent. */
 export const WORKLOADS: Readonly<Record<string, Workload>> = {
@@ -67,7 +71,11 @@ export function arrivalsOf(workload: string, seconds: number, seed: string): Arr
     const gap = (): number => samples.next().value / perSecond;
     for (let second = gap(); second < seconds; second += gap()) {
       const factor = isExponential === true ? samples.next().value : 1;
-      arrivals.push({ type, atNanos: Math.round(second * SECOND), cpuNanos: Math.ceil(cpuMs * MILLISECOND * factor) });
+      arrivals.push({
+        type,
+        atNanos: Math.round(second * SECOND),
+        cpuNanos: Math.ceil(cpuMs * MILLISECOND * factor),
+      });
     }
   }
   arrivals.sort((a, b) => a.atNanos - b.atNanos);

@@ -7,6 +7,7 @@ import Papa from "papaparse";
 import { read } from "../../build/docs/markdown.ts";
 import { type ReplicationResult, runReplication } from "../../experiments/run/replication.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
+import { groupBy } from "../../sim/structures/group-by.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { arrivalsOf, type RequestType, WORKLOADS } from "./scheduler-workloads.ts";
 
@@ -31,10 +32,9 @@ export interface ComparedClass {
 export const factorsOf = ({ linuxNanos, simulatedNanos }: ComparedClass): number[] =>
   linuxNanos.map((linux, i) => Math.max(linux / simulatedNanos[i]!, simulatedNanos[i]! / linux));
 
-
 export function compareWithLinux(): ComparedClass[] {
   const { data } = Papa.parse<Row>(read("data/scheduler/linux.csv"), { header: true, skipEmptyLines: true });
-  return [...Map.groupBy(data, ({ point }) => point)].flatMap(([workload, rows]) => {
+  return [...groupBy(data, ({ point }) => point)].flatMap(([workload, rows]) => {
     const { operations, events } = replay(rows[0]!);
     const requests = rows.reduce((sum, { count }) => sum + Number(count), 0);
     return rows.map((row): ComparedClass => {

@@ -101,7 +101,9 @@ export function stationResults(replications: readonly ReplicationResult[]): Stat
       queueLengthMax: Math.max(...runs.map((run) => run.queueLengthMax)),
       waitMeanNanos: measuredOver(runs.map((run) => run.waitMeanNanos)),
       jobsPerSecond: measuredOver(runs.map((run) => run.jobsPerSecond)),
-      ...(throttledShare !== undefined && { throttledShare: measuredOver(runs.map((run) => run.throttledShare ?? 0)) }),
+      ...(throttledShare !== undefined && {
+        throttledShare: measuredOver(runs.map((run) => run.throttledShare ?? 0)),
+      }),
     };
   });
 }

@@ -115,7 +115,11 @@ export function issueRequest<Context>(
 }
 
 /** Returns the result of a request for work, unless the task's work has become long enough to be a computation. */
-function afterWork<Context>(place: ProgramSite<Context>, task: number, source: WorkSource): RequestResult | undefined {
+function afterWork<Context>(
+  place: ProgramSite<Context>,
+  task: number,
+  source: WorkSource,
+): RequestResult | undefined {
   const { execution, host, context, out, earlierNanos } = place;
   const nanos = workOf(out) - earlierNanos;
   if (!isLong(nanos, source, out)) return DONE;

@@ -248,7 +248,11 @@ export class StationReport {
     this.countComputations(nowNanos);
     for (const servers of this.active) {
       const { stations, isShared, quota } = servers;
-      if (!isShared && quota === undefined && isQuiet(stations, closedAtNanos, servers.followed?.areaBefore ?? 0)) {
+      if (
+        !isShared &&
+        quota === undefined &&
+        isQuiet(stations, closedAtNanos, servers.followed?.areaBefore ?? 0)
+      ) {
         this.rest(servers);
         continue;
       }

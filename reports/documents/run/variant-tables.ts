@@ -57,8 +57,10 @@ export function stationsTable({ stations }: VariantResult, limit = BUSIEST_STATI
         bar: utilisation.mean,
       })),
       shown.some(({ throttledShare }) => throttledShare !== undefined) &&
-        numberColumn("throttled", ({ throttledShare }) =>
-          throttledShare === undefined ? "" : estimateCell(estimateShare(throttledShare)),
+        numberColumn(
+          "throttled",
+          ({ throttledShare }) =>
+            throttledShare === undefined ? "" : estimateCell(estimateShare(throttledShare)),
           { interval: "omitted" },
         ),
       numberColumn("mean queue", ({ queueLength }) => estimateCell(estimateNumber(queueLength))),

@@ -62,7 +62,12 @@ function run(plan, actions = []) {
   return { simulation, station, ends: ends(), millis: ends().map((at) => at && Math.round(at / MS)) };
 }
 
-const job = (atMs, workMs, process = 0, more = {}) => ({ at: atMs * MS, work: workMs * MS, process, ...more });
+const job = (atMs, workMs, process = 0, more = {}) => ({
+  at: atMs * MS,
+  work: workMs * MS,
+  process,
+  ...more,
+});
 
 const TICK = 2_000;
 
@@ -163,7 +168,8 @@ describe("computations", () => {
         const last = Math.max(...ends);
         expect(station("host/cores").counts.busyNanos / sum(plan.jobs)).toBeCloseTo(1, 5);
         expect(sum(plan.jobs)).toBeLessThanOrEqual(plan.cores * last + 10);
-        for (const [i, { at, work }] of plan.jobs.entries()) expect(ends[i] - at).toBeGreaterThanOrEqual(work);
+        for (const [i, { at, work }] of plan.jobs.entries())
+          expect(ends[i] - at).toBeGreaterThanOrEqual(work);
         for (const [p, { threads, quota = Infinity }] of plan.processes.entries()) {
           const own = sum(plan.jobs.filter(({ process }) => process === p));
           expect(own).toBeLessThanOrEqual(threads * last + 10);
@@ -209,32 +215,37 @@ describe("computations", () => {
 
   test("continue identically after a snapshot, and whenever the counters are read", () => {
     fc.assert(
-      fc.property(anyPlan, fc.noBias(fc.integer({ min: 0, max: 200 * MS })), fc.boolean(), (given, at, pauses) => {
-        const host = { runQueues: true, siblingSlowdown: 1.6, neighbourNoise: 0.1 };
-        const plan = { ...given, host, options: { mode: "checked" } };
-        const pause = (simulation) => pauses && simulation.pause(0);
-        const resume = (simulation) => simulation.resume(0);
-        const whole = run(plan, [
-          [at >> 1, pause],
-          [at + MS, resume],
-        ]);
-        const first = build(plan).simulation;
-        first.start();
-        first.run(at >> 1);
-        pause(first);
-        first.run(at);
-        first.stations();
-        const { simulation, ends } = build(plan);
-        restoreSimulation(simulation, saveSimulation(first));
-        simulation.run(at + MS);
-        resume(simulation);
-        simulation.run(1e12);
-        expect(whole.ends).not.toContain(undefined);
-        expect(ends()).toEqual(whole.ends);
-        expect(String(simulation.digest)).toBe(String(whole.simulation.digest));
-        const throttled = (each) => each.stations().map(({ quota }) => quota?.throttledNanos);
-        expect(throttled(simulation)).toEqual(throttled(whole.simulation));
-      }),
+      fc.property(
+        anyPlan,
+        fc.noBias(fc.integer({ min: 0, max: 200 * MS })),
+        fc.boolean(),
+        (given, at, pauses) => {
+          const host = { runQueues: true, siblingSlowdown: 1.6, neighbourNoise: 0.1 };
+          const plan = { ...given, host, options: { mode: "checked" } };
+          const pause = (simulation) => pauses && simulation.pause(0);
+          const resume = (simulation) => simulation.resume(0);
+          const whole = run(plan, [
+            [at >> 1, pause],
+            [at + MS, resume],
+          ]);
+          const first = build(plan).simulation;
+          first.start();
+          first.run(at >> 1);
+          pause(first);
+          first.run(at);
+          first.stations();
+          const { simulation, ends } = build(plan);
+          restoreSimulation(simulation, saveSimulation(first));
+          simulation.run(at + MS);
+          resume(simulation);
+          simulation.run(1e12);
+          expect(whole.ends).not.toContain(undefined);
+          expect(ends()).toEqual(whole.ends);
+          expect(String(simulation.digest)).toBe(String(whole.simulation.digest));
+          const throttled = (each) => each.stations().map(({ quota }) => quota?.throttledNanos);
+          expect(throttled(simulation)).toEqual(throttled(whole.simulation));
+        },
+      ),
       { numRuns: 150, endOnFailure: true },
     );
   });
@@ -259,7 +270,10 @@ describe("computations", () => {
     const two = [job(0, 100), job(0, 300, 1)];
     expect(partsOf({ cores: 1, processes: [{}, {}], jobs: two })).toEqual({ cpu: 100, core: 100 });
     const own = [job(0, 100), job(0, 300)];
-    expect(partsOf({ cores: 4, processes: [{ preempts: true }], jobs: own })).toEqual({ cpu: 100, thread: 100 });
+    expect(partsOf({ cores: 4, processes: [{ preempts: true }], jobs: own })).toEqual({
+      cpu: 100,
+      thread: 100,
+    });
     const { throttled, ...others } = partsOf({ cores: 4, processes: [{ quota: 0.1 }], jobs: [job(0, 100)] });
     expect(others).toEqual({ cpu: 100 });
     expect(throttled).toBeGreaterThan(700);
@@ -274,13 +288,16 @@ describe("a CPU quota", () => {
     expect(station("process 0/pool").quota.throttledNanos).toBe(0);
   });
 
-  test.each([true, false])("limits a backlog to its rate, and counts the throttled time (steps: %s)", (isStep) => {
-    const jobs = Array.from({ length: 2_500 }, () => job(0, 1, 0, { isStep }));
-    const { ends, station } = run({ cores: 4, processes: [{ quota: 0.25 }], jobs });
-    const last = Math.max(...ends);
-    expect(Math.abs(last - 10_000 * MS)).toBeLessThan(200 * MS);
-    expect(station("process 0/pool").quota.throttledNanos / (last - 2_500 * MS)).toBeCloseTo(1, 3);
-  });
+  test.each([true, false])(
+    "limits a backlog to its rate, and counts the throttled time (steps: %s)",
+    (isStep) => {
+      const jobs = Array.from({ length: 2_500 }, () => job(0, 1, 0, { isStep }));
+      const { ends, station } = run({ cores: 4, processes: [{ quota: 0.25 }], jobs });
+      const last = Math.max(...ends);
+      expect(Math.abs(last - 10_000 * MS)).toBeLessThan(200 * MS);
+      expect(station("process 0/pool").quota.throttledNanos / (last - 2_500 * MS)).toBeCloseTo(1, 3);
+    },
+  );
 
   test("that the threads cannot exceed never throttles", () => {
     const { millis, simulation } = run({ cores: 4, processes: [{ quota: 1 }], jobs: [job(0, 60_000)] });

@@ -21,7 +21,11 @@ const timeBetween = (least, most) =>
 const SHAPES = {
   single: (nanos) => [{ cpu: seconds(nanos) }],
   loop: (nanos) => [{ repeat: { times: 20, steps: [{ cpu: seconds(nanos / 20) }] } }],
-  bursts: (nanos) => [{ cpu: seconds(nanos / 2) }, { sleep: seconds(nanos / 4) }, { cpu: seconds(nanos / 2) }],
+  bursts: (nanos) => [
+    { cpu: seconds(nanos / 2) },
+    { sleep: seconds(nanos / 4) },
+    { cpu: seconds(nanos / 2) },
+  ],
   parallel: (nanos) => [{ parallel: [[{ cpu: seconds(nanos / 2) }], [{ cpu: seconds(nanos / 2) }]] }],
   work: (nanos) => [{ work: { compute: nanos / 1_000 } }],
 };
@@ -39,7 +43,9 @@ const chains = fc
       { minLength: 1, maxLength: 3 },
     ),
   })
-  .map(({ scale, services }) => services.map((each) => ({ ...each, nanos: Math.round(scale / each.divisor) })));
+  .map(({ scale, services }) =>
+    services.map((each) => ({ ...each, nanos: Math.round(scale / each.divisor) })),
+  );
 
 function applicationOf(chain, more = {}) {
   const functions = chain.map(({ language, shape, nanos }, i) => {
