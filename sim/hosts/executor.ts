@@ -17,19 +17,30 @@ import { metaOf, READ, THREADS_MAX, WAKE_CORES, WAKE_THREAD } from "../events/ev
 import type { TimerEntry } from "../events/timer-entry.ts";
 import { timerOf } from "../events/timer-key.ts";
 import type { Timers } from "../events/timers.ts";
-import type { Address, Tagged, TimerName } from "../machine.ts";
+import type { Address, Tagged } from "../machine.ts";
 import type { HandOff, Transport } from "../network/transport.ts";
 import type { StepEffects } from "../processes/effects.ts";
 import type { Host, Process } from "../processes/process.ts";
-import type { InputId, InputKind } from "../trace/records.ts";
+import type { InputId } from "../trace/records.ts";
 import type { Tracer } from "../trace/tracer.ts";
 import { FOREVER, type Nanos, toNanos } from "../units.ts";
 import { Computations, type Threads } from "./computing/computations.ts";
 import { cacheRefillNanos } from "./cpu-caches.ts";
 import { hyperthreadFactor } from "./hyperthreads.ts";
+import {
+  JOB_HAND_OFF,
+  JOB_IO,
+  JOB_MESSAGE,
+  JOB_TIMER,
+  jobOf,
+  kindOfJob,
+  nameOfInput,
+  TRACED_AS,
+  traceOfJob,
+} from "./jobs.ts";
 import type { Outbox } from "./outbox.ts";
 import type { Station } from "./station.ts";
-import { SLICE_NANOS } from "./time-slices.ts";
+import { computingBeside, preemptionWait, SLICE_NANOS } from "./time-slices.ts";
 import {
   runtimeWakeNanos,
   spinNanos,
@@ -38,20 +49,8 @@ import {
   wakeLatencyNanos,
 } from "./wake-ups.ts";
 
-/** A job is one integer: its kind in the low bits, and above them the tracer's ID of its input, or 0. */
-export const JOB_MESSAGE = 0;
-export const JOB_TIMER = 1;
-export const JOB_HAND_OFF = 2;
-/**
- * I/O without a step: reading a message (the payload is a `Reading`), or writing an event loop's outbox (no
- * payload).
- */
-const JOB_IO = 3;
-const KIND_BITS = 2;
-const KIND_MASK = 3;
 /** Passed instead of a core if the job has none yet. */
 const ANY_CORE = -1;
-const TRACED_AS: readonly InputKind[] = ["message", "timer", "handOff"];
 
 /**
  * A message that a reader thread reads, and its destination thread. The tracer follows the message, not the
@@ -61,18 +60,6 @@ interface Reading {
   readonly message: Tagged;
   readonly thread: number;
   readonly trace: InputId;
-}
-
-export function jobOf(kind: number, trace: InputId): number {
-  return kind | (trace << KIND_BITS);
-}
-
-export function kindOfJob(job: number): number {
-  return job & KIND_MASK;
-}
-
-export function traceOfJob(job: number): InputId {
-  return job >> KIND_BITS;
 }
 
 export class Executor implements Threads {
@@ -561,34 +548,6 @@ export class Executor implements Threads {
     const ends = works + toNanos((costs.readNanos?.(reading.message) ?? 0) * factor);
     this.passOn(process, source, reading, ends);
     return ends;
-  }
-}
-
-/**
- * Samples how long a job waits for a pool whose free threads all run preempted computations: until one of their
- * slices ends. A thread that has just finished a job is still looking for the next one.
- */
-function preemptionWait(process: Process, station: Station, server: number, now: Nanos): Nanos {
-  const threads = station.freeServers(now);
-  if (station.preempted < threads || now - station.idleSinceNanos(server) <= spinNanos(process)) return 0;
-  return toNanos((process.cpu.uniform() * process.idle!.preemptNanos!) / threads);
-}
-
-/** Returns how many threads compute beside a job, which may take its own thread from a preempted computation. */
-function computingBeside({ host }: Process, station: Station, holdsThread: boolean, now: Nanos): number {
-  const threads = host.sharing!.runnableThreads(now);
-  const takesThread = !holdsThread && station.preempted > 0 && station.preempted >= station.freeServers(now);
-  return takesThread ? Math.max(0, threads - 1) : threads;
-}
-
-function nameOfInput(kind: number, payload: unknown): TimerName {
-  switch (kind) {
-    case JOB_TIMER:
-      return (payload as TimerEntry).name;
-    case JOB_HAND_OFF:
-      return (payload as HandOff).message.kind;
-    default:
-      return (payload as Tagged).kind;
   }
 }
 

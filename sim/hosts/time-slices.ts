@@ -1,5 +1,6 @@
 /**
- * The effects of Linux's time slices on steps, which the kernel does not slice (docs/reference/kernel.md).
+ * How steps compete with computations. The kernel slices neither, so these rules stand for the effects of time
+ * slices (docs/reference/kernel.md).
  *
  * Hot code, guarded by `npm run bench -- --only boki`.
  */
@@ -7,6 +8,7 @@
 import type { Process } from "../processes/process.ts";
 import type { RandomStream } from "../random/streams.ts";
 import { MILLISECOND, type Nanos, toNanos } from "../units.ts";
+import type { Station } from "./station.ts";
 
 /**
  * Linux's default time slice. A job that has waited this long for its core moves to an idle one, and no spinning
@@ -34,4 +36,27 @@ export function descheduledNanos(cpuNanos: Nanos, rivals: number, stream: Random
   if (cpuNanos === 0) return 0;
   const turnNanos = Math.min(SLICE_NANOS, STEPS_PER_WAIT * cpuNanos);
   return toNanos(Math.floor(cpuNanos / turnNanos + stream.uniform()) * rivals * turnNanos);
+}
+
+/**
+ * Samples how long a job waits for a pool whose free threads all run preempted computations: until one of their
+ * slices ends. A thread that has just finished a job is still looking for the next one.
+ */
+export function preemptionWait(process: Process, station: Station, server: number, now: Nanos): Nanos {
+  const { leaveNanos, preemptNanos } = process.idle!;
+  const threads = station.freeServers(now);
+  if (station.preempted < threads || now - station.idleSinceNanos(server) <= leaveNanos) return 0;
+  return toNanos((process.cpu.uniform() * preemptNanos!) / threads);
+}
+
+/** Returns how many threads compute beside a job, which may take its own thread from a preempted computation. */
+export function computingBeside(
+  { host }: Process,
+  station: Station,
+  holdsThread: boolean,
+  now: Nanos,
+): number {
+  const threads = host.sharing!.runnableThreads(now);
+  const takesThread = !holdsThread && station.preempted > 0 && station.preempted >= station.freeServers(now);
+  return takesThread ? Math.max(0, threads - 1) : threads;
 }

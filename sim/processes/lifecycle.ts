@@ -20,16 +20,8 @@ import {
 import type { TimerEntry } from "../events/timer-entry.ts";
 import { timerOf } from "../events/timer-key.ts";
 import type { Timers } from "../events/timers.ts";
-import {
-  cpuFactor,
-  type Executor,
-  JOB_HAND_OFF,
-  JOB_MESSAGE,
-  JOB_TIMER,
-  jobOf,
-  kindOfJob,
-  traceOfJob,
-} from "../hosts/executor.ts";
+import { cpuFactor, type Executor } from "../hosts/executor.ts";
+import { JOB_HAND_OFF, JOB_MESSAGE, JOB_TIMER, jobOf, kindOfJob, traceOfJob } from "../hosts/jobs.ts";
 import type { Address, Effects, Tagged } from "../machine.ts";
 import type { Network } from "../network/network.ts";
 import type { Transport } from "../network/transport.ts";

@@ -51,7 +51,7 @@ const SERVER = 6;
 const BEFORE = 7;
 const INTEGERS = 8;
 
-/** An ID must fit in one integer together with the kind of a job (sim/hosts/executor.ts). */
+/** An ID must fit in one integer together with the kind of a job (sim/hosts/jobs.ts). */
 const IDS_MAX = 2 ** 29;
 const RECORDS_DEFAULT = 2 ** 18;
 

@@ -6,7 +6,7 @@ import { schedulerTable } from "../../bench/validation/page.ts";
 import { CLOSE_FACTOR, compareWithLinux, factorsOf } from "../../bench/validation/scheduler.ts";
 import { WORKLOADS } from "../../bench/validation/scheduler-workloads.ts";
 
-let classes;
+let classes = [];
 beforeAll(() => {
   classes = compareWithLinux();
 }, 120_000);

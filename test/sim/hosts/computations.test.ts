@@ -207,10 +207,10 @@ describe("computations", () => {
 
   test("stop during a pause, follow a change of speed, and are lost in a crash", () => {
     const plan = { cores: 1, processes: [{}, {}], jobs: [job(0, 100), job(0, 100, 1)] };
-    const after = (...actions) => run(plan, actions).millis;
-    expect(after([20 * MS, (s) => s.pause(0)], [300 * MS, (s) => s.resume(0)])).toEqual([390, 110]);
-    expect(after([20 * MS, (s) => s.setSpeed(0, 0.5)])).toEqual([290, 200]);
-    expect(after([20 * MS, (s) => s.crash(0)], [30 * MS, (s) => s.boot(0)])).toEqual([undefined, 110]);
+    const endsWith = (...actions) => run(plan, actions).millis;
+    expect(endsWith([20 * MS, (s) => s.pause(0)], [300 * MS, (s) => s.resume(0)])).toEqual([390, 110]);
+    expect(endsWith([20 * MS, (s) => s.setSpeed(0, 0.5)])).toEqual([290, 200]);
+    expect(endsWith([20 * MS, (s) => s.crash(0)], [30 * MS, (s) => s.boot(0)])).toEqual([undefined, 110]);
   });
 
   test("continue identically after a snapshot, and whenever the counters are read", () => {
