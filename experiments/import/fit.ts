@@ -8,7 +8,8 @@
 
 import type { Imported } from "../../scenarios/import/import-traces.ts";
 import { counted, quantile } from "../../scenarios/import/numbers.ts";
-import { CALL_NANOS, isSingleThreaded } from "../../scenarios/import/overhead.ts";
+import { CALL_NANOS } from "../../scenarios/import/overhead.ts";
+import { coreRulesOf } from "../../scenarios/import/resources/core-rules.ts";
 import {
   bestLimit,
   type FittedLimit,
@@ -78,12 +79,8 @@ export async function fitResources(given: Imported, { signal, onStage }: FitOpti
   const slowed = models.filter(hasSlowed);
   const separate: FittedLimit[] = [];
   for (const model of slowed) {
-    const language =
-      application.functions.find(({ service }) => service === model.station.name)?.language ?? "";
-    const limit = bestLimit(
-      model,
-      options.selfTime === "sleep" ? 0 : isSingleThreaded(language) ? 1 : Infinity,
-    );
+    const own = application.functions.find(({ service }) => service === model.station.name);
+    const limit = bestLimit(model, own === undefined || options.selfTime === "sleep" ? [] : coreRulesOf(own));
     if (limit !== undefined) separate.push(limit);
     await checkInterrupt(signal);
   }

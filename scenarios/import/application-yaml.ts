@@ -2,7 +2,7 @@
 
 import { sum } from "../../sim/metrics/sum.ts";
 import { lengthOf } from "./executions.ts";
-import { flatSteps, type InferredApplication, type InferredFunction } from "./model.ts";
+import { flatSteps, hasParallelSteps, type InferredApplication, type InferredFunction } from "./model.ts";
 import { counted, rateText, shareText } from "./numbers.ts";
 import type { ImportOptions } from "./options.ts";
 import { SYSTEM_TRAITS } from "./options.ts";
@@ -110,20 +110,12 @@ export function withMix(text: string, name: string, weights: readonly (readonly 
 }
 
 function functionYaml(
-  { name, service, language: recorded, methods }: InferredFunction,
-  { replicas, cores, workers, cpuShare }: ServiceResources,
+  inferred: InferredFunction,
+  { replicas, cores, workers, cpuShare, language }: ServiceResources,
   writer: StepWriter,
   { system, selfTime }: ImportOptions,
 ): string[] {
-  const known = knownLanguage(recorded);
-  const hasParallel = methods.some(({ steps, failureSteps }) =>
-    flatSteps([...steps, ...failureSteps]).some(({ kind }) => kind === "parallel"),
-  );
-  let language: string | undefined = known;
-  if (known === undefined)
-    language = `go # assumed; the traces name ${recorded ? printable(recorded) : "no language"}`;
-  else if (known === "cpp" && hasParallel)
-    language = "go # recorded as cpp, which cannot have parallel steps";
+  const { name, service, methods } = inferred;
   const methodLines = methods.flatMap((method) => {
     const { operation, copy, variant, traces, executions } = method.recorded;
     const reason = copy > 0 ? ", called recursively" : variant > 0 ? ", for some of its callers" : "";
@@ -143,7 +135,7 @@ function functionYaml(
   ];
   return [
     `${name}:${name === service ? "" : ` # ${printable(service)}`}`,
-    `  language: ${language}`,
+    `  language: ${languageText(inferred, limitsPer === undefined ? undefined : language)}`,
     ...(limitsPer === undefined ? [] : indented(limits)),
     ...indented(recordedMemoryLines(methods)),
     ...(selfTime === "cpu" && cpuShare === 0
@@ -151,6 +143,18 @@ function functionYaml(
       : []),
     ...indented(section("methods", methodLines)),
   ];
+}
+
+function languageText(inferred: InferredFunction, fitted: ServiceResources["language"]): string {
+  const { language: recorded } = inferred;
+  const named = `the traces name ${recorded ? printable(recorded) : "no language"}`;
+  if (fitted !== undefined)
+    return `${fitted} # fitted, because calls ${fitted === "node" ? "ran one at a time" : "were not throttled"}; ${named}`;
+  const known = knownLanguage(recorded);
+  if (known === undefined) return `go # assumed; ${named}`;
+  return known === "cpp" && hasParallelSteps(inferred)
+    ? "go # recorded as cpp, which cannot have parallel steps"
+    : known;
 }
 
 /** Times that were recorded at several sizes are mixed, so they have no single size to be scaled from. */

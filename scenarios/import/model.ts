@@ -169,3 +169,8 @@ export const flatSteps = (steps: readonly Step[]): Step[] =>
     if (step.kind === "parallel") return [step, ...step.lanes.flatMap((lane) => flatSteps(lane.steps))];
     return [step, ...flatSteps(step.steps), ...(step.kind === "branch" ? flatSteps(step.otherwise) : [])];
   });
+
+export const hasParallelSteps = ({ methods }: InferredFunction): boolean =>
+  methods.some(({ steps, failureSteps }) =>
+    flatSteps([...steps, ...failureSteps]).some(({ kind }) => kind === "parallel"),
+  );

@@ -73,7 +73,7 @@ function cpuShareOfThread(load: Load): number {
     "service" in source ? ownNanos(source) : 0,
   );
   const isPossible = (share: number): boolean =>
-    sum(replay(passes, needed, { servers: 1, share, holdsDuringCalls: false })) <=
+    sum(replay(passes, needed, { discipline: "fifo", servers: 1, share, holdsDuringCalls: false })) <=
     (1 + QUEUEING_MAX) * sum(recorded);
   return CPU_SHARES.find(isPossible) ?? 0;
 }

@@ -3,11 +3,12 @@
 import { mean } from "../../../sim/metrics/sum.ts";
 import { CALL_CPU_NANOS } from "../overhead.ts";
 import { selfNanos } from "../steps.ts";
+import type { CoreRule } from "./core-rules.ts";
 import { ampleServers, type Resources } from "./resources.ts";
 import { type Limit, NO_LIMIT, type StationModel } from "./station-model.ts";
 import { concurrencyOf, type Load, type Station, type Visit } from "./stations.ts";
 
-interface Candidate extends Limit {
+interface Candidate extends Limit, CoreRule {
   readonly model: StationModel;
   readonly resource: "cores" | "workers" | "concurrency";
 }
@@ -31,6 +32,8 @@ const ERROR_LEFT_MAX = 0.8;
 const SHARE_PENALTY = 0.015;
 const UNCONFIRMED_PENALTY = 0.1;
 const WORKERS_PENALTY = 0.01;
+/** Workers win a tie against cores that need another language, or that the simulator schedules differently. */
+const SUBSTITUTE_PENALTY = 0.02;
 const SERVERS_MAX = 512;
 const BISECTIONS = 7;
 const USUAL_CORES = [1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64];
@@ -55,23 +58,25 @@ export function serversAtLeast(model: StationModel): number {
   return fewestServers(model, { ...NO_LIMIT, share: 1 }, Math.max(0, allowed));
 }
 
-/** Returns undefined if no limit explains the slowdown. `coresMax` is 0 if the station's time is not CPU time. */
-export function bestLimit(model: StationModel, coresMax: number): FittedLimit | undefined {
+const FIFO: CoreRule = { discipline: "fifo", isSimulated: true };
+const NODE_RULES: readonly CoreRule[] = [
+  { ...FIFO, discipline: "shared" },
+  { ...FIFO, isSimulated: false },
+];
+
+/** Returns undefined if no limit explains the slowdown. `rules` is empty if the station's time is not CPU time. */
+export function bestLimit(model: StationModel, rules: readonly CoreRule[]): FittedLimit | undefined {
   const candidates =
     model.station.kind === "store"
-      ? wholeLimits(model, "concurrency")
-      : [
-          ...wholeLimits(model, "cores").filter(({ servers }) => servers <= coresMax),
-          ...wholeLimits(model, "workers"),
-          ...partialLimits(model, coresMax),
-        ];
+      ? wholeLimits(model, "concurrency", FIFO)
+      : [...coreLimits(model, rules), ...wholeLimits(model, "workers", FIFO)];
   const best = ranked(candidates)[0]!;
   return best.error <= ERROR_LEFT_MAX * model.mismatch(NO_LIMIT).error ? best : undefined;
 }
 
 /** Returns the possible cores of a node that all services share, the most likely first. */
 export function nodeLimits(node: StationModel): FittedLimit[] {
-  const all = ranked([...wholeLimits(node, "cores"), ...partialLimits(node, Infinity)]);
+  const all = ranked(coreLimits(node, NODE_RULES));
   if (all[0]!.isConfirmed) return all.slice(0, 1);
   return all
     .filter((limit) => limit === all.find(({ servers }) => servers === limit.servers))
@@ -86,7 +91,8 @@ function ranked(limits: readonly Candidate[]): FittedLimit[] {
     limit.error +
     (limit.isConfirmed ? 0 : UNCONFIRMED_PENALTY) +
     (limit.share < 1 ? SHARE_PENALTY + (limit.isConfirmed ? 0 : SHARE_PENALTY + limit.model.noise) : 0) +
-    (limit.resource === "workers" ? WORKERS_PENALTY : 0);
+    (limit.resource === "workers" ? WORKERS_PENALTY : 0) +
+    (limit.isSimulated && limit.language === undefined ? 0 : SUBSTITUTE_PENALTY);
   const variances = limits.map((limit) => limit.model.residualVariance(limit));
   return limits
     .map((limit, i): FittedLimit => {
@@ -96,24 +102,35 @@ function ranked(limits: readonly Candidate[]): FittedLimit[] {
         : limit.model.mismatch(limit).error;
       return { ...limit, proposed: limit, isConfirmed, error };
     })
+    .filter(({ isSimulated, isConfirmed }) => isSimulated || isConfirmed)
     .sort((a, b) => scoreOf(a) - scoreOf(b));
 }
 
+function coreLimits(model: StationModel, rules: readonly CoreRule[]): Candidate[] {
+  return rules
+    .filter(({ isSimulated }) => isSimulated || model.canConfirm)
+    .flatMap((rule) => [
+      ...wholeLimits(model, "cores", rule),
+      // A search of the CPU share takes many replays, which are slow with time sharing.
+      ...(rule.isSimulated || rule.discipline === "fifo" ? partialLimits(model, rule) : []),
+    ]);
+}
+
 /** Returns the limits around the recorded slowdown in which a visit occupies a server for all its time. */
-function wholeLimits(model: StationModel, resource: Candidate["resource"]): Candidate[] {
-  const base = { ...NO_LIMIT, model, resource, share: 1, holdsDuringCalls: resource === "workers" };
+function wholeLimits(model: StationModel, resource: Candidate["resource"], rule: CoreRule): Candidate[] {
+  const base = { ...NO_LIMIT, ...rule, model, resource, share: 1, holdsDuringCalls: resource === "workers" };
   const enough = fewestServers(model, base, 0);
   const tolerance = scaleTolerance(model);
   return [enough - 2, enough - 1, enough, enough + 1]
-    .filter((servers) => servers > 0)
+    .filter((servers) => allows(rule, servers))
     .map((servers) => unbiased(1 - tolerance, 1 + tolerance, (scale) => ({ ...base, servers, scale })));
 }
 
 /** Returns the limits with fewer cores, for which only a part of the time is CPU time. */
-function partialLimits(model: StationModel, coresMax: number): Candidate[] {
-  const base = { ...NO_LIMIT, model, resource: "cores", share: 1 } as const;
+function partialLimits(model: StationModel, rule: CoreRule): Candidate[] {
+  const base = { ...NO_LIMIT, ...rule, model, resource: "cores", share: 1 } as const;
   const enough = fewestServers(model, base, 0);
-  return USUAL_CORES.filter((servers) => servers < enough && servers <= coresMax).map((servers) =>
+  return USUAL_CORES.filter((servers) => servers < enough && allows(rule, servers)).map((servers) =>
     unbiased(servers / enough / 4, Math.min(1, (2 * servers) / enough), (share) => ({
       ...base,
       servers,
@@ -121,6 +138,9 @@ function partialLimits(model: StationModel, coresMax: number): Candidate[] {
     })),
   );
 }
+
+const allows = ({ coresMin = 1, coresMax = Infinity }: CoreRule, servers: number): boolean =>
+  servers >= coresMin && servers <= coresMax;
 
 /** Binary search for the fewest servers whose bias is at most `biasMax`. */
 function fewestServers(model: StationModel, base: Limit, biasMax: number): number {
@@ -194,13 +214,13 @@ export function withLimits(
   const services = new Map(assumed.services);
   const stores = new Map<string, number>();
   let { nodeCores } = assumed;
-  for (const { model, resource, servers, share } of limits) {
+  for (const { model, resource, servers, share, language } of limits) {
     const { kind, name, transportNanos } = model.station;
     if (kind === "store") stores.set(name, servers);
     else if (kind === "service") {
       const given = services.get(name)!;
       const own = resource === "cores" ? { cores: servers, cpuShare: share } : { workers: servers };
-      services.set(name, { ...given, ...own, transportMaxNanos: transportNanos });
+      services.set(name, { ...given, ...own, ...(language && { language }), transportMaxNanos: transportNanos });
       if (resource === "cores") nodeCores = Math.max(nodeCores, servers * given.replicas);
     } else {
       nodeCores = servers;

@@ -7,6 +7,8 @@ export interface ServiceResources {
   /** The limits of each replica. */
   readonly cores?: number;
   readonly workers?: number;
+  /** Replaces the service's language, if that would not queue for the cores as the recorded calls did. */
+  readonly language?: "go" | "node";
   /** The fraction of the self time that is CPU time. The rest is waiting. */
   readonly cpuShare: number;
   /** Transport time beyond this counts as queueing, and is part of `Resources.times`. */

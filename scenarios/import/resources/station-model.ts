@@ -11,7 +11,7 @@ import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { Timed } from "../executions.ts";
 import { ascending, distributionsDiffer, quantile } from "../numbers.ts";
 import { hasAllArrivals } from "../recording.ts";
-import { impliedTimes, type Pass, passesOf, type Queue, replay } from "./queue.ts";
+import { type Implied, impliedTimes, type Pass, passesOf, type Queue, replay } from "./queue.ts";
 import { concurrencyOf, type Load, type Station, type Visit } from "./stations.ts";
 
 export interface Limit extends Queue {
@@ -19,7 +19,7 @@ export interface Limit extends Queue {
   readonly scale: number;
 }
 
-export const NO_LIMIT: Limit = { servers: 1, share: 0, holdsDuringCalls: false, scale: 1 };
+export const NO_LIMIT: Limit = { discipline: "fifo", servers: 1, share: 0, holdsDuringCalls: false, scale: 1 };
 
 /** Both are logarithms of predicted over recorded time, so 0.1 is about 10%. */
 export interface Mismatch {
@@ -58,6 +58,8 @@ export class StationModel {
   readonly station: Station;
   /** The relative standard error of the mean time at the lowest load. */
   readonly noise: number;
+  /** Whether the recordings have every arrival, so that a queue can explain the wait of each visit. */
+  readonly canConfirm: boolean;
   /** The visits at the lowest load, by class and then by time. */
   private readonly visits: readonly Visit[];
   private readonly classes = new Map<string, VisitClass>();
@@ -66,6 +68,7 @@ export class StationModel {
 
   constructor(station: Station) {
     this.station = station;
+    this.canConfirm = station.loads.every(({ recording }) => hasAllArrivals(recording));
     const groups = groupBy(station.loads[0]!.visits, (visit) => visit.class);
     let [from, squares] = [0, 0];
     for (const [name, own] of groups) {
@@ -106,19 +109,19 @@ export class StationModel {
   /**
    * Subtracts from each visit the wait that this queue would have caused. If the real queue is like this one, the
    * remaining times have the same distribution at the lowest and the highest load. Returns their variance at the
-   * highest load, to which wrong waits add. Returns Infinity if the distributions differ, or arrivals are unknown.
+   * highest load. Returns Infinity if the distributions differ, or arrivals are unknown.
    */
   residualVariance(queue: Queue): number {
-    if (!this.station.loads.every(({ recording }) => hasAllArrivals(recording))) return Infinity;
-    const implied = ({ passes }: Trial): number[] => ascending(impliedTimes(passes[0] ?? [], queue));
-    const [low, high] = [implied(this.trials[0]!), implied(this.trials.at(-1)!)];
+    if (!this.canConfirm) return Infinity;
+    const implied = ({ passes }: Trial): Implied => impliedTimes(passes[0] ?? [], queue);
+    const { times, variance } = implied(this.trials.at(-1)!);
+    const [low, high] = [ascending(implied(this.trials[0]!).times), ascending(times)];
     // Constant times differ by their rounding alone, which the test would find significant.
     const isClose = PROBABILITIES.every(
       (at) => Math.abs(logRatio(quantile(low, at), quantile(high, at))) < CLOSE_MAX,
     );
     if (!isClose && distributionsDiffer(low, high)) return Infinity;
-    const centre = mean(high);
-    return mean(high.map((nanos) => (nanos - centre) ** 2)) + FLOOR_NANOS ** 2;
+    return variance + FLOOR_NANOS ** 2;
   }
 
   /** Returns the mean time at the highest load relative to that of the same calls at the lowest: 0.1 is 10% more. */
@@ -147,10 +150,10 @@ export class StationModel {
     return this.visits.map(({ source }, i) => [source, needed[i]!]);
   }
 
-  private needed({ scale, servers, share, holdsDuringCalls }: Limit): Float64Array {
-    const key = `${servers} ${share} ${holdsDuringCalls}`;
-    if (!this.shortened.has(key)) this.shortened.set(key, this.shorten({ servers, share, holdsDuringCalls }));
-    return this.shortened.get(key)!.map((nanos) => nanos * scale);
+  private needed(limit: Limit): Float64Array {
+    const key = `${limit.discipline} ${limit.servers} ${limit.share} ${limit.holdsDuringCalls}`;
+    if (!this.shortened.has(key)) this.shortened.set(key, this.shorten(limit));
+    return this.shortened.get(key)!.map((nanos) => nanos * limit.scale);
   }
 
   /** Deconvolves by fixed-point iteration. Each step is damped, because queueing grows faster than the times. */

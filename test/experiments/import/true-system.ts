@@ -18,6 +18,7 @@ export const percentile = (values, at) => values.toSorted((a, b) => a - b)[Math.
 
 const MEAN = { front: 6, auth: 8, work: 20, db: 12 };
 const HOP = 0.3;
+const PERIOD = 100;
 
 /** Returns the requests per second at which the limit saturates. */
 export function capacityOf({ limit, servers, replicas = 1, cpuShare = 1 }) {
@@ -31,7 +32,10 @@ export function capacityOf({ limit, servers, replicas = 1, cpuShare = 1 }) {
   return (1_000 * servers * replicas) / demand;
 }
 
-/** With `hidesQueue`, a server span starts only when its call has left the queue. A `slice` makes cores preemptive. */
+/**
+ * With `hidesQueue`, a server span starts only when its call has left the queue. A `slice` makes cores preemptive,
+ * round-robin. With `throttles`, they are a quota: calls compute freely until they have used a period's CPU time.
+ */
 export function record(system, perSecond, count, seed) {
   const {
     limit,
@@ -40,7 +44,9 @@ export function record(system, perSecond, count, seed) {
     cpuShare = 1,
     sigma = 0.3,
     hidesQueue = false,
-    slice = Infinity,
+    throttles = false,
+    slice = throttles ? 1 : Infinity,
+    language,
   } = system;
   const random = randomOf(seed);
   const normal = () => Math.sqrt(-2 * Math.log(random())) * Math.cos(2 * Math.PI * random());
@@ -62,6 +68,17 @@ export function record(system, perSecond, count, seed) {
     return start;
   }
 
+  function* throttled(pool, time) {
+    for (;;) {
+      const period = Math.floor(now / PERIOD);
+      if (pool.period !== period) Object.assign(pool, { period, used: 0 });
+      if (pool.used < servers * PERIOD) break;
+      yield (period + 1) * PERIOD - now + HOP * random();
+    }
+    pool.used += time;
+    yield time;
+  }
+
   function* request(index) {
     const spans = [];
     let ids = 0;
@@ -74,7 +91,7 @@ export function record(system, perSecond, count, seed) {
         id,
         parentId,
         kind,
-        tags,
+        tags: language === undefined ? tags : { ...tags, "telemetry.sdk.language": language },
         name: "Get",
         localEndpoint: { serviceName: service },
         timestamp: 1.8e15 + Math.round(1e3 * start),
@@ -85,7 +102,10 @@ export function record(system, perSecond, count, seed) {
       const time = timeOf(name);
       let start = null;
       for (let left = cpuShare * time; left > 0; left -= slice) {
-        const began = yield* holding(limit === "node" ? pools[0] : own, [Math.min(left, slice)]);
+        const turnTime = Math.min(left, slice);
+        const began = yield* throttles && own
+          ? holding(undefined, throttled(own, turnTime))
+          : holding(limit === "node" ? pools[0] : own, [turnTime]);
         start ??= began;
       }
       yield (1 - cpuShare) * time;
