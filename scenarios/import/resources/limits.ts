@@ -1,12 +1,14 @@
 /** Searches for the limit that explains why a station is slower at a higher load. */
 
 import { mean } from "../../../sim/metrics/sum.ts";
+import { ascending, quantile } from "../numbers.ts";
 import { CALL_CPU_NANOS } from "../overhead.ts";
 import { selfNanos } from "../steps.ts";
 import type { CoreRule } from "./core-rules.ts";
 import { ampleServers, type Resources } from "./resources.ts";
 import { type Limit, NO_LIMIT, type StationModel } from "./station-model.ts";
 import { concurrencyOf, type Load, type Station, type Visit } from "./stations.ts";
+import { GO_SLICE_NANOS } from "./time-sharing.ts";
 
 interface Candidate extends Limit, CoreRule {
   readonly model: StationModel;
@@ -35,6 +37,8 @@ const WORKERS_PENALTY = 0.01;
 /** Workers win a tie against cores that need another language, or that the simulator schedules differently. */
 const SUBSTITUTE_PENALTY = 0.02;
 const SERVERS_MAX = 512;
+/** The CPU share that explains a slowdown differs between disciplines by less than this factor. */
+const SHARE_RANGE = 1.2;
 const BISECTIONS = 7;
 const USUAL_CORES = [1, 2, 3, 4, 6, 8, 12, 16, 24, 32, 48, 64];
 
@@ -107,23 +111,63 @@ function ranked(limits: readonly Candidate[]): FittedLimit[] {
 }
 
 function coreLimits(model: StationModel, rules: readonly CoreRule[]): Candidate[] {
-  return rules
-    .filter(({ isSimulated }) => isSimulated || model.canConfirm)
-    .flatMap((rule) => [
-      ...wholeLimits(model, "cores", rule),
-      // A search of the CPU share takes many replays, which are slow with time sharing.
-      ...(rule.isSimulated || rule.discipline === "fifo" ? partialLimits(model, rule) : []),
-    ]);
+  const searched = rules
+    .filter(({ isSimulated }) => isSimulated)
+    .map(
+      (rule): CoreRule =>
+        rule.discipline === "go" && fitsOneSlice(model) ? { ...rule, discipline: "fifo" } : rule,
+    )
+    .flatMap((rule) => [...wholeLimits(model, "cores", rule), ...partialLimits(model, rule)]);
+  // A search takes hundreds of replays and a confirmation two, so the other rules start from these results.
+  const sizes = searched.filter(
+    (limit) =>
+      limit.share < 1 ||
+      limit === searched.find(({ servers, share }) => servers === limit.servers && share === 1),
+  );
+  const confirmed = rules
+    .filter(({ isSimulated }) => !isSimulated)
+    .flatMap((rule) =>
+      sizes
+        .filter(({ servers }) => allows(rule, servers))
+        .map(
+          ({ servers, share }): Candidate => ({
+            ...NO_LIMIT,
+            ...rule,
+            model,
+            resource: "cores",
+            servers,
+            share,
+          }),
+        ),
+    )
+    .filter((limit) => model.residualVariance(limit) < Infinity)
+    .map((limit) =>
+      limit.share === 1
+        ? withUnbiasedScale(limit)
+        : unbiased(limit.share / SHARE_RANGE, Math.min(1, limit.share * SHARE_RANGE), (share) => ({
+            ...limit,
+            share,
+          })),
+    );
+  return [...searched, ...confirmed];
 }
+
+/** Whether Go would rarely preempt a visit, so that its queue is first-come, first-served. */
+const fitsOneSlice = ({ station }: StationModel): boolean =>
+  quantile(ascending(station.loads[0]!.visits.map(({ nanos }) => nanos)), 0.99) <= GO_SLICE_NANOS;
 
 /** Returns the limits around the recorded slowdown in which a visit occupies a server for all its time. */
 function wholeLimits(model: StationModel, resource: Candidate["resource"], rule: CoreRule): Candidate[] {
   const base = { ...NO_LIMIT, ...rule, model, resource, share: 1, holdsDuringCalls: resource === "workers" };
   const enough = fewestServers(model, base, 0);
-  const tolerance = scaleTolerance(model);
   return [enough - 2, enough - 1, enough, enough + 1]
     .filter((servers) => allows(rule, servers))
-    .map((servers) => unbiased(1 - tolerance, 1 + tolerance, (scale) => ({ ...base, servers, scale })));
+    .map((servers) => withUnbiasedScale({ ...base, servers }));
+}
+
+function withUnbiasedScale(limit: Candidate): Candidate {
+  const tolerance = scaleTolerance(limit.model);
+  return unbiased(1 - tolerance, 1 + tolerance, (scale) => ({ ...limit, scale }));
 }
 
 /** Returns the limits with fewer cores, for which only a part of the time is CPU time. */
@@ -220,7 +264,12 @@ export function withLimits(
     else if (kind === "service") {
       const given = services.get(name)!;
       const own = resource === "cores" ? { cores: servers, cpuShare: share } : { workers: servers };
-      services.set(name, { ...given, ...own, ...(language && { language }), transportMaxNanos: transportNanos });
+      services.set(name, {
+        ...given,
+        ...own,
+        ...(language && { language }),
+        transportMaxNanos: transportNanos,
+      });
       if (resource === "cores") nodeCores = Math.max(nodeCores, servers * given.replicas);
     } else {
       nodeCores = servers;

@@ -32,7 +32,7 @@ export interface Queue {
   readonly holdsDuringCalls: boolean;
 }
 
-export interface Implied {
+interface Implied {
   readonly times: number[];
   /**
    * The variance of the times, to which wrong waits add. Undoing time sharing shrinks every difference by the speed
@@ -108,7 +108,13 @@ export function impliedTimes(pass: Pass, queue: Queue): Implied {
   const goals = { goalNanos, cpuWeight: (1 - share) / share, elapsedWeight: 1 };
   // Traces do not show when the periods of a quota begin.
   return Array.from({ length: discipline === "quota" ? PHASES : 1 }, (_, phase): Implied => {
-    const { cpuNanos, speeds } = timeShared([pass], goals, servers, discipline, (phase / PHASES) * PERIOD_NANOS);
+    const { cpuNanos, speeds } = timeShared(
+      [pass],
+      goals,
+      servers,
+      discipline,
+      (phase / PHASES) * PERIOD_NANOS,
+    );
     const times = Array.from(cpuNanos, (nanos) => nanos / share);
     const logStretch = mean(speeds.map((speed) => Math.log(share / Math.max(SPEED_MIN, speed) + 1 - share)));
     return { times, variance: varianceOf(times) * Math.exp(2 * logStretch) };
@@ -130,7 +136,15 @@ function timeShared(
   const { goalNanos, cpuWeight, elapsedWeight } = goals;
   const zeros = (): Float64Array => new Float64Array(goalNanos.length);
   const atNanos = zeros();
-  const jobs = { atNanos, goalNanos, cpuWeight, elapsedWeight, cpuNanos: zeros(), endNanos: zeros(), speeds: zeros() };
+  const jobs = {
+    atNanos,
+    goalNanos,
+    cpuWeight,
+    elapsedWeight,
+    cpuNanos: zeros(),
+    endNanos: zeros(),
+    speeds: zeros(),
+  };
   const shared = new SharedCores(jobs, cores, rule);
   let i = 0;
   for (const pass of passes) {

@@ -11,7 +11,7 @@ import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { Timed } from "../executions.ts";
 import { ascending, distributionsDiffer, quantile } from "../numbers.ts";
 import { hasAllArrivals } from "../recording.ts";
-import { type Implied, impliedTimes, type Pass, passesOf, type Queue, replay } from "./queue.ts";
+import { impliedTimes, type Pass, passesOf, type Queue, replay } from "./queue.ts";
 import { concurrencyOf, type Load, type Station, type Visit } from "./stations.ts";
 
 export interface Limit extends Queue {
@@ -19,7 +19,13 @@ export interface Limit extends Queue {
   readonly scale: number;
 }
 
-export const NO_LIMIT: Limit = { discipline: "fifo", servers: 1, share: 0, holdsDuringCalls: false, scale: 1 };
+export const NO_LIMIT: Limit = {
+  discipline: "fifo",
+  servers: 1,
+  share: 0,
+  holdsDuringCalls: false,
+  scale: 1,
+};
 
 /** Both are logarithms of predicted over recorded time, so 0.1 is about 10%. */
 export interface Mismatch {
@@ -113,14 +119,12 @@ export class StationModel {
    */
   residualVariance(queue: Queue): number {
     if (!this.canConfirm) return Infinity;
-    const implied = ({ passes }: Trial): Implied => impliedTimes(passes[0] ?? [], queue);
-    const { times, variance } = implied(this.trials.at(-1)!);
-    const [low, high] = [ascending(implied(this.trials[0]!).times), ascending(times)];
-    // Constant times differ by their rounding alone, which the test would find significant.
-    const isClose = PROBABILITIES.every(
-      (at) => Math.abs(logRatio(quantile(low, at), quantile(high, at))) < CLOSE_MAX,
-    );
-    if (!isClose && distributionsDiffer(low, high)) return Infinity;
+    const [lowPass = [], highPass = []] = [this.trials[0]!.passes[0], this.trials.at(-1)!.passes[0]];
+    const { times, variance } = impliedTimes(highPass, queue);
+    const low = timesByStation(lowPass, impliedTimes(lowPass, queue).times);
+    // A node must explain each of its services. In their mixture, a wait can move from one to another unnoticed.
+    for (const [name, high] of timesByStation(highPass, times))
+      if (!areAlike(low.get(name)!, high)) return Infinity;
     return variance + FLOOR_NANOS ** 2;
   }
 
@@ -204,6 +208,17 @@ export class StationModel {
 
 const timesIn = ({ passes, picks }: Trial, needed: Float64Array, queue: Queue): Float64Array =>
   replay(passes, gathered(needed, picks), queue);
+
+/** Returns the times of each service or store in ascending order. */
+function timesByStation(pass: Pass, times: readonly number[]): Map<string, number[]> {
+  const groups = groupBy([...pass.keys()], (i) => pass[i]!.visit.station);
+  return new Map([...groups].map(([name, own]) => [name, ascending(own.map((i) => times[i]!))]));
+}
+
+/** Constant times differ by their rounding alone, which the statistical test would find significant. */
+const areAlike = (a: readonly number[], b: readonly number[]): boolean =>
+  PROBABILITIES.every((at) => Math.abs(logRatio(quantile(a, at), quantile(b, at))) < CLOSE_MAX) ||
+  !distributionsDiffer(a, b);
 
 const logRatio = (a: number, b: number): number => Math.log((a + FLOOR_NANOS) / (b + FLOOR_NANOS));
 

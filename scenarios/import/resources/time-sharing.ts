@@ -27,7 +27,7 @@ export interface Jobs {
   readonly speeds: Float64Array;
 }
 
-const GO_SLICE_NANOS = 10 * MILLISECOND;
+export const GO_SLICE_NANOS = 10 * MILLISECOND;
 export const PERIOD_NANOS = 100 * MILLISECOND;
 /** Further jobs wait in order of arrival, so that the replay of an overload does not take quadratic time. */
 const EXCESS_JOBS_MAX = 32;
@@ -63,7 +63,8 @@ export class SharedCores {
     let now = 0;
     while (arrived < indices.length || this.count > 0) {
       const { count } = this;
-      const arrival = arrived < indices.length && count < active.length ? atNanos[indices[arrived]!]! : Infinity;
+      const arrival =
+        arrived < indices.length && count < active.length ? atNanos[indices[arrived]!]! : Infinity;
       let nanos = Math.min(arrival, count === 0 ? Infinity : this.schedule(now)) - now;
       for (let at = 0; at < count; at++) {
         const job = active[at]!;
@@ -130,7 +131,8 @@ export class SharedCores {
       }
     }
     const speed = Math.min(1, free / preempted);
-    for (let at = 0; at < count; at++) if (cpuNanos[active[at]!]! >= PREEMPTED_NANOS) speeds[active[at]!] = speed;
+    for (let at = 0; at < count; at++)
+      if (cpuNanos[active[at]!]! >= PREEMPTED_NANOS) speeds[active[at]!] = speed;
     return changeNanos;
   }
 

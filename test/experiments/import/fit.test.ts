@@ -10,6 +10,15 @@ const recordingsOf = (system, seed, count = 800) =>
   [0.25, 0.8].map((load, i) => record(system, load * capacityOf(system), count, seed + i));
 const fittedIn = ({ resources }) => resources.filter(({ basis }) => basis === "fitted");
 
+function expectPrediction(imported, system, seed) {
+  expect(errorOf(fittedIn(imported)[0].saturation.recordedPerSecond, capacityOf(system))).toBeLessThan(0.1);
+  const perSecond = 0.6 * capacityOf(system);
+  const truth = latenciesOf(record(system, perSecond, 8_000, seed));
+  const { request } = imported.run(perSecond, 5_000);
+  expect(errorOf(request.p50Nanos, percentile(truth, 0.5))).toBeLessThan(0.15);
+  expect(errorOf(request.p99Nanos, percentile(truth, 0.99))).toBeLessThan(0.3);
+}
+
 test.each([
   ["cores", "work", { requeues: fc.boolean(), replicas: fc.constantFrom(1, 2) }],
   ["workers", "work", { hidesQueue: fc.boolean() }],
@@ -24,20 +33,34 @@ test.each([
   const property = fc.asyncProperty(systems, seeds, async (system, seed) => {
     const imported = await importRecordings(recordingsOf(system, seed));
     expect(fittedIn(imported)).toMatchObject([{ name, [limit]: system.servers }]);
-    expect(errorOf(fittedIn(imported)[0].saturation.recordedPerSecond, capacityOf(system))).toBeLessThan(0.1);
-    const perSecond = 0.6 * capacityOf(system);
-    const truth = latenciesOf(record(system, perSecond, 8_000, seed + 2));
-    const { request } = imported.run(perSecond, 5_000);
-    expect(errorOf(request.p50Nanos, percentile(truth, 0.5))).toBeLessThan(0.15);
-    expect(errorOf(request.p99Nanos, percentile(truth, 0.99))).toBeLessThan(0.3);
+    expectPrediction(imported, system, seed + 2);
   });
   await fc.assert(property, { seed: 58, numRuns: 3, endOnFailure: true });
 });
 
-test("finds cores that all services share", { timeout: 120_000 }, async () => {
-  const imported = await importRecordings(recordingsOf({ limit: "node", servers: 4 }, 1, 500));
-  expect(fittedIn(imported)).toMatchObject([{ kind: "node", cores: 4 }]);
-});
+test.each([
+  ["time slices", { slice: 3 }, "go"],
+  ["a quota", { throttles: true }, "cpp"],
+])(
+  "finds C++ cores with %s, and predicts a load in between",
+  { timeout: 120_000 },
+  async (_, more, language) => {
+    const system = { limit: "cores", servers: 2, sigma: 0.5, language: "cpp", ...more };
+    const imported = await importRecordings(recordingsOf(system, 11));
+    expect(fittedIn(imported)).toMatchObject([{ name: "work", cores: 2 }]);
+    expect(imported.applicationText).toMatch(new RegExp(`work:\\s+language: ${language}`));
+    expectPrediction(imported, system, 13);
+  },
+);
+
+test.each([Infinity, 3])(
+  "finds cores that all services share, in slices of %d ms",
+  { timeout: 120_000 },
+  async (slice) => {
+    const imported = await importRecordings(recordingsOf({ limit: "node", servers: 4, slice }, 1, 500));
+    expect(fittedIn(imported)).toMatchObject([{ kind: "node", cores: 4 }]);
+  },
+);
 
 test("gives only true bounds for a system far from its limit", async () => {
   const property = fc.asyncProperty(seeds, async (seed) => {
