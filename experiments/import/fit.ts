@@ -90,6 +90,13 @@ export async function fitResources(given: Imported, { signal, onStage }: FitOpti
   async function settle(limits: readonly FittedLimit[]): Promise<Attempt> {
     const fewer = await corrected(withoutEchoes(limits), onRpc);
     if (fewer.limits.length === limits.length || latencyError(fewer) <= ERROR_MAX) return fewer;
+    // If the simulator lacks a limit's discipline, that explains the error better than a further limit.
+    if (
+      fewer.limits.some(
+        ({ isSimulated, resource, model }) => !isSimulated && resource === "cores" && isService(model),
+      )
+    )
+      return fewer;
     const all = await corrected(limits, onRpc);
     return latencyError(fewer) < latencyError(all) ? fewer : all;
   }
@@ -102,6 +109,7 @@ export async function fitResources(given: Imported, { signal, onStage }: FitOpti
     for (const shared of nodeLimits(node).slice(0, NODE_SIZES_TRIED)) {
       const limits = [shared, ...separate.filter(({ model }) => !isService(model))];
       if (serviceError(services, limits) >= scoreOf(best)) continue;
+      if (losesTie(services, shared, best.limits)) continue;
       onStage?.(`Fitting a shared node with ${counted(shared.servers, "core")}`);
       const tried = await settle(limits);
       if (scoreOf(tried) < scoreOf(best)) best = tried;
@@ -121,7 +129,10 @@ export async function fitResources(given: Imported, { signal, onStage }: FitOpti
 const isService = ({ station }: StationModel): boolean => station.kind === "service";
 
 /** Returns the error of the services' own times, which tells apart limits that give the same total latency. */
-function serviceError(services: readonly StationModel[], limits: readonly FittedLimit[]): number {
+function serviceError(
+  services: readonly StationModel[],
+  limits: readonly Pick<FittedLimit, "model" | "error">[],
+): number {
   const penalty = LIMIT_PENALTY * limits.length;
   const shared = limits.find(({ model }) => model.station.kind === "node");
   if (shared !== undefined) return shared.error + penalty;
@@ -130,6 +141,25 @@ function serviceError(services: readonly StationModel[], limits: readonly Fitted
     (each) => limits.find(({ model }) => model === each)?.error ?? each.mismatch(NO_LIMIT).error,
   );
   return Math.sqrt(sum(errors.map((error, i) => weights[i]! * error ** 2)) / sum(weights)) + penalty;
+}
+
+/**
+ * A small slowdown can confirm both a shared node and separate limits. Confirmed limits have no error, so the
+ * percentiles of each service must decide.
+ */
+function losesTie(
+  services: readonly StationModel[],
+  shared: FittedLimit,
+  limits: readonly FittedLimit[],
+): boolean {
+  const separate = limits.filter(({ model }) => isService(model));
+  if (separate.length === 0 || ![shared, ...separate].every(({ isConfirmed }) => isConfirmed)) return false;
+  const errorOf = (some: readonly FittedLimit[]): number =>
+    serviceError(
+      services,
+      some.map((limit) => ({ model: limit.model, error: limit.model.mismatch(limit).error })),
+    );
+  return errorOf([shared]) >= errorOf(separate);
 }
 
 /** Returns the weighted mean of `measure` over the log errors of the successful requests' percentiles. */

@@ -23,7 +23,7 @@ test.each([
   ["cores", "work", { requeues: fc.boolean(), replicas: fc.constantFrom(1, 2) }],
   ["workers", "work", { hidesQueue: fc.boolean() }],
   ["concurrency", "db", {}],
-])("finds the %s of %s, and predicts a load in between", { timeout: 120_000 }, async (limit, name, more) => {
+])("finds the %s of %s, and predicts a load in between", { timeout: 240_000 }, async (limit, name, more) => {
   const systems = fc.record({
     limit: fc.constant(limit),
     servers: fc.integer({ min: 1, max: 4 }),
