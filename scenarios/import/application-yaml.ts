@@ -111,7 +111,7 @@ export function withMix(text: string, name: string, weights: readonly (readonly 
 
 function functionYaml(
   inferred: InferredFunction,
-  { replicas, cores, workers, cpuShare, language, isSliced = false }: ServiceResources,
+  { replicas, cores, workers, cpuShare, language }: ServiceResources,
   writer: StepWriter,
   { system, selfTime }: ImportOptions,
 ): string[] {
@@ -122,7 +122,7 @@ function functionYaml(
     return [
       `# ${printable(operation) || "Unnamed"}${reason}: ${counted(executions.length, "call")} in ${counted(traces.size, "trace")}`,
       `${method.name}:`,
-      ...indented(section("steps", writer.method(`${name}.${method.name}`, method, cpuShare, isSliced))),
+      ...indented(section("steps", writer.method(`${name}.${method.name}`, method, cpuShare))),
     ];
   });
   const { limitsPer } = SYSTEM_TRAITS[system];

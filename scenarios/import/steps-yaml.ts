@@ -1,6 +1,5 @@
 /** Writes the steps of an imported method as lines of YAML. */
 
-import { mean } from "../../sim/metrics/sum.ts";
 import type { Call, Execution } from "./executions.ts";
 import type { InferredApplication, InferredMethod } from "./model.ts";
 import { dashed, Namespace } from "./names.ts";
@@ -23,9 +22,6 @@ const WAIT_MIN_NANOS = 50_000;
 const DELAY_SHARE_MIN = 0.05;
 /** From this latency on, the caller's overhead is negligible, and a store keeps its recorded numbers. */
 const STORE_EXACT_MIN_NANOS = 1_000_000;
-/** Sliced work has this many slices on average. Shorter slices than the minimum would mostly add overhead. */
-const SLICES = 8;
-const SLICE_MIN_NANOS = 500_000;
 const LINE_LENGTH = 110;
 
 /** Variables are integers, so the pace is a percentage. */
@@ -43,7 +39,7 @@ export class StepWriter {
     this.times = times;
   }
 
-  method(qualified: string, method: InferredMethod, cpuShare: number, isSliced: boolean): string[] {
+  method(qualified: string, method: InferredMethod, cpuShare: number): string[] {
     const { recorded, successes, steps, failures, failureSteps, precedesFailure } = method;
     const pace = this.times.paces.get(qualified)?.map((factor) => 100 * factor);
     // Slow failures are usually timeouts, so their time is waiting.
@@ -57,29 +53,22 @@ export class StepWriter {
     return [
       ...(pace === undefined ? [] : [`- sample: { pace: ${variableText(pace)} }`]),
       ...(failures.length === 0 ? [] : ["- branch:", ...indented(indented(branch))]),
-      ...this.body(successes, steps, precedesFailure ? 0 : cpuShare, isSliced),
+      ...this.body(successes, steps, precedesFailure ? 0 : cpuShare),
     ];
   }
 
-  private body(
-    executions: readonly Execution[],
-    steps: readonly Step[],
-    cpuShare: number,
-    isSliced = false,
-  ): string[] {
+  private body(executions: readonly Execution[], steps: readonly Step[], cpuShare: number): string[] {
     if (executions.length === 0) return [];
     return [
-      ...this.selfTime(executions, Number(cpuShare.toFixed(3)), isSliced),
+      ...this.selfTime(executions, Number(cpuShare.toFixed(3))),
       // A request has no steps, so the transport from its client goes here.
       ...this.transport(executions.map((each) => (each.caller?.isClient ? this.times.transportOf(each) : 0))),
       ...this.lines(steps),
     ];
   }
 
-  private selfTime(executions: readonly Execution[], cpuShare: number, isSliced: boolean): string[] {
+  private selfTime(executions: readonly Execution[], cpuShare: number): string[] {
     const { nanos, isPaced } = this.times.of(executions);
-    if (isSliced && cpuShare > 0 && mean(nanos) >= SLICES * SLICE_MIN_NANOS)
-      return slicedLines(nanos, isPaced, cpuShare);
     if (cpuShare === 0 || cpuShare === 1)
       return [`- ${cpuShare === 0 ? "sleep" : "cpu"}: ${durationText(nanos, isPaced)}`];
     // Both parts come from one sample. The sum of two samples would vary less than the recorded times.
@@ -211,18 +200,3 @@ export const printable = (text: string): string =>
     .slice(0, 60)
     .replace(/\p{Cs}$/u, "")
     .trim();
-
-/** Writes a self time as slices, after each of which the call queues for a core again. */
-function slicedLines(nanos: readonly number[], isPaced: boolean, cpuShare: number): string[] {
-  const sliceMicros = Math.round(mean(nanos) / SLICES / 1e3);
-  const part = (share: number): string =>
-    `${Math.max(1, Math.round(share * sliceMicros))}us${isPaced ? `, ${PACE_FACTORS}` : ""}`;
-  const slices = nanos.map((each) => each / 1e3 / sliceMicros);
-  return [
-    `- sample: { slices: ${variableText(slices)} }`,
-    "- repeat: # the recorded calls shared the cores in time slices",
-    "    times: slices",
-    `    steps: [{ cpu: ${isPaced ? `[${part(cpuShare)}]` : part(cpuShare)} }, { sleep: 1us }]`,
-    ...(cpuShare < 1 ? [`- sleep: [${part(1 - cpuShare)}, slices]`] : []),
-  ];
-}

@@ -9,8 +9,6 @@ export interface ServiceResources {
   readonly workers?: number;
   /** Replaces the service's language, if that would not queue for the cores as the recorded calls did. */
   readonly language?: "go" | "node";
-  /** Whether long calls shared the cores equally. Go would favour new calls, unless the work is written in slices. */
-  readonly isSliced?: boolean;
   /** The fraction of the self time that is CPU time. The rest is waiting. */
   readonly cpuShare: number;
   /** Transport time beyond this counts as queueing, and is part of `Resources.times`. */

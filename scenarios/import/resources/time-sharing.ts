@@ -9,7 +9,8 @@ import { MILLISECOND } from "../../../sim/units.ts";
 
 /**
  * - `shared`: all jobs share the cores equally, as on a node.
- * - `go`: a job queues for one slice on a core, and then shares the free cores with the other preempted jobs.
+ * - `go`: a job queues for one slice on a core, and then shares the free cores with the other preempted jobs. A long
+ *   job that finds preempted ones joins them without that slice.
  * - `quota`: all jobs run at full speed until they have used the period's CPU time, as in C++.
  */
 export type TimeSharing = "shared" | "go" | "quota";
@@ -43,6 +44,7 @@ export class SharedCores {
   private count = 0;
   /** Go: the earliest time of each job's first slice, or -1 before it is known. */
   private readonly readyNanos: Float64Array;
+  private readonly isPreempted: Uint8Array;
   private periodEndNanos = -Infinity;
   private quotaLeftNanos = 0;
 
@@ -52,6 +54,7 @@ export class SharedCores {
     this.rule = rule;
     this.active = new Int32Array(cores + EXCESS_JOBS_MAX);
     this.readyNanos = new Float64Array(jobs.atNanos.length).fill(-1);
+    this.isPreempted = new Uint8Array(jobs.atNanos.length);
   }
 
   /** Runs some jobs, which are in order of arrival, on idle cores. */
@@ -108,14 +111,15 @@ export class SharedCores {
   }
 
   private scheduleGo(nowNanos: number): number {
-    const { active, count, readyNanos } = this;
-    const { cpuNanos, speeds } = this.jobs;
+    const { active, count, readyNanos, isPreempted } = this;
+    const { atNanos, cpuNanos, speeds, goalNanos, cpuWeight, elapsedWeight } = this.jobs;
     let free = this.cores;
     let preempted = 0;
     let changeNanos = Infinity;
     for (let at = 0; at < count; at++) {
       const job = active[at]!;
-      if (cpuNanos[job]! >= PREEMPTED_NANOS) {
+      if (cpuNanos[job]! >= PREEMPTED_NANOS) isPreempted[job] = 1;
+      if (isPreempted[job] === 1) {
         preempted++;
         continue;
       }
@@ -125,6 +129,13 @@ export class SharedCores {
       speeds[job] = 0;
       if (readyNanos[job]! > nowNanos + ROUNDING_NANOS) changeNanos = Math.min(changeNanos, readyNanos[job]!);
       else if (free > 0) {
+        const leftNanos = goalNanos[job]! - elapsedWeight * (nowNanos - atNanos[job]!);
+        const isLong = leftNanos > (cpuWeight + elapsedWeight) * GO_SLICE_NANOS;
+        if (isLong && preempted > 0 && cpuNanos[job] === 0) {
+          isPreempted[job] = 1;
+          preempted++;
+          continue;
+        }
         free--;
         speeds[job] = 1;
         changeNanos = Math.min(changeNanos, nowNanos + GO_SLICE_NANOS - cpuNanos[job]!);
@@ -132,7 +143,7 @@ export class SharedCores {
     }
     const speed = Math.min(1, free / preempted);
     for (let at = 0; at < count; at++)
-      if (cpuNanos[active[at]!]! >= PREEMPTED_NANOS) speeds[active[at]!] = speed;
+      if (isPreempted[active[at]!] === 1) speeds[active[at]!] = speed;
     return changeNanos;
   }
 

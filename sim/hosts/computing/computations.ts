@@ -91,8 +91,17 @@ export class Computations {
     const computation = timer.computation!;
     computation.hasBegun = true;
     computation.times.threadWaitNanos = this.clock.nowNanos - timer.atNanos;
-    const workNanos = Math.min(computation.workNanos, process.idle?.preemptNanos ?? Number.POSITIVE_INFINITY);
-    this.join(process, thread, false, timer as ComputingTimer, workNanos);
+    const station = process.threads[thread]!;
+    const { workNanos } = computation;
+    const sliceNanos = process.idle?.preemptNanos ?? Number.POSITIVE_INFINITY;
+    if (workNanos <= sliceNanos || station.preempted === 0) {
+      this.join(process, thread, false, timer as ComputingTimer, Math.min(workNanos, sliceNanos));
+      return;
+    }
+    // A slice of its own would give it a head start that round-robin does not give.
+    station.release(station.heldServer(), this.clock.nowNanos);
+    this.join(process, thread, true, timer as ComputingTimer, workNanos);
+    this.threads.reconsider(process, thread);
   }
 
   private join(

@@ -200,6 +200,13 @@ describe("computations", () => {
     expect(second).toBeLessThanOrEqual(61);
   });
 
+  test("that outlast a slice share the threads equally with the preempted ones", () => {
+    const { millis } = run({ cores: 4, processes: [{ preempts: true }], jobs: [job(0, 300), job(50, 100)] });
+    expect(millis[0]).toBe(400);
+    expect(millis[1]).toBeGreaterThanOrEqual(250);
+    expect(millis[1]).toBeLessThanOrEqual(260);
+  });
+
   test("are slower only while a sibling hyperthread is busy", () => {
     const plan = { cores: 2, processes: [{}, {}], host: { siblingSlowdown: 2 } };
     expect(run({ ...plan, jobs: [job(0, 100), job(0, 10, 1, { isStep: false })] }).millis).toEqual([110, 20]);
@@ -272,7 +279,7 @@ describe("computations", () => {
     const own = [job(0, 100), job(0, 300)];
     expect(partsOf({ cores: 4, processes: [{ preempts: true }], jobs: own })).toEqual({
       cpu: 100,
-      thread: 100,
+      thread: 90,
     });
     const { throttled, ...others } = partsOf({ cores: 4, processes: [{ quota: 0.1 }], jobs: [job(0, 100)] });
     expect(others).toEqual({ cpu: 100 });
