@@ -126,10 +126,10 @@ test("as designed, a node gets calls again after a power loss, and a late discon
 
 describe("as released", () => {
   test("a worker that dies while waiting for a call aborts its engine when that call ends", () => {
-    // Crash early in the call, because later the result may already be in flight.
+    // Crash early in the nested call, because later the result may already be in flight.
     const deployment = disturbed("running worker of caller", RELEASED, 2, (state, nowNanos) =>
       [...(state as WorkerState).slots.values()].some(
-        ({ run }) => run && nowNanos - run.startedNanos < MILLISECOND,
+        ({ run, open }) => open.length > 0 && nowNanos - run.startedNanos < 3 * MILLISECOND,
       ),
     );
     const crashes = deployment.simulation.recorder.counts().get("engine.crash.callerGone");
