@@ -121,8 +121,8 @@ export const RUNTIME_ROWS: Readonly<
   write: { way: BETWEEN_THREADS },
   free: { way: BETWEEN_THREADS, waiting: WAIT_WORKER, takesUp: ["httpRequest"] },
 
-  // Sleeps in application code.
-  sleep: { way: "function sleeps", step: FUNCTION, waiting: "function sleeps" },
+  // Sleeps in application code. A computation ends with this timer too, but has no delay.
+  sleep: { way: "function waits to run", step: FUNCTION, waiting: "function sleeps" },
 
   // Function instances. An engine or a gateway holds the call while its instance starts.
   coldStart: {

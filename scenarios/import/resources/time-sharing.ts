@@ -9,7 +9,7 @@ import { MILLISECOND } from "../../../sim/units.ts";
 
 /**
  * - `shared`: all jobs share the cores equally, as on a node.
- * - `go`: a job queues for one slice on a core, and then shares the free cores with the other preempted jobs. A long
+ * - `go`: a job queues for one slice on a core, and then shares the free cores with the other preempted jobs. A
  *   job that finds preempted ones joins them without that slice.
  * - `quota`: all jobs run at full speed until they have used the period's CPU time, as in C++.
  */
@@ -112,7 +112,7 @@ export class SharedCores {
 
   private scheduleGo(nowNanos: number): number {
     const { active, count, readyNanos, isPreempted } = this;
-    const { atNanos, cpuNanos, speeds, goalNanos, cpuWeight, elapsedWeight } = this.jobs;
+    const { cpuNanos, speeds } = this.jobs;
     let free = this.cores;
     let preempted = 0;
     let changeNanos = Infinity;
@@ -129,9 +129,7 @@ export class SharedCores {
       speeds[job] = 0;
       if (readyNanos[job]! > nowNanos + ROUNDING_NANOS) changeNanos = Math.min(changeNanos, readyNanos[job]!);
       else if (free > 0) {
-        const leftNanos = goalNanos[job]! - elapsedWeight * (nowNanos - atNanos[job]!);
-        const isLong = leftNanos > (cpuWeight + elapsedWeight) * GO_SLICE_NANOS;
-        if (isLong && preempted > 0 && cpuNanos[job] === 0) {
+        if (preempted > 0 && cpuNanos[job] === 0) {
           isPreempted[job] = 1;
           preempted++;
           continue;

@@ -94,11 +94,11 @@ export class Computations {
     const station = process.threads[thread]!;
     const { workNanos } = computation;
     const sliceNanos = process.idle?.preemptNanos ?? Number.POSITIVE_INFINITY;
-    if (workNanos <= sliceNanos || station.preempted === 0) {
+    if (station.preempted === 0) {
       this.join(process, thread, false, timer as ComputingTimer, Math.min(workNanos, sliceNanos));
       return;
     }
-    // A slice of its own would give it a head start that round-robin does not give.
+    // Under round-robin, it takes turns with the preempted ones from the beginning.
     station.release(station.heldServer(), this.clock.nowNanos);
     this.join(process, thread, true, timer as ComputingTimer, workNanos);
     this.threads.reconsider(process, thread);

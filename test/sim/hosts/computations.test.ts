@@ -195,12 +195,12 @@ describe("computations", () => {
     const millisOf = (preempts) => run({ cores: 4, processes: [{ preempts }], jobs }).millis;
     expect(millisOf(false)).toEqual([200, 201, 202]);
     const [long, first, second] = millisOf(true);
-    expect([long, first]).toEqual([202, 11]);
-    expect(second).toBeGreaterThanOrEqual(51);
-    expect(second).toBeLessThanOrEqual(61);
+    expect([long, first]).toEqual([202, 12]);
+    expect(second).toBeGreaterThanOrEqual(52);
+    expect(second).toBeLessThanOrEqual(62);
   });
 
-  test("that outlast a slice share the threads equally with the preempted ones", () => {
+  test("share the threads equally with preempted ones from the beginning", () => {
     const { millis } = run({ cores: 4, processes: [{ preempts: true }], jobs: [job(0, 300), job(50, 100)] });
     expect(millis[0]).toBe(400);
     expect(millis[1]).toBeGreaterThanOrEqual(250);
