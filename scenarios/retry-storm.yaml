@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
 # A service runs at half its capacity, until a burst of 2 s makes calls wait longer than their timeout. Each call
-# then becomes three attempts, which is more than the service can handle even at the normal load. It spends all its
-# time on attempts that have been abandoned, and never recovers. Backoff and jitter do not help.
+# then becomes three attempts, which is more than the service can handle even at the normal load. It spends nearly all
+# its time on attempts that have been abandoned, and never recovers. Backoff and jitter do not help.
 #
 # A retry budget of 10% keeps the attempts below the capacity, so the queue drains. The chart "Throughput of request
 # over time" shows both variants.
