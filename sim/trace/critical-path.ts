@@ -35,8 +35,6 @@ export const PARTS = [
   "reading",
   "thread",
   "core",
-  /** The process has used up its CPU quota. */
-  "throttled",
   "wakeUp",
   "cpu",
   "diskRead",
@@ -51,6 +49,8 @@ export const PARTS = [
   "late",
   /** The time before the oldest recorded cause. */
   "unknown",
+  /** The process has used up its CPU quota. */
+  "throttled",
 ] as const;
 /** The kind of delay of a piece of a critical path; see `PARTS`. */
 export type Part = (typeof PARTS)[number];
