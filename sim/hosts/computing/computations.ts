@@ -18,7 +18,7 @@ import { CoreSharing } from "./core-sharing.ts";
 import { ROUNDING_NANOS } from "./cpu-quota.ts";
 import { type ComputingTimer, createLane, joinLane, leaveLane, noTimes, remainingNanos } from "./lane.ts";
 
-/** What computations need from the executor, which owns the threads. */
+/** The operations of the executor, which owns the threads. */
 export interface Threads {
   /** Queues a timer for a thread. */
   queueTimer(process: Process, thread: number, timer: TimerEntry): void;
