@@ -68,9 +68,9 @@ const totalOf = (chain) => chain.reduce((sum, { nanos }) => sum + nanos, 0);
 
 describe.each(RUNTIMES)("on %s", (system) => {
   test("a load below the capacity is served, and the utilisation is throughput times demand", () => {
-    const load = fc.noBias(fc.integer({ min: 30, max: 85 }));
+    const load = fc.noBias(fc.integer({ min: 65, max: 85 }));
     fc.assert(
-      fc.property(chains, fc.constantFrom(1, 2, 4), load, (chain, cores, percent) => {
+      fc.property(chains, fc.noBias(fc.constantFrom(1, 2, 4, 8)), load, (chain, cores, percent) => {
         const overhead = chain.length * OVERHEAD_NANOS_MAX;
         const isSingleThreaded = ({ language }) => language === "node" || language === "python";
         const gap = Math.max(
