@@ -255,6 +255,7 @@ test("the shipped retry storm outlasts its burst, except with the budget", () =>
       return operations[0].completed.slice(30e9 / intervalNanos).reduce((sum, each) => sum + each) / 30;
     },
   );
-  expect(storm).toBe(0);
+  // The shortest calls still finish in time, because they share the threads with the backlog.
+  expect(storm).toBeLessThan(40);
   expect(budgeted).toBeGreaterThan(190);
 });
