@@ -263,10 +263,7 @@ export function withLimits(
     if (kind === "store") stores.set(name, servers);
     else if (kind === "service") {
       const given = services.get(name)!;
-      const own =
-        resource === "cores"
-          ? { cores: servers, cpuShare: share }
-          : { workers: servers };
+      const own = resource === "cores" ? { cores: servers, cpuShare: share } : { workers: servers };
       services.set(name, {
         ...given,
         ...own,

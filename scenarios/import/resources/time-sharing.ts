@@ -140,8 +140,7 @@ export class SharedCores {
       }
     }
     const speed = Math.min(1, free / preempted);
-    for (let at = 0; at < count; at++)
-      if (isPreempted[active[at]!] === 1) speeds[active[at]!] = speed;
+    for (let at = 0; at < count; at++) if (isPreempted[active[at]!] === 1) speeds[active[at]!] = speed;
     return changeNanos;
   }
 
