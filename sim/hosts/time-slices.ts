@@ -24,7 +24,7 @@ export function runsAhead({ host }: Process, workNanos: Nanos, nowNanos: Nanos):
   return workNanos <= SLICE_NANOS && host.sharing?.isTakenByLong(nowNanos) === true;
 }
 
-/** One short step in this many fails to preempt a computation. It is fitted to the recording in data/scheduler/. */
+/** On a saturated host, one in this many short steps waits for a core. The value is fitted to data/scheduler/. */
 const STEPS_PER_WAIT = 3;
 
 /**

@@ -98,7 +98,7 @@ export class Computations {
       this.join(process, thread, false, timer as ComputingTimer, Math.min(workNanos, sliceNanos));
       return;
     }
-    // Under round-robin, it takes turns with the preempted ones from the beginning.
+    // Round-robin gives new work no priority, so it shares the threads with preempted computations immediately.
     station.release(station.heldServer(), this.clock.nowNanos);
     this.join(process, thread, true, timer as ComputingTimer, workNanos);
     this.threads.reconsider(process, thread);

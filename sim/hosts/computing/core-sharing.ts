@@ -119,7 +119,7 @@ export class CoreSharing {
     const atTheseRates = this.firstChange(nowNanos);
     const stepEnd = this.nextStepEnd(nowNanos);
     if (atTheseRates <= stepEnd || stepEnd === FOREVER) return atTheseRates;
-    // No lane can be faster than with all its threads, and with only the present threads as rivals.
+    // No lane can be faster than with all its threads, and competing only with the threads that run now.
     const { threads } = this;
     this.share(AFTER_STEPS);
     this.divideCores(Math.max(1, threads), 0);

@@ -6,7 +6,7 @@
 import { FOREVER, MILLISECOND, type Nanos } from "../../units.ts";
 
 const PERIOD_NANOS: Nanos = 100 * MILLISECOND;
-/** Amounts of CPU time are fractional, so a smaller remainder is a rounding error. */
+/** Remaining work or quota below this counts as zero, because shares of a core are floating-point numbers. */
 export const ROUNDING_NANOS = 0.5;
 
 /** The counters of a CPU limit since they were last reset. */

@@ -1,6 +1,6 @@
 /**
- * A lane holds the computations of one thread pool that all progress at the same rate. It keeps one running total
- * of that progress, so the cost of advancing a lane does not depend on its number of computations.
+ * A lane is a processor-sharing queue: computations of one thread pool that all progress at the same rate. They share
+ * one virtual clock (`progressNanos`), so advancing a lane takes constant time.
  */
 
 import type { Computation, ComputationTimes, TimerEntry } from "../../events/timer-entry.ts";
