@@ -55,22 +55,14 @@ interface Times {
 export function backlogResult(
   times: Times,
   replications: readonly Measured[],
-  operations: readonly OperationResult[],
+  main: OperationResult | undefined,
 ): BacklogResult | undefined {
   const found = replications.flatMap((each) => worstBacklog(each, times, CLEAR) ?? []).sort(worstFirst);
   if (2 * found.length <= replications.length) return undefined;
   const backlog = found[Math.floor(found.length / 2)]!;
-  const main = mainOperation(operations);
-  if (backlog.sustainableShare === undefined || main === undefined) return backlog;
+  if (backlog.sustainableShare === undefined || !main?.count) return backlog;
   const perSecond = backlog.sustainableShare * main.throughputPerSecond.mean;
   return { ...backlog, sustainable: { operation: main.operation, perSecond } };
-}
-
-/** Returns the requests of an application, or else the appends of a log, or else the most frequent operation. */
-function mainOperation(operations: readonly OperationResult[]): OperationResult | undefined {
-  const served = operations.filter(({ count }) => count > 0).sort((a, b) => b.count - a.count);
-  const named = (name: string) => served.find(({ operation }) => operation === name);
-  return named("request") ?? named("append") ?? served[0];
 }
 
 const worstFirst = (a: Backlog, b: Backlog): number =>

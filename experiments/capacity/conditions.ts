@@ -1,17 +1,17 @@
 /** The conditions of a service-level objective (SLO), and the operations that they apply to. */
 
+import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
 import { parseExpectation } from "../../scenarios/format/expectation-text.ts";
 import { isPercentile, PER_MILLE, withPlainMetric } from "../../scenarios/format/metrics.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import type { Expectation } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import type { LatencyBound } from "../run/early-stop.ts";
+import { type CountedRun, mainOperation } from "../run/operation-order.ts";
 import { CapacityError, type CapacityOptions, overridesOf } from "./options.ts";
 
 /** A wildcard for the operation name. */
 const EVERY = "*";
-/** The operation that covers all requests of an application. */
-export const ALL_REQUESTS = "request";
 
 export interface Condition {
   readonly expectation: Expectation;
@@ -51,15 +51,17 @@ export function expectationSettings(
 }
 
 /**
- * Returns the operations that a condition applies to. A condition without an operation applies to `request`,
- * the total of all client calls, if the system reports it. Otherwise it applies to every operation.
+ * Returns the operations that a condition applies to. In an application, a condition without an operation applies
+ * to the main operation, and to `request` if requests complete. Otherwise it applies to every operation.
  */
 export function operationsCovered(
   { expectation, everyOperation }: Condition,
-  names: readonly string[],
+  run: CountedRun,
 ): readonly (string | undefined)[] {
   if (!everyOperation) return [expectation.operation];
-  return names.includes(ALL_REQUESTS) ? [ALL_REQUESTS] : names;
+  const requests = run.operations.find(({ operation }) => operation === ALL_REQUESTS);
+  if (requests === undefined) return run.operations.map(({ operation }) => operation);
+  return [...new Set([mainOperation(run), ...(requests.count > 0 ? [ALL_REQUESTS] : [])])];
 }
 
 /** Returns the statistic that a condition bounds from above, or undefined if it is not a latency bound. */

@@ -2,9 +2,10 @@
 
 import { systemOf } from "../../models/registry.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
+import { isWholeRequest } from "../run/operation-order.ts";
 import type { ReplicationResult } from "../run/replication.ts";
 import { hasFaults } from "../run/system-queries.ts";
-import { ALL_REQUESTS, type Condition } from "./conditions.ts";
+import type { Condition } from "./conditions.ts";
 import type { BrokenCondition } from "./limit.ts";
 import type { CapacityProbe, PersistentFailures } from "./result.ts";
 
@@ -15,9 +16,6 @@ const FAILED_SHARE_MAX_WITH_FAULTS = 0.01;
 const LOAD_RATIO_MIN = 3;
 /** Failures of an overloaded system say nothing about lower loads. */
 const UTILISATION_MAX = 0.5;
-
-/** Whether an operation is a whole client call, as opposed to one of its parts. */
-const isCall = (operation: string): boolean => operation === ALL_REQUESTS || operation.startsWith("call ");
 
 /** Returns the fraction of operations that may fail. It is 1 if the SLO has its own condition on failures. */
 export function allowedFailures(scenario: AnyScenario, conditions: readonly Condition[]): number {
@@ -36,7 +34,7 @@ export function failedShareOf(scenario: AnyScenario, { operations, lost }: Repli
   for (const { operation, count, failed, unknown } of operations) {
     if (!counted.includes(operation)) continue;
     const killed = lost.find((each) => each.operation === operation)?.count ?? 0;
-    bad += (isCall(operation) ? failed : 0) + unknown + killed;
+    bad += (isWholeRequest(operation) ? failed : 0) + unknown + killed;
     all += count + failed + unknown + killed;
   }
   return all === 0 ? 0 : bad / all;

@@ -112,9 +112,8 @@ export async function runProbe(subject: Subject, request: ProbeRequest, signal: 
   const scenario = { ...planned, durationNanos: stoppedAfterNanos ?? planned.durationNanos };
   const variant = variantResult({ name: subject.variant, settings: {}, scenario }, [run], undefined);
   const { operations, faults, instances } = variant;
-  const names = operations.map(({ operation }) => operation);
   const evaluated = conditions.flatMap((condition) =>
-    operationsCovered(condition, names).map((operation) => ({
+    operationsCovered(condition, variant).map((operation) => ({
       operation: operation ?? null,
       ...evaluateExpectation({ ...condition.expectation, operation }, operations, faults, instances),
     })),
@@ -156,7 +155,7 @@ export async function runProbe(subject: Subject, request: ProbeRequest, signal: 
   }
 
   const fewSamples = conditions.flatMap((condition) =>
-    operationsCovered(condition, names).flatMap(
+    operationsCovered(condition, variant).flatMap(
       (operation) => lackingSamples({ ...condition.expectation, operation }, operations) ?? [],
     ),
   );
@@ -203,8 +202,8 @@ function latencyBounds(scenario: AnyScenario, conditions: readonly Condition[]):
   return conditions.flatMap((condition) => {
     const of = boundedLatency(condition);
     if (of === undefined) return [];
-    return operationsCovered(condition, counted).flatMap((operation) => {
-      if (operation === undefined || !counted.includes(operation)) return [];
+    return counted.flatMap((operation) => {
+      if (!condition.everyOperation && operation !== condition.expectation.operation) return [];
       const arrivals = requestsWithin(demandFor(scenario, operation), 0, Number.POSITIVE_INFINITY);
       if (arrivals === undefined || arrivals === 0) return [];
       const arrivalsMax = arrivals + ARRIVAL_DEVIATIONS * Math.sqrt(arrivals);

@@ -9,35 +9,30 @@
  */
 
 import { InputError } from "../../scenarios/format/input-error.ts";
-import {
-  isLatencyMetric,
-  type Metric,
-  type OperationMetric,
-  parseMetric,
-} from "../../scenarios/format/metrics.ts";
+import { type OperationMetric, parseMetric } from "../../scenarios/format/metrics.ts";
 import { suggestion } from "../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { settingsAlone } from "../../scenarios/format/variants.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
-import { estimate, relativeDifference } from "../../sim/metrics/statistics.ts";
-import { combinedFailures } from "../run/failures.ts";
-import { assess, type Finding, hasStoppedServing } from "../run/health.ts";
-import { figuresOf, runTotalsOf } from "../run/instances.ts";
-import { figuresOfRun, isLowerBound, measureRun, type RunFigures } from "../run/metrics.ts";
-import type { Estimate, InstanceFigures, OperationFailures, VariantResult } from "../run/result.ts";
+import { runTotalsOf } from "../run/instances.ts";
+import { figuresOfRun, measureRun } from "../run/metrics.ts";
+import { mainOperations } from "../run/operation-order.ts";
 import { runScenario } from "../run/run.ts";
 import { expectSeeds } from "../run/seeds.ts";
 import { operationMissing } from "../run/system-queries.ts";
-import { type Violated, violatedIn } from "../run/violated.ts";
 import { type FoundWarmup, findWarmup, warmupSetting } from "../run/warmup.ts";
 import { eachOf } from "../runner/each-of.ts";
 import type { Workers } from "../runner/workers.ts";
 import { studyWarnings } from "./study-warnings.ts";
-
-export type ComparedMetric = Metric;
-
-/** The metrics reported for every operation, in addition to the requested one. */
-const REPORTED_METRICS: readonly Metric[] = ["throughput", "p50", "p99"];
+import {
+  type ComparedMetric,
+  type ComparedValue,
+  type ComparedVariant,
+  commonOperations,
+  type ReplicationSummary,
+  type Replications,
+  summarise,
+} from "./summarise.ts";
 
 export interface ScenarioText {
   readonly text: string;
@@ -45,10 +40,7 @@ export interface ScenarioText {
 }
 
 export interface ComparisonOptions {
-  /**
-   * The metric to compare, such as `append.p99`. Default: the p99 of `request`, `append` or else the first
-   * operation.
-   */
+  /** The metric to compare, such as `append.p99`. Default: the p99 of the main operation. */
   readonly metric: string | undefined;
   /**
    * The target half-width of the confidence interval, as a fraction of the first variant's value or the
@@ -76,63 +68,12 @@ export interface ComparisonProgress {
   readonly runs: number;
 }
 
-/** One metric of one operation. */
-export interface ComparedValue {
-  readonly operation: string;
-  readonly metric: ComparedMetric;
-  /** The mean of `values`, in nanoseconds, per second, as a count or as a fraction. */
-  readonly value: Estimate;
-  /** The value of each replication, in seed order. */
-  readonly values: readonly number[];
-  /**
-   * The paired difference from the first variant, as a fraction of that variant's value. The interval is
-   * clamped at -1. Null for the first variant, and if that variant's value is 0.
-   */
-  readonly difference: Estimate | null;
-  /** The paired difference in the metric's unit. Absent for the first variant, and in results before 0.12.0. */
-  readonly absoluteDifference?: Estimate;
-  /** Set if the value is only a lower bound, because the operation had not recovered when a run ended. */
-  readonly isLowerBound?: true;
-  /** Set for a latency that covers only the operations before the variant stopped serving. */
-  readonly ofSurvivors?: true;
-}
-
-export interface ComparedVariant extends Violated {
-  readonly variant: string;
-  readonly file: string;
-  /** The fields that the variant overrides. */
-  readonly settings: Readonly<Record<string, unknown>>;
-  /**
-   * The requested metric, then the others. Only operations that completed in every run of every variant are
-   * included.
-   */
-  readonly compared: readonly ComparedValue[];
-  readonly digests: readonly string[];
-  /** The findings of the runs, worst first. Absent if there are none, and in results before 0.12.0. */
-  readonly findings?: readonly Finding[];
-  /**
-   * The number of replications that did not serve the offered load. Their latencies depend on the length of
-   * the run. Absent if zero.
-   */
-  readonly overloaded?: number;
-  /**
-   * The fraction of the compared operation's calls that failed or had an unknown outcome, and so have no
-   * latency. Absent if zero.
-   */
-  readonly unsuccessfulShare?: number;
-  /** The unsuccessful calls of the compared operation and their causes. Absent if there were none. */
-  readonly failures?: OperationFailures;
-  /** The fewest completions of the compared operation in any replication. Absent in results before 0.10.0. */
-  readonly samplesMin?: number;
-  /** The cold starts and memory cost of all functions. Absent if no function has instance settings. */
-  readonly instances?: InstanceFigures;
-}
-
 /** A paired comparison of each variant with the first, with 95% confidence intervals. */
 export interface ComparisonResult {
   readonly format: "bokisim-comparison-1";
   readonly bokisimVersion: string;
   readonly scenario: string;
+  /** The primary metric of the first variant. Other variants may have another main operation: see `compared`. */
   readonly metric: { readonly operation: string; readonly metric: ComparedMetric };
   readonly precision: number;
   /** The seeds. Every variant ran once with each. */
@@ -151,12 +92,6 @@ export interface ComparisonResult {
 /** Thrown by `compare` if its options are invalid, for example if the metric is unknown. */
 export class ComparisonError extends InputError {
   override readonly name = "ComparisonError";
-}
-
-interface ReplicationSummary
-  extends RunFigures,
-    Pick<VariantResult, "digests" | "events" | "violationCounts"> {
-  readonly instances: ReturnType<typeof runTotalsOf> | undefined;
 }
 
 interface Contender extends ScenarioText {
@@ -221,8 +156,12 @@ export async function compareScenarios(
       if (complete === 0) throw signal.reason;
       for (const each of results) each.length = complete;
     }
-    const metric = requested ?? defaultMetric(results);
-    const variants = summarise(contenders, results, metric);
+    const primary = primaryOperations(results, requested);
+    const metric = requested ?? { operation: primary[0]!, metric: "p99" };
+    const variants = summarise(results, primary, metric.metric).map((summary, which): ComparedVariant => {
+      const { name, file, settings } = contenders[which]!;
+      return { variant: name, file, settings, ...summary };
+    });
     const precise = variants.slice(1).every(({ compared }) => isNarrow(compared[0]!, precision));
     if (!precise && seeds.length < replicationsMax && !stopped) continue;
     return {
@@ -349,124 +288,27 @@ function readMetric(text: string): OperationMetric {
   return parsed.value;
 }
 
-/** The operations to compare by default, in order of preference. */
-const DEFAULT_OPERATIONS = ["request", "append"];
-
-function defaultMetric(results: readonly (readonly ReplicationSummary[])[]): ComparisonResult["metric"] {
-  const names = commonOperations(results);
-  const operation = DEFAULT_OPERATIONS.find((each) => names.includes(each)) ?? names[0];
-  if (operation === undefined)
-    throw new ComparisonError("no operation completed in all runs: there is nothing to compare");
-  return { operation, metric: "p99" };
-}
-
-/** Returns the operations that completed in every run of every variant, in the order of the first run. */
-function commonOperations(results: readonly (readonly ReplicationSummary[])[]): string[] {
+/** Returns the operation by which each variant is compared: the requested one, or else its main operation. */
+function primaryOperations(results: Replications, requested: OperationMetric | undefined): string[] {
+  if (requested === undefined) {
+    const mains = mainOperations(results);
+    const hasCompleted = (runs: readonly ReplicationSummary[], which: number): boolean =>
+      commonOperations([runs]).includes(mains[which]!);
+    if (!results.every(hasCompleted))
+      throw new ComparisonError("no operation completed in all runs: there is nothing to compare");
+    return mains as string[];
+  }
+  const { operation } = requested;
   const runs = results.flat();
-  const completed = ({ operations }: ReplicationSummary): string[] =>
-    operations.filter(({ count }) => count > 0).map(({ operation }) => operation);
-  return completed(runs[0]!).filter((name) => runs.every((run) => completed(run).includes(name)));
-}
-
-function summarise(
-  contenders: readonly Contender[],
-  results: readonly (readonly ReplicationSummary[])[],
-  requested: ComparisonResult["metric"],
-): ComparedVariant[] {
-  const names = commonOperations(results);
-  const isSeen = results
-    .flat()
-    .some((run) =>
-      [...run.operations, ...run.service!].some((each) => each.operation === requested.operation),
-    );
-  if (!isSeen || results.flat().some((run) => measureRun(run, requested) === undefined)) {
+  const isSeen = runs.some((run) =>
+    [...run.operations, ...run.service!].some((each) => each.operation === operation),
+  );
+  if (!isSeen || runs.some((run) => measureRun(run, requested) === undefined)) {
     throw new ComparisonError(
-      `--metric: operation "${requested.operation}" did not complete in every run${suggestion(requested.operation, names, "operations")}`,
+      `--metric: operation "${operation}" did not complete in every run${suggestion(operation, commonOperations(results), "operations")}`,
     );
   }
-  const others = names.flatMap((operation) => REPORTED_METRICS.map((metric) => ({ operation, metric })));
-  const wanted = [
-    requested,
-    ...others.filter(
-      ({ operation, metric }) => operation !== requested.operation || metric !== requested.metric,
-    ),
-  ];
-  return contenders.map(({ name, file, settings }, which) => ({
-    variant: name,
-    file,
-    settings,
-    compared: wanted.map((metric) =>
-      comparedValue(metric, results[which]!, which === 0 ? undefined : results[0]),
-    ),
-    digests: results[which]!.flatMap(({ digests }) => digests),
-    ...findingsIn(results[which]!),
-    ...instancesIn(results[which]!),
-    ...overloadedIn(results[which]!),
-    ...unsuccessfulIn(results[which]!, requested.operation),
-    samplesMin: Math.min(
-      ...results[which]!.map(
-        ({ operations }) => operations.find((each) => each.operation === requested.operation)?.count ?? 0,
-      ),
-    ),
-    ...violatedIn(results[which]!),
-  }));
-}
-
-function comparedValue(
-  wanted: OperationMetric,
-  runs: readonly ReplicationSummary[],
-  referenceRuns: readonly ReplicationSummary[] | undefined,
-): ComparedValue {
-  const { operation, metric } = wanted;
-  const values = runs.map((run) => measureRun(run, wanted)!);
-  const reference = referenceRuns?.map((run) => measureRun(run, wanted)!);
-  return {
-    operation,
-    metric,
-    value: estimate(values),
-    values,
-    difference: reference?.some((each) => each > 0)
-      ? clampDifference(relativeDifference(values, reference))
-      : null,
-    ...(reference && { absoluteDifference: estimate(values.map((value, i) => value - reference[i]!)) }),
-    ...(runs.some(({ service }) => isLowerBound(service, wanted)) && { isLowerBound: true }),
-    ...(isLatencyMetric(metric) && hasStoppedServing(runs, operation) && { ofSurvivors: true }),
-  };
-}
-
-function findingsIn(runs: readonly ReplicationSummary[]): Pick<ComparedVariant, "findings"> {
-  const findings = assess(runs);
-  return findings.length === 0 ? {} : { findings };
-}
-
-const clampDifference = ({ mean, low, high }: Estimate): Estimate => ({
-  mean,
-  low: low === null ? null : Math.max(-1, low),
-  high,
-});
-
-function instancesIn(runs: readonly ReplicationSummary[]): Pick<ComparedVariant, "instances"> {
-  const totals = runs.flatMap(({ instances }) => (instances === undefined ? [] : [[instances]]));
-  return totals.length === 0 ? {} : { instances: figuresOf(totals) };
-}
-
-function overloadedIn(runs: readonly ReplicationSummary[]): Pick<ComparedVariant, "overloaded"> {
-  const overloaded = runs.filter(({ shortfall }) => shortfall !== undefined).length;
-  return overloaded === 0 ? {} : { overloaded };
-}
-
-function unsuccessfulIn(
-  runs: readonly ReplicationSummary[],
-  name: string,
-): Pick<ComparedVariant, "unsuccessfulShare" | "failures"> {
-  const failures = combinedFailures(runs, name);
-  const own = runs.flatMap(({ operations }) => operations.filter(({ operation }) => operation === name));
-  const completed = own.reduce((sum, { count }) => sum + count, 0);
-  const unsuccessful = own.reduce((sum, { failed, unknown }) => sum + failed + unknown, 0);
-  return {
-    ...(unsuccessful > 0 && { unsuccessfulShare: unsuccessful / (completed + unsuccessful) }),
-    ...(failures && { failures }),
-  };
+  return results.map(() => operation);
 }
 
 function overridesOf({ set, seed }: ComparisonOptions) {

@@ -5,11 +5,14 @@
 
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { serviceIn } from "../faults/service.ts";
+import { mainOperation } from "./operation-order.ts";
 import type { BacklogResult, OperationFailures, ServiceResult, VariantResult } from "./result.ts";
 import { type Violated, violatedIn } from "./violated.ts";
 
 /** The facts about one or more replications that an assessment needs. */
 export interface RunHealth extends Violated {
+  /** The main operation. Absent if the run has no operations, and in runs of earlier versions. */
+  readonly main?: string;
   /** Absent if all operations succeeded, and in runs of earlier versions. */
   readonly failures?: readonly OperationFailures[];
   /**
@@ -28,6 +31,7 @@ export interface RunHealth extends Violated {
 /** Returns the facts about a variant. A variant that has no faults has an empty `service`. */
 export const healthOf = (variant: VariantResult): RunHealth => ({
   ...violatedIn([variant]),
+  ...(variant.operations.length > 0 && { main: mainOperation(variant)! }),
   ...(variant.failures && { failures: variant.failures }),
   ...(variant.shortfall && { shortfall: variant.shortfall }),
   ...(variant.backlog && { backlog: variant.backlog }),
@@ -67,15 +71,23 @@ export function assess(runs: readonly RunHealth[]): Finding[] {
     ...new Set(runs.flatMap(({ failures = [] }) => failures.map(({ operation }) => operation))),
   ];
   const reason = runs.find(({ extrapolation }) => extrapolation !== undefined)?.extrapolation;
+  const mains = runs.flatMap(({ main }) => main ?? []);
   const states = ["slow", "reduced", "failing", "stopped"];
   const findings: (Finding | false | undefined)[] = [
     invariants.length > 0 && { kind: "violation", invariants },
-    serviceFinding("notRecovered", service, ({ notRecovered = "" }) => 1 + states.indexOf(notRecovered)),
-    serviceFinding("outage", service, (each) => (each.notRecovered === "stopped" ? 0 : each.outageNanos)),
+    serviceFinding(
+      "notRecovered",
+      service,
+      mains,
+      ({ notRecovered = "" }) => 1 + states.indexOf(notRecovered),
+    ),
+    serviceFinding("outage", service, mains, (each) =>
+      each.notRecovered === "stopped" ? 0 : each.outageNanos,
+    ),
     overloaded && { kind: "overload", ...overloaded },
     !overloaded && backlog && { kind: "backlog", ...backlog },
     failing.length > 0 && { kind: "failures", operations: failing },
-    serviceFinding("slowdown", service, ({ slowdown }) =>
+    serviceFinding("slowdown", service, mains, ({ slowdown }) =>
       slowdown === undefined ? 0 : slowdown.degradedP99Nanos / Math.max(1, slowdown.baselineP99Nanos),
     ),
     reason !== undefined && { kind: "extrapolation", reason },
@@ -85,12 +97,11 @@ export function assess(runs: readonly RunHealth[]): Finding[] {
 
 /** An operation counts as equally affected if it reaches this fraction of the worst one's badness. */
 const ALIKE = { notRecovered: 1, outage: 0.5, slowdown: 0 } as const;
-/** Among equally affected operations, these are the ones that users know best. */
-const MAIN_OPERATIONS = ["request", "append"];
 
 function serviceFinding(
   kind: ServiceFinding["kind"],
   service: readonly ServiceResult[],
+  mains: readonly string[],
   badness: (each: ServiceResult) => number,
 ): ServiceFinding | undefined {
   const bad = service
@@ -98,9 +109,7 @@ function serviceFinding(
     .sort((a, b) => badness(b) - badness(a) || b.outageNanos - a.outageNanos);
   if (bad.length === 0) return undefined;
   const alike = bad.filter((each) => badness(each) >= ALIKE[kind] * badness(bad[0]!));
-  const [worst = bad[0]!] = MAIN_OPERATIONS.flatMap((name) =>
-    alike.filter((each) => each.operation === name),
-  );
+  const [worst = bad[0]!] = mains.flatMap((name) => alike.filter((each) => each.operation === name));
   const own = service.filter(({ operation }) => operation === worst.operation);
   const known = own.flatMap(({ availability }) => availability ?? []);
   const byOperation = groupBy(bad, ({ operation }) => operation);

@@ -434,6 +434,8 @@ export interface VariantResult {
   readonly seeds: readonly number[];
   readonly events: number;
   readonly operations: readonly OperationResult[];
+  /** The operation that reports are about. Absent if there are no operations, and in results of earlier versions. */
+  readonly main?: string;
   /** Absent if all operations succeeded, and in results of earlier versions. */
   readonly failures?: readonly OperationFailures[];
   readonly stations: readonly StationResult[];

@@ -33,11 +33,12 @@ import { failureResults, shortfallOf } from "./failures.ts";
 import { isOverloaded } from "./health.ts";
 import { instancesResult } from "./instances.ts";
 import { measurementResults } from "./measurements.ts";
+import { mainOperation } from "./operation-order.ts";
 import type { ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
 import { sampleWarnings } from "./sample-warnings.ts";
-import { hasInvariants, replaysRecording, runsUserCode } from "./system-queries.ts";
+import { hasInvariants, replaysRecording, runsApplication, runsUserCode } from "./system-queries.ts";
 import { settleWarmup, unsteadyWarnings } from "./warmup.ts";
 import { warningsOf } from "./warnings.ts";
 
@@ -146,6 +147,7 @@ export function variantResult(
 ): VariantResult {
   const seconds = scenario.durationNanos / 1e9;
   const operations = operationResults(replications, seconds);
+  const main = mainOperation({ operations }, runsApplication(scenario));
   const stations = stationResults(replications);
   const faults = faultsResult(replications);
   const first = replications[0]!;
@@ -158,7 +160,11 @@ export function variantResult(
   // In an overloaded run the clients' own calls pile up, and the served rate is already the sustainable one.
   const backlog = isOverloaded({ ...(short && { shortfall: short }), failures })
     ? undefined
-    : backlogResult(scenario, replications, operations);
+    : backlogResult(
+        scenario,
+        replications,
+        operations.find(({ operation }) => operation === main),
+      );
   return {
     variant,
     settings,
@@ -167,6 +173,7 @@ export function variantResult(
     seeds: replications.map(({ seed }) => seed),
     events: replications.reduce((sum, { events }) => sum + events, 0),
     operations,
+    ...(main !== undefined && { main }),
     ...(failures.length > 0 && { failures }),
     stations,
     bottleneck: describeBottleneck({

@@ -17,6 +17,9 @@ export const hasFaults = (scenario: AnyScenario): boolean =>
 export const replaysRecording = ({ written: { workload } }: AnyScenario): boolean =>
   Array.isArray(workload) && workload.some((each) => each?.arrival?.file !== undefined);
 
+/** Whether the scenario runs an application, whose function code can record its own latencies. */
+export const runsApplication = (scenario: AnyScenario): boolean => "application" in scenario;
+
 /** Whether `check: on` has anything to check. */
 export const hasInvariants = (scenario: AnyScenario): boolean => systemOf(scenario).invariants !== undefined;
 

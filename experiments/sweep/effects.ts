@@ -2,7 +2,7 @@
 
 import { type Estimate, estimate } from "../../sim/metrics/statistics.ts";
 import { mean } from "../../sim/metrics/sum.ts";
-import { measuredIn, type SweepQuestion } from "./question.ts";
+import { measuredIn, operationAt, type SweepQuestion } from "./question.ts";
 import type { SweepResult } from "./result.ts";
 
 /** A field's main effect: the metric's mean at each of the field's values, averaged over all other fields. */
@@ -29,7 +29,7 @@ export function effectsOf(result: SweepResult, question: SweepQuestion): Effect[
   const { over, points, seeds } = result;
   const measured = points.flatMap(({ values, runs }) =>
     runs.flatMap((run, i): Measured[] => {
-      const value = measuredIn(run, question);
+      const value = measuredIn(run, { ...question, operation: operationAt({ runs }, question) });
       return value === undefined ? [] : [{ values, seed: seeds[i]!, value }];
     }),
   );

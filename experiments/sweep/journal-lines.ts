@@ -63,6 +63,7 @@ const percentiles = byPercentile((each) =>
 
 const run = z.object({
   digest: z.string(),
+  main: z.string().exactOptional(),
   violated: texts.exactOptional(),
   failures: z
     .array(

@@ -1,31 +1,35 @@
 /** The metric that a sweep's report shows, and its value at each point. */
 
-import { parseMetric } from "../../scenarios/format/metrics.ts";
+import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
+import { type OperationMetric, parseMetric } from "../../scenarios/format/metrics.ts";
 import { suggestion } from "../../scenarios/format/problems.ts";
 import { type Estimate, estimate } from "../../sim/metrics/statistics.ts";
 import { measureRun } from "../run/metrics.ts";
+import { jointName, mainOperation, mainOperations } from "../run/operation-order.ts";
 import type { SweepResult } from "./result.ts";
 import { SweepError } from "./sweep-error.ts";
 import type { SweepMetric, SweepPoint, SweepRun } from "./sweep-types.ts";
 
-export interface SweepQuestion {
+/** The operation that a report is about. */
+export interface SweepSubject {
   readonly operation: string;
+  /**
+   * Set if the points have different main operations, as different systems do. Each point is then measured by
+   * its own, and `operation` only lists their names.
+   */
+  readonly isPerPoint?: true;
+}
+
+export interface SweepQuestion extends SweepSubject {
   readonly metric: SweepMetric;
   /** Set if the user chose this metric. Otherwise it is the default. */
   readonly isChosen?: true;
 }
 
-/** The operations to report by default, in order of preference. */
-const DEFAULT_OPERATIONS = ["request", "append"] as const;
-
-/**
- * Parses a metric such as `append.p99`. The default is the p99 of `request`, `append` or else the first
- * operation.
- */
-export function questionOf(
-  { points, constants, operations = [] }: SweepResult,
-  text: string | undefined,
-): SweepQuestion {
+/** Parses a metric such as `append.p99`. The default is the p99 of the main operation. */
+export function questionOf(result: SweepResult, text: string | undefined): SweepQuestion {
+  if (text === undefined) return defaultQuestion(result);
+  const { points } = result;
   const names = [
     ...new Set(
       points.flatMap(({ runs }) =>
@@ -35,15 +39,6 @@ export function questionOf(
       ),
     ),
   ];
-  if (text === undefined) {
-    const known = [...names, ...operations];
-    const usual =
-      constants?.operation ??
-      DEFAULT_OPERATIONS.find((each) => known.includes(each)) ??
-      known[0] ??
-      DEFAULT_OPERATIONS[0];
-    return { operation: usual, metric: "p99" };
-  }
   const question = readQuestion(text);
   if (names.length > 0 && !names.includes(question.operation)) {
     throw new SweepError(
@@ -53,6 +48,23 @@ export function questionOf(
   return question;
 }
 
+function defaultQuestion({ points, constants, operations = [] }: SweepResult): SweepQuestion {
+  if (constants?.operation !== undefined) return { operation: constants.operation, metric: "p99" };
+  const mains = [...new Set(mainOperations(points.map(runsAt)).flatMap((each) => each ?? []))];
+  if (mains.length > 1) return { operation: jointName(mains), metric: "p99", isPerPoint: true };
+  // Before any run has finished, only the names of the operations are known.
+  const expected = mainOperation({ operations: operations.map((operation) => ({ operation, count: 1 })) });
+  return { operation: mains[0] ?? expected ?? ALL_REQUESTS, metric: "p99" };
+}
+
+export const runsAt = ({ runs }: Pick<SweepPoint, "runs">): SweepRun[] => runs.flatMap((run) => run ?? []);
+
+/** Returns the operation by which a point is measured. */
+export const operationAt = (
+  point: Pick<SweepPoint, "runs">,
+  { operation, isPerPoint }: SweepSubject,
+): string => (isPerPoint && mainOperations([runsAt(point)])[0]) ?? operation;
+
 export function readQuestion(text: string): SweepQuestion {
   const parsed = parseMetric(text);
   if (!parsed.ok) throw new SweepError(`--metric ${JSON.stringify(text)}: ${parsed.reason}`);
@@ -60,11 +72,12 @@ export function readQuestion(text: string): SweepQuestion {
 }
 
 /** Estimates the metric at a point over all seeds. Returns undefined if the operation never completed. */
-export function measuredAt({ runs }: SweepPoint, question: SweepQuestion): Estimate | undefined {
-  const values = runs.flatMap((run) => measuredIn(run, question) ?? []);
+export function measuredAt(point: SweepPoint, question: SweepQuestion): Estimate | undefined {
+  const wanted = { ...question, operation: operationAt(point, question) };
+  const values = point.runs.flatMap((run) => measuredIn(run, wanted) ?? []);
   return values.length === 0 ? undefined : estimate(values);
 }
 
 /** Returns the metric of one run, or undefined if the run is missing or the operation never completed. */
-export const measuredIn = (run: SweepRun | undefined, question: SweepQuestion): number | undefined =>
-  run ? measureRun(run, question) : undefined;
+export const measuredIn = (run: SweepRun | undefined, wanted: OperationMetric): number | undefined =>
+  run ? measureRun(run, wanted) : undefined;

@@ -1,8 +1,9 @@
 /** Charts of function instances: their number over time, and the trade-off between latency and memory. */
 
 import { latencyOf } from "../../experiments/run/latency.ts";
+import { jointName } from "../../experiments/run/operation-order.ts";
 import type { InstanceSeries, ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
-import { mainOperation } from "../documents/run/variant.ts";
+import { mainOperationsOf } from "../documents/run/variant.ts";
 import { formatNanos, formatSmallShare, type Unit } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, dashesOf, variantsOf } from "./common/colours.ts";
@@ -131,9 +132,10 @@ const LABEL_WIDTH_SHARE = 0.45;
 
 /** Draws the p99 of the main operation against memory cost, with one labelled point for each variant. */
 export function latencyAgainstMemory(result: ScenarioResult): Chart | undefined {
-  const main = mainOperation(result);
   const candidates = result.variants.filter(({ instances }) => instances !== undefined);
-  const points = candidates.flatMap(({ variant, instances, operations, failures }) => {
+  const mains = mainOperationsOf({ variants: candidates });
+  const points = candidates.flatMap(({ variant, instances, operations, failures }, which) => {
+    const main = mains[which];
     const operation = operations.find((each) => each.operation === main);
     const p99 = operation && latencyOf(operation, "p99");
     if (p99 === undefined) return [];
@@ -152,7 +154,7 @@ export function latencyAgainstMemory(result: ScenarioResult): Chart | undefined 
       points.map(({ p99 }) => p99.mean),
       points.flatMap(({ p99 }) => [p99.low, p99.high]),
     ),
-    `${main} p99`,
+    `${jointName(mains)} p99`,
     1.4,
   );
   const memoryMax = 1.1 * Math.max(...points.map(({ memory }) => memory.high ?? memory.mean)) || 1;

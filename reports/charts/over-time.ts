@@ -1,9 +1,10 @@
 /** Charts of each operation's throughput and latency over simulated time. */
 
 import { assess, healthOf } from "../../experiments/run/health.ts";
+import { jointName } from "../../experiments/run/operation-order.ts";
 import type { ScenarioResult, TimeBins, VariantResult } from "../../experiments/run/result.ts";
 import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
-import { distinctOperations } from "../documents/run/variant.ts";
+import { distinctOperations, mainOperationsOf } from "../documents/run/variant.ts";
 import type { Unit } from "../render/format.ts";
 import {
   type BinnedOperation,
@@ -161,16 +162,19 @@ export function latencyOverTime(result: ScenarioResult, variant: VariantResult):
 }
 
 /**
- * Compares the variants under faults, timeouts or retries, for the most affected operation: its throughput and,
- * if it ever failed, its failure rate.
+ * Compares the variants under faults, timeouts or retries, for the most affected or else the main operation: its
+ * throughput and, if it ever failed, its failure rate.
  */
 export function compareOverTime(result: ScenarioResult): Chart[] {
-  const disturbed = result.variants.find(({ faults, calls }) => (faults ?? calls) !== undefined);
-  const operation = disturbed && (worstOf(result) ?? busiestOf(disturbed));
-  const lines = result.variants.flatMap(({ variant, series, faults }) => {
+  if (result.variants.every(({ faults, calls }) => (faults ?? calls) === undefined)) return [];
+  const worst = worstOf(result);
+  const mains = mainOperationsOf(result);
+  const operations = worst === undefined || mains.includes(worst) ? mains : mains.map(() => worst);
+  const operation = jointName(operations);
+  const lines = result.variants.flatMap(({ variant, series, faults }, which) => {
     const bins = binsOf(series);
     return bins.operations
-      .filter((each) => each.operation === operation)
+      .filter((each) => each.operation === operations[which])
       .map((own) => ({ variant, bins, own, shown: faultsOfFirst(faults) }));
   });
   const endNanos = Math.max(0, ...lines.map(({ bins }) => bins.edgesNanos.at(-1)!));
@@ -261,11 +265,6 @@ export function compareOverTime(result: ScenarioResult): Chart[] {
 function worstOf({ variants }: ScenarioResult): string | undefined {
   const [worst] = assess(variants.map(healthOf)).filter((each) => "worst" in each);
   return worst?.worst.operation;
-}
-
-function busiestOf({ operations }: VariantResult): string | undefined {
-  const [busiest] = [...operations].sort((a, b) => b.count - a.count);
-  return busiest?.operation;
 }
 
 /** Returns the time series, without the duplicate operations that tables omit. */

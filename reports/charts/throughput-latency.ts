@@ -1,6 +1,8 @@
 /** Latency against the offered load for each variant of a capacity search, with its capacity and the target. */
 
 import type { CapacityResult, CapacityVariant } from "../../experiments/capacity/result.ts";
+import { mainOperations } from "../../experiments/run/operation-order.ts";
+import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
 import { textWidthPixels } from "../render/font.ts";
 import { estimatePerSecond, formatNanos } from "../render/format.ts";
 import type { Chart } from "./common/chart.ts";
@@ -22,20 +24,22 @@ const LABEL_ROW_PIXELS = 15;
 const ABOVE_TARGET_MAX = 4;
 const HEIGHT = 300;
 
-/** The operation that aggregates all request types. */
-const ALL_REQUESTS = "request";
-
-/** Returns one chart for all requests together or, if there are no requests, one per operation. */
+/** Returns one chart for each operation that a condition without an operation applies to. */
 export function throughputLatency(result: CapacityResult): Chart[] {
-  const operations = new Set(
-    result.variants.flatMap(({ curve }) =>
-      curve.flatMap((point) => point.operations.map(({ operation }) => operation)),
-    ),
+  const runs = result.variants.flatMap(({ curve }) =>
+    curve.map(({ operations }) => ({
+      operations: operations.map(({ operation, completedPerSecond }) => ({
+        operation,
+        count: completedPerSecond,
+      })),
+    })),
   );
-  if (operations.has(ALL_REQUESTS)) return [chartOf(result, ALL_REQUESTS, "throughput-latency")];
-  return [...operations].map((operation) =>
-    chartOf(result, operation, `throughput-latency-${operation.replaceAll(/\W+/g, "-")}`),
-  );
+  const all = runs.flatMap(({ operations }) => operations.map(({ operation }) => operation));
+  const [main = ALL_REQUESTS] = mainOperations([runs]);
+  return [...new Set(all.includes(ALL_REQUESTS) ? [main, ALL_REQUESTS] : all)].map((operation) => {
+    const suffix = operation === ALL_REQUESTS ? "" : `-${operation.replaceAll(/\W+/g, "-")}`;
+    return chartOf(result, operation, `throughput-latency${suffix}`);
+  });
 }
 
 function chartOf(result: CapacityResult, operation: string, name: string): Chart {

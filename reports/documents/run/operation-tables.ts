@@ -5,6 +5,7 @@ import { measureFaults } from "../../../experiments/run/expectations.ts";
 import { combinedFailures } from "../../../experiments/run/failures.ts";
 import { hasStoppedServing, healthOf } from "../../../experiments/run/health.ts";
 import { latencyOf } from "../../../experiments/run/latency.ts";
+import { isCustom, mainOperation } from "../../../experiments/run/operation-order.ts";
 import type { ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
 import { LATENCY_METRICS, type LatencyMetric, shownMetric } from "../../../scenarios/format/metrics.ts";
 import { estimateLatency, estimatePerSecond, formatAvailability, formatCount } from "../../render/format.ts";
@@ -18,7 +19,7 @@ import {
 } from "../../render/table-description.ts";
 import { failuresCell, failuresOf } from "../failure-rates.ts";
 import { qualificationsOf, verdictOf } from "./summary.ts";
-import { distinctOperations, mainOperation } from "./variant.ts";
+import { distinctOperations, mainOperationsOf } from "./variant.ts";
 import { verdictCell } from "./variant-tables.ts";
 
 type Operation = VariantResult["operations"][number];
@@ -124,14 +125,16 @@ export function narrowOperationsTables(variant: VariantResult): Table[] {
   ];
 }
 
+const mainFirst = (operations: readonly Operation[], main: string | undefined): Operation[] =>
+  operations.toSorted((a, b) => Number(b.operation === main) - Number(a.operation === main));
+
 /** The main figures of each operation, or of the most frequent ones, with the main operation first. */
 export function briefOperationsTable(variant: VariantResult): Table {
-  const main = mainOperation({ variants: [variant] });
+  const main = mainOperation(variant);
   const all = distinctOperations(variant);
   const isCut = all.length > BRIEF_ROWS_MAX;
-  const operations = (isCut ? all.toSorted((a, b) => b.count - a.count) : all)
-    .toSorted((a, b) => Number(b.operation === main) - Number(a.operation === main))
-    .slice(0, isCut ? BRIEF_ROWS_CUT : undefined);
+  const sorted = mainFirst(isCut ? all.toSorted((a, b) => b.count - a.count) : all, main);
+  const operations = sorted.slice(0, isCut ? BRIEF_ROWS_CUT : undefined);
   const columns = [
     name,
     failureRate(variant),
@@ -151,14 +154,17 @@ export function briefOperationsTable(variant: VariantResult): Table {
 /** One row for each variant and operation. */
 export function variantsTable(result: ScenarioResult, { brief }: { readonly brief: boolean }): Table {
   const all = result.variants.flatMap(distinctOperations);
-  const main = mainOperation(result);
+  const mains = mainOperationsOf(result);
   const showsAll = !brief || all.length <= COMPARED_ROWS_MAX;
-  const rows = result.variants.flatMap((variant) => {
+  const rows = result.variants.flatMap((variant, which) => {
+    const main = mains[which];
     const isRelevant = ({ operation }: Operation): boolean =>
       operation === main ||
+      // The main operation is only one of the application's own measurements.
+      (main !== undefined && isCustom(main) && (isCustom(operation) || operation === "request")) ||
       operation === failuresOf(variant)[0]?.operation ||
       variant.expectations.some(({ expression }) => expression.startsWith(`${operation}.`));
-    const shown = distinctOperations(variant).filter((each) => showsAll || isRelevant(each));
+    const shown = mainFirst(distinctOperations(variant), main).filter((each) => showsAll || isRelevant(each));
     const plain = verdictOf(result, variant);
     const verdict = plain === "held" && qualificationsOf([variant]).length > 0 ? "warning" : plain;
     const operations = shown.length === 0 ? [undefined] : shown;

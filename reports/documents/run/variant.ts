@@ -1,5 +1,6 @@
 /** Descriptions of a run or variant that several reports share. */
 
+import { mainOperations } from "../../../experiments/run/operation-order.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "../../../experiments/run/result.ts";
 import type { FoundWarmup } from "../../../experiments/run/warmup.ts";
 import { formatDuration, formatSetting } from "../../render/format.ts";
@@ -22,17 +23,9 @@ export function distinctOperations({
   );
 }
 
-/** Returns the operation to list first: `request` or `append` if present, otherwise the first operation. */
-export function mainOperation({ variants }: Pick<ScenarioResult, "variants">): string | undefined {
-  const all = variants.map(({ operations }) => operations.map(({ operation }) => operation));
-  // Prefer an operation that completed in every variant.
-  const done = variants.map(({ operations }) => operations.filter(({ count }) => count > 0));
-  const everywhere = all[0]?.filter((name) =>
-    done.every((operations) => operations.some(({ operation }) => operation === name)),
-  );
-  const names = everywhere === undefined || everywhere.length === 0 ? all.flat() : everywhere;
-  return ["request", "append"].find((each) => names.includes(each)) ?? names[0];
-}
+/** Returns the main operation of each variant. */
+export const mainOperationsOf = ({ variants }: Pick<ScenarioResult, "variants">): (string | undefined)[] =>
+  mainOperations(variants.map((variant) => [variant]));
 
 /**
  * Lists a variant's overrides, such as `boki.globalCut = 300us, cluster.storages = 5`. `measured` is omitted,

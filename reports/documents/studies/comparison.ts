@@ -1,7 +1,8 @@
 /** The terminal report of a comparison. */
 
 import pc from "picocolors";
-import type { ComparedValue, ComparisonResult } from "../../../experiments/compare/comparison.ts";
+import type { ComparisonResult } from "../../../experiments/compare/comparison.ts";
+import type { ComparedValue } from "../../../experiments/compare/summarise.ts";
 import { isLoadBacklog } from "../../../experiments/run/health.ts";
 import type { Estimate } from "../../../experiments/run/result.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";

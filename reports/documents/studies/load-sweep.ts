@@ -3,10 +3,17 @@
 import { combinedFailures } from "../../../experiments/run/failures.ts";
 import { assess, type Finding, hasStoppedServing } from "../../../experiments/run/health.ts";
 import { isLowerBound } from "../../../experiments/run/metrics.ts";
+import { mainOperation } from "../../../experiments/run/operation-order.ts";
 import type { Estimate, OperationFailures } from "../../../experiments/run/result.ts";
-import { measuredAt, type SweepQuestion } from "../../../experiments/sweep/question.ts";
+import {
+  measuredAt,
+  operationAt,
+  runsAt,
+  type SweepQuestion,
+  type SweepSubject,
+} from "../../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
-import type { SweepMetric, SweepPoint, SweepRun } from "../../../experiments/sweep/sweep-types.ts";
+import type { SweepMetric, SweepPoint } from "../../../experiments/sweep/sweep-types.ts";
 import { isLatencyMetric, LATENCY_METRICS, shownMetric } from "../../../scenarios/format/metrics.ts";
 import { formatCount, formatDifference, formatNanos, type ShownEstimate } from "../../render/format.ts";
 import type { Cell } from "../../render/table-description.ts";
@@ -24,8 +31,7 @@ import { asLowerBound, formatOf } from "../metrics.ts";
 import { closeness } from "../run/measurements.ts";
 
 /** An operation, and the latency metrics to show for it. */
-export interface ShownOperation {
-  readonly operation: string;
+export interface ShownOperation extends SweepSubject {
   readonly metrics: readonly SweepMetric[];
 }
 
@@ -47,7 +53,7 @@ export interface LoadLatency {
  */
 export function shownOperations(
   { points }: SweepResult,
-  { operation, metric, isChosen }: SweepQuestion,
+  { operation, metric, isChosen, isPerPoint }: SweepQuestion,
 ): ShownOperation[] {
   if (isChosen) return [{ operation, metrics: [metric] }];
   const measured = points.flatMap(({ load }) => load!.measured);
@@ -55,18 +61,16 @@ export function shownOperations(
   return [...(names.size > 0 ? names : [operation])].map((name) => {
     const own = measured.filter((each) => each.operation === name).map((each) => each.metric);
     const metrics = LATENCY_METRICS.filter((each) => ["p50", "p99", ...own].includes(each));
-    return { operation: name, metrics };
+    return { operation: name, metrics, ...(isPerPoint && names.size === 0 && { isPerPoint }) };
   });
 }
 
-export function loadLatencies(
-  { points }: SweepResult,
-  { operation, metrics }: ShownOperation,
-): LoadLatency[] {
+export function loadLatencies({ points }: SweepResult, shown: ShownOperation): LoadLatency[] {
+  const { operation, metrics } = shown;
   return metrics.flatMap((metric) =>
     points.map((point): LoadLatency => {
       const { offeredPerSecond, measured } = point.load!;
-      const simulated = measuredAt(point, { operation, metric });
+      const simulated = measuredAt(point, { ...shown, metric });
       const measuredNanos = measured.find(
         (each) => each.operation === operation && each.metric === metric,
       )?.nanos;
@@ -104,26 +108,23 @@ export function loadTable(result: SweepResult, shown: ShownOperation): Table {
       numberColumn("load", (i) => formatLoad(points[i]!.load!.offeredPerSecond)),
       points.some((point) => hasServiceFinding(findingsAt(point))) &&
         textColumn("health", (i) => healthCell(findingsAt(points[i]!))),
-      points.some((point) => failuresAt(point, shown.operation)) &&
-        numberColumn("failures", (i) => failuresCellAt(points[i]!, shown.operation)),
+      points.some((point) => failuresAt(point, shown)) &&
+        numberColumn("failures", (i) => failuresCellAt(points[i]!, shown)),
       ...columns,
     ],
     { notes: result.seeds.length > 1 ? ["Each value is the mean of the runs' values."] : [] },
   );
 }
 
-export const failuresAt = ({ runs }: SweepPoint, operation: string): OperationFailures | undefined =>
-  combinedFailures(
-    runs.flatMap((run) => run ?? []),
-    operation,
-  );
+export const failuresAt = (point: SweepPoint, subject: SweepSubject): OperationFailures | undefined =>
+  combinedFailures(runsAt(point), operationAt(point, subject));
 
-export const failuresCellAt = (point: SweepPoint, operation: string): Cell | string =>
-  point.runs.some((run) => run) ? failuresCell(failuresAt(point, operation)) : "";
+export const failuresCellAt = (point: SweepPoint, subject: SweepSubject): Cell | string =>
+  point.runs.some((run) => run) ? failuresCell(failuresAt(point, subject)) : "";
 
-const runsAt = ({ runs }: SweepPoint): SweepRun[] => runs.flatMap((run) => run ?? []);
-
-export const findingsAt = (point: SweepPoint): Finding[] => assess(runsAt(point));
+/** Runs of earlier versions do not name their main operation. */
+export const findingsAt = (point: SweepPoint): Finding[] =>
+  assess(runsAt(point).map((run) => ({ ...run, main: mainOperation(run) ?? "" })));
 
 /** Returns why a point's value is incomplete, or undefined if it is not. */
 export function caveatAt(
@@ -131,8 +132,9 @@ export function caveatAt(
   question: SweepQuestion,
 ): "not recovered" | "survivors only" | undefined {
   const runs = runsAt(point);
-  if (runs.some(({ service }) => isLowerBound(service, question))) return "not recovered";
-  return isLatencyMetric(question.metric) && hasStoppedServing(runs, question.operation)
+  const wanted = { ...question, operation: operationAt(point, question) };
+  if (runs.some(({ service }) => isLowerBound(service, wanted))) return "not recovered";
+  return isLatencyMetric(question.metric) && hasStoppedServing(runs, wanted.operation)
     ? "survivors only"
     : undefined;
 }

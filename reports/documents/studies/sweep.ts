@@ -4,7 +4,7 @@ import pc from "picocolors";
 import { isLowerBound, measureRun } from "../../../experiments/run/metrics.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { effectsOf } from "../../../experiments/sweep/effects.ts";
-import type { SweepQuestion } from "../../../experiments/sweep/question.ts";
+import { operationAt, runsAt, type SweepQuestion } from "../../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepPoint, SweepRun } from "../../../experiments/sweep/sweep-types.ts";
 import {
@@ -65,7 +65,7 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
   const failures = [
     ...findingSentences(assessed, ["violation", "notRecovered", "outage", "overload", "backlog"]),
     ...failureSentences(
-      assessed.map(({ point, where }) => ({ failures: failuresAt(point, question.operation), where })),
+      assessed.map(({ point, where }) => ({ failures: failuresAt(point, question), where })),
     ),
     ...findingSentences(assessed, ["slowdown"]).slice(0, 1),
     ...findingSentences(assessed, ["extrapolation"]),
@@ -79,8 +79,8 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
       failures,
       sentences: [
         loadSentences(result, question).join(" "),
-        ...shownOperations(result, question).flatMap(({ operation, metrics }) =>
-          shortRuns(result, { operation, metric: metrics.at(-1)! }),
+        ...shownOperations(result, question).flatMap((shown) =>
+          shortRuns(result, { ...shown, metric: shown.metrics.at(-1)! }),
         ),
       ],
       tables: shownOperations(result, question).map((shown) => loadTable(result, shown)),
@@ -102,10 +102,11 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
   };
 }
 
-function shortRuns({ points }: SweepResult, shown: Pick<SweepQuestion, "operation" | "metric">): string[] {
-  const counts = points.flatMap(({ runs }) =>
-    runs.map((run) => run?.operations.find(({ operation }) => operation === shown.operation)?.count ?? 0),
-  );
+function shortRuns({ points }: SweepResult, shown: SweepQuestion): string[] {
+  const counts = points.flatMap((point) => {
+    const own = operationAt(point, shown);
+    return runsAt(point).map((run) => run.operations.find(({ operation }) => operation === own)?.count ?? 0);
+  });
   return shortRunWarnings(shown, counts);
 }
 
@@ -152,11 +153,12 @@ export function missingRuns({ points }: SweepResult): string {
 function pointsTable({ over, points, seeds }: SweepResult, question: SweepQuestion): Table {
   return tableOf("Points", points, [
     ...over.map(({ path }, i) => textColumn(path, ({ values }: SweepPoint) => values[i]!)),
+    question.isPerPoint === true && textColumn("operation", (point) => operationAt(point, question)),
     points.some((point) =>
       findingsAt(point).some((each) => each.kind === "overload" || hasServiceFinding([each])),
     ) && textColumn("health", (point) => healthCell(findingsAt(point))),
-    points.some((point) => failuresAt(point, question.operation)) &&
-      numberColumn("failures", (point) => failuresCellAt(point, question.operation)),
+    points.some((point) => failuresAt(point, question)) &&
+      numberColumn("failures", (point) => failuresCellAt(point, question)),
     numberColumn(meanLabel(question, seeds.length), (point) => valueCellAt(point, question)),
   ]);
 }

@@ -1,0 +1,177 @@
+/** Turns the replications of a comparison's variants into estimates and paired differences. */
+
+import { isLatencyMetric, type Metric, type OperationMetric } from "../../scenarios/format/metrics.ts";
+import { estimate, relativeDifference } from "../../sim/metrics/statistics.ts";
+import { combinedFailures } from "../run/failures.ts";
+import { assess, type Finding, hasStoppedServing } from "../run/health.ts";
+import { figuresOf, type runTotalsOf } from "../run/instances.ts";
+import { isLowerBound, measureRun, type RunFigures } from "../run/metrics.ts";
+import type { Estimate, InstanceFigures, OperationFailures, VariantResult } from "../run/result.ts";
+import { type Violated, violatedIn } from "../run/violated.ts";
+
+export type ComparedMetric = Metric;
+
+/** One metric of one operation. */
+export interface ComparedValue {
+  readonly operation: string;
+  readonly metric: ComparedMetric;
+  /** The mean of `values`, in nanoseconds, per second, as a count or as a fraction. */
+  readonly value: Estimate;
+  /** The value of each replication, in seed order. */
+  readonly values: readonly number[];
+  /**
+   * The paired difference from the first variant, as a fraction of that variant's value. The interval is
+   * clamped at -1. Null for the first variant, and if that variant's value is 0.
+   */
+  readonly difference: Estimate | null;
+  /** The paired difference in the metric's unit. Absent for the first variant, and in results before 0.12.0. */
+  readonly absoluteDifference?: Estimate;
+  /** Set if the value is only a lower bound, because the operation had not recovered when a run ended. */
+  readonly isLowerBound?: true;
+  /** Set for a latency that covers only the operations before the variant stopped serving. */
+  readonly ofSurvivors?: true;
+}
+
+export interface ComparedVariant extends Violated {
+  readonly variant: string;
+  readonly file: string;
+  /** The fields that the variant overrides. */
+  readonly settings: Readonly<Record<string, unknown>>;
+  /**
+   * The primary metric, then the others. Apart from the variant's main operation, only operations that completed
+   * in every run of every variant are included.
+   */
+  readonly compared: readonly ComparedValue[];
+  readonly digests: readonly string[];
+  /** The findings of the runs, worst first. Absent if there are none, and in results before 0.12.0. */
+  readonly findings?: readonly Finding[];
+  /**
+   * The number of replications that did not serve the offered load. Their latencies depend on the length of
+   * the run. Absent if zero.
+   */
+  readonly overloaded?: number;
+  /**
+   * The fraction of the compared operation's calls that failed or had an unknown outcome, and so have no
+   * latency. Absent if zero.
+   */
+  readonly unsuccessfulShare?: number;
+  /** The unsuccessful calls of the compared operation and their causes. Absent if there were none. */
+  readonly failures?: OperationFailures;
+  /** The fewest completions of the compared operation in any replication. Absent in results before 0.10.0. */
+  readonly samplesMin?: number;
+  /** The cold starts and memory cost of all functions. Absent if no function has instance settings. */
+  readonly instances?: InstanceFigures;
+}
+
+/** The metrics reported for every operation, in addition to the requested one. */
+const REPORTED_METRICS: readonly Metric[] = ["throughput", "p50", "p99"];
+
+export interface ReplicationSummary
+  extends RunFigures,
+    Pick<VariantResult, "digests" | "events" | "violationCounts"> {
+  readonly instances: ReturnType<typeof runTotalsOf> | undefined;
+}
+
+/** The replications of each variant, in seed order. */
+export type Replications = readonly (readonly ReplicationSummary[])[];
+
+/** Returns the operations that completed in every run of every variant, in the order of the first run. */
+export function commonOperations(results: Replications): string[] {
+  const runs = results.flat();
+  const completed = ({ operations }: ReplicationSummary): string[] =>
+    operations.filter(({ count }) => count > 0).map(({ operation }) => operation);
+  return completed(runs[0]!).filter((name) => runs.every((run) => completed(run).includes(name)));
+}
+
+/** Compares each variant with the first, by `metric` of the operation that `primary` has for that variant. */
+export function summarise(
+  results: Replications,
+  primary: readonly string[],
+  metric: Metric,
+): Omit<ComparedVariant, "variant" | "file" | "settings">[] {
+  const common = commonOperations(results);
+  const isShared = primary.every((name) => name === primary[0]);
+  // An operation that is primary in only some variants covers a shorter interval in the others.
+  const alike = common.filter((name) => isShared || !primary.includes(name));
+  const wantedOf = (own: string): OperationMetric[] => [
+    { operation: own, metric },
+    ...(isShared ? alike : [own, ...alike])
+      .flatMap((operation) => REPORTED_METRICS.map((each) => ({ operation, metric: each })))
+      .filter((each) => each.operation !== own || each.metric !== metric),
+  ];
+  const reference = wantedOf(primary[0]!).map((wanted) => comparedValue(wanted, results[0]!, undefined));
+  return results.map((runs, which) => {
+    const own = primary[which]!;
+    return {
+      compared:
+        which === 0
+          ? reference
+          : wantedOf(own).map((wanted, i) => comparedValue(wanted, runs, reference[i]!.values)),
+      digests: runs.flatMap(({ digests }) => digests),
+      ...findingsIn(runs),
+      ...instancesIn(runs),
+      ...overloadedIn(runs),
+      ...unsuccessfulIn(runs, own),
+      samplesMin: Math.min(
+        ...runs.map(({ operations }) => operations.find((each) => each.operation === own)?.count ?? 0),
+      ),
+      ...violatedIn(runs),
+    };
+  });
+}
+
+function comparedValue(
+  wanted: OperationMetric,
+  runs: readonly ReplicationSummary[],
+  reference: readonly number[] | undefined,
+): ComparedValue {
+  const { operation, metric } = wanted;
+  const values = runs.map((run) => measureRun(run, wanted)!);
+  return {
+    operation,
+    metric,
+    value: estimate(values),
+    values,
+    difference: reference?.some((each) => each > 0)
+      ? clampDifference(relativeDifference(values, reference))
+      : null,
+    ...(reference && { absoluteDifference: estimate(values.map((value, i) => value - reference[i]!)) }),
+    ...(runs.some(({ service }) => isLowerBound(service, wanted)) && { isLowerBound: true }),
+    ...(isLatencyMetric(metric) && hasStoppedServing(runs, operation) && { ofSurvivors: true }),
+  };
+}
+
+function findingsIn(runs: readonly ReplicationSummary[]): Pick<ComparedVariant, "findings"> {
+  const findings = assess(runs);
+  return findings.length === 0 ? {} : { findings };
+}
+
+const clampDifference = ({ mean, low, high }: Estimate): Estimate => ({
+  mean,
+  low: low === null ? null : Math.max(-1, low),
+  high,
+});
+
+function instancesIn(runs: readonly ReplicationSummary[]): Pick<ComparedVariant, "instances"> {
+  const totals = runs.flatMap(({ instances }) => (instances === undefined ? [] : [[instances]]));
+  return totals.length === 0 ? {} : { instances: figuresOf(totals) };
+}
+
+function overloadedIn(runs: readonly ReplicationSummary[]): Pick<ComparedVariant, "overloaded"> {
+  const overloaded = runs.filter(({ shortfall }) => shortfall !== undefined).length;
+  return overloaded === 0 ? {} : { overloaded };
+}
+
+function unsuccessfulIn(
+  runs: readonly ReplicationSummary[],
+  name: string,
+): Pick<ComparedVariant, "unsuccessfulShare" | "failures"> {
+  const failures = combinedFailures(runs, name);
+  const own = runs.flatMap(({ operations }) => operations.filter(({ operation }) => operation === name));
+  const completed = own.reduce((sum, { count }) => sum + count, 0);
+  const unsuccessful = own.reduce((sum, { failed, unknown }) => sum + failed + unknown, 0);
+  return {
+    ...(unsuccessful > 0 && { unsuccessfulShare: unsuccessful / (completed + unsuccessful) }),
+    ...(failures && { failures }),
+  };
+}
