@@ -23,6 +23,7 @@ import { operationMissing } from "../run/system-queries.ts";
 import { type FoundWarmup, findWarmup, warmupSetting } from "../run/warmup.ts";
 import { eachOf } from "../runner/each-of.ts";
 import type { Workers } from "../runner/workers.ts";
+import { intervalWarnings } from "./caveats.ts";
 import { studyWarnings } from "./study-warnings.ts";
 import {
   type ComparedMetric,
@@ -85,7 +86,7 @@ export interface ComparisonResult {
   readonly variants: readonly ComparedVariant[];
   /** With `warmup: auto`, the detected warm-up, which all variants share. */
   readonly warmup?: FoundWarmup;
-  /** Warnings about the settings that the study varies. Absent if there are none. */
+  /** Warnings about the settings that the study varies, and about its metric. Absent if there are none. */
   readonly warnings?: readonly string[];
 }
 
@@ -140,7 +141,6 @@ export async function compareScenarios(
     const found = warmup !== undefined && scenario.detectWarmup ? [warmupSetting(warmup.nanos)] : [];
     return { ...contender, set: [...contender.set, ...found], scenario };
   });
-  const warnings = studyWarnings(planned.map((each) => each.scenario));
   const firstSeed = options.seed ?? base.seed;
   const results: ReplicationSummary[][] = contenders.map(() => []);
   let seeds: number[] = [];
@@ -164,6 +164,10 @@ export async function compareScenarios(
     });
     const precise = variants.slice(1).every(({ compared }) => isNarrow(compared[0]!, precision));
     if (!precise && seeds.length < replicationsMax && !stopped) continue;
+    const warnings = [
+      ...studyWarnings(planned.map((each) => each.scenario)),
+      ...(requested ? intervalWarnings(results, requested) : []),
+    ];
     return {
       format: "bokisim-comparison-1",
       bokisimVersion: version,

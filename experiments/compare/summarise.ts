@@ -8,6 +8,7 @@ import { figuresOf, type runTotalsOf } from "../run/instances.ts";
 import { isLowerBound, measureRun, type RunFigures } from "../run/metrics.ts";
 import type { Estimate, InstanceFigures, OperationFailures, VariantResult } from "../run/result.ts";
 import { type Violated, violatedIn } from "../run/violated.ts";
+import { distinctWarnings, worstFailures } from "./caveats.ts";
 
 export type ComparedMetric = Metric;
 
@@ -57,6 +58,10 @@ export interface ComparedVariant extends Violated {
   readonly unsuccessfulShare?: number;
   /** The unsuccessful calls of the compared operation and their causes. Absent if there were none. */
   readonly failures?: OperationFailures;
+  /** The unsuccessful requests of clients, if their rate is higher than that of the compared operation. */
+  readonly requestFailures?: OperationFailures;
+  /** Each warning of the runs, with the figures of the first run that raised it. Absent if there are none. */
+  readonly warnings?: readonly string[];
   /** The fewest completions of the compared operation in any replication. Absent in results before 0.10.0. */
   readonly samplesMin?: number;
   /** The cold starts and memory cost of all functions. Absent if no function has instance settings. */
@@ -102,6 +107,7 @@ export function summarise(
   const reference = wantedOf(primary[0]!).map((wanted) => comparedValue(wanted, results[0]!, undefined));
   return results.map((runs, which) => {
     const own = primary[which]!;
+    const warnings = distinctWarnings(runs);
     return {
       compared:
         which === 0
@@ -109,6 +115,7 @@ export function summarise(
           : wantedOf(own).map((wanted, i) => comparedValue(wanted, runs, reference[i]!.values)),
       digests: runs.flatMap(({ digests }) => digests),
       ...findingsIn(runs),
+      ...(warnings.length > 0 && { warnings }),
       ...instancesIn(runs),
       ...overloadedIn(runs),
       ...unsuccessfulIn(runs, own),
@@ -165,13 +172,15 @@ function overloadedIn(runs: readonly ReplicationSummary[]): Pick<ComparedVariant
 function unsuccessfulIn(
   runs: readonly ReplicationSummary[],
   name: string,
-): Pick<ComparedVariant, "unsuccessfulShare" | "failures"> {
+): Pick<ComparedVariant, "unsuccessfulShare" | "failures" | "requestFailures"> {
   const failures = combinedFailures(runs, name);
+  const worst = worstFailures(runs, name);
   const own = runs.flatMap(({ operations }) => operations.filter(({ operation }) => operation === name));
   const completed = own.reduce((sum, { count }) => sum + count, 0);
   const unsuccessful = own.reduce((sum, { failed, unknown }) => sum + failed + unknown, 0);
   return {
     ...(unsuccessful > 0 && { unsuccessfulShare: unsuccessful / (completed + unsuccessful) }),
     ...(failures && { failures }),
+    ...(worst && worst.operation !== name && { requestFailures: worst }),
   };
 }

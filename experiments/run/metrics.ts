@@ -10,6 +10,7 @@ import {
 } from "../../scenarios/format/metrics.ts";
 import { healthOf, type RunHealth } from "./health.ts";
 import type { ServiceResult, VariantResult } from "./result.ts";
+import { shownWarnings } from "./warnings.ts";
 
 /** The figures of one operation in one run. */
 export type OperationFigures = {
@@ -25,11 +26,14 @@ export type OperationFigures = {
 /** What comparisons and sweeps keep of a run. A full result can take megabytes. */
 export interface RunFigures extends RunHealth {
   readonly operations: readonly OperationFigures[];
+  /** The run's warnings, except those that `failures` repeats. Absent if there are none, and in earlier versions. */
+  readonly warnings?: readonly string[];
 }
 
 /** Returns the figures of a variant that has one replication. */
 export const figuresOfRun = (variant: VariantResult): RunFigures => ({
   ...healthOf(variant),
+  ...(shownWarnings(variant).length > 0 && { warnings: shownWarnings(variant) }),
   operations: variant.operations.map((each) => ({
     operation: each.operation,
     count: each.count,

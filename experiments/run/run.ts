@@ -37,7 +37,7 @@ import { mainOperation } from "./operation-order.ts";
 import type { ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
-import { sampleWarnings } from "./sample-warnings.ts";
+import { omittedWaitWarnings, sampleWarnings } from "./sample-warnings.ts";
 import { hasInvariants, replaysRecording, runsApplication, runsUserCode } from "./system-queries.ts";
 import { settleWarmup, unsteadyWarnings } from "./warmup.ts";
 import { warningsOf } from "./warnings.ts";
@@ -211,6 +211,7 @@ export function variantResult(
       ...(scenario.remarks ?? []).map(({ path, message }) => `${path} ${message}`),
       ...ignored.map((given) => `${given} has no effect here: the variant sets this field itself.`),
       ...sampleWarnings(scenario.expectations, operations),
+      ...omittedWaitWarnings(operations, main),
       ...unsteadyWarnings(variant, scenario, found ?? []),
       ...unfiredFaultWarnings(scenario, replications),
       ...blockedWarnings(scenario, replications),

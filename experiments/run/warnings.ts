@@ -8,6 +8,7 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { mean, sum } from "../../sim/metrics/sum.ts";
 import { counterSums, sumsByName } from "./aggregate.ts";
 import type { ReplicationResult } from "./replication.ts";
+import type { VariantResult } from "./result.ts";
 import { replaysRecording } from "./system-queries.ts";
 
 /** In a steady run, the two halves of the measured time differ in median latency by at most this fraction. */
@@ -128,8 +129,12 @@ function unfinishedOf(replications: readonly ReplicationResult[]): string[] {
 }
 
 /** Whether a warning of `unfinishedOf` only counts operations that failed or have an unknown outcome. */
-export const isFailureCount = (warning: string): boolean =>
+const isFailureCount = (warning: string): boolean =>
   /^\d[\d,]* [^.:]*(?:\.\S[^.:]*)* (?:failed|ended without a known result)\.$/.test(warning);
+
+/** Returns a variant's warnings, without the failure counts that the summary and the tables already show. */
+export const shownWarnings = ({ warnings }: Pick<VariantResult, "warnings">): string[] =>
+  warnings.filter((warning) => !isFailureCount(warning));
 
 /** Formats a count of operations: `7 appends`, `1 readPrev operation`, `574 calls of writers`. */
 export function amountOf(count: number, operation: string): string {

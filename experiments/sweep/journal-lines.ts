@@ -64,6 +64,7 @@ const percentiles = byPercentile((each) =>
 const run = z.object({
   digest: z.string(),
   main: z.string().exactOptional(),
+  warnings: texts.exactOptional(),
   violated: texts.exactOptional(),
   failures: z
     .array(

@@ -1,7 +1,9 @@
 /** Charts that compare the throughput and latency of variants, as lines over a setting or as one row each. */
 
+import { combinedFailures } from "../../experiments/run/failures.ts";
 import { latencyOf } from "../../experiments/run/latency.ts";
 import type { Estimate, OperationResult, ScenarioResult } from "../../experiments/run/result.ts";
+import { failuresOf, failuresSuffix } from "../documents/failure-rates.ts";
 import { distinctOperations } from "../documents/run/variant.ts";
 import {
   bytesUnit,
@@ -36,12 +38,12 @@ const WITH_INTERVALS = ", with 95% confidence intervals";
 const AXIS_INTERVALS = " (95% CI)";
 
 export function compareThroughput(result: ScenarioResult): Chart | undefined {
-  const rows = rowsOf(result, (operation) => [
+  const rows = rowsOf(result, (operation, failed) => [
     {
       measure: "throughput",
       estimate: operation.throughputPerSecond,
       text: onOneLine(estimatePerSecond(operation.throughputPerSecond)),
-      label: `${formatPerSecond(operation.throughputPerSecond.mean)}${failedText(operation)}`,
+      label: `${formatPerSecond(operation.throughputPerSecond.mean)}${failed}`,
     },
   ]);
   if (rows.length === 0) return undefined;
@@ -56,14 +58,8 @@ export function compareThroughput(result: ScenarioResult): Chart | undefined {
   };
 }
 
-function failedText({ count, failed, unknown }: OperationResult): string {
-  const unsuccessful = failed + unknown;
-  const share = unsuccessful / (count + unsuccessful);
-  return unsuccessful === 0 ? "" : `, ${Number((100 * share).toPrecision(3))}% failed`;
-}
-
 export function compareLatency(result: ScenarioResult): Chart | undefined {
-  const rows = rowsOf(result, (operation) =>
+  const rows = rowsOf(result, (operation, failed) =>
     (["p50", "p99"] as const).flatMap((measure) => {
       const estimate = latencyOf(operation, measure);
       if (estimate === undefined) return [];
@@ -72,7 +68,7 @@ export function compareLatency(result: ScenarioResult): Chart | undefined {
         measure,
         estimate: drawn,
         text: onOneLine(estimateNanos(estimate)),
-        label: `${measure}: ${formatNanos(estimate.mean)}`,
+        label: `${measure}: ${formatNanos(estimate.mean)}${failed}`,
       };
     }),
   );
@@ -81,9 +77,7 @@ export function compareLatency(result: ScenarioResult): Chart | undefined {
     rows.map((row) => row.value as number),
     rows.flatMap((row) => [row.low, row.high] as (number | null)[]),
   );
-  const hasFailures = result.variants.some(({ operations }) =>
-    operations.some((each) => failedText(each) !== ""),
-  );
+  const hasFailures = result.variants.some((variant) => failuresOf(variant).length > 0);
   const value = latencyEncoding(
     ends,
     `latency${hasFailures ? " of successful operations" : ""}${intervalsText(rows, "low", AXIS_INTERVALS)}`,
@@ -109,23 +103,26 @@ interface Measured {
 
 function rowsOf(
   result: ScenarioResult,
-  measuresOf: (operation: OperationResult) => readonly Measured[],
+  /** `failed` is the suffix for a label, which is empty if all operations succeeded. */
+  measuresOf: (operation: OperationResult, failed: string) => readonly Measured[],
 ): readonly Row[] {
   const varied = variedQuantity(result);
   const scale = varied === undefined ? 1 : axisUnit(varied).size;
   return result.variants.flatMap((variant, index) =>
     distinctOperations(variant).flatMap((operation) =>
-      measuresOf(operation).map(({ measure, estimate, text, label }) => ({
-        variant: variant.variant,
-        ...(varied === undefined ? {} : { setting: varied.values[index]! / scale }),
-        operation: operation.operation,
-        measure,
-        value: compact(estimate.mean),
-        low: estimate.low === null ? null : compact(Math.max(estimate.low, 0)),
-        high: estimate.high === null ? null : compact(estimate.high),
-        text,
-        label,
-      })),
+      measuresOf(operation, failuresSuffix(combinedFailures([variant], operation.operation))).map(
+        ({ measure, estimate, text, label }) => ({
+          variant: variant.variant,
+          ...(varied === undefined ? {} : { setting: varied.values[index]! / scale }),
+          operation: operation.operation,
+          measure,
+          value: compact(estimate.mean),
+          low: estimate.low === null ? null : compact(Math.max(estimate.low, 0)),
+          high: estimate.high === null ? null : compact(estimate.high),
+          text,
+          label,
+        }),
+      ),
     ),
   );
 }

@@ -3,8 +3,10 @@
  */
 
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
+import { failuresLabel, isMisleading } from "../documents/failure-rates.ts";
 import { formatOf, meanLabel } from "../documents/metrics.ts";
-import { chartTitle, differenceText, shownValue } from "../documents/studies/comparison.ts";
+import { differenceText } from "../documents/studies/changes.ts";
+import { chartTitle, failuresIn, primaryMetric, shownValue } from "../documents/studies/comparison.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, variantsOf } from "./common/colours.ts";
 import { barLabels, compact } from "./common/parts.ts";
@@ -13,8 +15,12 @@ const ROW_HEIGHT = 34;
 const LABEL_PIXELS = 12;
 
 export function comparedValues(result: ComparisonResult): Chart {
-  const { variants, metric, seeds } = result;
-  const rows = variants.map(({ variant, compared: [compared] }): Row => {
+  const { variants, seeds } = result;
+  const metric = primaryMetric(result);
+  const rows = variants.map((each): Row => {
+    const { variant } = each;
+    const [compared] = each.compared;
+    const failures = failuresIn(each);
     const { value, isLowerBound } = compared!;
     const { low, high } = isLowerBound ? { low: null, high: null } : value;
     return {
@@ -23,8 +29,8 @@ export function comparedValues(result: ComparisonResult): Chart {
       low: low === null ? null : compact(Math.max(0, low)),
       high: high === null ? null : compact(high),
       end: compact(Math.max(value.mean, high ?? 0)),
-      label: `${shownValue(compared!).mean}${differenceText(compared!, variants[0]!.compared[0]!)}`,
-      opacity: isLowerBound || compared!.ofSurvivors ? 0.4 : 1,
+      label: `${shownValue(compared!).mean}${failures === undefined ? "" : ` (${failuresLabel(failures)})`}${differenceText(compared!, variants[0]!.compared[0]!)}`,
+      opacity: isLowerBound || compared!.ofSurvivors || isMisleading(failures) ? 0.4 : 1,
     };
   });
   const domain = variantsOf(result);
@@ -55,7 +61,7 @@ export function comparedValues(result: ComparisonResult): Chart {
   return {
     name: "compared",
     title: chartTitle(result),
-    description: `Means over ${seeds.length} replication${seeds.length === 1 ? "" : "s"}${hasIntervals ? ", with 95% confidence intervals as thin lines" : ""}. Labels give the difference from ${variants[0]!.variant} and its 95% confidence interval.`,
+    description: `Means over ${seeds.length} replication${seeds.length === 1 ? "" : "s"}${hasIntervals ? ", with 95% confidence intervals as thin lines" : ""}. Labels give the difference from ${variants[0]!.variant} and its 95% confidence interval.${rows.some(({ opacity }) => opacity !== 1) ? " A pale bar omits operations that did not succeed." : ""}`,
     columns: [
       { field: "variant", title: "variant" },
       { field: "value", title: name },

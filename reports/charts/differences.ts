@@ -1,29 +1,46 @@
 /** Charts of a comparison's differences, with confidence intervals, and of the value in each replication. */
 
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
+import { jointName } from "../../experiments/run/operation-order.ts";
 import { definitionOf } from "../../scenarios/format/metrics.ts";
 import { formatOf, metricName } from "../documents/metrics.ts";
-import { changeOf } from "../documents/studies/comparison.ts";
+import { changeOf } from "../documents/studies/changes.ts";
+import { primaryMetric } from "../documents/studies/comparison.ts";
+import { isLargeChange } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, variantsOf } from "./common/colours.ts";
 import { compact, nanosExpression } from "./common/parts.ts";
 
 const ROW_HEIGHT = 22;
+/** Intervals end this many times below the smallest factor, because one that reaches 0 has no end. */
+const FACTOR_MARGIN = 10;
+const FACTOR_LABEL =
+  "datum.value < 1 ? '1/' + format(1 / datum.value, ',.3~r') : format(datum.value, ',.3~r') + '×'";
 
 /** Draws the relative difference from the first variant for every variant and metric that has one. */
 export function differences({ variants }: ComparisonResult): Chart | undefined {
-  const rows = variants.slice(1).flatMap(({ variant, compared }): Row[] =>
-    compared
-      .filter((each, i) => each.difference && changeOf(each, variants[0]!.compared[i]!))
-      .map(({ operation, metric, difference }) => ({
-        what: metricName({ operation, metric }),
-        variant,
-        difference: compact(difference!.mean),
-        low: difference!.low === null ? null : compact(difference!.low),
-        high: difference!.high === null ? null : compact(difference!.high),
-      })),
+  const changes = variants.slice(1).flatMap(({ variant, compared }) =>
+    compared.flatMap((each, i) => {
+      const change = each.difference && changeOf(each, variants[0]!.compared[i]!);
+      const operation = jointName(variants.map((other) => other.compared[i]!.operation));
+      return change ? [{ what: metricName({ ...each, operation }), variant, ...change.estimate }] : [];
+    }),
   );
-  if (rows.length === 0) return undefined;
+  if (changes.length === 0) return undefined;
+  // On an axis of percentages, all large reductions would meet at −100%. A logarithmic axis has no place for 0.
+  const hasFactors =
+    changes.some(({ mean }) => isLargeChange(mean)) && changes.every(({ mean }) => mean > -1);
+  const factorMin = Math.min(1, ...changes.map(({ mean }) => 1 + mean)) / FACTOR_MARGIN;
+  const drawn = (share: number): number => compact(hasFactors ? Math.max(factorMin, 1 + share) : share);
+  const rows = changes.map(
+    ({ what, variant, mean, low, high }): Row => ({
+      what,
+      variant,
+      difference: drawn(mean),
+      low: low === null ? null : drawn(low),
+      high: high === null ? null : drawn(high),
+    }),
+  );
   const names = variants.slice(1).map(({ variant }) => variant);
   const what = [...new Set(rows.map((row) => row.what as string))];
   const y = {
@@ -37,26 +54,28 @@ export function differences({ variants }: ComparisonResult): Chart | undefined {
   const x = {
     field: "difference",
     type: "quantitative",
-    scale: { zero: true, nice: true },
-    axis: { title: "difference", format: "+.2~%", tickCount: 6 },
+    scale: hasFactors ? { type: "log", nice: false, padding: 12 } : { zero: true, nice: true },
+    axis: hasFactors
+      ? { title: "factor", labelExpr: FACTOR_LABEL, values: factorTicks(rows), labelOverlap: "greedy" }
+      : { title: "difference", format: "+.2~%", tickCount: 6 },
   };
+  const format = hasFactors ? ".3~r" : "+.2%";
   const tooltip = [
     { field: "variant", type: "nominal" },
     { field: "what", type: "nominal", title: "metric" },
-    { field: "difference", type: "quantitative", format: "+.2%" },
-    { field: "low", type: "quantitative", format: "+.2%", title: "95% CI from" },
-    { field: "high", type: "quantitative", format: "+.2%", title: "to" },
+    { field: "difference", type: "quantitative", format, title: x.axis.title },
+    { field: "low", type: "quantitative", format, title: "95% CI from" },
+    { field: "high", type: "quantitative", format, title: "to" },
   ];
   const hasIntervals = rows.some(({ low }) => low !== null);
   return {
     name: "differences",
     title: `Differences from ${variants[0]!.variant}`,
-    description:
-      "Pairwise differences with 95% confidence intervals. A difference whose interval includes zero is not statistically significant.",
+    description: `Pairwise differences with 95% confidence intervals. A difference whose interval includes ${hasFactors ? "1×" : "zero"} is not statistically significant.`,
     columns: [
       { field: "variant", title: "variant" },
       { field: "what", title: "metric" },
-      { field: "difference", title: "difference" },
+      { field: "difference", title: x.axis.title },
       { field: "low", title: "low" },
       { field: "high", title: "high" },
     ],
@@ -65,7 +84,7 @@ export function differences({ variants }: ComparisonResult): Chart | undefined {
       height: what.length * (ROW_HEIGHT + 8 * (names.length - 1)),
       layer: [
         {
-          data: { values: [{ zero: 0 }] },
+          data: { values: [{ zero: drawn(0) }] },
           mark: { type: "rule" },
           encoding: { x: { field: "zero", type: "quantitative" } },
         },
@@ -90,8 +109,23 @@ export function differences({ variants }: ComparisonResult): Chart | undefined {
   };
 }
 
+/** Returns round factors and their inverses, within the range of the rows. */
+function factorTicks(rows: readonly Row[]): number[] {
+  const ends = rows.flatMap(({ difference, low, high }) =>
+    [low ?? difference, high ?? difference].map(Number),
+  );
+  const [least, most] = [Math.min(1, ...ends), Math.max(1, ...ends)];
+  const steps = most / least > 1_000 ? [1] : [1, 2, 5];
+  const factors = [0, 1, 2, 3, 4, 5].flatMap((power) => steps.map((step) => step * 10 ** power));
+  return [...new Set([...factors.map((factor) => 1 / factor).reverse(), ...factors])].filter(
+    (each) => each >= least && each <= most,
+  );
+}
+
 /** Draws the primary metric in each replication. The lines are correlated, which is why runs are paired. */
-export function byReplication({ variants, seeds, metric }: ComparisonResult): Chart {
+export function byReplication(result: ComparisonResult): Chart {
+  const { variants, seeds } = result;
+  const metric = primaryMetric(result);
   const format = formatOf(metric.metric);
   const rows = variants.flatMap(({ variant, compared }): Row[] =>
     compared[0]!.values.map((value, i) => ({

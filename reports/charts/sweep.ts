@@ -3,8 +3,10 @@
 import { type Effect, effectsOf } from "../../experiments/sweep/effects.ts";
 import { measuredAt, type SweepQuestion } from "../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../experiments/sweep/result.ts";
+import type { SweepPoint } from "../../experiments/sweep/sweep-types.ts";
+import { failuresLabel, isMisleading } from "../documents/failure-rates.ts";
 import { formatOf, meanLabel, metricName as titleOf } from "../documents/metrics.ts";
-import { caveatAt, shownAt } from "../documents/studies/load-sweep.ts";
+import { caveatAt, failuresAt, shownAt } from "../documents/studies/load-sweep.ts";
 import { onOneLine } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf } from "./common/colours.ts";
@@ -43,6 +45,7 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
         setting: values[place]!,
         position: positions?.[along.values.indexOf(values[place]!)] ?? null,
         caveat: caveatAt({ values, runs }, question) ?? null,
+        note: caveatAt({ values, runs }, question) ?? lossAt({ values, runs }, question),
         value: compact(found.mean),
         low: found.low === null ? null : compact(Math.max(0, found.low)),
         high: found.high === null ? null : compact(found.high),
@@ -79,7 +82,6 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
     },
   };
   const isComplete = [{ filter: "datum.caveat === null" }];
-  const isIncomplete = [{ filter: "datum.caveat !== null" }];
   const color =
     lines.length === 1
       ? { field: "line", type: "nominal", legend: null }
@@ -116,21 +118,27 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
             ]
           : []),
         {
-          mark: { type: "point", shape: { expr: "datum.caveat === null ? 'circle' : 'triangle-up'" } },
+          mark: { type: "point", shape: { expr: "datum.note === null ? 'circle' : 'triangle-up'" } },
           encoding: { x, y, color, tooltip },
         },
-        ...(rows.some(({ caveat }) => caveat !== null)
+        ...(rows.some(({ note }) => note !== null)
           ? [
               {
-                transform: isIncomplete,
+                transform: [{ filter: "datum.note !== null" }],
                 mark: { type: "text", dy: 14, fontSize: 10 },
-                encoding: { x, y, text: { field: "caveat" } },
+                encoding: { x, y, text: { field: "note" } },
               },
             ]
           : []),
       ],
     },
   };
+}
+
+/** Returns the label of a point that lost too many requests to stand unmarked, or else null. */
+function lossAt(point: SweepPoint, question: SweepQuestion): string | null {
+  const failures = failuresAt(point, question);
+  return isMisleading(failures) ? failuresLabel(failures) : null;
 }
 
 /** Returns the values as numbers if all are distinct quantities of one kind. Switches and mixes have no scale. */
@@ -170,6 +178,7 @@ export function sweepHeatMap(result: SweepResult, question: SweepQuestion): Char
           value: compact(found.mean),
           text: onOneLine(shownAt(cell, question)!),
           caveat: caveatAt(cell, question) ?? null,
+          loss: lossAt(cell, question),
         },
       ];
     }),
@@ -212,8 +221,10 @@ export function sweepHeatMap(result: SweepResult, question: SweepQuestion): Char
           },
         },
         {
-          transform: [{ calculate: `datum.caveat || (${words})`, as: "words" }],
-          mark: { type: "text", fontSize: 11 },
+          transform: [
+            { calculate: `datum.caveat || (datum.loss ? [${words}, datum.loss] : (${words}))`, as: "words" },
+          ],
+          mark: { type: "text", fontSize: 11, dy: { expr: "isArray(datum.words) ? -6 : 0" } },
           encoding: {
             x,
             y,

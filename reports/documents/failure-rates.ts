@@ -2,7 +2,6 @@
 
 import { combinedFailures, missingShare } from "../../experiments/run/failures.ts";
 import type { OperationFailures, VariantResult } from "../../experiments/run/result.ts";
-import { isFailureCount } from "../../experiments/run/warnings.ts";
 import { formatCount, formatShare } from "../render/format.ts";
 import type { Cell } from "../render/table-description.ts";
 
@@ -20,6 +19,16 @@ export const failuresCell = (failures: OperationFailures | undefined): Cell =>
   failures === undefined
     ? { text: "0%" }
     : { text: rateOf(failures), tone: failures.aborted > 0 ? "warning" : "bad" };
+
+/** Returns the suffix of a chart label for a value that omits some operations, such as `, 12.7% unsuccessful`. */
+export const failuresSuffix = (failures: OperationFailures | undefined): string =>
+  failures === undefined ? "" : `, ${failuresLabel(failures)}`;
+
+export const failuresLabel = (failures: OperationFailures): string => `${rateOf(failures)} unsuccessful`;
+
+/** Whether so many operations have no latency that the others give a misleading picture. */
+export const isMisleading = (failures: OperationFailures | undefined): failures is OperationFailures =>
+  failures !== undefined && missingShare(failures) > MISSING_SHARE_MAX;
 
 /** Returns a variant's failures, worst first. Request types are omitted, because `request` includes them. */
 export function failuresOf(variant: VariantResult): OperationFailures[] {
@@ -62,10 +71,6 @@ export function failureSentences(
     ? sentences
     : [...sentences.slice(0, SENTENCES_MAX), `The tables show ${more} more with failures.`];
 }
-
-/** Returns a variant's warnings, without the failure counts that the summary and the tables already show. */
-export const shownWarnings = ({ warnings }: VariantResult): string[] =>
-  warnings.filter((warning) => !isFailureCount(warning));
 
 /** Warns about expectations that held on an incomplete or empty sample. */
 export function expectationCaveats(variant: VariantResult, where: string): string[] {

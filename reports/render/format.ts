@@ -97,8 +97,21 @@ export const formatAvailability = (fraction: number): string =>
 /** Formats a memory cost in GiB-seconds, without its unit: `12,345` or `0.250`. */
 export const formatGibSeconds = (cost: number): string =>
   cost >= 100 ? formatCount(cost) : formatNumber(cost);
-/** Formats a fraction as a signed percentage, such as `+7.5%`. */
-export const formatDifference = (share: number): string => `${share >= 0 ? "+" : ""}${formatShare(share)}`;
+/** Whether a relative change reads better as a factor. As percentages, 1/200 and 1/2,000 are both −100%. */
+export const isLargeChange = (share: number): boolean => share >= 1 || share <= -0.75;
+/** Formats how many times larger one value is than another, such as `2.25` or `1,230`. */
+export const formatTimes = (times: number): string =>
+  times >= 100 ? formatCount(Number(times.toPrecision(3))) : formatNumber(Number(times.toPrecision(3)));
+/** Formats a relative change as a factor, such as `2.25×` or `1/225`. */
+export function formatFactor(share: number): string {
+  if (share <= -1) return "0×";
+  return share < 0 && isLargeChange(share)
+    ? `1/${formatTimes(1 / (1 + share))}`
+    : `${formatTimes(1 + share)}×`;
+}
+/** Formats a relative change as a signed percentage such as `+7.5%`, or as a factor if it is large. */
+export const formatDifference = (share: number): string =>
+  isLargeChange(share) ? formatFactor(share) : `${share >= 0 ? "+" : ""}${formatShare(share)}`;
 /** Formats a count, such as `12,345,678`. It avoids `toLocaleString`, whose first call takes 15 ms. */
 export const formatCount = (count: number): string =>
   String(Math.round(count)).replaceAll(/\B(?=(\d{3})+$)/g, ",");

@@ -1,9 +1,9 @@
 /** Renders a run's report as a self-contained HTML page with tables and interactive charts. */
 
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { shownWarnings } from "../../experiments/run/warnings.ts";
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
 import type { Chart } from "../charts/common/chart.ts";
-import { shownWarnings } from "../documents/failure-rates.ts";
 import { comparedCostsTable, costsTable } from "../documents/faults/fault-summary.ts";
 import { faultTables } from "../documents/faults/faults.ts";
 import { callsTable } from "../documents/run/calls.ts";

@@ -2,8 +2,8 @@
 
 import pc from "picocolors";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import { shownWarnings } from "../../experiments/run/warnings.ts";
 import { showable } from "../../scenarios/format/characters.ts";
-import { shownWarnings } from "../documents/failure-rates.ts";
 import { comparedCostsTable, costsTable } from "../documents/faults/fault-summary.ts";
 import { faultTables } from "../documents/faults/faults.ts";
 import { formatMeasured } from "../documents/measured.ts";

@@ -10,7 +10,14 @@ import { escaped } from "../../render/html-text.ts";
 import { figures, renderPage } from "../../render/page.ts";
 import { type PictureOptions, writeWithPictures } from "../../render/pictures.ts";
 import { meanLabel } from "../metrics.ts";
-import { explanation, instanceCostsTable, metricTable, otherMetricsTable, verdicts } from "./comparison.ts";
+import {
+  explanation,
+  instanceCostsTable,
+  metricTable,
+  otherMetricsTable,
+  primaryMetric,
+  verdicts,
+} from "./comparison.ts";
 
 /** Writes `comparison.json`, `comparison.html` and `charts/`, and returns the path of the page. */
 export async function writeComparison(
@@ -30,10 +37,10 @@ const chartsOf = (result: ComparisonResult): Chart[] =>
   [comparedValues(result), differences(result), byReplication(result)].filter((chart) => chart !== undefined);
 
 export function renderComparisonPage(result: ComparisonResult): string {
-  const { scenario, metric, bokisimVersion, variants } = result;
+  const { scenario, bokisimVersion, variants } = result;
   const charts: Chart[] = [];
   const files = [...new Set(variants.map(({ file }) => file))].join(", ");
-  const title = `${scenario}: ${meanLabel(metric, result.seeds.length)}`;
+  const title = `${scenario}: ${meanLabel(primaryMetric(result), result.seeds.length)}`;
   const body = `<header>
 <h1>${escaped(title)}</h1>
 ${verdicts(result)

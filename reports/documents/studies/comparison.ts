@@ -2,11 +2,14 @@
 
 import pc from "picocolors";
 import type { ComparisonResult } from "../../../experiments/compare/comparison.ts";
-import type { ComparedValue } from "../../../experiments/compare/summarise.ts";
+import type { ComparedValue, ComparedVariant } from "../../../experiments/compare/summarise.ts";
+import { missingShare } from "../../../experiments/run/failures.ts";
 import { isLoadBacklog } from "../../../experiments/run/health.ts";
-import type { Estimate } from "../../../experiments/run/result.ts";
+import { jointName } from "../../../experiments/run/operation-order.ts";
+import type { OperationFailures } from "../../../experiments/run/result.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { isLatencyMetric } from "../../../scenarios/format/metrics.ts";
+import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { ShownEstimate } from "../../render/format.ts";
 import {
   estimateCell,
@@ -16,18 +19,20 @@ import {
   textColumn,
 } from "../../render/table-description.ts";
 import { paragraph, textTable } from "../../render/text-table.ts";
-import { failureSentences, failuresCell } from "../failure-rates.ts";
+import { failureSentences, failuresCell, isMisleading } from "../failure-rates.ts";
 import { findingSentences, hasServiceFinding, healthCell } from "../findings.ts";
 import { asLowerBound, formatOf, meanLabel, metricName } from "../metrics.ts";
 import { comparedInstancesTable } from "../run/instances.ts";
 import { warmupText } from "../run/variant.ts";
+import { changeInWords, changeOf, intervalOf, isUnclear, size } from "./changes.ts";
+import { warningSentences } from "./run-warnings.ts";
 
 export function renderComparison(result: ComparisonResult, colour: boolean): string {
   const colours = pc.createColors(colour);
   const others = textTable(otherMetricsTable(result), colours);
   const instances = textTable(instanceCostsTable(result), colours);
   return [
-    colours.bold(`${result.scenario}: ${meanLabel(result.metric, result.seeds.length)}`),
+    colours.bold(`${result.scenario}: ${meanLabel(primaryMetric(result), result.seeds.length)}`),
     "",
     ...verdicts(result).map((sentence) => paragraph(sentence)),
     "",
@@ -40,9 +45,19 @@ export function renderComparison(result: ComparisonResult, colour: boolean): str
   ].join("\n");
 }
 
+/** Returns the primary metric for a title. It lists the variants' operations if they differ. */
+export const primaryMetric = ({ metric, variants }: ComparisonResult): ComparisonResult["metric"] => ({
+  ...metric,
+  operation: jointName(variants.map(({ compared }) => compared[0]!.operation)),
+});
+
+/** Returns the failures that a variant's primary value omits. */
+export const failuresIn = ({ requestFailures, failures }: ComparedVariant): OperationFailures | undefined =>
+  requestFailures ?? failures;
+
 /** The primary metric in each variant. */
 export const metricTable = (result: ComparisonResult): Table =>
-  comparedTable(result, meanLabel(result.metric, result.seeds.length), [0]);
+  comparedTable(result, meanLabel(primaryMetric(result), result.seeds.length), [0]);
 
 export const instanceCostsTable = ({ variants }: ComparisonResult): Table =>
   comparedInstancesTable(variants.map(({ variant, instances }) => ({ variant, total: instances })));
@@ -57,12 +72,12 @@ function comparedTable(
   indexes: readonly number[],
 ): Table {
   const rows = indexes.flatMap((i) =>
-    variants.map(({ variant, compared, failures, findings = [] }) => ({
-      ...compared[i]!,
+    variants.map((each) => ({
+      ...each.compared[i]!,
       reference: variants[0]!.compared[i]!,
-      variant,
-      failures,
-      findings,
+      variant: each.variant,
+      failures: failuresIn(each),
+      findings: each.findings ?? [],
     })),
   );
   const isMain = indexes[0] === 0;
@@ -93,61 +108,29 @@ export function shownValue({ metric, value, isLowerBound }: ComparedValue): Show
   return isLowerBound ? asLowerBound(shown) : shown;
 }
 
-/** A difference from the first variant: relative, or absolute if that variant's value is 0. */
-interface Change {
-  readonly estimate: Estimate;
-  format(value: number): string;
-}
-
-/** Returns undefined for the first variant, and if the end of a run leaves either value incomplete. */
-export function changeOf(compared: ComparedValue, reference: ComparedValue): Change | undefined {
-  const { metric, difference, absoluteDifference } = compared;
-  if ([compared, reference].some(({ isLowerBound, ofSurvivors }) => isLowerBound || ofSurvivors))
-    return undefined;
-  if (difference !== null) return { estimate: difference, format: percent };
-  const format = (value: number): string =>
-    `${value < 0 ? "−" : "+"}${formatOf(metric).value(Math.abs(value))}`;
-  return absoluteDifference && { estimate: absoluteDifference, format };
-}
-
-const intervalOf = ({ estimate: { low, high }, format }: Change): string =>
-  low === null || high === null ? "–" : `${format(low)} to ${format(high)}`;
-
-const isUnclear = ({ low, high }: Estimate): boolean =>
-  low !== null && high !== null && low <= 0 && high >= 0;
-
-/** Returns the suffix of a bar label, such as `, −52% · −55% to −49%` or ` · no significant difference`. */
-export function differenceText(compared: ComparedValue, reference: ComparedValue): string {
-  if (compared.isLowerBound) return ", not recovered";
-  if (compared.ofSurvivors) return ", survivors only · service did not recover";
-  const change = changeOf(compared, reference);
-  if (change === undefined) return "";
-  const { estimate, format } = change;
-  if (isUnclear(estimate)) return " · no significant difference";
-  return `, ${format(estimate.mean)}${estimate.low === null ? "" : ` · ${intervalOf(change)}`}`;
-}
-
 /**
  * Returns the worst findings, then one sentence for each variant after the first, such as `Append p99 is 52%
  * lower with "published" than with "released"`, then caveats about failed operations and short runs.
  */
 export function verdicts(result: ComparisonResult): string[] {
-  const assessed = result.variants.map(({ variant, findings = [] }) => ({
-    findings,
-    where: ` with "${variant}"`,
+  const assessed = result.variants.map((each) => ({
+    findings: each.findings ?? [],
+    failures: failuresIn(each),
+    warnings: each.warnings ?? [],
+    where: ` with "${each.variant}"`,
   }));
   return [
     ...findingSentences(assessed, ["violation", "notRecovered", "outage", "overload", "backlog"]),
     ...earlierOverloadOf(result),
-    ...failureSentences(
-      result.variants.map(({ variant, failures }) => ({ failures, where: ` with "${variant}"` })),
-    ),
+    ...failureSentences(assessed),
     ...differencesOf(result),
+    ...mainOperationsOf(result),
     ...(result.warnings ?? []),
+    ...warningSentences(assessed, result.metric.operation),
     ...findingSentences(assessed, ["slowdown", "extrapolation"]),
     ...unsuccessfulOf(result),
     ...shortRunWarnings(
-      result.metric,
+      primaryMetric(result),
       result.variants.flatMap(({ samplesMin }) => samplesMin ?? []),
     ),
   ];
@@ -167,14 +150,15 @@ const earlierOverloadOf = ({ variants }: ComparisonResult): string[] =>
 
 /** Returns the main chart's title, which states the outcome of the comparison. */
 export function chartTitle(result: ComparisonResult): string {
-  const { variants, metric } = result;
-  const what = capital(metricName(metric));
+  const { variants } = result;
+  const what = capital(metricName(primaryMetric(result)));
   const stopped = variants.filter(({ compared: [main] }) => main!.isLowerBound || main!.ofSurvivors);
-  if (stopped.length > 0) {
-    const who =
-      stopped.length === 1 ? `"${stopped[0]!.variant}"` : `${stopped.length} of ${variants.length} variants`;
-    return `${what} by variant: ${who} did not recover`;
-  }
+  const who = (some: readonly ComparedVariant[]): string =>
+    some.length === 1 ? `"${some[0]!.variant}"` : `${some.length} of ${variants.length} variants`;
+  if (stopped.length > 0) return `${what} by variant: ${who(stopped)} did not recover`;
+  // A variant that loses requests can have the lowest latency, so the title does not rank the variants.
+  const lossy = variants.filter((each) => isMisleading(failuresIn(each)));
+  if (lossy.length > 0) return `${what} by variant: ${who(lossy)} lost requests`;
   if (variants.length === 2)
     return differencesOf(result)[0]!
       .replace(/; 95% CI [^)]*\)/, ")")
@@ -187,13 +171,17 @@ export function chartTitle(result: ComparisonResult): string {
   return `${what} ranges from ${lowest} to ${highest}`;
 }
 
-function unsuccessfulOf({ variants, metric }: ComparisonResult): string[] {
-  const shares = variants.flatMap(({ variant, unsuccessfulShare }) =>
-    unsuccessfulShare === undefined ? [] : `${size(unsuccessfulShare)} with "${variant}"`,
-  );
+function unsuccessfulOf(result: ComparisonResult): string[] {
+  const { variants } = result;
+  const metric = primaryMetric(result);
+  const shares = variants.flatMap(({ variant, failures, unsuccessfulShare }) => {
+    // Results of earlier versions do not count the operations that got no response.
+    const share = failures === undefined ? unsuccessfulShare : missingShare(failures);
+    return share === undefined ? [] : `${size(share)} with "${variant}"`;
+  });
   if (shares.length === 0 || !isLatencyMetric(metric.metric)) return [];
   return [
-    `The figures for ${metric.operation} exclude operations that failed or had an unknown outcome: ${shares.join(", ")}.`,
+    `The figures for ${metric.operation} exclude operations that did not succeed: ${shares.join(", ")}.`,
   ];
 }
 
@@ -201,32 +189,37 @@ function differencesOf({ variants, seeds }: ComparisonResult): string[] {
   const [reference] = variants;
   return variants.slice(1).map(({ variant, compared }) => {
     const [main, base] = [compared[0]!, reference!.compared[0]!];
-    const what = metricName(main);
+    const what = metricName({ ...main, operation: jointName([main.operation, base.operation]) });
     const values = `${shownValue(main).mean} with "${variant}" and ${shownValue(base).mean} with "${reference!.variant}"`;
     if (main.ofSurvivors || base.ofSurvivors) {
       const stopped = main.ofSurvivors ? variant : reference!.variant;
       return `${capital(what)} cannot be compared between "${variant}" and "${reference!.variant}": "${stopped}" did not recover, so its latencies cover only the operations that succeeded.`;
     }
-    const { difference } = main;
-    if (difference === null || main.isLowerBound || base.isLowerBound)
+    const change = changeOf(main, base);
+    // No factor describes a change from or to 0.
+    if (change === undefined || main.difference === null || main.value.mean === 0)
       return `${capital(what)} is ${values}.`;
-    const { mean, low, high } = difference;
-    const both = `with "${variant}" than with "${reference!.variant}"`;
-    if (isUnclear(difference)) {
+    if (isUnclear(change.estimate)) {
       const of = variants.length === 2 ? "" : ` between "${variant}" and "${reference!.variant}"`;
-      return `No significant difference in ${what}${of} (${seeds.length} replications; 95% CI ${interval(difference)}).`;
+      return `No significant difference in ${what}${of} (${seeds.length} replications; 95% CI ${intervalOf(change)}).`;
     }
-    const word = mean > 0 ? "higher" : "lower";
-    if (low === null || high === null) {
-      return `${capital(what)} is ${size(mean)} ${word} ${both} in a single replication. More replications are needed to test significance.`;
-    }
-    if (mean >= 1) {
-      const times = (share: number): string => (1 + share).toPrecision(3);
-      return `${capital(what)} is ${times(mean)} times as high ${both.replace(" than ", " as ")} (95% CI ${times(low)} to ${times(high)}).`;
-    }
-    const [near, far] = [Math.abs(low), Math.abs(high)].sort((a, b) => a - b) as [number, number];
-    return `${capital(what)} is ${size(mean)} ${word} ${both} (95% CI ${size(near)} to ${size(far)}).`;
+    const { words, conjunction, interval } = changeInWords(change.estimate);
+    const claim = `${capital(what)} is ${words} with "${variant}" ${conjunction} with "${reference!.variant}"`;
+    return interval === undefined
+      ? `${claim} in a single replication. More replications are needed to test significance.`
+      : `${claim} (95% CI ${interval}).`;
   });
+}
+
+/** Explains a comparison in which the variants have different main operations. */
+function mainOperationsOf({ variants }: ComparisonResult): string[] {
+  const groups = [...groupBy(variants, ({ compared }) => compared[0]!.operation)];
+  const uses = groups.map(
+    ([operation, own]) => `${operation} with ${own.map(({ variant }) => `"${variant}"`).join(", ")}`,
+  );
+  return groups.length === 1
+    ? []
+    : [`Each variant is measured by its own main operation: ${uses.join("; ")}.`];
 }
 
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
@@ -253,19 +246,3 @@ export function explanation({
   const after = warmup === undefined ? "" : ` Measured after ${warmupText(warmup)}.`;
   return `${count} of each variant (seeds ${seeds[0]} to ${seeds.at(-1)}), compared pairwise with the same random numbers.${after} ${end}`;
 }
-
-function percent(share: number): string {
-  const shown = size(share);
-  return shown === "0.0%" ? shown : `${share < 0 ? "−" : "+"}${shown}`;
-}
-
-/** Formats the magnitude of a fraction as a percentage. */
-function size(share: number): string {
-  const value = Math.abs(100 * share);
-  // Rounding an interval's bound to 0 would contradict the statement that the difference is significant.
-  if (value >= 1e-6 && value < 0.05) return `${value.toPrecision(1)}%`;
-  return `${value.toFixed(value < 10 ? 1 : 0)}%`;
-}
-
-const interval = ({ low, high }: Estimate): string =>
-  low === null || high === null ? "–" : `${percent(low)} to ${percent(high)}`;

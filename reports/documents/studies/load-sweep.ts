@@ -1,6 +1,6 @@
 /** Reports a load sweep: simulated latency by load, compared with any measurements of the real system. */
 
-import { combinedFailures } from "../../../experiments/run/failures.ts";
+import { worstFailures } from "../../../experiments/compare/caveats.ts";
 import { assess, type Finding, hasStoppedServing } from "../../../experiments/run/health.ts";
 import { isLowerBound } from "../../../experiments/run/metrics.ts";
 import { mainOperation } from "../../../experiments/run/operation-order.ts";
@@ -117,7 +117,7 @@ export function loadTable(result: SweepResult, shown: ShownOperation): Table {
 }
 
 export const failuresAt = (point: SweepPoint, subject: SweepSubject): OperationFailures | undefined =>
-  combinedFailures(runsAt(point), operationAt(point, subject));
+  worstFailures(runsAt(point), operationAt(point, subject));
 
 export const failuresCellAt = (point: SweepPoint, subject: SweepSubject): Cell | string =>
   point.runs.some((run) => run) ? failuresCell(failuresAt(point, subject)) : "";

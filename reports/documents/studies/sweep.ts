@@ -1,6 +1,7 @@
 /** The terminal report of a sweep, and the columns of its CSV and Parquet files. */
 
 import pc from "picocolors";
+import { distinctWarnings, intervalWarnings } from "../../../experiments/compare/caveats.ts";
 import { isLowerBound, measureRun } from "../../../experiments/run/metrics.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { effectsOf } from "../../../experiments/sweep/effects.ts";
@@ -15,6 +16,7 @@ import {
 } from "../../../scenarios/format/metrics.ts";
 import { readQuantity } from "../../charts/common/setting.ts";
 import type { Blocks, Column } from "../../render/columns.ts";
+import { formatTimes, isLargeChange } from "../../render/format.ts";
 import { firstRows, numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
 import { paragraph, shortened, textTable } from "../../render/text-table.ts";
 import { failureSentences } from "../failure-rates.ts";
@@ -31,6 +33,7 @@ import {
   shownOperations,
   valueCellAt,
 } from "./load-sweep.ts";
+import { warningSentences } from "./run-warnings.ts";
 import { sensitivitySentences, sensitivityTable } from "./sensitivity.ts";
 
 /** The terminal shows this many points. The files have all of them. */
@@ -60,6 +63,7 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
   const assessed = points.map((point) => ({
     point,
     findings: findingsAt(point),
+    warnings: distinctWarnings(runsAt(point)),
     where: whereOf(result, point),
   }));
   const failures = [
@@ -70,6 +74,8 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
     ...findingSentences(assessed, ["slowdown"]).slice(0, 1),
     ...findingSentences(assessed, ["extrapolation"]),
     ...(result.warnings ?? []),
+    ...(question.isChosen ? intervalWarnings(points.map(runsAt), question) : []),
+    ...warningSentences(assessed, question.operation),
   ];
   const what = meanLabel(question, result.seeds.length);
   const kind = isLatencyMetric(question.metric) ? "latency" : question.metric;
@@ -173,8 +179,13 @@ export function effectSentences(result: SweepResult, question: SweepQuestion): s
   return effects.map(({ path, levels, range, bySeed }, i) => {
     const sorted = [...levels].sort((a, b) => a.mean - b.mean);
     const [least, most] = [sorted[0]!, sorted.at(-1)!];
+    const factor = most.mean / least.mean;
+    const size =
+      Number.isFinite(factor) && isLargeChange(factor - 1)
+        ? `a factor of ${formatTimes(factor)}`
+        : `a range of ${(100 * range).toFixed(0)}% of the mean`;
     const rank = i === 0 && range > 0 ? `${path} has the largest effect` : path;
-    return `${rank}: from ${format(least.mean)} at ${least.value} to ${format(most.mean)} at ${most.value}, a range of ${(100 * range).toFixed(0)}% of the mean${bySeed !== null && bySeed.low! <= 0 ? " (not significant)" : ""}.`;
+    return `${rank}: from ${format(least.mean)} at ${least.value} to ${format(most.mean)} at ${most.value}, ${size}${bySeed !== null && bySeed.low! <= 0 ? " (not significant)" : ""}.`;
   });
 }
 

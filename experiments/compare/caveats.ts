@@ -1,0 +1,57 @@
+/** The reservations about a variant or point that comparisons and sweeps keep from its runs. */
+
+import { isLatencyMetric, type OperationMetric } from "../../scenarios/format/metrics.ts";
+import { groupBy } from "../../sim/structures/group-by.ts";
+import { combinedFailures, missingShare } from "../run/failures.ts";
+import type { RunFigures } from "../run/metrics.ts";
+import { isStep, isWholeRequest, mainOperations } from "../run/operation-order.ts";
+import type { OperationFailures } from "../run/result.ts";
+
+/** A count, a time or a percentage. Digits within a name, such as `node-2` or `p99`, are not figures. */
+const FIGURE = /(?<![\w.-])\d[\d,.]*(?: ?(?:[num]?s|min|h)\b)?/g;
+/** The words and endings that depend on whether a count is 1. */
+const GRAMMATICAL_NUMBER = /\b(?:was|were|its|their)\b|e?s\b/g;
+
+const SOME_RUNS = / \(In \d+ of \d+ runs\.\)$/;
+
+/** Returns a key that is the same for warnings that differ only in their figures. @internal */
+export const warningKey = (warning: string): string =>
+  warning.replace(SOME_RUNS, "").replaceAll(FIGURE, "").replaceAll(GRAMMATICAL_NUMBER, "");
+
+/**
+ * Returns each warning of the runs once, with the figures of the first run that raised it. One that few of many
+ * runs raised may be noise, so it has their number. @internal
+ */
+export function distinctWarnings(runs: readonly Pick<RunFigures, "warnings">[]): string[] {
+  const all = runs.flatMap(({ warnings = [] }) => warnings);
+  return [...groupBy(all, warningKey).values()].map(({ 0: first, length }) =>
+    length < runs.length ? `${first} (In ${length} of ${runs.length} runs.)` : first!,
+  );
+}
+
+/** Warns if a latency that the user named is a whole request in some variants and one step in others. @internal */
+export function intervalWarnings(
+  variants: readonly (readonly RunFigures[])[],
+  { operation, metric }: OperationMetric,
+): string[] {
+  const mains = mainOperations(variants);
+  const longer = mains.find((main) => main !== undefined && isWholeRequest(main));
+  if (!isLatencyMetric(metric) || !isStep(operation) || !mains.includes(operation) || longer === undefined)
+    return [];
+  return [
+    `The latency of ${operation} does not cover the same interval everywhere: where ${longer} exists, ${operation} omits the wait for a worker. Omit --metric to compare what the clients see.`,
+  ];
+}
+
+/**
+ * Returns the failures of `operation`, or of the clients' requests if those are worse. A request that is lost
+ * before it reaches the operation is missing from the operation's latency too. @internal
+ */
+export function worstFailures(runs: readonly RunFigures[], operation: string): OperationFailures | undefined {
+  const completed = runs.flatMap(({ operations }) => operations.filter(({ count }) => count > 0));
+  // A request that never ends by design can only fail, so its failure rate means nothing.
+  const names = [...new Set(completed.map((each) => each.operation))];
+  const requests = names.filter(names.some(isWholeRequest) ? isWholeRequest : isStep);
+  const all = [operation, ...requests].flatMap((name) => combinedFailures(runs, name) ?? []);
+  return all.sort((a, b) => missingShare(b) - missingShare(a))[0];
+}
