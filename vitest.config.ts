@@ -13,7 +13,7 @@ const LOADING_PROGRAMS = [
   "test/docs/**/*.test.ts",
   "test/experiments/bottlenecks/backlog-oracle.test.ts",
   "test/experiments/capacity/known-answers.test.ts",
-  "test/experiments/faults/known-answers.test.ts",
+  "test/experiments/faults/{known-answers,partial-faults}.test.ts",
   "test/models/teaching/replaced.test.ts",
   "test/scenarios/failures.test.ts",
   "test/scenarios/systems/runtime/programs.test.ts",
@@ -57,7 +57,7 @@ const SLOW = [
   // Long simulations, mostly to compare statistics with theory or measurements.
   "test/experiments/bottlenecks/backlog-oracle.test.ts",
   "test/experiments/capacity/{capacity,known-answers,steady-state}.test.ts",
-  "test/experiments/faults/{boki,known-answers,message-loss}.test.ts",
+  "test/experiments/faults/{boki,known-answers,message-loss,partial-faults}.test.ts",
   "test/experiments/{compare/comparison,explain/explain,run/warmup,sweep/stale,sweep/sweep,sweep/versions}.test.ts",
   "test/models/{instances/platforms,instances/validation,nightcore/critical-path,nightcore/engine/concurrency}.test.ts",
   "test/models/applications/small-network.test.ts",

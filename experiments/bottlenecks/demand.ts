@@ -48,7 +48,7 @@ export function offeredSteps(
 
 /** Returns the periods between two times in which any load is offered. Adjacent periods are merged. */
 export function activeWithin(
-  demand: readonly Demand[],
+  demand: readonly Omit<Demand, "perSecond">[],
   fromNanos: Nanos,
   untilNanos: Nanos,
 ): { readonly fromNanos: Nanos; readonly untilNanos: Nanos }[] {

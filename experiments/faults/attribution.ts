@@ -6,13 +6,38 @@
 import type { Nanos } from "../../sim/units.ts";
 import type { FaultPeriodResult } from "../run/result.ts";
 import { type Baseline, BEFORE_NANOS } from "./baseline.ts";
-import { affectedNanos, hasNotRecovered, type Impact, type Slowness, type Unserved } from "./impact.ts";
-import type { Outage } from "./outages.ts";
-import { type Observation, SLOW_P99S, type Symptom, type Symptoms } from "./symptoms.ts";
-import { firstAtOrAfter, type Interval, latenciesOf, periodStats, type Timeline } from "./timeline.ts";
+import {
+  affectedNanos,
+  hasNotRecovered,
+  type Impact,
+  isAffected,
+  type Latencies,
+  type Slowness,
+  type Stretch,
+  type Unserved,
+} from "./impact.ts";
+import type { LatencyCurve } from "./latency-curve.ts";
+import { type ActiveFault, type Observation, observe, type RunEvents, type Symptom } from "./observation.ts";
+import { type ServedCurve, servedCurve } from "./served-curve.ts";
+import type { Silence } from "./silences.ts";
+import {
+  type Attempt,
+  begunWithin,
+  completedWithin,
+  firstAtOrAfter,
+  type Interval,
+  latenciesOf,
+  latenciesOfSuccesses,
+  latencyOf,
+  lengthOf,
+  overlaps,
+  periodStats,
+  type Timeline,
+} from "./timeline.ts";
 
 export interface Period
-  extends Pick<FaultPeriodResult, "fault" | "kind" | "struck" | "fromNanos" | "untilNanos" | "untouched"> {
+  extends ActiveFault,
+    Pick<FaultPeriodResult, "fault" | "kind" | "struck" | "untouched"> {
   /** Whether the fault has a duration, so that only the end of the run can leave it without an end. */
   readonly isTemporary: boolean;
 }
@@ -20,9 +45,10 @@ export interface Period
 /** One operation of a run, compared with its baseline. */
 export interface Compared {
   readonly own: Timeline;
+  readonly attempts: readonly Attempt[];
   readonly baseline: Baseline;
-  readonly outages: readonly Outage[];
-  readonly symptomsIn: (observation: Observation) => Symptoms;
+  readonly silences: readonly Silence[];
+  readonly latencyIn: (seen: Observation) => LatencyCurve;
 }
 
 export type Attributed = Omit<FaultPeriodResult, "replication">;
@@ -31,10 +57,11 @@ export type Attributed = Omit<FaultPeriodResult, "replication">;
 export function attribute(
   periods: readonly Period[],
   operations: readonly Compared[],
-  measured: Interval,
+  events: RunEvents,
 ): Attributed[] {
+  const { measured } = events;
   const impactsOf = (own: readonly Period[], untilNanos: Nanos): Impact[] =>
-    operations.flatMap((each) => impactOf(each, own, measured, untilNanos) ?? []);
+    operations.flatMap((each) => impactOf(each, own, events, untilNanos) ?? []);
   const results: Attributed[] = [];
   let longestRecoveryNanos = 0;
   let episode: Period[] = [];
@@ -47,8 +74,8 @@ export function attribute(
     const laterNanos = periods.find(({ fromNanos }) => fromNanos > period.fromNanos)?.fromNanos;
     alone.push(impactsOf([period], laterNanos ?? measured.untilNanos));
     const isLast = i === periods.length - 1;
-    const overlaps = nextNanos < activeUntilNanos || nextNanos === period.fromNanos;
-    if (!isLast && (overlaps || alone.at(-1)!.some(hasNotRecovered))) continue;
+    const isOverlapped = nextNanos < activeUntilNanos || nextNanos === period.fromNanos;
+    if (!isLast && (isOverlapped || alone.at(-1)!.some(hasNotRecovered))) continue;
 
     let together = episode.length === 1 ? alone[0]! : impactsOf(episode, nextNanos);
     // An outage is expected while a fault lasts, so the end of the run may simply have come too soon.
@@ -57,7 +84,7 @@ export function attribute(
       nextNanos - episode[0]!.fromNanos <= 2 * longestRecoveryNanos;
     if (isCutShort) together = together.map((each) => (hasNotRecovered(each) ? undetermined(each) : each));
     longestRecoveryNanos = Math.max(longestRecoveryNanos, ...together.map(affectedNanos));
-    for (const [j, { isTemporary: _, ...own }] of episode.entries()) {
+    for (const [j, { isTemporary: _, onlySlows: __, ...own }] of episode.entries()) {
       results.push(
         episode.length === 1
           ? { ...own, operations: together }
@@ -81,32 +108,30 @@ const undetermined = ({ stopped: _, ...impact }: Impact): Impact => ({
 
 /** Returns the impact of some faults on one operation until `horizonNanos`, or undefined if it had no load. */
 function impactOf(
-  { own, baseline, outages: allOutages, symptomsIn }: Compared,
+  { own, attempts, baseline, silences, latencyIn }: Compared,
   faults: readonly Period[],
-  measured: Interval,
+  events: RunEvents,
   horizonNanos: Nanos,
 ): Impact | undefined {
   const { fromNanos } = faults[0]!;
-  const faultUntilNanos = faults.some(({ untilNanos }) => untilNanos === null || untilNanos > horizonNanos)
-    ? undefined
-    : faults.reduce((last, { untilNanos }) => Math.max(last, untilNanos!), fromNanos);
-  const seenFromNanos = Math.min(horizonNanos, Math.max(fromNanos, measured.fromNanos));
-  const found = symptomsIn({ fromNanos: seenFromNanos, untilNanos: horizonNanos, faultUntilNanos });
-  const overlapping = allOutages.filter(
-    (each) => each.untilNanos > seenFromNanos && each.fromNanos < horizonNanos,
-  );
-  if (!found.hasOperations && overlapping.length === 0 && baseline.loadEndNanos <= fromNanos)
-    return undefined;
+  const seen = observe(attempts, baseline, events, faults, horizonNanos);
+  const { faultUntilNanos } = seen;
+  const hasOperations =
+    seen.attempts.some(({ outcome }) => outcome !== "censored") ||
+    completedWithin(baseline.timeline, seen.fromNanos, horizonNanos) > 0 ||
+    silences.some((each) => overlaps(each, seen));
+  if (!hasOperations && baseline.loadEndNanos <= fromNanos) return undefined;
   // Whatever differs from the baseline after a fault that touched nothing has another cause.
   const isHarmless = faults.every(({ untouched }) => untouched);
-  const { slow, unserved, deficit } = isHarmless ? ({} as Partial<Symptoms>) : found;
-  const outages = isHarmless ? [] : overlapping;
+  const { slow, isUnchanged } = isHarmless ? { slow: undefined, isUnchanged: true } : latencyIn(seen);
+  const served: Partial<ServedCurve> = isHarmless ? {} : servedCurve(own, silences, seen, slow !== undefined);
+  const { losses = [], isStopped, unserved, deficit } = served;
 
-  const lengthOf = (each: Interval): Nanos => each.untilNanos - each.fromNanos;
+  const outages = losses.filter(({ kind }) => kind === "outage");
   const [longest] = outages.toSorted((a, b) => lengthOf(b) - lengthOf(a));
-  const stopped = outages.some(({ isOpen, untilNanos }) => isOpen || untilNanos > horizonNanos);
-  const recoveredNanos = Math.max(fromNanos, outages.at(-1)?.untilNanos ?? 0, deficit?.untilNanos ?? 0);
-  const isBack = !stopped && deficit?.goesOn !== true;
+  const lostUntilNanos = losses.findLast(({ kind }) => kind !== "failed")?.untilNanos ?? 0;
+  const recoveredNanos = Math.max(fromNanos, lostUntilNanos, deficit?.untilNanos ?? 0);
+  const isBack = !isStopped && lostUntilNanos <= horizonNanos && deficit?.goesOn !== true;
   const goesOn = !isBack || slow?.goesOn === true || unserved?.goesOn === true;
   const affectedUntilNanos = Math.max(recoveredNanos, slow?.untilNanos ?? 0, unserved?.untilNanos ?? 0);
   const hasEnd = !goesOn && (faultUntilNanos !== undefined || affectedUntilNanos > fromNanos);
@@ -114,73 +139,77 @@ function impactOf(
     horizonNanos,
     hasEnd ? Math.max(faultUntilNanos ?? 0, affectedUntilNanos) : horizonNanos,
   );
-  const beforeNanos = Math.max(measured.fromNanos, fromNanos - BEFORE_NANOS);
-  const usual = baselineAround(baseline, seenFromNanos, endNanos, measured);
-  return {
+  const catchUpNanos = Math.max(faultUntilNanos ?? 0, lostUntilNanos) || endNanos;
+  const beforeNanos = Math.max(events.measured.fromNanos, fromNanos - BEFORE_NANOS);
+  const usual = baselineAround(baseline, seen.fromNanos, endNanos, events.measured);
+  const latenciesFrom = (startNanos: Nanos, untilNanos: Nanos): Latencies =>
+    latenciesOf(
+      begunWithin(attempts, { fromNanos: startNanos, untilNanos })
+        .filter((each) => each.outcome === "ok" && fromNanos <= each.endNanos && each.endNanos < horizonNanos)
+        .map(latencyOf),
+    );
+  const impact: Impact = {
     operation: own.operation,
     before: beforeNanos < fromNanos ? periodStats(own, beforeNanos, fromNanos) : null,
     baseline: usual,
     during: periodStats(own, fromNanos, endNanos),
+    ...(losses.length > 0 &&
+      catchUpNanos < endNanos && { catchUp: periodStats(own, catchUpNanos, endNanos) }),
     after: endNanos < horizonNanos ? periodStats(own, endNanos, horizonNanos) : null,
     latencies: {
-      during: latenciesOf(latenciesBegun(own, fromNanos, horizonNanos, (start) => start < endNanos)),
-      after:
-        endNanos < horizonNanos
-          ? latenciesOf(latenciesBegun(own, fromNanos, horizonNanos, (start) => start >= endNanos))
-          : null,
+      during: latenciesFrom(-Infinity, endNanos),
+      after: endNanos < horizonNanos ? latenciesFrom(endNanos, horizonNanos) : null,
     },
     recovery: !isBack
       ? { kind: "notRecovered" }
-      : found.hasOperations || outages.length > 0
+      : hasOperations
         ? { kind: "recovered", nanos: recoveredNanos - fromNanos }
         : { kind: "untold" },
-    ...(outages.some(({ isOpen }) => isOpen) && { stopped: true }),
+    ...(isStopped && { stopped: true }),
     outageNanos: longest === undefined ? 0 : lengthOf(longest),
     ...(longest && { outageFromNanos: longest.fromNanos }),
-    slow: slow === undefined ? null : slownessOf(own, fromNanos, slow, usual.p99Nanos ?? baseline.maxNanos),
+    ...(losses.length > 0 && { losses }),
+    slow: slow === undefined ? null : slownessOf(seen, fromNanos, slow, usual),
     ...(unserved && { unserved: unservedOf(unserved, baseline, fromNanos) }),
   };
+  return isAffected(impact) ? impact : { ...impact, unchanged: isUnchanged };
 }
 
-/** The baseline's statistics cover at least a second and this many completions, if the run has them. */
-const BASELINE_COMPLETIONS_MIN = 100;
-
+/** The baseline's statistics cover at least a second and the 100 completions of a p99, if the run has them. */
 function baselineAround({ timeline }: Baseline, fromNanos: Nanos, untilNanos: Nanos, measured: Interval) {
   const { atNanos } = timeline;
-  const filledNanos = atNanos[firstAtOrAfter(atNanos, fromNanos) + BASELINE_COMPLETIONS_MIN] ?? Infinity;
+  const filledNanos = atNanos[firstAtOrAfter(atNanos, fromNanos) + 100] ?? Infinity;
   const endNanos = Math.min(measured.untilNanos, Math.max(untilNanos, fromNanos + BEFORE_NANOS, filledNanos));
   return periodStats(timeline, fromNanos, endNanos);
 }
 
-/** Returns the latencies of the operations that completed in a period and whose start time matches. */
-function latenciesBegun(
-  { atNanos, latenciesNanos }: Timeline,
+function slownessOf(
+  { attempts, baseline }: Observation,
   fromNanos: Nanos,
-  untilNanos: Nanos,
-  matches: (startNanos: Nanos) => boolean,
-): Nanos[] {
-  const begin = firstAtOrAfter(atNanos, fromNanos);
-  return latenciesNanos
-    .slice(begin, firstAtOrAfter(atNanos, untilNanos))
-    .filter((latencyNanos, i) => matches(atNanos[begin + i]! - latencyNanos));
-}
-
-function slownessOf(own: Timeline, fromNanos: Nanos, slow: Symptom, usualP99Nanos: Nanos): Slowness {
-  const latencies = latenciesBegun(own, fromNanos, slow.untilNanos + 1, () => true);
-  const { p50Nanos, p99Nanos, maxNanos } = latenciesOf(latencies);
+  slow: Symptom,
+  usual: Stretch,
+): Slowness | null {
+  const own = attempts.filter(({ outcome, endNanos }) => outcome === "ok" && endNanos <= slow.untilNanos);
+  if (own.length === 0) return null;
+  const { p50Nanos, p99Nanos, maxNanos } = latenciesOfSuccesses(own);
+  // The twin's operations of the same time have the same arrivals, so their median is the fairest comparison.
+  const same = { fromNanos: own[0]!.startNanos, untilNanos: own.at(-1)!.startNanos + 1 };
+  const usualP50Nanos = latenciesOfSuccesses(begunWithin(baseline.attempts, same)).p50Nanos ?? usual.p50Nanos;
+  const usualP99Nanos = usual.p99Nanos ?? baseline.maxNanos;
   return {
     nanos: slow.untilNanos - fromNanos,
-    share: latencies.filter((each) => each > SLOW_P99S * usualP99Nanos).length / latencies.length,
+    share: own.filter((each) => latencyOf(each) > 1.5 * usualP99Nanos).length / own.length,
     p50Nanos: p50Nanos!,
     p99Nanos: p99Nanos!,
     maxNanos: maxNanos!,
     usualP99Nanos,
+    ...(usualP50Nanos !== null && { usualP50Nanos }),
     ...(slow.goesOn && { goesOn: true }),
   };
 }
 
 function unservedOf(
-  { misses, untilNanos, goesOn }: NonNullable<Symptoms["unserved"]>,
+  { misses, untilNanos, goesOn }: NonNullable<ServedCurve["unserved"]>,
   baseline: Baseline,
   fromNanos: Nanos,
 ): Unserved {

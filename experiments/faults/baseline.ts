@@ -5,12 +5,15 @@
  * fault is busy and steady, repeating that second approximates the twin at no cost.
  */
 
+import { sortedNanos } from "../../sim/structures/radix-sort.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import {
+  type Attempt,
+  attemptsOf,
   completedWithin,
   firstAtOrAfter,
   type Interval,
-  latenciesOf,
+  isMiss,
   longestGap,
   type Miss,
   periodStats,
@@ -19,23 +22,19 @@ import {
 
 /** The length of the period before a fault. */
 export const BEFORE_NANOS: Nanos = SECOND;
-/** The period before the faults replaces the twin if the busiest operation, and each one, completed this often. */
+/** The period before the faults replaces the twin if the busiest operation completed this often. */
 const BUSIEST_COMPLETIONS_MIN = 2_000;
-const COMPLETIONS_MIN = 20;
-/** A period with fewer completions of an operation shows neither whether it is steady, nor its tail. */
-export const RARE_COMPLETIONS = 200;
 /** The halves of a steady period differ by at most this factor in throughput and in median latency. */
 const STEADY_RATIO = 1.25;
-/** Normal latency is measured in blocks of at least a second and this many completions, to follow the load. */
-const BLOCK_COMPLETIONS = 1_000;
-/** The dispersion is estimated from windows that hold this many completions on average. */
-const WINDOW_COMPLETIONS = 40;
-const WINDOWS_MIN = 8;
-/** The number of final completions from which the end of the load is recognised. */
-const LAST_COMPLETIONS = 100;
+/** Normal behaviour is measured in blocks of at least a second and this many operations, to follow the load. */
+const BLOCK_OPERATIONS = 1_000;
+/** Fewer operations than this show neither a rate nor a median. */
+export const SAMPLE_MIN = 20;
 
 export interface Baseline {
   readonly timeline: Timeline;
+  /** The operations of the measured time, in order of their start. */
+  readonly attempts: readonly Attempt[];
   /** The number of completions that were really observed. Infinite for a twin, which is exact. */
   readonly samples: number;
   /** The longest latency in the measured time. */
@@ -49,8 +48,9 @@ export interface Baseline {
 }
 
 export interface Normal {
+  /** The latencies that 1/2, 1/4, 1/8 and so on of the operations exceed. The last one is the maximum. */
+  readonly tailNanos: readonly Nanos[];
   readonly p99Nanos: Nanos;
-  readonly perSecond: number;
   /** The fraction of operations that do not succeed. */
   readonly missed: number;
 }
@@ -65,14 +65,12 @@ export function steadyPeriodBefore(
   const middleNanos = (fromNanos + firstFaultNanos) / 2;
   const counts = timelines.map((each) => completedWithin(each, fromNanos, firstFaultNanos));
   if (!counts.some((count) => count >= BUSIEST_COMPLETIONS_MIN)) return undefined;
-  if (counts.some((count) => count < COMPLETIONS_MIN)) return undefined;
   const isNear = (a: number, b: number): boolean => Math.max(a, b) <= STEADY_RATIO * Math.min(a, b);
   const isSteady = timelines.every((each, i) => {
-    if (counts[i]! < RARE_COMPLETIONS) return true;
-    const [first, second] = [
-      periodStats(each, fromNanos, middleNanos),
-      periodStats(each, middleNanos, firstFaultNanos),
-    ];
+    // The halves of a rare operation differ by chance.
+    if (counts[i]! < BUSIEST_COMPLETIONS_MIN / 10) return counts[i]! >= SAMPLE_MIN;
+    const first = periodStats(each, fromNanos, middleNanos);
+    const second = periodStats(each, middleNanos, firstFaultNanos);
     return isNear(first.completed, second.completed) && isNear(first.p50Nanos ?? 0, second.p50Nanos ?? 0);
   });
   return isSteady ? { fromNanos, untilNanos: firstFaultNanos } : undefined;
@@ -96,56 +94,43 @@ export function repeatedBaseline(own: Timeline, period: Interval, measured: Inte
     for (const { outcome, startNanos, endNanos } of misses)
       repeated.misses.push({ outcome, startNanos: startNanos + shift, endNanos: endNanos + shift });
   }
-  repeated.misses.sort((a, b) => a.startNanos - b.startNanos);
   const covered = { fromNanos: period.fromNanos, untilNanos: measured.untilNanos };
   return { ...twinBaseline({ operation: own.operation, ...repeated }, covered), samples: end - begin };
 }
 
 export function twinBaseline(timeline: Timeline, measured: Interval): Baseline {
-  const { atNanos, latenciesNanos } = timeline;
-  const maxNanos = latenciesNanos
-    .slice(firstAtOrAfter(atNanos, measured.fromNanos))
+  const maxNanos = timeline.latenciesNanos
+    .slice(firstAtOrAfter(timeline.atNanos, measured.fromNanos))
     .reduce((longest, each) => Math.max(longest, each), 0);
-  const edges = blockEdges(timeline, measured);
-  const missedAtNanos = timeline.misses
-    .filter((miss) => miss.outcome !== "pending" || miss.endNanos - miss.startNanos > 2 * maxNanos)
-    .map(({ startNanos }) => startNanos);
-  const blocks = edges.slice(1).map((untilNanos, i): Normal => {
-    const fromNanos = edges[i]!;
-    const begin = firstAtOrAfter(atNanos, fromNanos);
-    const latencies = latenciesNanos.slice(begin, firstAtOrAfter(atNanos, untilNanos));
-    const missed = firstAtOrAfter(missedAtNanos, untilNanos) - firstAtOrAfter(missedAtNanos, fromNanos);
-    return {
-      p99Nanos: latenciesOf(latencies).p99Nanos ?? Number.POSITIVE_INFINITY,
-      perSecond: (latencies.length * SECOND) / (untilNanos - fromNanos),
-      missed: missed === 0 ? 0 : missed / (missed + latencies.length),
-    };
-  });
-  // A block may straddle a change of load, so the worst of its neighbours counts as normal too.
-  const normals = blocks.map((_, i): Normal => {
-    const near = blocks.slice(Math.max(0, i - 1), i + 2);
-    const most = (field: keyof Normal): number => Math.max(...near.map((each) => each[field]));
-    return { p99Nanos: most("p99Nanos"), perSecond: most("perSecond"), missed: most("missed") };
-  });
+  const attempts = attemptsOf(timeline, maxNanos).filter(({ endNanos }) => endNanos >= measured.fromNanos);
+  const seconds = (measured.untilNanos - measured.fromNanos) / SECOND;
+  const count = Math.max(1, Math.floor(Math.min(seconds, attempts.length / BLOCK_OPERATIONS)));
+  const edge = (i: number): number => Math.floor((attempts.length * i) / count);
+  const blocks = Array.from({ length: count }, (_, i) => attempts.slice(edge(i), edge(i + 1)));
+  const edgesNanos = blocks.slice(1).map((block) => block[0]!.startNanos);
+  const normals = blocks.map(normalOf);
   return {
     timeline,
+    attempts,
     samples: Number.POSITIVE_INFINITY,
     maxNanos,
     dispersion: dispersionOf(timeline, measured),
     loadEndNanos: loadEndOf(timeline, measured),
-    normalAt: (nanos) => normals[Math.min(normals.length, Math.max(1, firstAtOrAfter(edges, nanos))) - 1]!,
+    normalAt: (nanos) => normals[firstAtOrAfter(edgesNanos, nanos + 1)]!,
   };
 }
 
-function blockEdges({ atNanos }: Timeline, { fromNanos, untilNanos }: Interval): Nanos[] {
-  const edges = [fromNanos];
-  for (;;) {
-    const last = edges.at(-1)!;
-    const filled = atNanos[firstAtOrAfter(atNanos, last) + BLOCK_COMPLETIONS] ?? untilNanos;
-    const next = Math.max(last + BEFORE_NANOS, filled);
-    if (next >= untilNanos || firstAtOrAfter(atNanos, next) >= atNanos.length) return [...edges, untilNanos];
-    edges.push(next);
-  }
+function normalOf(block: readonly Attempt[]): Normal {
+  const ascending = sortedNanos(
+    block.filter(({ outcome }) => outcome === "ok").map(({ startNanos, endNanos }) => endNanos - startNanos),
+  );
+  const tailNanos: Nanos[] = [];
+  for (let beyond = ascending.length; beyond > 0; tailNanos.push(ascending.at(-1 - beyond)!)) beyond >>= 1;
+  return {
+    tailNanos,
+    p99Nanos: ascending[Math.ceil(0.99 * ascending.length) - 1] ?? Number.POSITIVE_INFINITY,
+    missed: block.filter(isMiss).length / Math.max(1, block.length),
+  };
 }
 
 /**
@@ -154,8 +139,8 @@ function blockEdges({ atNanos }: Timeline, { fromNanos, untilNanos }: Interval):
  */
 function dispersionOf(timeline: Timeline, { fromNanos, untilNanos }: Interval): number {
   const completed = completedWithin(timeline, fromNanos, untilNanos);
-  const windows = Math.floor(completed / WINDOW_COMPLETIONS);
-  if (windows < WINDOWS_MIN) return 1;
+  const windows = Math.floor(completed / (2 * SAMPLE_MIN));
+  if (2 * windows < SAMPLE_MIN) return 1;
   const edge = (i: number): Nanos => fromNanos + ((untilNanos - fromNanos) * i) / windows;
   const counts = Array.from({ length: windows }, (_, i) => completedWithin(timeline, edge(i), edge(i + 1)));
   const squares = counts.slice(1).reduce((sum, count, i) => sum + (count - counts[i]!) ** 2, 0);
@@ -166,6 +151,6 @@ function loadEndOf(timeline: Timeline, { fromNanos, untilNanos }: Interval): Nan
   const { atNanos } = timeline;
   const lastNanos = atNanos.at(-1);
   if (lastNanos === undefined) return fromNanos;
-  const usualNanos = longestGap(timeline, atNanos.at(-LAST_COMPLETIONS) ?? atNanos[0]!, lastNanos);
+  const usualNanos = longestGap(timeline, atNanos.at(-5 * SAMPLE_MIN) ?? atNanos[0]!, lastNanos);
   return untilNanos - lastNanos > 2 * usualNanos ? lastNanos : untilNanos;
 }

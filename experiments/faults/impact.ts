@@ -1,6 +1,13 @@
 /** The impact of a fault on one operation, as `result.json` stores it (docs/reference/results.md). */
 
+import { sum } from "../../sim/metrics/sum.ts";
 import type { Nanos } from "../../sim/units.ts";
+
+/** A smaller change of the median or the throughput is no effect, and neither is a smaller one of the p99. */
+export const CHANGE_MIN = 0.1;
+export const TAIL_CHANGE_MIN = 0.25;
+/** Fewer unserved operations do not show a period in which service was down. */
+export const UNSERVED_MIN = 3;
 
 /** Statistics of the operations that completed in a period. */
 export interface Stretch {
@@ -46,6 +53,11 @@ export interface Impact {
    * permanent.
    */
   readonly during: Stretch;
+  /**
+   * The end of `during`, in which the backlog drained after the fault and its outages. Absent if there was none,
+   * and in results before 0.17.0.
+   */
+  readonly catchUp?: Stretch;
   /** From the end of `during` to the next fault or the end of the run. Null if that period is empty. */
   readonly after: Stretch | null;
   /**
@@ -63,6 +75,13 @@ export interface Impact {
   readonly outageNanos?: Nanos;
   /** The start of that outage. Absent if there was none, and in results before 0.12.0. */
   readonly outageFromNanos?: Nanos;
+  /** The periods in which demand went unserved, in time order. Absent if there were none, and before 0.17.0. */
+  readonly losses?: readonly Loss[];
+  /**
+   * If no effect was found, whether the samples exclude one: a change of 10% in the median or the throughput, or
+   * of 25% in the p99. Absent in results before 0.17.0.
+   */
+  readonly unchanged?: boolean;
   /** The increase in latency. Null if there was none. */
   readonly slow?: Slowness | null;
   /**
@@ -74,6 +93,30 @@ export interface Impact {
    * `before` may not be caused by the fault.
    */
   readonly loadChanged?: true;
+}
+
+/** A period in which a fraction of the demand was not served. */
+export interface Loss {
+  readonly fromNanos: Nanos;
+  readonly untilNanos: Nanos;
+  /**
+   * In an `outage`, nothing succeeded. Otherwise most of the unserved operations `failed` or got no response, were
+   * `blocked` until the period ended, or are missing from a `reduced` throughput.
+   */
+  readonly kind: "outage" | "failed" | "blocked" | "reduced";
+  /** The fraction of the demand that was not served, and the same as a number of operations. */
+  readonly share: number;
+  readonly count: number;
+}
+
+/** The periods in which only a part of the demand was served, taken together. */
+export interface PartialOutage {
+  readonly kind: Exclude<Loss["kind"], "outage">;
+  /** The mean fraction of the demand that was not served. */
+  readonly share: number;
+  /** How many occurrences of faults caused one, and their total duration. */
+  readonly count: number;
+  readonly totalNanos: Nanos;
 }
 
 /** Operations that did not succeed because of a fault. Throughput and latency may not show them. */
@@ -102,13 +145,15 @@ export interface Unserved {
 export interface Slowness {
   /** The time from the start of the fault to the completion of the last unusually slow operation. */
   readonly nanos: Nanos;
-  /** The fraction of completions in that time that were unusually slow. */
+  /** The fraction of completions in that time that took over 1.5 times the baseline p99. */
   readonly share: number;
   readonly p50Nanos: Nanos;
   readonly p99Nanos: Nanos;
   readonly maxNanos: Nanos;
   /** The baseline p99. Absent in results of earlier versions. */
   readonly usualP99Nanos?: Nanos;
+  /** The baseline's median in the same time. Absent in results before 0.17.0. */
+  readonly usualP50Nanos?: Nanos;
   /** Set if operations were still slow when the run ended. */
   readonly goesOn?: true;
 }
@@ -135,6 +180,41 @@ export function affectedNanos(impact: Impact): Nanos {
 
 export const isAffected = (impact: Impact): boolean =>
   affectedNanos(impact) > 0 || (impact.outageNanos ?? 0) > 0 || impact.unserved !== undefined;
+
+/** Returns the time for which the operation would have had to stop completely to lose the same demand. */
+export const lostNanosOf = (losses: readonly Loss[]): Nanos =>
+  sum(losses.map(({ share, fromNanos, untilNanos }) => share * (untilNanos - fromNanos)));
+
+/** Returns the number and the total duration of the outages. Results before 0.17.0 store only the longest. */
+export function outagesIn(impacts: readonly Impact[]): {
+  readonly count: number;
+  readonly totalNanos: Nanos;
+} {
+  const lengths = impacts.flatMap(
+    ({ losses, outageNanos }) =>
+      losses?.filter(({ kind }) => kind === "outage").map((each) => each.untilNanos - each.fromNanos) ??
+      (outageNanos || []),
+  );
+  return { count: lengths.length, totalNanos: sum(lengths) };
+}
+
+/** Returns the partial losses, without those that amount to a few operations or to the ones in flight. */
+export const partialLossesOf = ({ losses = [], during, baseline }: Impact): Loss[] =>
+  losses.filter(
+    ({ kind, count, fromNanos, untilNanos }) =>
+      kind !== "outage" &&
+      count >= UNSERVED_MIN &&
+      untilNanos - Math.max(fromNanos, during.fromNanos) > 2 * (baseline?.p99Nanos ?? 0),
+  );
+
+export function partialOutageIn(impacts: readonly Impact[]): PartialOutage | undefined {
+  const each = impacts.map(partialLossesOf).filter(({ length }) => length > 0);
+  const losses = each.flat();
+  const [worst] = losses.toSorted((a, b) => lostNanosOf([b]) - lostNanosOf([a]));
+  if (worst === undefined || worst.kind === "outage") return undefined;
+  const totalNanos = sum(losses.map(({ fromNanos, untilNanos }) => untilNanos - fromNanos));
+  return { kind: worst.kind, share: lostNanosOf(losses) / totalNanos, count: each.length, totalNanos };
+}
 
 /** Returns the operation's behaviour without the fault. */
 export const baselineOf = ({ baseline, before }: Impact): Stretch | null => baseline ?? before;

@@ -2,22 +2,28 @@
 
 import { systemOf } from "../../models/registry.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
+import { sum } from "../../sim/metrics/sum.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { activeWithin, demandFor } from "../bottlenecks/demand.ts";
 import type { FaultPeriodResult, OutageResult, ServiceResult } from "../run/result.ts";
 import { replaysRecording } from "../run/system-queries.ts";
 import { attribute, type Period } from "./attribution.ts";
-import {
-  type Baseline,
-  RARE_COMPLETIONS,
-  repeatedBaseline,
-  steadyPeriodBefore,
-  twinBaseline,
-} from "./baseline.ts";
-import { type Outage, outagesOf, type RunEvents } from "./outages.ts";
+import { type Baseline, repeatedBaseline, steadyPeriodBefore, twinBaseline } from "./baseline.ts";
+import { episodesOf } from "./episodes.ts";
+import { type Loss, lostNanosOf } from "./impact.ts";
+import { latencyCurve } from "./latency-curve.ts";
+import type { RunEvents } from "./observation.ts";
 import { summariseService } from "./service.ts";
-import { symptomFinder } from "./symptoms.ts";
-import { emptyTimeline, type Interval, longestGap, type Timeline } from "./timeline.ts";
+import { silencesOf } from "./silences.ts";
+import {
+  attemptsOf,
+  emptyTimeline,
+  type Interval,
+  lengthOf,
+  longestGap,
+  merged,
+  type Timeline,
+} from "./timeline.ts";
 
 export interface MeasuredFaults {
   readonly periods: readonly FaultPeriodResult[];
@@ -49,8 +55,7 @@ export function measureFaults(run: FaultedRun): MeasuredFaults {
   if (before !== undefined) {
     const baselines = timelines.map((each) => repeatedBaseline(each, before, measured));
     const approximate = compare(run, baselines);
-    const isUndersampled = approximate.service.some((each, i) => needsMoreSamples(each, baselines[i]!));
-    if (!isDoubtful(approximate.service) && !isUndersampled) return approximate;
+    if (isCertain(approximate)) return approximate;
   }
   const twin = run.runTwin();
   // An operation that only a fault causes, such as a replica's catch-up, has nothing to be compared with.
@@ -80,43 +85,45 @@ function hasConstantLoad(scenario: AnyScenario, timelines: readonly Timeline[], 
 }
 
 /**
- * Whether a conclusion could come from a system that drifts, or from rare events that one second does not
- * contain. Only an outage is certain without the twin.
+ * Whether the conclusions hold without the twin. Anything but a total outage or the clear absence of an effect
+ * could come from a system that drifts, or from rare events that one second does not contain.
  */
-const isDoubtful = (service: readonly ServiceResult[]): boolean =>
-  service.some(({ outageNanos }) => outageNanos > 0)
-    ? service.some(({ notRecovered = "stopped" }) => notRecovered !== "stopped")
-    : service.some(({ faults }) => faults.length > 0);
-
-/** An outage of this many times the baseline's longest latency is certain, even against a small sample. */
-const CERTAIN_OUTAGE_MAXIMA = 100;
-
-/**
- * Whether a rare operation seems to be affected, other than by a long outage. A small sample underestimates the
- * tail, so it can invent an effect but is unlikely to hide one.
- */
-const needsMoreSamples = ({ faults, outageNanos }: ServiceResult, { samples, maxNanos }: Baseline): boolean =>
-  samples < RARE_COMPLETIONS && faults.length > 0 && outageNanos < CERTAIN_OUTAGE_MAXIMA * maxNanos;
+function isCertain({ service, periods }: MeasuredFaults): boolean {
+  if (service.every(({ outageNanos }) => outageNanos === 0))
+    return periods.every(({ operations }) => operations.every(({ unchanged }) => unchanged));
+  return service.every(
+    ({ faults, outageNanos, recoveryNanos, partial, notRecovered = "stopped" }) =>
+      faults.length === 0 ||
+      (notRecovered === "stopped" &&
+        2 * outageNanos > recoveryNanos &&
+        10 * (partial?.totalNanos ?? 0) < outageNanos),
+  );
+}
 
 function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFaults {
   const { scenario, replication, measured, stallNanos } = run;
   const operations = baselines.map((baseline) => {
     const own = timelineOf(run.timelines, baseline.timeline.operation);
-    const outages = outagesOf(own, baseline, run);
-    const symptomsIn = symptomFinder(own, baseline, outages, stallNanos);
+    const attempts = attemptsOf(own, baseline.maxNanos);
+    const silences = silencesOf(own, attempts, baseline, run);
     const untilNanos = Math.min(scenario.warmupNanos + scenario.durationNanos, baseline.loadEndNanos);
     const loaded = activeWithin(demandFor(scenario, own.operation), measured.fromNanos, untilNanos);
-    return { own, baseline, outages, symptomsIn, loaded };
+    return { own, attempts, baseline, silences, latencyIn: latencyCurve(baseline, stallNanos), loaded };
   });
-  const periods = attribute(run.periods, operations, measured).map((each) => ({ replication, ...each }));
+  const periods = attribute(run.periods, operations, run).map((each) => ({ replication, ...each }));
   const summaries = summariseService(periods);
+  const impacts = episodesOf(periods).flatMap((episode) => episode.operations);
   return {
     periods,
-    service: operations.map(({ own: { operation }, outages, loaded }): ServiceResult => {
+    service: operations.map(({ own: { operation }, baseline, loaded }): ServiceResult => {
       const summary = summaries.find((each) => each.operation === operation);
+      const losses = impacts.flatMap((each) => (each.operation === operation && each.losses) || []);
       return {
         ...(summary ?? { replication, operation, faults: [], outageNanos: 0, recoveryNanos: 0 }),
-        availability: summary?.outageNanos ? availabilityOf(outages, loaded) : 1,
+        // An operation that never succeeds even without faults, such as an endless loop, has no availability.
+        ...((baseline.maxNanos > 0 || baseline.timeline.atNanos.length > 0) && {
+          availability: availabilityOf(losses, loaded),
+        }),
       };
     }),
     outages: operations.map(({ own, loaded }) => ({
@@ -126,10 +133,8 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
   };
 }
 
-/** Returns the fraction of time without an outage, out of the time in which clients sent or awaited operations. */
-function availabilityOf(outages: readonly Outage[], loaded: readonly Interval[]): number {
-  const lengthOf = (intervals: readonly Interval[]): Nanos =>
-    intervals.reduce((sum, { fromNanos, untilNanos }) => sum + untilNanos - fromNanos, 0);
-  const wanted = [...loaded, ...outages].map((each) => ({ ...each, perSecond: undefined }));
-  return 1 - lengthOf(outages) / lengthOf(activeWithin(wanted, 0, Number.POSITIVE_INFINITY));
-}
+/** Returns the served fraction, averaged over the time in which clients sent or awaited operations. */
+const availabilityOf = (losses: readonly Loss[], loaded: readonly Interval[]): number =>
+  losses.length === 0
+    ? 1
+    : Math.max(0, 1 - lostNanosOf(losses) / sum(merged([...loaded, ...losses]).map(lengthOf)));

@@ -5,7 +5,7 @@
 
 import type { Running } from "../../models/system/run/running.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
-import type { FaultPeriod } from "../../sim/faults/fault.ts";
+import type { Fault, FaultPeriod } from "../../sim/faults/fault.ts";
 import type { FaultLog } from "../../sim/faults/injector.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import { exp } from "../../sim/random/deterministic-math.ts";
@@ -146,8 +146,16 @@ function spanOf(
     fromNanos: fromNanos - startNanos,
     untilNanos: untilNanos === undefined ? null : untilNanos - startNanos,
     ...(isUntouched && { untouched: true }),
+    onlySlows: onlySlows(fault),
     isTemporary: index >= plan.timed.length || plan.timed[index]!.forNanos !== undefined,
   };
+}
+
+/** Whether a fault only makes messages, steps or disk accesses take longer. */
+function onlySlows(fault: Fault): boolean {
+  if (fault.kind !== "link" && fault.kind !== "disk") return fault.kind === "slowCpu";
+  const slowing = ["extraLatency", "slowdown", "reorder"];
+  return Object.entries(fault.rule).every(([effect, value]) => !value || slowing.includes(effect));
 }
 
 /** An operator's reconfiguration is not a fault, but it affects clients like one. */

@@ -1,9 +1,20 @@
 /** Summarises what all faults of a run did to each operation. Every command reads its fault metrics from here. */
 
+import { sum } from "../../sim/metrics/sum.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import type { FaultPeriodResult, FaultsResult, ServiceResult } from "../run/result.ts";
 import { episodesOf } from "./episodes.ts";
-import { affectedNanos, baselineOf, degradedP99Of, hasNotRecovered, isAffected } from "./impact.ts";
+import {
+  affectedNanos,
+  baselineOf,
+  degradedP99Of,
+  hasNotRecovered,
+  type Impact,
+  isAffected,
+  outagesIn,
+  partialLossesOf,
+  partialOutageIn,
+} from "./impact.ts";
 
 /** Returns one entry per replication and operation. Results before 0.12.0 store none, and no availability. */
 export const serviceIn = (faults: FaultsResult | undefined): readonly ServiceResult[] =>
@@ -19,41 +30,60 @@ export function summariseService(periods: readonly FaultPeriodResult[]): Service
   return [...groups.values()].map((all): ServiceResult => {
     const affected = all.filter(({ impact }) => isAffected(impact));
     const unrecovered = all.find(({ impact }) => hasNotRecovered(impact));
-    const [slowest] = all
-      .map(({ impact }) => impact)
-      .filter(({ slow }) => slow)
-      .sort((a, b) => degradedP99Of(b)! - degradedP99Of(a)!);
-    const most = (of: (each: (typeof all)[number]) => number): number =>
-      all.reduce((longest, each) => Math.max(longest, of(each)), 0);
-    const outageNanos = most(({ impact }) => impact.outageNanos ?? 0);
-    const longest = affected.filter(({ impact }) => outageNanos > 0 && impact.outageNanos === outageNanos);
-    const { stopped, recovery, unserved } = unrecovered?.impact ?? {};
-    const state = stopped
-      ? "stopped"
-      : unserved?.goesOn
-        ? "failing"
-        : recovery?.kind === "notRecovered"
-          ? "reduced"
-          : "slow";
+    const own = all.map(({ impact }) => impact);
+    const most = (of: (impact: Impact) => number): number =>
+      own.reduce((longest, each) => Math.max(longest, of(each)), 0);
+    const [outages, partial, slowdown] = [outagesIn(own), partialOutageIn(own), slowdownIn(own)];
+    const losing = affected.filter(({ impact }) => impact.outageNanos || partialLossesOf(impact).length > 0);
     return {
       replication: all[0]!.replication,
-      operation: all[0]!.impact.operation,
+      operation: own[0]!.operation,
       faults: [
         ...new Set(
-          (unrecovered ? [unrecovered] : longest.length > 0 ? longest : affected).flatMap(
+          (unrecovered ? [unrecovered] : losing.length > 0 ? losing : affected).flatMap(
             ({ faults }) => faults,
           ),
         ),
       ],
-      outageNanos,
-      recoveryNanos: most(({ impact }) => (impact.recovery.kind === "untold" ? 0 : affectedNanos(impact))),
-      ...(unrecovered && { notRecovered: state }),
-      ...(slowest && {
-        slowdown: {
-          baselineP99Nanos: slowest.slow!.usualP99Nanos ?? baselineOf(slowest)?.p99Nanos ?? 0,
-          degradedP99Nanos: degradedP99Of(slowest)!,
-        },
-      }),
+      outageNanos: most(({ outageNanos = 0 }) => outageNanos),
+      ...(outages.count > 0 && { outages }),
+      ...(partial && { partial }),
+      recoveryNanos: most((impact) => (impact.recovery.kind === "untold" ? 0 : affectedNanos(impact))),
+      ...(unrecovered && { notRecovered: finalStateOf(unrecovered.impact) }),
+      ...(slowdown && { slowdown }),
     };
   });
+}
+
+function finalStateOf({
+  stopped,
+  unserved,
+  slow,
+  recovery,
+  losses,
+}: Impact): NonNullable<ServiceResult["notRecovered"]> {
+  if (stopped) return "stopped";
+  if (unserved?.goesOn) return "failing";
+  // Slower closed-loop clients also complete fewer operations.
+  const isOnlySlow = slow?.goesOn && losses?.at(-1)?.kind !== "reduced";
+  return recovery.kind === "notRecovered" && !isOnlySlow ? "reduced" : "slow";
+}
+
+/** Returns the worst increase in latency, with the number and total duration of all. */
+export function slowdownIn(impacts: readonly Impact[]): ServiceResult["slowdown"] {
+  const slowed = impacts.filter(({ slow }) => slow);
+  const [worst] = slowed.toSorted((a, b) => degradedP99Of(b)! - degradedP99Of(a)!);
+  if (worst === undefined) return undefined;
+  const { p50Nanos, p99Nanos, maxNanos, usualP50Nanos, usualP99Nanos } = worst.slow!;
+  return {
+    baselineP99Nanos: usualP99Nanos ?? baselineOf(worst)?.p99Nanos ?? 0,
+    degradedP99Nanos: p99Nanos,
+    ...(usualP50Nanos !== undefined && {
+      baselineP50Nanos: usualP50Nanos,
+      degradedP50Nanos: p50Nanos,
+      degradedMaxNanos: maxNanos,
+      count: slowed.length,
+      totalNanos: sum(slowed.map(({ slow }) => slow!.nanos)),
+    }),
+  };
 }

@@ -5,11 +5,30 @@ import type { Recorder } from "../../sim/metrics/recorder.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { sortedNanos } from "../../sim/structures/radix-sort.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
+import { activeWithin } from "../bottlenecks/demand.ts";
 import type { Latencies, Stretch } from "./impact.ts";
 
 export interface Interval {
   readonly fromNanos: Nanos;
   readonly untilNanos: Nanos;
+}
+
+export const lengthOf = ({ fromNanos, untilNanos }: Interval): Nanos => untilNanos - fromNanos;
+export const overlaps = (a: Interval, b: Interval): boolean =>
+  a.fromNanos < b.untilNanos && b.fromNanos < a.untilNanos;
+
+/** Returns the union of some intervals, in time order. */
+export const merged = (intervals: readonly Interval[]): Interval[] =>
+  activeWithin(intervals, -Infinity, Infinity);
+
+/** Returns the parts of an interval that lie outside others, which must be in time order. */
+export function without({ fromNanos, untilNanos }: Interval, others: readonly Interval[]): Interval[] {
+  return [...others, { fromNanos: untilNanos }]
+    .map((next, i) => ({
+      fromNanos: Math.max(fromNanos, others[i - 1]?.untilNanos ?? fromNanos),
+      untilNanos: Math.min(untilNanos, next.fromNanos),
+    }))
+    .filter((each) => lengthOf(each) > 0);
 }
 
 /** An operation that did not succeed. */
@@ -20,6 +39,14 @@ export interface Miss {
   /** For a pending operation, the end of the run. For a killed one, its start, because its caller is gone. */
   readonly endNanos: Nanos;
 }
+
+/** An operation with any outcome. A `censored` one was in flight when the run ended, and not yet overdue. */
+export interface Attempt extends Omit<Miss, "outcome"> {
+  readonly outcome: Miss["outcome"] | "ok" | "censored";
+}
+
+export const isMiss = ({ outcome }: Attempt): boolean => outcome !== "ok" && outcome !== "censored";
+export const latencyOf = ({ startNanos, endNanos }: Attempt): Nanos => endNanos - startNanos;
 
 /** All operations of one name in one run. Times count from the start of the warm-up. */
 export interface Timeline {
@@ -72,6 +99,50 @@ export function timelinesOf(
         .sort((a, b) => a.startNanos - b.startNanos),
     };
   });
+}
+
+/**
+ * Returns the operations in order of their start. A pending one is overdue once it has waited twice as long as
+ * the baseline's slowest and the last 100. If the baseline has no successes, the operation is an endless loop.
+ */
+export function attemptsOf(
+  { atNanos, latenciesNanos, misses }: Timeline,
+  baselineMaxNanos: Nanos,
+): Attempt[] {
+  const overdueNanos =
+    baselineMaxNanos === 0 ? Infinity : 2 * Math.max(baselineMaxNanos, ...latenciesNanos.slice(-100));
+  return [
+    ...atNanos.map(
+      (endNanos, i): Attempt => ({ outcome: "ok", startNanos: endNanos - latenciesNanos[i]!, endNanos }),
+    ),
+    ...misses.map(
+      (miss): Attempt =>
+        miss.outcome === "pending" && latencyOf(miss) <= overdueNanos
+          ? { ...miss, outcome: "censored" }
+          : miss,
+    ),
+  ].sort((a, b) => a.startNanos - b.startNanos);
+}
+
+/** Binary search: returns the index of the first operation that began at or after a time. */
+export function firstBegun(attempts: readonly Attempt[], nanos: Nanos): number {
+  let [low, high] = [0, attempts.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (attempts[middle]!.startNanos < nanos) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}
+
+export const begunWithin = (attempts: readonly Attempt[], { fromNanos, untilNanos }: Interval): Attempt[] =>
+  attempts.slice(firstBegun(attempts, fromNanos), firstBegun(attempts, untilNanos));
+
+export function latenciesOfSuccesses(
+  attempts: readonly Attempt[],
+): Latencies & { readonly completed: number } {
+  const latencies = attempts.filter(({ outcome }) => outcome === "ok").map(latencyOf);
+  return { ...latenciesOf(latencies), completed: latencies.length };
 }
 
 /** Returns the number of completions in [from, until). */
@@ -133,4 +204,14 @@ export function firstAtOrAfter(ascending: ArrayLike<number>, value: number): num
     else high = middle;
   }
   return low;
+}
+
+/** Returns the last of the ascending times that lies in [from, until]. */
+export function lastWithin(
+  ascending: readonly Nanos[],
+  fromNanos: Nanos,
+  untilNanos: Nanos,
+): Nanos | undefined {
+  const last = ascending[firstAtOrAfter(ascending, untilNanos + 1) - 1];
+  return last !== undefined && last >= fromNanos ? last : undefined;
 }

@@ -72,31 +72,45 @@ export function assess(runs: readonly RunHealth[]): Finding[] {
   ];
   const reason = runs.find(({ extrapolation }) => extrapolation !== undefined)?.extrapolation;
   const mains = runs.flatMap(({ main }) => main ?? []);
-  const states = ["slow", "reduced", "failing", "stopped"];
   const findings: (Finding | false | undefined)[] = [
     invariants.length > 0 && { kind: "violation", invariants },
-    serviceFinding(
-      "notRecovered",
-      service,
-      mains,
-      ({ notRecovered = "" }) => 1 + states.indexOf(notRecovered),
-    ),
-    serviceFinding("outage", service, mains, (each) =>
-      each.notRecovered === "stopped" ? 0 : each.outageNanos,
-    ),
+    serviceFinding("notRecovered", service, mains, finalBadnessOf),
+    serviceFinding("outage", service, mains, (each) => (isStillDown(each) ? 0 : lostNanosIn(each))),
     overloaded && { kind: "overload", ...overloaded },
     !overloaded && backlog && { kind: "backlog", ...backlog },
     failing.length > 0 && { kind: "failures", operations: failing },
-    serviceFinding("slowdown", service, mains, ({ slowdown }) =>
-      slowdown === undefined ? 0 : slowdown.degradedP99Nanos / Math.max(1, slowdown.baselineP99Nanos),
-    ),
+    serviceFinding("slowdown", service, mains, slowdownFactorOf),
     reason !== undefined && { kind: "extrapolation", reason },
   ];
   return findings.filter((each) => each !== false && each !== undefined);
 }
 
-/** An operation counts as equally affected if it reaches this fraction of the worst one's badness. */
-const ALIKE = { notRecovered: 1, outage: 0.5, slowdown: 0 } as const;
+/** Returns how long a total outage would have to last to lose as much demand as an operation's outages did. */
+export const lostNanosIn = ({ outageNanos, outages, partial }: ServiceResult): number =>
+  (outages?.totalNanos ?? outageNanos) + (partial === undefined ? 0 : partial.share * partial.totalNanos);
+
+/** Whether the finding "not recovered" already describes the operation's outages. */
+const isStillDown = ({ notRecovered = "slow" }: ServiceResult): boolean => notRecovered !== "slow";
+
+export const slowdownFactorOf = ({ slowdown }: ServiceResult): number =>
+  slowdown === undefined
+    ? 0
+    : Math.max(
+        slowdown.degradedP99Nanos / Math.max(1, slowdown.baselineP99Nanos),
+        (slowdown.degradedP50Nanos ?? 0) / (slowdown.baselineP50Nanos || 1),
+      );
+
+/** A lasting slowdown that has not doubled the median matters less than an outage, and ranks as a slowdown. */
+function finalBadnessOf({ notRecovered, slowdown }: ServiceResult): number {
+  const { baselineP50Nanos = 0, degradedP50Nanos = 0 } = slowdown ?? {};
+  if (notRecovered === undefined || (notRecovered === "slow" && degradedP50Nanos < 2 * baselineP50Nanos))
+    return 0;
+  return { slow: 1, reduced: 1, failing: 2, stopped: 3 }[notRecovered];
+}
+
+/** The main operation stands for the others if it reaches this fraction of the worst one's badness. */
+export const MAIN_LOSS_MIN = 0.25;
+const ALIKE = { notRecovered: 1, outage: MAIN_LOSS_MIN, slowdown: 0 } as const;
 
 function serviceFinding(
   kind: ServiceFinding["kind"],
@@ -106,7 +120,7 @@ function serviceFinding(
 ): ServiceFinding | undefined {
   const bad = service
     .filter((each) => badness(each) > 0)
-    .sort((a, b) => badness(b) - badness(a) || b.outageNanos - a.outageNanos);
+    .sort((a, b) => badness(b) - badness(a) || lostNanosIn(b) - lostNanosIn(a));
   if (bad.length === 0) return undefined;
   const alike = bad.filter((each) => badness(each) >= ALIKE[kind] * badness(bad[0]!));
   const [worst = bad[0]!] = mains.flatMap((name) => alike.filter((each) => each.operation === name));

@@ -6,7 +6,7 @@
 import type { OperationsExplanation } from "../../models/system/operations/explanation.ts";
 import type { ByPercentile, ByStoredPercentile, Percentile } from "../../scenarios/format/metrics.ts";
 import type { ScenarioSource } from "../../scenarios/format/scenario.ts";
-import type { Impact } from "../faults/impact.ts";
+import type { Impact, PartialOutage } from "../faults/impact.ts";
 
 /**
  * A mean over replications with its 95% confidence interval (Student's t). The bounds are null for a single
@@ -312,13 +312,20 @@ export interface OutageResult {
 export interface ServiceResult {
   readonly replication: number;
   readonly operation: string;
-  /** The faults that the operation did not recover from, or else of its longest outage, or else of any effect. */
+  /** The faults that the operation did not recover from, or else of its outages, or else of any effect. */
   readonly faults: readonly string[];
   /** The longest outage, or 0 if there was none. */
   readonly outageNanos: number;
+  /** All outages. Absent if there was none, and in results before 0.17.0. */
+  readonly outages?: { readonly count: number; readonly totalNanos: number };
+  /** The periods in which only a part of the demand was served. Absent if there was none, and before 0.17.0. */
+  readonly partial?: PartialOutage;
   /** The longest time from a fault's start until the operation was back to normal, or until the run ended. */
   readonly recoveryNanos: number;
-  /** The fraction of the time without an outage. Absent in results before 0.12.0. */
+  /**
+   * The served fraction of the demand, averaged over time. Absent if the operation never succeeds without faults,
+   * and in results before 0.12.0. Results before 0.17.0 count only total outages.
+   */
   readonly availability?: number;
   /**
    * The state at the end of the run if it was not normal: in an outage, with unsuccessful operations, with
@@ -328,7 +335,17 @@ export interface ServiceResult {
   /** Why the system did not recover, if it knows. */
   readonly reason?: string;
   /** The worst increase in latency. Absent if there was none. */
-  readonly slowdown?: { readonly baselineP99Nanos: number; readonly degradedP99Nanos: number };
+  readonly slowdown?: {
+    readonly baselineP99Nanos: number;
+    readonly degradedP99Nanos: number;
+    /** Absent in results before 0.17.0, like the fields below. */
+    readonly baselineP50Nanos?: number;
+    readonly degradedP50Nanos?: number;
+    readonly degradedMaxNanos?: number;
+    /** How many occurrences of faults raised the latency, and for how long in total. */
+    readonly count?: number;
+    readonly totalNanos?: number;
+  };
 }
 
 /** The effects of faults and reconfigurations. */

@@ -137,15 +137,17 @@ export const shownWarnings = ({ warnings }: Pick<VariantResult, "warnings">): st
   warnings.filter((warning) => !isFailureCount(warning));
 
 /** Formats a count of operations: `7 appends`, `1 readPrev operation`, `574 calls of writers`. */
-export function amountOf(count: number, operation: string): string {
+export const amountOf = (count: number, operation: string): string =>
+  `${readableCount(count)} ${nounOf(operation, count !== 1)}`;
+
+export function nounOf(operation: string, isPlural = true): string {
   const [kind = "", ...rest] = operation.split(" ");
-  const ending = count === 1 ? "" : "s";
-  const amount = readableCount(count);
+  const ending = isPlural ? "s" : "";
   const name = rest.join(" ");
-  if (name !== "")
-    return kind === "call" ? `${amount} call${ending} of ${name}` : `${amount} ${name} ${kind}${ending}`;
-  const isNoun = ["append", "trim", "request", "push", "pop"].includes(kind);
-  return `${amount} ${isNoun ? `${kind}${kind === "push" && count !== 1 ? "es" : ending}` : `${kind} operation${ending}`}`;
+  if (name !== "") return kind === "call" ? `call${ending} of ${name}` : `${name} ${kind}${ending}`;
+  if (kind === "push") return isPlural ? "pushes" : kind;
+  if (kind === "delivery") return isPlural ? "deliveries" : kind;
+  return ["append", "trim", "request", "pop"].includes(kind) ? kind + ending : `${kind} operation${ending}`;
 }
 
 function variance(values: readonly number[]): number {

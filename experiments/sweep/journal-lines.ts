@@ -102,7 +102,26 @@ const run = z.object({
         outageNanos: z.number(),
         recoveryNanos: z.number(),
         notRecovered: z.enum(["stopped", "failing", "reduced", "slow"]).exactOptional(),
-        slowdown: z.object({ baselineP99Nanos: z.number(), degradedP99Nanos: z.number() }).exactOptional(),
+        outages: z.object({ count, totalNanos: z.number() }).exactOptional(),
+        partial: z
+          .object({
+            kind: z.enum(["failed", "blocked", "reduced"]),
+            share: z.number(),
+            count,
+            totalNanos: z.number(),
+          })
+          .exactOptional(),
+        slowdown: z
+          .object({
+            baselineP99Nanos: z.number(),
+            degradedP99Nanos: z.number(),
+            baselineP50Nanos: z.number().exactOptional(),
+            degradedP50Nanos: z.number().exactOptional(),
+            degradedMaxNanos: z.number().exactOptional(),
+            count: count.exactOptional(),
+            totalNanos: z.number().exactOptional(),
+          })
+          .exactOptional(),
         availability: z.number().exactOptional(),
         reason: z.string().exactOptional(),
       }),

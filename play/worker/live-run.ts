@@ -3,7 +3,9 @@
 import { describeError } from "#describe-error";
 import type { ReplicationFaults } from "../../experiments/faults/results.ts";
 import { faultsResult } from "../../experiments/run/aggregate.ts";
+import { mainOperation } from "../../experiments/run/operation-order.ts";
 import { type StartedReplication, startReplication } from "../../experiments/run/replication.ts";
+import { runsApplication } from "../../experiments/run/system-queries.ts";
 import { allFaultSentences } from "../../reports/documents/faults/fault-summary.ts";
 import { formatCount } from "../../reports/render/format.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
@@ -204,7 +206,11 @@ export class LiveRun {
 
   private sentencesOf(faults: ReplicationFaults | undefined, run: "ended" | "running"): string[] {
     const result = faultsResult([{ faults }]);
-    return result === undefined ? [] : allFaultSentences(result, this.scenario.warmupNanos, run);
+    if (result === undefined) return [];
+    const { recorder } = this.replication.running.simulation;
+    const operations = recorder.results().map(({ name, count }) => ({ operation: name, count }));
+    const main = mainOperation({ operations }, runsApplication(this.scenario));
+    return allFaultSentences(result, this.scenario.warmupNanos, run, { main });
   }
 
   private statuses(): NodeStatus[] {

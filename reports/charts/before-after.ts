@@ -151,7 +151,7 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
   return {
     name: `before-after-${number}`,
     title: `Before, during and after ${fault}`,
-    description: `Throughput and latency of each operation during the fault (including its recovery) and afterwards. "Before" is the baseline: the same operation without the fault. ${counted}${isRepeated ? " Points are means over all occurrences, and lines span the minimum to the maximum." : ""} Ratios below 0.01 are drawn at 0.01. A latency is missing if no operation completed.`,
+    description: `Throughput and latency of each operation during the fault and afterwards. Latencies during the fault include its recovery, but the throughput excludes the catch-up. "Before" is the baseline: the same operation without the fault. ${counted}${isRepeated ? " Points are means over all occurrences, and lines span the minimum to the maximum." : ""} Ratios below 0.01 are drawn at 0.01. A latency is missing if no operation completed.`,
     columns: [
       { field: "operation", title: "operation" },
       { field: "measure", title: "measure" },

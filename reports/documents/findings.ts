@@ -1,15 +1,15 @@
 /** Presents the assessment of runs (experiments/run/health.ts). Every command starts with these sentences. */
 
-import type { Finding, ServiceFinding } from "../../experiments/run/health.ts";
-import type { BacklogResult, ServiceResult } from "../../experiments/run/result.ts";
 import {
-  formatAvailability,
-  formatBytes,
-  formatNanos,
-  formatPerSecond,
-  formatShare,
-} from "../render/format.ts";
+  type Finding,
+  lostNanosIn,
+  type ServiceFinding,
+  slowdownFactorOf,
+} from "../../experiments/run/health.ts";
+import type { BacklogResult, ServiceResult } from "../../experiments/run/result.ts";
+import { formatAvailability, formatBytes, formatPerSecond, formatShare } from "../render/format.ts";
 import type { Cell } from "../render/table-description.ts";
+import { outageClauses, slowdownClause } from "./faults/effect-text.ts";
 
 /** The findings of one variant or point. `where` is empty or a phrase such as ` in "small"`. */
 export interface Assessed {
@@ -32,9 +32,8 @@ export function findingSentences(all: readonly Assessed[], kinds: readonly Findi
   return kinds.flatMap((kind) => {
     const found = all
       .flatMap(({ findings, where }) =>
-        // An outage or a failure already implies that some operations were slow.
         findings
-          .filter((each, i) => each.kind === kind && (kind !== "slowdown" || i === 0))
+          .filter((each) => each.kind === kind && !isImplied(each, findings))
           .map((finding) => ({ finding, where })),
       )
       .sort((a, b) => badnessOf(b.finding) - badnessOf(a.finding));
@@ -53,11 +52,22 @@ export function findingSentences(all: readonly Assessed[], kinds: readonly Findi
   });
 }
 
+/** An overload or an outage implies a slowdown, unless that lasts much longer than a backlog takes to drain. */
+function isImplied(finding: Finding, findings: readonly Finding[]): boolean {
+  if (finding.kind !== "slowdown") return false;
+  if (findings.some(({ kind }) => kind === "notRecovered" || kind === "overload")) return true;
+  const { outageNanos, outages, partial, slowdown } = finding.worst;
+  const downNanos = (outages?.totalNanos ?? outageNanos) + (partial?.totalNanos ?? 0);
+  return (slowdown!.totalNanos ?? 0) < 3 * downNanos;
+}
+
 function badnessOf(finding: Finding): number {
   if (!("worst" in finding)) return 0;
-  const { outageNanos, slowdown, notRecovered } = finding.worst;
-  if (finding.kind === "slowdown") return slowdown!.degradedP99Nanos;
-  return notRecovered === "stopped" ? Number.MAX_SAFE_INTEGER / 2 + outageNanos : outageNanos;
+  const { worst } = finding;
+  if (finding.kind === "slowdown") return slowdownFactorOf(worst);
+  // A request that is lost costs more than one that waits.
+  const lostNanos = (worst.partial?.kind === "failed" ? 2 : 1) * lostNanosIn(worst);
+  return (worst.notRecovered === "stopped" ? Number.MAX_SAFE_INTEGER / 2 : 0) + lostNanos;
 }
 
 /** Failures have no sentence here, because failure-rates.ts breaks them down by cause. */
@@ -68,9 +78,9 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
     case "notRecovered":
       return notRecoveredSentence(finding, where);
     case "outage": {
-      const { operation, outageNanos } = finding.worst;
-      const length = `${finding.affected > 1 ? "up to " : ""}${formatNanos(outageNanos)}`;
-      return `${operation} was unavailable for ${length}${where}${causeOf(finding)}${availabilityOf(finding)}.`;
+      const [first, second] = outageClauses(finding.worst);
+      const worst = finding.affected > 1 ? first!.replace(" for ", " for up to ") : first;
+      return `${worst}${where}${causeOf(finding)}${availabilityOf(finding)}.${second === undefined ? "" : ` Also, ${second}.`}`;
     }
     case "overload":
       return `The system is overloaded${where}: it served ${formatPerSecond(finding.servedPerSecond)} of the ${formatPerSecond(finding.offeredPerSecond)} offered, so its latencies depend on the length of the run.`;
@@ -81,8 +91,10 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
     case "failures":
       return undefined;
     case "slowdown": {
-      const { operation, slowdown } = finding.worst;
-      return `${operation} was slower${where}${causeOf(finding)}: its p99 rose from ${formatNanos(slowdown!.baselineP99Nanos)} to ${formatNanos(slowdown!.degradedP99Nanos)}.`;
+      const { operation, slowdown, notRecovered } = finding.worst;
+      const { count = 1 } = slowdown!;
+      const state = notRecovered === "slow" ? STATES.slow : `was slower${count > 1 ? ` ${count} times` : ""}`;
+      return `${operation} ${state}${where}${causeOf(finding)}: ${slowdownClause(slowdown!)}.`;
     }
   }
 }
@@ -106,15 +118,21 @@ function backlogSentence(backlog: BacklogResult, where: string): string {
 }
 
 function notRecoveredSentence(finding: ServiceFinding, where: string): string {
-  const { operation, notRecovered, outageNanos, slowdown, reason } = finding.worst;
-  const detail =
-    notRecovered === "stopped"
-      ? `: it was unavailable for ${formatNanos(outageNanos)}, until the run ended${availabilityOf(finding)}`
-      : notRecovered === "failing"
-        ? ": operations were still failing when the run ended"
-        : notRecovered === "slow" && slowdown !== undefined
-          ? `: its p99 was ${formatNanos(slowdown.degradedP99Nanos)} instead of ${formatNanos(slowdown.baselineP99Nanos)}`
-          : "";
+  const { operation, notRecovered, slowdown, reason } = finding.worst;
+  const clauses = outageClauses(finding.worst).map((each) =>
+    each.replace(`${operation} `, (name, at) => (at === 0 ? "it " : name)),
+  );
+  const lost = clauses.length === 0 ? [] : [`${clauses.join(", and ")}${availabilityOf(finding)}`];
+  const details = {
+    stopped:
+      finding.worst.partial === undefined && (finding.worst.outages?.count ?? 1) === 1
+        ? [`${clauses[0]}, until the run ended${availabilityOf(finding)}`]
+        : lost,
+    failing: lost.length > 0 ? lost : ["operations were still failing when the run ended"],
+    reduced: lost,
+    slow: slowdown === undefined ? [] : [slowdownClause(slowdown)],
+  }[notRecovered!];
+  const detail = details.length === 0 ? "" : `: ${details[0]}`;
   const others = finding.others.length === 0 ? "" : ` Also not recovered: ${namesOf(finding.others)}.`;
   return `${operation} ${STATES[notRecovered!]}${where}${causeOf(finding)}${detail}.${reason === undefined ? "" : ` ${reason}`}${others}`;
 }
@@ -145,7 +163,11 @@ const CELLS: Readonly<Record<Finding["kind"], Cell>> = {
 
 /** Names the worst finding in a table. */
 export const healthCell = ([worst]: readonly Finding[]): Cell =>
-  worst === undefined ? "ok" : CELLS[worst.kind];
+  worst === undefined
+    ? "ok"
+    : worst.kind === "outage" && 2 * worst.worst.outageNanos < (worst.worst.partial?.totalNanos ?? 0)
+      ? { text: "partial outage", tone: "warning" }
+      : CELLS[worst.kind];
 
 /** Whether a table needs a column of `healthCell`, because its other columns do not show the worst finding. */
 export const hasServiceFinding = (findings: readonly Finding[]): boolean =>

@@ -4,7 +4,7 @@ import type { ScenarioResult, VariantResult } from "../../experiments/run/result
 import { shownWarnings } from "../../experiments/run/warnings.ts";
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
 import type { Chart } from "../charts/common/chart.ts";
-import { comparedCostsTable, costsTable } from "../documents/faults/fault-summary.ts";
+import { comparedCostsTable, costsTable, factsOf } from "../documents/faults/fault-summary.ts";
 import { faultTables } from "../documents/faults/faults.ts";
 import { callsTable } from "../documents/run/calls.ts";
 import { instancesTable, variantInstancesTable } from "../documents/run/instances.ts";
@@ -110,7 +110,7 @@ ${variantBody(result, variant, charted ? charts : undefined)}</details>`;
 function variantBody(result: ScenarioResult, variant: VariantResult, charts: Chart[] | undefined): string {
   const isOnly = result.variants.length === 1;
   return [
-    isOnly ? tableCard(costsTable(variant.faults)) : "",
+    isOnly ? tableCard(costsTable(variant.faults, factsOf(variant))) : "",
     tableCard(operationsTable(variant)),
     tableCard(callsTable([variant])),
     tableCard(instancesTable(variant, FUNCTIONS_LISTED_MAX)),

@@ -4,7 +4,7 @@ import pc from "picocolors";
 import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { shownWarnings } from "../../experiments/run/warnings.ts";
 import { showable } from "../../scenarios/format/characters.ts";
-import { comparedCostsTable, costsTable } from "../documents/faults/fault-summary.ts";
+import { comparedCostsTable, costsTable, factsOf } from "../documents/faults/fault-summary.ts";
 import { faultTables } from "../documents/faults/faults.ts";
 import { formatMeasured } from "../documents/measured.ts";
 import { callsTable } from "../documents/run/calls.ts";
@@ -64,7 +64,8 @@ export function renderTable(result: ScenarioResult, options: TableOptions): stri
   if (isExplained) return `${[...sections, hint].join("\n\n")}\n`;
   const show = (...tables: Table[]) => sections.push(...tables.map((table) => textTable(table, colours)));
   if (others.length > 0) show(capped(comparedCostsTable(result)), variantsTable(result, { brief: !details }));
-  else if (only !== undefined && !details) show(capped(costsTable(only.faults)), briefOperationsTable(only));
+  else if (only !== undefined && !details)
+    show(capped(costsTable(only.faults, factsOf(only))), briefOperationsTable(only));
   if (!details) show(capped(callsTable(result.variants)));
   if (others.length > 0) show(variantInstancesTable(result));
   else if (only !== undefined && !details) show(instancesTable(only, FUNCTIONS_SHOWN_MAX));
@@ -130,7 +131,7 @@ const capped = (table: Table): Table => firstRows(table, ROWS_SHOWN_MAX, "result
 
 /** The tables that `--details` shows for one variant. */
 const detailTables = (result: ScenarioResult, variant: VariantResult): Table[] => [
-  capped(costsTable(variant.faults)),
+  capped(costsTable(variant.faults, factsOf(variant))),
   ...narrowOperationsTables(variant),
   ...faultTables(variant.faults).map(capped),
   callsTable([variant]),

@@ -3,8 +3,10 @@
  * with one bar per occurrence, so that overlapping faults stay readable. Further lanes show outages and view changes.
  */
 
-import { affectedNanos } from "../../../experiments/faults/impact.ts";
+import { episodesOf } from "../../../experiments/faults/episodes.ts";
+import { affectedNanos, partialLossesOf, partialOutageIn } from "../../../experiments/faults/impact.ts";
 import type { FaultPeriodResult, VariantResult, ViewChangeResult } from "../../../experiments/run/result.ts";
+import { percentOf } from "../../documents/faults/effect-text.ts";
 import { faultGroups } from "../../documents/faults/faults.ts";
 import { textWidthPixels } from "../../render/font.ts";
 import { formatNanos, type Unit } from "../../render/format.ts";
@@ -59,8 +61,26 @@ export interface FaultsShown {
   readonly outageLanes?: readonly Lane[];
 }
 
-/** Returns a lane with an operation's longest outage in each fault, or none if it had no outage. */
-export function outageLanes(name: string, operation: string, { periods }: FaultsShown): Lane[] {
+/** Returns a lane with an operation's longest outage in each fault, and one with its partial outages, if any. */
+export function outageLanes(name: string, operation: string, shown: FaultsShown): Lane[] {
+  const impacts = episodesOf(shown.periods).flatMap(({ operations }) =>
+    operations.filter((each) => each.operation === operation),
+  );
+  const partial = partialOutageIn(impacts);
+  const total = totalOutageLanes(name, operation, shown);
+  if (partial === undefined) return total;
+  const bars = impacts.flatMap(partialLossesOf).map(({ fromNanos, untilNanos, share }) => ({
+    fromNanos,
+    untilNanos,
+    text: `${name}: ${percentOf(share)} not served for ${formatNanos(untilNanos - fromNanos)}`,
+  }));
+  return [
+    ...total,
+    { name: `${name}: ${percentOf(partial.share)} not served`, colour: FAILURE_COLOUR, bars },
+  ];
+}
+
+function totalOutageLanes(name: string, operation: string, { periods }: FaultsShown): Lane[] {
   const spans = periods
     .flatMap(({ operations }) => operations)
     .flatMap(({ operation: own, outageFromNanos: fromNanos, outageNanos = 0, stopped }) =>

@@ -11,18 +11,24 @@ import {
   hasNotRecovered,
   type Impact,
   isAffected,
+  lostNanosOf,
+  outagesIn,
+  partialOutageIn,
   type Unserved,
 } from "../../../experiments/faults/impact.ts";
+import { slowdownIn } from "../../../experiments/faults/service.ts";
+import { MAIN_LOSS_MIN } from "../../../experiments/run/health.ts";
+import type { ServiceResult } from "../../../experiments/run/result.ts";
 import { mean, sum } from "../../../sim/metrics/sum.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
+import type { Unavailability } from "./effect-text.ts";
 
 /** A fault's impact on one affected operation. Durations are those of the worst occurrence. */
-export interface Cost {
-  readonly operation: string;
+export interface Cost extends Unavailability {
   /** The throughput without the fault. */
   readonly baselinePerSecond: number;
-  /** The longest outage, or 0 if there was none. */
-  readonly outageNanos: number;
+  /** The duration of a total outage that would lose as much demand, for ranking. */
+  readonly lostNanos: number;
   /**
    * The time until the operation was back to normal. "never" means that it had not recovered by the end of
    * the run. "unknown" means that the run ended while a temporary fault was still having its usual effect.
@@ -33,8 +39,7 @@ export interface Cost {
   /** The p99 without the fault, and while the operation was affected. */
   readonly baselineP99Nanos: number | null;
   readonly degradedP99Nanos: number | null;
-  /** Whether latencies rose. */
-  readonly wasSlow: boolean;
+  readonly slowdown: ServiceResult["slowdown"];
   /** Totals over all occurrences. */
   readonly unserved: Required<Pick<Unserved, "failed" | "unknown" | "unanswered" | "killed" | "usual">>;
 }
@@ -58,23 +63,31 @@ export const unservedCount = ({ unserved }: Cost): number =>
 export const baselineP99Of = (impacts: readonly Impact[]): number | null =>
   medianOf(impacts.map((each) => each.slow?.usualP99Nanos ?? baselineOf(each)?.p99Nanos));
 
-/** Returns the operations that a fault affected, worst first. */
-export function costsOf(episodes: readonly Episode[]): Cost[] {
+/** Returns the operations that a fault affected. The main one or else the worst one comes first. */
+export function costsOf(episodes: readonly Episode[], main?: string): Cost[] {
   const all = episodes.flatMap(({ operations }) => operations);
   const byOperation = groupBy(comparableOf(episodes).filter(isAffected), ({ operation }) => operation);
   const costs = [...byOperation].map(([operation, impacts]): Cost => {
     const totalOf = (what: keyof Cost["unserved"]): number =>
       sum(impacts.map(({ unserved }) => unserved?.[what] ?? 0));
     const degraded = impacts.flatMap((each) => degradedP99Of(each) ?? []);
+    // Counts and totals describe one replication: the one that lost most.
+    const [worst] = [...groupBy(episodes, ({ periods }) => periods[0]!.replication).values()]
+      .map((own) => comparableOf(own).filter((each) => each.operation === operation))
+      .sort((a, b) => lostNanosIn(b) - lostNanosIn(a));
+    const partial = partialOutageIn(worst!);
     return {
       operation,
+      outages: outagesIn(worst!),
+      ...(partial && { partial }),
+      lostNanos: lostNanosIn(worst!),
       baselinePerSecond: meanOf(impacts.map((each) => baselineOf(each)?.throughputPerSecond)) ?? 0,
       outageNanos: Math.max(...impacts.map(({ outageNanos = 0 }) => outageNanos)),
       recoveredNanos: recoveredNanosOf(impacts),
       affectedNanos: Math.max(...impacts.map(affectedNanos)),
       baselineP99Nanos: baselineP99Of(all.filter((each) => each.operation === operation)),
       degradedP99Nanos: degraded.length === 0 ? null : Math.max(...degraded),
-      wasSlow: impacts.some(({ slow }) => slow),
+      slowdown: slowdownIn(impacts),
       unserved: {
         failed: totalOf("failed"),
         unknown: totalOf("unknown"),
@@ -84,8 +97,19 @@ export function costsOf(episodes: readonly Episode[]): Cost[] {
       },
     };
   });
-  return worstFirst(costs);
+  const sorted = worstFirst(costs);
+  const first = sorted.filter(
+    (each) =>
+      each.operation === main &&
+      each.lostNanos >= MAIN_LOSS_MIN * Math.max(...costs.map(({ lostNanos }) => lostNanos)),
+  );
+  return [...new Set([...first, ...sorted])];
 }
+
+const lostNanosIn = (impacts: readonly Impact[]): number =>
+  sum(
+    impacts.map(({ losses, outageNanos = 0 }) => (losses === undefined ? outageNanos : lostNanosOf(losses))),
+  );
 
 /** An operation counts as equally affected if it was affected for this fraction of the worst one's time. */
 const ALIKE_SHARE = 0.9;
@@ -100,7 +124,7 @@ const RARER_BY = 2;
  * to have a longer outage only because its completions are further apart.
  */
 function worstFirst(costs: readonly Cost[]): Cost[] {
-  const badness = (cost: Cost): number => cost.outageNanos + cost.affectedNanos;
+  const badness = (cost: Cost): number => cost.lostNanos + cost.affectedNanos;
   const sorted = costs.toSorted((a, b) => badness(b) - badness(a));
   const [worst] = sorted;
   if (worst === undefined) return sorted;
@@ -113,17 +137,20 @@ function worstFirst(costs: readonly Cost[]): Cost[] {
 }
 
 /**
- * Splits the operations without a visible impact into those known to be unaffected and those that
- * no client requested after the fault.
+ * Splits the operations without a visible impact into those known to be unaffected, those whose samples do not
+ * exclude an effect, and those that no client requested after the fault.
  */
-export function unaffectedOf(episodes: readonly Episode[]): { spared: string[]; inconclusive: string[] } {
-  const spared: string[] = [];
-  const inconclusive: string[] = [];
+export function unaffectedOf(
+  episodes: readonly Episode[],
+): Record<"spared" | "unclear" | "inconclusive", string[]> {
+  const found = { spared: [] as string[], unclear: [] as string[], inconclusive: [] as string[] };
   for (const [operation, impacts] of groupBy(comparableOf(episodes), (each) => each.operation)) {
     if (impacts.some(isAffected)) continue;
-    (impacts.some(({ recovery }) => recovery.kind === "recovered") ? spared : inconclusive).push(operation);
+    const seen = impacts.filter(({ recovery }) => recovery.kind === "recovered");
+    const isUnclear = seen.some(({ unchanged }) => unchanged === false);
+    found[seen.length === 0 ? "inconclusive" : isUnclear ? "unclear" : "spared"].push(operation);
   }
-  return { spared, inconclusive };
+  return found;
 }
 
 type Values = readonly (number | null | undefined)[];

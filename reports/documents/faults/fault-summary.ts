@@ -1,10 +1,13 @@
 /** The impact of faults on clients, as sentences and as tables. */
 
 import type { Episode } from "../../../experiments/faults/episodes.ts";
+import { CHANGE_MIN, type Impact, TAIL_CHANGE_MIN } from "../../../experiments/faults/impact.ts";
+import { mainOperation } from "../../../experiments/run/operation-order.ts";
 import type { FaultsResult, ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
-import { formatCount, formatDuration, formatNanos } from "../../render/format.ts";
+import { formatCount, formatDuration, formatNanos, formatPerSecond } from "../../render/format.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
+import { outageClauses, percentOf, slowdownClause } from "./effect-text.ts";
 import { type Cost, comparableOf, costsOf, meanOf, unaffectedOf, unservedCount } from "./fault-impact.ts";
 import {
   CHANGE_PHASES,
@@ -94,23 +97,33 @@ const OPEN_ENDS = {
 
 type OpenEnds = (typeof OPEN_ENDS)[keyof typeof OPEN_ENDS];
 
+/** What else is known about a run. A run in progress does not know its backlog. */
+export type RunFacts = Pick<VariantResult, "backlog"> & { readonly main: string | undefined };
+
+export const factsOf = (variant: VariantResult): RunFacts => ({ ...variant, main: mainOperation(variant) });
+
 /** Describes the impact of each fault: the operations affected, how badly, and for how long. */
 export function allFaultSentences(
   faults: FaultsResult,
   warmupNanos: number,
   run: keyof typeof OPEN_ENDS,
+  facts: RunFacts,
 ): string[] {
   const open = OPEN_ENDS[run];
   return episodeGroups(faults.periods).map(({ fault, episodes }) => {
     const change = changesText(changesAfter(faults, episodes), fault, open);
-    return `${fault} (${whenOf(episodes, open)}): ${impactText(episodes, warmupNanos, open)}${overlapOf(episodes)}${change}`;
+    return `${fault} (${whenOf(episodes, open)}): ${impactText(episodes, warmupNanos, open, facts)}${overlapOf(episodes)}${change}`;
   });
 }
 
 /** Describes the impact of the first few faults of a run that has ended. */
-export function faultSentences(faults: FaultsResult | undefined, warmupNanos: number): string[] {
+export function faultSentences(
+  faults: FaultsResult | undefined,
+  warmupNanos: number,
+  facts: RunFacts = { main: undefined },
+): string[] {
   if (faults === undefined) return [];
-  const all = allFaultSentences(faults, warmupNanos, "ended");
+  const all = allFaultSentences(faults, warmupNanos, "ended", facts);
   const sentences = all.slice(0, SENTENCES_MAX);
   const more = all.length - sentences.length;
   return more === 0
@@ -139,7 +152,12 @@ function overlapOf(episodes: readonly Episode[]): string {
   return episodes.some(({ periods }) => periods.length > 1) ? " Overlapping occurrences count as one." : "";
 }
 
-function impactText(episodes: readonly Episode[], warmupNanos: number, open: OpenEnds): string {
+function impactText(
+  episodes: readonly Episode[],
+  warmupNanos: number,
+  open: OpenEnds,
+  facts: RunFacts,
+): string {
   const withOtherLoad = episodes.filter(({ operations }) =>
     operations.some(({ loadChanged }) => loadChanged),
   );
@@ -153,9 +171,9 @@ function impactText(episodes: readonly Episode[], warmupNanos: number, open: Ope
   }
   const rest =
     withOtherLoad.length === 0 ? "" : " The impact is unknown where the load changed at the same time.";
-  const costs = costsOf(episodes);
+  const costs = costsOf(episodes, facts.main);
   const [worst] = costs;
-  if (worst === undefined) return `${nothingSeenText(episodes)}${rest}`;
+  if (worst === undefined) return `${nothingSeenText(episodes, facts)}${rest}`;
   const [failing] = costs.toSorted((a, b) => unservedCount(b) - unservedCount(a));
   const also =
     unservedCount(worst) === 0 && unservedCount(failing!) > 0
@@ -166,38 +184,73 @@ function impactText(episodes: readonly Episode[], warmupNanos: number, open: Ope
   return `${costText(worst, episodes, open)}${also}${others}${rest}`;
 }
 
-function nothingSeenText(episodes: readonly Episode[]): string {
-  const { spared, inconclusive } = unaffectedOf(episodes);
-  if (spared.length === 0) return "impact unknown, because no operation was requested during or after it.";
-  if (inconclusive.length > 0)
-    return `no effect on ${spared.join(", ")}. The effect on ${inconclusive.join(", ")} is unknown.`;
-  return spared.length === 1 ? `no effect on ${spared[0]}.` : "no effect on any operation.";
+function nothingSeenText(episodes: readonly Episode[], { main, backlog }: RunFacts): string {
+  const { spared, unclear, inconclusive } = unaffectedOf(episodes);
+  if (spared.length + unclear.length === 0)
+    return "impact unknown, because no operation was requested during or after it.";
+  if (backlog !== undefined) return "clients have noticed nothing yet, but a backlog is still growing.";
+  const unknown = inconclusive.length === 0 ? "" : ` The effect on ${inconclusive.join(", ")} is unknown.`;
+  const impacts = comparableOf(episodes);
+  if (unclear.length > 0) {
+    const operation = unclear.find((each) => each === main) ?? unclear[0]!;
+    const own = impacts.filter((each) => each.operation === operation);
+    return `no clear effect, but too few samples to exclude one.${figuresText(operation, own)}${unknown}`;
+  }
+  const which = inconclusive.length > 0 || spared.length === 1 ? spared.join(", ") : "any operation";
+  // Results before 0.17.0 did not test this.
+  const size = impacts.some(({ unchanged }) => unchanged)
+    ? ` (throughput and median within ${percentOf(CHANGE_MIN)}, p99 within ${percentOf(TAIL_CHANGE_MIN)})`
+    : "";
+  return `no effect on ${which}${size}.${unknown}`;
+}
+
+/** Compares an operation during a fault with its baseline, as means over the fault's occurrences. */
+function figuresText(operation: string, impacts: readonly Impact[]): string {
+  const parts = (
+    [
+      ["median", "p50Nanos", formatNanos],
+      ["p99", "p99Nanos", formatNanos],
+      ["throughput", "throughputPerSecond", formatPerSecond],
+    ] as const
+  ).flatMap(([name, field, format]) => {
+    const [own, usual] = (["during", "baseline"] as const).map((period) =>
+      meanOf(impacts.map((each) => (each[period]?.completed ? each[period][field] : null))),
+    );
+    return own && usual ? `a ${name} of ${format(own)} instead of ${format(usual)}` : [];
+  });
+  return parts.length === 0 ? "" : ` During the fault, ${operation} had ${listed(parts)}.`;
 }
 
 function costText(cost: Cost, episodes: readonly Episode[], open: OpenEnds): string {
   const {
     operation,
-    outageNanos,
     recoveredNanos,
+    slowdown,
     baselineP99Nanos: usualNanos,
     degradedP99Nanos: slowNanos,
   } = cost;
+  const [isOwn, clauses] = [(clause: string) => clause.startsWith(`${operation} `), outageClauses(cost)];
   const parts = [
-    ...(outageNanos > 0 ? [`was unavailable for ${formatNanos(outageNanos)}`] : []),
+    ...clauses.filter(isOwn).map((clause) => clause.slice(operation.length + 1)),
     ...unservedParts(cost, episodes),
   ];
+  const isOnlySlow = slowdown !== undefined && clauses.length === 0;
+  if (isOnlySlow && parts.length === 0) parts.push("was slower");
   if (recoveredNanos === "never") parts.push(open.outage);
   else if (recoveredNanos !== "unknown" && recoveredNanos > 0)
     parts.push(`recovered after ${formatNanos(recoveredNanos)}`);
   if (parts.length === 0) parts.push("was slower");
   // The p99 of a few hundred operations varies by 10% through noise alone.
-  const factor = cost.wasSlow ? 1.1 : 1.5;
-  const isSlower = usualNanos !== null && slowNanos !== null && slowNanos > factor * usualNanos;
-  const tail = isSlower
-    ? `, with a p99 of ${formatNanos(slowNanos)} instead of ${formatNanos(usualNanos)}`
-    : "";
-  const inconclusive = recoveredNanos === "unknown" ? ` ${open.recovery}` : "";
-  return `${operation} ${listed(parts)}${tail}.${inconclusive}`;
+  const isSlower =
+    usualNanos !== null && slowNanos !== null && slowNanos > (slowdown ? 1.1 : 1.5) * usualNanos;
+  const tail = isOnlySlow
+    ? `: ${slowdownClause(slowdown)}`
+    : isSlower
+      ? `, with a p99 of ${formatNanos(slowNanos)} instead of ${formatNanos(usualNanos)}`
+      : "";
+  const sentences = [...clauses.filter((clause) => !isOwn(clause)), `${operation} ${listed(parts)}${tail}`];
+  if (isOwn(clauses[0] ?? "")) sentences.reverse();
+  return `${sentences.join(". ")}.${recoveredNanos === "unknown" ? ` ${open.recovery}` : ""}`;
 }
 
 function unservedParts({ unserved }: Cost, episodes: readonly Episode[]): string[] {
@@ -221,29 +274,48 @@ const listed = (parts: readonly string[]): string =>
   parts.length < 2 ? parts.join("") : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}`;
 
 /** Returns the "affected" cell for a fault that had no visible effect on any operation. */
-function unaffectedCell(episodes: readonly Episode[]): string {
-  const { spared, inconclusive } = unaffectedOf(episodes);
-  if (spared.length === 0) return "unknown";
-  return inconclusive.length === 0 ? "none" : "none seen";
+function unaffectedCell(episodes: readonly Episode[], { backlog }: RunFacts): string {
+  const { spared, unclear, inconclusive } = unaffectedOf(episodes);
+  if (spared.length + unclear.length === 0) return "unknown";
+  if (backlog !== undefined) return "none yet";
+  return unclear.length > 0 ? "unclear" : inconclusive.length === 0 ? "none" : "none seen";
 }
+
+const partialCell = (cost: Cost | undefined): string =>
+  cost?.partial === undefined
+    ? NONE
+    : `${percentOf(cost.partial.share)} for ${formatNanos(cost.partial.totalNanos / cost.partial.count)}`;
+
+/** Returns the medians of a slowdown without an outage, whose own waits they would only repeat. */
+const mediansOf = (cost: Cost | undefined): string | undefined => {
+  const { baselineP50Nanos, degradedP50Nanos } = cost?.slowdown ?? {};
+  return baselineP50Nanos === undefined || cost!.outageNanos > 0 || cost!.partial !== undefined
+    ? undefined
+    : `${formatNanos(baselineP50Nanos)} to ${formatNanos(degradedP50Nanos!)}`;
+};
 
 const unservedCell = (cost: Cost): string =>
   unservedCount(cost) === 0 ? NONE : formatCount(unservedCount(cost));
 
 /** One row for each fault and affected operation. Empty if the impact of no fault is known. */
-export function costsTable(faults: FaultsResult | undefined): Table {
+export function costsTable(faults: FaultsResult | undefined, facts: RunFacts = { main: undefined }): Table {
   const groups = episodeGroups(faults?.periods ?? []);
   const isKnown = groups.some(({ episodes }) => comparableOf(episodes).length > 0);
   const rows = (isKnown ? groups : []).flatMap((group) => {
-    const costs = costsOf(group.episodes);
+    const costs = costsOf(group.episodes, facts.main);
     return (costs.length === 0 ? [undefined] : costs).map((cost) => ({ ...group, cost }));
   });
   return tableOf("Impact of each fault", rows, [
     textColumn("fault", ({ fault }) => fault, { ...FAULT_NAME, groups: true }),
-    textColumn("affected", ({ cost, episodes }) => cost?.operation ?? unaffectedCell(episodes), FAULT_NAME),
+    textColumn(
+      "affected",
+      ({ cost, episodes }) => cost?.operation ?? unaffectedCell(episodes, facts),
+      FAULT_NAME,
+    ),
     rows.some(({ cost }) => cost !== undefined && unservedCount(cost) > 0) &&
       numberColumn("not served", ({ cost }) => (cost === undefined ? NONE : unservedCell(cost))),
     numberColumn("outage", ({ cost }) => shown(cost?.outageNanos)),
+    rows.some(({ cost }) => cost?.partial) && numberColumn("partial outage", ({ cost }) => partialCell(cost)),
     numberColumn("recovery time", ({ cost }) => (cost === undefined ? NONE : recovered(cost))),
     numberColumn("baseline p99", ({ cost }) => shown(cost?.baselineP99Nanos)),
     numberColumn("degraded p99", ({ cost }) => shown(cost?.degradedP99Nanos)),
@@ -276,12 +348,14 @@ export function untouchedFaults(variants: readonly VariantResult[]): string[] {
  * change of a fault adds a row.
  */
 export function comparedCostsTable({ variants }: ScenarioResult): Table {
-  const rows = variants.flatMap(({ variant, faults }) =>
-    episodeGroups(faults?.periods ?? []).flatMap(({ fault, episodes }) => {
+  const rows = variants.flatMap((result) =>
+    episodeGroups(result.faults?.periods ?? []).flatMap(({ fault, episodes }) => {
+      const [{ variant, faults }, facts] = [result, factsOf(result)];
       const [first, ...further] = changesAfter(faults!, episodes);
-      const costs = costsOf(episodes);
+      const costs = costsOf(episodes, facts.main);
       // One request type would understate the losses, and would not be comparable between variants.
       const worst =
+        costs.slice(0, 1).find(({ operation }) => operation === facts.main) ??
         costs.find((each) => each.operation === "request" && unservedCount(each) > 0) ??
         costs.find(
           (each) =>
@@ -294,6 +368,7 @@ export function comparedCostsTable({ variants }: ScenarioResult): Table {
         variant,
         fault,
         episodes,
+        facts,
         worst,
         change,
         number: i + 1,
@@ -317,7 +392,7 @@ export function comparedCostsTable({ variants }: ScenarioResult): Table {
       ),
     textColumn(
       "most affected",
-      once(({ worst, episodes }) => worst?.operation ?? unaffectedCell(episodes)),
+      once(({ worst, episodes, facts }) => worst?.operation ?? unaffectedCell(episodes, facts)),
       FAULT_NAME,
     ),
     rows.some(({ worst }) => worst !== undefined && unservedCount(worst) > 0) &&
@@ -329,6 +404,16 @@ export function comparedCostsTable({ variants }: ScenarioResult): Table {
       "outage",
       once(({ worst }) => shown(worst?.outageNanos)),
     ),
+    rows.some(({ worst }) => worst?.partial) &&
+      numberColumn(
+        "partial outage",
+        once(({ worst }) => partialCell(worst)),
+      ),
+    rows.some(({ worst }) => mediansOf(worst)) &&
+      numberColumn(
+        "median",
+        once(({ worst }) => mediansOf(worst) ?? NONE),
+      ),
     rows.some(({ number }) => number > 1) &&
       numberColumn("change", ({ change, number }) => (change === undefined ? NONE : String(number))),
     ...CHANGE_PHASES.map(

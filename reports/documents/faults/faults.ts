@@ -12,6 +12,7 @@ import type { FaultPeriodResult, FaultsResult, ViewChangeResult } from "../../..
 import { type Estimate, estimate, sectioningInterval } from "../../../sim/metrics/statistics.ts";
 import { mean } from "../../../sim/metrics/sum.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
+import { SECOND } from "../../../sim/units.ts";
 import {
   estimateNanos,
   formatDuration,
@@ -129,6 +130,11 @@ export function impactTable({ periods }: FaultsResult): Table {
     textColumn("operation", ({ operation }) => operation, FAULT_NAME),
     numberColumn("usual", ({ impacts }) => rateOf(impacts, "before")),
     numberColumn("during", ({ impacts }) => rateOf(impacts, "during")),
+    rows.some(({ impacts }) => impacts.some(({ catchUp }) => catchUp)) &&
+      numberColumn("catch-up", ({ impacts }) => {
+        const rate = meanOf(impacts.map(({ catchUp }) => catchUp?.throughputPerSecond));
+        return rate === null ? NONE : formatPerSecond(rate);
+      }),
     numberColumn("after", ({ impacts }) => rateOf(impacts, "after")),
     numberColumn("usual p99", ({ impacts }) => nanosCell(baselineP99Of(impacts))),
     numberColumn("during", ({ impacts }) => tailOf(impacts, "during")),
@@ -143,7 +149,11 @@ export type PeriodName = (typeof PERIOD_NAMES)[number];
 export const latenciesIn = (impact: Impact, periodName: PeriodName): Latencies | null =>
   periodName === "before" ? baselineOf(impact) : (impact.latencies ?? impact)[periodName];
 
+/** The throughput during a fault excludes the catch-up, whose burst would hide the loss. */
 export function throughputIn(impact: Impact, periodName: PeriodName): number | null {
+  const { during, catchUp } = impact;
+  if (periodName === "during" && catchUp !== undefined && catchUp.fromNanos > during.fromNanos)
+    return ((during.completed - catchUp.completed) * SECOND) / (catchUp.fromNanos - during.fromNanos);
   const period = periodName === "before" ? baselineOf(impact) : impact[periodName];
   return period === null || period.untilNanos === period.fromNanos ? null : period.throughputPerSecond;
 }

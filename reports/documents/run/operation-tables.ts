@@ -43,12 +43,14 @@ const failureRate = (variant: VariantResult): OperationColumn | false =>
   failuresOf(variant).length > 0 &&
   numberColumn("failures", ({ operation }) => failuresCell(combinedFailures([variant], operation)));
 
-function availabilityCell({ faults }: VariantResult, operation: string): string {
-  const fraction = faults === undefined ? 1 : measureFaults(faults, "availability", operation);
+function availabilityCell({ faults, failures }: VariantResult, operation: string): string {
+  // Availability is relative to the run without faults, so 100% would hide that run's own failures.
+  const isHealthy = !failures?.some((each) => each.operation === operation);
+  const fraction = faults === undefined && isHealthy ? 1 : measureFaults(faults, "availability", operation);
   return fraction === null ? "–" : formatAvailability(fraction);
 }
 
-/** Returns the column of availabilities, or false if no operation had an outage. */
+/** Returns the column of availabilities, or false if all demand was served. */
 const availability = (variant: VariantResult): OperationColumn | false =>
   serviceIn(variant.faults).some((each) => (each.availability ?? 1) < 1) &&
   numberColumn("availability", ({ operation }) => availabilityCell(variant, operation));
@@ -188,7 +190,9 @@ export function variantsTable(result: ScenarioResult, { brief }: { readonly brie
             : failuresOf(variant)[0];
           return operation === undefined && failures === undefined ? "–" : failuresCell(failures);
         }),
-      result.variants.some(({ faults }) => serviceIn(faults).some(({ outageNanos }) => outageNanos > 0)) &&
+      result.variants.some(({ faults }) =>
+        serviceIn(faults).some(({ availability = 1, outageNanos }) => availability < 1 || outageNanos > 0),
+      ) &&
         numberColumn("availability", ({ variant, operation }: Row) =>
           operation === undefined ? "" : availabilityCell(variant, operation.operation),
         ),

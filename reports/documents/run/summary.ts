@@ -8,7 +8,7 @@ import { unfiredFaultIn } from "../../../experiments/faults/warnings.ts";
 import { assess, healthOf } from "../../../experiments/run/health.ts";
 import type { ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
 import { expectationCaveats, failureSentences, failuresOf, MISSING_SHARE_MAX } from "../failure-rates.ts";
-import { faultSentences, untouchedFaults } from "../faults/fault-summary.ts";
+import { factsOf, faultSentences, untouchedFaults } from "../faults/fault-summary.ts";
 import { findingSentences } from "../findings.ts";
 import { retrySentences } from "./calls.ts";
 import { failureText } from "./failure-text.ts";
@@ -72,7 +72,7 @@ export function summaryOf(result: ScenarioResult): RunSummary {
     only === undefined
       ? []
       : others.length === 0
-        ? [...faultSentences(only.faults, result.warmupNanos), only.bottleneck]
+        ? [...faultSentences(only.faults, result.warmupNanos, factsOf(only)), only.bottleneck]
         : shortfalls(result);
   found.unshift(...coldStartSentences(result));
   found.push(...throttlingSentences(result), ...accuracyCaveat(result));

@@ -1,0 +1,77 @@
+/** Distinguishes blocked operations, which wait for the same release, from slow ones, which keep completing. */
+
+import type { Nanos } from "../../sim/units.ts";
+import type { Observation } from "./observation.ts";
+import type { Silence } from "./silences.ts";
+import { type Attempt, begunWithin, type Interval, lastWithin, latencyOf, overlaps } from "./timeline.ts";
+
+/** A wait recurs if another one reaches this fraction of it. Timeouts repeat exactly, but service times scatter. */
+const RECURRING = { blocking: 0.9, slowing: 0.25 } as const;
+/** Operations are blocked if fewer than this fraction of them complete while the others wait. */
+const TURNOVER_MAX = 0.1;
+
+/** Returns the period of each fault's longest wait, if the operations in it were blocked. */
+export function blockedPeriods(seen: Observation): Interval[] {
+  const { attempts, faults } = seen;
+  return faults.flatMap((fault, i) => {
+    const untilNanos = faults[i + 1]?.fromNanos ?? seen.untilNanos;
+    const longest = begunWithin(attempts, { fromNanos: i === 0 ? -Infinity : fault.fromNanos, untilNanos })
+      .filter(({ outcome }) => outcome === "ok")
+      .reduce<Attempt | undefined>(
+        (most, each) => (most && latencyOf(most) >= latencyOf(each) ? most : each),
+        undefined,
+      );
+    if (
+      longest === undefined ||
+      latencyOf(longest) <= 2 * seen.baseline.normalAt(longest.startNanos).p99Nanos
+    )
+      return [];
+    const waitNanos = latencyOf(longest);
+    const at = (fraction: number): Nanos => longest.startNanos + fraction * waitNanos;
+    const late = begunWithin(attempts, { fromNanos: at(-2), untilNanos: at(0.75) }).filter(
+      (each) =>
+        each.outcome === "ok" &&
+        latencyOf(each) > Math.max(waitNanos / 4, 2 * seen.baseline.normalAt(each.startNanos).p99Nanos),
+    );
+    const waiting = late.filter(({ endNanos }) => endNanos >= at(0.75));
+    const completing = late.filter(({ endNanos }) => at(0.25) < endNanos && endNanos < at(0.75));
+    const [first] = waiting;
+    if (first === undefined || completing.length > TURNOVER_MAX * waiting.length) return [];
+    const releasedNanos = waiting.reduce((least, { endNanos }) => Math.min(least, endNanos), Infinity);
+    if (recurs({ fromNanos: first.startNanos, untilNanos: longest.endNanos }, waitNanos, seen)) return [];
+    // The first blocked operation arrives about one of their gaps after the fault.
+    const isAtOnset = first.startNanos - fault.fromNanos < waitNanos / (TURNOVER_MAX * waiting.length + 1);
+    const fromNanos = Math.max(seen.fromNanos, isAtOnset ? fault.fromNanos : first.startNanos);
+    return fromNanos < releasedNanos ? [{ fromNanos, untilNanos: releasedNanos }] : [];
+  });
+}
+
+/** Whether a silence is one of the long waits of a slowdown, such as the gap that a sudden delay leaves. */
+export function isSlowdown(silence: Silence, seen: Observation): boolean {
+  if (lastWithin(seen.events.viewChangesNanos, silence.fromNanos, silence.untilNanos) !== undefined)
+    return false;
+  const onlySlows = causesOf(silence, seen).every((each) => each.onlySlows);
+  if (onlySlows && !silence.isBusy && !silence.isOpen) return true;
+  return (onlySlows || !silence.isBusy) && recurs(silence, silence.waitedNanos, seen);
+}
+
+/** Whether operations waited about as long at another time of the same fault. */
+function recurs(wait: Interval, waitNanos: Nanos, seen: Observation): boolean {
+  const causes = causesOf(wait, seen);
+  const { fromNanos, untilNanos } = causes.at(-1)!;
+  const leastNanos =
+    RECURRING[causes.every(({ onlySlows }) => onlySlows) ? "slowing" : "blocking"] * waitNanos;
+  return begunWithin(seen.attempts, { fromNanos, untilNanos: untilNanos ?? Infinity }).some(
+    (each) =>
+      each.outcome === "ok" &&
+      latencyOf(each) >= leastNanos &&
+      !overlaps(wait, { fromNanos: each.startNanos, untilNanos: each.endNanos }),
+  );
+}
+
+/** Returns the faults that were active during a wait, or else the last one before it. */
+function causesOf(wait: Interval, { faults }: Observation): Observation["faults"] {
+  const begun = faults.filter(({ fromNanos }, i) => i === 0 || fromNanos < wait.untilNanos);
+  const active = begun.filter(({ untilNanos }) => (untilNanos ?? Infinity) >= wait.fromNanos);
+  return active.length > 0 ? active : begun.slice(-1);
+}

@@ -1,0 +1,53 @@
+/** The words for outages and slowdowns. The summary, each fault's sentence and `bokisim play` share them. */
+
+import { CHANGE_MIN, TAIL_CHANGE_MIN } from "../../../experiments/faults/impact.ts";
+import type { ServiceResult } from "../../../experiments/run/result.ts";
+import { nounOf } from "../../../experiments/run/warnings.ts";
+import { formatCount, formatNanos } from "../../render/format.ts";
+
+export type Unavailability = Pick<ServiceResult, "operation" | "outageNanos" | "outages" | "partial">;
+
+/** Formats a fraction as an integer percentage, without rounding a partial outage to none or a total one. */
+export const percentOf = (share: number): string =>
+  share < 0.005 ? "<1%" : share >= 0.995 ? ">99%" : `${Math.round(100 * share)}%`;
+
+const durationText = (count: number, totalNanos: number): string =>
+  count === 1
+    ? `for ${formatNanos(totalNanos)}`
+    : `${formatCount(count)} times, for ${formatNanos(totalNanos)} in total`;
+
+/**
+ * Returns a clause for the total outages and one for the partial ones, the costlier first, such as `append was
+ * unavailable for 1.000 s` and `58% of the appends were blocked for 1.001 s`.
+ */
+export function outageClauses({ operation, outageNanos, outages, partial }: Unavailability): string[] {
+  const { count = 1, totalNanos = outageNanos } = outages ?? {};
+  const longest = count === 1 ? "" : ` (longest: ${formatNanos(outageNanos)})`;
+  const total =
+    outageNanos > 0 ? [`${operation} was unavailable ${durationText(count, totalNanos)}${longest}`] : [];
+  if (partial === undefined) return total;
+  const [percent, duration] = [percentOf(partial.share), durationText(partial.count, partial.totalNanos)];
+  const clause = {
+    blocked: `${percent} of the ${nounOf(operation)} were blocked ${duration}`,
+    failed: `${percent} of the ${nounOf(operation)} failed or got no response ${duration}`,
+    reduced: `${operation} lost ${percent} of its throughput ${duration}`,
+  }[partial.kind];
+  return partial.share * partial.totalNanos > totalNanos ? [clause, ...total] : [...total, clause];
+}
+
+/** Returns a clause such as `its median rose from 1.600 ms to 6.440 ms`, with the p99 if that rose too. */
+export function slowdownClause(slowdown: NonNullable<ServiceResult["slowdown"]>): string {
+  const { baselineP50Nanos, degradedP50Nanos, baselineP99Nanos, degradedP99Nanos } = slowdown;
+  const range = (from: number, to: number): string => `from ${formatNanos(from)} to ${formatNanos(to)}`;
+  const tail = range(baselineP99Nanos, degradedP99Nanos);
+  const hasRisen = (from = 0, to = 0): boolean => to > 0 && to >= (1 + CHANGE_MIN) * from;
+  if (!hasRisen(baselineP50Nanos, degradedP50Nanos)) {
+    // A few operations that waited very long move no percentile.
+    const { degradedMaxNanos: maxNanos } = slowdown;
+    return maxNanos === undefined || degradedP99Nanos >= (1 + TAIL_CHANGE_MIN) * baselineP99Nanos
+      ? `its p99 rose ${tail}`
+      : `a few operations took up to ${formatNanos(maxNanos)}, against a usual p99 of ${formatNanos(baselineP99Nanos)}`;
+  }
+  const also = hasRisen(baselineP99Nanos, degradedP99Nanos) ? `, and its p99 ${tail}` : "";
+  return `its median rose ${range(baselineP50Nanos!, degradedP50Nanos!)}${also}`;
+}
