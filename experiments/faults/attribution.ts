@@ -17,6 +17,7 @@ import {
   type Unserved,
 } from "./impact.ts";
 import type { LatencyCurve } from "./latency-curve.ts";
+import type { Misses } from "./misses.ts";
 import { type ActiveFault, type Observation, observe, type RunEvents, type Symptom } from "./observation.ts";
 import { type ServedCurve, servedCurve } from "./served-curve.ts";
 import type { Silence } from "./silences.ts";
@@ -48,6 +49,7 @@ export interface Compared {
   readonly attempts: readonly Attempt[];
   readonly baseline: Baseline;
   readonly silences: readonly Silence[];
+  readonly missesIn: (seen: Observation) => Misses | undefined;
   readonly latencyIn: (seen: Observation) => LatencyCurve;
 }
 
@@ -108,7 +110,7 @@ const undetermined = ({ stopped: _, ...impact }: Impact): Impact => ({
 
 /** Returns the impact of some faults on one operation until `horizonNanos`, or undefined if it had no load. */
 function impactOf(
-  { own, attempts, baseline, silences, latencyIn }: Compared,
+  { own, attempts, baseline, silences, latencyIn, missesIn }: Compared,
   faults: readonly Period[],
   events: RunEvents,
   horizonNanos: Nanos,
@@ -124,8 +126,11 @@ function impactOf(
   // Whatever differs from the baseline after a fault that touched nothing has another cause.
   const isHarmless = faults.every(({ untouched }) => untouched);
   const { slow, isUnchanged } = isHarmless ? { slow: undefined, isUnchanged: true } : latencyIn(seen);
-  const served: Partial<ServedCurve> = isHarmless ? {} : servedCurve(own, silences, seen, slow !== undefined);
-  const { losses = [], isStopped, unserved, deficit } = served;
+  const unserved = isHarmless ? undefined : missesIn(seen);
+  const served: Partial<ServedCurve> = isHarmless
+    ? {}
+    : servedCurve(own, silences, seen, unserved?.periods ?? [], slow !== undefined);
+  const { losses = [], isStopped, deficit } = served;
 
   const outages = losses.filter(({ kind }) => kind === "outage");
   const [longest] = outages.toSorted((a, b) => lengthOf(b) - lengthOf(a));
@@ -142,12 +147,11 @@ function impactOf(
   const catchUpNanos = Math.max(faultUntilNanos ?? 0, lostUntilNanos) || endNanos;
   const beforeNanos = Math.max(events.measured.fromNanos, fromNanos - BEFORE_NANOS);
   const usual = baselineAround(baseline, seen.fromNanos, endNanos, events.measured);
-  const latenciesFrom = (startNanos: Nanos, untilNanos: Nanos): Latencies =>
-    latenciesOf(
-      begunWithin(attempts, { fromNanos: startNanos, untilNanos })
-        .filter((each) => each.outcome === "ok" && fromNanos <= each.endNanos && each.endNanos < horizonNanos)
-        .map(latencyOf),
-    );
+  const latenciesBegun = (matches: (startNanos: Nanos) => boolean): Latencies => {
+    const begin = firstAtOrAfter(own.atNanos, fromNanos);
+    const completed = own.latenciesNanos.slice(begin, firstAtOrAfter(own.atNanos, horizonNanos));
+    return latenciesOf(completed.filter((nanos, i) => matches(own.atNanos[begin + i]! - nanos)));
+  };
   const impact: Impact = {
     operation: own.operation,
     before: beforeNanos < fromNanos ? periodStats(own, beforeNanos, fromNanos) : null,
@@ -157,8 +161,8 @@ function impactOf(
       catchUpNanos < endNanos && { catchUp: periodStats(own, catchUpNanos, endNanos) }),
     after: endNanos < horizonNanos ? periodStats(own, endNanos, horizonNanos) : null,
     latencies: {
-      during: latenciesFrom(-Infinity, endNanos),
-      after: endNanos < horizonNanos ? latenciesFrom(endNanos, horizonNanos) : null,
+      during: latenciesBegun((start) => start < endNanos),
+      after: endNanos < horizonNanos ? latenciesBegun((start) => start >= endNanos) : null,
     },
     recovery: !isBack
       ? { kind: "notRecovered" }
@@ -208,11 +212,7 @@ function slownessOf(
   };
 }
 
-function unservedOf(
-  { misses, untilNanos, goesOn }: NonNullable<ServedCurve["unserved"]>,
-  baseline: Baseline,
-  fromNanos: Nanos,
-): Unserved {
+function unservedOf({ misses, untilNanos, goesOn }: Misses, baseline: Baseline, fromNanos: Nanos): Unserved {
   const count = (outcome: (typeof misses)[number]["outcome"]): number =>
     misses.filter((each) => each.outcome === outcome).length;
   const killed = count("killed");

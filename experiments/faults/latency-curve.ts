@@ -6,7 +6,7 @@ import type { Nanos } from "../../sim/units.ts";
 import type { Baseline } from "./baseline.ts";
 import { CHANGE_MIN, TAIL_CHANGE_MIN } from "./impact.ts";
 import type { Observation, Symptom } from "./observation.ts";
-import { differs, EVIDENCE_BITS, risesOf } from "./scan.ts";
+import { differs, EVIDENCE_BITS, evidenceBeyond, risesOf } from "./scan.ts";
 import {
   type Attempt,
   begunWithin,
@@ -33,9 +33,7 @@ export interface LatencyCurve {
 
 /** Returns a function that reads the curve in any period of the run. */
 export function latencyCurve(baseline: Baseline, stallNanos: Nanos): (seen: Observation) => LatencyCurve {
-  // Bursts and stalls make some operations slow together. The baseline shows how much evidence that fakes.
-  const faked = risesOf(scoresOf(baseline.attempts, baseline, stallNanos), EVIDENCE_BITS);
-  const evidenceMin = faked.reduce((most, { evidence }) => Math.max(most, 2 * evidence), EVIDENCE_BITS);
+  const evidenceMin = evidenceBeyond(scoresOf(baseline.attempts, baseline, stallNanos));
   return (seen) => {
     const { attempts, split, censoredFrom, faultUntilNanos, fromNanos, untilNanos } = seen;
     const scores = scoresOf(attempts, baseline, stallNanos);

@@ -12,6 +12,7 @@ import { type Baseline, repeatedBaseline, steadyPeriodBefore, twinBaseline } fro
 import { episodesOf } from "./episodes.ts";
 import { type Loss, lostNanosOf } from "./impact.ts";
 import { latencyCurve } from "./latency-curve.ts";
+import { missFinder } from "./misses.ts";
 import type { RunEvents } from "./observation.ts";
 import { summariseService } from "./service.ts";
 import { silencesOf } from "./silences.ts";
@@ -108,7 +109,15 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
     const silences = silencesOf(own, attempts, baseline, run);
     const untilNanos = Math.min(scenario.warmupNanos + scenario.durationNanos, baseline.loadEndNanos);
     const loaded = activeWithin(demandFor(scenario, own.operation), measured.fromNanos, untilNanos);
-    return { own, attempts, baseline, silences, latencyIn: latencyCurve(baseline, stallNanos), loaded };
+    return {
+      own,
+      attempts,
+      baseline,
+      silences,
+      latencyIn: latencyCurve(baseline, stallNanos),
+      missesIn: missFinder(baseline),
+      loaded,
+    };
   });
   const periods = attribute(run.periods, operations, run).map((each) => ({ replication, ...each }));
   const summaries = summariseService(periods);

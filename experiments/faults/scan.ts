@@ -38,6 +38,13 @@ export function risesOf(
   return rises;
 }
 
+/** Returns the evidence that an effect needs. Bursts and stalls fake some, and the baseline's scores show how much. */
+export const evidenceBeyond = (baselineScores: readonly number[]): number =>
+  risesOf(baselineScores, EVIDENCE_BITS / 2).reduce(
+    (most, { evidence }) => Math.max(most, 2 * evidence),
+    EVIDENCE_BITS,
+  );
+
 /**
  * Whether the scores in `rest` are clearly lower than those of an effect. An effect that hits few operations needs
  * a long rest. `dispersion` scales the variance, for events that are more regular than random ones.

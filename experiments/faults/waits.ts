@@ -3,7 +3,7 @@
 import type { Nanos } from "../../sim/units.ts";
 import type { Observation } from "./observation.ts";
 import type { Silence } from "./silences.ts";
-import { type Attempt, begunWithin, type Interval, lastWithin, latencyOf, overlaps } from "./timeline.ts";
+import { type Attempt, begunWithin, firstBegun, type Interval, lastWithin, latencyOf } from "./timeline.ts";
 
 /** A wait recurs if another one reaches this fraction of it. Timeouts repeat exactly, but service times scatter. */
 const RECURRING = { blocking: 0.9, slowing: 0.25 } as const;
@@ -61,12 +61,15 @@ function recurs(wait: Interval, waitNanos: Nanos, seen: Observation): boolean {
   const { fromNanos, untilNanos } = causes.at(-1)!;
   const leastNanos =
     RECURRING[causes.every(({ onlySlows }) => onlySlows) ? "slowing" : "blocking"] * waitNanos;
-  return begunWithin(seen.attempts, { fromNanos, untilNanos: untilNanos ?? Infinity }).some(
-    (each) =>
-      each.outcome === "ok" &&
-      latencyOf(each) >= leastNanos &&
-      !overlaps(wait, { fromNanos: each.startNanos, untilNanos: each.endNanos }),
-  );
+  const { attempts } = seen;
+  const end = firstBegun(attempts, untilNanos ?? Infinity);
+  for (let i = firstBegun(attempts, fromNanos); i < end; i++) {
+    const { outcome, startNanos, endNanos } = attempts[i]!;
+    // Later waits may be the backlog of this one, so they must be longer than earlier ones.
+    const factor = endNanos <= wait.fromNanos ? 2 : startNanos >= wait.untilNanos ? 1 : 0;
+    if (outcome === "ok" && factor * (endNanos - startNanos) >= leastNanos) return true;
+  }
+  return false;
 }
 
 /** Returns the faults that were active during a wait, or else the last one before it. */

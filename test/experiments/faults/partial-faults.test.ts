@@ -33,11 +33,13 @@ const plans = fc.record({
   rejected: fc.constantFrom(0, 0, 0, 5),
   // A long lead at a high rate lets the second before the faults replace the twin run.
   lead: fc.constantFrom(300, 2_600),
-  length: fc.integer({ min: 3, max: 15 }).map((hundreds) => 100 * hundreds),
+  length: fc.constantFrom(20, 50, 120, 300, 400, 600, 900, 1_500),
   occurrences: fc.constantFrom(1, 1, "permanent", 3, 6),
   seed: fc.integer({ min: 1, max: 10_000 }),
 });
 
+/** A shorter fault has too few requests to show a fraction or a median, and may be shorter than a slow request. */
+const LONG = 300;
 const WARMUP = 50;
 const CLIENTS = 16;
 
@@ -52,7 +54,7 @@ function worldOf(plan) {
   const service = Math.min(load * shards * workers, SLOWING.includes(kind) ? 8 / factor : 1);
   const overload = (2 * shards * workers) / service;
   const count = occurrences === "permanent" ? 1 : occurrences;
-  const period = 3 * length;
+  const period = Math.max(400, 3 * length);
   const faults = Array.from({ length: count }, (_, i) => WARMUP + lead + i * period);
   const end = faults.at(-1) + (occurrences === "permanent" ? length : period);
   const when =
@@ -74,7 +76,7 @@ function worldOf(plan) {
     harmless: [{ pause: "bystander" }, ...(plan.reshuffles ? [{ delay: { of: "clients", by: "3ns" } }] : [])],
   }[kind] ?? [{ partition: of }];
   const isPooled = ["hang", "delay", "slow", "harmless"].includes(kind);
-  const deadline = { timeOut: 40 * service, retry: 40 * service }[kind] ?? 9 * end;
+  const deadline = kind === "timeOut" || kind === "fail" ? 40 * service : 9 * end;
   const scenario = {
     name: "partial",
     system: "sharded-server",
@@ -204,6 +206,21 @@ function expectSlowdown(plan, world, truth, found, sentences) {
   expect(Math.min(...truth.map(({ p50 }) => Math.abs(factor / p50 - 1)))).toBeLessThan(0.2);
 }
 
+function expectShortFault({ kind, length, occurrences, arrival, rejected }, world, truth, found, sentences) {
+  const lost = (1 - found.availability) * world.duration;
+  const isBlockedForever = kind === "lose" && arrival === "closedLoop";
+  if (occurrences !== "permanent" && !isBlockedForever) expect(found.notRecovered).toBeUndefined();
+  if (!isBlockedForever) expect(lost).toBeLessThan(truth.length * (length + 60));
+  if (truth.some(({ p50 }) => p50 > 1.2)) expect(sentences.join(" ")).not.toContain("no effect");
+  if (!UNSERVING.includes(kind) || occurrences === "permanent" || isBlockedForever) return;
+  const trulyLost = sum(truth.map(({ unserved }) => unserved * length));
+  const isPaired = arrival !== "closedLoop" && rejected === 0;
+  if (isPaired && trulyLost > 10 * truth.length) expect(found.faults).not.toEqual([]);
+  expect(Math.abs(lost - trulyLost)).toBeLessThan(
+    truth.length * (12 + (isPaired ? 0 : 4 * Math.sqrt(length))) + 0.2 * trulyLost,
+  );
+}
+
 async function check(plan) {
   const world = worldOf(plan);
   const { result, requests } = await run(world.scenario, world.unit);
@@ -236,7 +253,8 @@ async function check(plan) {
   }
   const healthy = await run({ ...world.scenario, faults: [] }, world.unit);
   const truth = truthOf(plan, world, requests, healthy.requests);
-  if (UNSERVING.includes(plan.kind)) expectUnserved(plan, world, truth, found, sentences[0]);
+  if (plan.length < LONG) expectShortFault(plan, world, truth, found, sentences);
+  else if (UNSERVING.includes(plan.kind)) expectUnserved(plan, world, truth, found, sentences[0]);
   else if (SLOWING.includes(plan.kind)) expectSlowdown(plan, world, truth, found, sentences);
   else {
     // The overloaded shards serve half of their load. Closed-loop clients send less instead, and only wait longer.
