@@ -22,6 +22,7 @@ import { rateFields, totalPerSecond } from "./load.ts";
 import { CapacityError, type CapacityOptions, overridesOf } from "./options.ts";
 import { sustainedLoad, withoutOverload } from "./overload.ts";
 import type { Subject } from "./probe.ts";
+import { capacityRatio } from "./ratio.ts";
 import type { CapacityResult, CapacitySearch, CapacityVariant } from "./result.ts";
 import { probesExpected } from "./search.ts";
 import { isWarmupFixed } from "./settling.ts";
@@ -113,6 +114,12 @@ export async function findCapacity(
     signal,
   );
   const curves = options.curve === true ? await runCurves(found, options) : undefined;
+  const [reference, ...others] = variants.map(({ search: { unsettled }, own, perSecond }) => ({
+    perSecond,
+    searches: own,
+    ...(unsettled && { unsettled }),
+  }));
+  const ratios = [undefined, ...others.map((each) => capacityRatio(each, reference!, options.precision))];
   const warnings = studyWarnings(planned.map(({ scenario }) => scenario));
   return {
     format: "bokisim-capacity-1",
@@ -125,12 +132,14 @@ export async function findCapacity(
       .map(({ expectation: { expression, value } }) => ({ expression, latencyNanos: value })),
     precision: options.precision,
     load: planned[0]!.fields,
-    variants: variants.map(({ search, own, perSecond }) => {
+    variants: variants.map(({ search, own, perSecond }, i) => {
       const { subject, unsettled, failures } = search;
       const limit = limits.get(search);
+      const ratio = ratios[i];
       return {
         variant: subject.variant,
         perSecond,
+        ...(ratio && { ratio }),
         searches: own,
         ...findingsOf(search),
         ...violatedIn(finishedSearches(search).flatMap(({ result }) => result.probes)),

@@ -19,11 +19,13 @@ export interface CapacityProbe {
   readonly failedShare?: number;
   /** If the run stopped as soon as it was certain to miss the target: the time that `measured` covers. */
   readonly stoppedAfterNanos?: number;
-  /** The percentiles of the SLO for which this run had too few samples. Absent if there are none. */
+  /** The metrics of the SLO for which this run had too few samples. Absent if there are none. */
   readonly fewSamples?: readonly {
     readonly operation: string;
     readonly metric: string;
     readonly count: number;
+    /** The number of samples that the condition needs. Absent in results of earlier versions. */
+    readonly needed?: number;
   }[];
 }
 
@@ -55,6 +57,12 @@ export interface CapacityVariant extends Violated {
   readonly variant: string;
   /** The capacity, estimated from the searches that found one. Null if none did. */
   readonly perSecond: Estimate | null;
+  /**
+   * The capacity divided by the first variant's. The 95% confidence interval covers the variation between seeds
+   * and the search's precision. Its bounds are null with one seed, or if a seed lacks either capacity. Absent for
+   * the first variant, unless both have a steady-state capacity, and in results of earlier versions.
+   */
+  readonly ratio?: Estimate;
   readonly searches: readonly CapacitySearch[];
   /**
    * The findings at the highest load that met the target or, if none did, at the lowest load tried. Worst

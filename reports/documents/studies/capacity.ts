@@ -6,7 +6,9 @@ import type {
   CapacitySearch,
   CapacityVariant,
 } from "../../../experiments/capacity/capacity.ts";
+import { capacityRatio } from "../../../experiments/capacity/ratio.ts";
 import type { PersistentFailures, Unsettled } from "../../../experiments/capacity/result.ts";
+import type { Estimate } from "../../../experiments/run/result.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { formatQuantity, TIME } from "../../../scenarios/format/quantity.ts";
 import { estimatePerSecond, formatDuration, formatPerSecond, formatShare } from "../../render/format.ts";
@@ -26,9 +28,10 @@ import { changeText, limitSentences, limitText } from "./capacity-limit.ts";
 const NOT_STEADY = { warmup: "no: warm-up too short", never: "no: never settles" } as const;
 
 /** One row for each variant. Ratios and bottlenecks are shown only if there are any. */
-export function capacityTable({ variants }: CapacityResult): Table {
+export function capacityTable(result: CapacityResult): Table {
+  const { variants } = result;
   const hasBottleneck = variants.some(({ limit }) => limit !== undefined);
-  const hasRatio = variants.slice(1).some((each) => isComparable(each) && isComparable(variants[0]!));
+  const hasRatio = variants.slice(1).some((each) => ratioIn(result, each));
   return tableOf("Capacity", variants, [
     textColumn("variant", ({ variant }) => variant),
     numberColumn("highest load", capacityOf),
@@ -36,7 +39,7 @@ export function capacityTable({ variants }: CapacityResult): Table {
       textColumn("steady state", ({ unsettled }) =>
         unsettled === undefined ? "yes" : NOT_STEADY[unsettled.reason],
       ),
-    hasRatio && numberColumn(`vs. ${variants[0]!.variant}`, (each) => ratio(each, variants[0]!)),
+    hasRatio && numberColumn(`vs. ${variants[0]!.variant}`, (each) => ratioCell(result, each)),
     hasBottleneck && textColumn("bottleneck", ({ limit }) => (limit === undefined ? "–" : limitText(limit))),
     hasBottleneck && textColumn("fix", ({ limit }) => (limit === undefined ? "–" : changeText(limit))),
   ]);
@@ -50,7 +53,8 @@ export const capacityTitle = ({ slo }: Pick<CapacityResult, "slo">): string =>
  * Returns the paragraphs below the table, each prefixed with its variant if there are several. Reasons to
  * distrust a result come before the bottlenecks.
  */
-export function capacitySentences({ variants, warnings = [] }: CapacityResult): string[] {
+export function capacitySentences(result: CapacityResult): string[] {
+  const { variants, warnings = [] } = result;
   const paragraphs = (textOf: (variant: CapacityVariant) => string | undefined): string[] =>
     variants.flatMap((each) => {
       const text = textOf(each);
@@ -65,6 +69,7 @@ export function capacitySentences({ variants, warnings = [] }: CapacityResult): 
     ),
     ...paragraphs(({ unsettled, warmupNanos = 0 }) => unsettled && unsettledText(unsettled, warmupNanos)),
     ...paragraphs(fewSamplesText),
+    ...variants.slice(1).flatMap((each) => ratioSentence(result, each) ?? []),
     ...paragraphs(({ limit, searches }) => limit && limitSentences(limit, searches.length).join(" ")),
   ];
 }
@@ -78,7 +83,7 @@ const worstFindings = ({ variants }: Pick<CapacityResult, "variants">): string[]
     ["violation", "notRecovered", "outage", "extrapolation"],
   );
 
-/** Warns of the percentile with the fewest samples at the highest load that met the target. */
+/** Warns of the metric with the fewest samples at the highest load that met the target. */
 function fewSamplesText({ searches }: CapacityVariant): string | undefined {
   const [fewest] = searches
     .flatMap(
@@ -95,7 +100,7 @@ function failuresText({ faults, allowedShare, loads }: PersistentFailures): stri
   const advice = faults.length === 0 ? "" : " To find the capacity without faults, add --set faults=[].";
   return (
     `No load meets the target, because the failures do not depend on the load: ${formatShare(high.failedShare)} of the operations fail or time out at ` +
-    `${formatPerSecond(high.perSecond)}, and ${formatShare(low.failedShare)} at ${formatPerSecond(low.perSecond)}. At most ${100 * allowedShare}% may fail.${cause}${advice}`
+    `${formatPerSecond(high.perSecond)}, and ${formatShare(low.failedShare)} at ${formatPerSecond(low.perSecond)}. At most ${Number((100 * allowedShare).toFixed(10))}% may fail.${cause}${advice}`
   );
 }
 
@@ -154,14 +159,43 @@ function capacityOf({ perSecond, searches }: CapacityVariant): Cell {
     : "above all loads tried";
 }
 
-/** Returns a variant's capacity relative to the first variant's. */
-function ratio(variant: CapacityVariant, reference: CapacityVariant): string {
-  if (!isComparable(variant) || !isComparable(reference)) return "–";
-  return `${(variant.perSecond!.mean / reference.perSecond!.mean).toFixed(2)}x`;
+/** Returns a variant's capacity relative to the first variant's. Results of earlier versions do not store it. */
+const ratioIn = ({ variants, precision }: CapacityResult, variant: CapacityVariant): Estimate | undefined =>
+  variant.ratio ?? capacityRatio(variant, variants[0]!, precision);
+
+function ratioCell(result: CapacityResult, variant: CapacityVariant): Cell {
+  const ratio = ratioIn(result, variant);
+  if (ratio === undefined) return "–";
+  const interval = variant === result.variants[0] ? null : ratioInterval(ratio);
+  return estimateCell({ mean: `${formatRatio(ratio.mean)}x`, interval });
 }
 
-const isComparable = ({ perSecond, unsettled }: CapacityVariant): boolean =>
-  perSecond !== null && unsettled === undefined;
+function ratioSentence(result: CapacityResult, variant: CapacityVariant): string | undefined {
+  const ratio = ratioIn(result, variant);
+  if (ratio === undefined) return undefined;
+  const reference = result.variants[0]!;
+  const claim = `"${variant.variant}" sustains ${formatRatio(ratio.mean)} times the load of "${reference.variant}"`;
+  const interval = ratioInterval(ratio);
+  if (interval === null) {
+    return variant.searches.length === 1 && reference.searches.length === 1
+      ? `${claim} with one seed. The confidence interval is unknown, so the difference may be noise. Use --seeds 3 or more.`
+      : `${claim}. The confidence interval is unknown, because some seeds did not find the capacity of both variants.`;
+  }
+  return ratio.low! <= 1 && ratio.high! >= 1
+    ? `No significant difference in capacity between "${variant.variant}" and "${reference.variant}" (ratio ${formatRatio(ratio.mean)}, 95% CI ${interval}).`
+    : `${claim} (95% CI ${interval}).`;
+}
+
+/** Two decimals would show a very small ratio as 0. */
+const formatRatio = (ratio: number): string => (ratio < 0.1 ? ratio.toPrecision(2) : ratio.toFixed(2));
+
+function ratioInterval({ low, high }: Estimate): string | null {
+  if (low === null || high === null) return null;
+  // A bound that rounds to 1.00 would hide whether the difference is significant.
+  const bound = (ratio: number): string =>
+    ratio.toFixed(2) === "1.00" ? ratio.toFixed(3) : formatRatio(ratio);
+  return `${bound(low)} to ${bound(high)}`;
+}
 
 /** Returns notes on seeds whose search found no capacity within the range of loads tried. */
 export function remarksOn({ variant, searches, perSecond, failures }: CapacityVariant): string[] {
