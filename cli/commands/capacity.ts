@@ -39,12 +39,14 @@ The search extends the warm-up until the system is in steady state. If you set t
 too short, or if the system never settles, the report says so and shows no ratio between variants.
 
 Each seed is a separate search, and the confidence interval comes from the spread of their results.
+The interval of a ratio between variants also includes --precision.
 The command also names the bottleneck, and tests whether doubling a related setting removes it.
 
 Examples:
   bokisim capacity nightcore-quickstart --slo "p99<20ms"
   bokisim capacity nightcore-against-rpc --slo "p99<20ms" --out out/against-rpc
   bokisim capacity my-scenario.yaml --slo "append.p99 < 3ms" --slo "append.p50 < 1.5ms" --seeds 10
+  bokisim capacity nightcore-quickstart --slo "success(20ms) >= 99%"
 ${CAPACITY_EXIT_CODES_HELP}`;
 
 export function addCapacity(program: Command, services: Services, finish: (status: number) => void): void {

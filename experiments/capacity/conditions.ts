@@ -2,7 +2,7 @@
 
 import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
 import { parseExpectation } from "../../scenarios/format/expectation-text.ts";
-import { isPercentile, PER_MILLE, withPlainMetric } from "../../scenarios/format/metrics.ts";
+import { isPercentile, METRIC_PATTERN, PER_MILLE, withPlainMetric } from "../../scenarios/format/metrics.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import type { Expectation } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
@@ -12,6 +12,7 @@ import { CapacityError, type CapacityOptions, overridesOf } from "./options.ts";
 
 /** A wildcard for the operation name. */
 const EVERY = "*";
+const WITHOUT_OPERATION = new RegExp(String.raw`^\s*${METRIC_PATTERN}\s*[<>=]`);
 
 export interface Condition {
   readonly expectation: Expectation;
@@ -20,7 +21,7 @@ export interface Condition {
 
 /** Parses a condition. One without an operation, such as `p99<20ms`, applies to every operation. */
 export function conditionOf(text: string): Condition {
-  const everyOperation = /^\s*\w+\s*[<>=]/.test(withPlainMetric(text));
+  const everyOperation = WITHOUT_OPERATION.test(withPlainMetric(text));
   const parsed = parseExpectation(everyOperation ? `${EVERY}.${text.trim()}` : text);
   if (!parsed.ok) throw new CapacityError(`--slo ${JSON.stringify(text)}: ${parsed.reason}`);
   return { expectation: { ...parsed.value, expression: text.trim() }, everyOperation };

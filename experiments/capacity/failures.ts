@@ -17,24 +17,44 @@ const LOAD_RATIO_MIN = 3;
 /** Failures of an overloaded system say nothing about lower loads. */
 const UTILISATION_MAX = 0.5;
 
-/** Returns the fraction of operations that may fail. It is 1 if the SLO has its own condition on failures. */
+/** Returns the lower bounds that the SLO sets on the `success` of all calls. */
+function requiredSuccess(scenario: AnyScenario, conditions: readonly Condition[]): number[] {
+  const counted = systemOf(scenario).countedOperations(scenario);
+  return conditions.flatMap(({ expectation: { operation, metric, comparison, value }, everyOperation }) => {
+    const coversAll = everyOperation || counted.every((each) => each === operation);
+    return metric === "success" && !comparison.startsWith("<") && coversAll ? [value] : [];
+  });
+}
+
+/**
+ * Returns the fraction of operations that may fail. It is 1 if the SLO has its own condition on failures. A lower
+ * bound on the `success` of all calls sets it, so that the search still notices failures that no load avoids.
+ */
 export function allowedFailures(scenario: AnyScenario, conditions: readonly Condition[]): number {
   if (conditions.some(({ expectation: { metric } }) => metric === "failed" || metric === "unknown")) return 1;
+  const required = requiredSuccess(scenario, conditions);
+  // Rounding removes the error of the subtraction, which would reject exactly 10% failures for `>= 90%`.
+  if (required.length > 0) return Number((1 - Math.max(...required)).toFixed(12));
   return hasFaults(scenario) ? FAILED_SHARE_MAX_WITH_FAULTS : FAILED_SHARE_MAX;
 }
 
 /**
  * Returns the fraction of client operations that failed, timed out or were lost. Outside calls, `failed` is a
- * valid response, such as an aborted transaction, and does not count.
+ * valid response, such as an aborted transaction, and counts only if the SLO requires `success`.
  */
-export function failedShareOf(scenario: AnyScenario, { operations, lost }: ReplicationResult): number {
+export function failedShareOf(
+  scenario: AnyScenario,
+  conditions: readonly Condition[],
+  { operations, lost }: ReplicationResult,
+): number {
+  const requiresSuccess = requiredSuccess(scenario, conditions).length > 0;
   const counted = systemOf(scenario).countedOperations(scenario);
   let bad = 0;
   let all = 0;
   for (const { operation, count, failed, unknown } of operations) {
     if (!counted.includes(operation)) continue;
     const killed = lost.find((each) => each.operation === operation)?.count ?? 0;
-    bad += (isWholeRequest(operation) ? failed : 0) + unknown + killed;
+    bad += (requiresSuccess || isWholeRequest(operation) ? failed : 0) + unknown + killed;
     all += count + failed + unknown + killed;
   }
   return all === 0 ? 0 : bad / all;

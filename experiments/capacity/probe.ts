@@ -110,12 +110,17 @@ export async function runProbe(subject: Subject, request: ProbeRequest, signal: 
   );
   const { stoppedAfterNanos } = run;
   const scenario = { ...planned, durationNanos: stoppedAfterNanos ?? planned.durationNanos };
-  const variant = variantResult({ name: subject.variant, settings: {}, scenario }, [run], undefined);
+  const variant = variantResult(
+    { name: subject.variant, settings: {}, scenario },
+    [run],
+    undefined,
+    conditions.map(({ expectation }) => expectation),
+  );
   const { operations, faults, instances } = variant;
   const evaluated = conditions.flatMap((condition) =>
     operationsCovered(condition, variant).map((operation) => ({
       operation: operation ?? null,
-      ...evaluateExpectation({ ...condition.expectation, operation }, operations, faults, instances),
+      ...evaluateExpectation({ ...condition.expectation, operation }, operations, faults, instances, variant),
     })),
   );
   const broken: BrokenCondition[] = evaluated
@@ -123,7 +128,7 @@ export async function runProbe(subject: Subject, request: ProbeRequest, signal: 
     .map(({ expression, operation, measured }) => ({ expression, operation, value: measured }));
 
   const perSecond = totalPerSecond(fields, factor);
-  const failedShare = failedShareOf(scenario, run);
+  const failedShare = failedShareOf(scenario, conditions, run);
   const findings = assess([healthOf(variant)]);
   const overload = findings.find((each) => each.kind === "overload");
   const { arrived, growth, queued } = arrivalsIn(scenario, [run]);

@@ -75,7 +75,11 @@ export interface ComparisonResult {
   readonly bokisimVersion: string;
   readonly scenario: string;
   /** The primary metric of the first variant. Other variants may have another main operation: see `compared`. */
-  readonly metric: { readonly operation: string; readonly metric: ComparedMetric };
+  readonly metric: {
+    readonly operation: string;
+    readonly metric: ComparedMetric;
+    readonly deadlineNanos?: number;
+  };
   readonly precision: number;
   /** The seeds. Every variant ran once with each. */
   readonly seeds: readonly number[];
@@ -148,7 +152,7 @@ export async function compareScenarios(
     const more =
       seeds.length === 0 ? replicationsMin : Math.min(replicationsMin, replicationsMax - seeds.length);
     const fresh = Array.from({ length: more }, (_, i) => firstSeed + seeds.length + i);
-    await runRound(contenders, fresh, results, options);
+    await runRound(contenders, fresh, results, options, requested ? [requested] : []);
     const complete = completeReplications(results);
     seeds = [...seeds, ...fresh].slice(0, complete);
     const stopped = signal?.aborted === true;
@@ -157,8 +161,8 @@ export async function compareScenarios(
       for (const each of results) each.length = complete;
     }
     const primary = primaryOperations(results, requested);
-    const metric = requested ?? { operation: primary[0]!, metric: "p99" };
-    const variants = summarise(results, primary, metric.metric).map((summary, which): ComparedVariant => {
+    const metric: OperationMetric = requested ?? { operation: primary[0]!, metric: "p99" };
+    const variants = summarise(results, primary, metric).map((summary, which): ComparedVariant => {
       const { name, file, settings } = contenders[which]!;
       return { variant: name, file, settings, ...summary };
     });
@@ -252,6 +256,7 @@ async function runRound(
   seeds: readonly number[],
   results: ReplicationSummary[][],
   { jobs, workers, signal, onRun }: ComparisonOptions,
+  metrics: readonly OperationMetric[],
 ): Promise<void> {
   const before = results[0]!.length;
   const runs = seeds.length * contenders.length;
@@ -270,7 +275,7 @@ async function runRound(
     // Each seed is a separate run, and a comparison ignores the scenario's expectations.
     const alone = [...set, "replications=1", "expect=[]"];
     const scenario = loadAny(text, file, { set: alone, seed, ...applicationsOf(contender.scenario) });
-    const result = await runScenario(scenario, { jobs: 1, workers, checked: false, signal });
+    const result = await runScenario(scenario, { jobs: 1, workers, checked: false, signal }, metrics);
     const variant = result.variants[0]!;
     const { digests, events, violationCounts, instances } = variant;
     results[which]![before + i] = {

@@ -16,6 +16,8 @@ export type ComparedMetric = Metric;
 export interface ComparedValue {
   readonly operation: string;
   readonly metric: ComparedMetric;
+  /** Only for `success` with a deadline. */
+  readonly deadlineNanos?: number;
   /** The mean of `values`, in nanoseconds, per second, as a count or as a fraction. */
   readonly value: Estimate;
   /** The value of each replication, in seed order. */
@@ -92,17 +94,17 @@ export function commonOperations(results: Replications): string[] {
 export function summarise(
   results: Replications,
   primary: readonly string[],
-  metric: Metric,
+  { operation: _, ...measured }: OperationMetric,
 ): Omit<ComparedVariant, "variant" | "file" | "settings">[] {
   const common = commonOperations(results);
   const isShared = primary.every((name) => name === primary[0]);
   // An operation that is primary in only some variants covers a shorter interval in the others.
   const alike = common.filter((name) => isShared || !primary.includes(name));
   const wantedOf = (own: string): OperationMetric[] => [
-    { operation: own, metric },
+    { operation: own, ...measured },
     ...(isShared ? alike : [own, ...alike])
       .flatMap((operation) => REPORTED_METRICS.map((each) => ({ operation, metric: each })))
-      .filter((each) => each.operation !== own || each.metric !== metric),
+      .filter((each) => each.operation !== own || each.metric !== measured.metric),
   ];
   const reference = wantedOf(primary[0]!).map((wanted) => comparedValue(wanted, results[0]!, undefined));
   return results.map((runs, which) => {
@@ -135,8 +137,7 @@ function comparedValue(
   const { operation, metric } = wanted;
   const values = runs.map((run) => measureRun(run, wanted)!);
   return {
-    operation,
-    metric,
+    ...wanted,
     value: estimate(values),
     values,
     difference: reference?.some((each) => each > 0)

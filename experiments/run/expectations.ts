@@ -13,8 +13,9 @@ import { groupBy } from "../../sim/structures/group-by.ts";
 import { serviceIn } from "../faults/service.ts";
 import { missingShare } from "./failures.ts";
 import { latencyOf } from "./latency.ts";
-import { faultMetricOf, isLowerBound } from "./metrics.ts";
+import { faultMetricOf, isLowerBound, type SuccessCounts, successOf } from "./metrics.ts";
 import type {
+  DeadlineResult,
   ExpectationResult,
   FaultsResult,
   InstanceFigures,
@@ -34,6 +35,7 @@ export function evaluateExpectations(
   faults: FaultsResult | undefined,
   failures: readonly OperationFailures[] = [],
   instances?: InstancesResult,
+  deadlines?: readonly DeadlineResult[],
 ): ExpectationResult[] {
   const isUnclear =
     operations.every(({ count, failed, unknown }) => count + failed + unknown === 0) &&
@@ -42,7 +44,7 @@ export function evaluateExpectations(
     isUnclear && (each.metric === "failed" || each.metric === "unknown")
       ? { expression: each.expression, measured: null, held: false }
       : {
-          ...evaluateExpectation(each, operations, faults, instances),
+          ...evaluateExpectation(each, operations, faults, instances, { failures, deadlines }),
           ...sampleOf(each, operations, failures),
         },
   );
@@ -73,17 +75,21 @@ function sampleOf(
  * has no recovery time. An outage that lasts to the end of the run is measured with its length so far.
  */
 export function evaluateExpectation(
-  { expression, operation, metric, comparison, value }: Expectation,
+  expectation: Expectation,
   operations: readonly OperationResult[],
   faults?: FaultsResult,
   instances?: InstancesResult,
+  { failures, deadlines }: Omit<SuccessCounts, "operations"> = {},
 ): ExpectationResult {
+  const { expression, operation, metric, comparison, value } = expectation;
   const result = operations.find((each) => each.operation === operation);
   const measured = isFaultMetric(metric)
     ? measureFaults(faults, metric, operation)
     : isInstanceMetric(metric)
       ? measureInstances(instances, metric, instanceFunctionOf(operation))
-      : measure(result, metric);
+      : metric === "success"
+        ? (successOf({ operations, failures, deadlines }, expectation) ?? null)
+        : measure(result, metric);
   // An outage without an end may exceed any bound, so only a lower bound on it can hold.
   const isOpen = isLowerBound(serviceIn(faults), { operation, metric });
   const isDecided = measured !== null && (!isOpen || comparison.startsWith(">"));
@@ -134,7 +140,10 @@ export function measureFaults(
     : Math.max(...byOperation.flat());
 }
 
-function measure(result: OperationResult | undefined, metric: Exclude<Metric, FaultMetric>): number | null {
+function measure(
+  result: OperationResult | undefined,
+  metric: Exclude<Metric, FaultMetric | "success">,
+): number | null {
   if (metric === "count" || metric === "failed" || metric === "unknown") return result?.[metric] ?? 0;
   if (metric === "throughput") return result?.throughputPerSecond.mean ?? 0;
   if (result === undefined || result.count === 0) return null;

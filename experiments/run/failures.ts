@@ -3,13 +3,13 @@
 import { systemOf } from "../../models/registry.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { sum } from "../../sim/metrics/sum.ts";
-import { SECOND } from "../../sim/units.ts";
+import { type Nanos, SECOND } from "../../sim/units.ts";
 import { demandFor, requestsWithin, type Service, shortfall } from "../bottlenecks/demand.ts";
 import { episodesOf } from "../faults/episodes.ts";
 import { hasNotRecovered } from "../faults/impact.ts";
 import { counterSums } from "./aggregate.ts";
 import type { ReplicationResult } from "./replication.ts";
-import type { FaultsResult, OperationFailures, OperationResult } from "./result.ts";
+import type { DeadlineResult, FaultsResult, OperationFailures, OperationResult } from "./result.ts";
 
 /** The fraction of the calls that arrive which must complete. A growing queue looks fast at first. */
 export const COMPLETED_FRACTION_MIN = 0.95;
@@ -157,6 +157,46 @@ function causesOf(operation: string, faults: FaultsResult | undefined): string[]
   );
   return [...new Set(episodes.flatMap(({ periods }) => periods.map(({ fault }) => fault)))];
 }
+
+/** Counts the operations that met and missed each deadline. Pending ones that are younger count as neither. */
+export function deadlineResults(
+  { durationNanos }: AnyScenario,
+  replications: readonly ReplicationResult[],
+  failures: readonly OperationFailures[],
+  deadlinesNanos: readonly Nanos[],
+): DeadlineResult[] {
+  if (deadlinesNanos.length === 0) return [];
+  const allEnded = replications.flatMap(({ operations }) => operations);
+  const allLost = replications.flatMap(({ lost }) => lost);
+  const allPending = replications.flatMap(({ pendingAges = [] }) => pendingAges);
+  const names = new Set([...allEnded, ...allLost, ...allPending].map(({ operation }) => operation));
+  return [...names].flatMap((operation) => {
+    const isOwn = (each: { readonly operation: string }): boolean => each.operation === operation;
+    const ended = allEnded.filter(isOwn);
+    const agesNanos = allPending.filter(isOwn).flatMap((each) => each.agesNanos);
+    // An operation whose function was killed can no longer succeed, however young it is.
+    const decided =
+      sum(ended.map(({ count, failed, unknown }) => count + failed + unknown)) +
+      sum(allLost.filter(isOwn).map(({ count }) => count));
+    const { total = 0, backlog = 0 } = failures.find(isOwn) ?? {};
+    const unsent = backlog === 0 ? 0 : total - decided - agesNanos.length;
+    return deadlinesNanos.map((deadlineNanos): DeadlineResult => {
+      const met = sum(ended.map((each) => countWithin(each, deadlineNanos)));
+      const overdue = agesNanos.filter((nanos) => nanos > deadlineNanos).length;
+      // Requests that wait in the client have no recorded age. They are the latest arrivals, so those that
+      // arrive within one deadline at the mean rate are still undecided.
+      const overdueUnsent = Math.max(0, Math.round(unsent - (total * deadlineNanos) / durationNanos));
+      return { operation, deadlineNanos, met, missed: decided - met + overdue + overdueUnsent };
+    });
+  });
+}
+
+/** The histogram has the upper bound of each bucket, so a late operation never counts as timely. */
+const countWithin = (
+  { count, maxNanos, latencies, counts }: ReplicationResult["operations"][number],
+  deadlineNanos: Nanos,
+): number =>
+  maxNanos <= deadlineNanos ? count : sum(counts.filter((_, i) => latencies[i]! <= deadlineNanos));
 
 /** Combines the failures of one operation in several runs. Runs of earlier versions have only the counts. */
 export function combinedFailures(

@@ -9,7 +9,7 @@ import {
   type OperationMetric,
 } from "../../scenarios/format/metrics.ts";
 import { healthOf, type RunHealth } from "./health.ts";
-import type { ServiceResult, VariantResult } from "./result.ts";
+import type { DeadlineResult, OperationFailures, ServiceResult, VariantResult } from "./result.ts";
 import { shownWarnings } from "./warnings.ts";
 
 /** The figures of one operation in one run. */
@@ -28,6 +28,8 @@ export interface RunFigures extends RunHealth {
   readonly operations: readonly OperationFigures[];
   /** The run's warnings, except those that `failures` repeats. Absent if there are none, and in earlier versions. */
   readonly warnings?: readonly string[];
+  /** The counts for each deadline of `success` that the run measured. Absent if it measured none. */
+  readonly deadlines?: readonly DeadlineResult[];
 }
 
 /** Returns the figures of a variant that has one replication. */
@@ -44,13 +46,16 @@ export const figuresOfRun = (variant: VariantResult): RunFigures => ({
     ...byPercentile((percentile) => each[`${percentile}Nanos`]!.mean),
     maxNanos: each.maxNanos.mean,
   })),
+  ...(variant.deadlines && { deadlines: variant.deadlines }),
 });
 
 /**
  * Returns a metric of one run, or undefined if the run has no value for it. If the operation did not recover,
  * its outage and recovery time are lower bounds (`isLowerBound`).
  */
-export function measureRun(run: RunFigures, { operation, metric }: OperationMetric): number | undefined {
+export function measureRun(run: RunFigures, wanted: OperationMetric): number | undefined {
+  const { operation, metric } = wanted;
+  if (metric === "success") return lacksSuccess(run, wanted) ? undefined : successOf(run, wanted);
   const found = run.operations.find((each) => each.operation === operation);
   if (isFaultMetric(metric)) {
     const service = run.service?.find((each) => each.operation === operation);
@@ -61,6 +66,39 @@ export function measureRun(run: RunFigures, { operation, metric }: OperationMetr
   }
   if (isLatencyMetric(metric)) return found?.count ? found[`${metric}Nanos`] : undefined;
   return (metric === "throughput" ? found?.throughputPerSecond : found?.[metric]) ?? 0;
+}
+
+/** The counts that `success` is computed from. Variants and stored runs both have them. */
+export interface SuccessCounts {
+  readonly operations: readonly Pick<OperationFigures, "operation" | "count" | "failed" | "unknown">[];
+  readonly failures?: readonly OperationFailures[] | undefined;
+  readonly deadlines?: readonly DeadlineResult[] | undefined;
+}
+
+/** Returns the fraction of an operation's requests that succeeded, or undefined if none has an outcome yet. */
+export function successOf(
+  { operations, failures, deadlines }: SuccessCounts,
+  { operation, deadlineNanos }: { readonly operation: string | undefined; readonly deadlineNanos?: number },
+): number | undefined {
+  const isOwn = (each: { readonly operation: string }): boolean => each.operation === operation;
+  if (deadlineNanos !== undefined) {
+    const { met = 0, missed = 0 } =
+      deadlines?.find((each) => isOwn(each) && each.deadlineNanos === deadlineNanos) ?? {};
+    return met + missed === 0 ? undefined : met / (met + missed);
+  }
+  const { count = 0, failed = 0, unknown = 0 } = operations.find(isOwn) ?? {};
+  const total = failures?.find(isOwn)?.total ?? count + failed + unknown;
+  return total === 0 ? undefined : count / total;
+}
+
+/** Whether the metric is `success`, and a stored run would have to be repeated to measure it. */
+export function lacksSuccess(run: RunFigures, { metric, deadlineNanos }: OperationMetric): boolean {
+  if (metric !== "success") return false;
+  // Runs before 0.12.0, which have no `service`, may not have counted their unanswered requests.
+  if (deadlineNanos === undefined) return run.service === undefined && run.failures === undefined;
+  // A run in which no operation began has no counts for any deadline.
+  const isEmpty = run.operations.length === 0 && run.failures === undefined;
+  return !isEmpty && !run.deadlines?.some((each) => each.deadlineNanos === deadlineNanos);
 }
 
 export const faultMetricOf = (service: ServiceResult, metric: FaultMetric): number | undefined =>

@@ -18,6 +18,7 @@ import { type FaultLog, installFaults } from "../../sim/faults/injector.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import { latencyBuckets, withBuckets } from "../../sim/metrics/histogram.ts";
 import type { Simulation } from "../../sim/simulation.ts";
+import { groupBy } from "../../sim/structures/group-by.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
 import { type BackgroundSeries, watchBackground } from "../bottlenecks/watch-background.ts";
@@ -134,6 +135,8 @@ export interface ReplicationResult {
   readonly overdue?: readonly { readonly operation: string; readonly count: number }[];
   /** Operations whose function was killed before they completed. */
   readonly lost: readonly { readonly operation: string; readonly count: number }[];
+  /** The ages of the operations that were pending at the end, except those that are lost or loop by design. */
+  readonly pendingAges?: readonly { readonly operation: string; readonly agesNanos: readonly Nanos[] }[];
   /** Only with `findsBlocked`, and only if there are any. */
   readonly blocked?: BlockedOperations;
   /** Warnings about probable bugs in user code. Absent in replications of earlier versions. */
@@ -370,6 +373,7 @@ export function startReplication(
     const unanswered = unansweredIn(running, killed, mayBeSlow ? longWaitOf(simulation) : STUCK_NANOS);
     const unsuccessfulStarts = unsuccessfulStartsOf(running, unanswered);
     const faults = faultsWith(killed, unsuccessfulStarts);
+    const pendingAges = pendingAgesIn(running, killed);
     const boundariesNanos = [warmupNanos, ...faultBoundaries(faults?.periods ?? [])];
     return {
       seed,
@@ -391,7 +395,8 @@ export function startReplication(
       background: background.series(),
       anatomy,
       faults,
-      overdue: overdueIn(running, killed),
+      overdue: overdueIn(simulation, pendingAges),
+      pendingAges,
       ...unfinished(unanswered, killed),
       userCodeWarnings: running.userCodeWarnings?.() ?? [],
       ...(scenario.operationFaults && { firedOperationFaults: firedIn(scenario, monitor!) }),
@@ -727,15 +732,24 @@ function unsuccessfulStartsOf(
 /** The maximum of a smaller sample says little about how long an operation may take. */
 const OVERDUE_SAMPLES_MIN = 50;
 
-/** Counts the pending operations that are overdue, but neither killed nor old enough to count as stuck. */
-function overdueIn({ simulation, loopingSince }: Running, killed: ReadonlySet<OperationId>) {
+type PendingAges = NonNullable<ReplicationResult["pendingAges"]>;
+
+function pendingAgesIn({ simulation, loopingSince }: Running, killed: ReadonlySet<OperationId>): PendingAges {
   const { recorder, nowNanos } = simulation;
   const looping = new Set(loopingSince?.(nowNanos - STUCK_NANOS));
   const pending = recorder
     .pending()
     .filter(({ operation }) => !killed.has(operation) && !looping.has(operation));
+  return [...groupBy(pending, ({ name }) => name)].map(([operation, own]) => ({
+    operation,
+    agesNanos: own.map(({ startNanos }) => nowNanos - startNanos),
+  }));
+}
+
+/** Counts the pending operations that are overdue, but neither killed nor old enough to count as stuck. */
+function overdueIn({ recorder }: Simulation, pendingAges: PendingAges) {
   return recorder.results().flatMap(({ name, count, maxNanos }) => {
-    const ages = pending.filter((each) => each.name === name).map(({ startNanos }) => nowNanos - startNanos);
+    const ages = pendingAges.find(({ operation }) => operation === name)?.agesNanos ?? [];
     const overdue = ages.filter((nanos) => nanos > 2 * maxNanos && nanos <= STUCK_NANOS).length;
     return count < OVERDUE_SAMPLES_MIN || overdue === 0 ? [] : [{ operation: name, count: overdue }];
   });

@@ -378,6 +378,16 @@ export interface OperationFailures {
   readonly faults: readonly string[];
 }
 
+/** The counts behind the metric `success` with a deadline, summed over replications. */
+export interface DeadlineResult {
+  readonly operation: string;
+  readonly deadlineNanos: number;
+  /** The operations that succeeded within the deadline. A latency less than 0.1% below it may count as late. */
+  readonly met: number;
+  /** The operations that succeeded late, did not succeed, or were pending at the end and older than the deadline. */
+  readonly missed: number;
+}
+
 export interface ExpectationResult {
   /** For a latency, the fraction of operations that did not succeed and so are excluded. Absent if zero. */
   readonly missingShare?: number;
@@ -481,6 +491,8 @@ export interface VariantResult {
   readonly faults?: FaultsResult;
   /** The operations of function code in the first replication. Only with `operationFaults`, and not in checked mode. */
   readonly operationTrace?: OperationsExplanation;
+  /** One entry for each operation and each deadline of a `success` expectation. Absent if there is none. */
+  readonly deadlines?: readonly DeadlineResult[];
   readonly expectations: readonly ExpectationResult[];
   /** Absent if the scenario lists no measurements of a real system. */
   readonly measurements?: readonly MeasurementResult[];

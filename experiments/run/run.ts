@@ -1,6 +1,7 @@
 /** Runs every variant and replication of a scenario in parallel, and combines them into one result. */
 
 import { systemOf } from "../../models/registry.ts";
+import { deadlinesOf, type WithDeadline } from "../../scenarios/format/metrics.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { variantsOf } from "../../scenarios/format/variants.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
@@ -29,7 +30,7 @@ import {
 import { builtVersion } from "./code-version.ts";
 import { evaluateExpectations } from "./expectations.ts";
 import { extrapolationOf } from "./extrapolation.ts";
-import { failureResults, shortfallOf } from "./failures.ts";
+import { deadlineResults, failureResults, shortfallOf } from "./failures.ts";
 import { isOverloaded } from "./health.ts";
 import { instancesResult } from "./instances.ts";
 import { measurementResults } from "./measurements.ts";
@@ -37,7 +38,7 @@ import { mainOperation } from "./operation-order.ts";
 import type { ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
-import { omittedWaitWarnings, sampleWarnings } from "./sample-warnings.ts";
+import { omittedWaitWarnings, sampleWarnings, undecidedWarnings } from "./sample-warnings.ts";
 import { hasInvariants, replaysRecording, runsApplication, runsUserCode } from "./system-queries.ts";
 import { settleWarmup, unsteadyWarnings } from "./warmup.ts";
 import { warningsOf } from "./warnings.ts";
@@ -59,10 +60,15 @@ export interface RunOptions extends ThreadOptions {
 
 /**
  * Runs a scenario. Variants use the same seeds, so they get the same arrivals and link delays and can be
- * compared in pairs. If the signal aborts, returns the finished runs, or throws if there are none.
+ * compared in pairs. If the signal aborts, returns the finished runs, or throws if there are none. The
+ * deadlines of `metrics` are measured in addition to those of the scenario's expectations.
  * @internal
  */
-export async function runScenario(given: AnyScenario, options: RunOptions): Promise<ScenarioResult> {
+export async function runScenario(
+  given: AnyScenario,
+  options: RunOptions,
+  metrics: readonly WithDeadline[] = [],
+): Promise<ScenarioResult> {
   // Hashed first, because the user may edit the programs during the run.
   const programs = runsUserCode(given) ? programsHash() : undefined;
   const code = builtVersion();
@@ -110,7 +116,7 @@ export async function runScenario(given: AnyScenario, options: RunOptions): Prom
       each === undefined || runs[i]!.variant !== variant.name ? [] : [each],
     );
     if (own.length === 0) return [];
-    const result = variantResult(variant, own, found);
+    const result = variantResult(variant, own, found, metrics);
     // Like other warnings that concern all variants, these are attached to the first.
     const shared = variant === variants[0] ? studyWarnings(variants.map((each) => each.scenario)) : [];
     return [{ ...result, warnings: [...shared, ...result.warnings] }];
@@ -144,6 +150,7 @@ export function variantResult(
   { name: variant, settings, ignored = [], scenario }: VariantOf<AnyScenario>,
   replications: readonly ReplicationResult[],
   found: readonly SettledSeries[] | undefined,
+  metrics: readonly WithDeadline[] = [],
 ): VariantResult {
   const seconds = scenario.durationNanos / 1e9;
   const operations = operationResults(replications, seconds);
@@ -153,7 +160,17 @@ export function variantResult(
   const first = replications[0]!;
   const short = shortfallOf(scenario, operations, replications);
   const failures = failureResults(scenario, operations, replications, faults);
+  const deadlinesNanos = deadlinesOf([...scenario.expectations, ...metrics]);
+  const deadlines = deadlineResults(scenario, replications, failures, deadlinesNanos);
   const instances = instancesResult(replications);
+  const expectations = evaluateExpectations(
+    scenario.expectations,
+    operations,
+    faults,
+    failures,
+    instances,
+    deadlines,
+  );
   const offered = offeredSteps(scenario) ?? [];
   const calls = callResults(replications);
   const extrapolation = extrapolationOf(scenario, replications);
@@ -204,13 +221,15 @@ export function variantResult(
     ...(scenario.measurements.length > 0 && {
       measurements: measurementResults(scenario.measurements, operations, replications),
     }),
-    expectations: evaluateExpectations(scenario.expectations, operations, faults, failures, instances),
+    ...(deadlines.length > 0 && { deadlines }),
+    expectations,
     violations: replications.flatMap(({ violations }) => violations),
     violationCounts: violationCounts(replications),
     warnings: [
       ...(scenario.remarks ?? []).map(({ path, message }) => `${path} ${message}`),
       ...ignored.map((given) => `${given} has no effect here: the variant sets this field itself.`),
-      ...sampleWarnings(scenario.expectations, operations),
+      ...sampleWarnings(scenario.expectations, operations, expectations),
+      ...undecidedWarnings(scenario.expectations, failures, deadlines),
       ...omittedWaitWarnings(operations, main),
       ...unsteadyWarnings(variant, scenario, found ?? []),
       ...unfiredFaultWarnings(scenario, replications),

@@ -1,37 +1,58 @@
-/** Warnings about latency figures whose samples are too few, or omit most of the time that clients wait. */
+/** Warnings about figures whose samples are too few, or omit most of the time that clients wait. */
 
 import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
-import { isPercentile, type Percentile, shownMetric } from "../../scenarios/format/metrics.ts";
+import { isPercentile, shownMetric } from "../../scenarios/format/metrics.ts";
 import { readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import type { Expectation } from "../../scenarios/format/scenario.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
-import { latencyOf, samplesNeeded } from "./latency.ts";
+import { latencyOf, SLOWER_SAMPLES_MIN, samplesNeeded } from "./latency.ts";
 import { isFrequent, isStep, isWholeRequest } from "./operation-order.ts";
-import type { OperationResult } from "./result.ts";
+import type { DeadlineResult, ExpectationResult, OperationFailures, OperationResult } from "./result.ts";
 
-/** Describes the percentile of an expectation if it has some samples, but too few. */
+/** A metric that has `count` samples and needs more. */
+interface LackingSamples {
+  readonly operation: string;
+  readonly metric: string;
+  readonly count: number;
+  readonly needed: number;
+}
+
+/** A lower bound on `success` needs as many samples as the percentile of that rank. Otherwise it can hold by luck. */
+function samplesFor({ metric, comparison, value }: Expectation): number {
+  if (isPercentile(metric)) return samplesNeeded(metric);
+  const isObjective = metric === "success" && comparison.startsWith(">") && value < 1;
+  return isObjective ? Math.round(SLOWER_SAMPLES_MIN / (1 - value)) : 0;
+}
+
+/** Describes the metric of an expectation if it has some samples, but too few. */
 export function lackingSamples(
-  { operation, metric }: Pick<Expectation, "operation" | "metric">,
+  expectation: Expectation,
   operations: readonly OperationResult[],
-): { readonly operation: string; readonly metric: Percentile; readonly count: number } | undefined {
+): LackingSamples | undefined {
+  const { operation, metric } = expectation;
   const result = operations.find((each) => each.operation === operation);
-  if (result === undefined || result.count === 0 || !isPercentile(metric)) return undefined;
-  return result.count < samplesNeeded(metric)
-    ? { operation: result.operation, metric, count: result.count }
-    : undefined;
+  if (result === undefined || result.count === 0) return undefined;
+  const count = result.count + (metric === "success" ? result.failed + result.unknown : 0);
+  const needed = samplesFor(expectation);
+  return count < needed ? { operation: result.operation, metric, count, needed } : undefined;
 }
 
 /** Warns of expectations whose verdict the samples do not support. */
 export function sampleWarnings(
   expectations: readonly Expectation[],
   operations: readonly OperationResult[],
+  verdicts: readonly ExpectationResult[] = [],
 ): string[] {
-  return expectations.flatMap(({ expression, operation, metric, comparison, value }) => {
+  return expectations.flatMap((expectation, i) => {
+    const { expression, operation, metric, comparison, value } = expectation;
+    // A short run can show that requests fail, but not that they rarely do.
+    if (metric === "success" && verdicts[i]?.held === false) return [];
     const result = operations.find((each) => each.operation === operation);
     if (result?.pooled === undefined) return [];
-    const lacking = lackingSamples({ operation, metric }, operations);
+    const lacking = lackingSamples(expectation, operations);
     if (lacking !== undefined) {
-      return `The verdict on "${expression}" is unreliable: a ${shownMetric(metric)} needs ${readableCount(samplesNeeded(lacking.metric))} samples, and ${operation} has ${readableCount(result.count)}. Increase duration or replications.`;
+      const what = metric === "success" ? "this bound" : `a ${shownMetric(metric)}`;
+      return `The verdict on "${expression}" is unreliable: ${what} needs ${readableCount(lacking.needed)} samples, and ${operation} has ${readableCount(lacking.count)}. Increase duration or replications.`;
     }
     const { maxNanos } = result.pooled;
     if (metric === "max" && comparison.startsWith("<") && result.maxNanos.mean < value && maxNanos > value) {
@@ -46,13 +67,17 @@ export function sampleWarnings(
  * separately. `counts` holds the operation's completions in each run. More seeds do not remove the bias.
  */
 export function shortRunWarnings(
-  { operation, metric }: { readonly operation: string; readonly metric: string },
+  {
+    operation,
+    metric,
+    needed = isPercentile(metric) ? samplesNeeded(metric) : 0,
+  }: Pick<LackingSamples, "operation" | "metric"> & { readonly needed?: number },
   counts: readonly number[],
 ): string[] {
   const fewest = counts.reduce((least, count) => (count > 0 ? Math.min(least, count) : least), Infinity);
-  if (!isPercentile(metric) || fewest >= samplesNeeded(metric)) return [];
+  if (fewest >= needed) return [];
   return [
-    `The ${shownMetric(metric)} of ${operation} is unreliable: it needs ${readableCount(samplesNeeded(metric))} samples in each run, and the smallest run has ${readableCount(fewest)}. Increase duration, because more seeds do not help.`,
+    `The ${shownMetric(metric)} of ${operation} is unreliable: it needs ${readableCount(needed)} samples in each run, and the smallest run has ${readableCount(fewest)}. Increase duration, because more seeds do not help.`,
   ];
 }
 
@@ -88,5 +113,25 @@ export function omittedWaitWarnings(
       return `The latency of ${slowest.operation} omits most of the time that clients wait: its ${metric} is ${readable(TIME, partNanos)}, and that of ${request.operation} is ${readable(TIME, wholeNanos)}.`;
     });
     return warnings.slice(0, 1);
+  });
+}
+
+/** Warns of deadlines so long that requests which the report counts as unanswered have not missed them yet. */
+export function undecidedWarnings(
+  expectations: readonly Expectation[],
+  failures: readonly OperationFailures[],
+  deadlines: readonly DeadlineResult[],
+): string[] {
+  return expectations.flatMap(({ expression, operation, deadlineNanos }) => {
+    const counts = deadlines.find(
+      (each) => each.operation === operation && each.deadlineNanos === deadlineNanos,
+    );
+    const own = failures.find((each) => each.operation === operation);
+    if (counts === undefined || own === undefined) return [];
+    const undecided = own.total - own.backlog - counts.met - counts.missed;
+    if (undecided <= 0) return [];
+    return [
+      `"${expression}" leaves out ${readableCount(undecided)} of the unanswered requests, because they were younger than the deadline when the run ended. Increase duration.`,
+    ];
   });
 }

@@ -142,6 +142,10 @@ const run = z.object({
       }),
     )
     .readonly(),
+  deadlines: z
+    .array(z.object({ operation: z.string(), deadlineNanos: z.number(), met: count, missed: count }))
+    .readonly()
+    .exactOptional(),
   instances: z
     .object({
       calls: count,

@@ -4,7 +4,7 @@ import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
 import { type OperationMetric, parseMetric } from "../../scenarios/format/metrics.ts";
 import { suggestion } from "../../scenarios/format/problems.ts";
 import { type Estimate, estimate } from "../../sim/metrics/statistics.ts";
-import { measureRun } from "../run/metrics.ts";
+import { lacksSuccess, measureRun } from "../run/metrics.ts";
 import { jointName, mainOperation, mainOperations } from "../run/operation-order.ts";
 import type { SweepResult } from "./result.ts";
 import { SweepError } from "./sweep-error.ts";
@@ -22,6 +22,8 @@ export interface SweepSubject {
 
 export interface SweepQuestion extends SweepSubject {
   readonly metric: SweepMetric;
+  /** Only for `success` with a deadline. */
+  readonly deadlineNanos?: number;
   /** Set if the user chose this metric. Otherwise it is the default. */
   readonly isChosen?: true;
 }
@@ -43,6 +45,11 @@ export function questionOf(result: SweepResult, text: string | undefined): Sweep
   if (names.length > 0 && !names.includes(question.operation)) {
     throw new SweepError(
       `--metric ${JSON.stringify(text)}: there is no operation "${question.operation}"${suggestion(question.operation, names, "operations")}`,
+    );
+  }
+  if (points.some(({ runs }) => runs.some((run) => run && lacksSuccess(run, question)))) {
+    throw new SweepError(
+      `--metric ${JSON.stringify(text)}: the sweep's runs did not measure this metric. Repeat the sweep with it`,
     );
   }
   return question;

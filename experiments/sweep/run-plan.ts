@@ -1,11 +1,13 @@
 /** Runs one plan of a sweep: decides which runs of the journal still count, and runs the others. */
 
 import { InputError } from "../../scenarios/format/input-error.ts";
+import type { WithDeadline } from "../../scenarios/format/metrics.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { settingsAlone, whichVariant } from "../../scenarios/format/variants.ts";
 import { hasPrograms } from "../../scenarios/programs/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { studyWarnings } from "../compare/study-warnings.ts";
+import { lacksSuccess } from "../run/metrics.ts";
 import { knownOperations, operationMissing } from "../run/system-queries.ts";
 import { eachOf } from "../runner/each-of.ts";
 import {
@@ -22,7 +24,7 @@ import {
 import { type FinishedRun, type JournalHead, keyOf, type RunKey } from "./journal-lines.ts";
 import { longestFirst } from "./longest-first.ts";
 import { loadPoint, type Plan, runOf } from "./plan.ts";
-import { readQuestion } from "./question.ts";
+import { readQuestion, type SweepQuestion } from "./question.ts";
 import type { SweepResult } from "./result.ts";
 import { applicationsHash, isJournalOf, runOnce, type Subject } from "./subject.ts";
 import { SweepError } from "./sweep-error.ts";
@@ -48,6 +50,8 @@ interface Execution {
   /** The header of a journal that this execution starts. */
   readonly head: JournalHead;
   readonly wanted: readonly WantedRun[];
+  /** The metric that the user chose, if any. */
+  readonly question: SweepQuestion | undefined;
 }
 
 export async function runPlan(
@@ -72,11 +76,20 @@ export async function runPlan(
       perSecond: point.load?.offeredPerSecond,
     })),
   );
-  const execution = { subject, version, options, head: headOf(requested, version, options), wanted };
+  const question = options.metric === undefined ? undefined : readQuestion(options.metric);
+  const execution = {
+    subject,
+    version,
+    options,
+    head: headOf(requested, version, options),
+    wanted,
+    question,
+  };
 
   let finished = before ?? emptyJournal(execution.head);
   if (before !== undefined && renew) finished = await renewed(execution, before, isOther);
   if (subject === requested && hasPrograms()) finished = await withoutStaleRuns(execution, finished);
+  expectRepeatable(execution, finished);
   const resumed = wanted.length - missingRuns(execution, finished).length;
   const notContinued = subject === requested ? await continueJournal(execution, finished) : "scenario";
 
@@ -93,7 +106,7 @@ export async function runPlan(
     resumed,
     points: points.map((point) => ({
       values: point.values,
-      runs: seeds.map((seed) => findRun(finished.runs, runOf(point, seed))?.run),
+      runs: seeds.map((seed) => usableRun(execution, finished, runOf(point, seed))?.run),
       ...(point.load && { load: point.load }),
     })),
     ...(operations !== undefined && { operations }),
@@ -127,8 +140,26 @@ const headOf = (
   ...(renew && hasPrograms() && { renewedFor: optionsKey }),
 });
 
-const missingRuns = ({ wanted }: Execution, { runs }: JournalContents): WantedRun[] =>
-  wanted.filter((each) => findRun(runs, each) === undefined);
+/** Finds a finished run. One that did not measure the chosen metric counts as missing, and so is repeated. */
+function usableRun({ question }: Execution, { runs }: JournalContents, key: RunKey): FinishedRun | undefined {
+  const found = findRun(runs, key);
+  return found && question && lacksSuccess(found.run, question) ? undefined : found;
+}
+
+const missingRuns = (execution: Execution, finished: JournalContents): WantedRun[] =>
+  execution.wanted.filter((each) => usableRun(execution, finished, each) === undefined);
+
+/** A version replaces only its own runs in a journal, so it cannot add a metric to those of other versions. */
+function expectRepeatable(execution: Execution, finished: JournalContents): void {
+  const { version, options } = execution;
+  const other = missingRuns(execution, finished)
+    .map((each) => findRun(finished.runs, each)?.run.bokisimVersion ?? version)
+    .find((each) => each !== version);
+  if (other === undefined) return;
+  throw new JournalError(
+    `${options.journal} has runs of bokisim ${other} that did not measure ${options.metric}. Choose another directory with --out, or pass --renew to archive this journal and repeat those runs`,
+  );
+}
 
 /**
  * With user programs, `--renew` discards this version's runs too, because the user may know of a change that
@@ -194,7 +225,8 @@ async function appendRuns(
     options.onRun?.({ point, seed, runsDone, runs: wanted.length, ...more });
   const journal = await openJournal(options.journal, finished);
   const runOne = async (one: WantedRun, signal: AbortSignal): Promise<void> => {
-    const result = await execute(execution, one, signal);
+    // A run that is repeated for a new deadline keeps its earlier ones, so that no deadline costs two sweeps.
+    const result = await execute(execution, one, signal, findRun(finished.runs, one)?.run.deadlines);
     await journal.append(result);
     finished.runs.set(keyOf(result), result);
     runsDone++;
@@ -214,12 +246,14 @@ async function appendRuns(
 }
 
 async function execute(
-  { subject, version, options }: Execution,
+  { subject, version, options, question }: Execution,
   { variant, settings, seed }: RunKey,
   signal: AbortSignal | undefined = options.signal,
+  measuredBefore: readonly WithDeadline[] = [],
 ): Promise<FinishedRun> {
   const key = { ...(variant !== undefined && { variant }), settings, seed };
-  const { applications, ...run } = await runOnce(subject, key, { workers: options.workers, signal });
+  const metrics = question === undefined ? measuredBefore : [question, ...measuredBefore];
+  const { applications, ...run } = await runOnce(subject, key, { workers: options.workers, signal }, metrics);
   return { ...key, applications, run: { bokisimVersion: version, ...run } };
 }
 

@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { readSource } from "../../scenarios/format/files/source.ts";
+import type { WithDeadline } from "../../scenarios/format/metrics.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
@@ -65,6 +66,7 @@ export async function runOnce(
   { text, file, set, scenario: begun }: Subject,
   { variant: ofVariant, settings, seed }: RunKey,
   { workers, signal }: Pick<SweepOptions, "workers" | "signal">,
+  metrics: readonly WithDeadline[] = [],
 ): Promise<SweepRun & Pick<FinishedRun, "applications">> {
   const scenario = loadAny(text, file, {
     set: [...set, ...settings, "replications=1"],
@@ -72,7 +74,11 @@ export async function runOnce(
     seed,
     ...applicationsOf(begun),
   });
-  const result = await runScenario(scenario, { jobs: 1, workers, checked: false, ...(signal && { signal }) });
+  const result = await runScenario(
+    scenario,
+    { jobs: 1, workers, checked: false, ...(signal && { signal }) },
+    metrics,
+  );
   const [variant] = result.variants;
   return {
     applications: applicationsHash(scenario),

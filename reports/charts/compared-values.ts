@@ -3,6 +3,7 @@
  */
 
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
+import { definitionOf } from "../../scenarios/format/metrics.ts";
 import { failuresLabel, isMisleading } from "../documents/failure-rates.ts";
 import { formatOf, meanLabel } from "../documents/metrics.ts";
 import { differenceText } from "../documents/studies/changes.ts";
@@ -50,7 +51,8 @@ export function comparedValues(result: ComparisonResult): Chart {
   );
   const { expression, name } = formatOf(metric.metric);
   // The axis extends beyond the bars to make room for their labels, which must not suggest more than 100%.
-  const labelExpr = metric.metric === "availability" ? `datum.value > 1 ? '' : ${expression}` : expression;
+  const labelExpr =
+    definitionOf(metric.metric).unit === "fraction" ? `datum.value > 1 ? '' : ${expression}` : expression;
   const axis = { title: meanLabel(metric, seeds.length), labelExpr, tickCount: 6, grid: false };
   const x = { field: "value", type: "quantitative", axis, scale: labels.scale };
   const hasIntervals = rows.some(({ low }) => low !== null);

@@ -1,7 +1,12 @@
 /** Chart of simulated latency against load, together with any measurements of the real system. */
 
 import type { SweepResult } from "../../experiments/sweep/result.ts";
-import { isLatencyMetric, shownMetric } from "../../scenarios/format/metrics.ts";
+import {
+  definitionOf,
+  isLatencyMetric,
+  shownMetric,
+  shownWithDeadline,
+} from "../../scenarios/format/metrics.ts";
 import { formatOf } from "../documents/metrics.ts";
 import { loadLatencies, type ShownOperation } from "../documents/studies/load-sweep.ts";
 import { formatNanos, onOneLine } from "../render/format.ts";
@@ -16,7 +21,9 @@ const MEASURED = "measured";
 export function loadLatency(result: SweepResult, shown: ShownOperation): Chart | undefined {
   const { operation, metrics } = shown;
   const format = formatOf(metrics[0]!);
-  const what = isLatencyMetric(metrics[0]!) ? "latency" : metrics[0]!;
+  const what = isLatencyMetric(metrics[0]!)
+    ? "latency"
+    : shownWithDeadline({ ...shown, metric: metrics[0]! });
   const rows = loadLatencies(result, shown).flatMap(
     ({ metric, offeredPerSecond, simulated, measuredNanos }): Row[] => {
       const at = { percentile: shownMetric(metric), load: compact(offeredPerSecond) };
@@ -54,7 +61,8 @@ export function loadLatency(result: SweepResult, shown: ShownOperation): Chart |
   // Reversed, so that the legend has the same order as the lines: the tail above the median.
   const percentiles = metrics.map(shownMetric).reverse();
   const x = { field: "load", ...perSecondEncoding("offered per second") };
-  const scale = { domain: [0, topOf(rows)], clamp: true, nice: false };
+  const top = definitionOf(metrics[0]!).unit === "fraction" ? 1 : topOf(rows);
+  const scale = { domain: [0, top], clamp: true, nice: false };
   const y = {
     field: "latency",
     type: "quantitative",

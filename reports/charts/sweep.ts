@@ -4,6 +4,7 @@ import { type Effect, effectsOf } from "../../experiments/sweep/effects.ts";
 import { measuredAt, type SweepQuestion } from "../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { SweepPoint } from "../../experiments/sweep/sweep-types.ts";
+import { definitionOf } from "../../scenarios/format/metrics.ts";
 import { failuresLabel, isMisleading } from "../documents/failure-rates.ts";
 import { formatOf, meanLabel, metricName as titleOf } from "../documents/metrics.ts";
 import { caveatAt, failuresAt, shownAt } from "../documents/studies/load-sweep.ts";
@@ -74,7 +75,10 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
   const y = {
     field: "value",
     type: "quantitative",
-    scale: question.metric === "availability" ? { domain: [0, 1], clamp: true } : { zero: true, nice: true },
+    scale:
+      definitionOf(question.metric).unit === "fraction"
+        ? { domain: [0, 1], clamp: true }
+        : { zero: true, nice: true },
     axis: {
       title: meanLabel(question, result.seeds.length),
       labelExpr: formatOf(question.metric).expression,

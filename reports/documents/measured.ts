@@ -34,7 +34,7 @@ export function formatMeasured({
   if (/^\s*instances\b.*\.coldStarts\s*[<>=]/.test(expression)) return formatSmallShare(measured);
   if (/B[*·-][sh]$/.test(bound)) return `${formatGibSeconds(measured)} GiB·s`;
   if (/\d\s*(ns|us|µs|ms|s|min|h)$/.test(bound)) return formatNanos(measured);
-  if (/availability\s*[<>=]/.test(expression)) return formatAvailability(measured);
+  if (/(availability|success(\s*\(.*\))?)\s*[<>=]/.test(expression)) return formatAvailability(measured);
   if (/%$/.test(bound)) return formatShare(measured);
   if (/\/s$/.test(bound) || /throughput|perSecond/i.test(expression)) return formatPerSecond(measured);
   if (/utilisation|hitRate|share/i.test(expression)) return formatShare(measured);

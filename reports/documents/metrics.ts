@@ -6,7 +6,7 @@ import {
   type Metric,
   type MetricUnit,
   type OperationMetric,
-  shownMetric,
+  shownWithDeadline,
 } from "../../scenarios/format/metrics.ts";
 import { nanosExpression, perSecondExpression } from "../charts/common/parts.ts";
 import {
@@ -59,9 +59,9 @@ const FORMATS: Readonly<Record<MetricUnit, UnitFormat>> = {
 
 export const formatOf = (metric: Metric): UnitFormat => FORMATS[definitionOf(metric).unit];
 
-/** Returns a name such as `append p99` or `append p99.9`. */
-export const metricName = ({ operation, metric }: OperationMetric): string =>
-  `${operation} ${shownMetric(metric)}`;
+/** Returns a name such as `append p99.9` or `request success(100ms)`. */
+export const metricName = (wanted: OperationMetric): string =>
+  `${wanted.operation} ${shownWithDeadline(wanted)}`;
 
 /**
  * Returns the label of a mean over runs. It says so if `run` combines its replications in another way, because

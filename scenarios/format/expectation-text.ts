@@ -5,8 +5,10 @@ import {
   FAULT_METRICS,
   isFaultMetric,
   isMetric,
+  METRIC_PATTERN,
   type Metric,
   noMetric,
+  parseDeadline,
   withPlainMetric,
 } from "./metrics.ts";
 import { suggestion } from "./problems.ts";
@@ -19,7 +21,9 @@ import {
   type InstanceMetric,
 } from "./scenario.ts";
 
-const EXPRESSION = /^\s*(?:(\S(?:.*\S)?)\.)?(\w+)\s*(<=|>=|==|<|>|=)\s*(\S.*?)\s*$/;
+const EXPRESSION = new RegExp(
+  String.raw`^\s*(?:(\S(?:.*\S)?)\.)?${METRIC_PATTERN}\s*(<=|>=|==|<|>|=)\s*(\S.*?)\s*$`,
+);
 const EXAMPLE = '"append.p50 < 2ms"';
 
 const INSTANCES = /^instances(?:\.(.+))?$/;
@@ -35,12 +39,17 @@ export function parseExpectation(expression: string, operations?: readonly strin
       `an expectation looks like ${EXAMPLE}: operation, dot, metric, one of ${COMPARISONS.join(" ")}, value`,
     );
   }
-  const [, operation, metric = "", sign = "", limit = ""] = match;
+  const [, operation, metric = "", argument, sign = "", limit = ""] = match;
   const comparison = (sign === "==" ? "=" : sign) as Comparison;
   const withLimit = (known: Metric | InstanceMetric): Parsed<Expectation> => {
+    const deadline = parseDeadline(known, argument);
+    if (!deadline.ok) return deadline;
     const value = parseLimit(known, limit);
     if (!value.ok) return wrong(`"${limit}" ${value.reason}`);
-    return { ok: true, value: { expression, operation, metric: known, comparison, value: value.value } };
+    return {
+      ok: true,
+      value: { expression, operation, metric: known, ...deadline.value, comparison, value: value.value },
+    };
   };
   const isOfInstances = INSTANCES.test(operation ?? "");
   if (isInstanceMetric(metric)) {

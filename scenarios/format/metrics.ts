@@ -4,7 +4,7 @@
  */
 
 import { suggestion } from "./problems.ts";
-import type { Parsed } from "./quantity.ts";
+import { formatQuantity, type Parsed, parseQuantity, TIME } from "./quantity.ts";
 
 /**
  * The rank of each percentile, in thousandths. Integers keep the rank arithmetic exact. A percentile that is
@@ -51,6 +51,7 @@ const OTHER_METRICS = {
   outage: { unit: "nanos", combined: "worst" },
   recovery: { unit: "nanos", combined: "worst" },
   availability: { unit: "fraction", combined: "mean" },
+  success: { unit: "fraction", combined: "pooled" },
 } as const satisfies Record<string, MetricDefinition>;
 
 export type Metric = Percentile | keyof typeof OTHER_METRICS;
@@ -74,22 +75,48 @@ export const definitionOf = (metric: Metric): MetricDefinition =>
 export interface OperationMetric {
   readonly operation: string;
   readonly metric: Metric;
+  /** Only for `success`: the latency within which a request must succeed, as in `success(100ms)`. */
+  readonly deadlineNanos?: number;
 }
+
+export type WithDeadline = Pick<OperationMetric, "deadlineNanos">;
+
+/** The pattern of a metric as users write it. Its groups are the name and the optional text in parentheses. */
+export const METRIC_PATTERN = String.raw`(\w+)(?:\s*\(([^()]*)\))?`;
+const OPERATION_METRIC = new RegExp(String.raw`^\s*(\S(?:.*\S)?)\.${METRIC_PATTERN}\s*$`);
 
 /** Parses the value of `--metric`, such as `append.p99`. */
 export function parseMetric(text: string): Parsed<OperationMetric> {
-  const [, operation, metric = ""] = /^\s*(\S(?:.*\S)?)\.(\w+)\s*$/.exec(withPlainMetric(text)) ?? [];
+  const [, operation, metric = "", argument] = OPERATION_METRIC.exec(withPlainMetric(text)) ?? [];
   if (operation === undefined) return { ok: false, reason: "expected OPERATION.METRIC, such as append.p99" };
-  return isMetric(metric)
-    ? { ok: true, value: { operation, metric } }
-    : { ok: false, reason: noMetric(metric) };
+  if (!isMetric(metric)) return { ok: false, reason: noMetric(metric) };
+  const deadline = parseDeadline(metric, argument);
+  return deadline.ok ? { ok: true, value: { operation, metric, ...deadline.value } } : deadline;
 }
+
+/** Parses the text in parentheses after a metric's name. `argument` is undefined if there are none. */
+export function parseDeadline(metric: string, argument: string | undefined): Parsed<WithDeadline> {
+  if (argument === undefined) return { ok: true, value: {} };
+  if (metric !== "success") {
+    const reason = `"${shownMetric(metric)}" takes no deadline; only success does, as in success(100ms)`;
+    return { ok: false, reason };
+  }
+  const nanos = parseQuantity(TIME, argument.trim());
+  if (!nanos.ok) return { ok: false, reason: `the deadline "${argument}" ${nanos.reason}` };
+  if (nanos.value === 0)
+    return { ok: false, reason: "the deadline must be above 0; write success alone for no deadline" };
+  return { ok: true, value: { deadlineNanos: nanos.value } };
+}
+
+/** Returns the distinct deadlines of some metrics, in ascending order. */
+export const deadlinesOf = (metrics: readonly WithDeadline[]): number[] =>
+  [...new Set(metrics.flatMap((each) => each.deadlineNanos ?? []))].sort((a, b) => a - b);
 
 export const noMetric = (name: string): string =>
   `there is no metric "${name}"${suggestion(name, METRICS.map(shownMetric), "metrics")}`;
 
 /** Users may write `p999` as `p99.9`, which is how tables show it. */
-const WRITTEN_FRACTION = /(^|\.)(p\d\d)\.(\d)(?=\s*(?:[<>=]|$))/;
+const WRITTEN_FRACTION = /(^|\.)(p\d\d)\.(\d)(?=\s*(?:[<>=(]|$))/;
 
 /** Normalises the metric in a text: `append.p99.9 < 2ms` becomes `append.p999 < 2ms`. */
 export const withPlainMetric = (text: string): string =>
@@ -100,3 +127,7 @@ export const withPlainMetric = (text: string): string =>
 /** Returns a metric's display name, such as `p99.9` for `p999`. */
 export const shownMetric = (metric: string): string =>
   isPercentile(metric) ? `p${PER_MILLE[metric] / 10}` : metric;
+
+/** Returns a metric's display name with its deadline, such as `p99.9` or `success(100ms)`. */
+export const shownWithDeadline = ({ metric, deadlineNanos }: Omit<OperationMetric, "operation">): string =>
+  `${shownMetric(metric)}${deadlineNanos === undefined ? "" : `(${formatQuantity(TIME, deadlineNanos)})`}`;

@@ -30,6 +30,8 @@ export interface Expectation {
   /** Undefined if the expectation applies to every operation. */
   readonly operation: string | undefined;
   readonly metric: Metric | InstanceMetric;
+  /** Only for `success` with a deadline, as in `request.success(100ms) >= 99%`. */
+  readonly deadlineNanos?: number;
   readonly comparison: Comparison;
   /** In the metric's unit: nanoseconds, operations per second, a count, a fraction or GiB-seconds. */
   readonly value: number;

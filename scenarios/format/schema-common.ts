@@ -133,7 +133,7 @@ export const commonFields = {
   expect: z
     .array(
       text(
-        { description: "A condition, such as `append.p99 < 2ms`." },
+        { description: "A condition, such as `append.p99 < 2ms` or `request.success(100ms) >= 99%`." },
         /\S/,
         "append.p99 < 2ms",
         "is not an expectation",

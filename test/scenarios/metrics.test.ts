@@ -1,4 +1,4 @@
-/** Percentile names are accepted consistently by every command. */
+/** Metric names are accepted consistently by every command. */
 
 import { expect, test } from "vitest";
 import { findCapacity } from "../../experiments/capacity/capacity.ts";
@@ -7,6 +7,7 @@ import { runScenario } from "../../experiments/run/run.ts";
 import { questionOf } from "../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 import { parseExpectation } from "../../scenarios/format/expectation-text.ts";
+import { parseMetric } from "../../scenarios/format/metrics.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const SCENARIO = `
@@ -53,4 +54,30 @@ test("a capacity SLO can use p99.9, for one operation or for all", async () => {
   const slo = ["p99.9<1ns", "append.p95<1ns"];
   const found = await findCapacity(SCENARIO, "percentiles.yaml", "0", { ...options, slo });
   expect(found.slo).toEqual(slo);
+});
+
+test("a deadline may have a decimal point and spaces", () => {
+  const wanted = { operation: "request v1.2", metric: "success", deadlineNanos: 1_500_000 };
+  expect(parseMetric("request v1.2.success(1.5ms)")).toEqual({ ok: true, value: wanted });
+  expect(parseExpectation("request v1.2.success ( 1.5 ms ) >= 99.9%")).toMatchObject({
+    value: { ...wanted, comparison: ">=", value: 999 / 1000 },
+  });
+});
+
+test.each([
+  "success(abc)",
+  "success()",
+  "success(100)",
+  "success(0ms)",
+  "success(-1ms)",
+  "p99(10ms)",
+  "p99.9(10ms)",
+])("%s is rejected because of its deadline", (metric) => {
+  const rejected = { ok: false, reason: expect.stringContaining("deadline") };
+  expect(parseMetric(`request.${metric}`)).toEqual(rejected);
+  expect(parseExpectation(`request.${metric} > 99%`)).toEqual(rejected);
+});
+
+test("a bound on success needs a percent sign", () => {
+  expect(parseExpectation("request.success > 99").ok).toBe(false);
 });

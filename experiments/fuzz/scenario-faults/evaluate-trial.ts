@@ -4,11 +4,12 @@ import { type CampaignFault, kindsPlanned } from "../../../models/system/fuzz/fa
 import type { OperationFaultKind } from "../../../models/system/operations/faults.ts";
 import { ALL_REQUESTS } from "../../../models/system/run/operation-names.ts";
 import { describeError } from "../../../scenarios/cases/describe-error.ts";
-import { isFaultMetric } from "../../../scenarios/format/metrics.ts";
+import { deadlinesOf, isFaultMetric } from "../../../scenarios/format/metrics.ts";
 import type { AnyScenario, Expectation } from "../../../scenarios/format/scenario.ts";
 import { ContractError, StallError } from "../../../sim/processes/step-errors.ts";
 import { faultsResult, operationResults } from "../../run/aggregate.ts";
 import { evaluateExpectation } from "../../run/expectations.ts";
+import { deadlineResults, failureResults } from "../../run/failures.ts";
 import { instancesResult } from "../../run/instances.ts";
 import {
   buildReplication,
@@ -97,6 +98,9 @@ export function evaluateTrial(
   }
   const operations = operationResults([result], scenario.durationNanos / 1e9);
   const faults = faultsResult([result]);
+  const hasSuccess = scenario.expectations.some(({ metric }) => metric === "success");
+  const failures = hasSuccess ? failureResults(scenario, operations, [result], faults) : [];
+  const deadlines = deadlineResults(scenario, [result], failures, deadlinesOf(scenario.expectations));
   const seen = new Set<string>();
   return {
     broken: [
@@ -106,7 +110,10 @@ export function evaluateTrial(
         return [{ kind: "invariant", name, rule, message }];
       }),
       ...scenario.expectations.flatMap((each): TrialFailure[] => {
-        const expectation = evaluateExpectation(each, operations, faults, instancesResult([result]));
+        const expectation = evaluateExpectation(each, operations, faults, instancesResult([result]), {
+          failures,
+          deadlines,
+        });
         if (expectation.held || isUnmeasurable(each, expectation)) return [];
         const number = 1 + all.findIndex(({ expression }) => expression === each.expression);
         return [{ kind: "expectation", number, expectation }];

@@ -48,9 +48,13 @@ export function requestCoverageOf(
   );
 }
 
-function expectsNoSuccess({ operation, metric, comparison, value }: Expectation, kind: string): boolean {
+function expectsNoSuccess(
+  { operation, metric, deadlineNanos, comparison, value }: Expectation,
+  kind: string,
+): boolean {
   if (operation !== kind) return false;
   if (metric === "failed" || metric === "unknown") return comparison.startsWith(">");
+  if (metric === "success") return deadlineNanos === undefined && !comparison.startsWith(">") && value === 0;
   return metric === "count" && !comparison.startsWith(">") && value === (comparison === "<" ? 1 : 0);
 }
 

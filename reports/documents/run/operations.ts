@@ -1,14 +1,18 @@
 /** The columns of `operations.csv` and `operations.parquet`. */
 
 import { measureFaults } from "../../../experiments/run/expectations.ts";
+import { successOf } from "../../../experiments/run/metrics.ts";
 import type { OperationResult, ScenarioResult } from "../../../experiments/run/result.ts";
 import {
+  deadlinesOf,
   FAULT_METRICS,
   type FaultMetric,
   LATER_PERCENTILES,
   ORIGINAL_PERCENTILES,
   PERCENTILES,
+  type WithDeadline,
 } from "../../../scenarios/format/metrics.ts";
+import { formatQuantity, TIME } from "../../../scenarios/format/quantity.ts";
 import type { Column } from "../../render/columns.ts";
 
 const ESTIMATES = [
@@ -22,6 +26,17 @@ const ESTIMATES = [
 
 export const faultColumnName = (metric: FaultMetric): string =>
   metric === "availability" ? metric : `${metric}Nanos`;
+
+/** Returns the column `success`, and one such as `successWithin100ms` for each deadline. */
+export const successColumns = (
+  deadlinesNanos: readonly number[],
+): (WithDeadline & { readonly name: string })[] => [
+  { name: "success" },
+  ...deadlinesNanos.map((deadlineNanos) => ({
+    name: `successWithin${formatQuantity(TIME, deadlineNanos)}`,
+    deadlineNanos,
+  })),
+];
 
 /** An operation without successes has no latency, although `result.json` stores 0. */
 const estimateOf = (operation: OperationResult, name: (typeof ESTIMATES)[number]) =>
@@ -68,6 +83,14 @@ export function operationColumns({ scenario, variants }: ScenarioResult): Column
       column(faultColumnName(metric), "DOUBLE", ({ variant, operation }) =>
         measureFaults(variant.faults, metric, operation.operation),
       ),
+    ),
+    ...successColumns(deadlinesOf(variants.flatMap(({ deadlines = [] }) => deadlines))).map(
+      ({ name, ...deadline }) =>
+        column(
+          name,
+          "DOUBLE",
+          ({ variant, operation: { operation } }) => successOf(variant, { operation, ...deadline }) ?? null,
+        ),
     ),
   ];
 }

@@ -14,7 +14,12 @@ import {
 } from "../../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepMetric, SweepPoint } from "../../../experiments/sweep/sweep-types.ts";
-import { isLatencyMetric, LATENCY_METRICS, shownMetric } from "../../../scenarios/format/metrics.ts";
+import {
+  isLatencyMetric,
+  LATENCY_METRICS,
+  shownMetric,
+  type WithDeadline,
+} from "../../../scenarios/format/metrics.ts";
 import { formatCount, formatDifference, formatNanos, type ShownEstimate } from "../../render/format.ts";
 import type { Cell } from "../../render/table-description.ts";
 import {
@@ -27,11 +32,11 @@ import {
 } from "../../render/table-description.ts";
 import { failuresCell } from "../failure-rates.ts";
 import { hasServiceFinding, healthCell } from "../findings.ts";
-import { asLowerBound, formatOf } from "../metrics.ts";
+import { asLowerBound, formatOf, metricName } from "../metrics.ts";
 import { closeness } from "../run/measurements.ts";
 
 /** An operation, and the latency metrics to show for it. */
-export interface ShownOperation extends SweepSubject {
+export interface ShownOperation extends SweepSubject, WithDeadline {
   readonly metrics: readonly SweepMetric[];
 }
 
@@ -53,9 +58,9 @@ export interface LoadLatency {
  */
 export function shownOperations(
   { points }: SweepResult,
-  { operation, metric, isChosen, isPerPoint }: SweepQuestion,
+  { operation, metric, isChosen, isPerPoint, ...deadline }: SweepQuestion,
 ): ShownOperation[] {
-  if (isChosen) return [{ operation, metrics: [metric] }];
+  if (isChosen) return [{ operation, metrics: [metric], ...deadline }];
   const measured = points.flatMap(({ load }) => load!.measured);
   const names = new Set(measured.map((each) => each.operation));
   return [...(names.size > 0 ? names : [operation])].map((name) => {
@@ -94,9 +99,7 @@ export function loadTable(result: SweepResult, shown: ShownOperation): Table {
     const latencies = loadLatencies(result, { ...shown, metrics: [metric] });
     const hasMeasured = latencies.some(isMeasured);
     return [
-      numberColumn(`${shown.operation} ${shownMetric(metric)}`, (i) =>
-        valueCellAt(points[i]!, { ...shown, metric }),
-      ),
+      numberColumn(metricName({ ...shown, metric }), (i) => valueCellAt(points[i]!, { ...shown, metric })),
       hasMeasured && numberColumn("measured", (i) => optional(latencies[i]!.measuredNanos, formatNanos)),
       hasMeasured && numberColumn("difference", (i) => optional(latencies[i]!.difference, formatDifference)),
     ];
@@ -202,6 +205,6 @@ function rise(result: SweepResult, shown: ShownOperation): string[] {
     if (first === undefined || last === undefined || first === last) return [];
     const describe = ({ simulated, offeredPerSecond }: LoadLatency): string =>
       `${formatOf(metric).value(simulated!.mean)} at ${formatLoad(offeredPerSecond)}`;
-    return [`${shown.operation} ${shownMetric(metric)}: ${describe(first)}, ${describe(last)}.`];
+    return [`${metricName({ ...shown, metric })}: ${describe(first)}, ${describe(last)}.`];
   });
 }

@@ -3,11 +3,11 @@
 import type { SweepQuestion } from "../../../experiments/sweep/question.ts";
 import { measuredIn } from "../../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
-import type { SweepMetric, SweepRun } from "../../../experiments/sweep/sweep-types.ts";
-import { shownMetric } from "../../../scenarios/format/metrics.ts";
+import type { SweepRun } from "../../../experiments/sweep/sweep-types.ts";
 import { mean } from "../../../sim/metrics/sum.ts";
 import { formatDifference, formatShare } from "../../render/format.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
+import { metricName } from "../metrics.ts";
 import { findingsAt } from "./load-sweep.ts";
 
 /** The relative change in a metric when a constant is lowered and when it is raised. */
@@ -33,7 +33,7 @@ export interface Sensitivity {
 /** Analyses the requested metric, or p50 and p99 by default. */
 export const sensitivities = (result: SweepResult, question: SweepQuestion): Sensitivity[] =>
   (question.isChosen ? [question.metric] : (["p50", "p99"] as const)).map((metric) =>
-    sensitivityOf(result, question.operation, metric),
+    sensitivityOf(result, { ...question, metric }),
   );
 
 /**
@@ -53,8 +53,8 @@ const MEDIAN_ERROR = 0.6745;
 
 type Pair = Pick<ConstantEffect, "less" | "more">;
 
-function sensitivityOf({ points, over }: SweepResult, operation: string, metric: SweepMetric): Sensitivity {
-  const valueIn = (run: SweepRun | undefined) => measuredIn(run, { operation, metric });
+function sensitivityOf({ points, over }: SweepResult, question: SweepQuestion): Sensitivity {
+  const valueIn = (run: SweepRun | undefined) => measuredIn(run, question);
   const [usual, ...others] = points;
   const found: { readonly path: string; readonly pairs: readonly Pair[] }[] = [];
   for (const [i, { path }] of over.entries()) {
@@ -82,7 +82,7 @@ function sensitivityOf({ points, over }: SweepResult, operation: string, metric:
     ];
   });
   return {
-    name: `${operation} ${shownMetric(metric)}`,
+    name: metricName(question),
     noise: middle === undefined ? null : noiseOf(Math.max(...found.map(({ pairs }) => pairs.length))),
     effects: new Map(moved),
   };

@@ -9,10 +9,12 @@ import { operationAt, runsAt, type SweepQuestion } from "../../../experiments/sw
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepPoint, SweepRun } from "../../../experiments/sweep/sweep-types.ts";
 import {
+  deadlinesOf,
   FAULT_METRICS,
   isLatencyMetric,
   LATER_PERCENTILES,
   ORIGINAL_PERCENTILES,
+  shownWithDeadline,
 } from "../../../scenarios/format/metrics.ts";
 import { readQuantity } from "../../charts/common/setting.ts";
 import type { Blocks, Column } from "../../render/columns.ts";
@@ -22,7 +24,7 @@ import { paragraph, shortened, textTable } from "../../render/text-table.ts";
 import { failureSentences } from "../failure-rates.ts";
 import { findingSentences, hasServiceFinding, healthCell } from "../findings.ts";
 import { formatOf, meanLabel } from "../metrics.ts";
-import { faultColumnName } from "../run/operations.ts";
+import { faultColumnName, successColumns } from "../run/operations.ts";
 import {
   caveatAt,
   failuresAt,
@@ -78,7 +80,7 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
     ...warningSentences(assessed, question.operation),
   ];
   const what = meanLabel(question, result.seeds.length);
-  const kind = isLatencyMetric(question.metric) ? "latency" : question.metric;
+  const kind = isLatencyMetric(question.metric) ? "latency" : shownWithDeadline(question);
   if (isOverLoad(result)) {
     return {
       title: `${scenario}: ${kind} vs. load`,
@@ -257,10 +259,15 @@ export function sweepBlocks(result: SweepResult): Blocks {
   const size = Math.max(1, Math.floor(RUNS_AT_A_TIME / seeds.length));
   // Every block must have the same columns.
   const withInstances = hasInstances(result);
+  const deadlinesNanos = deadlinesIn(result);
   return Array.from(
     { length: Math.max(1, Math.ceil(points.length / size)) },
     (_, i) => () =>
-      sweepColumns({ ...result, points: points.slice(i * size, (i + 1) * size) }, withInstances),
+      sweepColumns(
+        { ...result, points: points.slice(i * size, (i + 1) * size) },
+        withInstances,
+        deadlinesNanos,
+      ),
   );
 }
 
@@ -277,8 +284,15 @@ const INSTANCE_COLUMNS = [
 const hasInstances = ({ points }: SweepResult): boolean =>
   points.some(({ runs }) => runs.some((run) => run?.instances !== undefined));
 
+const deadlinesIn = ({ points }: SweepResult): number[] =>
+  deadlinesOf(points.flatMap(({ runs }) => runs.flatMap((run) => run?.deadlines ?? [])));
+
 /** Returns one row per run and operation. The columns of swept fields are named after their paths. */
-export function sweepColumns(result: SweepResult, withInstances = hasInstances(result)): Column[] {
+export function sweepColumns(
+  result: SweepResult,
+  withInstances = hasInstances(result),
+  deadlinesNanos = deadlinesIn(result),
+): Column[] {
   const { over, seeds, points } = result;
   const rows = points.flatMap(({ values, runs }) =>
     runs.flatMap((run, i) =>
@@ -333,6 +347,14 @@ export function sweepColumns(result: SweepResult, withInstances = hasInstances(r
           ? null
           : (measureRun(run, wanted) ?? null);
       }),
+    ),
+    ...successColumns(deadlinesNanos).map(({ name, ...deadline }) =>
+      column(
+        name,
+        "DOUBLE",
+        ({ run, operation: { operation } }) =>
+          measureRun(run, { operation, metric: "success", ...deadline }) ?? null,
+      ),
     ),
   ];
 }

@@ -129,6 +129,7 @@ describe("the report of a sweep", () => {
       outageNanos: null,
       recoveryNanos: null,
       availability: null,
+      success: null,
       p75Nanos: null,
       p95Nanos: 2_100_000,
       "boki.globalCut": "1ms",
