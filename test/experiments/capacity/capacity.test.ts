@@ -35,8 +35,8 @@ variants:
       }
     }
     expect(await findCapacity(text, "small.yaml", "0", OPTIONS)).toEqual(result);
-    // The table is wide, so the interval is on a second line. A wide interval is printed as its two bounds.
-    const row = /many workers +[\d.]+ k\/s +\d+\.\d+x.*\n +(±[\d.]+|[\d.]+ to [\d.]+)\n/;
+    // The table is wide, so the intervals are on a second line. A wide interval is printed as its two bounds.
+    const row = /many workers +[\d.]+ k\/s +\d+\.\d+x.*\n +(±[\d.]+|[\d.]+ to [\d.]+) +[\d.]+ to [\d.]+\n/;
     expect(renderCapacity(result, false)).toMatch(row);
   });
 
