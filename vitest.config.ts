@@ -58,7 +58,7 @@ const SLOW = [
   // Long simulations, mostly to compare statistics with theory or measurements.
   "test/experiments/bottlenecks/backlog-oracle.test.ts",
   "test/experiments/capacity/{capacity,known-answers,ratio,steady-state}.test.ts",
-  "test/experiments/run/success.test.ts",
+  "test/experiments/run/{main-operation,success}.test.ts",
   "test/experiments/faults/{boki,known-answers,message-loss,partial-faults}.test.ts",
   "test/experiments/{compare/comparison,explain/explain,run/warmup,sweep/stale,sweep/sweep,sweep/versions}.test.ts",
   "test/models/{instances/platforms,instances/validation,nightcore/critical-path,nightcore/engine/concurrency}.test.ts",

@@ -4,8 +4,8 @@
 # crashes? All variants get the same workload, and keep three replicas of a record in memory. Erwin
 # acknowledges an append before it has ordered it, so a second Erwin variant waits for the position.
 #
-# Boki's appends are measured by a function that runs on an engine's host, so they do not include the call
-# through the gateway. The other logs' appends are measured by a client on its own host.
+# The other logs' appends are measured by a client on its own host. The same interval in Boki is `call writers`.
+# Boki's `append` is measured by a function on an engine's host, and omits the gateway and the wait for a worker.
 #
 # The models of Raft, CORFU, Scalog and Erwin are not calibrated against measurements. They use Boki's costs
 # per message, so their results compare protocols and do not predict the latency of an implementation.

@@ -30,10 +30,10 @@ interface Options extends ExperimentOptions {
 
 const HELP = `
 Scales the rates of all workloads together and searches for the highest load that meets every
-condition. A condition without an operation, such as p99<20ms, applies to requests, or to every
-operation if there are no requests. In addition, at least 95% of the calls must complete, and no
-backlog may keep growing, such as one of messages, asynchronous calls or unsynced writes. Faults may
-lose at most 1% of the operations.
+condition. A condition without an operation, such as p99<20ms, applies to requests and to the main
+operation, or to every operation if there are no requests. In addition, at least 95% of the calls
+must complete, and no backlog may keep growing, such as one of messages, asynchronous calls or
+unsynced writes. Faults may lose at most 1% of the operations.
 
 The search extends the warm-up until the system is in steady state. If you set the warm-up and it is
 too short, or if the system never settles, the report says so and shows no ratio between variants.

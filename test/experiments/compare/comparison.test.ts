@@ -48,7 +48,7 @@ variants:
     expect(whole).not.toHaveProperty("unsuccessfulShare");
     expect(paused!.unsuccessfulShare).toBeGreaterThan(0.005);
     expect(paused!.unsuccessfulShare).toBeLessThan(0.25);
-    expect(verdicts(result).at(-1)).toMatch(/unknown outcome: [\d.]+% with "paused"\.$/);
+    expect(verdicts(result).at(-1)).toMatch(/did not succeed: [\d.]+% with "paused"\.$/);
   });
 
   test("pairs replications: identical variants differ by exactly zero, and others get an interval", async () => {
@@ -108,7 +108,7 @@ variants:
     const files = [scenario("one"), scenario("other")];
     const result = await compare(files, { metric: undefined });
     expect(result.variants.map(({ variant }) => variant)).toEqual(["one", "other"]);
-    expect(result.metric).toEqual({ operation: "append", metric: "p99" });
+    expect(result.metric).toEqual({ operation: "call callers", metric: "p99" });
     expect(result.variants[1]!.compared[0]!.difference!.mean).toBe(0);
   });
 });

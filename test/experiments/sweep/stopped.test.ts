@@ -23,5 +23,5 @@ test("a sweep that is interrupted during validation stops validating, and still 
     onChecked: () => setImmediate(() => stop.abort()),
   });
   expect([result.stopped, result.points.length]).toEqual([true, values.length]);
-  expect(questionOf(result, undefined).operation).toBe("append");
+  expect(questionOf(result, undefined).operation).toBe("call w");
 });

@@ -50,7 +50,7 @@ describe("a sweep", () => {
     expect(first!.range).toBeGreaterThan(0.3);
     // Appends do not read, so the cache has no effect on them.
     expect(second!.range).toBeLessThan(0.05);
-    expect(questionOf(result, undefined)).toEqual({ operation: "append", metric: "p99" });
+    expect(questionOf(result, undefined)).toEqual({ operation: "call callers", metric: "p99" });
     expect(() => questionOf(result, "apend.p50")).toThrow(/no operation "apend"; did you mean "append"/);
     expect(() => questionOf(result, "append.p51")).toThrow(/there is no metric "p51"/);
   });

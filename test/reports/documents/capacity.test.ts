@@ -22,7 +22,11 @@ describe("the report of a capacity search", () => {
     expect(page).toContain("&lt;two&gt; systems");
     expect(page).toMatch(/<td[^>]*>0\.75x/);
     expect(JSON.parse(readFileSync(join(directory, "capacity.json"), "utf8"))).toEqual(result);
-    expect(readdirSync(join(directory, "charts")).sort()).toEqual(["capacity.svg", "throughput-latency.svg"]);
+    expect(readdirSync(join(directory, "charts")).sort()).toEqual([
+      "capacity.svg",
+      "throughput-latency-part.svg",
+      "throughput-latency.svg",
+    ]);
     const svg = readFileSync(join(directory, "charts", "throughput-latency.svg"), "utf8");
     expectWellFormed(svg);
     for (const words of ["Latency by load", ">A<", ">B<", "p99&lt;20ms", "2.00 k/s for A", "1.50 k/s for B"])

@@ -1,7 +1,9 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { distinctWarnings } from "../../../experiments/compare/caveats.ts";
 import { comparedValues } from "../../../reports/charts/compared-values.ts";
 import { renderComparison, verdicts } from "../../../reports/documents/studies/comparison.ts";
 import { writeComparison } from "../../../reports/documents/studies/comparison-page.ts";
@@ -20,7 +22,52 @@ test("the chart shows both values and the confidence interval of their differenc
   expect(unsure.rows[1]!.label).toBe("2.000 ms · no significant difference");
 });
 
+test("the chart marks a variant that lost requests, and its title does not rank the variants", () => {
+  const result = comparisonOf({ mean: -0.23, low: -0.27, high: -0.19 });
+  const counts = { total: 1_000, failed: 0, aborted: 0, unknown: 0, unanswered: 127, backlog: 0 };
+  const requestFailures = { operation: "call writers", ...counts, httpStatuses: [], faults: [] };
+  const chart = comparedValues({
+    ...result,
+    variants: [result.variants[0]!, { ...result.variants[1]!, requestFailures }],
+  });
+  expect(chart.rows.map(({ label }) => String(label).includes("12.7%"))).toEqual([false, true]);
+  expect(chart.rows[1]!.opacity).toBeLessThan(1);
+  expect(chart.title).not.toContain("lower");
+});
+
+test("a warning that differs only in its figures appears once for all runs and variants", () => {
+  const runs = [
+    { warnings: ["1 append was in flight for 990 ms.", "call w1 drifted."] },
+    { warnings: ["1,200 appends were in flight for 1.2 s.", "call w2 drifted."] },
+  ];
+  const warnings = distinctWarnings(runs);
+  expect(warnings).toHaveLength(3);
+  const result = comparisonOf({ mean: -0.23, low: -0.27, high: -0.19 });
+  const shown = verdicts({ ...result, variants: result.variants.map((each) => ({ ...each, warnings })) });
+  expect(shown.filter((each) => each.includes("in flight"))).toHaveLength(1);
+});
+
 describe("a verdict", () => {
+  test("states the ratio of the values to within 3%, however large it is", () => {
+    fc.assert(
+      fc.property(
+        fc.integer({ min: -500, max: 500 }).filter((each) => Math.abs(each) > 5),
+        (exponent) => {
+          const ratio = 10 ** (exponent / 100);
+          const [sentence] = verdicts(
+            comparisonOf({ mean: ratio - 1, low: 0.99 * ratio - 1, high: 1.01 * ratio - 1 }),
+          );
+          const [, digits, unit, word] = /is ([\d.,]+)(%| times) (lower|higher|as high)/.exec(sentence!)!;
+          const amount = Number(digits!.replaceAll(",", ""));
+          const sign = word === "lower" ? -1 : 1;
+          const stated = unit === "%" ? 1 + (sign * amount) / 100 : amount ** sign;
+          expect(Math.abs(stated / ratio - 1)).toBeLessThan(0.03);
+        },
+      ),
+      { numRuns: 300, endOnFailure: true },
+    );
+  });
+
   test("does not round a bound of its interval to zero", () => {
     expect(verdicts(comparisonOf({ mean: -0.0012, low: -0.0023, high: -0.00009 }))).toEqual([
       'Append p99 is 0.1% lower with "B" than with "A" (95% CI 0.009% to 0.2%).',
