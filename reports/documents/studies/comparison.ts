@@ -108,6 +108,9 @@ export function shownValue({ metric, value, isLowerBound }: ComparedValue): Show
   return isLowerBound ? asLowerBound(shown) : shown;
 }
 
+/** Sentences that begin like this come after those that report a difference. */
+const UNCLEAR = "No significant difference";
+
 /**
  * Returns the worst findings, then one sentence for each variant after the first, such as `Append p99 is 52%
  * lower with "published" than with "released"`, then caveats about failed operations and short runs.
@@ -123,7 +126,7 @@ export function verdicts(result: ComparisonResult): string[] {
     ...findingSentences(assessed, ["violation", "notRecovered", "outage", "overload", "backlog"]),
     ...earlierOverloadOf(result),
     ...failureSentences(assessed),
-    ...differencesOf(result),
+    ...differencesOf(result).sort((a, b) => Number(a.startsWith(UNCLEAR)) - Number(b.startsWith(UNCLEAR))),
     ...mainOperationsOf(result),
     ...(result.warnings ?? []),
     ...warningSentences(assessed, result.metric.operation),
@@ -201,7 +204,7 @@ function differencesOf({ variants, seeds }: ComparisonResult): string[] {
       return `${capital(what)} is ${values}.`;
     if (isUnclear(change.estimate)) {
       const of = variants.length === 2 ? "" : ` between "${variant}" and "${reference!.variant}"`;
-      return `No significant difference in ${what}${of} (${seeds.length} replications; 95% CI ${intervalOf(change)}).`;
+      return `${UNCLEAR} in ${what}${of} (${seeds.length} replications; 95% CI ${intervalOf(change)}).`;
     }
     const { words, conjunction, interval } = changeInWords(change.estimate);
     const claim = `${capital(what)} is ${words} with "${variant}" ${conjunction} with "${reference!.variant}"`;
