@@ -20,6 +20,7 @@ import {
 import { positionOf, type ReadProgress, type Suspects, unsuspected, withSuspect } from "../log-clients.ts";
 import { payloadOf } from "../records.ts";
 import type { Message, RaftMessage } from "./messages.ts";
+import { areLimited, NO_RETRIES, type Retries, turnOf } from "./retries.ts";
 
 export interface RaftTopology {
   readonly nodes: readonly Address[];
@@ -42,6 +43,7 @@ export interface RaftClientState extends ReadProgress {
   readonly suspects: Suspects;
   /** When the latest probe of a suspected leader times out. */
   readonly probingUntilNanos?: Nanos;
+  readonly retries?: Retries;
 }
 
 export function* append({ topology, id, input }: ClientArgs<RaftTopology>): Step<OperationResult> {
@@ -113,7 +115,7 @@ export function* findTail(topology: RaftTopology, deadline: Nanos): Step<number 
 
 /**
  * Sends a request to the leader, following redirects and trying other nodes as needed. Returns undefined if
- * the deadline passes first.
+ * the deadline passes first. If many operations are overdue, they take turns (retries.ts).
  */
 export function* askLeader<Reply extends Tagged>(
   topology: RaftTopology,
@@ -121,15 +123,38 @@ export function* askLeader<Reply extends Tagged>(
   deadline: Nanos,
 ): Step<Reply | undefined> {
   let { requestTimeoutNanos, retryWaitNanos } = topology;
-  while ((yield* now()) < deadline) {
-    const { leader } = yield* clientState(topology);
+  let nowNanos = yield* now();
+  const overdueNanos = nowNanos + requestTimeoutNanos;
+  let isOverdue = false;
+  let answer: Reply | undefined;
+  for (let isNew = true; nowNanos < deadline; isNew = false, nowNanos = yield* now()) {
+    if (!isOverdue && nowNanos >= overdueNanos) {
+      isOverdue = true;
+      yield* updateRetries(topology, ({ overdue }) => ({ overdue: overdue + 1 }));
+    }
+    const { leader, retries = NO_RETRIES } = yield* clientState(topology);
+    const turn = turnOf(retries, isNew, nowNanos);
+    if (turn === "wait") {
+      yield* sleep(retryWaitNanos);
+      retryWaitNanos = Math.min(2 * retryWaitNanos, topology.requestTimeoutNanos);
+      continue;
+    }
+    if (turn === "poll")
+      yield* updateRetries(topology, () => ({ nextPollNanos: nowNanos + topology.retryWaitNanos }));
+    if (turn === "resend") yield* updateRetries(topology, ({ resent }) => ({ resent: resent + 1 }));
     const reply = yield* askNode<Reply | Message<"notLeader">>(
       topology,
       leader,
       message,
       requestTimeoutNanos,
     );
-    if (reply !== undefined && reply.kind !== "notLeader") return reply as Reply;
+    if (turn === "resend") yield* updateRetries(topology, ({ resent }) => ({ resent: resent - 1 }));
+    if (reply !== undefined && reply.kind !== "notLeader") {
+      answer = reply as Reply;
+      break;
+    }
+    if (areLimited((yield* clientState(topology)).retries ?? NO_RETRIES))
+      yield* updateRetries(topology, ({ nextPollNanos = nowNanos }) => ({ nextPollNanos }));
     if (reply === undefined) requestTimeoutNanos *= topology.timeoutBackoff;
     // A concurrent operation of this client may have found the leader in the meantime.
     if ((yield* clientState(topology)).leader !== leader) continue;
@@ -148,12 +173,25 @@ export function* askLeader<Reply extends Tagged>(
           message,
           retryWaitNanos,
         );
-        if (probed !== undefined && probed.kind !== "notLeader") return probed as Reply;
+        if (probed !== undefined && probed.kind !== "notLeader") {
+          answer = probed as Reply;
+          break;
+        }
       }
       retryWaitNanos = Math.min(2 * retryWaitNanos, topology.requestTimeoutNanos);
     }
   }
-  return undefined;
+  if (isOverdue) yield* updateRetries(topology, ({ overdue }) => ({ overdue: overdue - 1 }));
+  if (answer !== undefined && (yield* clientState(topology)).retries?.nextPollNanos !== undefined)
+    yield* updateRetries(topology, () => ({ nextPollNanos: undefined }));
+  return answer;
+}
+
+function* updateRetries(topology: RaftTopology, change: (retries: Retries) => Partial<Retries>): Step<void> {
+  const { retries: before = NO_RETRIES, ...others } = yield* clientState(topology);
+  const retries = { ...before, ...change(before) };
+  // A client without retries has the same state as one that never had any, so that exploration merges them.
+  yield* remember(retries.overdue + retries.resent === 0 ? others : { ...others, retries });
 }
 
 /**

@@ -47,6 +47,22 @@ describe("Raft's client", () => {
     },
   );
 
+  test.each([1, 2])("shares the search among thousands of operations, and catches up (seed %i)", (seed) => {
+    const arrival = { kind: "poisson", perSecond: 12_000 } as const;
+    const crash = { kind: "crash", of: { names: ["node-1"] }, wholeHost: true } as const;
+    const { simulation, violated } = runLog(raft, {
+      seed,
+      settings: { durable: false, recordSize: 1_024, electionTimeout: 300 * MILLISECOND },
+      clients: [{ name: "a", mix: { append: 1 }, startNanos: 0, stopNanos: 1_200 * MILLISECOND, arrival }],
+      faults: { timed: [{ atNanos: 20 * MILLISECOND, fault: crash }], repeated: [] },
+      untilNanos: 1_250 * MILLISECOND,
+    });
+    expect(violated).toEqual([]);
+    expect(simulation.recorder.pending()).toEqual([]);
+    const proposals = simulation.messageCounts().find(({ kind }) => kind === "propose")!.count;
+    expect(proposals / simulation.recorder.results()[0]!.count).toBeLessThan(1.3);
+  });
+
   test("with suspectTimeouts 0, retries a failed leader with ever longer timeouts", () => {
     const settings = { electionTimeout: 400 * MILLISECOND, suspectTimeouts: 0, timeoutBackoff: 10 };
     expect(outageMillis(raft, pause("node-1"), 2_000, { settings })).toBeGreaterThan(1_050);
