@@ -44,6 +44,21 @@ interface Period {
 /** Returns the backlog at one place within a period, or undefined if it has none. */
 type Examine = (period: Period) => Backlog | undefined;
 
+/** A resource where work can pile up. */
+interface Place {
+  readonly name: string;
+  readonly unit?: "bytes" | undefined;
+  readonly clock: Clock;
+  /** Returns the backlog that the load causes. Undefined if only a fault can cause one here. */
+  readonly examine: Examine | undefined;
+  /** Returns the unfinished work at each sample: items for a queue, and milliseconds for a server. */
+  levels(): readonly number[];
+  /** What one level amounts to in `unit`. */
+  readonly unitsPerLevel: number;
+  /** Returns the levels that were served per sample, if they are known. */
+  served(period: Period): number | undefined;
+}
+
 type Measured = Pick<ReplicationResult, "occupancy" | "background" | "series" | "stations" | "faults">;
 
 interface Times {
@@ -57,7 +72,9 @@ export function backlogResult(
   replications: readonly Measured[],
   main: OperationResult | undefined,
 ): BacklogResult | undefined {
-  const found = replications.flatMap((each) => worstBacklog(each, times, CLEAR) ?? []).sort(worstFirst);
+  const found = replications
+    .flatMap((each) => worstBacklog(each, times, CLEAR) ?? backlogAfterFault(each, times) ?? [])
+    .sort(worstFirst);
   if (2 * found.length <= replications.length) return undefined;
   const backlog = found[Math.floor(found.length / 2)]!;
   if (backlog.sustainableShare === undefined || !main?.count) return backlog;
@@ -72,11 +89,67 @@ const worstFirst = (a: Backlog, b: Backlog): number =>
 export function worstBacklog(run: Measured, times: Times, standard: Standard): Backlog | undefined {
   const whole = { fromNanos: times.warmupNanos, untilNanos: times.warmupNanos + times.durationNanos };
   const stretches = stretchesOf(whole, disturbedBy(run.faults));
-  const backlogs = placesOf(run, standard).flatMap((examine) =>
+  const backlogs = placesOf(run, standard).flatMap(({ examine }) =>
     // Work that piles up only while a fault lasts is a cost of that fault, and says nothing about the load.
-    examine(whole) === undefined ? [] : (stretches.map(examine).findLast((each) => each !== undefined) ?? []),
+    examine?.(whole) === undefined
+      ? []
+      : (stretches.map(examine).findLast((each) => each !== undefined) ?? []),
   );
   return backlogs.sort(worstFirst)[0];
+}
+
+/**
+ * Returns the fastest-growing backlog that began after a fault and still grows at the end. Unlike a backlog
+ * that the load causes, it may be short, and its resource may have stopped altogether.
+ */
+function backlogAfterFault(run: Measured, { warmupNanos, durationNanos }: Times): Backlog | undefined {
+  const faults = (run.faults?.periods ?? []).toSorted((a, b) => a.fromNanos - b.fromNanos);
+  if (faults.length === 0) return undefined;
+  const endNanos = warmupNanos + durationNanos;
+  const untilEnd = (fromNanos: Nanos): Period => ({
+    fromNanos: Math.max(warmupNanos, fromNanos),
+    untilNanos: endNanos + 1,
+  });
+  const firstNanos = faults[0]!.fromNanos;
+  const healedNanos = faults.reduce(
+    (latest, { untilNanos }) =>
+      untilNanos !== null && untilNanos < endNanos ? Math.max(latest, untilNanos) : latest,
+    firstNanos,
+  );
+  const backlogs = placesOf(run, CLEAR).flatMap((place): Backlog[] => {
+    const { name, unit, clock } = place;
+    const levels = place.levels();
+    const since = (nanos: Nanos): number[] => within(untilEnd(nanos), clock, levels);
+    const before = within({ fromNanos: warmupNanos, untilNanos: firstNanos }, clock, levels);
+    const usual = Math.max(0, ...before);
+    const after = since(firstNanos);
+    const last = after.at(-1) ?? 0;
+    const isDraining = last < (since(healedNanos)[0] ?? 0);
+    if (last < 2 * usual + GROWTH_MIN || isDraining || keepsGrowing(before)) return [];
+    // The backlog may begin well after the first fault, or with a later one.
+    const excursion = after.length - 1 - after.findLastIndex((level) => level <= usual);
+    const onsetNanos = Math.max(firstNanos, endNanos - excursion * clock.intervalNanos);
+    const growth = [onsetNanos, ...faults.map(({ fromNanos }) => fromNanos).filter((at) => at > onsetNanos)]
+      .map((nanos) => finalGrowthOf(since(nanos), place.served(untilEnd(nanos))))
+      .find((each) => each > 0);
+    if (growth === undefined) return [];
+    const growthPerSecond = (growth * place.unitsPerLevel * SECOND) / clock.intervalNanos;
+    return [{ place: name, growthPerSecond, ...(unit && { unit }), afterFault: true }];
+  });
+  return backlogs.sort(worstFirst)[0];
+}
+
+/** Returns the growth per sample at the end of a series that grows steadily and has not levelled off, or 0. */
+function finalGrowthOf(levels: readonly number[], served: number | undefined): number {
+  const samples = Math.floor(levels.length / (2 * PARTS));
+  if (samples === 0 || !keepsGrowing(levels)) return 0;
+  const growth = growthOf(levels);
+  if (served !== undefined && isNoise({ growth, served }, levels.length, CLEAR)) return 0;
+  const overLast = (count: number): number =>
+    (meanOrZero(levels.slice(-count)) - meanOrZero(levels.slice(-2 * count, -count))) / count;
+  // The last eighth shows whether it has levelled off, but is too noisy to give the rate.
+  const final = overLast(2 * samples);
+  return overLast(samples) > 0 && final >= growth / PARTS ? final : 0;
 }
 
 /** Splits the measured time at the faults, and leaves out the time in which a temporary fault has an effect. */
@@ -93,39 +166,67 @@ function stretchesOf(whole: Period, faults: readonly Period[]): Period[] {
 
 const secondsOf = ({ fromNanos, untilNanos }: Period): number => (untilNanos - fromNanos) / SECOND;
 
-function placesOf({ occupancy, background, series, stations }: Measured, standard: Standard): Examine[] {
-  const queue =
-    (clock: Clock, place: string, queued: readonly number[], totals: readonly number[] = []): Examine =>
-    (period) => {
+function placesOf({ occupancy, background, series, stations }: Measured, standard: Standard): Place[] {
+  const queue = (
+    clock: Clock,
+    { name, unit, onlyAfterFault, waiting: queued, started: totals = [] }: QueueSeries,
+  ): Place => {
+    const examine: Examine = (period) => {
       const waiting = within(period, clock, queued);
       const started = within(period, clock, totals);
       if (!keepsGrowing(waiting) || hasStopped(started)) return undefined;
       const flow = flowOf(waiting, started) ?? { growth: growthOf(waiting) };
-      return queueBacklog(place, waiting, flow, clock, standard);
+      const backlog = queueBacklog(name, waiting, flow, clock, standard);
+      return backlog && { ...backlog, ...(unit && { unit }) };
     };
-  const station =
-    (place: string, queueLength: readonly number[], utilisation: readonly number[]): Examine =>
-    (period) => {
+    return {
+      name,
+      unit,
+      clock,
+      examine: onlyAfterFault ? undefined : examine,
+      levels: () => queued,
+      unitsPerLevel: 1,
+      served: (period) =>
+        totals.length === 0 ? undefined : meanOrZero(increasesOf(within(period, clock, totals))),
+    };
+  };
+  const server = (each: BackgroundSeries["servers"][number]): Place => ({
+    name: each.name,
+    unit: each.unit,
+    clock: background,
+    examine: (period) =>
+      serverBacklog(each, within(period, background, each.demandNanos), background, standard),
+    levels: () =>
+      [0, ...workLeft(increasesOf(each.demandNanos), background.intervalNanos)].map(
+        (nanos) => nanos / MILLISECOND,
+      ),
+    unitsPerLevel: (each.unitsPerSecond * MILLISECOND) / SECOND,
+    served: () => background.intervalNanos / MILLISECOND,
+  });
+  const station = ({ station: name, queueLength, utilisation }: (typeof series.stations)[number]): Place => {
+    // This search is linear, so it is done only for the few stations whose queue grows.
+    const served = (): number | undefined => {
+      const row = stations.find((each) => each.station === name);
+      return row && (row.jobsPerSecond * series.intervalNanos) / SECOND;
+    };
+    const examine: Examine = (period) => {
       const waiting = within(period, series, queueLength);
       if (!keepsGrowing(waiting) || within(period, series, utilisation).at(-1) === 0) return undefined;
-      // This search is linear, so it is done only for the few stations whose queue grows.
-      const row = stations.find((each) => each.station === place);
-      const served = row && { served: (row.jobsPerSecond * series.intervalNanos) / SECOND };
-      return queueBacklog(place, waiting, { growth: growthOf(waiting), ...served }, series, standard);
+      return queueBacklog(name, waiting, { growth: growthOf(waiting), served: served() }, series, standard);
     };
+    return { name, clock: series, examine, levels: () => queueLength, unitsPerLevel: 1, served };
+  };
   return [
-    ...occupancy.pools
-      .filter((pool) => pool.background === true)
-      .map(({ name, waiting, started }) => queue(occupancy, name, waiting, started)),
-    ...background.queues.map(({ name, waiting, started }) => queue(background, name, waiting, started)),
-    ...background.servers.map(
-      (server): Examine =>
-        (period) =>
-          serverBacklog(server, within(period, background, server.demandNanos), background, standard),
-    ),
-    ...series.stations.map((each) => station(each.station, each.queueLength, each.utilisation)),
+    ...occupancy.pools.filter((pool) => pool.background === true).map((pool) => queue(occupancy, pool)),
+    ...background.queues.map((each) => queue(background, each)),
+    ...background.servers.map(server),
+    ...series.stations.map(station),
   ];
 }
+
+type QueueSeries = Omit<BackgroundSeries["queues"][number], "started"> & {
+  readonly started?: readonly number[];
+};
 
 /** The times of the samples of a series. */
 interface Clock {
@@ -154,7 +255,7 @@ const hasStopped = (started: readonly number[]): boolean =>
 /** The items per sample by which a queue grows, and that leave it. */
 interface Flow {
   readonly growth: number;
-  readonly served?: number;
+  readonly served?: number | undefined;
 }
 
 /** Returns undefined unless items left the queue at two or more times. */
@@ -174,16 +275,33 @@ function queueBacklog(
   waiting: readonly number[],
   { growth, served }: Flow,
   { intervalNanos }: Clock,
-  { shareMin, deviationsMin }: Standard,
+  standard: Standard,
 ): Backlog | undefined {
   const growthPerSecond = (growth * SECOND) / intervalNanos;
   if (served === undefined) return { place, growthPerSecond };
-  const arrivals = (served + growth) * waiting.length;
-  const noise = Math.max(shareMin * arrivals, deviationsMin * Math.sqrt(arrivals));
-  if (growth * waiting.length <= noise) return undefined;
+  if (isNoise({ growth, served }, waiting.length, standard)) return undefined;
   // A resource that had idle time can serve more than it did.
   const wasIdle = waiting.includes(0, Math.floor(waiting.length / PARTS));
   return { place, growthPerSecond, ...(!wasIdle && { sustainableShare: served / (served + growth) }) };
+}
+
+/** Whether random arrivals could explain a queue's growth over this many samples. */
+function isNoise(
+  { growth, served }: Flow & { readonly served: number },
+  samples: number,
+  { shareMin, deviationsMin }: Standard,
+): boolean {
+  const arrivals = (served + growth) * samples;
+  return growth * samples <= Math.max(shareMin * arrivals, deviationsMin * Math.sqrt(arrivals));
+}
+
+/** Lindley's recursion gives the work that would be left if the server began all work at once. */
+function workLeft(demandsNanos: readonly number[], intervalNanos: Nanos): number[] {
+  let leftNanos = 0;
+  return demandsNanos.map((nanos) => {
+    leftNanos = Math.max(0, leftNanos + nanos - intervalNanos);
+    return leftNanos;
+  });
 }
 
 function serverBacklog(
@@ -197,13 +315,7 @@ function serverBacklog(
   const availableNanos = demandsNanos.length * intervalNanos;
   const excessNanos = demandNanos - availableNanos;
   if (excessNanos < Math.max(GROWTH_NANOS_MIN, shareMin * demandNanos)) return undefined;
-  // Lindley's recursion gives the work that would be left if the server began all work at once.
-  let leftNanos = 0;
-  const left = demandsNanos.map((nanos) => {
-    leftNanos = Math.max(0, leftNanos + nanos - intervalNanos);
-    return leftNanos;
-  });
-  if (isSteady && !growsSteadily(left)) return undefined;
+  if (isSteady && !growsSteadily(workLeft(demandsNanos, intervalNanos))) return undefined;
   return {
     place: name,
     growthPerSecond: (unitsPerSecond * excessNanos) / availableNanos,

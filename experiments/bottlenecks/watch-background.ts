@@ -1,19 +1,24 @@
 /** Samples a system's background work, and the disks and network interfaces that every system has. */
 
-import type { BackgroundServer, BackgroundWork } from "../../models/system/run/background-work.ts";
+import type {
+  BackgroundQueue,
+  BackgroundServer,
+  BackgroundWork,
+} from "../../models/system/run/background-work.ts";
 import type { Running } from "../../models/system/run/running.ts";
-import type { Host } from "../../sim/simulation.ts";
+import { sum } from "../../sim/metrics/sum.ts";
+import type { Process } from "../../sim/processes/process.ts";
+import type { Host, Simulation } from "../../sim/simulation.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 
 /** Samples at regular intervals. Times count from the start of the warm-up. @internal */
 export interface BackgroundSeries {
   readonly fromNanos: Nanos;
   readonly intervalNanos: Nanos;
-  readonly queues: readonly {
-    readonly name: string;
+  readonly queues: readonly (Pick<BackgroundQueue, "name" | "unit" | "onlyAfterFault"> & {
     readonly waiting: readonly number[];
     readonly started: readonly number[];
-  }[];
+  })[];
   readonly servers: readonly (Pick<BackgroundServer, "name" | "unit" | "unitsPerSecond"> & {
     readonly demandNanos: readonly number[];
   })[];
@@ -23,16 +28,22 @@ export interface BackgroundSeries {
 const SAMPLES = 40;
 /** A server with a lower mean load cannot have a backlog in any quarter of the measured time. */
 const LOAD_MIN = 0.2;
+/** The same limit for a run with faults, in which a backlog may begin shortly before the end. */
+const LOAD_WITH_FAULTS_MIN = 0.04;
 
 /** Returns a sampler. Call `look` at the end of each slice, with the time since the start of the warm-up. */
 export function watchBackground(
   { simulation, backgroundWork }: Running,
   { warmupNanos, durationNanos }: { readonly warmupNanos: Nanos; readonly durationNanos: Nanos },
   sliceNanos: Nanos,
+  withFaults: boolean,
 ): { look(nanos: Nanos): void; series(): BackgroundSeries } {
-  const stride = Math.max(1, Math.floor(durationNanos / sliceNanos / SAMPLES));
+  // A late fault leaves little time to observe, so a run with faults samples every slice.
+  const stride = withFaults ? 1 : Math.max(1, Math.floor(durationNanos / sliceNanos / SAMPLES));
+  const demandNanosMin = (withFaults ? LOAD_WITH_FAULTS_MIN : LOAD_MIN) * durationNanos;
   let watched: { readonly work: BackgroundWork; readonly values: number[]; readonly started: number[] }[] =
     [];
+  const paused = new Set<Process>();
   let slices = 0;
   let fromNanos = warmupNanos;
 
@@ -41,10 +52,15 @@ export function watchBackground(
     if (nanos <= warmupNanos) return;
     if (slices === 0) {
       fromNanos = nanos;
-      const all = [...(backgroundWork?.() ?? []), ...simulation.hosts.flatMap(devicesOf)];
+      const all = [
+        ...(backgroundWork?.() ?? []),
+        ...simulation.hosts.flatMap(devicesOf),
+        ...stalledWrites(simulation),
+      ].filter((work) => withFaults || work.kind === "server" || work.onlyAfterFault !== true);
       watched = all.map((work) => ({ work, values: [], started: [] }));
     }
     if (slices++ % stride !== 0) return;
+    if (withFaults) watchPaused();
     for (const { work, values, started } of watched) {
       if (work.kind === "server") {
         values.push(work.demandNanos());
@@ -56,13 +72,24 @@ export function watchBackground(
     }
   }
 
+  /** Few processes are ever paused, so each gets its series only once it holds a message. */
+  function watchPaused(): void {
+    for (const process of simulation.processes) {
+      if (process.held.length === 0 || paused.has(process)) continue;
+      paused.add(process);
+      const zeros = (): number[] => new Array<number>(slices - 1).fill(0);
+      watched.push({ work: heldMessages(simulation, process), values: zeros(), started: zeros() });
+    }
+  }
+
   function series(): BackgroundSeries {
-    const queues = watched.flatMap(({ work: { kind, name }, values, started }) =>
-      kind === "queue" ? [{ name, waiting: values, started }] : [],
-    );
+    const queues = watched.flatMap(({ work, values, started }) => {
+      if (work.kind !== "queue") return [];
+      const { name, unit, onlyAfterFault = false } = work;
+      return [{ name, ...(unit && { unit }), onlyAfterFault, waiting: values, started }];
+    });
     const servers = watched.flatMap(({ work, values }) => {
-      if (work.kind !== "server" || Math.max(...values) - Math.min(...values) < LOAD_MIN * durationNanos)
-        return [];
+      if (work.kind !== "server" || Math.max(...values) - Math.min(...values) < demandNanosMin) return [];
       const { name, unit, unitsPerSecond } = work;
       return [{ name, ...(unit && { unit }), unitsPerSecond, demandNanos: values }];
     });
@@ -72,18 +99,56 @@ export function watchBackground(
   return { look, series };
 }
 
+/**
+ * Returns the messages that wait for a paused process. Their growth is weighed against the clients' operations,
+ * because the heartbeats that an idle process misses are no backlog.
+ */
+function heldMessages({ recorder }: Simulation, { name, held }: Process): BackgroundQueue {
+  const operations = (): number => sum(recorder.results().map(({ count }) => count));
+  const earlier = operations();
+  return {
+    kind: "queue",
+    name,
+    onlyAfterFault: true,
+    sample: () => ({ waiting: held.length, started: operations() - earlier }),
+  };
+}
+
+/** Returns, for each disk, the bytes that its cache has accepted during the current stall. */
+function stalledWrites(simulation: Simulation): BackgroundQueue[] {
+  return simulation.hosts.flatMap(({ name, disk }): BackgroundQueue[] => {
+    if (disk === undefined) return [];
+    let beforeStallBytes = 0;
+    const sample = (): { readonly waiting: number } => {
+      if (!disk.isStalled(simulation.nowNanos)) beforeStallBytes = disk.writtenBytes;
+      return { waiting: disk.writtenBytes - beforeStallBytes };
+    };
+    return [{ kind: "queue", name: `${name}/disk`, unit: "bytes", onlyAfterFault: true, sample }];
+  });
+}
+
 function devicesOf({ name, nic, disk }: Host): BackgroundServer[] {
-  const devices = [
-    ...Object.entries(nic)
-      .filter(([, line]) => line.nanosPerByte > 0)
-      .map(([direction, line]) => ({
+  const lines = Object.entries(nic)
+    .filter(([, line]) => line.nanosPerByte > 0)
+    .map(
+      ([direction, line]): BackgroundServer => ({
+        kind: "server",
         name: `${name}/nic-${direction}`,
+        unit: "bytes",
         unitsPerSecond: SECOND / line.nanosPerByte,
-        demandNanos: (): number => line.demandNanos,
-      })),
-    ...(disk === undefined
-      ? []
-      : [{ name: `${name}/disk`, unitsPerSecond: disk.bytesPerSecond, demandNanos: () => disk.demandNanos }]),
-  ];
-  return devices.map((device) => ({ kind: "server", unit: "bytes", ...device }));
+        demandNanos: () => line.demandNanos,
+      }),
+    );
+  if (disk === undefined) return lines;
+  const device: BackgroundServer = {
+    kind: "server",
+    name: `${name}/disk`,
+    unit: "bytes",
+    // Read at the end of the run, because a second of work is fewer bytes on a disk that a fault has slowed.
+    get unitsPerSecond() {
+      return disk.bytesPerSecond;
+    },
+    demandNanos: () => disk.demandNanos,
+  };
+  return [...lines, device];
 }

@@ -48,7 +48,9 @@ export async function withoutOverload(
       ),
     );
     const variant = variantResult({ name: subject.variant, settings: {}, scenario }, runs, undefined);
-    if (!isOverloaded(healthOf(variant)) && variant.backlog === undefined) break;
+    // No lower load would remove a backlog that a fault causes.
+    const pilesUp = variant.backlog !== undefined && variant.backlog.afterFault !== true;
+    if (!isOverloaded(healthOf(variant)) && !pilesUp) break;
   }
   const { mean, low, high } = capacity;
   return {

@@ -314,7 +314,7 @@ export function startReplication(
   simulation.run(startUpNanos);
   const pools = watchPools(running, Math.floor(totalNanos / SLICES));
   const occupancy = watchOccupancy(running, Math.floor(totalNanos / SLICES));
-  const background = watchBackground(running, scenario, totalNanos / SLICES);
+  const background = watchBackground(running, scenario, totalNanos / SLICES, withFaults);
   const instances = watchInstances(running, warmupNanos, Math.floor(totalNanos / SLICES));
   const runner = instances ?? simulation;
   let stoppedAfterNanos: Nanos | undefined;

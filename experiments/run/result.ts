@@ -448,6 +448,8 @@ export interface BacklogResult {
   readonly sustainableShare?: number;
   /** The throughput of the main operation if all workloads are scaled by `sustainableShare`. */
   readonly sustainable?: { readonly operation: string; readonly perSecond: number };
+  /** Set if the backlog began after a fault. `growthPerSecond` is then its growth at the end of the run. */
+  readonly afterFault?: true;
 }
 
 export interface VariantResult {

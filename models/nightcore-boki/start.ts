@@ -2,7 +2,7 @@
 
 import { selectService } from "../applications/hosting/service-selector.ts";
 import { deploymentOf, runningApplication } from "../applications/hosting/start.ts";
-import { flushThreads } from "../boki/deployment/background-work.ts";
+import { flushWork } from "../boki/deployment/background-work.ts";
 import { diagnoseLog } from "../boki/deployment/diagnosis.ts";
 import { holdersOf as logHoldersOf, readPart as readLogPart } from "../boki/deployment/role-selectors.ts";
 import { createViewChanges } from "../boki/deployment/view-changes.ts";
@@ -106,7 +106,7 @@ export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: Run
       executionsOf,
     ),
     startUpNanos,
-    backgroundWork: () => flushThreads(deployment.simulation, scenario.costs),
+    backgroundWork: () => flushWork(deployment.simulation, scenario.costs),
     holdersOf: (part) =>
       readLogPart(part) !== undefined && part !== "processes"
         ? logHoldersOf(part, deployment)

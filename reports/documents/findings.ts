@@ -108,7 +108,9 @@ export const backlogClause = ({
   `the backlog for ${place} grows by ${unit === "bytes" ? `${formatBytes(growthPerSecond)}/s` : formatPerSecond(growthPerSecond)}`;
 
 function backlogSentence(backlog: BacklogResult, where: string): string {
-  const { sustainableShare, sustainable } = backlog;
+  const { sustainableShare, sustainable, afterFault } = backlog;
+  if (afterFault)
+    return `Work piles up${where} after a fault, and is still doing so when the run ends: ${backlogClause(backlog)}.`;
   const rate = sustainable && ` (${sustainable.operation} at ${formatPerSecond(sustainable.perSecond)})`;
   const limit =
     sustainableShare === undefined

@@ -217,9 +217,14 @@ export class Disk {
     return this.bookedNanos + this.transferNanos(this.unsyncedBytes) - this.carriedOverNanos;
   }
 
-  /** @internal */
+  /** The current bandwidth, which a fault may have lowered. @internal */
   get bytesPerSecond(): number {
-    return this.profile.bytesPerSecond;
+    return this.profile.bytesPerSecond / this.rules.slowdown;
+  }
+
+  /** @internal */
+  isStalled(nowNanos: Nanos): boolean {
+    return nowNanos < this.stalledUntilNanos;
   }
 
   /** @internal */

@@ -8,7 +8,7 @@ import { createInvariants } from "../invariants/invariants.ts";
 import type { BokiScenario } from "../scenario.ts";
 import { STOP } from "../workload/client.ts";
 import { APPEND_PHASES, createAppendAnatomy } from "./append-anatomy.ts";
-import { flushThreads } from "./background-work.ts";
+import { flushWork } from "./background-work.ts";
 import { createDeployment, type Deployment, START_UP_NANOS } from "./cluster.ts";
 import { diagnoseLog } from "./diagnosis.ts";
 import { resourcePoolsOf } from "./resource-pools.ts";
@@ -64,7 +64,7 @@ export function startBoki(scenario: BokiScenario, options: RunOptions): Running 
         if (process.role === "client" && process.up) timers.arm(process, timerKey(STOP), nowNanos);
     },
     diagnose: () => diagnoseLog(deployment.simulation, () => "cluster"),
-    backgroundWork: () => flushThreads(deployment.simulation, scenario.costs),
+    backgroundWork: () => flushWork(deployment.simulation, scenario.costs),
     resourcePools: () => resourcePoolsOf(deployment),
     poolOf: (station, role) =>
       role === "worker" && !station.endsWith("/cores")

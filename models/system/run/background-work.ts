@@ -8,6 +8,10 @@ export interface BackgroundQueue {
   readonly kind: "queue";
   /** A display name that can follow "the backlog for", such as `ordering at the leader`. */
   readonly name: string;
+  /** The unit of its items. Default: their number. */
+  readonly unit?: "bytes";
+  /** Set if its growth says nothing about the load, so that it is examined only after a fault. */
+  readonly onlyAfterFault?: boolean;
   /** `started` is the running total of the items that have left the queue, if the model keeps one. */
   sample(): { readonly waiting: number; readonly started?: number };
 }

@@ -219,3 +219,89 @@ test.each<Resource>(["server-1/disk", "backup-1/io"])(
     expect(variant!.limit!.broken).toMatchObject([{ expression: "backlog", place: resource }]);
   },
 );
+
+/** Faults that stop or slow background work. `growth` is the backlog's growth at a given rate of writes. */
+const BLOCKING = [
+  { fault: { disk: { of: "server-1", stalled: "on" } }, place: "server-1/disk", growth: 1e4 },
+  // The disk is loaded to 25%, so it now does half of the work.
+  { fault: { disk: { of: "server-1", slow: "8x" } }, place: "server-1/disk", growth: 0.5e4 },
+  { fault: { pause: "backup-1" }, place: "backup-1", growth: 1 },
+];
+
+test("a backlog that begins with a fault is reported exactly if the fault lasts to the end", () => {
+  const startMillis = fc.integer({ min: 100, max: 4_000 });
+  // A temporary fault ends at least 100 ms before the run does, so its backlog has drained or is draining.
+  const lasts = fc.option(fc.integer({ min: 10, max: 100 }), { freq: 2, nil: undefined });
+  const rates = fc.integer({ min: 300, max: 600 });
+  fc.assert(
+    fc.property(
+      fc.constantFrom(...BLOCKING),
+      startMillis,
+      lasts,
+      rates,
+      seeds,
+      (each, at, percent, rate, seed) => {
+        const until = percent === undefined ? {} : { for: `${Math.round(((4_400 - at) * percent) / 100)}ms` };
+        const settings = { diskBytes: 1e4, applyTime: "1ms" };
+        const faults = [{ at: `${at}ms`, ...until, ...each.fault }];
+        const { backlog } = run(
+          writeBehind("server-1/disk", 4 * rate, poisson(rate), { settings, faults }),
+          seed,
+        );
+        if (percent !== undefined) {
+          expect(backlog).toBeUndefined();
+          return;
+        }
+        expect(backlog?.place).toBe(each.place);
+        expect(backlog!.growthPerSecond / (each.growth * rate)).toBeGreaterThan(0.5);
+        expect(backlog!.growthPerSecond / (each.growth * rate)).toBeLessThan(1.5);
+      },
+    ),
+    { numRuns: 60, endOnFailure: true },
+  );
+});
+
+test.each([
+  ["boki", { disk: { of: "storage-1", full: "on" } }, "storage-1/flush"],
+  ["boki", { disk: { of: "storage-2", stalled: "on" } }, "storage-2/disk"],
+  ["raft", { crash: "node-2" }, "replication to node-2"],
+  ["raft", { partition: "node-3" }, "replication to node-3"],
+])("on %s, %j leaves a growing backlog unless it ends", (system, fault, place) => {
+  const workload = [{ name: "writers", mix: { append: "100%" }, arrival: poisson(300) }];
+  const backlogWith = (times: object) =>
+    run({ system, warmup: "100ms", duration: "1s", workload, faults: [{ ...times, ...fault }] }).backlog;
+  for (const at of ["50ms", "900ms"]) expect(backlogWith({ at })).toMatchObject({ place, afterFault: true });
+  expect(backlogWith({ at: "200ms", for: "600ms" })).toBeUndefined();
+});
+
+test("a paused or crashed consumer leaves a growing backlog unless it returns", () => {
+  const application = mailer("threads", 4, 5);
+  const workload = [{ name: "users", arrival: poisson(200) }];
+  for (const kind of ["pause", "crash"]) {
+    const backlogWith = (times: object) =>
+      run({
+        system: "rpc",
+        application,
+        duration: "2s",
+        workload,
+        faults: [{ ...times, [kind]: "consumer-mail" }],
+      }).backlog;
+    expect(backlogWith({ at: "1500ms" })?.place).toMatch(/mail/);
+    expect(backlogWith({ at: "600ms", for: "1s" })).toBeUndefined();
+  }
+});
+
+test("a fault that leaves enough capacity causes no backlog", () => {
+  const faults = fc.constantFrom(
+    { disk: { of: "server-1", slow: "1.7x" } },
+    { slowCpu: { of: "backup-1", factor: "1.7x" } },
+  );
+  fc.assert(
+    fc.property(faults, fc.integer({ min: 100, max: 4_300 }), seeds, (fault, at, seed) => {
+      // Both resources go from a load of 50% to 85%.
+      const more = { settings: { diskBytes: 1e4, applyTime: "2ms" }, faults: [{ at: `${at}ms`, ...fault }] };
+      expect(run(writeBehind("server-1/disk", 500, poisson(250), more), seed).backlog).toBeUndefined();
+    }),
+    { numRuns: 60, endOnFailure: true },
+  );
+});
