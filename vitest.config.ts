@@ -57,6 +57,7 @@ const SLOW = [
   "test/sim/{explore/probe,explore/random,explore/teaching,faults/runs}.test.ts",
   // Long simulations, mostly to compare statistics with theory or measurements.
   "test/experiments/bottlenecks/backlog-oracle.test.ts",
+  "test/experiments/workloads/workloads.test.ts",
   "test/experiments/capacity/{capacity,known-answers,ratio,steady-state}.test.ts",
   "test/experiments/run/{main-operation,success}.test.ts",
   "test/experiments/faults/{boki,known-answers,message-loss,partial-faults}.test.ts",

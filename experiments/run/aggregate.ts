@@ -31,13 +31,16 @@ const MISS = ".miss";
 /** The approximate number of points in a latency CDF. A chart cannot resolve more. */
 const CDF_POINTS = 400;
 
+/** The operations in `required` get a result even if none of them ended. */
 export function operationResults(
-  replications: readonly ReplicationResult[],
+  replications: readonly Pick<ReplicationResult, "operations">[],
   seconds: number,
+  required: readonly string[] = [],
 ): OperationResult[] {
-  const names = namesInOrder(
-    replications.map(({ operations }) => operations.map(({ operation }) => operation)),
-  );
+  const names = namesInOrder([
+    ...replications.map(({ operations }) => operations.map(({ operation }) => operation)),
+    required,
+  ]);
   return inOrder(names).map((operation) => {
     const runs = replications.map((each) => each.operations.find((one) => one.operation === operation));
     const measured = runs.filter((run) => run !== undefined && run.count > 0) as NonNullable<

@@ -27,6 +27,7 @@ import { explainRun, firedIn, monitorOperations, operationFaultsEnd } from "../f
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
 import { type Timeline, timelinesOf } from "../faults/timeline.ts";
 import { twinOf } from "../faults/twin.ts";
+import { watchWorkloads } from "../workloads/watch-workloads.ts";
 import { hasMissedBound, type LatencyBound } from "./early-stop.ts";
 import type { InstanceSeries, PoolSeries, TimeBins, ViolationResult } from "./result.ts";
 import { hasFaults, replaysRecording } from "./system-queries.ts";
@@ -91,6 +92,12 @@ export interface ReplicationResult {
     readonly latencies: readonly number[];
     readonly counts: readonly number[];
   })[];
+  /** Absent unless the scenario has several workloads. `unanswered` counts by operation. */
+  readonly workloads?: readonly {
+    readonly workload: string;
+    readonly operations: ReplicationResult["operations"];
+    readonly unanswered: Readonly<Record<string, number>>;
+  }[];
   /** For each operation, how many more were in flight at the end of the measured time than at its start. */
   readonly inFlightGrowth: Readonly<Record<string, number>>;
   readonly stations: readonly StationRow[];
@@ -309,6 +316,7 @@ export function startReplication(
   const system = systemOf(scenario);
   const collector = history ? collectHistory(system, simulation) : undefined;
   const callLines = spec.callHistory ? system.recordCalls?.(scenario, simulation) : undefined;
+  const workloadRecords = watchWorkloads(running, system.workloadNames(scenario));
   prepare(running, periods);
   simulation.start();
   simulation.run(startUpNanos);
@@ -373,14 +381,23 @@ export function startReplication(
     const unanswered = unansweredIn(running, killed, mayBeSlow ? longWaitOf(simulation) : STUCK_NANOS);
     const unsuccessfulStarts = unsuccessfulStartsOf(running, unanswered);
     const faults = faultsWith(killed, unsuccessfulStarts);
-    const pendingAges = pendingAgesIn(running, killed);
+    const waiting = waitingIn(running, killed);
     const boundariesNanos = [warmupNanos, ...faultBoundaries(faults?.periods ?? [])];
+    const overdue = overdueIn(simulation, waiting);
+    const workloads = workloadRecords?.([...unanswered, ...overdue].map(({ operation }) => operation)).map(
+      (each) => ({
+        workload: each.workload,
+        operations: operationsOf(each),
+        unanswered: Object.fromEntries(countsOf(each.unanswered)),
+      }),
+    );
     return {
       seed,
       digest: simulation.digest.toString(),
       events: simulation.events,
       ...(stoppedAfterNanos !== undefined && { stoppedAfterNanos }),
       operations: operationsOf(simulation),
+      ...(workloads && { workloads }),
       inFlightGrowth: inFlightGrowthOf(simulation, killed),
       stations: stationRows(running, stoppedAfterNanos ?? durationNanos + drainedNanos),
       messages: simulation.messageCounts(),
@@ -395,8 +412,8 @@ export function startReplication(
       background: background.series(),
       anatomy,
       faults,
-      overdue: overdueIn(simulation, pendingAges),
-      pendingAges,
+      overdue: countsOf(overdue.map(({ name }) => name)).map(([operation, count]) => ({ operation, count })),
+      pendingAges: agesOf(simulation, waiting),
       ...unfinished(unanswered, killed),
       userCodeWarnings: running.userCodeWarnings?.() ?? [],
       ...(scenario.operationFaults && { firedOperationFaults: firedIn(scenario, monitor!) }),
@@ -573,8 +590,8 @@ function intervalFor(totalNanos: Nanos, points: number): Nanos {
   return (millis ?? INTERVALS_MILLIS.at(-1)!) * MILLISECOND;
 }
 
-function operationsOf(simulation: Simulation): ReplicationResult["operations"] {
-  return simulation.recorder.results().map((stats) => {
+function operationsOf({ recorder }: Pick<Simulation, "recorder">): ReplicationResult["operations"] {
+  return recorder.results().map((stats) => {
     const latency = withBuckets(stats.latency);
     const { latencies, counts } = latencyBuckets(latency);
     // The histogram returns the upper bound of a bucket, which may exceed the largest value.
@@ -732,28 +749,32 @@ function unsuccessfulStartsOf(
 /** The maximum of a smaller sample says little about how long an operation may take. */
 const OVERDUE_SAMPLES_MIN = 50;
 
-type PendingAges = NonNullable<ReplicationResult["pendingAges"]>;
-
-function pendingAgesIn({ simulation, loopingSince }: Running, killed: ReadonlySet<OperationId>): PendingAges {
-  const { recorder, nowNanos } = simulation;
-  const looping = new Set(loopingSince?.(nowNanos - STUCK_NANOS));
-  const pending = recorder
+/** Returns the pending operations that a fault has not killed, and that do not loop by design. */
+function waitingIn({ simulation, loopingSince }: Running, killed: ReadonlySet<OperationId>): Pending {
+  const looping = new Set(loopingSince?.(simulation.nowNanos - STUCK_NANOS));
+  return simulation.recorder
     .pending()
     .filter(({ operation }) => !killed.has(operation) && !looping.has(operation));
-  return [...groupBy(pending, ({ name }) => name)].map(([operation, own]) => ({
+}
+
+const agesOf = ({ nowNanos }: Simulation, waiting: Pending): NonNullable<ReplicationResult["pendingAges"]> =>
+  [...groupBy(waiting, ({ name }) => name)].map(([operation, own]) => ({
     operation,
     agesNanos: own.map(({ startNanos }) => nowNanos - startNanos),
   }));
-}
 
-/** Counts the pending operations that are overdue, but neither killed nor old enough to count as stuck. */
-function overdueIn({ recorder }: Simulation, pendingAges: PendingAges) {
+/** Returns the waiting operations that are overdue, but not old enough to count as stuck. */
+function overdueIn({ recorder, nowNanos }: Simulation, pending: Pending): Pending {
   return recorder.results().flatMap(({ name, count, maxNanos }) => {
-    const ages = pendingAges.find(({ operation }) => operation === name)?.agesNanos ?? [];
-    const overdue = ages.filter((nanos) => nanos > 2 * maxNanos && nanos <= STUCK_NANOS).length;
-    return count < OVERDUE_SAMPLES_MIN || overdue === 0 ? [] : [{ operation: name, count: overdue }];
+    const isOverdue = (ageNanos: Nanos): boolean => ageNanos > 2 * maxNanos && ageNanos <= STUCK_NANOS;
+    return count < OVERDUE_SAMPLES_MIN
+      ? []
+      : pending.filter((each) => each.name === name && isOverdue(nowNanos - each.startNanos));
   });
 }
+
+const countsOf = (names: readonly string[]): [name: string, count: number][] =>
+  [...groupBy(names, (name) => name)].map(([name, all]) => [name, all.length]);
 
 /**
  * Counts the operations pending at the end: `stuck` if their function is still waiting, `lost` if it was

@@ -57,6 +57,17 @@ export interface OperationResult extends ByStoredPercentile<Estimate> {
   readonly cdf: readonly { readonly latencyNanos: number; readonly share: number }[];
 }
 
+/** The operations of one workload. */
+export interface WorkloadResult {
+  readonly workload: string;
+  readonly operations: readonly WorkloadOperationResult[];
+}
+
+export interface WorkloadOperationResult extends OperationResult {
+  /** Operations that a fault killed, or that were long overdue when the run ended. */
+  readonly unanswered: number;
+}
+
 /**
  * A station is a resource with a queue: a process's I/O threads, a host's cores, a network interface or a
  * disk.
@@ -465,6 +476,8 @@ export interface VariantResult {
   readonly operations: readonly OperationResult[];
   /** The operation that reports are about. Absent if there are no operations, and in results of earlier versions. */
   readonly main?: string;
+  /** In the scenario's order. Absent if there is only one workload, and in results of earlier versions. */
+  readonly workloads?: readonly WorkloadResult[];
   /** Absent if all operations succeeded, and in results of earlier versions. */
   readonly failures?: readonly OperationFailures[];
   readonly stations: readonly StationResult[];

@@ -14,6 +14,7 @@ import { studyWarnings } from "../compare/study-warnings.ts";
 import { dropsMessages } from "../faults/blocked-operations.ts";
 import { disturbedBy } from "../faults/results.ts";
 import { blockedWarnings, unfiredFaultWarnings } from "../faults/warnings.ts";
+import { workloadResults } from "../workloads/results.ts";
 import {
   anatomyResults,
   cacheResults,
@@ -155,6 +156,7 @@ export function variantResult(
   const seconds = scenario.durationNanos / 1e9;
   const operations = operationResults(replications, seconds);
   const main = mainOperation({ operations }, runsApplication(scenario));
+  const workloads = workloadResults(replications, seconds);
   const stations = stationResults(replications);
   const faults = faultsResult(replications);
   const first = replications[0]!;
@@ -191,6 +193,7 @@ export function variantResult(
     events: replications.reduce((sum, { events }) => sum + events, 0),
     operations,
     ...(main !== undefined && { main }),
+    ...(workloads.length > 0 && { workloads }),
     ...(failures.length > 0 && { failures }),
     stations,
     bottleneck: describeBottleneck({

@@ -54,6 +54,7 @@ export const boki: FuzzTarget<LogCase, BokiScenario> = {
 
   start: startBoki,
   measuredOperations: ({ workloads }) => [...new Set(workloads.flatMap(measuredBy))],
+  workloadNames: ({ workloads }) => workloads.map(({ name }) => name),
   offeredLoad({ workloads }, operation) {
     // Looping clients also measure operations that their mix does not name, so any workload may be the
     // source.

@@ -9,7 +9,7 @@ import { faultTables } from "../documents/faults/faults.ts";
 import { callsTable } from "../documents/run/calls.ts";
 import { instancesTable, variantInstancesTable } from "../documents/run/instances.ts";
 import { measurementsTable } from "../documents/run/measurements.ts";
-import { operationsTable, variantsTable } from "../documents/run/operation-tables.ts";
+import { operationsTable, variantsTable, workloadTables } from "../documents/run/operation-tables.ts";
 import { operationTraceCard } from "../documents/run/operation-trace.ts";
 import { poolsTable } from "../documents/run/pools.ts";
 import { summaryOf, VERDICT_WORDS, verdictOf } from "../documents/run/summary.ts";
@@ -112,6 +112,7 @@ function variantBody(result: ScenarioResult, variant: VariantResult, charts: Cha
   return [
     isOnly ? tableCard(costsTable(variant.faults, factsOf(variant))) : "",
     tableCard(operationsTable(variant)),
+    ...workloadTables(variant, { narrow: false }).map((table) => tableCard(table)),
     tableCard(callsTable([variant])),
     tableCard(instancesTable(variant, FUNCTIONS_LISTED_MAX)),
     tableCard(violationsTable(variant)),

@@ -15,6 +15,7 @@ import {
   briefOperationsTable,
   narrowOperationsTables,
   variantsTable,
+  workloadTables,
 } from "../documents/run/operation-tables.ts";
 import { operationTraceText } from "../documents/run/operation-trace.ts";
 import { poolsTable } from "../documents/run/pools.ts";
@@ -133,6 +134,7 @@ const capped = (table: Table): Table => firstRows(table, ROWS_SHOWN_MAX, "result
 const detailTables = (result: ScenarioResult, variant: VariantResult): Table[] => [
   capped(costsTable(variant.faults, factsOf(variant))),
   ...narrowOperationsTables(variant),
+  ...workloadTables(variant, { narrow: true }).map(capped),
   ...faultTables(variant.faults).map(capped),
   callsTable([variant]),
   instancesTable(variant, ROWS_SHOWN_MAX),

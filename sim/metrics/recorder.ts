@@ -103,6 +103,12 @@ export interface RecorderOptions {
   readonly completions?: boolean;
 }
 
+/** Receives each invocation and completion, to keep statistics of its own. @internal */
+export interface OperationListener {
+  begun(operation: OperationId, name: string, process: Address, timeNanos: Nanos): void;
+  completed(operation: OperationId, timeNanos: Nanos, outcome: Outcome): void;
+}
+
 /**
  * The clients' view of a run (`Simulation.recorder`): `results()` per operation, the optional `history`, the
  * named `counts()`, and the operations that are still `pending()`.
@@ -110,6 +116,8 @@ export interface RecorderOptions {
 export class Recorder {
   readonly history: HistoryEvent[] = [];
   readonly options: RecorderOptions;
+  /** It is not part of a snapshot. @internal */
+  listener: OperationListener | undefined = undefined;
   private readonly operations = new Map<string, RecordedStats>();
   private readonly running = createInFlight<Running>();
   private readonly counters = new Map<string, number>();
@@ -136,6 +144,7 @@ export class Recorder {
   ): OperationId {
     const operation = this.nextOperation++;
     add(this.running, operation, { name, process, startNanos: timeNanos, stepNanos });
+    this.listener?.begun(operation, name, process, timeNanos);
     if (this.options.history) {
       this.history.push({ type: "invoke", operation, name, process, timeNanos, value: input });
     }
@@ -148,6 +157,7 @@ export class Recorder {
     if (running === undefined)
       throw new Error(`operation ${operation} is completed twice or was never begun`);
     const { name, process, startNanos } = running;
+    this.listener?.completed(operation, timeNanos, outcome);
     if (this.options.history) {
       this.history.push({ type: outcome, operation, name, process, timeNanos, value: output });
     }

@@ -24,6 +24,7 @@ type SharedMembers = Pick<
   System<ApplicationScenario>,
   | "operations"
   | "measuredOperations"
+  | "workloadNames"
   | "offeredLoad"
   | "countedOperations"
   | "constants"
@@ -81,6 +82,7 @@ export function hostsApplications(host: HostingSystem): SharedMembers {
       const named = new Set([...measurements, ...expectations].map(({ operation }) => operation));
       return measurableOperations(application, host).filter((each) => named.has(each) || !isHandler(each));
     },
+    workloadNames: ({ clients }) => clients.filter(({ own }) => own === undefined).map(({ name }) => name),
     offeredLoad({ application, clients }, operation) {
       const own = clients.filter((each) => requestsOf(application, each).includes(operation));
       // Any client may cause an operation that functions measure. The workflow restarter is not a client.

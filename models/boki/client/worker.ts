@@ -28,6 +28,7 @@ import type { Defects } from "../protocol/defects.ts";
 import { join, type LogBookId } from "../protocol/identifiers.ts";
 import type { BokiMessage, CallId, EngineToWorker } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
+import type { Observation } from "../protocol/observations.ts";
 import {
   LogError,
   type LogProgram,
@@ -60,6 +61,8 @@ export interface WorkerConfig {
   readonly retrySleeps: readonly Nanos[];
   readonly mutation: number;
   readonly defects: Defects;
+  /** Whether to report each call to the observers, so that they can attribute its operations to a workload. */
+  readonly reportsCalls?: boolean;
 }
 
 /** An operation that is waiting for its response. */
@@ -127,6 +130,8 @@ export const worker: Machine<WorkerConfig, WorkerState, BokiMessage> = {
           return;
         }
         abandonCall(state, out);
+        if (state.config.reportsCalls)
+          out.observe?.({ kind: "callReceived", args: message.input.args } satisfies Observation);
         begin(state, { ...message, program: message.input.program }, message.input.args, out);
         return;
 

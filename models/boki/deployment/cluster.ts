@@ -227,6 +227,7 @@ function addDeployment(
             retrySleeps,
             mutation,
             defects,
+            ...(config.workloads.length > 1 && { reportsCalls: true }),
           },
           host: engineHost,
           costs: workerCosts(costs),

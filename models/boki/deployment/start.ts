@@ -14,6 +14,7 @@ import { diagnoseLog } from "./diagnosis.ts";
 import { resourcePoolsOf } from "./resource-pools.ts";
 import { holdersOf } from "./role-selectors.ts";
 import { createViewChanges } from "./view-changes.ts";
+import { trackWorkloads } from "./worker-workloads.ts";
 
 /** The latency breakdown samples one in this many appends. */
 const ANATOMY_EVERY = 16;
@@ -65,6 +66,7 @@ export function startBoki(scenario: BokiScenario, options: RunOptions): Running 
     },
     diagnose: () => diagnoseLog(deployment.simulation, () => "cluster"),
     backgroundWork: () => flushWork(deployment.simulation, scenario.costs),
+    ...(scenario.workloads.length > 1 && { workloadAt: trackWorkloads(deployment.simulation) }),
     resourcePools: () => resourcePoolsOf(deployment),
     poolOf: (station, role) =>
       role === "worker" && !station.endsWith("/cores")

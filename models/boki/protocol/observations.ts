@@ -210,6 +210,8 @@ export type Observation =
       readonly parent: CallId | undefined;
       readonly progress: MetalogProgress;
     }
+  /** A worker begins a call with these arguments. Reported only with `WorkerConfig.reportsCalls`. */
+  | { readonly kind: "callReceived"; readonly args: unknown }
   /** A call has ended, and the engine has removed its context. */
   | { readonly kind: "callEnded"; readonly call: CallId }
   /** A node has seen a view's `new`, `freeze` or `finalize` event. */

@@ -41,6 +41,7 @@ export function fromDefinition(given: AnyDefinition): FuzzTarget<DefinedCase, St
     measuredOperations: ({ workloads }) => [
       ...new Set(workloads.flatMap(({ mix }) => operationsOfClients("", mix, false))),
     ],
+    workloadNames: ({ workloads }) => workloads.map(({ name }) => name),
     offeredLoad: ({ workloads }, operation) =>
       workloads.flatMap((workload) => {
         const total = Object.values(workload.mix).reduce((sum, weight) => sum + weight, 0);

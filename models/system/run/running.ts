@@ -49,6 +49,11 @@ export interface Running {
    * Returns the result row that a station is merged into: `worker-3.17/main` belongs to `engine-3/workers`.
    */
   poolOf?(station: string, role: string): string | undefined;
+  /**
+   * Returns the workload on whose behalf a process is running now. Needed only if other processes than the
+   * workloads' clients measure their operations. @internal
+   */
+  workloadAt?(process: Address): string | undefined;
   /** Identifies the requests and replies of calls, for the spans of an exported trace. */
   readonly describeCall?: DescribeCall;
   /** Whether the process that began an operation has since exited by itself and lost the operation. */

@@ -130,6 +130,43 @@ export function narrowOperationsTables(variant: VariantResult): Table[] {
 const mainFirst = (operations: readonly Operation[], main: string | undefined): Operation[] =>
   operations.toSorted((a, b) => Number(b.operation === main) - Number(a.operation === main));
 
+/** One row for each workload and operation. `narrow` splits the figures into two tables that fit a terminal. */
+export function workloadTables(variant: VariantResult, { narrow }: { readonly narrow: boolean }): Table[] {
+  const rows = (variant.workloads ?? []).flatMap(({ workload, operations }) => {
+    const distinct = new Set(distinctOperations({ ...variant, operations }));
+    const shown = operations.filter((each) => distinct.has(each));
+    return (shown.length === 0 ? [undefined] : shown).map((operation) => ({ workload, operation }));
+  });
+  type Row = (typeof rows)[number];
+  const all = rows.flatMap(({ operation }) => operation ?? []);
+  const ofOperation = (column: OperationColumn | false): ColumnOf<Row> | false =>
+    column && {
+      ...column,
+      cell: ({ operation }) => (operation === undefined ? "–" : column.cell(operation)),
+    };
+  const names = [
+    textColumn("workload", ({ workload }: Row) => workload, { groups: true, shortenTo: 20 }),
+    ofOperation(name),
+  ];
+  const totals = [
+    ...[count, failed(all), unknown(all)].map(ofOperation),
+    all.some(({ unanswered }) => unanswered > 0) &&
+      numberColumn("no response", ({ operation }: Row) => formatCount(operation?.unanswered ?? 0)),
+    ofOperation(throughput),
+  ];
+  if (!narrow)
+    return [
+      tableOf("Workloads", rows, [...names, ...totals, ...latencies(all, LATENCY_METRICS).map(ofOperation)]),
+    ];
+  const stacked = latencies(all, ["mean", "p50", "p95", "p99", "p999", "max"]).map((each) =>
+    ofOperation({ ...each, interval: "below" }),
+  );
+  return [
+    tableOf("Workloads", rows, [...names, ...totals]),
+    tableOf("Latencies by workload", rows, [...names, ...stacked]),
+  ];
+}
+
 /** The main figures of each operation, or of the most frequent ones, with the main operation first. */
 export function briefOperationsTable(variant: VariantResult): Table {
   const main = mainOperation(variant);
