@@ -22,6 +22,15 @@ import {
 } from "../../system/requests.ts";
 import type { AuxiliaryMessage } from "../auxiliary.ts";
 import { positionOf, type ReadProgress } from "../log-clients.ts";
+import {
+  type Attempts,
+  awaitWindow,
+  createAttempts,
+  endAttempts,
+  leaveWindow,
+  mayPoll,
+  type WithRetries,
+} from "../overdue.ts";
 import { payloadOf } from "../records.ts";
 import { requestsTo } from "../retry.ts";
 import type { ErwinMessage, ErwinView, Message } from "./messages.ts";
@@ -42,7 +51,7 @@ export interface ErwinTopology {
   readonly mutation: ErwinMutation | undefined;
 }
 
-interface ClientState extends ReadProgress {
+interface ClientState extends ReadProgress, WithRetries {
   readonly view: ErwinView;
   /** All positions below this one are stable. */
   readonly orderedBelow: number;
@@ -68,7 +77,10 @@ export function* place(client: ClientArgs<ErwinTopology>): Step<OperationResult>
       return ok({ position: placed.position });
     }
     if (placed === undefined) requestTimeoutNanos = nextTimeout(topology, requestTimeoutNanos);
-    yield* refresh(topology, view, attempt);
+    // The next `addToAll` counts the operation anew if it is still overdue.
+    const attempts = attemptsUntil(topology, deadline);
+    yield* refresh(topology, view, attempt, attempts);
+    yield* endAttempts(attempts);
   }
   return unknown();
 }
@@ -81,30 +93,36 @@ function* addToAll({ topology, id, input }: ClientArgs<ErwinTopology>, deadline:
   const { recordBytes, mutation } = topology;
   const acceptors = new Set<Address>();
   let { requestTimeoutNanos } = topology;
-  for (let attempt = 0; (yield* now()) < deadline; attempt++) {
-    const { view } = yield* clientState(topology);
-    const message = {
-      kind: "append",
-      epoch: view.epoch,
-      id,
-      ...payloadOf(input),
-      bytes: recordBytes,
-    } satisfies ErwinMessage;
-    const enough =
-      mutation === "acknowledgesMost" ? Math.ceil((view.members.length + 1) / 2) : view.members.length;
-    const answers = yield* askAll<Message<"added" | "badEpoch">>(
-      requestsTo(view.members, message),
-      requestTimeoutNanos,
-      enough,
-    );
-    if (answers.includes(undefined)) requestTimeoutNanos = nextTimeout(topology, requestTimeoutNanos);
-    if (mutation !== "countsEpochs") acceptors.clear();
-    for (const [i, answer] of answers.entries())
-      if (answer?.kind === "added") acceptors.add(view.members[i]!);
-    if (view.members.filter((member) => acceptors.has(member)).length >= enough) return true;
-    yield* refresh(topology, view, attempt);
+  const attempts = attemptsUntil(topology, deadline);
+  try {
+    for (let attempt = 0; (yield* now()) < deadline; attempt++) {
+      const { view } = yield* clientState(topology);
+      const message = {
+        kind: "append",
+        epoch: view.epoch,
+        id,
+        ...payloadOf(input),
+        bytes: recordBytes,
+      } satisfies ErwinMessage;
+      const enough =
+        mutation === "acknowledgesMost" ? Math.ceil((view.members.length + 1) / 2) : view.members.length;
+      const answers = yield* askAll<Message<"added" | "badEpoch">>(
+        requestsTo(view.members, message),
+        requestTimeoutNanos,
+        enough,
+      );
+      if (answers.includes(undefined)) requestTimeoutNanos = nextTimeout(topology, requestTimeoutNanos);
+      if (mutation !== "countsEpochs") acceptors.clear();
+      for (const [i, answer] of answers.entries())
+        if (answer?.kind === "added") acceptors.add(view.members[i]!);
+      if (view.members.filter((member) => acceptors.has(member)).length >= enough) return true;
+      yield* refresh(topology, view, attempt, attempts);
+      yield* awaitWindow(attempts, deadline);
+    }
+    return false;
+  } finally {
+    yield* endAttempts(attempts);
   }
-  return false;
 }
 
 /** Returns the record at a position. The result has no `content` if the position is beyond the tail. */
@@ -171,37 +189,51 @@ export function* tail({ topology }: ClientArgs<ErwinTopology>): Step<OperationRe
  */
 function* findTail(topology: ErwinTopology, deadline: Nanos): Step<number | undefined> {
   let { requestTimeoutNanos } = topology;
-  for (let attempt = 0; (yield* now()) < deadline; attempt++) {
-    const { view } = yield* clientState(topology);
-    const message = { kind: "checkTail", epoch: view.epoch } satisfies ErwinMessage;
-    const answers = yield* askAll<Message<"tail" | "badEpoch">>(
-      requestsTo(view.members, message),
-      requestTimeoutNanos,
-    );
-    if (answers.includes(undefined)) requestTimeoutNanos = nextTimeout(topology, requestTimeoutNanos);
-    const ends = answers.flatMap((answer) => (answer?.kind === "tail" ? [answer.end] : []));
-    if (ends.length === view.members.length) {
-      const end = Math.max(...ends);
-      yield* learn(topology, { end });
-      return end;
+  const attempts = attemptsUntil(topology, deadline);
+  try {
+    for (let attempt = 0; (yield* now()) < deadline; attempt++) {
+      const { view } = yield* clientState(topology);
+      const message = { kind: "checkTail", epoch: view.epoch } satisfies ErwinMessage;
+      const answers = yield* askAll<Message<"tail" | "badEpoch">>(
+        requestsTo(view.members, message),
+        requestTimeoutNanos,
+      );
+      if (answers.includes(undefined)) requestTimeoutNanos = nextTimeout(topology, requestTimeoutNanos);
+      const ends = answers.flatMap((answer) => (answer?.kind === "tail" ? [answer.end] : []));
+      if (ends.length === view.members.length) {
+        const end = Math.max(...ends);
+        yield* learn(topology, { end });
+        return end;
+      }
+      yield* refresh(topology, view, attempt, attempts);
+      yield* awaitWindow(attempts, deadline);
     }
-    yield* refresh(topology, view, attempt);
+    return undefined;
+  } finally {
+    yield* endAttempts(attempts);
   }
-  return undefined;
 }
 
 /**
  * Fetches the newest view after a failed request. If there is no newer one yet, backs off, because a view
- * change may be in progress.
+ * change may be in progress. If many operations are overdue, they share the fetch (../overdue.ts).
  */
-function* refresh(topology: ErwinTopology, { epoch }: ErwinView, attempt: number): Step<void> {
+function* refresh(
+  topology: ErwinTopology,
+  { epoch }: ErwinView,
+  attempt: number,
+  attempts: Attempts,
+): Step<void> {
+  yield* leaveWindow(attempts);
   let timeoutNanos = Math.min(topology.requestTimeoutNanos, topology.requestTimeoutMaxNanos);
   for (let i = 0; i < attempt; i++) timeoutNanos = nextTimeout(topology, timeoutNanos);
-  const newest = yield* ask<Extract<AuxiliaryMessage<ErwinView>, { kind: "projection" }>>(
-    topology.auxiliary,
-    { kind: "getProjection" },
-    timeoutNanos,
-  );
+  const newest = (yield* mayPoll(attempts))
+    ? yield* ask<Extract<AuxiliaryMessage<ErwinView>, { kind: "projection" }>>(
+        topology.auxiliary,
+        { kind: "getProjection" },
+        timeoutNanos,
+      )
+    : undefined;
   if (newest !== undefined && newest.projection.epoch > epoch)
     yield* learn(topology, { view: newest.projection });
   else yield* sleep(Math.min(topology.retryWaitNanos * 2 ** attempt, topology.requestTimeoutNanos));
@@ -217,16 +249,20 @@ function* deadlineOf({ operationTimeoutNanos }: ErwinTopology): Step<Nanos> {
   return (yield* now()) + operationTimeoutNanos;
 }
 
+const attemptsUntil = (topology: ErwinTopology, deadline: Nanos): Attempts =>
+  createAttempts(topology, clientState, deadline - topology.operationTimeoutNanos);
+
 function* clientState({ first }: ErwinTopology): Step<ClientState> {
   return (yield* recall<ClientState>()) ?? { view: first, readBelow: 0, end: 0, orderedBelow: 0 };
 }
 
 function* learn(topology: ErwinTopology, news: Partial<ClientState>): Step<void> {
-  const { view, readBelow, end, orderedBelow } = yield* clientState(topology);
+  const { view, readBelow, end, orderedBelow, retries } = yield* clientState(topology);
   yield* remember({
     view: news.view !== undefined && news.view.epoch > view.epoch ? news.view : view,
     readBelow: Math.max(readBelow, news.readBelow ?? 0),
     end: Math.max(end, news.end ?? 0),
     orderedBelow: Math.max(orderedBelow, news.orderedBelow ?? 0),
+    ...(retries && { retries }),
   });
 }

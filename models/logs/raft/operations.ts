@@ -18,9 +18,20 @@ import {
   unknown,
 } from "../../system/requests.ts";
 import { positionOf, type ReadProgress, type Suspects, unsuspected, withSuspect } from "../log-clients.ts";
+import {
+  type Attempts,
+  createAttempts,
+  endAttempts,
+  enterWindow,
+  leaveWindow,
+  limitsOn,
+  mayPoll,
+  type Retries,
+  updateRetries,
+  type WithRetries,
+} from "../overdue.ts";
 import { payloadOf } from "../records.ts";
 import type { Message, RaftMessage } from "./messages.ts";
-import { areLimited, NO_RETRIES, type Retries, turnOf } from "./retries.ts";
 
 export interface RaftTopology {
   readonly nodes: readonly Address[];
@@ -37,13 +48,12 @@ export interface RaftTopology {
   readonly operationTimeoutNanos: Nanos;
 }
 
-export interface RaftClientState extends ReadProgress {
+export interface RaftClientState extends ReadProgress, WithRetries {
   /** The presumed leader, which the client tries first. */
   readonly leader: Address;
   readonly suspects: Suspects;
   /** When the latest probe of a suspected leader times out. */
   readonly probingUntilNanos?: Nanos;
-  readonly retries?: Retries;
 }
 
 export function* append({ topology, id, input }: ClientArgs<RaftTopology>): Step<OperationResult> {
@@ -115,7 +125,7 @@ export function* findTail(topology: RaftTopology, deadline: Nanos): Step<number 
 
 /**
  * Sends a request to the leader, following redirects and trying other nodes as needed. Returns undefined if
- * the deadline passes first. If many operations are overdue, they take turns (retries.ts).
+ * the deadline passes first. If many operations are overdue, they take turns (../overdue.ts).
  */
 export function* askLeader<Reply extends Tagged>(
   topology: RaftTopology,
@@ -124,37 +134,30 @@ export function* askLeader<Reply extends Tagged>(
 ): Step<Reply | undefined> {
   let { requestTimeoutNanos, retryWaitNanos } = topology;
   let nowNanos = yield* now();
-  const overdueNanos = nowNanos + requestTimeoutNanos;
-  let isOverdue = false;
+  const attempts = createAttempts(topology, clientState, nowNanos);
   let answer: Reply | undefined;
   for (let isNew = true; nowNanos < deadline; isNew = false, nowNanos = yield* now()) {
-    if (!isOverdue && nowNanos >= overdueNanos) {
-      isOverdue = true;
-      yield* updateRetries(topology, ({ overdue }) => ({ overdue: overdue + 1 }));
-    }
-    const { leader, retries = NO_RETRIES } = yield* clientState(topology);
-    const turn = turnOf(retries, isNew, nowNanos);
-    if (turn === "wait") {
+    const limits = yield* limitsOn(attempts, nowNanos);
+    if (limits !== undefined && !(yield* takeTurn(attempts, limits, isNew))) {
       yield* sleep(retryWaitNanos);
       retryWaitNanos = Math.min(2 * retryWaitNanos, topology.requestTimeoutNanos);
       continue;
     }
-    if (turn === "poll")
-      yield* updateRetries(topology, () => ({ nextPollNanos: nowNanos + topology.retryWaitNanos }));
-    if (turn === "resend") yield* updateRetries(topology, ({ resent }) => ({ resent: resent + 1 }));
+    const { leader } = yield* clientState(topology);
     const reply = yield* askNode<Reply | Message<"notLeader">>(
       topology,
       leader,
       message,
       requestTimeoutNanos,
     );
-    if (turn === "resend") yield* updateRetries(topology, ({ resent }) => ({ resent: resent - 1 }));
+    if (attempts.isInWindow) yield* leaveWindow(attempts);
     if (reply !== undefined && reply.kind !== "notLeader") {
       answer = reply as Reply;
       break;
     }
-    if (areLimited((yield* clientState(topology)).retries ?? NO_RETRIES))
-      yield* updateRetries(topology, ({ nextPollNanos = nowNanos }) => ({ nextPollNanos }));
+    // A request that does not reach the leader starts the shared search.
+    if ((yield* limitsOn(attempts, yield* now())) !== undefined)
+      yield* updateRetries(attempts, ({ nextPollNanos = nowNanos }) => ({ nextPollNanos }));
     if (reply === undefined) requestTimeoutNanos *= topology.timeoutBackoff;
     // A concurrent operation of this client may have found the leader in the meantime.
     if ((yield* clientState(topology)).leader !== leader) continue;
@@ -181,17 +184,19 @@ export function* askLeader<Reply extends Tagged>(
       retryWaitNanos = Math.min(2 * retryWaitNanos, topology.requestTimeoutNanos);
     }
   }
-  if (isOverdue) yield* updateRetries(topology, ({ overdue }) => ({ overdue: overdue - 1 }));
+  yield* endAttempts(attempts);
   if (answer !== undefined && (yield* clientState(topology)).retries?.nextPollNanos !== undefined)
-    yield* updateRetries(topology, () => ({ nextPollNanos: undefined }));
+    yield* updateRetries(attempts, () => ({ nextPollNanos: undefined }));
   return answer;
 }
 
-function* updateRetries(topology: RaftTopology, change: (retries: Retries) => Partial<Retries>): Step<void> {
-  const { retries: before = NO_RETRIES, ...others } = yield* clientState(topology);
-  const retries = { ...before, ...change(before) };
-  // A client without retries has the same state as one that never had any, so that exploration merges them.
-  yield* remember(retries.overdue + retries.resent === 0 ? others : { ...others, retries });
+/**
+ * Returns whether an operation may send its request while retries are limited. Until a leader answers, every
+ * request is a poll of the shared search. After that, only new operations bypass the window.
+ */
+function* takeTurn(attempts: Attempts, limits: Retries, isNew: boolean): Step<boolean> {
+  if (limits.nextPollNanos !== undefined) return yield* mayPoll(attempts);
+  return isNew || (yield* enterWindow(attempts, limits));
 }
 
 /**

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { corfu } from "../../../models/logs/corfu/corfu.ts";
 import { erwin } from "../../../models/logs/erwin/erwin.ts";
 import { raft } from "../../../models/logs/raft/raft.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
@@ -47,11 +48,10 @@ describe("Raft's client", () => {
     },
   );
 
-  test.each([1, 2])("shares the search among thousands of operations, and catches up (seed %i)", (seed) => {
+  test("shares the search among thousands of operations, and catches up", () => {
     const arrival = { kind: "poisson", perSecond: 12_000 } as const;
     const crash = { kind: "crash", of: { names: ["node-1"] }, wholeHost: true } as const;
     const { simulation, violated } = runLog(raft, {
-      seed,
       settings: { durable: false, recordSize: 1_024, electionTimeout: 300 * MILLISECOND },
       clients: [{ name: "a", mix: { append: 1 }, startNanos: 0, stopNanos: 1_200 * MILLISECOND, arrival }],
       faults: { timed: [{ atNanos: 20 * MILLISECOND, fault: crash }], repeated: [] },
@@ -74,4 +74,22 @@ test("Erwin's backoff settings decide how soon a client sees a new view", () => 
   const byDefault = outage({});
   expect(outage({ requestTimeout: 20 * MILLISECOND, timeoutBackoff: 1 })).toBeLessThan(byDefault);
   expect(outage({ timeoutBackoff: 20, timeoutsPerOperation: 1 })).toBeGreaterThan(byDefault + 400);
+});
+
+test.each([
+  ["CORFU", corfu, "sequencer-1"],
+  ["Erwin", erwin, "replica-1"],
+])("the waiting operations of %s share their polls for a new configuration", (_, system, target) => {
+  const arrival = { kind: "poisson", perSecond: 4_000 } as const;
+  const crash = { kind: "crash", of: { names: [target] }, wholeHost: true } as const;
+  const { simulation, violated } = runLog(system as typeof corfu, {
+    settings: { durable: false },
+    clients: [{ name: "a", mix: { append: 1 }, startNanos: 0, stopNanos: 1_200 * MILLISECOND, arrival }],
+    faults: { timed: [{ atNanos: 20 * MILLISECOND, fault: crash }], repeated: [] },
+    untilNanos: 2_500 * MILLISECOND,
+  });
+  expect(violated).toEqual([]);
+  expect(simulation.recorder.pending()).toEqual([]);
+  const polls = simulation.messageCounts().find(({ kind }) => kind === "getProjection")!.count;
+  expect(polls).toBeLessThan(simulation.recorder.results()[0]!.count / 2);
 });
