@@ -25,7 +25,6 @@ import {
   trimInput,
 } from "../log-clients.ts";
 import { RAFT_INVARIANTS, raftChecks } from "./checks.ts";
-import { replicationLags } from "./lag.ts";
 import { ON_DISK } from "./log.ts";
 import type { RaftMessage } from "./messages.ts";
 import { MUTATIONS, type RaftMutation } from "./mutations.ts";
@@ -183,9 +182,6 @@ export const raft = defineSystem({
       operationTimeoutNanos: settings.operationTimeout,
     };
   },
-
-  backgroundWork: ({ topology, stateOf }) =>
-    replicationLags(topology.nodes, (address) => stateOf(address) as RaftNodeState | undefined),
 
   operations: {
     append: { description: "Append a record.", run: append },

@@ -264,8 +264,6 @@ test("a backlog that begins with a fault is reported exactly if the fault lasts 
 test.each([
   ["boki", { disk: { of: "storage-1", full: "on" } }, "storage-1/flush"],
   ["boki", { disk: { of: "storage-2", stalled: "on" } }, "storage-2/disk"],
-  ["raft", { crash: "node-2" }, "replication to node-2"],
-  ["raft", { partition: "node-3" }, "replication to node-3"],
 ])("on %s, %j leaves a growing backlog unless it ends", (system, fault, place) => {
   const workload = [{ name: "writers", mix: { append: "100%" }, arrival: poisson(300) }];
   const backlogWith = (times: object) =>
