@@ -24,12 +24,14 @@ import {
 export const BEFORE_NANOS: Nanos = SECOND;
 /** The period before the faults replaces the twin if the busiest operation completed this often. */
 const BUSIEST_COMPLETIONS_MIN = 2_000;
+/** A period with fewer completions of an operation shows neither whether it is steady, nor its tail. */
+export const RARE_COMPLETIONS = 200;
 /** The halves of a steady period differ by at most this factor in throughput and in median latency. */
 const STEADY_RATIO = 1.25;
 /** Normal behaviour is measured in blocks of at least a second and this many operations, to follow the load. */
 const BLOCK_OPERATIONS = 1_000;
 /** Fewer operations than this show neither a rate nor a median. */
-export const SAMPLE_MIN = 20;
+const SAMPLE_MIN = 20;
 
 export interface Baseline {
   readonly timeline: Timeline;
@@ -67,8 +69,7 @@ export function steadyPeriodBefore(
   if (!counts.some((count) => count >= BUSIEST_COMPLETIONS_MIN)) return undefined;
   const isNear = (a: number, b: number): boolean => Math.max(a, b) <= STEADY_RATIO * Math.min(a, b);
   const isSteady = timelines.every((each, i) => {
-    // The halves of a rare operation differ by chance.
-    if (counts[i]! < BUSIEST_COMPLETIONS_MIN / 10) return counts[i]! >= SAMPLE_MIN;
+    if (counts[i]! < RARE_COMPLETIONS) return counts[i]! >= SAMPLE_MIN;
     const first = periodStats(each, fromNanos, middleNanos);
     const second = periodStats(each, middleNanos, firstFaultNanos);
     return isNear(first.completed, second.completed) && isNear(first.p50Nanos ?? 0, second.p50Nanos ?? 0);

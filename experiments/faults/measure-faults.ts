@@ -8,9 +8,15 @@ import { activeWithin, demandFor } from "../bottlenecks/demand.ts";
 import type { FaultPeriodResult, OutageResult, ServiceResult } from "../run/result.ts";
 import { replaysRecording } from "../run/system-queries.ts";
 import { attribute, type Period } from "./attribution.ts";
-import { type Baseline, repeatedBaseline, steadyPeriodBefore, twinBaseline } from "./baseline.ts";
+import {
+  type Baseline,
+  RARE_COMPLETIONS,
+  repeatedBaseline,
+  steadyPeriodBefore,
+  twinBaseline,
+} from "./baseline.ts";
 import { episodesOf } from "./episodes.ts";
-import { type Loss, lostNanosOf } from "./impact.ts";
+import { CHANGE_MIN, type Loss, lostNanosOf } from "./impact.ts";
 import { latencyCurve } from "./latency-curve.ts";
 import { missFinder } from "./misses.ts";
 import type { RunEvents } from "./observation.ts";
@@ -56,7 +62,7 @@ export function measureFaults(run: FaultedRun): MeasuredFaults {
   if (before !== undefined) {
     const baselines = timelines.map((each) => repeatedBaseline(each, before, measured));
     const approximate = compare(run, baselines);
-    if (isCertain(approximate)) return approximate;
+    if (isCertain(approximate, baselines)) return approximate;
   }
   const twin = run.runTwin();
   // An operation that only a fault causes, such as a replica's catch-up, has nothing to be compared with.
@@ -89,15 +95,14 @@ function hasConstantLoad(scenario: AnyScenario, timelines: readonly Timeline[], 
  * Whether the conclusions hold without the twin. Anything but a total outage or the clear absence of an effect
  * could come from a system that drifts, or from rare events that one second does not contain.
  */
-function isCertain({ service, periods }: MeasuredFaults): boolean {
+function isCertain({ service, periods }: MeasuredFaults, baselines: readonly Baseline[]): boolean {
   if (service.every(({ outageNanos }) => outageNanos === 0))
     return periods.every(({ operations }) => operations.every(({ unchanged }) => unchanged));
   return service.every(
-    ({ faults, outageNanos, recoveryNanos, partial, notRecovered = "stopped" }) =>
-      faults.length === 0 ||
-      (notRecovered === "stopped" &&
-        2 * outageNanos > recoveryNanos &&
-        10 * (partial?.totalNanos ?? 0) < outageNanos),
+    ({ faults, outageNanos, partial, notRecovered = "stopped" }, i) =>
+      notRecovered === "stopped" &&
+      CHANGE_MIN * outageNanos >= (partial?.totalNanos ?? 0) &&
+      (faults.length === 0 || outageNanos > 0 || baselines[i]!.samples >= RARE_COMPLETIONS),
   );
 }
 

@@ -9,7 +9,7 @@ import {
 import type { BacklogResult, ServiceResult } from "../../experiments/run/result.ts";
 import { formatAvailability, formatBytes, formatPerSecond, formatShare } from "../render/format.ts";
 import type { Cell } from "../render/table-description.ts";
-import { outageClauses, slowdownClause } from "./faults/effect-text.ts";
+import { hasMedianRisen, outageClauses, slowdownClause } from "./faults/effect-text.ts";
 
 /** The findings of one variant or point. `where` is empty or a phrase such as ` in "small"`. */
 export interface Assessed {
@@ -52,13 +52,14 @@ export function findingSentences(all: readonly Assessed[], kinds: readonly Findi
   });
 }
 
-/** An overload or an outage implies a slowdown, unless that lasts much longer than a backlog takes to drain. */
+/** An overload or an outage implies a slowdown, unless that lasts much longer than its backlog takes to drain. */
 function isImplied(finding: Finding, findings: readonly Finding[]): boolean {
   if (finding.kind !== "slowdown") return false;
   if (findings.some(({ kind }) => kind === "notRecovered" || kind === "overload")) return true;
   const { outageNanos, outages, partial, slowdown } = finding.worst;
   const downNanos = (outages?.totalNanos ?? outageNanos) + (partial?.totalNanos ?? 0);
-  return (slowdown!.totalNanos ?? 0) < 3 * downNanos;
+  const { totalNanos = 0, degradedMaxNanos = 0 } = slowdown!;
+  return (hasMedianRisen(slowdown!) ? totalNanos : degradedMaxNanos) < 3 * downNanos;
 }
 
 function badnessOf(finding: Finding): number {

@@ -35,13 +35,18 @@ export function outageClauses({ operation, outageNanos, outages, partial }: Unav
   return partial.share * partial.totalNanos > totalNanos ? [clause, ...total] : [...total, clause];
 }
 
+type Slowdown = NonNullable<ServiceResult["slowdown"]>;
+
+const hasRisen = (from = 0, to = 0): boolean => to > 0 && to >= (1 + CHANGE_MIN) * from;
+export const hasMedianRisen = ({ baselineP50Nanos, degradedP50Nanos }: Slowdown): boolean =>
+  hasRisen(baselineP50Nanos, degradedP50Nanos);
+
 /** Returns a clause such as `its median rose from 1.600 ms to 6.440 ms`, with the p99 if that rose too. */
-export function slowdownClause(slowdown: NonNullable<ServiceResult["slowdown"]>): string {
+export function slowdownClause(slowdown: Slowdown): string {
   const { baselineP50Nanos, degradedP50Nanos, baselineP99Nanos, degradedP99Nanos } = slowdown;
   const range = (from: number, to: number): string => `from ${formatNanos(from)} to ${formatNanos(to)}`;
   const tail = range(baselineP99Nanos, degradedP99Nanos);
-  const hasRisen = (from = 0, to = 0): boolean => to > 0 && to >= (1 + CHANGE_MIN) * from;
-  if (!hasRisen(baselineP50Nanos, degradedP50Nanos)) {
+  if (!hasMedianRisen(slowdown)) {
     // A few operations that waited very long move no percentile.
     const { degradedMaxNanos: maxNanos } = slowdown;
     return maxNanos === undefined || degradedP99Nanos >= (1 + TAIL_CHANGE_MIN) * baselineP99Nanos

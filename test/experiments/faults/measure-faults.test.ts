@@ -38,9 +38,9 @@ function timeline(operation, perSecond, effect = "unaffected") {
 test.each([
   { reads: 100, effect: "unaffected", twins: 0 },
   { reads: 100, effect: "blocked", twins: 0 },
-  // One second says too little about the tail and about drift to confirm a slowdown.
+  // 100 samples say too little about the tail to confirm a slowdown.
   { reads: 100, effect: "slowed", twins: 1 },
-  { reads: 250, effect: "slowed", twins: 1 },
+  { reads: 250, effect: "slowed", twins: 0 },
   { reads: 10, effect: "blocked", twins: 1 },
 ])("$reads reads per second that are $effect need $twins twin runs", ({ reads, effect, twins }) => {
   const runTwin = vi.fn(() => [timeline("append", 5_000), timeline("readPrev", reads)]);
