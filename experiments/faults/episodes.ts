@@ -5,7 +5,7 @@
 
 import { groupBy } from "../../sim/structures/group-by.ts";
 import type { FaultPeriodResult } from "../run/result.ts";
-import type { Impact } from "./impact.ts";
+import { hasNotRecovered, type Impact } from "./impact.ts";
 
 export interface Episode {
   /** The faults, all from one replication and in time order. Never empty. */
@@ -20,8 +20,25 @@ export function episodesOf(periods: readonly FaultPeriodResult[]): Episode[] {
     ({ replication, togetherFromNanos }, i) =>
       togetherFromNanos === undefined ? i : `${replication} ${togetherFromNanos}`,
   );
-  return [...groups.values()].map((own) => ({
-    periods: own,
-    operations: own[0]!.together ?? own[0]!.operations,
-  }));
+  return [...groups.values()].map((own) => ({ periods: own, operations: impactsOf(own) }));
+}
+
+/**
+ * Faults that follow each other form an episode if any operation has not recovered in between. An operation that
+ * has recovered keeps its impact from each fault, or its recovery would seem to take from the first to the last.
+ */
+function impactsOf(periods: readonly FaultPeriodResult[]): readonly Impact[] {
+  const { together, operations } = periods[0]!;
+  if (together === undefined) return operations;
+  const isSequence = periods.slice(1).every(({ fromNanos }, i) => {
+    const { untilNanos, fromNanos: startNanos } = periods[i]!;
+    return startNanos < fromNanos && (untilNanos ?? startNanos) <= fromNanos;
+  });
+  return together.flatMap((joint) => {
+    const alone = periods.flatMap((each) =>
+      each.operations.filter(({ operation }) => operation === joint.operation),
+    );
+    const isSeparate = isSequence && alone.length === periods.length && !alone.some(hasNotRecovered);
+    return isSeparate ? alone : [joint];
+  });
 }

@@ -56,8 +56,10 @@ export function latencyCurve(baseline: Baseline, stallNanos: Nanos): (seen: Obse
     const slowUntilNanos = attempts
       .slice(0, lasts ? Math.max(end, split) : end)
       .reduce((latest, each) => (isMiss(each) ? latest : Math.max(latest, each.endNanos)), fromNanos);
-    // The backlog of a fault that has ended is gone once an operation is normal again.
-    const isPresent = faultUntilNanos === undefined ? lasts : end > split && end >= censoredFrom;
+    const isPresent =
+      faultUntilNanos === undefined
+        ? lasts
+        : end > split && !differs(scores.slice(split, end), scores.slice(end, censoredFrom));
     const goesOn = slowUntilNanos > untilNanos || (isPresent && baseline.loadEndNanos >= untilNanos);
     return { slow: { untilNanos: slowUntilNanos, goesOn }, isUnchanged: false };
   };

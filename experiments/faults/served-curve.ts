@@ -76,8 +76,7 @@ export function servedCurve(
     .flatMap((period): Loss[] => {
       const { count, demand, missed } = measure(period, seen);
       const isBlocked = blocked.some((each) => overlaps(each, period));
-      const kind =
-        missed > 0 && (2 * missed >= count || !isBlocked) ? "failed" : isBlocked ? "blocked" : "reduced";
+      const kind = 2 * missed >= count ? "failed" : isBlocked ? "blocked" : "reduced";
       return count > 0 ? [{ ...period, kind, share: count / demand, count: Math.round(count) }] : [];
     });
   const total = outages.map(({ fromNanos, untilNanos }): Loss => {

@@ -74,7 +74,7 @@ export function assess(runs: readonly RunHealth[]): Finding[] {
   const mains = runs.flatMap(({ main }) => main ?? []);
   const findings: (Finding | false | undefined)[] = [
     invariants.length > 0 && { kind: "violation", invariants },
-    serviceFinding("notRecovered", service, mains, finalBadnessOf),
+    serviceFinding("notRecovered", service, mains, (each) => finalBadnessOf(each, mains)),
     serviceFinding("outage", service, mains, (each) => (isStillDown(each) ? 0 : lostNanosIn(each))),
     overloaded && { kind: "overload", ...overloaded },
     !overloaded && backlog && { kind: "backlog", ...backlog },
@@ -100,16 +100,20 @@ export const slowdownFactorOf = ({ slowdown }: ServiceResult): number =>
         (slowdown.degradedP50Nanos ?? 0) / (slowdown.baselineP50Nanos || 1),
       );
 
-/** A lasting slowdown that has not doubled the median matters less than an outage, and ranks as a slowdown. */
-function finalBadnessOf({ notRecovered, slowdown }: ServiceResult): number {
+/** A lasting slowdown ranks above an outage only if it has doubled the median of the main operation. */
+function finalBadnessOf(
+  { operation, notRecovered, slowdown }: ServiceResult,
+  mains: readonly string[],
+): number {
   const { baselineP50Nanos = 0, degradedP50Nanos = 0 } = slowdown ?? {};
-  if (notRecovered === undefined || (notRecovered === "slow" && degradedP50Nanos < 2 * baselineP50Nanos))
-    return 0;
+  const isSevere =
+    (mains.length === 0 || mains.includes(operation)) && degradedP50Nanos >= 2 * baselineP50Nanos;
+  if (notRecovered === undefined || (notRecovered === "slow" && !isSevere)) return 0;
   return { slow: 1, reduced: 1, failing: 2, stopped: 3 }[notRecovered];
 }
 
 /** The main operation stands for the others if it reaches this fraction of the worst one's badness. */
-export const MAIN_LOSS_MIN = 0.25;
+export const MAIN_LOSS_MIN = 0.5;
 const ALIKE = { notRecovered: 1, outage: MAIN_LOSS_MIN, slowdown: 0 } as const;
 
 function serviceFinding(

@@ -126,11 +126,9 @@ function notRecoveredSentence(finding: ServiceFinding, where: string): string {
     each.replace(`${operation} `, (name, at) => (at === 0 ? "it " : name)),
   );
   const lost = clauses.length === 0 ? [] : [`${clauses.join(", and ")}${availabilityOf(finding)}`];
+  const isOneOutage = clauses.length === 1 && clauses[0]!.startsWith("it was unavailable for");
   const details = {
-    stopped:
-      finding.worst.partial === undefined && (finding.worst.outages?.count ?? 1) === 1
-        ? [`${clauses[0]}, until the run ended${availabilityOf(finding)}`]
-        : lost,
+    stopped: isOneOutage ? [`${clauses[0]}, until the run ended${availabilityOf(finding)}`] : lost,
     failing: lost.length > 0 ? lost : ["operations were still failing when the run ended"],
     reduced: lost,
     slow: slowdown === undefined ? [] : [slowdownClause(slowdown)],

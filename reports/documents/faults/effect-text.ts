@@ -21,11 +21,14 @@ const durationText = (count: number, totalNanos: number): string =>
  * unavailable for 1.000 s` and `58% of the appends were blocked for 1.001 s`.
  */
 export function outageClauses({ operation, outageNanos, outages, partial }: Unavailability): string[] {
-  const { count = 1, totalNanos = outageNanos } = outages ?? {};
+  // Whatever adds less than 10% to the longest outage is left to the tables.
+  const negligibleNanos = CHANGE_MIN * outageNanos;
+  const isSingle = outages === undefined || outages.totalNanos - outageNanos <= negligibleNanos;
+  const { count, totalNanos } = isSingle ? { count: 1, totalNanos: outageNanos } : outages;
   const longest = count === 1 ? "" : ` (longest: ${formatNanos(outageNanos)})`;
   const total =
     outageNanos > 0 ? [`${operation} was unavailable ${durationText(count, totalNanos)}${longest}`] : [];
-  if (partial === undefined) return total;
+  if (partial === undefined || partial.share * partial.totalNanos < negligibleNanos) return total;
   const [percent, duration] = [percentOf(partial.share), durationText(partial.count, partial.totalNanos)];
   const clause = {
     blocked: `${percent} of the ${nounOf(operation)} were blocked ${duration}`,

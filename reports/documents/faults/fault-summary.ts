@@ -194,7 +194,7 @@ function nothingSeenText(episodes: readonly Episode[], { main, backlog }: RunFac
   if (unclear.length > 0) {
     const operation = unclear.find((each) => each === main) ?? unclear[0]!;
     const own = impacts.filter((each) => each.operation === operation);
-    return `no clear effect, but too few samples to exclude one.${figuresText(operation, own)}${unknown}`;
+    return `no clear effect, but the samples do not exclude one.${figuresText(operation, own)}${unknown}`;
   }
   const which = inconclusive.length > 0 || spared.length === 1 ? spared.join(", ") : "any operation";
   // Results before 0.17.0 did not test this.
@@ -216,7 +216,9 @@ function figuresText(operation: string, impacts: readonly Impact[]): string {
     const [own, usual] = (["during", "baseline"] as const).map((period) =>
       meanOf(impacts.map((each) => (each[period]?.completed ? each[period][field] : null))),
     );
-    return own && usual ? `a ${name} of ${format(own)} instead of ${format(usual)}` : [];
+    return own && usual && format(own) !== format(usual)
+      ? `a ${name} of ${format(own)} instead of ${format(usual)}`
+      : [];
   });
   return parts.length === 0 ? "" : ` During the fault, ${operation} had ${listed(parts)}.`;
 }

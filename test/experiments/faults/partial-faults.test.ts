@@ -168,7 +168,7 @@ function expectUnserved(plan, world, truth, found, first) {
   const tolerance = truth.length * (isPaired ? 10 : 10 + 4 * Math.sqrt(length)) + 0.1 * trulyLost;
   expect(Math.abs(lost - trulyLost)).toBeLessThan(tolerance);
   expect(found.notRecovered !== undefined).toBe(occurrences === "permanent");
-  expect(first).toMatch(/unavailable|blocked|not served|failed|no response|timed out/);
+  expect(first).toMatch(/unavailable|blocked|failed|lost \d+% of its throughput/);
   if (world.hit === shards) {
     expect(Math.abs(found.outageNanos / world.unit - length)).toBeLessThan(25);
     if (truth.length > 1) expect(first).toContain(`${truth.length} times`);
