@@ -1,10 +1,12 @@
 /** One execution of a scenario that advances on request and can be inspected in between. It never goes back. */
 
 import { describeError } from "#describe-error";
+import { backlogResult } from "../../experiments/bottlenecks/backlog.ts";
 import type { ReplicationFaults } from "../../experiments/faults/results.ts";
 import { faultsResult } from "../../experiments/run/aggregate.ts";
 import { mainOperation } from "../../experiments/run/operation-order.ts";
 import { type StartedReplication, startReplication } from "../../experiments/run/replication.ts";
+import type { BacklogResult } from "../../experiments/run/result.ts";
 import { runsApplication } from "../../experiments/run/system-queries.ts";
 import { allFaultSentences } from "../../reports/documents/faults/fault-summary.ts";
 import { formatCount } from "../../reports/render/format.ts";
@@ -120,7 +122,8 @@ export class LiveRun {
   private finish(): void {
     const frame = this.frame({ withMessages: false, isPaused: false, stateOf: undefined }, false);
     const { measured, check } = this.replication.finish();
-    const costs = { sentences: this.sentencesOf(measured.faults, "ended"), atNanos: this.nowNanos };
+    const backlog = backlogResult(this.scenario, [measured], undefined);
+    const costs = { sentences: this.sentencesOf(measured.faults, "ended", backlog), atNanos: this.nowNanos };
     this.lastFrame = { ...frame, costs };
     const [violation] = check().violations;
     this.ending =
@@ -204,13 +207,17 @@ export class LiveRun {
     this.costsDueMillis = startMillis + Math.max(COSTS_MILLIS_MIN, 10 * (performance.now() - startMillis));
   }
 
-  private sentencesOf(faults: ReplicationFaults | undefined, run: "ended" | "running"): string[] {
+  private sentencesOf(
+    faults: ReplicationFaults | undefined,
+    run: "ended" | "running",
+    backlog?: BacklogResult,
+  ): string[] {
     const result = faultsResult([{ faults }]);
     if (result === undefined) return [];
     const { recorder } = this.replication.running.simulation;
     const operations = recorder.results().map(({ name, count }) => ({ operation: name, count }));
     const main = mainOperation({ operations }, runsApplication(this.scenario));
-    return allFaultSentences(result, this.scenario.warmupNanos, run, { main });
+    return allFaultSentences(result, this.scenario.warmupNanos, run, { main, ...(backlog && { backlog }) });
   }
 
   private statuses(): NodeStatus[] {

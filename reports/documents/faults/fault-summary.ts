@@ -86,18 +86,20 @@ const OPEN_ENDS = {
     phase: "never finished",
     outage: "had not recovered by the end",
     recovery: "The run ended before the recovery.",
+    noEffect: "no effect",
   },
   running: {
     fault: "on",
     phase: "in progress",
     outage: "has not recovered yet",
     recovery: "It is too early to see a recovery.",
+    noEffect: "so far no effect",
   },
 } as const;
 
 type OpenEnds = (typeof OPEN_ENDS)[keyof typeof OPEN_ENDS];
 
-/** What else is known about a run. A run in progress does not know its backlog. */
+/** The main operation and the backlog of a run. A run in progress does not know its backlog yet. */
 export type RunFacts = Pick<VariantResult, "backlog"> & { readonly main: string | undefined };
 
 export const factsOf = (variant: VariantResult): RunFacts => ({ ...variant, main: mainOperation(variant) });
@@ -173,7 +175,7 @@ function impactText(
     withOtherLoad.length === 0 ? "" : " The impact is unknown where the load changed at the same time.";
   const costs = costsOf(episodes, facts.main);
   const [worst] = costs;
-  if (worst === undefined) return `${nothingSeenText(episodes, facts)}${rest}`;
+  if (worst === undefined) return `${nothingSeenText(episodes, open, facts)}${rest}`;
   const [failing] = costs.toSorted((a, b) => unservedCount(b) - unservedCount(a));
   const also =
     unservedCount(worst) === 0 && unservedCount(failing!) > 0
@@ -184,7 +186,7 @@ function impactText(
   return `${costText(worst, episodes, open)}${also}${others}${rest}`;
 }
 
-function nothingSeenText(episodes: readonly Episode[], { main, backlog }: RunFacts): string {
+function nothingSeenText(episodes: readonly Episode[], open: OpenEnds, { main, backlog }: RunFacts): string {
   const { spared, unclear, inconclusive } = unaffectedOf(episodes);
   if (spared.length + unclear.length === 0)
     return "impact unknown, because no operation was requested during or after it.";
@@ -201,7 +203,7 @@ function nothingSeenText(episodes: readonly Episode[], { main, backlog }: RunFac
   const size = impacts.some(({ unchanged }) => unchanged)
     ? ` (throughput and median within ${percentOf(CHANGE_MIN)}, p99 within ${percentOf(TAIL_CHANGE_MIN)})`
     : "";
-  return `no effect on ${which}${size}.${unknown}`;
+  return `${open.noEffect} on ${which}${size}.${unknown}`;
 }
 
 /** Compares an operation during a fault with its baseline, as means over the fault's occurrences. */

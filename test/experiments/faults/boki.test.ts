@@ -2,12 +2,14 @@
 
 import { expect, test } from "vitest";
 import { simulate } from "../../../api/index.ts";
+import { load } from "../../../experiments/run/library.ts";
+import { LiveRun } from "../../../play/worker/live-run.ts";
 import { comparisonCharts } from "../../../reports/charts/all.ts";
-import { phasesOf } from "../../../reports/documents/faults/faults.ts";
+import { phasesOf, throughputIn } from "../../../reports/documents/faults/faults.ts";
 import { summaryOf } from "../../../reports/documents/run/summary.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 
-const run = (fields) => {
+const sourceOf = (fields) => {
   const scenario = {
     name: "faults",
     warmup: "100ms",
@@ -17,8 +19,9 @@ const run = (fields) => {
     workload: [{ name: "writers", arrival: { paced: { clients: 2, interval: "10ms" } } }],
     ...fields,
   };
-  return simulate({ text: JSON.stringify(scenario), file: "faults.yaml" }, { jobs: 1 });
+  return { text: JSON.stringify(scenario), file: "faults.yaml" };
 };
+const run = (fields) => simulate(sourceOf(fields), { jobs: 1 });
 
 test("a log without a spare storage node stops, names the remedy and fails a bound on the outage", async () => {
   const result = await run({ faults: [{ at: "300ms", crash: "storage-1" }], expect: ["append.outage < 1h"] });
@@ -72,4 +75,47 @@ test("messages that crashed consumers lose come first, and a drained queue has r
   expect(
     [published, leases].flatMap(({ faults }) => faults.service.filter((each) => each.notRecovered)),
   ).toEqual([]);
+});
+
+const writers = (rate, more = {}) => [{ name: "writers", arrival: { poisson: { rate } }, ...more }];
+
+test("a pause of one of two logs is a partial outage, and the other log's gaps are not outages", async () => {
+  const result = await run({
+    cluster: { engines: 4 },
+    boki: { physicalLogs: 2 },
+    workload: writers("400/s", { logBooks: { count: 200 } }),
+    faults: [{ at: "300ms", for: "500ms", pause: "primary" }],
+  });
+  const append = result.variants[0].faults.service.find(({ operation }) => operation === "append");
+  expect(append.outageNanos).toBe(0);
+  expect(Math.abs(append.partial.share - 0.5)).toBeLessThan(0.15);
+  expect(append.availability).toBeCloseTo(1 - append.partial.share / 2, 1);
+  expect(summaryOf(result).sentences[0]).toMatch(
+    /^\d\d% of the calls of writers were blocked for 50\d\.\d ms/,
+  );
+});
+
+test("the throughput of a fault excludes its catch-up", async () => {
+  const result = await run({
+    cluster: { engines: 2 },
+    boki: {},
+    workload: writers("500/s"),
+    faults: [{ at: "300ms", for: "300ms", pause: "primary" }],
+  });
+  const [impact] = result.variants[0].faults.periods[0].operations;
+  expect(throughputIn(impact, "during")).toBeLessThan(25);
+  expect(impact.catchUp.throughputPerSecond).toBeGreaterThan(1_000);
+});
+
+test.each([
+  [{ delay: { of: "sequencers", to: "engines", by: "700us" } }, /its median rose from/],
+  [{ for: "200ms", partition: "storage-1" }, /was unavailable for/],
+  [{ disk: { of: "storage-1", full: "on" } }, /a backlog is still growing/],
+])("play describes %j in the same sentence as run", async (fault, expected) => {
+  const fields = { boki: {}, workload: writers("300/s"), faults: [{ at: "400ms", ...fault }] };
+  const live = new LiveRun(load(sourceOf(fields)));
+  live.advance(live.endNanos, () => false);
+  const [sentence] = live.frame({ withMessages: false, isPaused: false }, true).costs.sentences;
+  expect(sentence).toMatch(expected);
+  expect(summaryOf(await run(fields)).sentences).toContain(sentence);
 });

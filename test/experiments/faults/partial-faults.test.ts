@@ -226,25 +226,6 @@ async function check(plan) {
   const { result, requests } = await run(world.scenario, world.unit);
   const [found] = result.variants[0].faults.service;
   const { sentences } = summaryOf(result);
-  globalThis.dbg = JSON.stringify([
-    world.starts,
-    found.notRecovered,
-    found.recoveryNanos / world.unit,
-    result.variants[0].faults.periods.flatMap((p) =>
-      (p.together ?? p.operations).map((o) =>
-        [
-          p.togetherFromNanos ? "T" : "",
-          Math.round(o.slow?.nanos / world.unit),
-          ...(o.losses ?? [])
-            .slice(0, 5)
-            .map(
-              (l) =>
-                `${l.kind} ${Math.round(l.fromNanos / world.unit)}-${Math.round(l.untilNanos / world.unit)} ${l.share.toFixed(2)}`,
-            ),
-        ].join(" "),
-      ),
-    ),
-  ]).slice(0, 420); //DBG
   if (plan.kind === "harmless") {
     expect(found).toMatchObject({ faults: [], outageNanos: 0, recoveryNanos: 0, availability: 1 });
     expect([found.notRecovered, found.slowdown, found.partial]).toEqual([undefined, undefined, undefined]);
@@ -274,18 +255,5 @@ beforeAll(() => loadSystems([fileURLToPath(new URL("sharded-server.ts", import.m
 
 test("run reports the true unserved fraction and slowdown", { timeout: 3_600_000 }, async () => {
   const seed = Number(process.env.BOKISIM_SEED ?? 69);
-  if (process.env.SURVEY) {
-    const { appendFileSync } = await import("node:fs");
-    const only = process.env.ONLY?.split(",").map(Number);
-    for (const [i, plan] of fc.sample(plans, { numRuns: CASES, seed }).entries())
-      if (!only || only.includes(i))
-        await check(plan).catch((e) =>
-          appendFileSync(
-            process.env.SURVEY,
-            `${i} ${Object.values(plan).join(" ")} | L${/test\.ts[^:]*:(\d+)/.exec(e.stack)?.[1]} ${e.message.slice(0, 230).replaceAll("\n", " ")}\n      ${globalThis.dbg}\n`,
-          ),
-        );
-    return;
-  }
   await fc.assert(fc.asyncProperty(plans, check), { numRuns: CASES, seed, endOnFailure: true });
 });
