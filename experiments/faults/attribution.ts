@@ -3,6 +3,7 @@
  * form one episode if they overlap, or if the effects of one still last when the next begins.
  */
 
+import { groupBy } from "../../sim/structures/group-by.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { FaultPeriodResult } from "../run/result.ts";
 import { type Baseline, BEFORE_NANOS } from "./baseline.ts";
@@ -13,7 +14,6 @@ import {
   isAffected,
   type Latencies,
   type Slowness,
-  type Stretch,
   type Unserved,
 } from "./impact.ts";
 import type { LatencyCurve } from "./latency-curve.ts";
@@ -100,7 +100,59 @@ export function attribute(
     }
     [episode, alone, activeUntilNanos] = [[], [], 0];
   }
-  return results;
+  return pooled(results, periods, operations, events);
+}
+
+/** The occurrences of a recurring fault may each be too short to show a slowdown that they show together. */
+function pooled(
+  results: Attributed[],
+  periods: readonly Period[],
+  operations: readonly Compared[],
+  events: RunEvents,
+): Attributed[] {
+  const replaced = new Map<Impact, Impact>();
+  for (const { own, attempts, baseline, latencyIn } of operations) {
+    const unclear = results.flatMap(({ operations: impacts, togetherFromNanos }, i) => {
+      const impact = impacts.find((each) => each.operation === own.operation && each.unchanged === false);
+      return impact === undefined || togetherFromNanos !== undefined ? [] : { impact, period: periods[i]! };
+    });
+    for (const group of groupBy(unclear, ({ period }) => period.fault).values()) {
+      if (group.length === 1) continue;
+      const faults = group.map(({ period }) => period);
+      const readings = [
+        group.map(({ impact }) => impact.during),
+        // Operations that begin between the occurrences can run into them too.
+        [{ fromNanos: faults[0]!.fromNanos, untilNanos: group.at(-1)!.impact.during.untilNanos }],
+      ].map((times) => {
+        const within = (all: readonly Attempt[]): Attempt[] =>
+          times.flatMap((each) => begunWithin(all, each));
+        const usual = { ...baseline, attempts: within(baseline.attempts) };
+        const seen = observe(within(attempts), usual, events, faults, events.measured.untilNanos);
+        const { slow, isUnchanged } = latencyIn(seen);
+        return {
+          isUnchanged,
+          slowness:
+            slow && slownessOf(seen, 0, { ...slow, goesOn: false }, latenciesOfSuccesses(usual.attempts)),
+        };
+      });
+      const slowness =
+        readings[0]!.slowness ?? (group.length === periods.length ? readings[1]!.slowness : undefined);
+      const isUnchanged = readings.every((each) => each.isUnchanged);
+      for (const { impact } of group) {
+        const { unchanged: _, ...rest } = impact;
+        replaced.set(
+          impact,
+          slowness
+            ? { ...rest, slow: { ...slowness, nanos: lengthOf(impact.during) } }
+            : { ...rest, unchanged: isUnchanged },
+        );
+      }
+    }
+  }
+  return results.map((each) => ({
+    ...each,
+    operations: each.operations.map((impact) => replaced.get(impact) ?? impact),
+  }));
 }
 
 const undetermined = ({ stopped: _, ...impact }: Impact): Impact => ({
@@ -191,7 +243,7 @@ function slownessOf(
   { attempts, baseline }: Observation,
   fromNanos: Nanos,
   slow: Symptom,
-  usual: Stretch,
+  usual: Latencies,
 ): Slowness | null {
   const own = attempts.filter(({ outcome, endNanos }) => outcome === "ok" && endNanos <= slow.untilNanos);
   if (own.length === 0) return null;

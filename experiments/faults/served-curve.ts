@@ -64,8 +64,15 @@ export function servedCurve(
     }),
   );
   const outages = silences.filter((each) => !chanceGaps.has(each));
+  const earlierEnds = seen.faults
+    .flatMap(({ untilNanos }) =>
+      untilNanos === null || untilNanos === seen.faultUntilNanos ? [] : { fromNanos: untilNanos, untilNanos },
+    )
+    .sort((a, b) => a.fromNanos - b.fromNanos);
   const partial = periods
     .flatMap((period) => without(period, outages))
+    // The fraction changes when one of several faults ends.
+    .flatMap((period) => without(period, earlierEnds))
     // The operations that were in flight when an outage began belong to that outage.
     .filter(
       ({ untilNanos }) =>

@@ -1,7 +1,7 @@
 /** Distinguishes blocked operations, which wait for the same release, from slow ones, which keep completing. */
 
 import type { Nanos } from "../../sim/units.ts";
-import type { Observation } from "./observation.ts";
+import type { ActiveFault, Observation } from "./observation.ts";
 import type { Silence } from "./silences.ts";
 import { type Attempt, begunWithin, firstBegun, type Interval, lastWithin, latencyOf } from "./timeline.ts";
 
@@ -13,9 +13,11 @@ const TURNOVER_MAX = 0.1;
 /** Returns the period of each fault's longest wait, if the operations in it were blocked. */
 export function blockedPeriods(seen: Observation): Interval[] {
   const { attempts, faults } = seen;
+  const { faultEndsNanos } = seen.events;
   return faults.flatMap((fault, i) => {
-    const untilNanos = faults[i + 1]?.fromNanos ?? seen.untilNanos;
-    const longest = begunWithin(attempts, { fromNanos: i === 0 ? -Infinity : fault.fromNanos, untilNanos })
+    // A fault also blocks the operations that are in flight when it begins.
+    const edge = (which: number): Nanos => (faults[which]?.fromNanos ?? Infinity) - seen.baseline.maxNanos;
+    const longest = begunWithin(attempts, { fromNanos: edge(i), untilNanos: edge(i + 1) })
       .filter(({ outcome }) => outcome === "ok")
       .reduce<Attempt | undefined>(
         (most, each) => (most && latencyOf(most) >= latencyOf(each) ? most : each),
@@ -34,11 +36,23 @@ export function blockedPeriods(seen: Observation): Interval[] {
         latencyOf(each) > Math.max(waitNanos / 4, 2 * seen.baseline.normalAt(each.startNanos).p99Nanos),
     );
     const waiting = late.filter(({ endNanos }) => endNanos >= at(0.75));
-    const completing = late.filter(({ endNanos }) => at(0.25) < endNanos && endNanos < at(0.75));
+    // The end of an overlapping fault releases its own operations, which does not show that these ones move.
+    const completing = late.filter(
+      ({ endNanos }) =>
+        at(0.25) < endNanos &&
+        endNanos < at(0.75) &&
+        lastWithin(faultEndsNanos, endNanos - waitNanos / 2, endNanos) === undefined,
+    );
     const [first] = waiting;
     if (first === undefined || completing.length > TURNOVER_MAX * waiting.length) return [];
-    const releasedNanos = waiting.reduce((least, { endNanos }) => Math.min(least, endNanos), Infinity);
-    if (recurs({ fromNanos: first.startNanos, untilNanos: longest.endNanos }, waitNanos, seen)) return [];
+    // An earlier release belongs to an overlapping fault.
+    const earliestNanos = Math.min(longest.endNanos, lastWithin(faultEndsNanos, at(0), at(1)) ?? 0);
+    const releasedNanos = waiting.reduce(
+      (least, { endNanos }) => (endNanos < earliestNanos ? least : Math.min(least, endNanos)),
+      Infinity,
+    );
+    if (recurs({ fromNanos: first.startNanos, untilNanos: longest.endNanos }, waitNanos, seen, fault))
+      return [];
     // The first blocked operation arrives about one of their gaps after the fault.
     const isAtOnset = first.startNanos - fault.fromNanos < waitNanos / (TURNOVER_MAX * waiting.length + 1);
     const fromNanos = Math.max(seen.fromNanos, isAtOnset ? fault.fromNanos : first.startNanos);
@@ -56,11 +70,12 @@ export function isSlowdown(silence: Silence, seen: Observation): boolean {
 }
 
 /** Whether operations waited about as long at another time of the same fault. */
-function recurs(wait: Interval, waitNanos: Nanos, seen: Observation): boolean {
+function recurs(wait: Interval, waitNanos: Nanos, seen: Observation, fault?: ActiveFault): boolean {
   const causes = causesOf(wait, seen);
-  const { fromNanos, untilNanos } = causes.at(-1)!;
-  const leastNanos =
-    RECURRING[causes.every(({ onlySlows }) => onlySlows) ? "slowing" : "blocking"] * waitNanos;
+  const { fromNanos, untilNanos } = fault ?? causes.at(-1)!;
+  const onlySlows = causes.every((each) => each.onlySlows);
+  if (!onlySlows && wait.fromNanos > (untilNanos ?? Infinity)) return false;
+  const leastNanos = RECURRING[onlySlows ? "slowing" : "blocking"] * waitNanos;
   const { attempts } = seen;
   const end = firstBegun(attempts, untilNanos ?? Infinity);
   for (let i = firstBegun(attempts, fromNanos); i < end; i++) {

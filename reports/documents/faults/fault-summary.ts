@@ -216,7 +216,7 @@ function figuresText(operation: string, impacts: readonly Impact[]): string {
     ] as const
   ).flatMap(([name, field, format]) => {
     const [own, usual] = (["during", "baseline"] as const).map((period) =>
-      meanOf(impacts.map((each) => (each[period]?.completed ? each[period][field] : null))),
+      meanOf(impacts.map((each) => each[period]?.[field])),
     );
     return own && usual && format(own) !== format(usual)
       ? `a ${name} of ${format(own)} instead of ${format(usual)}`

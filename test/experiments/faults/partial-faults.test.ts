@@ -13,6 +13,7 @@ import { runReplication } from "../../../experiments/run/replication.ts";
 import { summaryOf } from "../../../reports/documents/run/summary.ts";
 
 const CASES = Number(process.env.BOKISIM_CASES ?? 150);
+const seeded = (numRuns) => ({ numRuns, seed: Number(process.env.BOKISIM_SEED ?? 69), endOnFailure: true });
 const HERE = { jobs: 1, workers: { perform: async (_, spec) => runReplication(spec) } };
 
 const UNSERVING = ["hang", "timeOut", "fail", "lose"];
@@ -254,6 +255,61 @@ async function check(plan) {
 beforeAll(() => loadSystems([fileURLToPath(new URL("sharded-server.ts", import.meta.url))]));
 
 test("run reports the true unserved fraction and slowdown", { timeout: 3_600_000 }, async () => {
-  const seed = Number(process.env.BOKISIM_SEED ?? 69);
-  await fc.assert(fc.asyncProperty(plans, check), { numRuns: CASES, seed, endOnFailure: true });
+  await fc.assert(fc.asyncProperty(plans, check), seeded(CASES));
+});
+
+test("overlapping pauses of different shards each block their fraction", { timeout: 3_600_000 }, async () => {
+  const pauses = fc.array(
+    fc.record({ from: fc.integer({ min: 400, max: 900 }), length: fc.integer({ min: 300, max: 900 }) }),
+    { minLength: 2, maxLength: 3 },
+  );
+  const property = fc.asyncProperty(plans, pauses, async (base, times) => {
+    const arrival = base.arrival === "closedLoop" ? "poisson" : base.arrival;
+    const fixed = { kind: "hang", shards: 4, pool: 0, rejected: 0, lead: 300, length: 1_500, occurrences: 1 };
+    const { scenario, unit, duration } = worldOf({ ...base, ...fixed, arrival });
+    const time = (units) => `${Math.round(units * unit)}ns`;
+    const faults = times.map(({ from, length }, i) => ({
+      at: time(from),
+      for: time(length),
+      pause: `shard-${i + 1}`,
+    }));
+    const { result, requests } = await run({ ...scenario, faults }, unit);
+    const blocked = requests.filter(
+      ({ shard, from }) => times[shard]?.from <= from && from < times[shard].from + times[shard].length,
+    );
+    const [found] = result.variants[0].faults.service;
+    expect([found.outageNanos, found.partial?.kind]).toEqual([0, "blocked"]);
+    // While one pause goes on, the requests in the backlog of another count as blocked too.
+    const ratio = ((1 - found.availability) * duration) / blocked.length;
+    expect(ratio).toBeGreaterThan(0.8);
+    expect(ratio).toBeLessThan(1.35);
+  });
+  await fc.assert(property, seeded(Math.ceil(CASES / 8)));
+});
+
+test("many short delays show their slowdown together", { timeout: 3_600_000 }, async () => {
+  const property = fc.asyncProperty(plans, fc.integer({ min: 2, max: 10 }), async (base, length) => {
+    const arrival = base.arrival === "closedLoop" ? "poisson" : base.arrival;
+    const fixed = {
+      kind: "harmless",
+      utilisation: 0.05,
+      reshuffles: false,
+      lead: 300,
+      length: 900,
+      occurrences: 1,
+    };
+    const { scenario, unit } = worldOf({ ...base, ...fixed, arrival });
+    const time = (units) => `${Math.round(units * unit)}ns`;
+    const delay = { of: "shards", by: `${Math.round(Number.parseInt(scenario.settings.service, 10) / 2)}ns` };
+    const { result } = await run(
+      { ...scenario, faults: [{ every: time(3 * length), for: time(length), delay }] },
+      unit,
+    );
+    const [found] = result.variants[0].faults.service;
+    expect([found.outageNanos, found.availability]).toEqual([0, 1]);
+    expect(summaryOf(result).sentences.find((each) => !each.includes("did not succeed"))).toMatch(
+      /median rose/,
+    );
+  });
+  await fc.assert(property, seeded(Math.ceil(CASES / 8)));
 });
