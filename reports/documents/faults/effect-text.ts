@@ -11,10 +11,11 @@ export type Unavailability = Pick<ServiceResult, "operation" | "outageNanos" | "
 export const percentOf = (share: number): string =>
   share < 0.005 ? "<1%" : share >= 0.995 ? ">99%" : `${Math.round(100 * share)}%`;
 
-const durationText = (count: number, totalNanos: number): string =>
-  count === 1
-    ? `for ${formatNanos(totalNanos)}`
-    : `${formatCount(count)} times, for ${formatNanos(totalNanos)} in total`;
+function durationText(count: number, totalNanos: number, longestNanos?: number): string {
+  if (count === 1) return `for ${formatNanos(totalNanos)}`;
+  const each = longestNanos === undefined ? "" : ` (up to ${formatNanos(longestNanos)} each)`;
+  return `${formatCount(count)} times${each}, for ${formatNanos(totalNanos)} in total`;
+}
 
 /**
  * Returns a clause for the total outages and one for the partial ones, the costlier first, such as `append was
@@ -25,9 +26,8 @@ export function outageClauses({ operation, outageNanos, outages, partial }: Unav
   const negligibleNanos = CHANGE_MIN * outageNanos;
   const isSingle = outages === undefined || outages.totalNanos - outageNanos <= negligibleNanos;
   const { count, totalNanos } = isSingle ? { count: 1, totalNanos: outageNanos } : outages;
-  const longest = count === 1 ? "" : ` (longest: ${formatNanos(outageNanos)})`;
   const total =
-    outageNanos > 0 ? [`${operation} was unavailable ${durationText(count, totalNanos)}${longest}`] : [];
+    outageNanos > 0 ? [`${operation} was unavailable ${durationText(count, totalNanos, outageNanos)}`] : [];
   if (partial === undefined || partial.share * partial.totalNanos < negligibleNanos) return total;
   const [percent, duration] = [percentOf(partial.share), durationText(partial.count, partial.totalNanos)];
   const clause = {
