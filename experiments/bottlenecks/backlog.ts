@@ -53,7 +53,7 @@ interface Place {
   readonly examine: Examine | undefined;
   /** Returns the unfinished work at each sample: items for a queue, and milliseconds for a server. */
   levels(): readonly number[];
-  /** What one level amounts to in `unit`. */
+  /** The size of one level in `unit`. */
   readonly unitsPerLevel: number;
   /** Returns the levels that were served per sample, if they are known. */
   served(period: Period): number | undefined;

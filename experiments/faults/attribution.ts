@@ -3,7 +3,6 @@
  * form one episode if they overlap, or if the effects of one still last when the next begins.
  */
 
-import { groupBy } from "../../sim/structures/group-by.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { FaultPeriodResult } from "../run/result.ts";
 import { type Baseline, BEFORE_NANOS } from "./baseline.ts";
@@ -13,23 +12,19 @@ import {
   type Impact,
   isAffected,
   type Latencies,
-  type Slowness,
   type Unserved,
 } from "./impact.ts";
-import type { LatencyCurve } from "./latency-curve.ts";
+import { type LatencyCurve, slownessOf } from "./latency-curve.ts";
 import type { Misses } from "./misses.ts";
-import { type ActiveFault, type Observation, observe, type RunEvents, type Symptom } from "./observation.ts";
+import { type ActiveFault, type Observation, observe, type RunEvents } from "./observation.ts";
 import { type ServedCurve, servedCurve } from "./served-curve.ts";
 import type { Silence } from "./silences.ts";
 import {
   type Attempt,
-  begunWithin,
   completedWithin,
   firstAtOrAfter,
   type Interval,
   latenciesOf,
-  latenciesOfSuccesses,
-  latencyOf,
   lengthOf,
   overlaps,
   periodStats,
@@ -100,59 +95,7 @@ export function attribute(
     }
     [episode, alone, activeUntilNanos] = [[], [], 0];
   }
-  return pooled(results, periods, operations, events);
-}
-
-/** The occurrences of a recurring fault may each be too short to show a slowdown that they show together. */
-function pooled(
-  results: Attributed[],
-  periods: readonly Period[],
-  operations: readonly Compared[],
-  events: RunEvents,
-): Attributed[] {
-  const replaced = new Map<Impact, Impact>();
-  for (const { own, attempts, baseline, latencyIn } of operations) {
-    const unclear = results.flatMap(({ operations: impacts, togetherFromNanos }, i) => {
-      const impact = impacts.find((each) => each.operation === own.operation && each.unchanged === false);
-      return impact === undefined || togetherFromNanos !== undefined ? [] : { impact, period: periods[i]! };
-    });
-    for (const group of groupBy(unclear, ({ period }) => period.fault).values()) {
-      if (group.length === 1) continue;
-      const faults = group.map(({ period }) => period);
-      const readings = [
-        group.map(({ impact }) => impact.during),
-        // Operations that begin between the occurrences can run into them too.
-        [{ fromNanos: faults[0]!.fromNanos, untilNanos: group.at(-1)!.impact.during.untilNanos }],
-      ].map((times) => {
-        const within = (all: readonly Attempt[]): Attempt[] =>
-          times.flatMap((each) => begunWithin(all, each));
-        const usual = { ...baseline, attempts: within(baseline.attempts) };
-        const seen = observe(within(attempts), usual, events, faults, events.measured.untilNanos);
-        const { slow, isUnchanged } = latencyIn(seen);
-        return {
-          isUnchanged,
-          slowness:
-            slow && slownessOf(seen, 0, { ...slow, goesOn: false }, latenciesOfSuccesses(usual.attempts)),
-        };
-      });
-      const slowness =
-        readings[0]!.slowness ?? (group.length === periods.length ? readings[1]!.slowness : undefined);
-      const isUnchanged = readings.every((each) => each.isUnchanged);
-      for (const { impact } of group) {
-        const { unchanged: _, ...rest } = impact;
-        replaced.set(
-          impact,
-          slowness
-            ? { ...rest, slow: { ...slowness, nanos: lengthOf(impact.during) } }
-            : { ...rest, unchanged: isUnchanged },
-        );
-      }
-    }
-  }
-  return results.map((each) => ({
-    ...each,
-    operations: each.operations.map((impact) => replaced.get(impact) ?? impact),
-  }));
+  return results;
 }
 
 const undetermined = ({ stopped: _, ...impact }: Impact): Impact => ({
@@ -237,31 +180,6 @@ function baselineAround({ timeline }: Baseline, fromNanos: Nanos, untilNanos: Na
   const filledNanos = atNanos[firstAtOrAfter(atNanos, fromNanos) + 100] ?? Infinity;
   const endNanos = Math.min(measured.untilNanos, Math.max(untilNanos, fromNanos + BEFORE_NANOS, filledNanos));
   return periodStats(timeline, fromNanos, endNanos);
-}
-
-function slownessOf(
-  { attempts, baseline }: Observation,
-  fromNanos: Nanos,
-  slow: Symptom,
-  usual: Latencies,
-): Slowness | null {
-  const own = attempts.filter(({ outcome, endNanos }) => outcome === "ok" && endNanos <= slow.untilNanos);
-  if (own.length === 0) return null;
-  const { p50Nanos, p99Nanos, maxNanos } = latenciesOfSuccesses(own);
-  // The twin's operations of the same time have the same arrivals, so their median is the fairest comparison.
-  const same = { fromNanos: own[0]!.startNanos, untilNanos: own.at(-1)!.startNanos + 1 };
-  const usualP50Nanos = latenciesOfSuccesses(begunWithin(baseline.attempts, same)).p50Nanos ?? usual.p50Nanos;
-  const usualP99Nanos = usual.p99Nanos ?? baseline.maxNanos;
-  return {
-    nanos: slow.untilNanos - fromNanos,
-    share: own.filter((each) => latencyOf(each) > 1.5 * usualP99Nanos).length / own.length,
-    p50Nanos: p50Nanos!,
-    p99Nanos: p99Nanos!,
-    maxNanos: maxNanos!,
-    usualP99Nanos,
-    ...(usualP50Nanos !== null && { usualP50Nanos }),
-    ...(slow.goesOn && { goesOn: true }),
-  };
 }
 
 function unservedOf({ misses, untilNanos, goesOn }: Misses, baseline: Baseline, fromNanos: Nanos): Unserved {

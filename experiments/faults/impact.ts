@@ -78,8 +78,8 @@ export interface Impact {
   /** The periods in which demand went unserved, in time order. Absent if there were none, and before 0.17.0. */
   readonly losses?: readonly Loss[];
   /**
-   * If no effect was found, whether the samples exclude one: a change of 10% in the median or the throughput, or
-   * of 25% in the p99. Absent in results before 0.17.0.
+   * If no effect was found, whether the samples exclude a 10% change in the median and the throughput, and a 25%
+   * change in the p99. Absent in results before 0.17.0.
    */
   readonly unchanged?: boolean;
   /** The increase in latency. Null if there was none. */

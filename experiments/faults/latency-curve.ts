@@ -4,7 +4,7 @@ import { estimate } from "../../sim/metrics/statistics.ts";
 import { log } from "../../sim/random/deterministic-math.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Baseline } from "./baseline.ts";
-import { CHANGE_MIN, TAIL_CHANGE_MIN } from "./impact.ts";
+import { CHANGE_MIN, type Latencies, type Slowness, TAIL_CHANGE_MIN } from "./impact.ts";
 import type { Observation, Symptom } from "./observation.ts";
 import { differs, EVIDENCE_BITS, evidenceBeyond, risesOf } from "./scan.ts";
 import {
@@ -119,36 +119,69 @@ function shiftIn(
   const usual = begunWithin(baseline.attempts, period).filter(
     ({ endNanos }) => endNanos < period.untilNanos || period.untilNanos <= (attempts.at(-1)?.startNanos ?? 0),
   );
+  if (usual.length === 0) return { isSlower: false, isUnchanged: begunWithin(attempts, period).length === 0 };
   const count = Math.min(SECTIONS, usual.length);
-  const edge = (i: number): Nanos =>
-    i === 0
-      ? period.fromNanos
-      : (usual[Math.floor((usual.length * i) / count)]?.startNanos ?? usual.at(-1)!.startNanos + 1);
-  const changesIn = (fromNanos: Nanos, untilNanos: Nanos): (number | undefined)[] => {
-    const [own, normal] = [attempts, usual].map((all) =>
-      latenciesOfSuccesses(begunWithin(all, { fromNanos, untilNanos })),
-    );
-    const change = (a: number | null, b: number | null) => (a && b ? log(a / b) : undefined);
-    const served =
-      ((own!.completed - normal!.completed) * (untilNanos > fromNanos ? count : 0)) / usual.length;
-    return [change(own!.p50Nanos, normal!.p50Nanos), change(own!.p99Nanos, normal!.p99Nanos), served];
+  const starts = Array.from(
+    { length: count },
+    (_, i) => usual[Math.floor((usual.length * i) / count)]!.startNanos,
+  );
+  const edges = [period.fromNanos, ...starts.slice(1), usual.at(-1)!.startNanos + 1];
+  const changesIn = (fromNanos: Nanos, untilNanos: Nanos): Changes => {
+    const own = latenciesOfSuccesses(begunWithin(attempts, { fromNanos, untilNanos }));
+    const normal = latenciesOfSuccesses(begunWithin(usual, { fromNanos, untilNanos }));
+    const change = (a: number | null, b: number | null): number | undefined =>
+      a && b ? log(a / b) : undefined;
+    return {
+      median: change(own.p50Nanos, normal.p50Nanos),
+      tail: change(own.p99Nanos, normal.p99Nanos),
+      served: (own.completed - normal.completed) / Math.max(1, normal.completed),
+    };
   };
-  if (count === 0) return { isSlower: false, isUnchanged: begunWithin(attempts, period).length === 0 };
-  const sections = Array.from({ length: count }, (_, i) => changesIn(edge(i), edge(i + 1)));
-  const pooled = changesIn(period.fromNanos, edge(count));
-  const [median, tail, served] = [medianChangeMin, TAIL_CHANGE_MIN, CHANGE_MIN].map((size, i) => {
-    const values = sections.flatMap((each) => each[i] ?? []);
-    if (values.length === 0) return { isUp: false, isSame: i === 2 };
+  const sections = starts.map((_, i) => changesIn(edges[i]!, edges[i + 1]!));
+  const pooled = changesIn(period.fromNanos, edges.at(-1)!);
+  const test = (field: keyof Changes, size: number): { readonly isUp: boolean; readonly isSame: boolean } => {
+    const values = sections.flatMap((each) => each[field] ?? []);
+    if (values.length === 0) return { isUp: false, isSame: false };
     const { mean, high } = estimate(values);
     const error = high === null ? (mean === 0 ? 0 : Infinity) : high - mean;
-    const [change, limit] = [i === 2 ? mean : pooled[i]!, log(1 + size)];
+    const [change, limit] = [pooled[field]!, log(1 + size)];
     return {
       isUp: change >= limit && mean > SIGNIFICANT_INTERVALS * error && values.at(-1)! > mean / 4,
       isSame: Math.max(Math.abs(change), Math.abs(mean)) + error < limit,
     };
-  });
+  };
+  const [median, tail] = [test("median", medianChangeMin), test("tail", TAIL_CHANGE_MIN)];
   return {
-    isSlower: median!.isUp || tail!.isUp,
-    isUnchanged: median!.isSame && tail!.isSame && served!.isSame,
+    isSlower: median.isUp || tail.isUp,
+    isUnchanged: median.isSame && tail.isSame && test("served", CHANGE_MIN).isSame,
+  };
+}
+
+/** The logarithms of the ratios of two medians and two p99s, and the relative change of the successes. */
+type Changes = Readonly<Record<"median" | "tail" | "served", number | undefined>>;
+
+/** Returns the figures of a slowdown. `usual` has the baseline's latencies around it. */
+export function slownessOf(
+  { attempts, baseline }: Observation,
+  fromNanos: Nanos,
+  slow: Symptom,
+  usual: Latencies,
+): Slowness | null {
+  const own = attempts.filter(({ outcome, endNanos }) => outcome === "ok" && endNanos <= slow.untilNanos);
+  if (own.length === 0) return null;
+  const { p50Nanos, p99Nanos, maxNanos } = latenciesOfSuccesses(own);
+  // The twin's operations of the same time have the same arrivals, so their median is the fairest comparison.
+  const same = { fromNanos: own[0]!.startNanos, untilNanos: own.at(-1)!.startNanos + 1 };
+  const usualP50Nanos = latenciesOfSuccesses(begunWithin(baseline.attempts, same)).p50Nanos ?? usual.p50Nanos;
+  const usualP99Nanos = usual.p99Nanos ?? baseline.maxNanos;
+  return {
+    nanos: slow.untilNanos - fromNanos,
+    share: own.filter((each) => latencyOf(each) > 1.5 * usualP99Nanos).length / own.length,
+    p50Nanos: p50Nanos!,
+    p99Nanos: p99Nanos!,
+    maxNanos: maxNanos!,
+    usualP99Nanos,
+    ...(usualP50Nanos !== null && { usualP50Nanos }),
+    ...(slow.goesOn && { goesOn: true }),
   };
 }

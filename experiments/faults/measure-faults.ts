@@ -20,6 +20,7 @@ import { CHANGE_MIN, type Loss, lostNanosOf } from "./impact.ts";
 import { latencyCurve } from "./latency-curve.ts";
 import { missFinder } from "./misses.ts";
 import type { RunEvents } from "./observation.ts";
+import { pooled } from "./pooling.ts";
 import { summariseService } from "./service.ts";
 import { silencesOf } from "./silences.ts";
 import {
@@ -124,7 +125,8 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
       loaded,
     };
   });
-  const periods = attribute(run.periods, operations, run).map((each) => ({ replication, ...each }));
+  const attributed = attribute(run.periods, operations, run);
+  const periods = pooled(attributed, run.periods, operations, run).map((each) => ({ replication, ...each }));
   const summaries = summariseService(periods);
   const impacts = episodesOf(periods).flatMap((episode) => episode.operations);
   return {

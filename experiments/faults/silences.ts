@@ -25,7 +25,7 @@ import {
 export interface Silence extends Interval {
   /** Whether it lasted to the end of the run. */
   readonly isOpen: boolean;
-  /** Whether the baseline completes so many operations in it that it cannot be idle time. */
+  /** Whether the baseline completes too many operations in it for it to be idle time. */
   readonly isBusy: boolean;
   /** The longest time that an operation waited in it. */
   readonly waitedNanos: Nanos;

@@ -85,8 +85,8 @@ export function shortRunWarnings(
 const OMITTED_NANOS_MIN: Nanos = 2 * MILLISECOND;
 
 /**
- * Warns if clients wait more than twice as long as the reported latencies say. That concerns the log operations
- * of open-loop calls, which have one each, and an application's main operation if each request has about one.
+ * Warns if clients wait more than twice as long as the reported latencies say. That concerns open-loop calls' log
+ * operations, one for each call, and an application's main operation if each request has about one.
  */
 export function omittedWaitWarnings(
   operations: readonly OperationResult[],

@@ -11,8 +11,8 @@ import type { Nanos } from "../../sim/units.ts";
 import { now, remember, type Step, sleep } from "../system/requests.ts";
 
 /**
- * Up to this many overdue operations retry independently, because they cannot swamp a node. It is also the size
- * of the window.
+ * Up to this many overdue operations retry independently, because they cannot swamp a node. The window has the
+ * same size.
  */
 const RETRIES_MAX = 100;
 
@@ -38,7 +38,7 @@ interface Timing {
 /** One operation's part in its client's `Retries`. It is local to the operation's generator. */
 export interface Attempts {
   readonly timing: Timing;
-  /** Returns the client's whole memory. */
+  /** Returns the client's complete memory. */
   readonly memory: () => Step<WithRetries>;
   readonly beganNanos: Nanos;
   isOverdue: boolean;

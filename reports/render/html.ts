@@ -4,7 +4,8 @@ import type { ScenarioResult, VariantResult } from "../../experiments/run/result
 import { shownWarnings } from "../../experiments/run/warnings.ts";
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
 import type { Chart } from "../charts/common/chart.ts";
-import { comparedCostsTable, costsTable, factsOf } from "../documents/faults/fault-summary.ts";
+import { comparedCostsTable, costsTable } from "../documents/faults/cost-tables.ts";
+import { factsOf } from "../documents/faults/fault-summary.ts";
 import { faultTables } from "../documents/faults/faults.ts";
 import { callsTable } from "../documents/run/calls.ts";
 import { instancesTable, variantInstancesTable } from "../documents/run/instances.ts";

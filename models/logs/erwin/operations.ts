@@ -77,7 +77,7 @@ export function* place(client: ClientArgs<ErwinTopology>): Step<OperationResult>
       return ok({ position: placed.position });
     }
     if (placed === undefined) requestTimeoutNanos = nextTimeout(topology, requestTimeoutNanos);
-    // The next `addToAll` counts the operation anew if it is still overdue.
+    // The next `addToAll` counts the operation again if it is still overdue.
     const attempts = attemptsUntil(topology, deadline);
     yield* refresh(topology, view, attempt, attempts);
     yield* endAttempts(attempts);

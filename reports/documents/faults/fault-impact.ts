@@ -1,6 +1,6 @@
 /**
- * Aggregates a fault's impact on each operation over all its occurrences. fault-summary.ts presents the
- * result.
+ * Aggregates a fault's impact on each operation over all its occurrences. fault-summary.ts and
+ * cost-tables.ts present the result.
  */
 
 import type { Episode } from "../../../experiments/faults/episodes.ts";

@@ -4,11 +4,8 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
 import { faultsOfVariants, merged } from "../../../reports/charts/common/fault-lanes.ts";
-import {
-  comparedCostsTable,
-  costsTable,
-  faultSentences,
-} from "../../../reports/documents/faults/fault-summary.ts";
+import { comparedCostsTable, costsTable } from "../../../reports/documents/faults/cost-tables.ts";
+import { faultSentences } from "../../../reports/documents/faults/fault-summary.ts";
 import { faultTables, impactTable } from "../../../reports/documents/faults/faults.ts";
 import { renderHtml } from "../../../reports/render/html.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";

@@ -1,0 +1,60 @@
+/** Pools the occurrences of a recurring fault, which may each be too short to show what they show together. */
+
+import { groupBy } from "../../sim/structures/group-by.ts";
+import type { Attributed, Compared, Period } from "./attribution.ts";
+import type { Impact } from "./impact.ts";
+import { slownessOf } from "./latency-curve.ts";
+import { observe, type RunEvents } from "./observation.ts";
+import { type Attempt, begunWithin, latenciesOfSuccesses, lengthOf } from "./timeline.ts";
+
+/** Replaces the impacts that were unclear on their own. `results` is parallel to `periods`. */
+export function pooled(
+  results: readonly Attributed[],
+  periods: readonly Period[],
+  operations: readonly Compared[],
+  events: RunEvents,
+): Attributed[] {
+  const replaced = new Map<Impact, Impact>();
+  for (const { own, attempts, baseline, latencyIn } of operations) {
+    const unclear = results.flatMap(({ operations: impacts, togetherFromNanos }, i) => {
+      const impact = impacts.find((each) => each.operation === own.operation && each.unchanged === false);
+      return impact === undefined || togetherFromNanos !== undefined ? [] : { impact, period: periods[i]! };
+    });
+    for (const group of groupBy(unclear, ({ period }) => period.fault).values()) {
+      if (group.length === 1) continue;
+      const faults = group.map(({ period }) => period);
+      const readings = [
+        group.map(({ impact }) => impact.during),
+        // Operations that begin between the occurrences can run into them too.
+        [{ fromNanos: faults[0]!.fromNanos, untilNanos: group.at(-1)!.impact.during.untilNanos }],
+      ].map((times) => {
+        const within = (all: readonly Attempt[]): Attempt[] =>
+          times.flatMap((each) => begunWithin(all, each));
+        const usual = { ...baseline, attempts: within(baseline.attempts) };
+        const seen = observe(within(attempts), usual, events, faults, events.measured.untilNanos);
+        const { slow, isUnchanged } = latencyIn(seen);
+        return {
+          isUnchanged,
+          slowness:
+            slow && slownessOf(seen, 0, { ...slow, goesOn: false }, latenciesOfSuccesses(usual.attempts)),
+        };
+      });
+      const slowness =
+        readings[0]!.slowness ?? (group.length === periods.length ? readings[1]!.slowness : undefined);
+      const isUnchanged = readings.every((each) => each.isUnchanged);
+      for (const { impact } of group) {
+        const { unchanged: _, ...rest } = impact;
+        replaced.set(
+          impact,
+          slowness
+            ? { ...rest, slow: { ...slowness, nanos: lengthOf(impact.during) } }
+            : { ...rest, unchanged: isUnchanged },
+        );
+      }
+    }
+  }
+  return results.map((each) => ({
+    ...each,
+    operations: each.operations.map((impact) => replaced.get(impact) ?? impact),
+  }));
+}

@@ -1,0 +1,154 @@
+/** The impact of faults on clients, as tables. */
+
+import type { Episode } from "../../../experiments/faults/episodes.ts";
+import type { FaultsResult, ScenarioResult } from "../../../experiments/run/result.ts";
+import { formatCount, formatNanos } from "../../render/format.ts";
+import { numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
+import { percentOf } from "./effect-text.ts";
+import { type Cost, comparableOf, costsOf, unaffectedOf, unservedCount } from "./fault-impact.ts";
+import { changesAfter, factsOf, type RunFacts } from "./fault-summary.ts";
+import { CHANGE_PHASES, type ChangePhase, episodeGroups, FAULT_NAME } from "./faults.ts";
+
+const NONE = "–";
+
+const shown = (nanos: number | null | undefined): string => (nanos ? formatNanos(nanos) : NONE);
+const recovered = ({ recoveredNanos }: Cost): string =>
+  recoveredNanos === "never"
+    ? "not recovered"
+    : recoveredNanos === "unknown"
+      ? "unknown"
+      : shown(recoveredNanos);
+
+/** Returns the "affected" cell for a fault that had no visible effect on any operation. */
+function unaffectedCell(episodes: readonly Episode[], { backlog }: RunFacts): string {
+  const { spared, unclear, inconclusive } = unaffectedOf(episodes);
+  if (spared.length + unclear.length === 0) return "unknown";
+  if (backlog !== undefined) return "none yet";
+  return unclear.length > 0 ? "unclear" : inconclusive.length === 0 ? "none" : "none seen";
+}
+
+const partialCell = (cost: Cost | undefined): string =>
+  cost?.partial === undefined
+    ? NONE
+    : `${percentOf(cost.partial.share)} for ${formatNanos(cost.partial.totalNanos / cost.partial.count)}`;
+
+/** Returns the medians of a slowdown without an outage, whose own waits they would only repeat. */
+const mediansOf = (cost: Cost | undefined): string | undefined => {
+  const { baselineP50Nanos, degradedP50Nanos } = cost?.slowdown ?? {};
+  return baselineP50Nanos === undefined || cost!.outageNanos > 0 || cost!.partial !== undefined
+    ? undefined
+    : `${formatNanos(baselineP50Nanos)} to ${formatNanos(degradedP50Nanos!)}`;
+};
+
+const unservedCell = (cost: Cost): string =>
+  unservedCount(cost) === 0 ? NONE : formatCount(unservedCount(cost));
+
+/** One row for each fault and affected operation. Empty if the impact of no fault is known. */
+export function costsTable(faults: FaultsResult | undefined, facts: RunFacts = { main: undefined }): Table {
+  const groups = episodeGroups(faults?.periods ?? []);
+  const isKnown = groups.some(({ episodes }) => comparableOf(episodes).length > 0);
+  const rows = (isKnown ? groups : []).flatMap((group) => {
+    const costs = costsOf(group.episodes, facts.main);
+    return (costs.length === 0 ? [undefined] : costs).map((cost) => ({ ...group, cost }));
+  });
+  return tableOf("Impact of each fault", rows, [
+    textColumn("fault", ({ fault }) => fault, { ...FAULT_NAME, groups: true }),
+    textColumn(
+      "affected",
+      ({ cost, episodes }) => cost?.operation ?? unaffectedCell(episodes, facts),
+      FAULT_NAME,
+    ),
+    rows.some(({ cost }) => cost !== undefined && unservedCount(cost) > 0) &&
+      numberColumn("not served", ({ cost }) => (cost === undefined ? NONE : unservedCell(cost))),
+    numberColumn("outage", ({ cost }) => shown(cost?.outageNanos)),
+    rows.some(({ cost }) => cost?.partial) && numberColumn("partial outage", ({ cost }) => partialCell(cost)),
+    numberColumn("recovery time", ({ cost }) => (cost === undefined ? NONE : recovered(cost))),
+    numberColumn("baseline p99", ({ cost }) => shown(cost?.baselineP99Nanos)),
+    numberColumn("degraded p99", ({ cost }) => shown(cost?.degradedP99Nanos)),
+  ]);
+}
+
+/**
+ * One row for each variant and fault, with the operation that the fault affected most. Each further view
+ * change of a fault adds a row.
+ */
+export function comparedCostsTable({ variants }: ScenarioResult): Table {
+  const rows = variants.flatMap((result) =>
+    episodeGroups(result.faults?.periods ?? []).flatMap(({ fault, episodes }) => {
+      const [{ variant, faults }, facts] = [result, factsOf(result)];
+      const [first, ...further] = changesAfter(faults!, episodes);
+      const costs = costsOf(episodes, facts.main);
+      // One request type would understate the losses, and would not be comparable between variants.
+      const worst =
+        costs.slice(0, 1).find(({ operation }) => operation === facts.main) ??
+        costs.find((each) => each.operation === "request" && unservedCount(each) > 0) ??
+        costs.find(
+          (each) =>
+            unservedCount(each) > 0 &&
+            each.affectedNanos >= costs[0]!.affectedNanos / 2 &&
+            each.outageNanos >= costs[0]!.outageNanos / 2,
+        ) ??
+        costs.at(0);
+      return [first, ...further].map((change, i) => ({
+        variant,
+        fault,
+        episodes,
+        facts,
+        worst,
+        change,
+        number: i + 1,
+      }));
+    }),
+  );
+  type Row = (typeof rows)[number];
+  const once = (cell: (row: Row) => string) => (row: Row) => (row.number === 1 ? cell(row) : "");
+  const hasSeveralFaults = rows.some(
+    ({ variant, number }, i) => number === 1 && rows[i - 1]?.variant === variant,
+  );
+  const phaseCell = ({ change }: Row, phase: ChangePhase): string =>
+    change?.phases.get(phase) === null ? "never" : shown(change?.phases.get(phase));
+  return tableOf("Impact of the faults", rows, [
+    textColumn("variant", ({ variant }) => variant, { groups: true, wrapAt: 24 }),
+    hasSeveralFaults &&
+      textColumn(
+        "fault",
+        once(({ fault }) => fault),
+        FAULT_NAME,
+      ),
+    textColumn(
+      "most affected",
+      once(({ worst, episodes, facts }) => worst?.operation ?? unaffectedCell(episodes, facts)),
+      FAULT_NAME,
+    ),
+    rows.some(({ worst }) => worst !== undefined && unservedCount(worst) > 0) &&
+      numberColumn(
+        "not served",
+        once(({ worst }) => (worst === undefined ? NONE : unservedCell(worst))),
+      ),
+    numberColumn(
+      "outage",
+      once(({ worst }) => shown(worst?.outageNanos)),
+    ),
+    rows.some(({ worst }) => worst?.partial) &&
+      numberColumn(
+        "partial outage",
+        once(({ worst }) => partialCell(worst)),
+      ),
+    rows.some(({ worst }) => mediansOf(worst)) &&
+      numberColumn(
+        "median",
+        once(({ worst }) => mediansOf(worst) ?? NONE),
+      ),
+    rows.some(({ number }) => number > 1) &&
+      numberColumn("change", ({ change, number }) => (change === undefined ? NONE : String(number))),
+    ...CHANGE_PHASES.map(
+      (phase) =>
+        rows.some(({ change }) => change?.phases.has(phase)) &&
+        numberColumn(phase, (row: Row) => phaseCell(row, phase)),
+    ),
+    numberColumn(
+      "recovery time",
+      once(({ worst }) => (worst === undefined ? NONE : recovered(worst))),
+    ),
+  ]);
+}
