@@ -72,10 +72,19 @@ export function failureSentences(
     : [...sentences.slice(0, SENTENCES_MAX), `The tables show ${more} more with failures.`];
 }
 
-/** Warns about expectations that held on an incomplete or empty sample. */
+/** Warns about expectations that held on an incomplete or empty sample, or despite a partial outage. */
 export function expectationCaveats(variant: VariantResult, where: string): string[] {
   return variant.expectations.flatMap(({ expression, held, missingShare: share = 0, withoutSamples }) => {
     if (!held) return [];
+    const [isOutageBound, operation] = /^(?:(.+)\.)?outage\s*[<=]/.exec(expression) ?? [];
+    const service = variant.faults?.service ?? [];
+    if (
+      isOutageBound &&
+      service.some((each) => each.partial && (operation ?? each.operation) === each.operation)
+    )
+      return [
+        `Warning: ${expression} held${where}, but it does not count partial outages. Limit availability as well.`,
+      ];
     if (withoutSamples) return [`Warning: ${expression} held${where}, but no such operation ended.`];
     return share > MISSING_SHARE_MAX
       ? [

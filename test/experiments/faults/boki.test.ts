@@ -85,9 +85,11 @@ test("a pause of one of two logs is a partial outage, and the other log's gaps a
     boki: { physicalLogs: 2 },
     workload: writers("400/s", { logBooks: { count: 200 } }),
     faults: [{ at: "300ms", for: "500ms", pause: "primary" }],
+    expect: ["append.outage < 10ms"],
   });
   const append = result.variants[0].faults.service.find(({ operation }) => operation === "append");
   expect(append.outageNanos).toBe(0);
+  expect(summaryOf(result).sentences.join()).toContain("held, but it does not count partial outages");
   expect(Math.abs(append.partial.share - 0.5)).toBeLessThan(0.15);
   expect(append.availability).toBeCloseTo(1 - append.partial.share / 2, 1);
   expect(summaryOf(result).sentences[0]).toMatch(
