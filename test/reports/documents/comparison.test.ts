@@ -83,9 +83,9 @@ describe("a verdict", () => {
     );
     expect(verdicts(result)).toEqual([
       'Append p99 is 23% lower with "B" than with "A" (95% CI 19% to 27%).',
-      'No significant difference in append p99 between "C" and "A" (2 replications; 95% CI −0.3% to +1.1%).',
       'Append p99 is 5.2% higher with "D" than with "A" (95% CI 4.3% to 6.1%).',
       'Append p99 is 21.4 times as high with "E" as with "A" (95% CI 20.5 to 22.2).',
+      'No significant difference in append p99 between "C" and "A" (2 replications; 95% CI −0.3% to +1.1%).',
     ]);
     expect(renderComparison(result, false)).toMatch(/are\s+within\s+the\s+requested\s+±2%/);
     expect(renderComparison({ ...result, stopped: true }, false)).toMatch(
