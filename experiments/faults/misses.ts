@@ -59,11 +59,11 @@ function missesOf(rises: readonly Rise[], seen: Observation): Misses {
       const reaches = (others: readonly number[]): boolean =>
         sum(inside) >= UNSERVED_MIN && !differs(inside, others);
       const toStart = first < split && reaches(flags.slice(0, first));
-      const toEnd =
-        after <= split ? reaches(flags.slice(after, Math.min(split, censoredFrom))) : goesOn && after === end;
+      const isLast = goesOn && rise === rises.at(-1) && part === parts.at(-1);
+      const toEnd = after <= split && reaches(flags.slice(after, Math.min(split, censoredFrom)));
       return {
         fromNanos: toStart ? Math.min(fromNanos, startOf(first)) : startOf(first),
-        untilNanos: !toEnd ? startOf(after) : after <= split ? (faultUntilNanos ?? untilNanos) : untilNanos,
+        untilNanos: isLast ? untilNanos : toEnd ? (faultUntilNanos ?? untilNanos) : startOf(after),
       };
     });
   });

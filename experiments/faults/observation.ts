@@ -54,17 +54,14 @@ export function observe(
   const fromNanos = Math.min(untilNanos, Math.max(faults[0]!.fromNanos, events.measured.fromNanos));
   const lastNanos = faults.reduce((last, each) => Math.max(last, each.untilNanos ?? Infinity), 0);
   // A fault is charged with the operations in flight. A loop that never ends by design is due when it fails.
-  const isEndless = baseline.maxNanos === 0;
-  const isDue = ({ startNanos, endNanos, outcome }: Attempt): boolean => {
-    const usualNanos = isEndless
-      ? Infinity
-      : Math.min(baseline.maxNanos, baseline.normalAt(startNanos).p99Nanos);
-    const dueNanos = Math.min(outcome === "killed" ? Infinity : endNanos, startNanos + usualNanos);
-    const isLeftOver = untilNanos === events.measured.untilNanos && outcome === "killed";
-    return fromNanos <= dueNanos && (dueNanos < untilNanos || isLeftOver);
-  };
-  const earliestNanos = isEndless ? -Infinity : fromNanos - baseline.maxNanos;
-  const attempts = begunWithin(all, { fromNanos: earliestNanos, untilNanos }).filter(isDue);
+  const usualNanos = baseline.maxNanos || Infinity;
+  const isLast = untilNanos === events.measured.untilNanos;
+  const attempts = begunWithin(all, { fromNanos: fromNanos - usualNanos, untilNanos }).filter(
+    ({ startNanos, endNanos, outcome }) => {
+      const dueNanos = Math.min(outcome === "killed" ? Infinity : endNanos, startNanos + usualNanos);
+      return fromNanos <= dueNanos && (dueNanos < untilNanos || isLast);
+    },
+  );
   const censored = attempts.findIndex(({ outcome }) => outcome === "censored");
   return {
     fromNanos,

@@ -100,13 +100,17 @@ export function silencesOf(
       isLast &&
       (seenUntilNanos >= gapUntilNanos || (!isHealed && baseline.loadEndNanos >= measured.untilNanos));
     const untilNanos = isOpen ? gapUntilNanos : isHealed ? healedNanos : seenUntilNanos;
+    // Unless several operations failed, the evidence is one operation's wait, which other ones may equal.
+    const served = waiting.filter(({ outcome }) => outcome === "ok");
+    const isOneWait = !isBusy && served.length > 0 && waiting.length - served.length < UNSERVED_MIN;
+    const longestNanos = served.reduce((most, each) => Math.max(most, latencyOf(each)), 0);
     if (untilNanos > fromNanos)
       silences.push({
         fromNanos,
         untilNanos,
         isOpen,
         isBusy,
-        waitedNanos: isBusy ? lengthNanos : waitedNanos,
+        waitedNanos: isBusy ? lengthNanos : isOneWait ? Math.min(waitedNanos, longestNanos) : waitedNanos,
       });
   }
   return silences;
