@@ -73,16 +73,20 @@ export interface ComparedVariant extends Violated {
 /** The metrics reported for every operation, in addition to the requested one. */
 const REPORTED_METRICS: readonly Metric[] = ["throughput", "p50", "p99"];
 
+/** @internal */
 export interface ReplicationSummary
   extends RunFigures,
     Pick<VariantResult, "digests" | "events" | "violationCounts"> {
   readonly instances: ReturnType<typeof runTotalsOf> | undefined;
 }
 
-/** The replications of each variant, in seed order. */
+/** The replications of each variant, in seed order. @internal */
 export type Replications = readonly (readonly ReplicationSummary[])[];
 
-/** Returns the operations that completed in every run of every variant, in the order of the first run. */
+/**
+ * Returns the operations that completed in every run of every variant, in the order of the first run.
+ * @internal
+ */
 export function commonOperations(results: Replications): string[] {
   const runs = results.flat();
   const completed = ({ operations }: ReplicationSummary): string[] =>
@@ -90,7 +94,10 @@ export function commonOperations(results: Replications): string[] {
   return completed(runs[0]!).filter((name) => runs.every((run) => completed(run).includes(name)));
 }
 
-/** Compares each variant with the first, by `metric` of the operation that `primary` has for that variant. */
+/**
+ * Compares each variant with the first, by `metric` of the operation that `primary` has for that variant.
+ * @internal
+ */
 export function summarise(
   results: Replications,
   primary: readonly string[],
