@@ -33,8 +33,21 @@ export function summariseService(periods: readonly FaultPeriodResult[]): Service
     const own = all.map(({ impact }) => impact);
     const most = (of: (impact: Impact) => number): number =>
       own.reduce((longest, each) => Math.max(longest, of(each)), 0);
-    const [outages, partial, slowdown] = [outagesIn(own), partialOutageIn(own), slowdownIn(own)];
+    const [outages, partial] = [outagesIn(own), partialOutageIn(own)];
     const losing = affected.filter(({ impact }) => impact.outageNanos || partialLossesOf(impact).length > 0);
+    // The waits of one fault's outage would hide the slowdown that another fault causes.
+    const losingFaults = new Set(losing.flatMap(({ faults }) => faults));
+    const others = all.filter(
+      ({ impact, faults }) => impact.slow && !faults.some((each) => losingFaults.has(each)),
+    );
+    const isSeparate =
+      losing.length > 0 && others.length > 0 && (!unrecovered || others.includes(unrecovered));
+    const slowdown = isSeparate
+      ? {
+          ...slowdownIn(others.map(({ impact }) => impact))!,
+          faults: [...new Set(others.flatMap(({ faults }) => faults))],
+        }
+      : slowdownIn(own);
     return {
       replication: all[0]!.replication,
       operation: own[0]!.operation,

@@ -356,6 +356,8 @@ export interface ServiceResult {
     /** How many occurrences of faults raised the latency, and for how long in total. */
     readonly count?: number;
     readonly totalNanos?: number;
+    /** The faults that caused it, if others caused an outage. The figures then exclude that outage's waits. */
+    readonly faults?: readonly string[];
   };
 }
 

@@ -120,6 +120,7 @@ const run = z.object({
             degradedMaxNanos: z.number().exactOptional(),
             count: count.exactOptional(),
             totalNanos: z.number().exactOptional(),
+            faults: texts.exactOptional(),
           })
           .exactOptional(),
         availability: z.number().exactOptional(),

@@ -57,6 +57,7 @@ function isImplied(finding: Finding, findings: readonly Finding[]): boolean {
   if (finding.kind !== "slowdown") return false;
   if (findings.some(({ kind }) => kind === "notRecovered" || kind === "overload")) return true;
   const { outageNanos, outages, partial, slowdown } = finding.worst;
+  if (slowdown!.faults !== undefined) return false;
   const downNanos = (outages?.totalNanos ?? outageNanos) + (partial?.totalNanos ?? 0);
   const { totalNanos = 0, degradedMaxNanos = 0 } = slowdown!;
   return (hasMedianRisen(slowdown!) ? totalNanos : degradedMaxNanos) < 3 * downNanos;
@@ -95,7 +96,7 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
       const { operation, slowdown, notRecovered } = finding.worst;
       const { count = 1 } = slowdown!;
       const state = notRecovered === "slow" ? STATES.slow : `was slower${count > 1 ? ` ${count} times` : ""}`;
-      return `${operation} ${state}${where}${causeOf(finding)}: ${slowdownClause(slowdown!)}.`;
+      return `${operation} ${state}${where}${causeOf(finding, slowdown!.faults)}: ${slowdownClause(slowdown!)}.`;
     }
   }
 }
@@ -138,7 +139,7 @@ function notRecoveredSentence(finding: ServiceFinding, where: string): string {
   return `${operation} ${STATES[notRecovered!]}${where}${causeOf(finding)}${detail}.${reason === undefined ? "" : ` ${reason}`}${others}`;
 }
 
-function causeOf({ worst: { faults }, affected, replications }: ServiceFinding): string {
+function causeOf({ worst, affected, replications }: ServiceFinding, faults = worst.faults): string {
   const runs = affected < replications ? `, in ${affected} of ${replications} runs` : "";
   return `${faults.length === 0 ? "" : ` after ${namesOf(faults)}`}${runs}`;
 }

@@ -121,3 +121,15 @@ test.each([
   expect(sentence).toMatch(expected);
   expect(summaryOf(await run(fields)).sentences).toContain(sentence);
 });
+
+test("the slowdown of one fault is reported apart from the outage of another", async () => {
+  const faults = [
+    { at: "200ms", for: "100ms", pause: "primary" },
+    { at: "600ms", for: "300ms", delay: { of: "sequencers", to: "engines", by: "2ms" } },
+  ];
+  const { sentences } = summaryOf(await run({ boki: {}, workload: writers("300/s"), faults }));
+  expect(sentences[0]).toMatch(/was unavailable for 10\d\.\d ms after pause primary \(/);
+  expect(sentences[1]).toMatch(
+    /was slower after delay sequencers \/ engines: its median rose from 1\.\d+ ms to (3\.[89]|4\.[0-2])/,
+  );
+});
