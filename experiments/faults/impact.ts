@@ -3,7 +3,7 @@
 import { sum } from "../../sim/metrics/sum.ts";
 import type { Nanos } from "../../sim/units.ts";
 
-/** A smaller change of the median or the throughput is no effect, and neither is a smaller one of the p99. */
+/** The smallest relative changes that count as an effect: for the median and the throughput, and for the p99. */
 export const CHANGE_MIN = 0.1;
 export const TAIL_CHANGE_MIN = 0.25;
 /** Fewer unserved operations do not show a period in which service was down. */

@@ -26,7 +26,7 @@ export const failuresSuffix = (failures: OperationFailures | undefined): string 
 
 export const failuresLabel = (failures: OperationFailures): string => `${rateOf(failures)} unsuccessful`;
 
-/** Whether so many operations have no latency that the others give a misleading picture. */
+/** Whether the fraction of unsuccessful operations is too high for the latencies to be representative. */
 export const isMisleading = (failures: OperationFailures | undefined): failures is OperationFailures =>
   failures !== undefined && missingShare(failures) > MISSING_SHARE_MAX;
 
