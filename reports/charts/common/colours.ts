@@ -89,3 +89,20 @@ export function dashesOf(field: string, domain: readonly string[], shown: Shown)
   );
   return { ...colourOf(field, domain, shown), scale: { domain, range } };
 }
+
+/** Marker shapes that stay distinct when they are small and grey. The last is a star. */
+const SHAPES = [
+  "circle",
+  "square",
+  "triangle-up",
+  "diamond",
+  "triangle-down",
+  "cross",
+  "M0,-1.2L.29,-.4L1.14,-.37L.47,.15L.7,.97L0,.5L-.7,.97L-.47,.15L-1.14,-.37L-.29,-.4Z",
+];
+
+/** Returns a marker encoding. There is one shape fewer than dashes, so that 56 series differ without colour. */
+export function markersOf(field: string, domain: readonly string[], { names }: Shown) {
+  const range = domain.map((_, place) => SHAPES[place % SHAPES.length]!);
+  return { ...colourOf(field, domain, { names }), scale: { domain, range } };
+}
