@@ -32,8 +32,10 @@ export function notices(): Plugin {
 
 function noticeOf(folder: string): string {
   const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-  const file = readdirSync(folder).find((name) => /^(licen[cs]e|copying)/i.test(name));
-  const text = file === undefined ? "" : `\n${readFileSync(join(folder, file), "utf8").trim()}\n`;
+  const text = readdirSync(folder)
+    .filter((name) => /^(licen[cs]e|copying)/i.test(name))
+    .map((name) => `\n${readFileSync(join(folder, name), "utf8").trim()}\n`)
+    .join("");
   const home = manifest.homepage ?? manifest.repository?.url ?? manifest.repository ?? "";
   const licences = manifest.license ?? manifest.licenses.map(({ type }: { type: string }) => type).join(", ");
   return `${manifest.name} ${manifest.version}, ${licences}\n${home}\n${text}`;

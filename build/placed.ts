@@ -69,7 +69,7 @@ function assetOf(
 ): { readonly fileName: string; readonly source: string | Uint8Array } {
   const source = readFileSync(`node_modules/${file}`);
   const fileName = `libraries/${path.basename(file)}`;
-  if (file.endsWith(".wasm") && isCompressed)
+  if (/\.(?:wasm|ttf)$/.test(file) && isCompressed)
     return { fileName: `${fileName}.br`, source: brotliCompressSync(source) };
   if (!file.endsWith(".js")) return { fileName, source };
   // Inside an ES module package, Node loads a UMD file only if it ends in .cjs.

@@ -11,6 +11,7 @@ import { addFuzz } from "./fuzz/fuzz.ts";
 import { addImport } from "./import.ts";
 import { addList } from "./list.ts";
 import { addPlay } from "./play.ts";
+import { addPlot } from "./plot.ts";
 import { addReplay } from "./replay.ts";
 import { addRun } from "./run.ts";
 import { addSchema } from "./schema.ts";
@@ -33,6 +34,7 @@ export const COMMANDS: readonly AddCommand[] = [
   addCompare,
   addSweep,
   addCapacity,
+  addPlot,
   addExplain,
   addSpaceTime,
   addReplay,

@@ -101,7 +101,7 @@ export function evaluateExpectation(
   };
 }
 
-const INSTANCE_FIGURES: Readonly<Record<InstanceMetric, keyof InstanceFigures>> = {
+export const INSTANCE_FIGURES: Readonly<Record<InstanceMetric, keyof InstanceFigures>> = {
   coldStarts: "coldShare",
   memory: "memoryGibSeconds",
   busyMemory: "busyGibSeconds",

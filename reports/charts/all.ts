@@ -7,6 +7,7 @@ import { closeUps } from "./close-up.ts";
 import type { Chart } from "./common/chart.ts";
 import { withMostFrequent, withOmissionNote } from "./common/most-frequent.ts";
 import { compareLatency, compareThroughput } from "./compare.ts";
+import { gridCurves, measuredPartsBars } from "./default-figures.ts";
 import { compareInstances, instancesOverTime, latencyAgainstMemory } from "./instances.ts";
 import { latencyCdf, latencyCdfByVariant } from "./latency-cdf.ts";
 import { messagesByKind } from "./messages.ts";
@@ -48,6 +49,8 @@ export function comparisonCharts(whole: ScenarioResult): readonly Chart[] {
   if (whole.variants.length < 2) return [];
   const result = withMostFrequent(whole);
   return present([
+    gridCurves(result),
+    measuredPartsBars(result),
     latencyAgainstMemory(result),
     compareInstances(result),
     compareThroughput(result),

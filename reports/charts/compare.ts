@@ -16,7 +16,7 @@ import {
   positiveInterval,
 } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
-import { colourOf, operationsOf } from "./common/colours.ts";
+import { colourOf, markersOf, operationsOf } from "./common/colours.ts";
 import {
   barLabels,
   compact,
@@ -27,6 +27,7 @@ import {
   perSecondEncoding,
 } from "./common/parts.ts";
 import { type VariedQuantity, variedQuantity } from "./common/setting.ts";
+import { distinctSettingWords } from "./common/setting-words.ts";
 import { PERIOD_COLOUR } from "./common/theme.ts";
 
 const LINE_HEIGHT = 260;
@@ -108,6 +109,8 @@ function rowsOf(
 ): readonly Row[] {
   const varied = variedQuantity(result);
   const scale = varied === undefined ? 1 : axisUnit(varied).size;
+  // Labels name the operation, so that the rows do not depend on colour.
+  const names = new Set(result.variants.flatMap(distinctOperations).map(({ operation }) => operation));
   return result.variants.flatMap((variant, index) =>
     distinctOperations(variant).flatMap((operation) =>
       measuresOf(operation, failuresSuffix(combinedFailures([variant], operation.operation))).map(
@@ -120,14 +123,17 @@ function rowsOf(
           low: estimate.low === null ? null : compact(Math.max(estimate.low, 0)),
           high: estimate.high === null ? null : compact(estimate.high),
           text,
-          label,
+          label: names.size > 1 ? `${operation.operation} ${label}` : label,
         }),
       ),
     ),
   );
 }
 
-const subject = (result: ScenarioResult): string => variedQuantity(result)?.path ?? "variant";
+function subject(result: ScenarioResult): string {
+  const paths = variedQuantity(result)?.paths;
+  return paths === undefined ? "variant" : distinctSettingWords(paths).join(" and ");
+}
 
 const columnsOf = (result: ScenarioResult, valueTitle: string) => [
   { field: "variant", title: "variant" },
@@ -161,7 +167,7 @@ function axisUnit(varied: VariedQuantity): { readonly size: number; readonly sym
 function settingTitle(result: ScenarioResult): string {
   const varied = variedQuantity(result)!;
   const { symbol } = axisUnit(varied);
-  return symbol === "" ? varied.path : `${varied.path} (${symbol})`;
+  return symbol === "" ? subject(result) : `${subject(result)} (${symbol})`;
 }
 
 const TOOLTIP = [
@@ -239,6 +245,7 @@ function alongQuantity(result: ScenarioResult, rows: readonly Row[], value: Enco
   };
   const y = { field: "value", ...value };
   const color = operationColour(result, rows);
+  const shape = markersOf("operation", operationsOf(result), { names: color.legend.values });
   const { strokeDash } = measureEncodings(rows);
   return {
     height: LINE_HEIGHT,
@@ -246,8 +253,8 @@ function alongQuantity(result: ScenarioResult, rows: readonly Row[], value: Enco
       { mark: { type: "line" }, encoding: { x, y, color, ...(strokeDash && { strokeDash }) } },
       ...intervals(rows, { x, y: { field: "low", type: "quantitative" }, y2: { field: "high" }, color }),
       {
-        mark: { type: "point" },
-        encoding: { x, y, color, tooltip: TOOLTIP },
+        mark: { type: "point", opacity: 1 },
+        encoding: { x, y, color, shape, tooltip: TOOLTIP },
       },
     ],
   };

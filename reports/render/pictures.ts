@@ -1,10 +1,7 @@
 /** Writes charts as SVG and, optionally, PNG files. */
 
-import { readFileSync } from "node:fs";
 import { lstat, readdir, readFile, rm } from "node:fs/promises";
 import { basename, join, parse } from "node:path";
-import { brotliDecompressSync } from "node:zlib";
-import { initWasm, Resvg } from "@resvg/resvg-wasm";
 import {
   type Content,
   makeDirectory,
@@ -12,17 +9,14 @@ import {
   writeTogether,
 } from "../../scenarios/format/files/atomic-write.ts";
 import type { Chart } from "../charts/common/chart.ts";
-import { fontData } from "./font.ts";
 import { escaped } from "./html-text.ts";
+import { pngOf, SOFTWARE } from "./png.ts";
 import { chartSvg } from "./svg.ts";
 
 export interface PictureOptions {
   /** Also writes the charts as PNG. */
   readonly png?: boolean | undefined;
 }
-
-/** PNGs have twice the chart's resolution, for high-density screens and print. */
-const PNG_SCALE = 2;
 
 /**
  * Yields `name`.svg and, if requested, `name`.png. `of` names the chart's data file, which distinguishes the
@@ -134,37 +128,4 @@ function isSame(before: string, data: Content): boolean {
 async function removeOwn(path: string): Promise<void> {
   const found = await lstat(path).catch(() => undefined);
   if (found?.isFile() && (found.mode & 0o200) !== 0) await rm(path, { force: true });
-}
-
-/** An installed package has this file compressed, because it would be a third of the package's size. */
-const WASM_FILE = new URL("../../node_modules/@resvg/resvg-wasm/index_bg.wasm", import.meta.url);
-/** Read at import time, because the package could be updated before the images are drawn. */
-const WASM = readFileSync(WASM_FILE);
-
-let loaded: Promise<void> | undefined;
-
-/** A PNG `tEXt` chunk (Software: bokisim) with its length and checksum, which marks generated files. */
-const SOFTWARE = Buffer.from("0000001074455874536f66747761726500626f6b6973696d29c2bc8a", "hex");
-/** The size of the `IEND` chunk at the end of a PNG. */
-const END_BYTES = 12;
-
-/**
- * Rasterises an SVG. The output is identical on every machine, because the renderer is WebAssembly and the
- * font is bundled.
- */
-export async function pngOf(svg: string): Promise<Uint8Array> {
-  loaded ??= initWasm(WASM_FILE.pathname.endsWith(".br") ? brotliDecompressSync(WASM) : WASM);
-  await loaded;
-  const picture = new Resvg(svg, {
-    font: { fontBuffers: [fontData(400)], defaultFontFamily: "Inter", sansSerifFamily: "Inter" },
-    fitTo: { mode: "zoom", value: PNG_SCALE },
-  });
-  const image = picture.render();
-  try {
-    const png = image.asPng();
-    return Buffer.concat([png.subarray(0, -END_BYTES), SOFTWARE, png.subarray(-END_BYTES)]);
-  } finally {
-    image.free();
-    picture.free();
-  }
 }

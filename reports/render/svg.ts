@@ -1,7 +1,7 @@
 /** Renders charts as SVG without a browser. */
 
 import * as vega from "vega";
-import { compile, type TopLevelSpec } from "vega-lite";
+import { type Config, compile, type TopLevelSpec } from "vega-lite";
 import { type Chart, chartSpec, HOVER_LAYER } from "../charts/common/chart.ts";
 import { themeConfig } from "../charts/common/theme.ts";
 import { fitted } from "../page/fit.js";
@@ -33,14 +33,18 @@ const INNER_PIXELS = WIDTH_PIXELS - 2 * PADDING_PIXELS;
  * still get their charts after a long run.
  */
 export async function chartSvg(chart: Chart, { strict = true } = {}): Promise<string> {
-  const logger = loggerOf(chart.name, strict);
-  const { spec } = compile(
-    fitted(chartSpec(withoutHover(chart), WIDTH_PIXELS), INNER_PIXELS, textWidthPixels) as TopLevelSpec,
-    {
-      config: themeConfig("light", PADDING_PIXELS),
-      logger,
-    },
-  );
+  const spec = fitted(chartSpec(withoutHover(chart), WIDTH_PIXELS), INNER_PIXELS, textWidthPixels);
+  return specSvg(spec as TopLevelSpec, chart.name, { strict, config: themeConfig("light", PADDING_PIXELS) });
+}
+
+/** Renders a complete specification. `name` identifies it in errors. */
+export async function specSvg(
+  liteSpec: TopLevelSpec,
+  name: string,
+  { strict = true, config = {} }: { readonly strict?: boolean; readonly config?: Config } = {},
+): Promise<string> {
+  const logger = loggerOf(name, strict);
+  const { spec } = compile(liteSpec, { config, logger });
   const view = new vega.View(vega.parse(spec), { renderer: "none", logger });
   // Vega numbers clip paths with a global counter. Resetting it makes the output deterministic.
   vega.resetSVGDefIds();

@@ -31,8 +31,8 @@ const NAME_FORMS = [/^(.+), (.+)$/s, /^(\D+?) (\d.*)$/s];
 export function gridOf(variants: readonly GridVariant[]): GridCell[] | undefined {
   const candidates = [
     ...NAME_FORMS.map((form) => variants.map(({ name }) => cellByName(name, form))),
-    cellsBySettings(variants, (path) => LOAD_FIELD.test(path)),
-    cellsBySettings(variants, (path, value) => LOAD_FIELD.test(path) || isNumeric(value)),
+    cellsBySettings(variants, isLoadField),
+    cellsBySettings(variants, (path, value) => isLoadField(path) || isNumeric(value)),
   ];
   return candidates.find((cells) => {
     const series = [...groupBy(cells, (cell) => cell.series).values()];
@@ -40,9 +40,8 @@ export function gridOf(variants: readonly GridVariant[]): GridCell[] | undefined
   });
 }
 
-/** Returns the settings that affect the run. */
-export const runSettings = ({ settings }: GridVariant): [path: string, value: unknown][] =>
-  Object.entries(settings).filter(([path]) => !NOT_SETTINGS.test(path));
+export const affectsRun = (path: string): boolean => !NOT_SETTINGS.test(path);
+export const isLoadField = (path: string): boolean => LOAD_FIELD.test(path);
 
 const isNumeric = (value: unknown): boolean =>
   typeof value === "number" || (typeof value === "string" && /^\d/.test(value));
@@ -57,8 +56,8 @@ function cellsBySettings(
   variesInSeries: (path: string, value: unknown) => boolean,
 ): GridCell[] {
   const fixedOf = (variant: GridVariant) =>
-    runSettings(variant)
-      .filter(([path, value]) => !variesInSeries(path, value))
+    Object.entries(variant.settings)
+      .filter(([path, value]) => affectsRun(path) && !variesInSeries(path, value))
       .sort(([a], [b]) => (a < b ? -1 : 1));
   const groups = [...groupBy(variants, (variant) => JSON.stringify(fixedOf(variant))).values()];
   const prefixes = groups.map((group) => (group.length === 1 ? group[0]!.name : commonPrefix(group)));

@@ -90,7 +90,7 @@ export function dashesOf(field: string, domain: readonly string[], shown: Shown)
   return { ...colourOf(field, domain, shown), scale: { domain, range } };
 }
 
-/** Marker shapes that stay distinct when they are small and grey. The last is a star. */
+/** Marker shapes that stay distinct when small and grey. The paths are a star, an hourglass, a bow tie and a bar. */
 const SHAPES = [
   "circle",
   "square",
@@ -99,9 +99,14 @@ const SHAPES = [
   "triangle-down",
   "cross",
   "M0,-1.2L.29,-.4L1.14,-.37L.47,.15L.7,.97L0,.5L-.7,.97L-.47,.15L-1.14,-.37L-.29,-.4Z",
+  "triangle-left",
+  "triangle-right",
+  "M-.9,-1H.9L-.9,1H.9Z",
+  "M-1,-.9V.9L1,-.9V.9Z",
+  "M-1.2,-.4H1.2V.4H-1.2Z",
 ];
 
-/** Returns a marker encoding. There is one shape fewer than dashes, so that 56 series differ without colour. */
+/** Returns a marker encoding, so that series differ in more than colour. */
 export function markersOf(field: string, domain: readonly string[], { names }: Shown) {
   const range = domain.map((_, place) => SHAPES[place % SHAPES.length]!);
   return { ...colourOf(field, domain, { names }), scale: { domain, range } };

@@ -10,7 +10,7 @@ import {
   TIME,
 } from "../../../scenarios/format/quantity.ts";
 
-type Dimension = "nanos" | "bytes" | "bits" | "rate" | "share" | "number";
+export type Dimension = "nanos" | "bytes" | "bits" | "rate" | "share" | "number";
 
 const KINDS: readonly (readonly [Dimension, QuantityKind])[] = [
   ["nanos", TIME],
@@ -42,8 +42,8 @@ export function readQuantity(written: unknown): Quantity | undefined {
 }
 
 export interface VariedQuantity {
-  /** The setting's path, such as `boki.globalCut`. Several paths are joined with "and". */
-  readonly path: string;
+  /** The paths of the settings that have this value, such as `boki.globalCut`. */
+  readonly paths: readonly string[];
   readonly dimension: Dimension;
   /** The value in each variant, in the order of the result. */
   readonly values: readonly number[];
@@ -74,5 +74,5 @@ export function variedQuantity(result: ScenarioResult): VariedQuantity | undefin
   );
   const values = quantities.map((quantity) => quantity.value);
   if (!sameDimension || new Set(values).size !== values.length) return undefined;
-  return { path: paths.join(" and "), dimension, values };
+  return { paths, dimension, values };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { ScenarioResult } from "../../../experiments/run/result.ts";
 import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
-import { pngOf } from "../../../reports/render/pictures.ts";
+import { pngOf } from "../../../reports/render/png.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 import { faultsResult } from "../faults-fixture.ts";
 import {

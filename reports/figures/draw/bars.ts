@@ -1,0 +1,190 @@
+/**
+ * Draws grouped bars. Vega-Lite has no hatching, so the marker of each series stands at the foot of its bars, which
+ * identifies them in greyscale.
+ */
+
+import type { Row } from "../../charts/common/chart.ts";
+import { colourOf, markersOf } from "../../charts/common/colours.ts";
+import { type Figure, namesIn } from "../figure.ts";
+import { axisOf, encodingOf } from "./axis.ts";
+import {
+  caveatsIn,
+  type Drawing,
+  hasIntervals,
+  hasMeasured,
+  INSIDE,
+  intervalTransforms,
+  keysOf,
+  type Layout,
+  legendLabels,
+  MEASURED,
+  numbersOn,
+  rowOf,
+  SEPARATE_KEY,
+  SIMULATED,
+  titleLines,
+  Y_AXIS_PIXELS,
+} from "./drawing.ts";
+import { KEYS, keyLayer, legendLayout, legendOf } from "./legends.ts";
+import { heightOf, LINE_PIXELS, widthOf, wrapped, wrappedNames } from "./text.ts";
+
+const LOG_RATIO = 50;
+/** The least thickness of a bar that leaves room for its marker. */
+const BAR_PIXELS = 9;
+const GAP_SHARE = 0.25;
+const LABEL_LINES_MAX = 3;
+/** The fraction of the width that the labels of horizontal bars may take. */
+const LABELS_SHARE = 0.4;
+const FOOT_PIXELS = 6;
+
+export function drawBars(figure: Figure, layout: Layout): Drawing {
+  const { widthPixels, plotPixels } = layout;
+  const series = legendLabels(figure, "series", layout);
+  const names = [...series.values()];
+  const { groups, isUpright } = groupLabels(figure, layout);
+  const labels = [...groups.values()];
+  const labelPixels = Math.max(...labels.map((label) => widthOf(label)));
+  const lengthPixels = isUpright ? plotPixels : widthPixels - labelPixels - 30;
+  const numbers = numbersOn(figure, "y");
+  const fitted = axisOf(
+    figure.y,
+    {
+      ...numbers,
+      logRatio: LOG_RATIO,
+      isOfBars: true,
+      lengthPixels: isUpright ? lengthPixels : lengthPixels * 0.6,
+    },
+    layout.y,
+  );
+  const axes = { y: fitted };
+  const [foot, top] = fitted.domain;
+  const rows = figure.points.map((point): Row => {
+    const row = rowOf(point, axes, series.get(point.series)!, groups.get(point.group)!);
+    const value = row.y as number | null;
+    if (point.isMeasured) return { ...row, end: value };
+    const end = Math.min(top, Math.max(foot, value ?? foot));
+    // A bar that is cut off or missing still shows its caveat.
+    const note = row.note ?? (value !== null && value > top ? KEYS.beyond : null);
+    const hidden = !row.isInside && { yLow: null, yHigh: null };
+    return { ...row, ...hidden, end, note, isInside: 1, isMissing: Number(point.y === undefined) };
+  });
+  const [across, along] = isUpright ? (["x", "y"] as const) : (["y", "x"] as const);
+  const valueTitle = isUpright
+    ? titleLines(fitted, "y", layout)
+    : wrapped(fitted.title, lengthPixels).split("\n");
+  const value = (field: string) => ({ [along]: encodingOf(fitted, field, valueTitle) });
+  const hasSeries = names.length > 1;
+  const bandPixels = Math.max(
+    (names.length * BAR_PIXELS) / (1 - GAP_SHARE),
+    ...labels.map((label) => heightOf(label) + 4),
+    18,
+  );
+  const height = isUpright ? plotPixels : Math.ceil(labels.length * bandPixels);
+  const title = layout.x.label ?? figure.x.title;
+  const place = {
+    [across]: {
+      field: "group",
+      type: "nominal",
+      scale: { domain: labels, paddingInner: GAP_SHARE, paddingOuter: GAP_SHARE / 2 },
+      axis: {
+        title: title === "" ? null : titleLines({ title }, across, { ...layout, plotPixels: height }),
+        ticks: false,
+        labelAngle: 0,
+        labelLineHeight: LINE_PIXELS - 1,
+        labelPadding: hasSeries ? 2 * FOOT_PIXELS + 1 : 4,
+        // Vega centres only the first line of a label on its group.
+        ...(!isUpright && {
+          labelOffset: { expr: `${-(LINE_PIXELS - 1) / 2} * (length(split(datum.value, '\\n')) - 1)` },
+        }),
+      },
+    },
+    ...(hasSeries && { [`${across}Offset`]: { field: "series", type: "nominal", scale: { domain: names } } }),
+  };
+  const legend = names[0] === "" ? undefined : legendOf(names, "marker", widthPixels);
+  const color = { ...colourOf("series", names, { names }), legend: legend?.properties ?? null };
+  const shape = { ...markersOf("series", names, { names }), legend: legend?.properties ?? null };
+  const beyond = rows.some(({ note }) => note === KEYS.beyond) ? (["beyond"] as const) : [];
+  const key = keyLayer(
+    [...keysOf(rows), ...beyond],
+    [...caveatsIn(rows), ...beyond],
+    { ...place, ...value("end") },
+    widthPixels,
+    { size: 50 },
+  );
+  const when = (isNeeded: boolean, layer: object): object[] => (isNeeded ? [layer] : []);
+  const layer = [
+    ...when(hasSeries, {
+      transform: [SIMULATED],
+      mark: {
+        type: "point",
+        filled: true,
+        size: 32,
+        opacity: 1,
+        [along]: isUpright ? { expr: `height + ${FOOT_PIXELS}` } : -FOOT_PIXELS,
+      },
+      encoding: { ...place, color, shape },
+    }),
+    {
+      transform: [SIMULATED],
+      mark: { type: "bar", [isUpright ? "width" : "height"]: { band: hasSeries ? 0.9 : 0.8 } },
+      encoding: {
+        ...place,
+        [along]: { ...value("end")[along], stack: null },
+        [`${along}2`]: { datum: foot },
+        color,
+      },
+    },
+    ...when(hasIntervals(rows, "y"), {
+      transform: intervalTransforms("y", fitted),
+      mark: { type: "rule", strokeWidth: 1 },
+      encoding: { ...place, ...value("from"), [`${along}2`]: { field: "until" } },
+    }),
+    ...when(hasMeasured(rows), {
+      transform: [MEASURED, INSIDE],
+      mark: { type: "point", size: 26, fill: "white", stroke: "black", strokeWidth: 0.9, opacity: 1 },
+      encoding: { ...place, ...value("end") },
+    }),
+    ...when(
+      figure.points.some(({ y }) => y === undefined),
+      {
+        transform: [{ filter: { field: "isMissing", equal: 1 } }],
+        mark: {
+          type: "text",
+          text: "no data",
+          align: "left",
+          baseline: "middle",
+          dx: 8,
+          ...(isUpright && { angle: 270 }),
+        },
+        encoding: { ...place, ...value("end") },
+      },
+    ),
+  ];
+  return {
+    ...axes,
+    rows,
+    spec: {
+      height,
+      layer: [{ layer }, ...key.layers],
+      resolve: SEPARATE_KEY,
+      config: { legend: legendLayout([legend?.widthPixels ?? 0, key.widthPixels], widthPixels) },
+    },
+  };
+}
+
+/** Returns the wrapped labels of the groups. The bars are upright if they and their labels fit side by side. */
+function groupLabels(figure: Figure, { widthPixels }: Layout) {
+  const names = namesIn(figure, "group");
+  const bandPixels = (widthPixels - Y_AXIS_PIXELS) / names.length;
+  const roomPixels = bandPixels - 5;
+  const below = wrappedNames(names, (name) => wrapped(name, roomPixels, { breaksWords: false }));
+  const isUpright =
+    bandPixels * (1 - GAP_SHARE) >= namesIn(figure, "series").length * BAR_PIXELS &&
+    [...below.values()].every(
+      (label) => widthOf(label) <= roomPixels && heightOf(label) <= LABEL_LINES_MAX * LINE_PIXELS,
+    );
+  return {
+    isUpright,
+    groups: isUpright ? below : wrappedNames(names, (name) => wrapped(name, LABELS_SHARE * widthPixels)),
+  };
+}

@@ -1,0 +1,47 @@
+/** Reads the configurations of a `comparison.json`. */
+
+import type { ComparisonResult } from "../../../experiments/compare/comparison.ts";
+import type { ComparedVariant } from "../../../experiments/compare/summarise.ts";
+import { isMisleading, MISSING_SHARE_MAX } from "../../documents/failure-rates.ts";
+import { worstCaveat } from "./caveats.ts";
+import { type Caveat, type Configuration, type SavedResult, totalsOf } from "./configuration.ts";
+import { instanceTotals } from "./of-run.ts";
+import { offeredLoad, settingsReader } from "./settings.ts";
+
+export function savedComparison(result: ComparisonResult, file: string): SavedResult {
+  const configurations = result.variants.map((variant): Configuration => {
+    const { compared } = variant;
+    const settings = settingsReader(undefined)(variant.settings);
+    const operations = [...new Set(compared.map(({ operation }) => operation))];
+    return {
+      parts: variant.variant.split(", "),
+      settings,
+      // A comparison saves no counts. It lists the operation that it is about first.
+      runs: [{ main: operations[0]!, operations: operations.map((operation) => ({ operation, count: 1 })) }],
+      metric: ({ operation, metric, deadlineNanos }) =>
+        compared.find(
+          (each) =>
+            each.operation === operation && each.metric === metric && each.deadlineNanos === deadlineNanos,
+        )?.value,
+      totals: totalsOf([["load", offeredLoad(settings)], ...instanceTotals("instances", variant.instances)]),
+      measured: [],
+      caveat: () => caveatOf(variant),
+      hasWarnings: variant.warnings !== undefined,
+    };
+  });
+  const { scenario, bokisimVersion: version, stopped = false } = result;
+  return { command: "compare", file, scenario, version, isStopped: stopped, configurations };
+}
+
+function caveatOf(variant: ComparedVariant): Caveat | undefined {
+  const { violated = [], overloaded, failures, requestFailures, unsuccessfulShare = 0 } = variant;
+  // Results before 0.12.0 have no findings.
+  const findings = variant.findings ?? [
+    ...(violated.length > 0 ? [{ kind: "violation" } as const] : []),
+    ...(overloaded ? [{ kind: "overload" } as const] : []),
+  ];
+  return worstCaveat(
+    findings,
+    isMisleading(failures) || isMisleading(requestFailures) || unsuccessfulShare > MISSING_SHARE_MAX,
+  );
+}

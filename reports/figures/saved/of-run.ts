@@ -1,0 +1,75 @@
+/** Reads the configurations of a `result.json`. */
+
+import { serviceIn } from "../../../experiments/faults/service.ts";
+import { INSTANCE_FIGURES, measureFaults } from "../../../experiments/run/expectations.ts";
+import { healthOf } from "../../../experiments/run/health.ts";
+import { latencyOf } from "../../../experiments/run/latency.ts";
+import { successOf } from "../../../experiments/run/metrics.ts";
+import type {
+  Estimate,
+  InstanceFigures,
+  ScenarioResult,
+  VariantResult,
+} from "../../../experiments/run/result.ts";
+import { isFaultMetric, isLatencyMetric, type OperationMetric } from "../../../scenarios/format/metrics.ts";
+import { INSTANCE_METRICS } from "../../../scenarios/format/scenario.ts";
+import { caveatOfRuns } from "./caveats.ts";
+import { type Configuration, exactly, type SavedResult, totalsOf } from "./configuration.ts";
+import { offeredLoad, settingsReader } from "./settings.ts";
+
+export function savedRun(result: ScenarioResult, file: string): SavedResult {
+  const settingsOf = settingsReader(result.source);
+  const configurations = result.variants.map((variant): Configuration => {
+    const settings = settingsOf(variant.settings);
+    const { operations, instances } = variant;
+    const isUnnamed = variant.variant === "base" && result.variants.length === 1;
+    return {
+      parts: isUnnamed ? [] : variant.variant.split(", "),
+      settings,
+      runs: [variant],
+      metric: (wanted) => metricOf(variant, wanted),
+      totals: totalsOf([
+        ["load", offeredLoad(settings)],
+        ...instanceTotals("instances", instances?.total),
+        ...(instances?.functions ?? []).flatMap((each) => instanceTotals(`instances.${each.name}`, each)),
+      ]),
+      measured: (variant.measurements ?? []).map(({ operation, metric, measuredNanos, clockErrorNanos }) => ({
+        operation,
+        metric,
+        nanos: measuredNanos,
+        hasClockError: clockErrorNanos !== undefined,
+      })),
+      caveat: caveatOfRuns([{ ...healthOf(variant), operations }]),
+      hasWarnings: variant.warnings.length > 0,
+      run: { variant, warmupNanos: result.warmupNanos },
+    };
+  });
+  const { scenario, bokisimVersion: version, stopped } = result;
+  return { command: "run", file, scenario, version, isStopped: stopped !== undefined, configurations };
+}
+
+export const instanceTotals = (
+  owner: string,
+  figures: InstanceFigures | undefined,
+): (readonly [string, Estimate | null | undefined])[] =>
+  INSTANCE_METRICS.map((metric) => [`${owner}.${metric}`, figures?.[INSTANCE_FIGURES[metric]]]);
+
+function metricOf(variant: VariantResult, wanted: OperationMetric): Estimate | undefined {
+  const { operation, metric } = wanted;
+  const found = variant.operations.find((each) => each.operation === operation);
+  if (metric === "success") return exactly(successOf(variant, wanted));
+  if (isFaultMetric(metric)) {
+    // As in `compare`, a variant without faults has no outage.
+    if (variant.faults === undefined)
+      return found?.count ? exactly(metric === "availability" ? 1 : 0) : undefined;
+    const own = serviceIn(variant.faults).filter((each) => each.operation === operation);
+    // An operation that did not recover has the time until the run ended, and its point is marked.
+    if (metric === "recovery" && own.length > 0)
+      return exactly(Math.max(...own.map((each) => each.recoveryNanos)));
+    return exactly(measureFaults(variant.faults, metric, operation));
+  }
+  if (isLatencyMetric(metric)) return found && latencyOf(found, metric);
+  if (found === undefined)
+    return variant.failures?.some((each) => each.operation === operation) ? exactly(0) : undefined;
+  return metric === "throughput" ? found.throughputPerSecond : exactly(found[metric]);
+}

@@ -1,0 +1,144 @@
+/** The points of curves and bars, which show one value for each configuration. */
+
+import { groupBy } from "../../sim/structures/group-by.ts";
+import { settingWords } from "../charts/common/setting-words.ts";
+import type { Cell } from "./arrange.ts";
+import type { Figure, FigurePoint } from "./figure.ts";
+import { listed, type Variable, wordsOf, wordsOfSetting } from "./variables.ts";
+
+type Place = Pick<FigurePoint, "series" | "group" | "x">;
+
+/** Returns the simulated point and, if the real system was measured, the measured one. */
+function pointsOf(cell: Cell, y: Variable, place: Place): FigurePoint[] {
+  const operation = y.operationIn(cell);
+  const own = { ...place, variant: cell.name, metric: y.nameIn(cell) };
+  const [value, measured, caveat] = [
+    y.valueIn(cell),
+    y.measuredIn(cell),
+    cell.configuration.caveat(operation),
+  ];
+  const simulated = { ...own, ...(value && { y: value }), ...(caveat && { caveat }) };
+  if (measured === undefined) return [simulated];
+  return [simulated, { ...own, y: { mean: measured.nanos, low: null, high: null }, isMeasured: true }];
+}
+
+export function curves(cells: readonly Cell[], x: Variable, ys: readonly Variable[]): Figure {
+  const { title, labels } = wordsOf(ys);
+  const isOneLine =
+    cells.every(({ series, along }) => series === "" && along !== undefined) ||
+    (x.path !== undefined && cells.every(({ series }) => series === ""));
+  const seriesOf = (cell: Cell): string => (isOneLine ? "" : cell.series || cell.name);
+  // With one line for each metric, the metrics get the markers.
+  const hasOneSeries = ys.length > 1 && new Set(cells.map(seriesOf)).size === 1;
+  const placed = cells.filter((cell) => x.valueIn(cell) !== undefined);
+  const ordered = x.metric === undefined ? inOrderOf(placed, x, seriesOf) : placed;
+  const points = ys.flatMap((y, i) =>
+    ordered.flatMap((cell) =>
+      pointsOf(cell, y, {
+        ...(hasOneSeries ? { series: labels[i]!, group: "" } : { series: seriesOf(cell), group: labels[i]! }),
+        x: x.valueIn(cell)!,
+      }),
+    ),
+  );
+  const omitted = cells.filter((cell) => !placed.includes(cell)).map(({ name }) => name);
+  const hasMeasured = points.some(({ isMeasured }) => isMeasured);
+  return {
+    type: "curves",
+    points,
+    x: {
+      title: wordsOf([x]).title,
+      dimension: x.dimension,
+      ...(x.path !== undefined && { isSetting: true }),
+    },
+    y: { title, dimension: ys[0]!.dimension },
+    notes: [
+      ...(omitted.length > 0
+        ? [`Left out, because the result has no ${x.name} for them: ${listed(omitted)}.`]
+        : []),
+      ...(hasMeasured && x.metric !== undefined
+        ? [`Measured points are drawn at the simulated ${x.name}.`]
+        : []),
+      ...valueNotes(placed, ys),
+    ],
+  };
+}
+
+/** A line over a setting or the load runs from left to right. A line over a metric may turn back. */
+const inOrderOf = (cells: readonly Cell[], x: Variable, seriesOf: (cell: Cell) => string): Cell[] =>
+  [...groupBy(cells, seriesOf).values()].flatMap((own) =>
+    own.toSorted((a, b) => x.valueIn(a)!.mean - x.valueIn(b)!.mean),
+  );
+
+/** `by` says what the groups are. The other of the two makes the series. */
+export function bars(cells: readonly Cell[], ys: readonly Variable[], by: "variant" | "metric"): Figure {
+  const { title, labels } = wordsOf(ys);
+  const isGrid = ys.length === 1 && by === "variant";
+  const positions = isGrid ? positionsOf(cells) : withoutLabel(shortNames(cells));
+  const points = cells.flatMap((cell, place) =>
+    ys.flatMap((y, i) => {
+      const own = positions.names[place]!;
+      const where =
+        by === "metric"
+          ? { series: cells.length === 1 ? "" : shortNames(cells)[place]!, group: labels[i]! }
+          : { series: isGrid ? cell.series : labels[i]!, group: own };
+      return pointsOf(cell, y, where);
+    }),
+  );
+  return {
+    type: "bars",
+    points,
+    x: { title: by === "metric" ? "" : positions.title, dimension: "number" },
+    y: { title, dimension: ys[0]!.dimension },
+    notes: valueNotes(cells, ys),
+  };
+}
+
+/** Names cells without the part that they all share, as after selecting one load of each system. */
+export function shortNames(cells: readonly Cell[]): string[] {
+  const isShared = (field: "series" | "position"): boolean =>
+    cells.length > 1 && cells.every((cell) => cell[field] !== "" && cell[field] === cells[0]![field]);
+  return cells.map((cell) =>
+    isShared("position") ? cell.series : isShared("series") ? cell.position : cell.name,
+  );
+}
+
+interface Positions {
+  readonly names: readonly string[];
+  readonly title: string;
+}
+
+/** Names the groups of a grid. If the names do not line up across the series, the varied setting does. */
+function positionsOf(cells: readonly Cell[]): Positions {
+  const names = cells.map(({ position }) => position);
+  const { along } = cells[0]!;
+  const hasSeries = new Set(cells.map(({ series }) => series)).size > 1;
+  const isAligned = !hasSeries || (!names.includes("") && new Set(names).size < names.length);
+  const isKnown =
+    along !== undefined && cells.every(({ configuration }) => configuration.settings.has(along));
+  if (isAligned || !isKnown) return withoutLabel(cells.map(({ position, series }) => position || series));
+  return {
+    names: cells.map(({ configuration }) => String(configuration.settings.get(along))),
+    title: wordsOfSetting(along, cells),
+  };
+}
+
+/** Turns `clients=1` and `clients=4` into `1` and `4` under the title `clients`. */
+function withoutLabel(names: readonly string[]): Positions {
+  const [, label] = /^([^=,]+)=/.exec(names[0]!) ?? [];
+  if (label === undefined || !names.every((name) => name.startsWith(`${label}=`) && !name.includes(", ")))
+    return { names, title: "" };
+  return { names: names.map((name) => name.slice(label.length + 1)), title: settingWords(label) };
+}
+
+function valueNotes(cells: readonly Cell[], ys: readonly Variable[]): string[] {
+  return ys.flatMap((y) => {
+    const missing = cells.filter((cell) => y.valueIn(cell) === undefined).map(({ name }) => name);
+    const isSkewed = cells.some((cell) => y.measuredIn(cell)?.hasClockError);
+    return [
+      ...(missing.length > 0
+        ? [`No ${y.name} (not saved, or too few samples) for: ${listed(missing)}.`]
+        : []),
+      ...(isSkewed ? [`The measured ${y.name} includes clock error, and the simulated one does not.`] : []),
+    ];
+  });
+}

@@ -1,0 +1,265 @@
+/** Resolves the names of `--x` and `--y` to variables: metrics, totals such as `capacity`, and settings. */
+
+import { jointName } from "../../experiments/run/operation-order.ts";
+import type { Estimate } from "../../experiments/run/result.ts";
+import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
+import { InputError } from "../../scenarios/format/input-error.ts";
+import {
+  definitionOf,
+  isLatencyMetric,
+  isMetric,
+  METRICS,
+  type Metric,
+  type OperationMetric,
+  parseMetric,
+  shownMetric,
+  shownWithDeadline,
+  withPlainMetric,
+} from "../../scenarios/format/metrics.ts";
+import { guess } from "../../scenarios/format/problems.ts";
+import { type Dimension, readQuantity } from "../charts/common/setting.ts";
+import { distinctSettingWords } from "../charts/common/setting-words.ts";
+import { type Cell, variedPaths } from "./arrange.ts";
+import { type Configuration, exactly, type MeasuredLatency } from "./saved/configuration.ts";
+
+/** Something that an axis can show. */
+export interface Variable {
+  /** The name that users type, such as `append.p99`. */
+  readonly name: string;
+  readonly dimension: Dimension;
+  /** The variable in words, from the specific to the general: `append`, `p99`, `latency`. */
+  readonly words: readonly [subject: string, statistic: string, noun: string];
+  /** For a metric. Its operation is that of `operationIn`. */
+  readonly metric?: Metric;
+  /** For a setting. */
+  readonly path?: string;
+  /** Returns the name with the cell's own operation, which differs between systems. */
+  nameIn(cell: Cell): string;
+  operationIn(cell: Cell): string | undefined;
+  valueIn(cell: Cell): Estimate | undefined;
+  measuredIn(cell: Cell): MeasuredLatency | undefined;
+}
+
+const DIMENSIONS = { nanos: "nanos", perSecond: "rate", count: "number", fraction: "share" } as const;
+
+const NOUNS: Readonly<Partial<Record<Metric, string>>> = {
+  count: "completed operations",
+  failed: "failed operations",
+  unknown: "operations with unknown outcome",
+  recovery: "recovery time",
+  success: "success rate",
+};
+
+/** The totals, by the last part of their names. */
+const TOTALS: Readonly<Record<string, readonly [Dimension, noun: string]>> = {
+  load: ["rate", "offered load"],
+  capacity: ["rate", "capacity"],
+  internalCalls: ["share", "internal calls"],
+  coldStarts: ["share", "cold starts"],
+  memory: ["number", "memory (GiB·s)"],
+  busyMemory: ["number", "busy memory (GiB·s)"],
+  idleMemory: ["number", "idle memory (GiB·s)"],
+  started: ["number", "instances started"],
+  evicted: ["number", "instances evicted"],
+  rejected: ["number", "rejected calls"],
+};
+
+/** The prefix of the totals that hold the CPU time per request of each kind of work. */
+export const CPU = "cpu";
+
+export const operationsIn = (cells: readonly Cell[]): string[] => [
+  ...new Set(
+    cells.flatMap(({ configuration }) =>
+      configuration.runs.flatMap(({ operations }) => operations.map(({ operation }) => operation)),
+    ),
+  ),
+];
+
+const totalsIn = (cells: readonly Cell[]): string[] => [
+  ...new Set(cells.flatMap(({ configuration }) => [...configuration.totals.keys()])),
+];
+
+/** Returns the varied setting that has this path, or the only one whose path ends with it. */
+export function settingNamed(name: string, all: readonly Configuration[]): string | undefined {
+  const paths = variedPaths(all);
+  const matches = paths.includes(name) ? [name] : paths.filter((path) => path.endsWith(`.${name}`));
+  return matches.length === 1 ? matches[0] : undefined;
+}
+
+/** Returns a setting as a variable, or undefined if its values are not numbers of one kind. */
+export function settingVariable(path: string, cells: readonly Cell[]): Variable | undefined {
+  const quantities = cells
+    .filter(({ configuration }) => configuration.settings.has(path))
+    .map(({ configuration }) => readQuantity(configuration.settings.get(path)));
+  // A plain `0` is compatible with any unit.
+  const dimensions = new Set(quantities.filter((each) => each?.value !== 0).map((each) => each?.dimension));
+  const [dimension] = dimensions;
+  if (dimensions.size !== 1 || dimension === undefined) return undefined;
+  return {
+    name: path,
+    dimension,
+    words: ["", "", wordsOfSetting(path, cells)],
+    path,
+    nameIn: () => path,
+    operationIn: ({ main }) => main,
+    valueIn: ({ configuration }) => exactly(readQuantity(configuration.settings.get(path))?.value),
+    measuredIn: () => undefined,
+  };
+}
+
+export function wordsOfSetting(path: string, cells: readonly Cell[]): string {
+  const others = variedPaths(cells.map(({ configuration }) => configuration)).filter((each) => each !== path);
+  return distinctSettingWords([path, ...others])[0]!;
+}
+
+/** Returns a metric of one operation or, without `operation`, of each cell's main operation. */
+export function metricVariable(
+  wanted: Omit<OperationMetric, "operation"> & { readonly operation?: string },
+  cells: readonly Cell[],
+): Variable {
+  const { operation, metric } = wanted;
+  const operationIn = ({ main }: Cell): string | undefined => operation ?? main;
+  const subject = jointName(cells.map(operationIn));
+  const statistic =
+    isLatencyMetric(metric) || wanted.deadlineNanos !== undefined ? shownWithDeadline(wanted) : "";
+  return {
+    name: `${subject}.${shownWithDeadline(wanted)}`,
+    dimension: DIMENSIONS[definitionOf(metric).unit],
+    words: [
+      subject.replace(`${ALL_REQUESTS} `, ""),
+      statistic.replace(/^success\((.*)\)$/, "within $1"),
+      isLatencyMetric(metric) ? "latency" : (NOUNS[metric] ?? metric),
+    ],
+    metric,
+    nameIn: (cell) => `${operationIn(cell) ?? subject}.${shownWithDeadline(wanted)}`,
+    operationIn,
+    valueIn(cell) {
+      const own = operationIn(cell);
+      return own === undefined ? undefined : cell.configuration.metric({ ...wanted, operation: own });
+    },
+    measuredIn: (cell) =>
+      cell.configuration.measured.find(
+        (each) => each.operation === operationIn(cell) && each.metric === metric,
+      ),
+  };
+}
+
+export function totalVariable(name: string): Variable {
+  const isCpu = name.startsWith(`${CPU}.`);
+  const [dimension, noun] = isCpu
+    ? (["nanos", "CPU time per request"] as const)
+    : TOTALS[name.split(".").at(-1)!]!;
+  return {
+    name,
+    dimension,
+    words: [isCpu ? name.slice(CPU.length + 1) : name.split(".").slice(1, -1).join("."), "", noun],
+    nameIn: () => name,
+    operationIn: ({ main }) => main,
+    valueIn: ({ configuration }) => configuration.totals.get(name),
+    measuredIn: () => undefined,
+  };
+}
+
+/**
+ * Returns the variables that an option names. That is one variable, except for `cpu` and for a list with commas.
+ * `others` are the further names that the option accepts, for the error message.
+ */
+export function variablesNamed(
+  option: string,
+  text: string,
+  cells: readonly Cell[],
+  others: readonly string[] = [],
+): Variable[] {
+  const totals = totalsIn(cells);
+  const operations = operationsIn(cells);
+  const named = (name: string): Variable[] | undefined => {
+    const own = totals.filter((each) => each === name || (name === CPU && each.startsWith(`${CPU}.`)));
+    if (own.length > 0) return own.map(totalVariable);
+    const full = parseMetric(name);
+    if (full.ok && operations.includes(full.value.operation)) return [metricVariable(full.value, cells)];
+    const bare = parseMetric(`${ALL_REQUESTS}.${name}`);
+    if (!bare.ok || bare.value.operation !== ALL_REQUESTS || operations.length === 0) return undefined;
+    const { operation: _, ...ofMain } = bare.value;
+    return [metricVariable(ofMain, cells)];
+  };
+  // An operation's name may contain a comma, so the whole text is tried first.
+  const names = named(text) === undefined ? text.split(",").map((each) => each.trim()) : [text];
+  return names.flatMap((name) => {
+    const variables = named(name);
+    if (variables === undefined)
+      throw unknownName(option, name, operations, [...totalNames(totals), ...others]);
+    if (cells.some((cell) => variables.some((each) => each.valueIn(cell) !== undefined))) return variables;
+    throw withoutValues(option, name, variables[0]!, cells);
+  });
+}
+
+const totalNames = (totals: readonly string[]): string[] => [
+  ...new Set(totals.map((name) => (name.startsWith(`${CPU}.`) ? CPU : name))),
+];
+
+/** Lists names for an error message. A name with a comma is quoted, because it would look like two. */
+export const listed = (names: readonly string[]): string =>
+  names.map((name) => (name.includes(",") ? JSON.stringify(name) : name)).join(", ");
+
+function unknownName(
+  option: string,
+  name: string,
+  operations: readonly string[],
+  others: readonly string[],
+): InputError {
+  const parsed = parseMetric(name);
+  const metrics = METRICS.map(shownMetric);
+  const all = [...metrics, ...operations.flatMap((each) => metrics.map((metric) => `${each}.${metric}`))];
+  const hasBadDeadline = !parsed.ok && isMetric(/(\w+)\s*\(/.exec(withPlainMetric(name))?.[1] ?? "");
+  const reason = parsed.ok
+    ? `the results have no operation "${parsed.value.operation}"`
+    : hasBadDeadline && name.includes(".")
+      ? parsed.reason
+      : operations.includes(name)
+        ? `this figure needs a metric too, as in "${name}.p99"`
+        : "the results have no value with this name";
+  const lines = [
+    ...(operations.length === 0
+      ? []
+      : [
+          "Write OPERATION.METRIC, or a metric alone for the main operation.",
+          `  operations: ${listed(operations)}`,
+          `  metrics: ${listed(metrics)}`,
+        ]),
+    ...(others.length === 0
+      ? []
+      : [`  ${operations.length === 0 ? "valid" : "other"} names: ${listed(others)}`]),
+  ];
+  const hint = operations.includes(name)
+    ? ""
+    : guess(name, [...(operations.length === 0 ? [] : all), ...others]);
+  return new InputError([`${option} ${JSON.stringify(name)}: ${reason}${hint}`, ...lines].join("\n"));
+}
+
+function withoutValues(option: string, name: string, variable: Variable, cells: readonly Cell[]): InputError {
+  const saved = METRICS.filter((metric) =>
+    cells.some((cell) => {
+      const operation = variable.operationIn(cell);
+      return operation !== undefined && cell.configuration.metric({ operation, metric }) !== undefined;
+    }),
+  );
+  return new InputError(
+    `${option} ${JSON.stringify(name)}: no run has this value, because it had too few samples or the command did not save it. The results have: ${listed(saved.map(shownMetric)) || "no metric of that operation"}`,
+  );
+}
+
+/** Returns the title of an axis that the variables share, and a label for each that tells it from the others. */
+export function wordsOf(variables: readonly Variable[]): {
+  readonly title: string;
+  readonly labels: string[];
+} {
+  const [first] = variables;
+  const isShared = first!.words.map((word, i) => variables.every(({ words }) => words[i] === word));
+  const joined = (words: readonly string[]): string => words.filter((word) => word !== "").join(" ");
+  // Every operation of an application is a request unless it has another name.
+  const title = joined(first!.words.filter((word, i) => isShared[i] && !(i === 0 && word === ALL_REQUESTS)));
+  return {
+    title: isShared[2] ? title : "",
+    labels: variables.map(({ words }) => joined(words.filter((_, i) => !isShared[i]))),
+  };
+}
