@@ -35,7 +35,7 @@ const SLOW = [
   "test/cli/commands/{explain,explore,import,play,replay,sweep,trace,fuzz/faults,fuzz/fuzz}.test.ts",
   "test/released/{programs,programs-*,stored-*}.test.ts",
   "test/models/teaching/replaced.test.ts",
-  "test/reports/render/write.test.ts",
+  "test/reports/{render/write,figures/print}.test.ts",
   "test/scenarios/systems/runtime/programs.test.ts",
   // Fuzz campaigns and exhaustive searches.
   "test/api/testing/pairs/*.test.ts",

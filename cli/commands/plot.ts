@@ -138,7 +138,7 @@ async function plot(paths: readonly string[], options: Options): Promise<void> {
   const isResult = targets.find(({ path }) => RESULT_FILES.includes(basename(path)));
   if (isResult !== undefined)
     throw new InputError(`--out ${isResult.path}: that name is reserved for saved results`);
-  const figure = printed(planFigure(results, options), {
+  const figure = await printed(planFigure(results, options), {
     title: options.title,
     widthInches: options.width ?? NAMED_INCHES.column!,
     heightInches: options.height,
@@ -161,7 +161,9 @@ async function plot(paths: readonly string[], options: Options): Promise<void> {
     const names = [...new Set(points.filter((each) => each.caveat === caveat).map(({ variant }) => variant))];
     return names.length === 0
       ? []
-      : [`Marked as ${label}: ${abridged(names.map((name) => JSON.stringify(name)))}.`];
+      : [
+          `Marked as ${label}${names.join("") === "" ? "" : `: ${abridged(names.map((name) => JSON.stringify(name)))}`}.`,
+        ];
   });
   const lines = [
     `${describe(figure.figure)}${series.length === 0 ? "" : `: ${series.join("; ")}`}.`,

@@ -1,6 +1,6 @@
 /** Arranges the configurations of saved results in series, and finds the setting that varies along each series. */
 
-import { basename, dirname, parse, resolve } from "node:path";
+import { resolve, sep } from "node:path";
 import { mainOperations } from "../../experiments/run/operation-order.ts";
 import { type GridCell, gridOf, isLoadField } from "../../scenarios/format/variant-grid.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
@@ -50,14 +50,20 @@ export function arrange(results: readonly SavedResult[], xPath?: string): Cell[]
   return placed.map((each, i) => ({ ...each, main: mains[i] }));
 }
 
-/** Names the results by their scenarios or, if two are the same, by their directories or files. */
+/** Names the results by their scenarios or, if two are the same, by the parts of their paths that differ. */
 function labelsOf(results: readonly SavedResult[]): string[] {
-  const forms: readonly ((result: SavedResult) => string)[] = [
-    ({ scenario }) => scenario,
-    ({ file }) => basename(dirname(resolve(file))),
-    ({ file }) => parse(file).name,
-  ];
-  return forms.map((form) => results.map(form)).find(areDistinct) ?? results.map(({ file }) => file);
+  const scenarios = results.map(({ scenario }) => scenario);
+  if (areDistinct(scenarios)) return scenarios;
+  const paths = results.map(({ file }) =>
+    resolve(file)
+      .replace(/\.json$/, "")
+      .split(sep),
+  );
+  const own = paths.map((steps) => steps.filter((step) => !paths.every((each) => each.includes(step))));
+  const forms = [own.map((steps) => steps[0] ?? ""), own.map((steps) => steps.join("/"))];
+  return (
+    forms.find((labels) => areDistinct(labels) && !labels.includes("")) ?? results.map(({ file }) => file)
+  );
 }
 
 const areDistinct = (values: readonly unknown[]): boolean => new Set(values).size === values.length;

@@ -2,7 +2,7 @@
 
 import type { Content } from "../../scenarios/format/files/atomic-write.ts";
 import { type Column, csvOf } from "../render/columns.ts";
-import { specSvg } from "../render/svg.ts";
+import { sizeOf, specSvg } from "../render/svg.ts";
 import { inUnit } from "./draw/drawing.ts";
 import type { FigurePoint } from "./figure.ts";
 import type { PrintedFigure } from "./print.ts";
@@ -24,8 +24,8 @@ export async function figureFiles(
 ): Promise<FigureFiles> {
   const { spec, widthInches } = figure;
   const svg = await specSvg(spec, "figure", { strict: false });
-  const [, width, height] = / viewBox="0 0 ([\d.]+) ([\d.]+)"/.exec(svg)!.map(Number);
-  const heightInches = (widthInches * height!) / width!;
+  const { width, height } = sizeOf(svg);
+  const heightInches = figure.heightInches ?? (widthInches * height) / width;
   // The libraries and the complete font are loaded only for the formats that need them.
   const font = formats.some((each) => each === "pdf" || each === "png")
     ? await import("../render/print-font.ts")

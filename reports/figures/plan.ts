@@ -1,7 +1,7 @@
 /** Decides what a figure shows: the user's choices, completed with defaults (docs/reference/figures.md). */
 
 import { InputError } from "../../scenarios/format/input-error.ts";
-import { guess } from "../../scenarios/format/problems.ts";
+import { abridged, guess } from "../../scenarios/format/problems.ts";
 import { arrange, type Cell, variedPaths } from "./arrange.ts";
 import { defaultBars, defaultCurves, defaultType, defaultX, hasDetails, measuredParts } from "./defaults.ts";
 import { cdf, timeline } from "./detail-points.ts";
@@ -10,6 +10,7 @@ import type { SavedResult } from "./saved/configuration.ts";
 import { renamed, selected } from "./select.ts";
 import { bars, curves } from "./summary-points.ts";
 import {
+  expectValues,
   listed,
   metricVariable,
   operationsIn,
@@ -76,6 +77,8 @@ function figureOf(cells: readonly Cell[], request: FigureRequest, xPath: string 
     !(type === "bars" && (xPath !== undefined || x === "load"))
   )
     throw new InputError(`--x ${JSON.stringify(x)} needs --type ${implied}, but --type is ${type}`);
+  if (type === "curves" || type === "bars") for (const each of ys) expectValues("--y", each, cells);
+  if (xVariable !== undefined) expectValues("--x", xVariable, cells);
   switch (type) {
     case "cdf":
       return cdfFigure(cells, request);
@@ -167,7 +170,9 @@ function checkReadable(figure: Figure): void {
 
 function sourceNotes(results: readonly SavedResult[], cells: readonly Cell[]): string[] {
   const versions = [...new Set(results.map(({ version }) => version))];
-  const warned = cells.filter(({ configuration }) => configuration.hasWarnings).length;
+  const warned = cells
+    .filter(({ configuration }) => configuration.hasWarnings)
+    .map(({ name }) => JSON.stringify(name));
   return [
     ...results
       .filter(({ isStopped }) => isStopped)
@@ -175,8 +180,8 @@ function sourceNotes(results: readonly SavedResult[], cells: readonly Cell[]): s
     ...(versions.length > 1
       ? [`The results come from different versions of bokisim: ${listed(versions)}.`]
       : []),
-    ...(warned > 0
-      ? [`${warned} of ${cells.length} variants or points had warnings. Their reports list them.`]
+    ...(warned.length > 0
+      ? [`The report has warnings${cells.length === 1 ? "" : ` about ${abridged(warned)}`}.`]
       : []),
   ];
 }

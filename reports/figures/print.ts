@@ -4,6 +4,7 @@ import type { TopLevelSpec } from "vega-lite";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { chartSpec } from "../charts/common/chart.ts";
 import { themeConfig } from "../charts/common/theme.ts";
+import { sizeOf, specSvg } from "../render/svg.ts";
 import type { AxisOptions } from "./draw/axis.ts";
 import { drawBars } from "./draw/bars.ts";
 import { drawCurves } from "./draw/curves.ts";
@@ -26,34 +27,48 @@ export interface PrintedFigure {
   readonly drawing: Drawing;
   readonly spec: TopLevelSpec;
   readonly widthInches: number;
+  /** Undefined if it follows from the content. */
+  readonly heightInches: number | undefined;
   /** The figure's notes, and one about points that the axes hide. */
   readonly notes: readonly string[];
 }
 
-export const PIXELS_PER_INCH = 96;
+const PIXELS_PER_INCH = 96;
 const PADDING_PIXELS = 2;
-/** What legends and the x axis typically take of a given height. */
-const AROUND_PLOT_PIXELS = 70;
+const PLOT_PIXELS_MIN = 50;
 const INK = "#000000";
 const DRAW = { curves: drawCurves, bars: drawBars, cdf: drawCdf, timeline: drawTimeline } as const;
 
-export function printed(figure: Figure, options: PrintOptions): PrintedFigure {
-  const { title = "", widthInches, heightInches, x, y } = options;
+export async function printed(figure: Figure, options: PrintOptions): Promise<PrintedFigure> {
+  const { widthInches, heightInches, x } = options;
   if (figure.type === "bars" && (x.range ?? x.scale) !== undefined)
     throw new InputError(
       "bars have their values on the y axis, even if they lie flat. Use --y-range or --y-scale",
     );
+  const usualPixels = Math.round(Math.min(Math.max(0.45 * widthInches * PIXELS_PER_INCH, 110), 200));
+  const usual = laidOut(figure, options, usualPixels);
+  const { drawing, spec } =
+    heightInches === undefined ? usual : await withHeight(figure, options, usual, heightInches);
+  const hidden = figure.points.filter((point) => point.y !== undefined && !isVisible(point, drawing)).length;
+  const isSummary = figure.type === "curves" || figure.type === "bars";
+  const note = `${hidden} ${hidden === 1 ? "value lies" : "values lie"} outside the axes.`;
+  const notes = [...figure.notes, ...(isSummary && hidden > 0 ? [note] : [])];
+  return { figure, drawing, spec, widthInches, heightInches, notes };
+}
+
+type LaidOut = Pick<PrintedFigure, "drawing" | "spec">;
+
+function laidOut(
+  figure: Figure,
+  { title = "", widthInches, x, y }: PrintOptions,
+  plotPixels: number,
+): LaidOut {
   const width = Math.round(widthInches * PIXELS_PER_INCH);
   const widthPixels = width - 2 * PADDING_PIXELS;
-  const height = heightInches && Math.round(heightInches * PIXELS_PER_INCH);
-  const plotPixels = height
-    ? Math.max(40, height - AROUND_PLOT_PIXELS)
-    : Math.round(Math.min(Math.max(0.45 * width, 110), 200));
   const drawing = DRAW[figure.type](figure, { widthPixels, plotPixels, x, y });
   const spec = {
     ...drawing.spec,
     title: title === "" ? undefined : wrapped(title, widthPixels, { sizePixels: TITLE_PIXELS }).split("\n"),
-    ...(height && { height, autosize: { type: "fit", contains: "padding" } }),
     config: printConfig(drawing),
   };
   const chart = {
@@ -64,11 +79,29 @@ export function printed(figure: Figure, options: PrintOptions): PrintedFigure {
     rows: drawing.rows,
     spec,
   };
-  const hidden = figure.points.filter((point) => point.y !== undefined && !isVisible(point, drawing)).length;
-  const isSummary = figure.type === "curves" || figure.type === "bars";
-  const note = `${hidden} ${hidden === 1 ? "value lies" : "values lie"} outside the axes.`;
-  const notes = [...figure.notes, ...(isSummary && hidden > 0 ? [note] : [])];
-  return { figure, drawing, spec: chartSpec(chart, width), widthInches, notes };
+  return { drawing, spec: chartSpec(chart, width) };
+}
+
+/** Gives the plot what the legends and axes leave of the height. Only Vega knows how much they take. */
+async function withHeight(
+  figure: Figure,
+  options: PrintOptions,
+  usual: LaidOut,
+  inches: number,
+): Promise<LaidOut> {
+  const { height: usualPixels } = sizeOf(await specSvg(usual.spec, "figure", { strict: false }));
+  const aroundPixels = usualPixels - Number(usual.drawing.spec.height);
+  const height = Math.round(inches * PIXELS_PER_INCH);
+  const { drawing, spec } = laidOut(figure, options, Math.max(PLOT_PIXELS_MIN, height - aroundPixels));
+  const neededPixels = aroundPixels + (drawing.plotPixelsMin ?? PLOT_PIXELS_MIN);
+  if (height < neededPixels) {
+    const needed = Math.ceil((10 * neededPixels) / PIXELS_PER_INCH) / 10;
+    throw new InputError(`--height is too small: with its legends and labels, this figure needs ${needed}in`);
+  }
+  return {
+    drawing,
+    spec: { ...spec, height, autosize: { type: "fit", contains: "padding" } } as TopLevelSpec,
+  };
 }
 
 /** Says what a figure shows, such as `Curves of p99 latency against throughput`. */

@@ -1,6 +1,6 @@
 /** Resolves the names of `--x` and `--y` to variables: metrics, totals such as `capacity`, and settings. */
 
-import { jointName } from "../../experiments/run/operation-order.ts";
+import { isWholeRequest, jointName } from "../../experiments/run/operation-order.ts";
 import type { Estimate } from "../../experiments/run/result.ts";
 import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
@@ -112,6 +112,12 @@ export function wordsOfSetting(path: string, cells: readonly Cell[]): string {
   return distinctSettingWords([path, ...others])[0]!;
 }
 
+/** Whether the main operation covers all of the clients' requests, so that an axis need not name it. */
+function isAboutRequests(cell: Cell): boolean {
+  const requests = operationsIn([cell]).filter(isWholeRequest);
+  return requests.length === 0 ? operationsIn([cell]).length <= 1 : requests.join() === cell.main;
+}
+
 /** Returns a metric of one operation or, without `operation`, of each cell's main operation. */
 export function metricVariable(
   wanted: Omit<OperationMetric, "operation"> & { readonly operation?: string },
@@ -126,7 +132,9 @@ export function metricVariable(
     name: `${subject}.${shownWithDeadline(wanted)}`,
     dimension: DIMENSIONS[definitionOf(metric).unit],
     words: [
-      subject.replace(`${ALL_REQUESTS} `, ""),
+      operation === undefined && cells.every(isAboutRequests)
+        ? ALL_REQUESTS
+        : subject.replace(`${ALL_REQUESTS} `, ""),
       statistic.replace(/^success\((.*)\)$/, "within $1"),
       isLatencyMetric(metric) ? "latency" : (NOUNS[metric] ?? metric),
     ],
@@ -188,8 +196,7 @@ export function variablesNamed(
     const variables = named(name);
     if (variables === undefined)
       throw unknownName(option, name, operations, [...totalNames(totals), ...others]);
-    if (cells.some((cell) => variables.some((each) => each.valueIn(cell) !== undefined))) return variables;
-    throw withoutValues(option, name, variables[0]!, cells);
+    return variables;
   });
 }
 
@@ -236,15 +243,17 @@ function unknownName(
   return new InputError([`${option} ${JSON.stringify(name)}: ${reason}${hint}`, ...lines].join("\n"));
 }
 
-function withoutValues(option: string, name: string, variable: Variable, cells: readonly Cell[]): InputError {
+/** Throws if no cell has a value of the variable. */
+export function expectValues(option: string, variable: Variable, cells: readonly Cell[]): void {
+  if (cells.some((cell) => variable.valueIn(cell) !== undefined)) return;
   const saved = METRICS.filter((metric) =>
     cells.some((cell) => {
       const operation = variable.operationIn(cell);
       return operation !== undefined && cell.configuration.metric({ operation, metric }) !== undefined;
     }),
   );
-  return new InputError(
-    `${option} ${JSON.stringify(name)}: no run has this value, because it had too few samples or the command did not save it. The results have: ${listed(saved.map(shownMetric)) || "no metric of that operation"}`,
+  throw new InputError(
+    `${option} ${JSON.stringify(variable.name)}: no run has this value, because it had too few samples or the command did not save it. The results have: ${listed(saved.map(shownMetric)) || "no metric of that operation"}`,
   );
 }
 

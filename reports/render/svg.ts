@@ -55,6 +55,12 @@ export async function specSvg(
   }
 }
 
+/** Returns the size in pixels of an SVG that Vega rendered. */
+export function sizeOf(svg: string): { readonly width: number; readonly height: number } {
+  const [, width, height] = / viewBox="0 0 ([\d.]+) ([\d.]+)"/.exec(svg)!;
+  return { width: Number(width), height: Number(height) };
+}
+
 const withFont = (svg: string): string =>
   svg.replace(/^<svg [^>]*>/, (opened) => `${opened}<style>${fontFace(400)}</style>`);
 

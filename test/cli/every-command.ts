@@ -12,6 +12,7 @@ const usesOf = (root: string) => [
   [["schema", "result"], 0, '"variants"'],
   [["validate", join(root, "scenarios/quickstart.yaml")], 0, "valid"],
   [["run", "quickstart", ...SHORT, "--set", "replications=2", "--out", "seen", "--png"], 0, "append"],
+  [["plot", "seen", "--out", "seen/figure/"], 0, "figure.pdf"],
   [["play", "--out", "seen"], 0, "play.html"],
   [["explain", "seen", "--op", "append"], 0, "append"],
   [["spacetime", "seen", "--op", "append"], 0, "append"],

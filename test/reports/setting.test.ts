@@ -23,7 +23,7 @@ describe("a setting's value is parsed in scenario syntax", () => {
 describe("variants lie on a line", () => {
   test("when each sets the same one quantity", () => {
     expect(variedQuantity(quantityVariantsResult(3))).toEqual({
-      path: "boki.globalCut",
+      paths: ["boki.globalCut"],
       dimension: "nanos",
       values: [300_000, 600_000, 900_000],
     });
@@ -35,7 +35,7 @@ describe("variants lie on a line", () => {
       const value = `${index + 1}ms`;
       return { ...variant, settings: { "boki.localCut": value, "boki.globalCut": value } };
     });
-    expect(variedQuantity({ ...three, variants })?.path).toBe("boki.localCut and boki.globalCut");
+    expect(variedQuantity({ ...three, variants })?.paths).toEqual(["boki.localCut", "boki.globalCut"]);
   });
 
   test("not when they set several things", () => {

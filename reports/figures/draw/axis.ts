@@ -38,6 +38,16 @@ export interface AxisData {
   readonly lengthPixels: number;
 }
 
+const PER_SECOND = "(?:/ ?s(?:ec)?|per second)";
+const RATE_ACRONYM = "(?:[qQrRtToO]|IO)[pP][sS]";
+
+/** A prefix stands alone or before a usual abbreviation, so that `keys/s` is not taken for thousands. */
+const prefixedRate = (prefix: string, word: string): RegExp =>
+  new RegExp(
+    `(?:${prefix}(?:[oO]ps?|[rR]eqs?|[tT]xns?|[mM]sgs?| [\\p{L} ]+)?|${word} [\\p{L} ]*) ?${PER_SECOND}|${prefix} ?${RATE_ACRONYM}`,
+    "u",
+  );
+
 /** The units that a user's label can name. The first match wins. */
 const LABEL_UNITS: Readonly<Partial<Record<Dimension, readonly (readonly [RegExp, Unit])[]>>> = {
   nanos: [
@@ -49,15 +59,9 @@ const LABEL_UNITS: Readonly<Partial<Record<Dimension, readonly (readonly [RegExp
     [/h|hours?/, { size: 3_600e9, symbol: "h" }],
   ],
   rate: [
-    [
-      /(?:[kK]|thousand\w*) ?[\p{L} ]*(?:\/s(?:ec)?|per second)|[kK] ?[qQrRtToO][pP][sS]/u,
-      { size: 1e3, symbol: "k/s" },
-    ],
-    [
-      /(?:M|million\w*) ?(?:ops?|req\w*|[\p{L} ]* )?(?:\/s(?:ec)?|per second)|M ?[qQrRtToO][pP][sS]/u,
-      { size: 1e6, symbol: "M/s" },
-    ],
-    [/[\p{L}\d ]*(?:\/ ?s(?:ec)?|per second)|[qQrRtToO][pP][sS]/u, { size: 1, symbol: "/s" }],
+    [prefixedRate("[kK]", "[tT]housands?"), { size: 1e3, symbol: "k/s" }],
+    [prefixedRate("M", "[mM]illions?"), { size: 1e6, symbol: "M/s" }],
+    [new RegExp(`[\\p{L}\\d ]*${PER_SECOND}|${RATE_ACRONYM}`, "u"), { size: 1, symbol: "/s" }],
   ],
   share: [[/%|percent/, { size: 0.01, symbol: "%" }]],
 };
@@ -225,7 +229,7 @@ export const encodingOf = (
 ) => ({
   field,
   type: "quantitative",
-  scale: { ...(axis.isLog && { type: "log" }), domain: axis.domain, nice: false, zero: false },
+  scale: { ...(axis.isLog ? { type: "log" } : { zero: false }), domain: axis.domain, nice: false },
   axis: { title: axis.title === "" ? null : title, ...axis.ticks, ...more },
 });
 

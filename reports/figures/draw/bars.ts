@@ -163,6 +163,7 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
   return {
     ...axes,
     rows,
+    ...(!isUpright && { plotPixelsMin: height }),
     spec: {
       height,
       layer: [{ layer }, ...key.layers],

@@ -22,6 +22,8 @@ export interface Drawing {
   readonly x?: Axis;
   readonly y: Axis;
   readonly rows: readonly Row[];
+  /** The height that the labels of flat bars need. */
+  readonly plotPixelsMin?: number;
   /** The Vega-Lite specification without title, data, width and theme. */
   readonly spec: Readonly<Record<string, unknown>>;
 }

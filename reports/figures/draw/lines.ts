@@ -5,6 +5,7 @@ import type { Row } from "../../charts/common/chart.ts";
 import { colourOf, dashesOf } from "../../charts/common/colours.ts";
 import { faultLanes } from "../../charts/common/fault-lanes.ts";
 import { PERIOD_COLOUR } from "../../charts/common/theme.ts";
+import { distinctLabels } from "../../page/fit.js";
 import { type Figure, namesIn } from "../figure.ts";
 import { CAVEATS } from "../saved/configuration.ts";
 import { type Axis, axisOf, encodingOf } from "./axis.ts";
@@ -22,7 +23,7 @@ import {
   Y_AXIS_PIXELS,
 } from "./drawing.ts";
 import { keyLayer, labelRoom, legendLayout, legendOf } from "./legends.ts";
-import { wrapped, wrappedNames } from "./text.ts";
+import { TEXT_PIXELS, widthOf, wrapped, wrappedNames } from "./text.ts";
 
 const LATENCY_LOG_RATIO = 25;
 
@@ -143,9 +144,17 @@ export function drawTimeline(figure: Figure, layout: Layout): Drawing {
     text: "warm-up",
   };
   const hasWarmup = warmup.untilNanos > warmup.fromNanos;
+  // The label of a lane has one line, which it shares with the number of occurrences.
+  const names = distinctLabels(
+    faults.periods.map(({ fault }) => fault),
+    lengthPixels - widthOf(" (100 times)") - 10,
+    TEXT_PIXELS,
+    widthOf,
+  );
+  const periods = faults.periods.map((period) => ({ ...period, fault: names.get(period.fault)! }));
   // The warm-up gets a lane like a fault, because a label inside the plot could cross a line.
   const outageLanes = hasWarmup ? [{ name: warmup.text, colour: PERIOD_COLOUR, bars: [warmup] }] : [];
-  const lanes = faultLanes({ ...faults, outageLanes }, { fromNanos, untilNanos }, xAxis.unit);
+  const lanes = faultLanes({ ...faults, periods, outageLanes }, { fromNanos, untilNanos }, xAxis.unit);
   const { legend: offset = {} } = lanes.config as { readonly legend?: object };
   return {
     ...axes,
