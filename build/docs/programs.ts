@@ -12,7 +12,7 @@ function programsPage(): string {
     "Built-in programs",
     "models/workloads/built-in-programs.ts and models/workloads/",
     `An application can run these programs with the \`run\` step, without \`--load\`. Arguments are shown with their
-defaults; sizes are in bytes and times in nanoseconds. The \`movie\` and \`travel\` programs are
+defaults; sizes are in bytes and times in nanoseconds. The \`movie\`, \`travel\` and \`operations\` programs are
 [workflows](../guides/workflows.md) that call the methods of the applications with those names. To write your own
 program, see [Functions in TypeScript](../guides/functions.md).`,
     ...prefixes.flatMap((prefix) => [

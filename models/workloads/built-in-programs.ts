@@ -16,6 +16,7 @@ import { consumeFromPulsar, consumeFromSqs, produceToPulsar, produceToSqs } from
 import * as retwis from "./retwis.ts";
 import * as retwisMongodb from "./retwis-mongodb.ts";
 import { TRAVEL } from "./travel.ts";
+import { WORKFLOW_OPERATIONS } from "./workflow-operations.ts";
 
 /**
  * Returns BokiStore's options: as designed, or with every defect of the released library
@@ -152,4 +153,5 @@ export const { functions: LIBRARY } = defineFunctions({
   "workflow.restart": restart,
   ...MOVIE,
   ...TRAVEL,
+  ...WORKFLOW_OPERATIONS,
 });

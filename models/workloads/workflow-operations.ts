@@ -1,0 +1,32 @@
+/** The microbenchmark of the BokiFlow experiments: a workflow that times each of its basic operations. */
+
+import { measured, now } from "../boki/client/log-api.ts";
+import type { FunctionSteps } from "../functions/requests.ts";
+import { workflow } from "../libraries/workflows/workflow.ts";
+
+function* timed(operation: string, steps: FunctionSteps<unknown>): FunctionSteps<void> {
+  const begunNanos = yield* now();
+  yield* steps;
+  yield* measured(operation, begunNanos);
+}
+
+export const WORKFLOW_OPERATIONS = {
+  "operations.measure": workflow({
+    description:
+      "Creates an item. Then times a read, a write and a conditional write of it, and a call of `Callee.Run`.",
+    measures: ["read", "write", "condWrite", "invoke"],
+    *run(flow) {
+      // Each instance has a separate item, so that none contend. The first write is not timed, because Beldi
+      // needs an extra update to create an item.
+      yield* flow.write("items", flow.id, 0);
+      yield* timed("read", flow.read("items", flow.id));
+      yield* timed("write", flow.write("items", flow.id, 1));
+      yield* timed("condWrite", flow.write("items", flow.id, 2, { is: "equal", value: 1 }));
+      yield* timed("invoke", flow.call("Callee.Run"));
+    },
+  }),
+  "operations.noop": workflow({
+    description: "Returns immediately, so that a call to it costs only the workflow library's overhead.",
+    *run() {},
+  }),
+};
