@@ -59,6 +59,24 @@ export const isStep = (operation: string): boolean => !isWholeRequest(operation)
 export const isCustom = (operation: string): boolean =>
   isStep(operation) && !FIRST.includes(operation) && operation !== "done";
 
+/** Returns the operations that an application's function code measured. A run without `request` has none. */
+export const measuredByCode = <Of extends { readonly operation: string }>(all: readonly Of[]): Of[] =>
+  all.some(({ operation }) => operation === ALL_REQUESTS)
+    ? all.filter(({ operation }) => isCustom(operation))
+    : [];
+
+/** Reorders the custom operations that are in `declared` to follow that list. All others keep their places. */
+export function inDeclaredOrder<Of extends { readonly operation: string }>(
+  all: readonly Of[],
+  declared: readonly string[],
+): Of[] {
+  const isDeclared = ({ operation }: Of): boolean => isCustom(operation) && declared.includes(operation);
+  const sorted = all
+    .filter(isDeclared)
+    .sort((a, b) => declared.indexOf(a.operation) - declared.indexOf(b.operation));
+  return all.map((each) => (isDeclared(each) ? sorted.shift()! : each));
+}
+
 /** It is just below 50%, so that noise does not decide between two operations of which one has half the rate. */
 const FREQUENT_FRACTION = 0.45;
 

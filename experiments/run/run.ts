@@ -35,12 +35,18 @@ import { deadlineResults, failureResults, shortfallOf } from "./failures.ts";
 import { isOverloaded } from "./health.ts";
 import { instancesResult } from "./instances.ts";
 import { measurementResults } from "./measurements.ts";
-import { mainOperation } from "./operation-order.ts";
+import { inDeclaredOrder, mainOperation } from "./operation-order.ts";
 import type { ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
 import { omittedWaitWarnings, sampleWarnings, undecidedWarnings } from "./sample-warnings.ts";
-import { hasInvariants, replaysRecording, runsApplication, runsUserCode } from "./system-queries.ts";
+import {
+  declaredOperations,
+  hasInvariants,
+  replaysRecording,
+  runsApplication,
+  runsUserCode,
+} from "./system-queries.ts";
 import { settleWarmup, unsteadyWarnings } from "./warmup.ts";
 import { warningsOf } from "./warnings.ts";
 
@@ -154,9 +160,13 @@ export function variantResult(
   metrics: readonly WithDeadline[] = [],
 ): VariantResult {
   const seconds = scenario.durationNanos / 1e9;
-  const operations = operationResults(replications, seconds);
+  const declared = declaredOperations(scenario);
+  const operations = inDeclaredOrder(operationResults(replications, seconds), declared);
   const main = mainOperation({ operations }, runsApplication(scenario));
-  const workloads = workloadResults(replications, seconds);
+  const workloads = workloadResults(replications, seconds).map((workload) => ({
+    ...workload,
+    operations: inDeclaredOrder(workload.operations, declared),
+  }));
   const stations = stationResults(replications);
   const faults = faultsResult(replications);
   const first = replications[0]!;

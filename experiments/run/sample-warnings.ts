@@ -6,7 +6,7 @@ import { readable, readableCount, TIME } from "../../scenarios/format/quantity.t
 import type { Expectation } from "../../scenarios/format/scenario.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { latencyOf, SLOWER_SAMPLES_MIN, samplesNeeded } from "./latency.ts";
-import { isFrequent, isStep, isWholeRequest } from "./operation-order.ts";
+import { isFrequent, isStep, isWholeRequest, measuredByCode } from "./operation-order.ts";
 import type { DeadlineResult, ExpectationResult, OperationFailures, OperationResult } from "./result.ts";
 
 /** A metric that has `count` samples and needs more. */
@@ -87,6 +87,7 @@ const OMITTED_NANOS_MIN: Nanos = 2 * MILLISECOND;
 /**
  * Warns if clients wait more than twice as long as the reported latencies say. That concerns open-loop calls' log
  * operations, one for each call, and an application's main operation if each request has about one.
+ * An application that measures several operations is exempt, because each of them is meant to be only a part.
  */
 export function omittedWaitWarnings(
   operations: readonly OperationResult[],
@@ -97,6 +98,8 @@ export function omittedWaitWarnings(
   const requests = completed.filter(({ operation }) => isWholeRequest(operation));
   return requests.flatMap((request) => {
     const isApplication = request.operation === ALL_REQUESTS;
+    const measured = measuredByCode(completed).filter(({ count }) => isFrequent(count, request.count));
+    if (isApplication && measured.length > 1) return [];
     // A delivery spans two calls, so it is not a part of either.
     const parts = steps.filter(({ operation, count }) =>
       isApplication ? operation === main && isFrequent(request.count, count) : operation !== "delivery",

@@ -20,6 +20,10 @@ export const replaysRecording = ({ written: { workload } }: AnyScenario): boolea
 /** Whether the scenario runs an application, whose function code can record its own latencies. */
 export const runsApplication = (scenario: AnyScenario): boolean => "application" in scenario;
 
+/** Returns the operations that an application's programs declare in `measures`, in their order. */
+export const declaredOperations = (scenario: AnyScenario): readonly string[] =>
+  systemOf(scenario).declaredMeasures?.(scenario) ?? [];
+
 /** Whether `check: on` has anything to check. */
 export const hasInvariants = (scenario: AnyScenario): boolean => systemOf(scenario).invariants !== undefined;
 

@@ -56,6 +56,8 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
   start(scenario: S, options: RunOptions): Running;
   /** Returns the operations that a run measures, or undefined if only the run can tell. */
   measuredOperations(scenario: S): readonly string[] | undefined;
+  /** Returns the operations that function code says it measures, in the order in which results list them. */
+  declaredMeasures?(scenario: S): readonly string[];
   /** Returns the names of the scenario's workloads. The process `client-NAME` generates each. */
   workloadNames(scenario: S): readonly string[];
   /** Returns the workloads that contribute to an operation. */

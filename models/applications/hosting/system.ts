@@ -10,7 +10,12 @@ import { NETWORK_SETTINGS } from "../network.ts";
 import { hasAsyncFunctions } from "../program-registry.ts";
 import { progressDefault } from "../progress/check.ts";
 import { recordCalls } from "./call-history.ts";
-import { type HostFeatures, measurableOperations, requestOperations } from "./measured-operations.ts";
+import {
+  declaredMeasures,
+  type HostFeatures,
+  measurableOperations,
+  requestOperations,
+} from "./measured-operations.ts";
 import { serviceScalingSteps } from "./scaling-steps.ts";
 import type { ApplicationScenario } from "./scenario.ts";
 import { extrapolationWarning } from "./warnings.ts";
@@ -24,6 +29,7 @@ type SharedMembers = Pick<
   System<ApplicationScenario>,
   | "operations"
   | "measuredOperations"
+  | "declaredMeasures"
   | "workloadNames"
   | "offeredLoad"
   | "countedOperations"
@@ -82,6 +88,7 @@ export function hostsApplications(host: HostingSystem): SharedMembers {
       const named = new Set([...measurements, ...expectations].map(({ operation }) => operation));
       return measurableOperations(application, host).filter((each) => named.has(each) || !isHandler(each));
     },
+    declaredMeasures: ({ application }) => declaredMeasures(application),
     workloadNames: ({ clients }) => clients.filter(({ own }) => own === undefined).map(({ name }) => name),
     offeredLoad({ application, clients }, operation) {
       const own = clients.filter((each) => requestsOf(application, each).includes(operation));

@@ -5,7 +5,7 @@ import { measureFaults } from "../../../experiments/run/expectations.ts";
 import { combinedFailures } from "../../../experiments/run/failures.ts";
 import { hasStoppedServing, healthOf } from "../../../experiments/run/health.ts";
 import { latencyOf } from "../../../experiments/run/latency.ts";
-import { isCustom, mainOperation } from "../../../experiments/run/operation-order.ts";
+import { isCustom, mainOperation, measuredByCode } from "../../../experiments/run/operation-order.ts";
 import type { ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
 import { LATENCY_METRICS, type LatencyMetric, shownMetric } from "../../../scenarios/format/metrics.ts";
 import { estimateLatency, estimatePerSecond, formatAvailability, formatCount } from "../../render/format.ts";
@@ -28,6 +28,8 @@ type OperationColumn = ColumnOf<Operation>;
 const NO_OPERATIONS = { whenEmpty: "No operation completed in the measured period." };
 /** Beyond this many rows, a brief comparison keeps only the main operation and those with expectations. */
 const COMPARED_ROWS_MAX = 12;
+/** A brief comparison shows at most this many of the application's own measurements for each variant. */
+const MEASURED_ROWS_MAX = 12;
 /** A brief table with more rows than the first number is cut to the second. */
 const BRIEF_ROWS_MAX = 30;
 const BRIEF_ROWS_CUT = 10;
@@ -127,8 +129,14 @@ export function narrowOperationsTables(variant: VariantResult): Table[] {
   ];
 }
 
-const mainFirst = (operations: readonly Operation[], main: string | undefined): Operation[] =>
-  operations.toSorted((a, b) => Number(b.operation === main) - Number(a.operation === main));
+/** Moves the main operation to the front. If it is one of the application's measurements, all of them move. */
+function mainFirst(operations: readonly Operation[], main: string | undefined): Operation[] {
+  const measured = measuredByCode(operations).map(({ operation }) => operation);
+  const first = measured.some((each) => each === main) ? measured : [main];
+  return operations.toSorted(
+    (a, b) => Number(first.includes(b.operation)) - Number(first.includes(a.operation)),
+  );
+}
 
 /** One row for each workload and operation. `narrow` splits the figures into two tables that fit a terminal. */
 export function workloadTables(variant: VariantResult, { narrow }: { readonly narrow: boolean }): Table[] {
@@ -172,8 +180,10 @@ export function briefOperationsTable(variant: VariantResult): Table {
   const main = mainOperation(variant);
   const all = distinctOperations(variant);
   const isCut = all.length > BRIEF_ROWS_MAX;
-  const sorted = mainFirst(isCut ? all.toSorted((a, b) => b.count - a.count) : all, main);
-  const operations = sorted.slice(0, isCut ? BRIEF_ROWS_CUT : undefined);
+  const isMain = ({ operation }: Operation): number => Number(operation === main);
+  const operations = isCut
+    ? all.toSorted((a, b) => isMain(b) - isMain(a) || b.count - a.count).slice(0, BRIEF_ROWS_CUT)
+    : mainFirst(all, main);
   const columns = [
     name,
     failureRate(variant),
@@ -197,10 +207,19 @@ export function variantsTable(result: ScenarioResult, { brief }: { readonly brie
   const showsAll = !brief || all.length <= COMPARED_ROWS_MAX;
   const rows = result.variants.flatMap((variant, which) => {
     const main = mains[which];
+    const isMainCustom = main !== undefined && isCustom(main);
+    // One measurement does not represent the others, whether or not it is the main operation.
+    const custom =
+      isMainCustom || measuredByCode(variant.operations).length > 1
+        ? variant.operations
+            .map(({ operation }) => operation)
+            .filter(isCustom)
+            .slice(0, MEASURED_ROWS_MAX)
+        : [];
     const isRelevant = ({ operation }: Operation): boolean =>
       operation === main ||
-      // The main operation is only one of the application's own measurements.
-      (main !== undefined && isCustom(main) && (isCustom(operation) || operation === "request")) ||
+      custom.includes(operation) ||
+      (isMainCustom && operation === "request") ||
       operation === failuresOf(variant)[0]?.operation ||
       variant.expectations.some(({ expression }) => expression.startsWith(`${operation}.`));
     const shown = mainFirst(distinctOperations(variant), main).filter((each) => showsAll || isRelevant(each));
