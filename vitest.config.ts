@@ -58,6 +58,7 @@ const SLOW = [
   // Long simulations, mostly to compare statistics with theory or measurements.
   "test/experiments/bottlenecks/backlog-oracle.test.ts",
   "test/experiments/workloads/workloads.test.ts",
+  "test/reports/documents/internal-calls.test.ts",
   "test/experiments/capacity/{capacity,known-answers,ratio,steady-state}.test.ts",
   "test/experiments/run/{main-operation,success}.test.ts",
   "test/experiments/faults/{boki,known-answers,message-loss,partial-faults}.test.ts",

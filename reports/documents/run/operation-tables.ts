@@ -18,6 +18,7 @@ import {
   textColumn,
 } from "../../render/table-description.ts";
 import { failuresCell, failuresOf } from "../failure-rates.ts";
+import { internalCallsCell, showsInternalCalls } from "./internal-calls.ts";
 import { qualificationsOf, verdictOf } from "./summary.ts";
 import { distinctOperations, mainOperationsOf } from "./variant.ts";
 import { verdictCell } from "./variant-tables.ts";
@@ -253,6 +254,10 @@ export function variantsTable(result: ScenarioResult, { brief }: { readonly brie
           operation === undefined ? "" : availabilityCell(variant, operation.operation),
         ),
       ...[throughput, ...latencies(all, ["p50", "p99"])].map((column) => ofOperation(column)),
+      showsInternalCalls(result.variants, brief) &&
+        numberColumn("internal calls", ({ variant, isFirst }: Row) =>
+          isFirst ? internalCallsCell(variant) : "",
+        ),
       rows.some(({ verdict }) => verdict !== "untested") &&
         textColumn("verdict", ({ verdict, isFirst }) => (isFirst ? verdictCell(verdict) : "")),
     ],

@@ -25,6 +25,7 @@ import {
 } from "../../render/table-description.ts";
 import { MISSING_SHARE_MAX } from "../failure-rates.ts";
 import { formatMeasured } from "../measured.ts";
+import { internalCallNotes } from "./internal-calls.ts";
 import { chooseStations } from "./station-choice.ts";
 import type { Verdict } from "./summary.ts";
 import { changedText } from "./variant.ts";
@@ -91,10 +92,10 @@ export function stationsTable({ stations }: VariantResult, limit = BUSIEST_STATI
 }
 
 /** The message kinds, with the most frequent first. */
-export const messagesTable = ({ messages }: VariantResult): Table =>
+export const messagesTable = (variant: VariantResult): Table =>
   tableOf(
     "Messages",
-    messages.toSorted((a, b) => b.countPerSecond - a.countPerSecond),
+    variant.messages.toSorted((a, b) => b.countPerSecond - a.countPerSecond),
     [
       textColumn("message", ({ kind }) => kind, { shortenTo: 32 }),
       numberColumn("count", ({ count }) => formatCount(count)),
@@ -102,6 +103,7 @@ export const messagesTable = ({ messages }: VariantResult): Table =>
       numberColumn("bytes", ({ bytes }) => formatBytes(bytes)),
       numberColumn("bandwidth", ({ bytesPerSecond }) => `${formatBytes(bytesPerSecond)}/s`),
     ],
+    { notes: internalCallNotes(variant) },
   );
 
 /** The caches that had at least one lookup. */
