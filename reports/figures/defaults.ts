@@ -1,7 +1,6 @@
 /** Chooses the type and the axes of a figure where the user did not (docs/reference/figures.md, "Defaults"). */
 
-import { isCustom } from "../../experiments/run/operation-order.ts";
-import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
+import { measuredByCode } from "../../experiments/run/operation-order.ts";
 import type { Metric } from "../../scenarios/format/metrics.ts";
 import { type Cell, isLoad } from "./arrange.ts";
 import { isOverTime } from "./detail-points.ts";
@@ -35,11 +34,10 @@ const hasLine = (cells: readonly Cell[]): boolean =>
 
 /** Returns the operations that an application's own code measures, if there are several. */
 export function measuredParts(cells: readonly Cell[]): string[] {
-  const isOfApplication = operationsIn(cells).includes(ALL_REQUESTS);
-  const parts = operationsIn(cells).filter(
-    (name) => isCustom(name) && cells.every((cell) => operationsIn([cell]).includes(name)),
-  );
-  return isOfApplication && parts.length > 1 && parts.includes(cells[0]!.main ?? "") ? parts : [];
+  const parts = measuredByCode(operationsIn(cells).map((operation) => ({ operation })))
+    .map(({ operation }) => operation)
+    .filter((name) => cells.every((cell) => operationsIn([cell]).includes(name)));
+  return parts.length > 1 && parts.includes(cells[0]!.main ?? "") ? parts : [];
 }
 
 /**

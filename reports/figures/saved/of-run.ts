@@ -13,6 +13,7 @@ import type {
 } from "../../../experiments/run/result.ts";
 import { isFaultMetric, isLatencyMetric, type OperationMetric } from "../../../scenarios/format/metrics.ts";
 import { INSTANCE_METRICS } from "../../../scenarios/format/scenario.ts";
+import { internalCallShare } from "../../documents/run/internal-calls.ts";
 import { caveatOfRuns } from "./caveats.ts";
 import { type Configuration, exactly, type SavedResult, totalsOf } from "./configuration.ts";
 import { offeredLoad, settingsReader } from "./settings.ts";
@@ -30,6 +31,7 @@ export function savedRun(result: ScenarioResult, file: string): SavedResult {
       metric: (wanted) => metricOf(variant, wanted),
       totals: totalsOf([
         ["load", offeredLoad(settings)],
+        ["internalCalls", exactly(internalCallShare(variant))],
         ...instanceTotals("instances", instances?.total),
         ...(instances?.functions ?? []).flatMap((each) => instanceTotals(`instances.${each.name}`, each)),
       ]),
