@@ -16,6 +16,7 @@
  * `sim/structures/`, which stay cheap to append to in both modes.
  */
 
+import type { CpuKind, CpuSplit } from "./cpu-kinds.ts";
 import type { Distribution } from "./random/distribution.ts";
 import type { Bytes, Nanos } from "./units.ts";
 
@@ -238,20 +239,22 @@ export interface ProgramCache {
  * thread, in nanoseconds. Sizes are bytes on the wire, including headers.
  */
 export interface CostModel<Message extends Tagged = Tagged> {
-  receiveNanos(message: Message): Nanos;
-  sendNanos(message: Message): Nanos;
-  timerNanos(timer: TimerName): Nanos;
-  workNanos(kind: string, amount: number): Nanos;
+  receiveNanos(message: Message, /** @internal */ split?: CpuSplit): Nanos;
+  sendNanos(message: Message, /** @internal */ split?: CpuSplit): Nanos;
+  timerNanos(timer: TimerName, /** @internal */ split?: CpuSplit): Nanos;
+  workNanos(kind: string, amount: number, /** @internal */ split?: CpuSplit): Nanos;
   sizeBytes(message: Message): Bytes;
   /** The cost of putting a thread to sleep and waking it. Default: none. */
   readonly idle?: IdleCosts;
   /** The process's CPU limit in cores, which is enforced as a quota per period. @internal */
   readonly quotaCores?: number | undefined;
+  /** The kind of all CPU time that the functions do not add to their `split`. Default: other. @internal */
+  readonly cpuKind?: CpuKind;
   /**
    * The time that a reader thread (`Pool.reads`) spends on a message before the destination thread gets it.
    * Without readers, the destination thread pays it in addition to `receiveNanos`.
    */
-  readNanos?(message: Message): Nanos;
+  readNanos?(message: Message, /** @internal */ split?: CpuSplit): Nanos;
   /** Whether a message bypasses the reader threads, and so can overtake other messages. Default: false. */
   skipsReader?(message: Message): boolean;
   /**

@@ -676,8 +676,9 @@ export class Simulation {
       process.quota?.resetCounts(now);
       before = process;
     }
-    for (const { cores, nic, disk } of this.hosts) {
+    for (const { cores, cpuAccount, nic, disk } of this.hosts) {
       cores.resetCounts(now);
+      cpuAccount?.resetCounts(now);
       nic.out.resetCounts(now);
       nic.in.resetCounts(now);
       disk?.resetCounts(now);

@@ -3,6 +3,7 @@
  * consumers, stores and queues.
  */
 
+import { APPLICATION, type CpuSplit, charge, SERVICES, TCP } from "../../sim/cpu-kinds.ts";
 import type { CostModel, IdleCosts } from "../../sim/machine.ts";
 import { type Bytes, MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { defaultsOf } from "../system/settings.ts";
@@ -76,7 +77,7 @@ type Runner = Language | "lua";
  * collection) to CPU time in this language. Any other kind is a bug, because application files are validated
  * against `WORKS`.
  */
-export function applicationNanos(costs: Costs, runner: Runner): (kind: string, amount: number) => Nanos {
+export function applicationNanos(costs: Costs, runner: Runner): CostModel["workNanos"] {
   const factor = {
     cpp: 1,
     go: costs.factorGo,
@@ -93,7 +94,8 @@ export function applicationNanos(costs: Costs, runner: Runner): (kind: string, a
     lua: { regex: costs.regexScanPython, json: costs.jsonPython },
   }[runner];
   const collection = runner === "go" ? costs.collectionGo : runner === "node" ? costs.collectionNode : 0;
-  return (kind, amount) => Math.round(workNanos(kind as ApplicationWork, amount));
+  return (kind, amount, split) =>
+    charge(split, APPLICATION, Math.round(workNanos(kind as ApplicationWork, amount)));
 
   function workNanos(kind: ApplicationWork, amount: number): number {
     switch (kind) {
@@ -204,25 +206,27 @@ export function overTcp(
   tcp: Nanos,
   message: ApplicationMessage,
   workNanos: number,
+  split: CpuSplit | undefined,
 ): Nanos {
-  return Math.round(tcp + perByte * sizeBytes(message) + workNanos);
+  return Math.round(charge(split, TCP, tcp + perByte * sizeBytes(message)) + workNanos);
 }
 
 /** Returns the cost model of a web server that runs Lua scripts. */
 export function webServerCosts(costs: Costs): CostModel<ApplicationMessage> {
   return {
-    receiveNanos(message) {
+    receiveNanos(message, split) {
       const { kind } = message;
       const work = kind === "httpRequest" ? costs.webRequest : kind === "httpResponse" ? costs.webResult : 0;
-      return overTcp(costs, costs.tcpReceive, message, work);
+      return overTcp(costs, costs.tcpReceive, message, work, split);
     },
-    sendNanos(message) {
+    sendNanos(message, split) {
       const { kind } = message;
       const work = kind === "httpRequest" ? costs.webCall : kind === "httpResponse" ? costs.webReply : 0;
-      return overTcp(costs, costs.tcpSend, message, work);
+      return overTcp(costs, costs.tcpSend, message, work, split);
     },
     timerNanos: nothing,
     workNanos: applicationNanos(costs, "lua"),
+    cpuKind: SERVICES,
     sizeBytes,
   };
 }
@@ -230,28 +234,42 @@ export function webServerCosts(costs: Costs): CostModel<ApplicationMessage> {
 /** Returns the cost model of a queue consumer written in C++. */
 export function consumerCosts(costs: Costs): CostModel<ApplicationMessage> {
   return {
-    receiveNanos: (message) =>
-      overTcp(costs, costs.tcpReceive, message, message.kind === "deliver" ? costs.consumerDelivery : 0),
-    sendNanos: (message) =>
-      overTcp(costs, costs.tcpSend, message, message.kind === "acknowledge" ? costs.consumerAcknowledge : 0),
+    receiveNanos: (message, split) =>
+      overTcp(
+        costs,
+        costs.tcpReceive,
+        message,
+        message.kind === "deliver" ? costs.consumerDelivery : 0,
+        split,
+      ),
+    sendNanos: (message, split) =>
+      overTcp(
+        costs,
+        costs.tcpSend,
+        message,
+        message.kind === "acknowledge" ? costs.consumerAcknowledge : 0,
+        split,
+      ),
     timerNanos: nothing,
     workNanos: applicationNanos(costs, "cpp"),
+    cpuKind: APPLICATION,
     sizeBytes,
   };
 }
 
 export function queueCosts(costs: Costs): CostModel<ApplicationMessage> {
   return {
-    receiveNanos(message) {
+    receiveNanos(message, split) {
       const { kind } = message;
       const work =
         kind === "publish" ? costs.rabbitmqPublish : kind === "acknowledge" ? costs.rabbitmqAcknowledge : 0;
-      return overTcp(costs, costs.tcpReceive, message, work);
+      return overTcp(costs, costs.tcpReceive, message, work, split);
     },
-    sendNanos: (message) =>
-      overTcp(costs, costs.tcpSend, message, message.kind === "deliver" ? costs.rabbitmqDeliver : 0),
+    sendNanos: (message, split) =>
+      overTcp(costs, costs.tcpSend, message, message.kind === "deliver" ? costs.rabbitmqDeliver : 0, split),
     timerNanos: nothing,
     workNanos: nothing,
+    cpuKind: SERVICES,
     sizeBytes,
   };
 }
@@ -269,8 +287,8 @@ export function clientCosts(): CostModel<ApplicationMessage> {
  */
 export function goClientCosts(costs: Costs): CostModel<ApplicationMessage> {
   return {
-    receiveNanos: (message) => overTcp(costs, costs.tcpReceive, message, costs.clientHttp),
-    sendNanos: (message) => overTcp(costs, costs.tcpSend, message, costs.clientHttp),
+    receiveNanos: (message, split) => overTcp(costs, costs.tcpReceive, message, costs.clientHttp, split),
+    sendNanos: (message, split) => overTcp(costs, costs.tcpSend, message, costs.clientHttp, split),
     timerNanos: nothing,
     workNanos: nothing,
     sizeBytes,

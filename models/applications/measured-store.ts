@@ -7,6 +7,7 @@
  * that many threads for its latency, so that the store is a station that can be reported as the bottleneck.
  */
 
+import { SERVICES } from "../../sim/cpu-kinds.ts";
 import type { Address, CostModel, Machine } from "../../sim/machine.ts";
 import { replyTo, type StoreState } from "../stores/store.ts";
 import type { MeasuredStore } from "./application.ts";
@@ -56,5 +57,6 @@ export const MEASURED_STORE_COSTS: CostModel<ApplicationMessage> = {
   sendNanos: nothing,
   timerNanos: nothing,
   workNanos: (_kind, nanos) => nanos,
+  cpuKind: SERVICES,
   sizeBytes,
 };

@@ -1,5 +1,6 @@
 /** The threads of each kind of store and the CPU time of its commands. The constants are in cost-table.ts. */
 
+import { SERVICES } from "../../sim/cpu-kinds.ts";
 import type { CostModel } from "../../sim/machine.ts";
 import type { Pool } from "../../sim/processes/process.ts";
 import type { StoreKind } from "./application.ts";
@@ -8,13 +9,14 @@ import type { ApplicationMessage } from "./messages.ts";
 
 export function storeCosts(costs: Costs, store: StoreKind): CostModel<ApplicationMessage> {
   return {
-    receiveNanos(message) {
+    receiveNanos(message, split) {
       const work = message.kind === "storeRequest" ? requestNanos(costs, store, message) : 0;
-      return overTcp(costs, costs.tcpReceive, message, work);
+      return overTcp(costs, costs.tcpReceive, message, work, split);
     },
-    sendNanos: (message) => overTcp(costs, costs.tcpSend, message, 0),
+    sendNanos: (message, split) => overTcp(costs, costs.tcpSend, message, 0, split),
     timerNanos: nothing,
     workNanos: nothing,
+    cpuKind: SERVICES,
     sizeBytes,
   };
 }

@@ -3,6 +3,7 @@
  * function's code is here: TCP, applications and services cost the same on every system.
  */
 
+import { type CpuSplit, charge, RPC_LIBRARY, RUNTIME, TCP, WAKE_UPS } from "../../sim/cpu-kinds.ts";
 import type { CostModel } from "../../sim/machine.ts";
 import type { Pool } from "../../sim/processes/process.ts";
 import type { FunctionSpec, Language } from "../applications/application.ts";
@@ -135,10 +136,12 @@ export function rpcCosts(
   // In Go each message readies another goroutine, so the scheduler wakes a second thread, which usually finds
   // no work.
   const others = language === "go" ? application.wakeRuntime + application.leaveRuntime : 0;
-  const callNanos = costs.overlay + costs[RPC[language]] + others;
+  const callNanos: CallNanos = (split) =>
+    charge(split, TCP, costs.overlay) + costs[RPC[language]] + charge(split, WAKE_UPS, others);
   return {
     ...overTcp(application, callNanos, applicationNanos(application, language)),
     ...idleOf(application, language),
+    cpuKind: RPC_LIBRARY,
   };
 }
 
@@ -148,15 +151,25 @@ export function httpCosts(
   application: ApplicationCosts,
   language: Language,
 ): CostModel<ApplicationMessage> {
+  const callNanos = costs[HTTP[language]];
   return {
-    ...overTcp(application, costs[HTTP[language]], applicationNanos(application, language)),
+    ...overTcp(application, () => callNanos, applicationNanos(application, language)),
     ...idleOf(application, language),
+    cpuKind: RPC_LIBRARY,
   };
 }
 
 /** Returns the cost model of the OpenFaaS gateway or a watchdog. */
 export function proxyCosts(costs: Costs, application: ApplicationCosts): CostModel<ApplicationMessage> {
-  return { ...overTcp(application, costs.proxyMessage, () => 0), ...idleOf(application, "go") };
+  return {
+    ...overTcp(
+      application,
+      () => costs.proxyMessage,
+      () => 0,
+    ),
+    ...idleOf(application, "go"),
+    cpuKind: RUNTIME,
+  };
 }
 
 /**
@@ -166,20 +179,24 @@ export function blackBoxCosts(): CostModel<ApplicationMessage> {
   return { receiveNanos: () => 0, sendNanos: () => 0, timerNanos: () => 0, workNanos: () => 0, sizeBytes };
 }
 
+type CallNanos = (split: CpuSplit | undefined) => number;
+
 /**
  * Returns a cost model that adds `callNanos` to each HTTP message sent or received. Messages to stores and
  * queues are charged as client library work instead.
  */
 function overTcp(
   { tcpReceive, tcpSend, perByte }: ApplicationCosts,
-  callNanos: number,
-  workNanos: (kind: string, amount: number) => number,
+  callNanos: CallNanos,
+  workNanos: CostModel["workNanos"],
 ): CostModel<ApplicationMessage> {
-  const call = ({ kind }: ApplicationMessage) =>
-    kind === "httpRequest" || kind === "httpResponse" ? callNanos : 0;
+  const call = ({ kind }: ApplicationMessage, split: CpuSplit | undefined): number =>
+    kind === "httpRequest" || kind === "httpResponse" ? callNanos(split) : 0;
   return {
-    receiveNanos: (message) => Math.round(tcpReceive + perByte * sizeBytes(message) + call(message)),
-    sendNanos: (message) => Math.round(tcpSend + perByte * sizeBytes(message) + call(message)),
+    receiveNanos: (message, split) =>
+      Math.round(charge(split, TCP, tcpReceive + perByte * sizeBytes(message)) + call(message, split)),
+    sendNanos: (message, split) =>
+      Math.round(charge(split, TCP, tcpSend + perByte * sizeBytes(message)) + call(message, split)),
     timerNanos: () => 0,
     workNanos,
     sizeBytes,

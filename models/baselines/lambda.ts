@@ -5,6 +5,7 @@
  * limit, which all functions share, and holds the environments of functions that have instance settings.
  */
 
+import { type CpuSplit, createCpuSplit } from "../../sim/cpu-kinds.ts";
 import type { Address, CostModel } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { createBuilder } from "../applications/builder.ts";
@@ -117,11 +118,19 @@ export function createLambda(config: BaselineConfig & { readonly lambda: LambdaC
 function slowedTo(costs: CostModel<ApplicationMessage>, cores = 1): CostModel<ApplicationMessage> {
   if (cores >= 1) return costs;
   const factor = 1 / cores;
+  const unslowed = createCpuSplit();
+  /** Scales a cost, and moves its split from `unslowed` to the caller's. */
+  const slowed = (nanos: number, split: CpuSplit | undefined): number => {
+    if (split !== undefined)
+      for (let kind = 0; kind < split.length; kind++) split[kind]! += factor * unslowed[kind]!;
+    unslowed.fill(0);
+    return Math.round(factor * nanos);
+  };
   return {
     ...costs,
-    receiveNanos: (message) => Math.round(factor * costs.receiveNanos(message)),
-    sendNanos: (message) => Math.round(factor * costs.sendNanos(message)),
-    workNanos: (kind, amount) => Math.round(factor * costs.workNanos(kind, amount)),
+    receiveNanos: (message, split) => slowed(costs.receiveNanos(message, unslowed), split),
+    sendNanos: (message, split) => slowed(costs.sendNanos(message, unslowed), split),
+    workNanos: (kind, amount, split) => slowed(costs.workNanos(kind, amount, unslowed), split),
   };
 }
 

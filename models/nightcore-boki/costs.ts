@@ -3,6 +3,7 @@
  * charged by the model that it belongs to.
  */
 
+import { RUNTIME } from "../../sim/cpu-kinds.ts";
 import type { CostModel } from "../../sim/machine.ts";
 import type { BokiMessage } from "../boki/protocol/messages.ts";
 import type { NightcoreMessage } from "../nightcore/protocol/messages.ts";
@@ -19,17 +20,21 @@ export function joinedCosts(
   log: CostModel<BokiMessage>,
 ): CostModel<CombinedMessage> {
   return {
-    receiveNanos: (message) =>
-      isRuntimeMessage(message) ? runtime.receiveNanos(message) : log.receiveNanos(message),
-    readNanos: (message) => (isRuntimeMessage(message) ? 0 : log.readNanos!(message)),
+    receiveNanos: (message, split) =>
+      isRuntimeMessage(message) ? runtime.receiveNanos(message, split) : log.receiveNanos(message, split),
+    readNanos: (message, split) => (isRuntimeMessage(message) ? 0 : log.readNanos!(message, split)),
     skipsReader: isRuntimeMessage,
     writerNanos: (message) => (isRuntimeMessage(message) ? 0 : log.writerNanos!(message)),
     writeNanos: (message) => (isRuntimeMessage(message) ? 0 : log.writeNanos!(message)),
-    sendNanos: (message) => (isRuntimeMessage(message) ? runtime.sendNanos(message) : log.sendNanos(message)),
-    timerNanos: (timer) => (isRuntimeTimer(timer) ? runtime.timerNanos(timer) : log.timerNanos(timer)),
+    sendNanos: (message, split) =>
+      isRuntimeMessage(message) ? runtime.sendNanos(message, split) : log.sendNanos(message, split),
+    timerNanos: (timer, split) =>
+      isRuntimeTimer(timer) ? runtime.timerNanos(timer, split) : log.timerNanos(timer, split),
     // The two models have disjoint kinds of work, so one term is 0
     // (test/models/nightcore-boki/costs.test.ts).
-    workNanos: (kind, amount) => runtime.workNanos(kind, amount) + log.workNanos(kind, amount),
+    workNanos: (kind, amount, split) =>
+      runtime.workNanos(kind, amount, split) + log.workNanos(kind, amount, split),
+    cpuKind: RUNTIME,
     sizeBytes: (message) => (isRuntimeMessage(message) ? runtime.sizeBytes(message) : log.sizeBytes(message)),
     pool(message, timer) {
       const ofRuntime = message === undefined ? isRuntimeTimer(timer!) : isRuntimeMessage(message);
@@ -47,11 +52,13 @@ export function workerCosts(
   log: CostModel<BokiMessage>,
 ): CostModel<CombinedMessage> {
   return {
-    receiveNanos: (message) =>
-      isRuntimeMessage(message) ? runtime.receiveNanos(message) : log.receiveNanos(message),
-    sendNanos: (message) => (isRuntimeMessage(message) ? runtime.sendNanos(message) : log.sendNanos(message)),
-    timerNanos: (timer) => runtime.timerNanos(timer),
-    workNanos: (kind, amount) => runtime.workNanos(kind, amount),
+    receiveNanos: (message, split) =>
+      isRuntimeMessage(message) ? runtime.receiveNanos(message, split) : log.receiveNanos(message, split),
+    sendNanos: (message, split) =>
+      isRuntimeMessage(message) ? runtime.sendNanos(message, split) : log.sendNanos(message, split),
+    timerNanos: (timer, split) => runtime.timerNanos(timer, split),
+    workNanos: (kind, amount, split) => runtime.workNanos(kind, amount, split),
+    cpuKind: RUNTIME,
     sizeBytes: (message) => (isRuntimeMessage(message) ? runtime.sizeBytes(message) : log.sizeBytes(message)),
     quotaCores: runtime.quotaCores,
     ...(runtime.idle === undefined ? {} : { idle: runtime.idle }),

@@ -12,6 +12,7 @@
  * directly from the event that delivered it. Queued jobs share one pending wake-up event per station.
  */
 
+import { WAKE_UPS } from "../cpu-kinds.ts";
 import type { EventQueue } from "../events/event-queue.ts";
 import { metaOf, READ, THREADS_MAX, WAKE_CORES, WAKE_THREAD } from "../events/events.ts";
 import type { TimerEntry } from "../events/timer-entry.ts";
@@ -464,6 +465,12 @@ export class Executor implements Threads {
     const reads = kind === JOB_IO && payload !== undefined;
     if (host.coldCachesNanos > 0 && spinning < 0 && !reads)
       resumeNanos += cacheRefillNanos(host, core, station.lastCore(server), idleNanos, now);
+    const account = host.cpuAccount;
+    if (account !== undefined) {
+      account.factor = factor;
+      account.job[WAKE_UPS] = resumeNanos;
+    }
+    this.step.split = account?.job;
     this.factor = factor;
     this.worksNanos = starts + toNanos(resumeNanos * factor);
 
@@ -489,6 +496,7 @@ export class Executor implements Threads {
     station.occupy(server, ends, cpuNanos + blocked);
     station.ranOn(server, core);
     cores.occupy(core, starts + cpuNanos + spin, cpuNanos + spin);
+    account?.endJob(core, process.cpuKind, cpuNanos, spin);
     if (process.idle?.shared === true && !computes) cores.markSpinning(core);
     quota?.chargeStep(cpuNanos, now);
     if (computes) this.computations.schedule(process, thread, server, step.computations.splice(0));
@@ -499,6 +507,7 @@ export class Executor implements Threads {
   /** Gives a message or timer to the state machine. Returns when the job ends. */
   private runStep(process: Process, thread: number, kind: number, source: Address, payload: unknown): Nanos {
     const { step, factor } = this;
+    const { split } = step;
     const costs = process.costs!;
     step.thread = thread < process.ioThreadCount ? thread : 0;
     step.factor = factor;
@@ -507,11 +516,11 @@ export class Executor implements Threads {
       const entry = payload as TimerEntry;
       if (entry.computation !== undefined) this.tracer?.computed(entry.computation.times);
       this.timers.take(process, entry);
-      taken += toNanos(costs.timerNanos(entry.name) * factor);
+      taken += toNanos(costs.timerNanos(entry.name, split) * factor);
       step.enter(process, taken);
       process.bound.timeout(process.cell, timerOf(entry), step);
     } else {
-      taken += toNanos(costs.receiveNanos(payload as Tagged) * factor);
+      taken += toNanos(costs.receiveNanos(payload as Tagged, split) * factor);
       step.enter(process, taken);
       process.bound.receive(process.cell, source, payload as Tagged, step);
     }
@@ -522,7 +531,7 @@ export class Executor implements Threads {
     let ends = step.flush(thread, outbox);
     if (outbox !== undefined && outbox.length > unwritten) {
       if (outbox.isFull || (unwritten === 0 && process.threads[thread]!.waiting === 0)) {
-        ends = outbox.write(this.transport, process, thread, factor, this.clock.nowNanos, ends);
+        ends = outbox.write(this.transport, process, thread, factor, this.clock.nowNanos, ends, split);
       } else this.awaitWrite(process, thread, outbox, unwritten, ends);
     }
     this.tracer?.descheduled(step.descheduledNanos);
@@ -533,19 +542,20 @@ export class Executor implements Threads {
   /** Sends a handed-off message, reads a message or writes the outbox. Returns when the job ends. */
   private runIo(process: Process, thread: number, kind: number, source: Address, payload: unknown): Nanos {
     const { transport, factor, worksNanos: works } = this;
+    const { split } = this.step;
     const costs = process.costs!;
     const now = this.clock.nowNanos;
     if (kind === JOB_HAND_OFF) {
       const { to, message, connection } = payload as HandOff;
-      const ends = works + toNanos(costs.sendNanos(message) * factor);
+      const ends = works + toNanos(costs.sendNanos(message, split) * factor);
       transport.transmit(transport.linkTo(process, to), process, thread, to, message, connection, now, ends);
       this.tracer?.ends(ends, ends, ends);
       return ends;
     }
     if (payload === undefined)
-      return process.outboxes![thread]!.write(transport, process, thread, factor, now, works);
+      return process.outboxes![thread]!.write(transport, process, thread, factor, now, works, split);
     const reading = payload as Reading;
-    const ends = works + toNanos((costs.readNanos?.(reading.message) ?? 0) * factor);
+    const ends = works + toNanos((costs.readNanos?.(reading.message, split) ?? 0) * factor);
     this.passOn(process, source, reading, ends);
     return ends;
   }

@@ -6,6 +6,7 @@
  * nothing.
  */
 
+import { type CpuSplit, charge, TCP } from "../cpu-kinds.ts";
 import type { Address, Tagged } from "../machine.ts";
 import type { Link } from "../network/link.ts";
 import type { InputId } from "../trace/records.ts";
@@ -83,6 +84,7 @@ export class Outbox {
     factor: number,
     nowNanos: Nanos,
     fromNanos: Nanos,
+    split?: CpuSplit,
   ): Nanos {
     const { entries, length } = this;
     const { tracer } = transport;
@@ -93,7 +95,7 @@ export class Outbox {
       const { to, message, writeNanos, trace } = entries[i]!;
       const begins = end;
       if (leaves[to] === NOT_WRITTEN) {
-        end += toNanos(writeNanos * factor);
+        end += toNanos(charge(split, TCP, writeNanos) * factor);
         leaves[to] = end;
       }
       const at = leaves[to]!;

@@ -8,7 +8,7 @@
  * Hot code, guarded by `npm run bench -- --only boki`.
  */
 
-import type { Process } from "../processes/process.ts";
+import type { Host, Process } from "../processes/process.ts";
 import { type Nanos, toNanos } from "../units.ts";
 import type { Station } from "./station.ts";
 import { SLICE_NANOS } from "./time-slices.ts";
@@ -19,17 +19,17 @@ export function spinNanos({ idle }: Process): Nanos {
 }
 
 /** Interrupts any spinning thread of the host's shared runtime. Returns its core, or -1 if there is none. */
-export function takeSharedSpinningCore({ cores, idle }: Process, now: Nanos): number {
+export function takeSharedSpinningCore({ cores, host, idle }: Process, now: Nanos): number {
   if (idle?.shared !== true) return -1;
   const core = cores.spinningServer(now, idle.leaveNanos);
   if (core >= 0 && isOverdue(cores, core, now)) return -1;
-  if (core >= 0) cores.interrupt(core, now);
+  if (core >= 0) endSpin(host, core, now);
   return core;
 }
 
 /** Interrupts the given thread if it is still spinning. Returns its core, or -1 if it is not spinning. */
 export function takeOwnSpinningCore(
-  { cores, idle }: Process,
+  { cores, host, idle }: Process,
   thread: Station,
   server: number,
   now: Nanos,
@@ -40,8 +40,13 @@ export function takeOwnSpinningCore(
   const core = thread.lastCore(server);
   if (cores.freeAtNanos(core) !== leavesAt) return -1;
   if (isOverdue(cores, core, now)) return -1;
-  cores.interrupt(core, now);
+  endSpin(host, core, now);
   return core;
+}
+
+function endSpin({ cores, cpuAccount }: Host, core: number, now: Nanos): void {
+  cpuAccount?.shortenSpin(cores.freeAtNanos(core) - now);
+  cores.interrupt(core, now);
 }
 
 /** Whether a job has waited a time slice for this core, so that a thread with a backlog must give it up. */

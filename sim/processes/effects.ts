@@ -7,6 +7,7 @@
  */
 
 import { isDraft, original } from "immer";
+import { APPLICATION, type CpuSplit, charge, TCP } from "../cpu-kinds.ts";
 import { timerKey, timerName } from "../events/timer-key.ts";
 import type { Timers } from "../events/timers.ts";
 import { momentOf, readingAt, trueLength } from "../faults/clock.ts";
@@ -255,6 +256,8 @@ export class StepEffects extends BaseEffects {
   blockedNanos: Nanos = 0;
   /** The factor on the step's CPU time. */
   factor = 1;
+  /** Receives the step's costs by kind of work, if its host has an account. */
+  split: CpuSplit | undefined = undefined;
   /** The other runnable threads for each core, if computations take all cores, and otherwise 0. */
   rivals = 0;
   /** With rivals: the CPU time that the step used to receive its input. */
@@ -328,7 +331,7 @@ export class StepEffects extends BaseEffects {
   }
 
   computeBeforeTimer(nanos: Nanos): void {
-    this.workNanos -= nanos;
+    this.workNanos += charge(this.split, APPLICATION, -nanos);
     this.timerWorkNanos[this.timersSet - 1] = nanos;
   }
 
@@ -337,7 +340,7 @@ export class StepEffects extends BaseEffects {
       this.readBytes += amount;
       this.readCount++;
     } else {
-      this.workNanos += this.process.costs!.workNanos(kind, amount);
+      this.workNanos += this.process.costs!.workNanos(kind, amount, this.split);
     }
   }
 
@@ -355,10 +358,16 @@ export class StepEffects extends BaseEffects {
       const link = sendLink[i]!;
       const message = sendMessage[i]!;
       const writeNanos = outbox === undefined || link.pinned ? 0 : costs.writeNanos!(message);
-      if (writeNanos > 0) outbox!.add(sendTo[i]!, message, writeNanos);
+      if (writeNanos > 0) {
+        outbox!.add(sendTo[i]!, message, writeNanos);
+        // `sendNanos` includes the write, which the outbox pays for later.
+        charge(this.split, TCP, -writeNanos);
+      }
       isUnwritten[i] = writeNanos > 0;
       const foreign = isForeign(link, sendConnection[i]!, thread);
-      cpuNanos += foreign ? process.handOffNanos : Math.max(0, costs.sendNanos(message) - writeNanos);
+      cpuNanos += foreign
+        ? process.handOffNanos
+        : Math.max(0, costs.sendNanos(message, this.split) - writeNanos);
     }
     let end = this.momentNanos + toNanos(cpuNanos * factor);
     this.workNanos = 0;
@@ -427,7 +436,7 @@ export class StepEffects extends BaseEffects {
         this.timerAfterNanos[i] = SYNC_ONLY;
       } else {
         // The work was reported, so it is still done.
-        this.workNanos += this.timerWorkNanos[i]!;
+        this.workNanos += charge(this.split, APPLICATION, this.timerWorkNanos[i]!);
         this.timerWorkNanos.copyWithin(i, i + 1, this.timersSet);
         this.timerKeys.copyWithin(i, i + 1, this.timersSet);
         this.timerAfterNanos.copyWithin(i, i + 1, this.timersSet);

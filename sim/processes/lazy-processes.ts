@@ -59,6 +59,7 @@ const SHARED: Record<Exclude<keyof Process, keyof LazyProcess>, true> = {
   choices: true,
   cpu: true,
   idle: true,
+  cpuKind: true,
   quota: true,
   wakeSampler: true,
   jitterSampler: true,

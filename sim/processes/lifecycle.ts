@@ -137,6 +137,7 @@ export class Lifecycle {
     out.enter(process, nowNanos);
     if (out === step) {
       step.thread = 0;
+      step.split = undefined;
       step.factor = cpuFactor(process);
       for (const thread of process.threads)
         if (thread.parallelism !== thread.servers) thread.limitTo(thread.servers, nowNanos);

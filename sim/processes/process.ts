@@ -1,10 +1,12 @@
 /** Hosts and processes: their options, and the kernel's data for each. */
 
+import { type CpuKind, OTHER_WORK } from "../cpu-kinds.ts";
 import { THREADS_MAX } from "../events/events.ts";
 import { TimerTable } from "../events/timer-table.ts";
 import type { Clock } from "../faults/clock.ts";
 import type { CoreSharing } from "../hosts/computing/core-sharing.ts";
 import { CpuQuota } from "../hosts/computing/cpu-quota.ts";
+import type { CpuAccount } from "../hosts/cpu-account.ts";
 import { Disk, type DiskProfile } from "../hosts/disk.ts";
 import type { WaitingJob } from "../hosts/job-queue.ts";
 import { Neighbours } from "../hosts/neighbours.ts";
@@ -132,6 +134,8 @@ export interface Host {
   readonly neighbours: Neighbours | undefined;
   /** Undefined until the host has a computation or a throttled process. @internal */
   sharing: CoreSharing | undefined;
+  /** Undefined unless the CPU time is split by kind of work. @internal */
+  cpuAccount: CpuAccount | undefined;
   /** @internal */
   readonly nic: Nic;
   readonly disk: Disk | undefined;
@@ -177,6 +181,8 @@ export interface Process extends Endpoint {
   readonly cpu: RandomStream;
   /** The cost model's `idle`. @internal */
   readonly idle: IdleCosts | undefined;
+  /** The cost model's `cpuKind`. @internal */
+  readonly cpuKind: CpuKind;
   /** Undefined if the process has no CPU limit. @internal */
   readonly quota: CpuQuota | undefined;
   /** @internal */
@@ -229,6 +235,7 @@ export function createHost(options: HostOptions, index: number, seed: string): H
         ? undefined
         : new Neighbours(neighbourNoise, streamFor(seed, `neighbours ${options.name}`)),
     sharing: undefined,
+    cpuAccount: undefined,
     nic: createNic(options.bitsPerSecond ?? 0),
     disk:
       options.disk &&
@@ -288,6 +295,7 @@ export function createProcess(
     nic: host.nic,
     cpu: streamFor(seed, `cpu ${name}`),
     idle: costs?.idle && { ...costs.idle, leaveNanos: toNanos(costs.idle.leaveNanos) },
+    cpuKind: costs?.cpuKind ?? OTHER_WORK,
     quota:
       costs?.quotaCores === undefined
         ? undefined
@@ -316,7 +324,10 @@ export function createProcess(
 /** Adds `readNanos` to `receiveNanos`, for a process without reader threads. */
 function withReading(costs: CostModel | undefined): CostModel | undefined {
   if (costs?.readNanos === undefined) return costs;
-  return { ...costs, receiveNanos: (message) => costs.receiveNanos(message) + costs.readNanos!(message) };
+  return {
+    ...costs,
+    receiveNanos: (message, split) => costs.receiveNanos(message, split) + costs.readNanos!(message, split),
+  };
 }
 
 /**

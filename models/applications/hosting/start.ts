@@ -10,6 +10,7 @@ import { checkProgress } from "../progress/check.ts";
 import { applicationResourcePools } from "../resource-pools.ts";
 import { placeReplicas } from "../resources.ts";
 import { describeCalls } from "./call-messages.ts";
+import { hostGroups } from "./host-groups.ts";
 import { type ExecutionsOf, loopingSince, runningPrograms } from "./running-programs.ts";
 import type { ApplicationScenario } from "./scenario.ts";
 import { tablesNeverWritten } from "./unwritten-tables.ts";
@@ -51,6 +52,7 @@ export function runningApplication(
   | "simulation"
   | "resourcePools"
   | "poolOf"
+  | "hostGroups"
   | "describeCall"
   | "userCodeWarnings"
   | "programs"
@@ -73,6 +75,7 @@ export function runningApplication(
     simulation,
     resourcePools,
     poolOf: (station, role) => runtimePool(station, role, placed),
+    hostGroups: () => hostGroups(simulation),
     describeCall: describeCalls(simulation, application),
     programs,
     checkProgress: (healedNanos, twinAt) =>

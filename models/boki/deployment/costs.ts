@@ -3,6 +3,7 @@
  * costs. A scenario may override any cost by name. docs/reference/costs.md is generated from the table below.
  */
 
+import { type CpuKind, type CpuSplit, charge, PIPES, SHARED_LOG, TCP } from "../../../sim/cpu-kinds.ts";
 import type { CostModel, TimerName } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import { JSON_GO, LOG_WORK_SETTINGS, MACHINE_COST_SETTINGS } from "../../system/constants/hardware.ts";
@@ -208,29 +209,35 @@ function sizeBytes(message: BokiMessage): Bytes {
 }
 
 /** CPU time to send a message over TCP or a pipe. */
-function sendNanos(costs: Costs, message: BokiMessage): Nanos {
+function sendNanos(costs: Costs, message: BokiMessage, split: CpuSplit | undefined): Nanos {
   switch (message.kind) {
     case "append":
-      return costs.pipeWrite + costs.workerRequest + costs.workerSerialisePerByte * message.dataBytes;
+      return (
+        charge(split, PIPES, costs.pipeWrite) +
+        charge(split, SHARED_LOG, costs.workerRequest) +
+        charge(split, SHARED_LOG, costs.workerSerialisePerByte * message.dataBytes)
+      );
     case "read":
     case "setAux":
     case "trim":
     case "invoke":
     case "callDone":
-      return costs.pipeWrite + costs.workerRequest;
+      return charge(split, PIPES, costs.pipeWrite) + charge(split, SHARED_LOG, costs.workerRequest);
     case "workerStarted":
     case "call":
     case "invokeResult":
     case "engineStarted":
-      return costs.pipeWrite;
+      return charge(split, PIPES, costs.pipeWrite);
     case "opResult":
-      return (
+      return charge(
+        split,
+        PIPES,
         (1 - KERNEL_FRACTION) * costs.pipeWrite +
-        costs.kernelWorker +
-        costs.perByte * (sizeBytes(message) - PIPE_BYTES)
+          costs.kernelWorker +
+          costs.perByte * (sizeBytes(message) - PIPE_BYTES),
       );
     default:
-      return costs.tcpSend + costs.perByte * sizeBytes(message);
+      return charge(split, TCP, costs.tcpSend + costs.perByte * sizeBytes(message));
   }
 }
 
@@ -253,7 +260,7 @@ const KERNEL_FRACTION = 2 / 3;
 /** The kernel thread performs one of the three copies of each byte. */
 const KERNEL_FRACTION_OF_BYTES = 1 / 3;
 
-function kernelNanos(costs: Costs, kind: Kind, bytes: Bytes): Nanos {
+function isFromWorker(kind: Kind): boolean {
   switch (kind) {
     case "append":
     case "read":
@@ -262,7 +269,17 @@ function kernelNanos(costs: Costs, kind: Kind, bytes: Bytes): Nanos {
     case "invoke":
     case "callDone":
     case "workerStarted":
-      return KERNEL_FRACTION * costs.pipeRead;
+      return true;
+    default:
+      return false;
+  }
+}
+
+const transportOf = (kind: Kind): CpuKind => (isFromWorker(kind) ? PIPES : TCP);
+
+function kernelNanos(costs: Costs, kind: Kind, bytes: Bytes): Nanos {
+  if (isFromWorker(kind)) return KERNEL_FRACTION * costs.pipeRead;
+  switch (kind) {
     // The ZooKeeper client library reads these messages without io_uring.
     case "zkEvents":
     case "zkCreated":
@@ -284,27 +301,40 @@ function serverCosts(
   receive: (message: BokiMessage, tcp: Nanos) => Nanos,
 ): CostModel<BokiMessage> {
   return {
-    ...nodeCosts(costs, (message) => {
+    ...nodeCosts(costs, (message, split) => {
       const { kind } = message;
       const bytes = sizeBytes(message);
       const tcp = costs.tcpReceive + costs.perByte * bytes;
       const totalNanos = isFromZooKeeper(kind) ? costs.zooKeeperEvent : receive(message, tcp);
       const readNanos = kernelNanos(costs, kind, bytes);
-      return Math.max(0, totalNanos - readNanos) + (readNanos > 0 ? costs.kernelWorker : 0);
+      const nanos = Math.max(0, totalNanos - readNanos) + (readNanos > 0 ? costs.kernelWorker : 0);
+      if (split !== undefined) {
+        const wireNanos = isFromWorker(kind) ? costs.pipeRead : tcp;
+        const ownNanos = Math.min(nanos, isFromZooKeeper(kind) ? nanos : Math.max(0, totalNanos - wireNanos));
+        charge(split, SHARED_LOG, ownNanos);
+        charge(split, transportOf(kind), nanos - ownNanos);
+      }
+      return nanos;
     }),
     writeNanos: () => Math.round(costs.tcpSend),
     writerNanos: (message) =>
       message.kind === "opResult" ? Math.round(KERNEL_FRACTION * costs.pipeWrite) : 0,
-    readNanos: (message) => Math.round(kernelNanos(costs, message.kind, sizeBytes(message))),
+    readNanos(message, split) {
+      const { kind } = message;
+      const nanos = Math.round(kernelNanos(costs, kind, sizeBytes(message)));
+      return split === undefined ? nanos : charge(split, transportOf(kind), nanos);
+    },
   };
 }
 
-function nodeCosts(costs: Costs, receive: (message: BokiMessage) => Nanos): CostModel<BokiMessage> {
+function nodeCosts(costs: Costs, receive: CostModel<BokiMessage>["receiveNanos"]): CostModel<BokiMessage> {
   return {
-    receiveNanos: (message) => Math.round(receive(message)),
-    sendNanos: (message) => Math.round(sendNanos(costs, message)),
-    timerNanos: () => costs.operation,
-    workNanos: (kind, amount) => Math.round((costs[kind as CostName] ?? 0) * amount),
+    receiveNanos: (message, split) => Math.round(receive(message, split)),
+    sendNanos: (message, split) => Math.round(sendNanos(costs, message, split)),
+    timerNanos: (_, split) => charge(split, SHARED_LOG, costs.operation),
+    workNanos: (kind, amount, split) =>
+      charge(split, SHARED_LOG, Math.round((costs[kind as CostName] ?? 0) * amount)),
+    cpuKind: SHARED_LOG,
     sizeBytes,
     pool: (message: BokiMessage | undefined, timer: TimerName | undefined) => {
       if (message !== undefined) return isFromZooKeeper(message.kind) ? ZOOKEEPER_POOL : 0;
@@ -417,7 +447,10 @@ export const gatewayCosts = shared((costs) =>
  * idle state.
  */
 export const workerCosts = shared((costs) => ({
-  ...nodeCosts(costs, () => costs.pipeRead + costs.workerResult),
+  ...nodeCosts(
+    costs,
+    (_, split) => charge(split, PIPES, costs.pipeRead) + charge(split, SHARED_LOG, costs.workerResult),
+  ),
   workNanos: (kind, amount) => (kind === "json" ? Math.round(costs.jsonGo * amount) : 0),
   idle: { wakeNanos: costs.wakeRuntime, leaveNanos: costs.leaveRuntime, shared: true },
 }));

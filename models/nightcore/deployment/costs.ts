@@ -4,6 +4,7 @@
  * table below. The costs of application code are in models/applications/cost-table.ts.
  */
 
+import { type CpuSplit, charge, PIPES, RUNTIME, TCP, WAKE_UPS } from "../../../sim/cpu-kinds.ts";
 import type { CostModel } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { Language } from "../../applications/application.ts";
@@ -163,13 +164,19 @@ export function sizeBytes(message: NightcoreMessage): Bytes {
  * Returns the CPU time to send or receive a message, excluding its processing: `channel` on a message
  * channel, or `tcp` plus a cost per byte on the network.
  */
-function transportNanos(costs: Costs, channel: Nanos, tcp: Nanos, message: NightcoreMessage): Nanos {
+function transportNanos(
+  costs: Costs,
+  channel: ChannelCost,
+  tcp: Nanos,
+  message: NightcoreMessage,
+  split: CpuSplit | undefined,
+): Nanos {
   switch (message.kind) {
     case "invoke":
     case "done":
     case "dispatch":
     case "returned":
-      return channel;
+      return onChannel(channel, split);
     case "storeRequest":
     case "storeReply":
     case "httpRequest":
@@ -180,32 +187,50 @@ function transportNanos(costs: Costs, channel: Nanos, tcp: Nanos, message: Night
     case "publish":
     case "deliver":
     case "acknowledge":
-      return tcp + costs.perByte * sizeBytes(message);
+      return charge(split, TCP, tcp + costs.perByte * sizeBytes(message));
     default:
       return costs.control;
   }
+}
+
+/** The CPU time to read or write one message on a message channel, and the part of it that wakes the reader. */
+interface ChannelCost {
+  readonly nanos: Nanos;
+  readonly wakeNanos: Nanos;
+}
+
+const NO_CHANNEL: ChannelCost = { nanos: 0, wakeNanos: 0 };
+
+function onChannel({ nanos, wakeNanos }: ChannelCost, split: CpuSplit | undefined): Nanos {
+  charge(split, PIPES, nanos - wakeNanos);
+  charge(split, WAKE_UPS, wakeNanos);
+  return nanos;
 }
 
 /** Returns the CPU time to read and to write one message on a message channel. */
 function channelNanos(
   costs: Costs,
   { socketChannels }: Pick<NightcoreConfig, "socketChannels">,
-): { readonly read: Nanos; readonly write: Nanos } {
+): { readonly read: ChannelCost; readonly write: ChannelCost } {
   const socket = socketChannels ? costs.socketExtra : 0;
-  return { read: costs.pipeRead + socket, write: costs.pipeWrite + costs.wakeReader + socket };
+  return {
+    read: { nanos: costs.pipeRead + socket, wakeNanos: 0 },
+    write: { nanos: costs.pipeWrite + costs.wakeReader + socket, wakeNanos: costs.wakeReader },
+  };
 }
 
 export function gatewayCosts(costs: Costs): CostModel<NightcoreMessage> {
   return {
-    receiveNanos(message) {
-      const transport = transportNanos(costs, 0, costs.tcpReceive, message);
+    receiveNanos(message, split) {
+      const transport = transportNanos(costs, NO_CHANNEL, costs.tcpReceive, message, split);
       const { kind } = message;
       if (kind === "httpRequest") return transport + costs.gatewayRequest;
       return kind === "externalDone" ? transport + costs.gatewayReply : transport;
     },
-    sendNanos: (message) => transportNanos(costs, 0, costs.tcpSend, message),
+    sendNanos: (message, split) => transportNanos(costs, NO_CHANNEL, costs.tcpSend, message, split),
     timerNanos: () => costs.control,
     workNanos: () => 0,
+    cpuKind: RUNTIME,
     sizeBytes,
   };
 }
@@ -216,21 +241,22 @@ export function engineCosts(
 ): CostModel<NightcoreMessage> {
   const { read, write } = channelNanos(costs, settings);
   return {
-    receiveNanos(message) {
+    receiveNanos(message, split) {
       switch (message.kind) {
         case "invoke":
-          return read + costs.eventLoop + costs.dispatch;
+          return onChannel(read, split) + costs.eventLoop + costs.dispatch;
         case "done":
-          return read + costs.eventLoop + costs.finish;
+          return onChannel(read, split) + costs.eventLoop + costs.finish;
         case "externalCall":
-          return costs.tcpReceive + costs.perByte * sizeBytes(message) + costs.dispatch;
+          return charge(split, TCP, costs.tcpReceive + costs.perByte * sizeBytes(message)) + costs.dispatch;
         default:
-          return transportNanos(costs, read, costs.tcpReceive, message);
+          return transportNanos(costs, read, costs.tcpReceive, message, split);
       }
     },
-    sendNanos: (message) => transportNanos(costs, write, costs.tcpSend, message),
+    sendNanos: (message, split) => transportNanos(costs, write, costs.tcpSend, message, split),
     timerNanos: () => costs.control,
-    workNanos: (kind, amount) => runtimeWork(costs, kind, amount) ?? 0,
+    workNanos: (kind, amount, split) => charge(split, PIPES, channelWork(costs, kind, amount) ?? 0),
+    cpuKind: RUNTIME,
     sizeBytes,
   };
 }
@@ -243,73 +269,88 @@ export function workerCosts(
   costs: Costs,
   settings: Pick<NightcoreConfig, "socketChannels">,
   language: Language,
-  applicationNanos: (kind: string, amount: number) => Nanos,
+  applicationNanos: CostModel["workNanos"],
 ): CostModel<NightcoreMessage> {
   const { read, write } = channelNanos(costs, settings);
   const library = costs[LIBRARY[language]];
   const launch = language === "cpp" ? costs.launchCpp : costs.launchShared;
   const firstCall = language === "cpp" ? costs.firstCallCpp : costs.firstCallShared;
   return {
-    receiveNanos(message) {
+    receiveNanos(message, split) {
       switch (message.kind) {
         case "dispatch":
-          return read + library + payload(message.inputBytes, costs.fileRead, costs.filePerByteRead);
+          return (
+            onChannel(read, split) +
+            library +
+            payload(message.inputBytes, costs.fileRead, costs.filePerByteRead, split)
+          );
         case "returned":
           return (
-            read +
+            onChannel(read, split) +
             library +
-            payload(message.output.bytes, costs.fileRead + costs.fileRemove, costs.filePerByteRead)
+            payload(message.output.bytes, costs.fileRead + costs.fileRemove, costs.filePerByteRead, split)
           );
         case "storeReply":
-          return costs.tcpReceive + costs.perByte * applicationBytes(message);
+          return charge(split, TCP, costs.tcpReceive + costs.perByte * applicationBytes(message));
         case "startWorker":
           return costs.control + launch;
         default:
-          return transportNanos(costs, read, costs.tcpReceive, message);
+          return transportNanos(costs, read, costs.tcpReceive, message, split);
       }
     },
-    sendNanos(message) {
+    sendNanos(message, split) {
       switch (message.kind) {
         case "invoke":
-          return write + library + payload(message.inputBytes, costs.fileCreate, costs.filePerByteWritten);
+          return (
+            onChannel(write, split) +
+            library +
+            payload(message.inputBytes, costs.fileCreate, costs.filePerByteWritten, split)
+          );
         case "done":
-          return write + library + payload(message.output.bytes, costs.fileCreate, costs.filePerByteWritten);
+          return (
+            onChannel(write, split) +
+            library +
+            payload(message.output.bytes, costs.fileCreate, costs.filePerByteWritten, split)
+          );
         case "storeRequest":
-          return costs.tcpSend + costs.perByte * applicationBytes(message);
+          return charge(split, TCP, costs.tcpSend + costs.perByte * applicationBytes(message));
         default:
-          return transportNanos(costs, write, costs.tcpSend, message);
+          return transportNanos(costs, write, costs.tcpSend, message, split);
       }
     },
     timerNanos: () => 0,
-    workNanos: (kind, amount) =>
-      kind === WORKER_WORK.firstCall
-        ? firstCall * amount
-        : (runtimeWork(costs, kind, amount) ?? applicationNanos(kind, amount)),
+    workNanos(kind, amount, split) {
+      if (kind === WORKER_WORK.firstCall) return firstCall * amount;
+      const nanos = channelWork(costs, kind, amount);
+      return nanos === undefined ? applicationNanos(kind, amount, split) : charge(split, PIPES, nanos);
+    },
+    cpuKind: RUNTIME,
     sizeBytes,
     ...idleOf(costs, language),
   };
 }
 
 /** Returns the extra CPU time for a payload that is too large for its message and goes through a file. */
-function payload(bytes: Bytes, perFile: Nanos, perByte: number): Nanos {
-  return bytes > INLINE_BYTES_MAX ? perFile + perByte * bytes : 0;
+function payload(bytes: Bytes, perFile: Nanos, perByte: number, split: CpuSplit | undefined): Nanos {
+  return bytes > INLINE_BYTES_MAX ? charge(split, PIPES, perFile + perByte * bytes) : 0;
 }
 
 export function launcherCosts(costs: Costs): CostModel<NightcoreMessage> {
   return {
-    receiveNanos: (message) => transportNanos(costs, 0, costs.tcpReceive, message),
-    sendNanos: (message) => transportNanos(costs, 0, costs.tcpSend, message),
+    receiveNanos: (message, split) => transportNanos(costs, NO_CHANNEL, costs.tcpReceive, message, split),
+    sendNanos: (message, split) => transportNanos(costs, NO_CHANNEL, costs.tcpSend, message, split),
     timerNanos: () => costs.control,
     workNanos: () => 0,
+    cpuKind: RUNTIME,
     sizeBytes,
   };
 }
 
-type RuntimeWork = (typeof ENGINE_WORK)[keyof typeof ENGINE_WORK] | typeof WORKER_WORK.nestedPipe;
+type ChannelWork = (typeof ENGINE_WORK)[keyof typeof ENGINE_WORK] | typeof WORKER_WORK.nestedPipe;
 
-/** Returns the CPU time of the runtime's own work, or undefined for any other kind. */
-function runtimeWork(costs: Costs, kind: string, amount: number): Nanos | undefined {
-  switch (kind as RuntimeWork) {
+/** Returns the CPU time of the runtime's work on pipes and files, or undefined for any other kind. */
+function channelWork(costs: Costs, kind: string, amount: number): Nanos | undefined {
+  switch (kind as ChannelWork) {
     case "createChannel":
       return costs.channelCreate * amount;
     case "createFile":

@@ -54,29 +54,32 @@ const nonNegative = (expected: string): Shape =>
   );
 const time = cost(nonNegative(nanos.expected));
 
-const COSTS = objectOf<CostModel>("an object of functions, such as { receiveNanos: () => 2_000 }", {
-  receiveNanos: time,
-  sendNanos: time,
-  timerNanos: time,
-  workNanos: time,
-  readNanos: time,
-  writeNanos: time,
-  writerNanos: time,
-  sizeBytes: cost(nonNegative("a non-negative number of bytes")),
-  skipsReader: cost(finished("true or false")),
-  pool: cost(optional(nonNegative("the index of a thread pool"))),
-  quotaCores: optional(numeric(number)),
-  idle: optional(
-    whenUsed(
-      objectOf<IdleCosts>("an object with leaveNanos and wakeNanos", {
-        leaveNanos: numeric(nanos),
-        wakeNanos: numeric(nanos),
-        shared: flag,
-        preemptNanos: optional(numeric(nanos)),
-      }),
+const COSTS = objectOf<Omit<CostModel, "cpuKind">>(
+  "an object of functions, such as { receiveNanos: () => 2_000 }",
+  {
+    receiveNanos: time,
+    sendNanos: time,
+    timerNanos: time,
+    workNanos: time,
+    readNanos: time,
+    writeNanos: time,
+    writerNanos: time,
+    sizeBytes: cost(nonNegative("a non-negative number of bytes")),
+    skipsReader: cost(finished("true or false")),
+    pool: cost(optional(nonNegative("the index of a thread pool"))),
+    quotaCores: optional(numeric(number)),
+    idle: optional(
+      whenUsed(
+        objectOf<IdleCosts>("an object with leaveNanos and wakeNanos", {
+          leaveNanos: numeric(nanos),
+          wakeNanos: numeric(nanos),
+          shared: flag,
+          preemptNanos: optional(numeric(nanos)),
+        }),
+      ),
     ),
-  ),
-});
+  },
+);
 
 const address = describedAs("an address that add returned", number);
 

@@ -2,7 +2,7 @@
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import type { Address, OperationId } from "../../../sim/machine.ts";
-import type { Simulation } from "../../../sim/simulation.ts";
+import type { Host, Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { InvariantMonitor } from "../invariants.ts";
 import type { ResourcePool } from "../resource-pools.ts";
@@ -20,6 +20,12 @@ export interface RunOptions {
   readonly seriesIntervalNanos: Nanos;
   /** When the last fault ends, counted from the start of the warm-up. 0 if there are no faults. */
   readonly healedFromNanos: Nanos;
+}
+
+/** Hosts whose CPU time is reported together. @internal */
+export interface HostGroup {
+  readonly name: string;
+  readonly hosts: readonly Host[];
 }
 
 export interface Running {
@@ -54,6 +60,11 @@ export interface Running {
    * workloads' clients measure their operations. @internal
    */
   workloadAt?(process: Address): string | undefined;
+  /**
+   * Defined if the cost models label their kinds of work (sim/cpu-kinds.ts). Reports are about the first group.
+   * @internal
+   */
+  hostGroups?(): readonly HostGroup[];
   /** Identifies the requests and replies of calls, for the spans of an exported trace. */
   readonly describeCall?: DescribeCall;
   /** Whether the process that began an operation has since exited by itself and lost the operation. */

@@ -49,6 +49,8 @@ export class CoreSharing {
   readonly state: SharingState;
   /** The ticket of the pending event. */
   ticket = 0;
+  /** The CPU time that computations have added to the cores' counter. It is never reset. */
+  busyNanos = 0;
   private readonly cores: Station;
   private readonly siblingSlowdown: number | undefined;
   private readonly processes: readonly Limits[];
@@ -206,6 +208,7 @@ export class CoreSharing {
     const { threads, coreShare } = this;
     const used = Math.round(threads * coreShare);
     this.cores.countShare(used, threads - used, nanos, untilNanos);
+    this.busyNanos += used * nanos;
     for (const lane of this.state.lanes) {
       if (lane.state === "paused") continue;
       const busy = lane.threads * coreShare;
