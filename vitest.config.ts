@@ -57,6 +57,7 @@ const SLOW = [
   "test/sim/{explore/probe,explore/random,explore/teaching,faults/runs}.test.ts",
   // Long simulations, mostly to compare statistics with theory or measurements.
   "test/experiments/bottlenecks/backlog-oracle.test.ts",
+  "test/experiments/cpu-time/cpu-time.test.ts",
   "test/experiments/workloads/workloads.test.ts",
   "test/reports/documents/internal-calls.test.ts",
   "test/experiments/capacity/{capacity,known-answers,ratio,steady-state}.test.ts",

@@ -22,6 +22,7 @@ import { groupBy } from "../../sim/structures/group-by.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
 import { type BackgroundSeries, watchBackground } from "../bottlenecks/watch-background.ts";
+import { type GroupCpuTime, watchCpuTime } from "../cpu-time/watch-cpu-time.ts";
 import { type BlockedOperations, type EndedRun, watchBlocked } from "../faults/blocked-operations.ts";
 import { explainRun, firedIn, monitorOperations, operationFaultsEnd } from "../faults/operation-faults.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
@@ -101,6 +102,8 @@ export interface ReplicationResult {
   /** For each operation, how many more were in flight at the end of the measured time than at its start. */
   readonly inFlightGrowth: Readonly<Record<string, number>>;
   readonly stations: readonly StationRow[];
+  /** Absent if the system does not label its costs. */
+  readonly cpuTime?: readonly GroupCpuTime[];
   readonly messages: readonly { readonly kind: string; readonly count: number; readonly bytes: number }[];
   readonly counters: Readonly<Record<string, number>>;
   readonly series: {
@@ -317,6 +320,7 @@ export function startReplication(
   const collector = history ? collectHistory(system, simulation) : undefined;
   const callLines = spec.callHistory ? system.recordCalls?.(scenario, simulation) : undefined;
   const workloadRecords = watchWorkloads(running, system.workloadNames(scenario));
+  const cpuTime = watchCpuTime(running);
   prepare(running, periods);
   simulation.start();
   simulation.run(startUpNanos);
@@ -391,6 +395,7 @@ export function startReplication(
         unanswered: Object.fromEntries(countsOf(each.unanswered)),
       }),
     );
+    const windowNanos = stoppedAfterNanos ?? durationNanos + drainedNanos;
     return {
       seed,
       digest: simulation.digest.toString(),
@@ -399,7 +404,8 @@ export function startReplication(
       operations: operationsOf(simulation),
       ...(workloads && { workloads }),
       inFlightGrowth: inFlightGrowthOf(simulation, killed),
-      stations: stationRows(running, stoppedAfterNanos ?? durationNanos + drainedNanos),
+      stations: stationRows(running, windowNanos),
+      ...(cpuTime && { cpuTime: cpuTime(windowNanos) }),
       messages: simulation.messageCounts(),
       counters: Object.fromEntries(simulation.recorder.counts()),
       series: {

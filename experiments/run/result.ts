@@ -465,6 +465,25 @@ export interface BacklogResult {
   readonly afterFault?: true;
 }
 
+/** An amount of CPU time in the measured period. */
+export interface CpuUsage {
+  /** CPU seconds per second. */
+  readonly busyCores: Estimate;
+  /** The CPU time divided by the completions of the main operation. Absent if there were none. */
+  readonly nanosPerRequest?: Estimate;
+}
+
+/** The busy time of a group of hosts by kind of work. It follows from the cost constants, and is not validated. */
+export interface CpuTimeResult {
+  /** `worker nodes` or `other hosts`. */
+  readonly hosts: string;
+  /** The completions of the main operation, summed over replications. */
+  readonly requests: number;
+  readonly total: CpuUsage;
+  /** Every kind in a fixed order, including those that took no time. */
+  readonly kinds: readonly (CpuUsage & { readonly kind: string })[];
+}
+
 export interface VariantResult {
   /** The variant's name; `base` when the scenario has no variants. */
   readonly variant: string;
@@ -483,6 +502,8 @@ export interface VariantResult {
   /** Absent if all operations succeeded, and in results of earlier versions. */
   readonly failures?: readonly OperationFailures[];
   readonly stations: readonly StationResult[];
+  /** Worker nodes come first. Absent if the system does not run applications, and in results of earlier versions. */
+  readonly cpuTime?: readonly CpuTimeResult[];
   /** A description of the bottleneck, or a statement that there is none. */
   readonly bottleneck: string;
   /**

@@ -11,6 +11,7 @@ import { backlogResult } from "../bottlenecks/backlog.ts";
 import { describeBottleneck } from "../bottlenecks/bottleneck.ts";
 import { offeredSteps } from "../bottlenecks/demand.ts";
 import { studyWarnings } from "../compare/study-warnings.ts";
+import { cpuTimeResults } from "../cpu-time/results.ts";
 import { dropsMessages } from "../faults/blocked-operations.ts";
 import { disturbedBy } from "../faults/results.ts";
 import { blockedWarnings, unfiredFaultWarnings } from "../faults/warnings.ts";
@@ -168,6 +169,7 @@ export function variantResult(
     operations: inDeclaredOrder(workload.operations, declared),
   }));
   const stations = stationResults(replications);
+  const cpuTime = cpuTimeResults(replications, main);
   const faults = faultsResult(replications);
   const first = replications[0]!;
   const short = shortfallOf(scenario, operations, replications);
@@ -206,6 +208,7 @@ export function variantResult(
     ...(workloads.length > 0 && { workloads }),
     ...(failures.length > 0 && { failures }),
     stations,
+    ...(cpuTime.length > 0 && { cpuTime }),
     bottleneck: describeBottleneck({
       stations,
       warmupNanos: scenario.warmupNanos,
