@@ -196,9 +196,10 @@ test.each(CONSTANTS)("raising %s moves only the kind %s", (constant, own, system
       const ownRise = after.get(own)! - before.get(own)!;
       expect(ownRise).toBeGreaterThan(10_000);
       // The log batches its messages, so their number depends on timing. Elsewhere only rounding remains.
-      const toleranceNanos = system === "nightcore-boki" ? 0.1 * ownRise : 20;
+      const batched = system === "nightcore-boki" ? ["TCP", "shared log"] : [];
+      const toleranceOf = (kind: string): number => (batched.includes(kind) ? 0.1 * ownRise : 20);
       for (const [kind, nanos] of after)
-        if (kind !== own) expect(Math.abs(nanos - before.get(kind)!), kind).toBeLessThan(toleranceNanos);
+        if (kind !== own) expect(Math.abs(nanos - before.get(kind)!), kind).toBeLessThan(toleranceOf(kind));
     });
     fc.assert(property, { numRuns: 2, endOnFailure: true });
   }
