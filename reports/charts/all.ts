@@ -7,6 +7,7 @@ import { closeUps } from "./close-up.ts";
 import type { Chart } from "./common/chart.ts";
 import { withMostFrequent, withOmissionNote } from "./common/most-frequent.ts";
 import { compareLatency, compareThroughput } from "./compare.ts";
+import { compareCpuTime, cpuTime } from "./cpu-time.ts";
 import { gridCurves, measuredPartsBars } from "./default-figures.ts";
 import { compareInstances, instancesOverTime, latencyAgainstMemory } from "./instances.ts";
 import { latencyCdf, latencyCdfByVariant } from "./latency-cdf.ts";
@@ -36,6 +37,7 @@ export function variantCharts(whole: ScenarioResult, of: VariantResult): readonl
     viewChanges(variant),
     instancesOverTime(result, variant),
     poolSizes(result, variant),
+    cpuTime(variant),
     utilisationBars(variant),
     utilisationOverTime(result, variant),
     queueLengths(result, variant),
@@ -57,6 +59,7 @@ export function comparisonCharts(whole: ScenarioResult): readonly Chart[] {
     compareLatency(result),
     measuredByVariant(result),
     ...compareOverTime(result),
+    compareCpuTime(result),
     comparePoolSizes(result),
     compareViewChanges(result),
     ...latencyCdfByVariant(result),
