@@ -31,7 +31,7 @@ export const SHARED_LOG = 6;
 export const SERVICES = 7;
 export const OTHER_WORK = 8;
 
-/** Nanoseconds, indexed by kind. @internal */
+/** Nanoseconds, indexed by kind. */
 export type CpuSplit = Float64Array;
 
 /** @internal */

@@ -237,12 +237,14 @@ export interface ProgramCache {
 /**
  * The costs of a machine's steps, kept separate from its protocol logic. Times are CPU time on the executing
  * thread, in nanoseconds. Sizes are bytes on the wire, including headers.
+ *
+ * The built-in models use `split` to label their costs with kinds of work. Other models can ignore it.
  */
 export interface CostModel<Message extends Tagged = Tagged> {
-  receiveNanos(message: Message, /** @internal */ split?: CpuSplit): Nanos;
-  sendNanos(message: Message, /** @internal */ split?: CpuSplit): Nanos;
-  timerNanos(timer: TimerName, /** @internal */ split?: CpuSplit): Nanos;
-  workNanos(kind: string, amount: number, /** @internal */ split?: CpuSplit): Nanos;
+  receiveNanos(message: Message, split?: CpuSplit): Nanos;
+  sendNanos(message: Message, split?: CpuSplit): Nanos;
+  timerNanos(timer: TimerName, split?: CpuSplit): Nanos;
+  workNanos(kind: string, amount: number, split?: CpuSplit): Nanos;
   sizeBytes(message: Message): Bytes;
   /** The cost of putting a thread to sleep and waking it. Default: none. */
   readonly idle?: IdleCosts;
@@ -254,7 +256,7 @@ export interface CostModel<Message extends Tagged = Tagged> {
    * The time that a reader thread (`Pool.reads`) spends on a message before the destination thread gets it.
    * Without readers, the destination thread pays it in addition to `receiveNanos`.
    */
-  readNanos?(message: Message, /** @internal */ split?: CpuSplit): Nanos;
+  readNanos?(message: Message, split?: CpuSplit): Nanos;
   /** Whether a message bypasses the reader threads, and so can overtake other messages. Default: false. */
   skipsReader?(message: Message): boolean;
   /**
