@@ -74,12 +74,18 @@ export function claimTables(directory: string): Record<string, () => string> {
           ],
           [
             "Nightcore has 1.36 to 2.93 times the throughput of RPC servers.",
-            `${range(rpc.map(({ ratio }) => ratio), times)} times`,
+            `${range(
+              rpc.map(({ ratio }) => ratio),
+              times,
+            )} times`,
             "capacity with a p99 below 20 ms, for five workloads on one worker server",
           ],
           [
             "Nightcore has up to 69% lower tail latency.",
-            `${range(rpc.map(({ lower }) => lower), percent)} lower`,
+            `${range(
+              rpc.map(({ lower }) => lower),
+              percent,
+            )} lower`,
             `${tail}, for the same workloads`,
           ],
         ],

@@ -16,8 +16,11 @@ export function experimentsIn(page: string): Experiment[] {
     const commands = block!.replaceAll("\\\n", " ").trim().split("\n").map(argumentsOf);
     const plot = commands.at(-1)!;
     const [, figure] = /^(.+)\.pdf$/.exec(outOf(plot) ?? "") ?? [];
-    if (plot[0] !== "plot" || figure === undefined) throw new Error(`a block must end with plot --out NAME.pdf:\n${block}`);
-    const simulations = commands.slice(0, -1).map((args) => ({ args, directory: outOf(args) ?? `out/${args[1]}` }));
+    if (plot[0] !== "plot" || figure === undefined)
+      throw new Error(`a block must end with plot --out NAME.pdf:\n${block}`);
+    const simulations = commands
+      .slice(0, -1)
+      .map((args) => ({ args, directory: outOf(args) ?? `out/${args[1]}` }));
     return { figure, simulations, plot };
   });
 }
@@ -27,7 +30,9 @@ const outOf = (args: readonly string[]): string | undefined =>
 
 /** Splits a line as a shell would. The page uses no other syntax than double quotes. */
 function argumentsOf(line: string): string[] {
-  const [npx, program, ...args] = [...line.matchAll(/"([^"]*)"|\S+/g)].map(([word, quoted]) => quoted ?? word);
+  const [npx, program, ...args] = [...line.matchAll(/"([^"]*)"|\S+/g)].map(
+    ([word, quoted]) => quoted ?? word,
+  );
   if (`${npx} ${program}` !== "npx bokisim") throw new Error(`not a command of bokisim: ${line}`);
   return args;
 }

@@ -16,13 +16,19 @@ import { fillTables, ROOT, read } from "../docs/markdown.ts";
 import { claimTables } from "./claims.ts";
 import { experimentsIn, GALLERY_PAGE } from "./commands.ts";
 
-const { values, positionals } = parseArgs({ options: { reuse: { type: "boolean" } }, allowPositionals: true });
+const { values, positionals } = parseArgs({
+  options: { reuse: { type: "boolean" } },
+  allowPositionals: true,
+});
 const place = join(ROOT, "out/gallery");
 mkdirSync(place, { recursive: true });
 
 function bokisim(args: readonly string[]): string {
   console.log(`bokisim ${args.join(" ")}`);
-  return execFileSync(process.execPath, [join(ROOT, "cli/bokisim.ts"), ...args], { cwd: place, encoding: "utf8" });
+  return execFileSync(process.execPath, [join(ROOT, "cli/bokisim.ts"), ...args], {
+    cwd: place,
+    encoding: "utf8",
+  });
 }
 
 const experiments = experimentsIn(read(GALLERY_PAGE)).filter(
@@ -41,5 +47,6 @@ for (const { figure, simulations, plot } of experiments) {
 }
 if (positionals.length === 0) {
   const tables = claimTables(place);
-  for (const page of [GALLERY_PAGE, "docs/results/studies.md"]) writeFileSync(join(ROOT, page), fillTables(read(page), tables));
+  for (const page of [GALLERY_PAGE, "docs/results/studies.md"])
+    writeFileSync(join(ROOT, page), fillTables(read(page), tables));
 }

@@ -198,10 +198,8 @@ async function run(services: Services, name: string, options: Options): Promise<
     },
     json: resultJson,
     async loadRenderer() {
-      const { renderTable, cpuTimeText } = await loadReports();
-      const details = options.details === true;
-      return (result, colour) =>
-        renderTable(result, { colour, details }) + (details ? cpuTimeText(result.variants, colour) : "");
+      const { renderTable } = await loadReports();
+      return (result, colour) => renderTable(result, { colour, details: options.details === true });
     },
     write: (result) => writeFiles(result, traced, options),
     async close() {
@@ -266,10 +264,9 @@ async function writeFiles(result: ScenarioResult, traced: Trace | undefined, opt
 
 /** Loaded lazily, because the report code takes about 0.1 s to load and most commands do not need it. */
 const loadReports = preload(async () => {
-  const [{ renderTable }, { writeReport }, { cpuTimeText }] = await Promise.all([
+  const [{ renderTable }, { writeReport }] = await Promise.all([
     import("../../reports/render/table.ts"),
     import("../../reports/render/write.ts"),
-    import("../../reports/documents/run/cpu-time.ts"),
   ]);
-  return { renderTable, writeReport, cpuTimeText };
+  return { renderTable, writeReport };
 });

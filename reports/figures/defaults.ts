@@ -5,14 +5,8 @@ import type { Metric } from "../../scenarios/format/metrics.ts";
 import { type Cell, isLoad } from "./arrange.ts";
 import { isOverTime } from "./detail-points.ts";
 import { type FigureType, SERIES_MAX } from "./figure.ts";
-import {
-  CPU,
-  metricVariable,
-  operationsIn,
-  settingVariable,
-  totalVariable,
-  type Variable,
-} from "./variables.ts";
+import { CPU } from "./saved/configuration.ts";
+import { metricVariable, operationsIn, settingVariable, totalVariable, type Variable } from "./variables.ts";
 
 /** Whether all cells come from `run`, which alone saves distributions and time series. */
 export const hasDetails = (cells: readonly Cell[]): boolean =>

@@ -20,7 +20,7 @@ import { guess } from "../../scenarios/format/problems.ts";
 import { type Dimension, readQuantity } from "../charts/common/setting.ts";
 import { distinctSettingWords } from "../charts/common/setting-words.ts";
 import { type Cell, variedPaths } from "./arrange.ts";
-import { type Configuration, exactly, type MeasuredLatency } from "./saved/configuration.ts";
+import { type Configuration, CPU, exactly, type MeasuredLatency } from "./saved/configuration.ts";
 
 /** Something that an axis can show. */
 export interface Variable {
@@ -63,9 +63,6 @@ const TOTALS: Readonly<Record<string, readonly [Dimension, noun: string]>> = {
   evicted: ["number", "instances evicted"],
   rejected: ["number", "rejected calls"],
 };
-
-/** The prefix of the totals that hold the CPU time per request of each kind of work. */
-export const CPU = "cpu";
 
 export const operationsIn = (cells: readonly Cell[]): string[] => [
   ...new Set(
@@ -180,8 +177,10 @@ export function variablesNamed(
 ): Variable[] {
   const totals = totalsIn(cells);
   const operations = operationsIn(cells);
+  const isUsedCpu = (name: string): boolean =>
+    name.startsWith(`${CPU}.`) && cells.some(({ configuration }) => configuration.totals.get(name)?.mean);
   const named = (name: string): Variable[] | undefined => {
-    const own = totals.filter((each) => each === name || (name === CPU && each.startsWith(`${CPU}.`)));
+    const own = totals.filter((each) => each === name || (name === CPU && isUsedCpu(each)));
     if (own.length > 0) return own.map(totalVariable);
     const full = parseMetric(name);
     if (full.ok && operations.includes(full.value.operation)) return [metricVariable(full.value, cells)];

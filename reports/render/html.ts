@@ -8,6 +8,7 @@ import { comparedCostsTable, costsTable } from "../documents/faults/cost-tables.
 import { factsOf } from "../documents/faults/fault-summary.ts";
 import { faultTables } from "../documents/faults/faults.ts";
 import { callsTable } from "../documents/run/calls.ts";
+import { cpuTimeTables } from "../documents/run/cpu-time.ts";
 import { instancesTable, variantInstancesTable } from "../documents/run/instances.ts";
 import { measurementsTable } from "../documents/run/measurements.ts";
 import { operationsTable, variantsTable, workloadTables } from "../documents/run/operation-tables.ts";
@@ -87,6 +88,7 @@ function comparisonSection(result: ScenarioResult, charts: Chart[]): string {
     tableCard(variantsTable(result, { brief: false })),
     tableCard(variantInstancesTable(result)),
     figures(comparisonCharts(result), charts),
+    ...cpuTimeTables(result.variants).map((table) => tableCard(table)),
   ].join("\n");
 }
 
@@ -123,6 +125,7 @@ function variantBody(result: ScenarioResult, variant: VariantResult, charts: Cha
     ...faultTables(variant.faults).map(tableCard),
     charts === undefined ? "" : figures(variantCharts(result, variant), charts),
     stationsCard(variant),
+    ...(isOnly ? cpuTimeTables([variant]).map((table) => tableCard(table)) : []),
     tableCard(poolsTable(result, variant)),
     tableCard(messagesTable(variant)),
     `<div class="pairs">${tableCard(cachesTable(variant))}${tableCard(countersTable(variant))}</div>`,

@@ -9,6 +9,7 @@ import { factsOf } from "../documents/faults/fault-summary.ts";
 import { faultTables } from "../documents/faults/faults.ts";
 import { formatMeasured } from "../documents/measured.ts";
 import { callsTable } from "../documents/run/calls.ts";
+import { cpuTimeTables } from "../documents/run/cpu-time.ts";
 import { failureText } from "../documents/run/failure-text.ts";
 import { instancesTable, variantInstancesTable } from "../documents/run/instances.ts";
 import { measurementsTable } from "../documents/run/measurements.ts";
@@ -77,6 +78,7 @@ export function renderTable(result: ScenarioResult, options: TableOptions): stri
       show(...detailTables(result, variant));
       sections.push(violations(variant, result, colours), digests(variant, colours));
     }
+    show(...cpuTimeTables(result.variants));
   }
   show(measurementsTable(result));
   if (!details) sections.push(hint);

@@ -1,6 +1,5 @@
 /** The tables of CPU time by kind of work. */
 
-import pc from "picocolors";
 import type { CpuTimeResult, CpuUsage, VariantResult } from "../../../experiments/run/result.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import {
@@ -17,7 +16,6 @@ import {
   tableOf,
   textColumn,
 } from "../../render/table-description.ts";
-import { textTable } from "../../render/text-table.ts";
 
 export const CPU_TIME_CAVEAT = "The split follows from the model's cost constants, and is not validated.";
 
@@ -57,14 +55,8 @@ export function commonOperation(groups: readonly VariantCpuTime[]): string | und
   return groups.every((group) => group.main === main && group.requests > 0) ? main : undefined;
 }
 
-/** Renders the tables for the terminal, each after a blank line. */
-export const cpuTimeText = (variants: readonly VariantResult[], colour: boolean): string =>
-  cpuTimeTables(variants)
-    .map((table) => `\n${textTable(table, pc.createColors(colour))}\n`)
-    .join("");
-
 /** Returns tables for each group of hosts. Several variants are side by side. */
-function cpuTimeTables(variants: readonly VariantResult[]): Table[] {
+export function cpuTimeTables(variants: readonly VariantResult[]): Table[] {
   const byHosts = [...groupBy(cpuTimesOf(variants), ({ hosts }) => hosts).values()];
   const tables = byHosts.flatMap((groups) =>
     variants.length === 1 ? [variantTable(groups[0]!)] : comparisonTables(groups),

@@ -15,6 +15,9 @@ export const CAVEATS = {
 } as const;
 export type Caveat = keyof typeof CAVEATS;
 
+/** The prefix of the totals that hold the CPU time per request of each kind of work. */
+export const CPU = "cpu";
+
 /** A latency that was measured on the real system. */
 export interface MeasuredLatency extends OperationMetric {
   readonly nanos: number;

@@ -15,7 +15,7 @@ import { isFaultMetric, isLatencyMetric, type OperationMetric } from "../../../s
 import { INSTANCE_METRICS } from "../../../scenarios/format/scenario.ts";
 import { internalCallShare } from "../../documents/run/internal-calls.ts";
 import { caveatOfRuns } from "./caveats.ts";
-import { type Configuration, exactly, type SavedResult, totalsOf } from "./configuration.ts";
+import { type Configuration, CPU, exactly, type SavedResult, totalsOf } from "./configuration.ts";
 import { offeredLoad, settingsReader } from "./settings.ts";
 
 export function savedRun(result: ScenarioResult, file: string): SavedResult {
@@ -32,6 +32,9 @@ export function savedRun(result: ScenarioResult, file: string): SavedResult {
       totals: totalsOf([
         ["load", offeredLoad(settings)],
         ["internalCalls", exactly(internalCallShare(variant))],
+        ...(variant.cpuTime?.[0]?.kinds ?? []).map(
+          ({ kind, nanosPerRequest }) => [`${CPU}.${kind}`, nanosPerRequest] as const,
+        ),
         ...instanceTotals("instances", instances?.total),
         ...(instances?.functions ?? []).flatMap((each) => instanceTotals(`instances.${each.name}`, each)),
       ]),

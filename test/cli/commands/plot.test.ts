@@ -126,6 +126,39 @@ test("results with the same variants become groups of bars", async () => {
   ]);
 });
 
+test("cpu draws the kinds of work that took time, and internalCalls their fraction", async () => {
+  const usage = (nanos) => ({
+    busyCores: { mean: nanos / 1e6, low: null, high: null },
+    nanosPerRequest: { mean: nanos, low: null, high: null },
+  });
+  const message = (kind, count) => ({ kind, count, bytes: 0, countPerSecond: 0, bytesPerSecond: 0 });
+  const of = (name, tcp) =>
+    variant(name, {}, [request(1)], {
+      cpuTime: [
+        {
+          hosts: "worker nodes",
+          requests: 1,
+          total: usage(tcp + 5e5),
+          kinds: [
+            ["TCP", tcp],
+            ["runtime", 5e5],
+            ["other", 0],
+          ].map(([kind, nanos]) => ({ kind, ...usage(nanos) })),
+        },
+      ],
+      messages: [message("invoke", 3), message("externalCall", 1)],
+    });
+  const directory = withGrid(result([of("A", 0), of("B", 2e5)]));
+  const { rows } = await plotted(directory, ["grid", "--y", "cpu"]);
+  expect(rows.map(({ series, group, y }) => [series, group, y[0]])).toEqual([
+    ["A", "TCP", 0],
+    ["A", "runtime", 5e5],
+    ["B", "TCP", 2e5],
+    ["B", "runtime", 5e5],
+  ]);
+  expect((await plotted(directory, ["grid", "--y", "internalCalls"])).rows[0].y[0]).toBe(0.75);
+});
+
 test("a label that looks like a formula stays text in the CSV file", async () => {
   const { rows } = await plotted(withGrid(), ["grid", "--rename", "A==1+1"]);
   expect(rows[0].series).toBe("'=1+1");

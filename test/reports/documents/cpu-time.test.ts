@@ -1,8 +1,10 @@
+import pc from "picocolors";
 import { expect, test } from "vitest";
 import type { CpuUsage, VariantResult } from "../../../experiments/run/result.ts";
 import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
-import { cpuTimeText } from "../../../reports/documents/run/cpu-time.ts";
+import { cpuTimeTables } from "../../../reports/documents/run/cpu-time.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
+import { textTable } from "../../../reports/render/text-table.ts";
 import { quickstartResult } from "../fixture.ts";
 import { expectWellFormed } from "../well-formed.ts";
 
@@ -26,23 +28,28 @@ function variantOf(variant: string, code: number, tcp: number, requests = 1_000)
 
 const [pipes, sockets] = [variantOf("pipes", 300, 0), variantOf("sockets", 300, 100)];
 
+const cpuTimeText = (variants) =>
+  cpuTimeTables(variants)
+    .map((table) => textTable(table, pc.createColors(false)))
+    .join("\n");
+
 test("one variant's table has the time, the cores and the share of each kind that took time", () => {
-  const text = cpuTimeText([sockets], false);
+  const text = cpuTimeText([sockets]);
   expect(text).toMatch(/TCP +100.0 us +0.100 +25.0%\n +total +400.0 us +0.400 +100.0%/);
   expect(text).not.toContain("runtime");
   expect(text).toContain("not validated");
 });
 
 test("variants are side by side, and continue in another table if they do not fit", () => {
-  expect(cpuTimeText([pipes, sockets], false)).toMatch(/code +300.0 us 100.0% +300.0 us +75.0%\n +TCP +– /);
+  expect(cpuTimeText([pipes, sockets])).toMatch(/code +300.0 us 100.0% +300.0 us +75.0%\n +TCP +– /);
   const many = Array.from({ length: 9 }, (_, i) => variantOf(`a rather long variant name ${i}`, 300, i));
-  const text = cpuTimeText(many, false);
+  const text = cpuTimeText(many);
   for (const { variant } of many) expect(text).toContain(variant);
   for (const line of text.split("\n")) expect(line.length).toBeLessThanOrEqual(110);
 });
 
 test("variants are compared by busy cores if one of them completed no request", () => {
-  const text = cpuTimeText([sockets, variantOf("stalled", 50, 0, 0)], false);
+  const text = cpuTimeText([sockets, variantOf("stalled", 50, 0, 0)]);
   expect(text).toMatch(/busy cores of worker nodes[\s\S]*total +0.400 100.0% +0.050 100.0%/);
 });
 
@@ -58,6 +65,6 @@ test("the chart stacks the result's numbers", async () => {
 });
 
 test("a result of an earlier version has neither tables nor a chart", () => {
-  expect(cpuTimeText([base], false)).toBe("");
+  expect(cpuTimeText([base])).toBe("");
   expect(variantCharts(result, base).map(({ name }) => name)).not.toContain("cpu-time");
 });
