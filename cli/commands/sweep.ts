@@ -29,7 +29,7 @@ interface Options {
   readonly metric?: string | undefined;
   readonly seed?: number | undefined;
   readonly set?: readonly string[] | undefined;
-  readonly variant?: string | undefined;
+  readonly variant?: readonly string[] | undefined;
   readonly jobs?: number | undefined;
   readonly on?: string | true | undefined;
   readonly out?: string | undefined;
@@ -41,8 +41,11 @@ interface Options {
 
 const HELP = `
 Without --over, the sweep varies the load, starting at 10% of the highest load in the scenario. It shows
-simulated latencies next to those measured on the real system (\`measured\` in the scenario). If the
-variants have different loads, each load uses the settings of the nearest variant.
+simulated latencies next to those measured on the real system (\`measured\` in the scenario).
+
+Each variant is one line in the charts. Variants that differ in the swept field, such as "Beldi, 50/s" and
+"Beldi, 100/s", share a line. If all variants have different loads, a sweep of the load has one line, and
+each load uses the settings of the nearest variant. --over takes precedence over a variant's own fields.
 
 --sensitivity shows which hardware constants the result depends on. These are the measured or estimated
 settings under costs, network and cluster. Constants that the scenario does not use are skipped.
@@ -60,6 +63,7 @@ charts/*.svg.
 
 Examples:
   bokisim sweep published-hotelreservation
+  bokisim sweep nightcore-against-rpc
   bokisim sweep published-hotelreservation --sensitivity
   bokisim sweep quickstart --over boki.globalCut=100us..2ms:log:5 --seeds 5
   bokisim sweep quickstart --over boki.localCut=100us,1ms --over boki.globalCut=100us,1ms --metric append.p50
@@ -95,7 +99,7 @@ export function addSweep(program: Command, services: Services, finish: (status: 
     )
     .option("--seed <number>", "first seed (default: the scenario's)", parseInteger(0))
     .option("--set <path=value>", "override a scenario field in all runs; can be repeated", collectSetting)
-    .option("--variant <name>", "variant to run, if the scenario has several")
+    .option("--variant <name>", "sweep only this variant; can be repeated (default: all)", collectVariant)
     .option("--jobs <number>", JOBS_HELP, parseInteger(1))
     .option("--on [address]", ON_HELP)
     .option(
@@ -118,16 +122,16 @@ async function sweep(services: Services, name: string, options: Options): Promis
   const file = await scenarioFile(services, name);
   const text = await readInput(file);
   const { over, sensitivity } = options;
-  const [{ runSweep }, { questionOf }] = await Promise.all([
+  const [{ runSweep, selectionOf }, { questionOf }] = await Promise.all([
     import("../../experiments/sweep/sweep.ts"),
     import("../../experiments/sweep/question.ts"),
   ]);
   const { journalIn, sweepDirectory } = await import("./sweep-directory.ts");
   const plain = name.replace(/^.*[\\/]/, "").replace(/\.ya?ml$/, "");
   // Each variant has a separate journal.
-  const what = options.variant === undefined ? plain : `${plain}-${options.variant}`;
+  const what = [plain, ...new Set(options.variant)].join("-");
   const kind = sensitivity !== undefined ? "-sensitivity" : over === undefined ? "-load" : "";
-  const selection = { over, set: options.set ?? [], variant: options.variant };
+  const selection = { over, set: options.set ?? [], ...selectionOf({ variants: options.variant }) };
   const directory = options.out ?? (await sweepDirectory(`sweep-${what}${kind}`, text, file, selection));
   const journal = journalIn(directory);
   await prepareReport(directory, ["sweep.json", "sweep.html", "sweep.csv", "sweep.parquet"], [file]);
@@ -236,6 +240,11 @@ function parseSensitivity(text: string): number {
     );
   }
 }
+
+const collectVariant = (name: string, previous: readonly string[] = []): readonly string[] => [
+  ...previous,
+  name,
+];
 
 function collectOver(text: string, previous: readonly Swept[] | undefined): readonly Swept[] {
   const over = parseOver(text);

@@ -146,6 +146,7 @@ export async function compare(
  *
  * - `over` lists the fields to vary, in command-line syntax such as `boki.globalCut=100us..2ms:log:5`.
  *   Without it, the sweep varies the load.
+ * - Each variant becomes one line. `variant` or `variants` selects some of them.
  * - `constantsBy: 0.2` instead varies each hardware and cost constant by 20%.
  * - `journal` is the file that stores finished runs. If another version of bokisim wrote to it and this
  *   version cannot continue, the result's `notContinued` gives the reason. `renew` starts a new journal.
@@ -168,6 +169,7 @@ export async function sweep(
       constantsBy: true,
       seeds: true,
       variant: true,
+      variants: true,
       metric: true,
       journal: true,
       renew: true,

@@ -9,6 +9,7 @@ import { formatQuantity, formatShare, TIME } from "../../scenarios/format/quanti
 import { variantsOf, whichVariant } from "../../scenarios/format/variants.ts";
 import { constantsOf, scaledBy } from "../../scenarios/systems/constants.ts";
 import { hasFaults } from "../run/system-queries.ts";
+import type { VariantKey } from "./journal-lines.ts";
 import { loadPoints } from "./load-points.ts";
 import { loadPoint, type Plan, type Point } from "./plan.ts";
 import { applicationsHash, type Subject } from "./subject.ts";
@@ -67,9 +68,11 @@ function lowestLoad({ scenario, file }: Subject): string {
   return variant;
 }
 
+const keyFor = (variant: string | undefined): VariantKey => (variant === undefined ? {} : { variant });
+
 function isValidPoint(subject: Subject, settings: readonly string[], variant: string | undefined): boolean {
   try {
-    loadPoint(subject, settings, variant);
+    loadPoint(subject, settings, keyFor(variant));
     return true;
   } catch (error) {
     if (error instanceof ScenarioError) return false;
@@ -109,7 +112,7 @@ const PROBE_COUNT_MIN = 300;
 /** Plans the probes: one short baseline run, and one short run per constant with a much larger value. */
 export function probePlan(subject: Subject, question: SensitivitySpec): Plan {
   const { variant, constants } = question;
-  const scenario = loadPoint(subject, [], variant);
+  const scenario = loadPoint(subject, [], keyFor(variant));
   const alone = scenario.variants[0]?.scenario ?? scenario;
   const length = [
     `duration=${formatQuantity(TIME, Math.ceil(PROBE_SHARE * alone.durationNanos))}`,
@@ -140,9 +143,9 @@ function starPlan(
   othersOf: (index: number) => readonly (readonly [value: string, label: string])[],
 ): Plan {
   const usual = constants.map(({ values }) => values[1]);
-  const applications = applicationsHash(loadPoint(subject, always, variant));
+  const applications = applicationsHash(loadPoint(subject, always, keyFor(variant)));
   const pointOf = (values: readonly string[], settings: readonly string[], label: string): Point => ({
-    ...(variant !== undefined && { variant }),
+    ...keyFor(variant),
     values,
     settings: [...settings, ...always],
     applications,

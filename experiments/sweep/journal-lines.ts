@@ -25,6 +25,12 @@ export interface JournalHead {
 export interface RunKey {
   /** The run's variant. Absent if all runs have the same variant or the scenario has none. */
   readonly variant?: string;
+  /**
+   * Set if the sweep has several lines. The variant's fields then take precedence over `--set`, as in `run`, so
+   * that the lines stay different. Only the swept values override them.
+   * @internal
+   */
+  readonly isCompared?: true;
   /** The swept values, as `--set` takes them: `boki.globalCut=100us`. */
   readonly settings: readonly string[];
   readonly seed: number;
@@ -35,13 +41,22 @@ export interface RunKey {
   readonly applications?: string | undefined;
 }
 
+/** The part of a key that selects the variant. @internal */
+export type VariantKey = Pick<RunKey, "variant" | "isCompared">;
+
+/** @internal */
+export const variantKeyOf = ({ variant, isCompared }: VariantKey): VariantKey => ({
+  ...(variant !== undefined && { variant }),
+  ...(isCompared && { isCompared }),
+});
+
 export interface FinishedRun extends RunKey {
   readonly run: SweepRun & { readonly bokisimVersion: string };
 }
 
-export const keyOf = ({ variant, settings, seed, applications }: RunKey): string =>
+export const keyOf = ({ variant, isCompared, settings, seed, applications }: RunKey): string =>
   [
-    ...(variant === undefined ? [] : [`variant ${JSON.stringify(variant)}`]),
+    ...(variant === undefined ? [] : [`${isCompared ? "compared " : ""}variant ${JSON.stringify(variant)}`]),
     `${[...settings].sort().join(" ")} seed ${seed}${applications === undefined ? "" : ` of ${applications}`}`,
   ].join(" ");
 
@@ -162,6 +177,7 @@ const run = z.object({
 
 const finishedRun: z.ZodType<FinishedRun> = z.object({
   variant: z.string().exactOptional(),
+  isCompared: z.literal(true).exactOptional(),
   settings: texts,
   seed: z.int(),
   applications: z.string().exactOptional(),

@@ -31,7 +31,7 @@ import {
 import { completeLines } from "./journal-text.ts";
 
 /** A run that a version repeated before it added to the runs of other versions. */
-export interface RepeatedRun extends Omit<RunKey, "applications"> {
+export interface RepeatedRun extends Omit<RunKey, "applications" | "isCompared"> {
   /** The version of the original run. */
   readonly bokisimVersion: string;
   /** The version that repeated it. */

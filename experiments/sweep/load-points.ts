@@ -9,6 +9,7 @@ import { formatQuantity, parseQuantity, RATE, TIME } from "../../scenarios/forma
 import type { AnyScenario, Measurement, VariantOf } from "../../scenarios/format/scenario.ts";
 import { variantsOf, whichVariant } from "../../scenarios/format/variants.ts";
 import { recordingHasNoRate } from "../capacity/load.ts";
+import { separateLines, seriesOf } from "./lines.ts";
 
 /** The load at one point of a load sweep. */
 export interface PointLoad {
@@ -48,40 +49,107 @@ interface Loaded {
   readonly perSecond: number;
 }
 
+/** Returns the points of a single line. That fails if two variants have the same load. */
 export function loadPoints(scenario: AnyScenario): LoadPoints {
   const variants = variantsOf(scenario);
   const varied = variedWorkloads(variants);
   if (varied.size === 0) return { ok: false, reason: whichVariant(variants) };
+  const loaded = byLoad(variants, varied);
+  if (typeof loaded === "string") return { ok: false, reason: loaded };
+  if (hasEqualLoads(loaded)) return { ok: false, reason: whichVariant(variants) };
+  const loads = loadsAround(loaded.map(({ perSecond }) => perSecond));
+  return { ok: true, points: loads.map((each) => pointAt(loaded, each, scenario.variants.length > 0)) };
+}
+
+/** @internal */
+export type LoadLines =
+  | {
+      readonly ok: true;
+      readonly lines: readonly { readonly name: string; readonly points: readonly LoadPoint[] }[];
+    }
+  | { readonly ok: false; readonly reason: string };
+
+/**
+ * Returns one line if all variants differ in load. Otherwise returns one line for each series of variants that
+ * differ in load, and for each other variant. All lines have the same loads, so that they can be compared.
+ * @internal
+ */
+export function loadLines(scenario: AnyScenario): LoadLines {
+  const single = loadPoints(scenario);
+  if (single.ok) return { ok: true, lines: [{ name: scenario.name, points: single.points }] };
+  if (scenario.variants.length < 2) return single;
+  const series = seriesOf(scenario.variants).flatMap((line) =>
+    differInLoad(line.variants) ? [line] : separateLines(line.variants),
+  );
+  const varied = new Set(
+    series.flatMap(({ variants }) => (variants.length > 1 ? [...variedWorkloads(variants)] : [])),
+  );
+  const lines: { readonly name: string; readonly loaded: readonly Loaded[] }[] = [];
+  for (const { name, variants } of series) {
+    const hasVaried = workloadsOf(variants[0]!).some((each) => varied.has(each.name));
+    const loaded = byLoad(variants, hasVaried ? varied : variedWorkloads(variants));
+    if (typeof loaded === "string") return { ok: false, reason: `in "${variants[0]!.name}", ${loaded}` };
+    lines.push({ name, loaded });
+  }
+  const own = lines.flatMap(({ loaded }) => loaded.map(({ perSecond }) => perSecond));
+  // Loads that differ only by rounding count as one, and each line runs its own.
+  const loads = loadsAround([...new Map(own.map((each) => [loadValue(each), each])).values()]);
+  return {
+    ok: true,
+    lines: lines.map(({ name, loaded }) => ({
+      name,
+      points: loads.map((load) => {
+        const { perSecond } = nearest(loaded, load);
+        return pointAt(loaded, loadValue(perSecond) === loadValue(load) ? perSecond : load, true);
+      }),
+    })),
+  };
+}
+
+/** Formats a load as it appears in the values of a point. @internal */
+export const loadValue = (perSecond: number): string =>
+  formatQuantity(RATE, Number(perSecond.toPrecision(4)));
+
+function differInLoad(variants: readonly VariantOf<AnyScenario>[]): boolean {
+  const loaded = byLoad(variants, variedWorkloads(variants));
+  return variants.length > 1 && typeof loaded !== "string" && !hasEqualLoads(loaded);
+}
+
+/** Returns the variants by ascending load of the `varied` workloads, or a reason why the load cannot be varied. */
+function byLoad(variants: readonly VariantOf<AnyScenario>[], varied: ReadonlySet<string>): Loaded[] | string {
   const loaded: Loaded[] = [];
   for (const variant of variants) {
     const found = loadFields(workloadsOf(variant).filter(({ name }) => varied.has(name)));
-    if (typeof found === "string") return { ok: false, reason: found };
+    if (typeof found === "string") return found;
     const perSecond = found.reduce((sum, each) => sum + each.perSecond, 0);
     loaded.push({ variant, fields: found, perSecond });
   }
-  loaded.sort((a, b) => a.perSecond - b.perSecond);
-  if (loaded.some(({ perSecond }, i) => perSecond === loaded[i - 1]?.perSecond))
-    return { ok: false, reason: whichVariant(variants) };
-  const highest = loaded.at(-1)!.perSecond;
+  return loaded.sort((a, b) => a.perSecond - b.perSecond);
+}
+
+const hasEqualLoads = (ascending: readonly Loaded[]): boolean =>
+  ascending.some(({ perSecond }, i) => perSecond === ascending[i - 1]?.perSecond);
+
+/** Returns the variants' own loads and further ones between them, in ascending order. */
+function loadsAround(own: readonly number[]): number[] {
+  const highest = Math.max(...own);
   const between = SHARES.map((share) => Number((share * highest).toPrecision(2))).filter((perSecond) =>
-    loaded.every((own) => Math.abs(own.perSecond - perSecond) > NEAR_SHARE * highest),
+    own.every((each) => Math.abs(each - perSecond) > NEAR_SHARE * highest),
   );
-  const hasVariants = scenario.variants.length > 0;
-  const points = [...loaded.map((own) => own.perSecond), ...between]
-    .sort((a, b) => a - b)
-    .map((perSecond): LoadPoint => {
-      const { variant, fields, perSecond: own } = nearest(loaded, perSecond);
-      const isOwn = own === perSecond;
-      return {
-        load: {
-          offeredPerSecond: perSecond,
-          ...(hasVariants && { variant: variant.name }),
-          measured: isOwn ? variant.scenario.measurements : [],
-        },
-        settings: isOwn ? [] : fields.map((field) => field.setting((field.perSecond * perSecond) / own)),
-      };
-    });
-  return { ok: true, points };
+  return [...own, ...between].sort((a, b) => a - b);
+}
+
+function pointAt(loaded: readonly Loaded[], perSecond: number, hasVariants: boolean): LoadPoint {
+  const { variant, fields, perSecond: own } = nearest(loaded, perSecond);
+  const isOwn = own === perSecond;
+  return {
+    load: {
+      offeredPerSecond: perSecond,
+      ...(hasVariants && { variant: variant.name }),
+      measured: isOwn ? variant.scenario.measurements : [],
+    },
+    settings: isOwn ? [] : fields.map((field) => field.setting((field.perSecond * perSecond) / own)),
+  };
 }
 
 const nearest = (loaded: readonly Loaded[], perSecond: number): Loaded =>
@@ -134,7 +202,9 @@ function loadFields(workloads: readonly Workload[]): LoadField[] | string {
       fields.push({ perSecond: perNano / numberOf(TIME, interval), setting });
     }
   }
-  return fields.length > 0 ? fields : "all clients are closed-loop, so there is no rate to vary";
+  if (fields.length > 0) return fields;
+  const example = `--over workload.${workloads[0]?.name ?? "NAME"}.arrival.closedLoop.clients=1,4,16`;
+  return `all clients are closed-loop, so there is no rate to vary; to vary their number, use ${example}`;
 }
 
 /** Parses a field that has already been validated. */

@@ -2,17 +2,18 @@
 
 import { setImmediate } from "node:timers/promises";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
-import { formatQuantity, RATE } from "../../scenarios/format/quantity.ts";
-import type { AnyScenario } from "../../scenarios/format/scenario.ts";
-import { variantsOf } from "../../scenarios/format/variants.ts";
+import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
+import { findNamed, noVariant, variantsOf } from "../../scenarios/format/variants.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import type { StudiedScenario } from "../compare/study-warnings.ts";
-import type { RunKey } from "./journal-lines.ts";
-import { loadPoints } from "./load-points.ts";
+import { type RunKey, type VariantKey, variantKeyOf } from "./journal-lines.ts";
+import { linesOver } from "./lines.ts";
+import { loadLines, loadValue } from "./load-points.ts";
 import type { Swept } from "./over.ts";
-import { applicationsHash, type Subject } from "./subject.ts";
+import { applicationsHash, overridesAt, type Subject } from "./subject.ts";
 import { SweepError } from "./sweep-error.ts";
 import type { SweepOptions, SweepPoint } from "./sweep-types.ts";
+import { VARIANT_FACTOR } from "./variant-factor.ts";
 
 /** The maximum number of combinations. More almost certainly means a typo. */
 const POINTS_MAX = 100_000;
@@ -31,23 +32,28 @@ export interface Point extends Omit<RunKey, "seed">, Pick<SweepPoint, "values" |
 export interface Plan {
   readonly over: readonly Swept[];
   readonly points: readonly Point[];
+  readonly warnings?: readonly string[];
 }
 
-export const runOf = ({ variant, settings, applications }: Point, seed: number): RunKey => ({
-  ...(variant !== undefined && { variant }),
-  settings,
+export const runOf = (point: Point, seed: number): RunKey => ({
+  ...variantKeyOf(point),
+  settings: point.settings,
   seed,
-  applications,
+  applications: point.applications,
 });
 
-/** Plans a full factorial sweep: every combination of the values. */
+/** Plans a full factorial sweep: every combination of the values, for each line. */
 export async function gridPlan(
   subject: Subject,
-  over: readonly Swept[],
-  { seeds, signal, onChecked }: Pick<SweepOptions, "seeds" | "signal" | "onChecked">,
+  fields: readonly Swept[],
+  options: Pick<SweepOptions, "seeds" | "signal" | "onChecked" | "variants">,
 ): Promise<Plan> {
-  const repeated = over.find(({ path }, i) => over.findIndex((each) => each.path === path) !== i);
+  const { seeds, signal, onChecked } = options;
+  const repeated = fields.find(({ path }, i) => fields.findIndex((each) => each.path === path) !== i);
   if (repeated !== undefined) throw new SweepError(`--over ${repeated.path} is given twice`);
+  const variants = chosenVariants(subject, options);
+  const { lines, warnings } = linesOver(variants, fields);
+  const over = lines.length > 1 ? [variantFactor(lines), ...fields] : fields;
   const combinations = over.reduce((product, { values }) => product * values.length, 1);
   if (combinations > POINTS_MAX)
     throw new SweepError(`the sweep has ${combinations} combinations, but the maximum is ${POINTS_MAX}`);
@@ -56,27 +62,48 @@ export async function gridPlan(
       `${combinations} combinations with ${seeds} seeds exceed the maximum of ${RUNS_MAX} runs`,
     );
   const points: Point[] = [];
-  const usual = applicationsHash(subject.scenario);
-  for (const values of grid(over)) {
-    if (points.length % POINTS_AT_A_TIME === POINTS_AT_A_TIME - 1 && signal?.aborted !== true) {
-      onChecked?.(points.length, combinations);
-      // Yields to the event loop, so that Ctrl-C is handled.
-      await setImmediate();
+  for (const line of lines.length === 0 ? [undefined] : lines) {
+    const key: VariantKey = line === undefined ? {} : { variant: line.variants[0]!.name, isCompared: true };
+    const names = line !== undefined && lines.length > 1 ? [line.name] : [];
+    const usual = applicationsHash(line === undefined ? subject.scenario : loadPoint(subject, [], key));
+    for (const values of grid(fields)) {
+      if (points.length % POINTS_AT_A_TIME === POINTS_AT_A_TIME - 1 && signal?.aborted !== true) {
+        onChecked?.(points.length, combinations);
+        // Yields to the event loop, so that Ctrl-C is handled.
+        await setImmediate();
+      }
+      const settings = fields.map(({ path }, i) => `${path}=${values[i]}`);
+      // After an interruption nothing runs, so validation is skipped. Finished runs are still found, unless the
+      // point changes the applications.
+      const scenario = signal?.aborted === true ? undefined : loadPoint(subject, settings, key);
+      points.push({
+        ...key,
+        values: [...names, ...values],
+        settings,
+        applications: scenario === undefined ? usual : applicationsHash(scenario),
+        label: [...names, settings.join(" ")].join(", "),
+        inertSettings: scenario?.inertSettings,
+      });
     }
-    const settings = over.map(({ path }, i) => `${path}=${values[i]}`);
-    // After an interruption nothing runs, so validation is skipped. Finished runs are still found, unless the
-    // point changes the applications.
-    const scenario = signal?.aborted === true ? undefined : loadPoint(subject, settings);
-    const applications = scenario === undefined ? usual : applicationsHash(scenario);
-    points.push({
-      values,
-      settings,
-      applications,
-      label: settings.join(" "),
-      inertSettings: scenario?.inertSettings,
-    });
   }
-  return { over, points };
+  return { over, points, warnings };
+}
+
+const variantFactor = (lines: readonly { readonly name: string }[]): Swept => ({
+  path: VARIANT_FACTOR,
+  values: lines.map(({ name }) => name),
+});
+
+function chosenVariants(
+  { scenario, file }: Subject,
+  { variants: names }: Pick<SweepOptions, "variants">,
+): readonly VariantOf<AnyScenario>[] {
+  const chosen = names?.map((wanted) => {
+    const found = findNamed(scenario.variants, ({ name }) => name, wanted);
+    if (found === undefined) throw new SweepError(`${file}: ${noVariant(scenario.variants, wanted)}`);
+    return found;
+  });
+  return [...new Set(chosen ?? scenario.variants)];
 }
 
 /** Returns the Cartesian product, with the last field changing fastest. */
@@ -88,43 +115,54 @@ function grid(over: readonly Swept[]): string[][] {
 }
 
 /** Plans a load sweep, from 10% to 100% of the highest load. */
-export function loadPlan(subject: Subject): Plan {
-  const found = loadPoints(subject.scenario);
+export function loadPlan(subject: Subject, options: Pick<SweepOptions, "variants">): Plan {
+  const variants = chosenVariants(subject, options);
+  const found = loadLines({ ...subject.scenario, variants });
   if (!found.ok)
     throw new SweepError(`${subject.file}: a sweep without --over varies the load, but ${found.reason}`);
-  const points = found.points.map(({ load, settings }): Point => {
-    const { variant, offeredPerSecond } = load;
-    const value = formatQuantity(RATE, Number(offeredPerSecond.toPrecision(4)));
-    const scenario = loadPoint(subject, settings, variant);
-    return {
-      values: [value],
-      label: `load=${value}`,
-      ...(variant !== undefined && { variant }),
-      settings,
-      load,
-      applications: applicationsHash(scenario),
-      // The loaded scenario is the file's base, and holds the selected variant.
-      inertSettings: variantsOf(scenario)[0]!.scenario.inertSettings,
-    };
-  });
-  return { over: [{ path: "load", values: points.map(({ values: [load] }) => load!) }], points };
+  const isCompared = found.lines.length > 1;
+  const points = found.lines.flatMap(({ name, points: own }) =>
+    own.map(({ load, settings }): Point => {
+      const { variant, offeredPerSecond } = load;
+      const value = loadValue(offeredPerSecond);
+      const key: VariantKey = {
+        ...(variant !== undefined && { variant }),
+        ...(isCompared && { isCompared }),
+      };
+      const scenario = loadPoint(subject, settings, key);
+      return {
+        values: isCompared ? [name, value] : [value],
+        label: `${isCompared ? `${name}, ` : ""}load=${value}`,
+        ...key,
+        settings,
+        load,
+        applications: applicationsHash(scenario),
+        // The loaded scenario can be the file's base, which holds the selected variant.
+        inertSettings: variantsOf(scenario)[0]!.scenario.inertSettings,
+      };
+    }),
+  );
+  const loads = {
+    path: "load",
+    values: found.lines[0]!.points.map(({ load }) => loadValue(load.offeredPerSecond)),
+  };
+  return { over: isCompared ? [variantFactor(found.lines), loads] : [loads], points };
 }
 
 /** Loads the scenario at one point. An invalid swept value is reported against `--over`, not `--set`. */
-export function loadPoint(
-  { text, file, set }: Subject,
-  settings: readonly string[],
-  variant?: string | undefined,
-): AnyScenario {
+export function loadPoint(subject: Subject, settings: readonly string[], key: VariantKey): AnyScenario {
   try {
-    return loadAny(text, file, { set: [...set, ...settings], ...(variant !== undefined && { variant }) });
+    return loadAny(subject.text, subject.file, overridesAt(subject, key, settings));
   } catch (error) {
     if (!(error instanceof ScenarioError)) throw error;
     const swept = settings.map((each) => `--set ${each}`);
+    const variant = key.isCompared ? ` [variant "${key.variant}"]` : "";
     throw new ScenarioError(
-      error.problems.map((each) =>
-        swept.includes(each.where) ? { ...each, where: each.where.replace("--set", "--over") } : each,
-      ),
+      error.problems.map((each) => ({
+        ...each,
+        where: swept.includes(each.where) ? each.where.replace("--set", "--over") : each.where,
+        message: `${each.message}${variant}`,
+      })),
     );
   }
 }

@@ -20,6 +20,10 @@ export interface SweepResult {
   readonly bokisimVersion: string;
   readonly scenario: string;
   readonly file: string;
+  /**
+   * The swept fields. If the sweep has several lines, the first entry has the path "variant", and its values are
+   * the names of the lines.
+   */
   readonly over: readonly Swept[];
   readonly seeds: readonly number[];
   readonly points: readonly SweepPoint[];

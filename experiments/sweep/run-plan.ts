@@ -3,7 +3,7 @@
 import { InputError } from "../../scenarios/format/input-error.ts";
 import type { WithDeadline } from "../../scenarios/format/metrics.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
-import { settingsAlone, whichVariant } from "../../scenarios/format/variants.ts";
+import { settingsAlone } from "../../scenarios/format/variants.ts";
 import { hasPrograms } from "../../scenarios/programs/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { studyWarnings } from "../compare/study-warnings.ts";
@@ -21,7 +21,7 @@ import {
   renewJournal,
   UnreadableJournal,
 } from "./journal.ts";
-import { type FinishedRun, type JournalHead, keyOf, type RunKey } from "./journal-lines.ts";
+import { type FinishedRun, type JournalHead, keyOf, type RunKey, variantKeyOf } from "./journal-lines.ts";
 import { longestFirst } from "./longest-first.ts";
 import { loadPoint, type Plan, runOf } from "./plan.ts";
 import { readQuestion, type SweepQuestion } from "./question.ts";
@@ -67,7 +67,7 @@ export async function runPlan(
   const isOther = before !== undefined && !isJournalOf(before.head, requested);
   const subject = isOther && !renew ? journalSubject(before, requested, version, options) : requested;
   expectMetric(subject, options);
-  const { over, points } = await planOf(subject);
+  const { over, points, warnings: planWarnings = [] } = await planOf(subject);
   const seeds = Array.from({ length: options.seeds }, (_, i) => (options.seed ?? subject.scenario.seed) + i);
   const wanted = seeds.flatMap((seed) =>
     points.map((point) => ({
@@ -95,7 +95,7 @@ export async function runPlan(
 
   const missing = missingRuns(execution, finished).length;
   const operations = missing === wanted.length ? knownOperations(subject.scenario) : undefined;
-  const warnings = studyWarnings(points);
+  const warnings = [...planWarnings, ...studyWarnings(points)];
   return {
     format: "bokisim-sweep-1",
     bokisimVersion: version,
@@ -247,21 +247,27 @@ async function appendRuns(
 
 async function execute(
   { subject, version, options, question }: Execution,
-  { variant, settings, seed }: RunKey,
+  run: RunKey,
   signal: AbortSignal | undefined = options.signal,
   measuredBefore: readonly WithDeadline[] = [],
 ): Promise<FinishedRun> {
-  const key = { ...(variant !== undefined && { variant }), settings, seed };
+  const key = { ...variantKeyOf(run), settings: run.settings, seed: run.seed };
   const metrics = question === undefined ? measuredBefore : [question, ...measuredBefore];
-  const { applications, ...run } = await runOnce(subject, key, { workers: options.workers, signal }, metrics);
-  return { ...key, applications, run: { bokisimVersion: version, ...run } };
+  const { applications, ...figures } = await runOnce(
+    subject,
+    key,
+    { workers: options.workers, signal },
+    metrics,
+  );
+  return { ...key, applications, run: { bokisimVersion: version, ...figures } };
 }
 
 /** Whether the applications of a finished run are unchanged. */
-function hasSameApplications(subject: Subject, { variant, settings, applications }: FinishedRun): boolean {
+function hasSameApplications(subject: Subject, finished: FinishedRun): boolean {
+  const { settings, applications } = finished;
   if (applications === undefined) return true;
   try {
-    return applicationsHash(loadPoint(subject, settings, variant)) === applications;
+    return applicationsHash(loadPoint(subject, settings, finished)) === applications;
   } catch (error) {
     if (error instanceof ScenarioError) return false;
     throw error;
@@ -271,7 +277,10 @@ function hasSameApplications(subject: Subject, { variant, settings, applications
 /** Validates the metric before any run, so that a typo does not cost hours. */
 function expectMetric({ scenario }: Subject, { metric }: SweepOptions): void {
   if (metric === undefined) return;
-  const missing = operationMissing([scenario], readQuestion(metric).operation);
+  const missing = operationMissing(
+    [scenario, ...scenario.variants.map((each) => each.scenario)],
+    readQuestion(metric).operation,
+  );
   if (missing !== undefined) throw new SweepError(`--metric ${JSON.stringify(metric)}: ${missing}`);
 }
 
@@ -285,10 +294,9 @@ export type SubjectOptions = Pick<SweepOptions, "set" | "variant" | "over">;
 export function subjectOf(text: string, file: string, { set, variant, over }: SubjectOptions): Subject {
   const scenario = loadAny(text, file, { set, ...(variant === undefined ? {} : { variant }) });
   const [only, ...others] = scenario.variants;
-  // A load sweep keeps all variants, because each holds the measurements at one load.
-  if (only === undefined || (over === undefined && variant === undefined))
+  // Several variants become lines. A load sweep also keeps a single one, which holds the measurements at its load.
+  if (only === undefined || others.length > 0 || (over === undefined && variant === undefined))
     return { text, file, set, scenario };
-  if (others.length > 0) throw new SweepError(`${file}: ${whichVariant(scenario.variants)}`);
   const alone = [...settingsAlone(only), ...set];
   return { text, file, set: alone, scenario: loadAny(text, file, { set: alone }) };
 }

@@ -6,14 +6,15 @@ import { readSource } from "../../scenarios/format/files/source.ts";
 import type { WithDeadline } from "../../scenarios/format/metrics.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
+import { settingsAlone } from "../../scenarios/format/variants.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
-import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
+import { applicationsOf, loadAny, type Overrides } from "../../scenarios/systems/load.ts";
 import { runTotalsOf } from "../run/instances.ts";
 import { figuresOfRun } from "../run/metrics.ts";
 import { runScenario } from "../run/run.ts";
 import { measuredHandlers, runInputs } from "../run/run-inputs.ts";
 import { runsUserCode } from "../run/system-queries.ts";
-import type { FinishedRun, JournalHead, RunKey } from "./journal-lines.ts";
+import type { FinishedRun, JournalHead, RunKey, VariantKey } from "./journal-lines.ts";
 import type { SweepOptions, SweepRun } from "./sweep-types.ts";
 
 /** The swept scenario, with the text and `--set` values that it was loaded from. */
@@ -59,20 +60,36 @@ export function applicationsHash(scenario: AnyScenario): string | undefined {
   return hash.digest("hex").slice(0, 16);
 }
 
+/** Returns the overrides that turn the scenario into one point of the sweep. @internal */
+export function overridesAt(
+  { set, scenario }: Subject,
+  { variant, isCompared }: VariantKey,
+  settings: readonly string[],
+  seed?: number,
+): Overrides {
+  const seeded = seed !== undefined && { seed };
+  const own = isCompared && scenario.variants.find(({ name }) => name === variant);
+  if (!own) return { set: [...set, ...settings], ...(variant !== undefined && { variant }), ...seeded };
+  // The other variants are removed, because a swept value need not be valid for them or for the base scenario.
+  // The seed follows the variant's fields, which may include one.
+  return {
+    set: [...set, ...settingsAlone(own), ...(seeded ? [`seed=${seed}`] : []), ...settings],
+    ...seeded,
+  };
+}
+
 /**
  * Executes one run, with the applications as they were when the sweep began. Throws if the signal aborts it.
  */
 export async function runOnce(
-  { text, file, set, scenario: begun }: Subject,
-  { variant: ofVariant, settings, seed }: RunKey,
+  subject: Subject,
+  key: RunKey,
   { workers, signal }: Pick<SweepOptions, "workers" | "signal">,
   metrics: readonly WithDeadline[] = [],
 ): Promise<SweepRun & Pick<FinishedRun, "applications">> {
-  const scenario = loadAny(text, file, {
-    set: [...set, ...settings, "replications=1"],
-    ...(ofVariant !== undefined && { variant: ofVariant }),
-    seed,
-    ...applicationsOf(begun),
+  const scenario = loadAny(subject.text, subject.file, {
+    ...overridesAt(subject, key, [...key.settings, "replications=1"], key.seed),
+    ...applicationsOf(subject.scenario),
   });
   const result = await runScenario(
     scenario,

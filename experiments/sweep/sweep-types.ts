@@ -22,8 +22,10 @@ export interface SweepOptions {
   readonly seed?: number | undefined;
   /** The `--set` values that apply to all runs. */
   readonly set: readonly string[];
-  /** The variant to sweep, if the scenario has several. */
+  /** Sweeps only this variant. By default, each variant becomes one line of the sweep. */
   readonly variant?: string | undefined;
+  /** Sweeps only these variants, in this order. It cannot be combined with `variant`. */
+  readonly variants?: readonly string[] | undefined;
   /** The metric that will be reported, such as `append.p99`. It is validated before anything runs. */
   readonly metric?: string | undefined;
   readonly jobs: number;
@@ -82,7 +84,7 @@ export interface SweepRun extends RunFigures {
 type MadeRun = SweepRun | undefined;
 
 export interface SweepPoint {
-  /** One value for each field of `over`. */
+  /** One value for each entry of `over`. */
   readonly values: readonly string[];
   /** One run for each of `seeds`. */
   readonly runs: readonly MadeRun[];

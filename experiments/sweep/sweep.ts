@@ -29,20 +29,35 @@ export async function runSweep(
   file: string,
   /** The result of `codeVersion`. */
   version: string,
-  options: SweepOptions,
+  given: SweepOptions,
 ): Promise<SweepResult> {
+  const options = { ...given, ...selectionOf(given) };
   expectSeeds("--seeds", options.seeds);
   if (options.constantsBy !== undefined) expectConstants(options);
   await makeDirectory(dirname(options.journal));
-  const { over, seeds, seed, variant, constantsBy } = options;
-  const optionsKey = JSON.stringify({ over, seeds, seed, variant, constantsBy });
+  const { over, seeds, seed, variant, variants, constantsBy } = options;
+  const optionsKey = JSON.stringify({ over, seeds, seed, variant, variants, constantsBy });
   const alone: Sweep = (planOf, changed = {}) =>
     runPlan(text, file, version, { ...options, optionsKey, ...changed }, planOf);
   if (constantsBy !== undefined) return sweepConstants(alone, constantsBy, options);
-  return alone((subject) => (over === undefined ? loadPlan(subject) : gridPlan(subject, over, options)));
+  return alone((subject) =>
+    over === undefined ? loadPlan(subject, options) : gridPlan(subject, over, options),
+  );
 }
 
-function expectConstants({ constantsBy, over, seeds }: SweepOptions): void {
+/** Returns the chosen variants, with a list of one name as `variant`. @internal */
+export function selectionOf({
+  variant,
+  variants = [],
+}: Pick<SweepOptions, "variant" | "variants">): Pick<SweepOptions, "variant" | "variants"> {
+  if (variant !== undefined && variants.length > 0)
+    throw new SweepError("the options variant and variants cannot be combined");
+  const names = [...new Set(variants)];
+  return names.length > 1 ? { variants: names } : { variant: variant ?? names[0], variants: undefined };
+}
+
+function expectConstants({ constantsBy, over, seeds, variants }: SweepOptions): void {
+  if (variants !== undefined) throw new SweepError("--sensitivity takes only one --variant");
   if (over !== undefined) throw new SweepError("--over and --sensitivity cannot be combined");
   if (!(constantsBy! > 0 && constantsBy! < 1))
     throw new SweepError(`cannot vary constants by ${constantsBy}: expected a fraction between 0 and 1`);

@@ -14,6 +14,7 @@ import {
 } from "../../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepMetric, SweepPoint } from "../../../experiments/sweep/sweep-types.ts";
+import { hasVariantFactor } from "../../../experiments/sweep/variant-factor.ts";
 import {
   isLatencyMetric,
   LATENCY_METRICS,
@@ -42,6 +43,7 @@ export interface ShownOperation extends SweepSubject, WithDeadline {
 
 /** A latency at one load. */
 export interface LoadLatency {
+  readonly point: SweepPoint;
   readonly operation: string;
   readonly metric: SweepMetric;
   readonly offeredPerSecond: number;
@@ -57,23 +59,31 @@ export interface LoadLatency {
  * each operation that has measurements, or of the default operation if none has.
  */
 export function shownOperations(
-  { points }: SweepResult,
+  { points, over }: SweepResult,
   { operation, metric, isChosen, isPerPoint, ...deadline }: SweepQuestion,
 ): ShownOperation[] {
   if (isChosen) return [{ operation, metrics: [metric], ...deadline }];
-  const measured = points.flatMap(({ load }) => load!.measured);
+  // Lines with different main operations are compared on those, and each is shown with its own measurements.
+  const isJoint = isPerPoint === true && hasVariantFactor({ over });
+  const measured = points.flatMap((point) =>
+    point.load!.measured.map((each) =>
+      isJoint && each.operation === operationAt(point, { operation, isPerPoint })
+        ? { ...each, operation }
+        : each,
+    ),
+  );
   const names = new Set(measured.map((each) => each.operation));
-  return [...(names.size > 0 ? names : [operation])].map((name) => {
+  return [...(isJoint || names.size === 0 ? new Set([operation, ...names]) : names)].map((name) => {
     const own = measured.filter((each) => each.operation === name).map((each) => each.metric);
     const metrics = LATENCY_METRICS.filter((each) => ["p50", "p99", ...own].includes(each));
-    return { operation: name, metrics, ...(isPerPoint && names.size === 0 && { isPerPoint }) };
+    return { operation: name, metrics, ...(isPerPoint && name === operation && { isPerPoint }) };
   });
 }
 
 export function loadLatencies({ points }: SweepResult, shown: ShownOperation): LoadLatency[] {
-  const { operation, metrics } = shown;
-  return metrics.flatMap((metric) =>
+  return shown.metrics.flatMap((metric) =>
     points.map((point): LoadLatency => {
+      const operation = operationAt(point, shown);
       const { offeredPerSecond, measured } = point.load!;
       const simulated = measuredAt(point, { ...shown, metric });
       const measuredNanos = measured.find(
@@ -81,19 +91,19 @@ export function loadLatencies({ points }: SweepResult, shown: ShownOperation): L
       )?.nanos;
       const isCompared = simulated !== undefined && measuredNanos !== undefined;
       const difference = isCompared ? simulated.mean / measuredNanos - 1 : undefined;
-      return { operation, metric, offeredPerSecond, simulated, measuredNanos, difference };
+      return { point, operation, metric, offeredPerSecond, simulated, measuredNanos, difference };
     }),
   );
 }
 
-const isMeasured = ({ measuredNanos }: LoadLatency): boolean => measuredNanos !== undefined;
+export const isMeasured = ({ measuredNanos }: LoadLatency): boolean => measuredNanos !== undefined;
 
 /** Formats a load as `3,000/s`, which matches the variant names of the published scenarios. */
 const formatLoad = (perSecond: number): string =>
   `${perSecond < 100 ? Number(perSecond.toPrecision(3)) : formatCount(Number(perSecond.toPrecision(4)))}/s`;
 
-/** The latencies of one operation, with one row for each load. */
-export function loadTable(result: SweepResult, shown: ShownOperation): Table {
+/** The latencies of one operation, with one row for each load. `line` is the name of one of several lines. */
+export function loadTable(result: SweepResult, shown: ShownOperation, line?: string): Table {
   const { points } = result;
   const columns = shown.metrics.flatMap((metric): (ColumnOf<number> | false)[] => {
     const latencies = loadLatencies(result, { ...shown, metrics: [metric] });
@@ -105,12 +115,18 @@ export function loadTable(result: SweepResult, shown: ShownOperation): Table {
     ];
   });
   return tableOf(
-    `${shown.operation} by load`,
+    `${line === undefined ? "" : `${line}: `}${shown.operation} by load`,
     [...points.keys()],
     [
+      line !== undefined && textColumn("variant", () => line),
       numberColumn("load", (i) => formatLoad(points[i]!.load!.offeredPerSecond)),
-      points.some((point) => hasServiceFinding(findingsAt(point))) &&
-        textColumn("health", (i) => healthCell(findingsAt(points[i]!))),
+      points
+        .map(findingsAt)
+        .some(
+          (findings) =>
+            hasServiceFinding(findings) ||
+            (line !== undefined && findings.some(({ kind }) => kind === "overload")),
+        ) && textColumn("health", (i) => healthCell(findingsAt(points[i]!))),
       points.some((point) => failuresAt(point, shown)) &&
         numberColumn("failures", (i) => failuresCellAt(points[i]!, shown)),
       ...columns,
@@ -172,7 +188,7 @@ export function loadSentences(result: SweepResult, question: SweepQuestion): str
     : shown.flatMap((each) => rise(result, each));
 }
 
-function measuredSentences(latencies: readonly LoadLatency[]): string[] {
+export function measuredSentences(latencies: readonly LoadLatency[]): string[] {
   const compared = latencies.filter(
     (each): each is LoadLatency & { readonly difference: number } => each.difference !== undefined,
   );
@@ -198,7 +214,7 @@ function measuredSentences(latencies: readonly LoadLatency[]): string[] {
 }
 
 /** Reports the latency at the lowest and the highest load, for sweeps without measurements. */
-function rise(result: SweepResult, shown: ShownOperation): string[] {
+export function rise(result: SweepResult, shown: ShownOperation): string[] {
   return shown.metrics.flatMap((metric) => {
     const own = loadLatencies(result, { ...shown, metrics: [metric] }).filter(({ simulated }) => simulated);
     const [first, last] = [own[0], own.at(-1)];

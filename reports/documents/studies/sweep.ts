@@ -8,6 +8,7 @@ import { effectsOf } from "../../../experiments/sweep/effects.ts";
 import { operationAt, runsAt, type SweepQuestion } from "../../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepPoint, SweepRun } from "../../../experiments/sweep/sweep-types.ts";
+import { hasVariantFactor, VARIANT_FACTOR } from "../../../experiments/sweep/variant-factor.ts";
 import {
   deadlinesOf,
   FAULT_METRICS,
@@ -37,6 +38,7 @@ import {
 } from "./load-sweep.ts";
 import { warningSentences } from "./run-warnings.ts";
 import { sensitivitySentences, sensitivityTable } from "./sensitivity.ts";
+import { lineSentences, lineTables, operationSentences } from "./sweep-lines.ts";
 
 /** The terminal shows this many points. The files have all of them. */
 const POINTS_SHOWN_MAX = 40;
@@ -52,12 +54,13 @@ export interface SweepSummary {
 
 /** Names a point. A sensitivity analysis names only the constant that differs from its usual value. */
 function whereOf({ constants, over }: SweepResult, point: SweepPoint): string {
+  const line = hasVariantFactor({ over }) ? ` with "${shortened(point.values[0]!, 50)}"` : "";
   const settings = point.values.flatMap((value, i) =>
-    constants !== undefined && value === over[i]!.values[1]
+    over[i]!.path === VARIANT_FACTOR || (constants !== undefined && value === over[i]!.values[1])
       ? []
       : [`${over[i]!.path}=${shortened(value, 50)}`],
   );
-  return settings.length === 0 ? "" : ` at ${settings.join(" ")}`;
+  return settings.length === 0 ? "" : `${line} at ${settings.join(" ")}`;
 }
 
 export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): SweepSummary {
@@ -77,21 +80,25 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
     ...findingSentences(assessed, ["extrapolation"]),
     ...(result.warnings ?? []),
     ...(question.isChosen ? intervalWarnings(points.map(runsAt), question) : []),
+    ...operationSentences(result, question),
     ...warningSentences(assessed, question.operation),
   ];
   const what = meanLabel(question, result.seeds.length);
   const kind = isLatencyMetric(question.metric) ? "latency" : shownWithDeadline(question);
+  const byVariant = hasVariantFactor(result) ? ", by variant" : "";
   if (isOverLoad(result)) {
     return {
-      title: `${scenario}: ${kind} vs. load`,
+      title: `${scenario}: ${kind} vs. load${byVariant}`,
       failures,
       sentences: [
-        loadSentences(result, question).join(" "),
+        ...(byVariant ? lineSentences(result, question) : [loadSentences(result, question).join(" ")]),
         ...shownOperations(result, question).flatMap((shown) =>
           shortRuns(result, { ...shown, metric: shown.metrics.at(-1)! }),
         ),
       ],
-      tables: shownOperations(result, question).map((shown) => loadTable(result, shown)),
+      tables: shownOperations(result, question).flatMap((shown) =>
+        byVariant ? lineTables(result, shown) : [loadTable(result, shown)],
+      ),
     };
   }
   if (constants !== undefined) {
@@ -103,7 +110,7 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
     };
   }
   return {
-    title: `${scenario}: ${what}`,
+    title: `${scenario}: ${what}${byVariant}`,
     failures,
     sentences: [...effectSentences(result, question), ...shortRuns(result, question)],
     tables: [pointsTable(result, question)],
@@ -186,8 +193,16 @@ export function effectSentences(result: SweepResult, question: SweepQuestion): s
       Number.isFinite(factor) && isLargeChange(factor - 1)
         ? `a factor of ${formatTimes(factor)}`
         : `a range of ${(100 * range).toFixed(0)}% of the mean`;
-    const rank = i === 0 && range > 0 ? `${path} has the largest effect` : path;
-    return `${rank}: from ${format(least.mean)} at ${least.value} to ${format(most.mean)} at ${most.value}, ${size}${bySeed !== null && bySeed.low! <= 0 ? " (not significant)" : ""}.`;
+    const isVariant = path === VARIANT_FACTOR;
+    const name = isVariant ? "The variant" : path;
+    const rank = i === 0 && range > 0 ? `${name} has the largest effect` : name;
+    // Variants can differ by orders of magnitude, so a mean over them is not the value of any one.
+    const averaged = !hasVariantFactor(result)
+      ? ""
+      : ` (mean over ${isVariant ? "the swept values" : "all variants"})`;
+    const level = ({ mean, value }: typeof least): string =>
+      `${format(mean)} ${isVariant ? `with "${value}"` : `at ${value}`}`;
+    return `${rank}${averaged}: from ${level(least)} to ${level(most)}, ${size}${bySeed !== null && bySeed.low! <= 0 ? " (not significant)" : ""}.`;
   });
 }
 
@@ -311,7 +326,7 @@ export function sweepColumns(
   return [
     ...over.flatMap(({ path, values: written }, i) => {
       const text = column(path, "STRING", ({ values }) => values[i]!);
-      const numbers = numbersOf(written);
+      const numbers = path === VARIANT_FACTOR ? undefined : numbersOf(written);
       if (numbers === undefined) return [text];
       const name = `${path}${numbers.unit}`;
       const numeric = column(name, "DOUBLE", ({ values }) => numbers.byText.get(values[i]!)!);

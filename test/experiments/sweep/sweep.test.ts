@@ -100,7 +100,7 @@ describe("a sweep", () => {
     await expect(other(TEXT, "0", [])).rejects.toThrow(JournalError);
   });
 
-  test("requires --variant if the scenario has several", async () => {
+  test("runs only the variant that --variant names", async () => {
     const text = `${TEXT}variants:
   - { name: slow, set: { boki.globalCut: 2ms } }
   - { name: fast, set: { boki.globalCut: 200us } }
@@ -108,9 +108,6 @@ describe("a sweep", () => {
     const journal = join(directory(), "journal.jsonl");
     const over = [{ path: "boki.engineCache", values: ["on", "off"] }];
     const options = { over, seeds: 1, set: [], jobs: 1, journal };
-    await expect(runSweep(text, "small.yaml", "0", options)).rejects.toThrow(
-      /choose one with --variant: "slow", "fast"/,
-    );
     const ofVariant = await runSweep(text, "small.yaml", "0", { ...options, variant: "slow" });
     const setting = await sweep(join(directory(), "journal.jsonl"), {
       over,
@@ -176,6 +173,7 @@ describe("a sweep", () => {
     await expect(
       runSweep(`${TEXT}variants: [{ name: a }, { name: b }]\n`, "small.yaml", "0", {
         over: OVER,
+        variants: ["a", "c"],
         seeds: 1,
         set: [],
         jobs: 1,
