@@ -3,7 +3,7 @@
 import type { CapacityProbe, CapacityResult, CapacityVariant } from "../../experiments/capacity/result.ts";
 import { formatNanos, formatShare } from "../render/format.ts";
 import type { Chart } from "./common/chart.ts";
-import { colourOf, variantsOf } from "./common/colours.ts";
+import { variantsOf } from "./common/colours.ts";
 import {
   bandColumns,
   bandLayer,
@@ -12,6 +12,7 @@ import {
   loadEncoding,
   targetLayer,
 } from "./common/load-curves.ts";
+import { markedSeries } from "./common/marked-series.ts";
 import { latencyEncoding, scaleWithHeadroom } from "./common/parts.ts";
 
 const HEIGHT = 260;
@@ -119,7 +120,7 @@ function chartOf(
   const values = [target.value, ...rows.flatMap(({ low, high }) => [low, high])];
   const y = { field: "mean", ...measure.axis(values, bandTitle(measure.axisTitle, rows)) };
   const names = variants.map(({ variant }) => variant);
-  const color = colourOf("variant", variantsOf(result), { names, symbol: "stroke" });
+  const { color, shape } = markedSeries("variant", variantsOf(result), names);
   const tooltip = [
     { field: "variant", type: "nominal" },
     { field: "offered", type: "quantitative", title: "offered per second" },
@@ -137,7 +138,7 @@ function chartOf(
       layer: [
         bandLayer(x, y, color),
         { mark: "line", encoding: { x, y, color } },
-        { mark: { type: "point", size: 25 }, encoding: { x, y, color, tooltip } },
+        { mark: { type: "point", size: 45, opacity: 1 }, encoding: { x, y, color, shape, tooltip } },
         targetLayer(y, target.value, target.label),
       ],
     },

@@ -8,7 +8,8 @@ import { changeOf } from "../documents/studies/changes.ts";
 import { primaryMetric } from "../documents/studies/comparison.ts";
 import { isLargeChange } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
-import { colourOf, variantsOf } from "./common/colours.ts";
+import { variantsOf } from "./common/colours.ts";
+import { markedSeries } from "./common/marked-series.ts";
 import { compact, nanosExpression } from "./common/parts.ts";
 
 const ROW_HEIGHT = 22;
@@ -50,7 +51,7 @@ export function differences({ variants }: ComparisonResult): Chart | undefined {
     axis: { title: null, grid: true, ticks: false, domain: false, labelLimit: 340 },
   };
   const yOffset = { field: "variant", type: "nominal", sort: names };
-  const color = colourOf("variant", variantsOf({ variants }), { names });
+  const { color, shape } = markedSeries("variant", variantsOf({ variants }), names);
   const x = {
     field: "difference",
     type: "quantitative",
@@ -103,7 +104,7 @@ export function differences({ variants }: ComparisonResult): Chart | undefined {
               },
             ]
           : []),
-        { mark: { type: "point" }, encoding: { x, y, yOffset, color, tooltip } },
+        { mark: { type: "point", size: 55, opacity: 1 }, encoding: { x, y, yOffset, color, shape, tooltip } },
       ],
     },
   };
@@ -155,7 +156,7 @@ export function byReplication(result: ComparisonResult): Chart {
     type: "ordinal",
     axis: { title: "seed", labelAngle: 0, labelOverlap: "greedy", grid: false },
   };
-  const color = colourOf("variant", names, { names, symbol: "stroke" });
+  const { color, shape } = markedSeries("variant", names);
   const tooltip = [
     { field: "variant", type: "nominal" },
     { field: "seed", type: "ordinal" },
@@ -175,7 +176,7 @@ export function byReplication(result: ComparisonResult): Chart {
       height: 220,
       layer: [
         { mark: { type: "line" }, encoding: { x, y, color } },
-        { mark: { type: "point" }, encoding: { x, y, color, tooltip } },
+        { mark: { type: "point", size: 55, opacity: 1 }, encoding: { x, y, color, shape, tooltip } },
       ],
     },
   };

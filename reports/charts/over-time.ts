@@ -27,6 +27,7 @@ import {
   faultsOfVariants,
   outageLanes,
 } from "./common/fault-lanes.ts";
+import { markedSeries, markerRows } from "./common/marked-series.ts";
 import { axisWithOfferedLoad } from "./common/offered-load.ts";
 import {
   compact,
@@ -112,7 +113,12 @@ export function latencyOverTime(result: ScenarioResult, variant: VariantResult):
       1.6,
     ),
   };
-  const color = operationColour(result, operations);
+  const names = operations.map(({ operation }) => operation);
+  const { color, shape } = markedSeries("operation", operationsOf(result), names);
+  const marked = markerRows(
+    rows.filter(({ latencyNanos }) => latencyNanos !== null),
+    (row) => `${row.operation} ${row.percentile}`,
+  );
   const strokeDash = {
     field: "percentile",
     type: "nominal",
@@ -155,6 +161,16 @@ export function latencyOverTime(result: ScenarioResult, variant: VariantResult):
           mark: { type: "line", point: { size: 9, filled: true, aria: false } },
           encoding: { x, y, color, strokeDash },
         },
+        // The dashes are taken by the percentiles, so markers tell the operations apart.
+        ...(names.length > 1
+          ? [
+              {
+                data: { values: marked },
+                mark: { type: "point", size: 60, opacity: 1 },
+                encoding: { x, y, color, shape },
+              },
+            ]
+          : []),
         hoverLayer({ x, y, color, tooltip }),
       ],
     },

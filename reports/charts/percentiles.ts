@@ -8,6 +8,7 @@ import { shownMetric } from "../../scenarios/format/metrics.ts";
 import { distinctOperations } from "../documents/run/variant.ts";
 import { estimateNanos, formatNanos, onOneLine, positiveInterval } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
+import { markedSeries } from "./common/marked-series.ts";
 import { compact, extentWithIntervals, intervalsText, latencyEncoding } from "./common/parts.ts";
 
 const METRICS = ["p50", "p90", "p99", "p999", "max"] as const;
@@ -95,18 +96,23 @@ function pointChart(name: string, title: string, rowTitle: string, rows: readonl
     sort: order,
     axis: { title: null, grid: true, ticks: false, domain: false, labelLimit: 260 },
   };
-  const color = {
-    field: "percentile",
-    type: "nominal",
-    sort: shown,
-    // The domain is fixed, so that a percentile keeps its colour when another is omitted.
-    scale: { domain: METRICS.map(shownMetric) },
-    legend: { title: null, values: shown },
-  };
+  // The domain is fixed, so that a percentile keeps its colour and marker when another is omitted.
+  const { color, shape } = markedSeries("percentile", METRICS.map(shownMetric), shown);
+  const tooltip = [
+    { field: "row", type: "nominal", title: rowTitle },
+    { field: "percentile", type: "nominal" },
+    { field: "what", type: "nominal", title: "source" },
+    { field: "text", type: "nominal", title: "latency" },
+  ];
+  const markers = (what: string, style: object) => ({
+    transform: [{ filter: `datum.what === '${what}'` }],
+    mark: { type: "point", opacity: 1, ...style },
+    encoding: { x, y, color, shape, tooltip },
+  });
   return {
     name,
-    title,
-    description: `Latency percentiles on a logarithmic axis.${intervalsText(rows, "lowNanos", " Lines are 95% confidence intervals, cut off at the edge if very wide.")} Percentiles with too few samples are omitted.${withMeasured ? " Diamonds are measurements of the real system." : ""}`,
+    title: withMeasured ? `${title} (hollow markers are measured)` : title,
+    description: `Latency percentiles on a logarithmic axis.${intervalsText(rows, "lowNanos", " Lines are 95% confidence intervals, cut off at the edge if very wide.")} Percentiles with too few samples are omitted.${withMeasured ? " Hollow markers are measurements of the real system." : ""}`,
     columns: [
       { field: "row", title: rowTitle },
       { field: "percentile", title: "percentile" },
@@ -125,29 +131,8 @@ function pointChart(name: string, title: string, rowTitle: string, rows: readonl
           mark: { type: "rule", strokeWidth: 2 },
           encoding: { x: { ...x, field: "lowNanos" }, x2: { field: "highNanos" }, y, color },
         },
-        {
-          mark: { type: "point", strokeWidth: 2, opacity: 1 },
-          encoding: {
-            x,
-            y,
-            color,
-            shape: {
-              field: "what",
-              type: "nominal",
-              scale: { domain: [SIMULATED, MEASURED], range: ["circle", "diamond"] },
-              legend: withMeasured
-                ? { title: null, symbolStrokeColor: "#8b949e", symbolFillColor: "#8b949e" }
-                : null,
-            },
-            size: { condition: { test: `datum.what === '${MEASURED}'`, value: 110 }, value: 45 },
-            tooltip: [
-              { field: "row", type: "nominal", title: rowTitle },
-              { field: "percentile", type: "nominal" },
-              { field: "what", type: "nominal", title: "source" },
-              { field: "text", type: "nominal", title: "latency" },
-            ],
-          },
-        },
+        markers(SIMULATED, { size: 55 }),
+        ...(withMeasured ? [markers(MEASURED, { size: 170, filled: false, strokeWidth: 1.6 })] : []),
       ],
     },
   };

@@ -5,6 +5,7 @@ import { type Sensitivity, shareOf, significantConstants } from "../documents/st
 import { formatDifference, formatShare } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { compact } from "./common/parts.ts";
+import { distinctSettingWords } from "./common/setting-words.ts";
 import { PERIOD_COLOUR, PERIOD_OPACITY } from "./common/theme.ts";
 
 const ROW_HEIGHT = 26;
@@ -18,10 +19,12 @@ export function sensitivityChart(result: SweepResult, sensitivity: Sensitivity):
   if (paths.length === 0) return undefined;
   const share = shareOf(result);
   const [less, more] = [`${share} lower`, `${share} higher`];
-  const rows = paths.flatMap((path): Row[] => {
+  const words = distinctSettingWords(paths);
+  const rows = paths.flatMap((path, i): Row[] => {
     const found = moved.get(path)!;
     const row = (how: string, change: number) => ({
       constant: path,
+      words: words[i]!,
       how,
       change: compact(change),
       text: formatDifference(change),
@@ -29,10 +32,10 @@ export function sensitivityChart(result: SweepResult, sensitivity: Sensitivity):
     return [row(less, found.less), row(more, found.more)];
   });
   const y = {
-    field: "constant",
+    field: "words",
     type: "nominal",
-    sort: paths,
-    axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 260 },
+    sort: words,
+    axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 300 },
   };
   const x = {
     // Not stacked, because both changes can have the same sign.
@@ -41,6 +44,7 @@ export function sensitivityChart(result: SweepResult, sensitivity: Sensitivity):
     stack: null,
     axis: { title: `change in ${name}`, format: "+.2~%", tickCount: 6 },
   };
+  const how = { field: "how", type: "nominal", scale: { domain: [less, more] }, legend: { title: null } };
   return {
     name: `sensitivity-${name.replaceAll(/\W+/g, "-")}`,
     title: `Sensitivity of ${name}`,
@@ -59,12 +63,9 @@ export function sensitivityChart(result: SweepResult, sensitivity: Sensitivity):
           encoding: {
             x,
             y,
-            color: {
-              field: "how",
-              type: "nominal",
-              scale: { domain: [less, more] },
-              legend: { title: null },
-            },
+            color: how,
+            // One direction is pale, so that the two also differ in greyscale.
+            opacity: { ...how, type: "ordinal", scale: { ...how.scale, range: [1, 0.5] } },
             tooltip: [
               { field: "constant", type: "nominal" },
               { field: "how", type: "nominal", title: "direction" },

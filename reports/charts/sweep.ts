@@ -4,41 +4,45 @@ import { type Effect, effectsOf } from "../../experiments/sweep/effects.ts";
 import { measuredAt, type SweepQuestion } from "../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { SweepPoint } from "../../experiments/sweep/sweep-types.ts";
-import { definitionOf } from "../../scenarios/format/metrics.ts";
+import { hasVariantFactor, VARIANT_FACTOR } from "../../experiments/sweep/variant-factor.ts";
+import { definitionOf, isLatencyMetric } from "../../scenarios/format/metrics.ts";
 import { failuresLabel, isMisleading } from "../documents/failure-rates.ts";
 import { formatOf, meanLabel, metricName as titleOf } from "../documents/metrics.ts";
 import { caveatAt, failuresAt, shownAt } from "../documents/studies/load-sweep.ts";
 import { onOneLine } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
-import { colourOf } from "./common/colours.ts";
-import { compact } from "./common/parts.ts";
+import { intervalMark, legibleNotes, markedSeries } from "./common/marked-series.ts";
+import { compact, latencyEncoding, needsLogAxis } from "./common/parts.ts";
 import { readQuantity } from "./common/setting.ts";
+import { distinctSettingWords } from "./common/setting-words.ts";
+import { COLOURS_COUNT } from "./common/theme.ts";
 
 const LINE_HEIGHT = 280;
 const CELL_HEIGHT = 34;
 const BAR_HEIGHT = 26;
 
-/** The values of a field are placed on a logarithmic axis if the largest is this many times the smallest. */
-const LOG_AXIS_RATIO = 30;
-/** More lines could not be distinguished. */
+/** More lines could not be distinguished. A sweep of variants may use every colour, because this is its main chart. */
 const LINES_MAX = 8;
 
 /**
  * Plots the metric over the field with the most values (the last one, in a tie), with one line for each
- * combination of the other fields. Returns undefined if that would be too many lines.
+ * combination of the variant and the other fields. Returns undefined if that would be too many lines.
  */
 export function sweepLines(result: SweepResult, question: SweepQuestion): Chart | undefined {
   const { over, points } = result;
-  const most = Math.max(...over.map(({ values }) => values.length));
+  const byVariant = hasVariantFactor(result);
+  const words = wordsOf(over);
+  const most = Math.max(...over.slice(byVariant ? 1 : 0).map(({ values }) => values.length));
   const place = over.findLastIndex(({ values }) => values.length === most);
   const along = over[place]!;
   const positions = positionsOf(along.values);
   const rows = points.flatMap(({ values, runs }): Row[] => {
     const found = measuredAt({ values, runs }, question);
     if (found === undefined) return [];
-    // Use only the last segment of each path. The table of points has the full paths.
     const line = over
-      .flatMap(({ path }, i) => (i === place ? [] : [`${path.split(".").at(-1)} ${values[i]}`]))
+      .flatMap(({ path }, i) =>
+        i === place ? [] : path === VARIANT_FACTOR ? values[i]! : `${words[i]} ${values[i]}`,
+      )
       .join(", ");
     return [
       {
@@ -55,15 +59,15 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
     ];
   });
   const lines = [...new Set(rows.map((row) => row.line as string))];
-  if (rows.length === 0 || lines.length > LINES_MAX) return undefined;
-  const xAxis = { title: along.path, labelAngle: 0, labelOverlap: "greedy", grid: false };
+  if (rows.length === 0 || lines.length > (byVariant ? COLOURS_COUNT : LINES_MAX)) return undefined;
+  const xAxis = { title: words[place], labelAngle: 0, labelOverlap: "greedy", grid: false };
   const x =
     positions === undefined
       ? { field: "setting", type: "ordinal", sort: [...along.values], axis: xAxis }
       : {
           field: "position",
           type: "quantitative",
-          scale: isWideRange(positions)
+          scale: needsLogAxis(positions)
             ? { type: "log", nice: false, padding: 20 }
             : { zero: true, nice: false, domainMax: 1.05 * Math.max(...positions) },
           axis: {
@@ -72,33 +76,51 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
             labelExpr: `${JSON.stringify(along.values)}[indexof(${JSON.stringify(positions)}, datum.value)]`,
           },
         };
-  const y = {
-    field: "value",
-    type: "quantitative",
-    scale:
-      definitionOf(question.metric).unit === "fraction"
-        ? { domain: [0, 1], clamp: true }
-        : { zero: true, nice: true },
-    axis: {
-      title: meanLabel(question, result.seeds.length),
-      labelExpr: formatOf(question.metric).expression,
-      tickCount: 6,
-    },
-  };
+  const means = rows.map(({ value }) => Number(value));
+  const yTitle = meanLabel(question, result.seeds.length);
+  // One slow variant would flatten the lines of all others.
+  const isLog = byVariant && isLatencyMetric(question.metric) && needsLogAxis(means);
+  const notes = legibleNotes(rows, "setting", ({ value }) =>
+    isLog ? Math.log(Number(value)) : Number(value),
+  );
+  const y = isLog
+    ? { field: "value", ...latencyEncoding(means, yTitle, 1.5) }
+    : {
+        field: "value",
+        type: "quantitative",
+        scale:
+          definitionOf(question.metric).unit === "fraction"
+            ? { domain: [0, 1], clamp: true }
+            : byVariant && Math.max(...means) > 0
+              ? // The very wide interval of one variant must not stretch the axis for all.
+                { domain: [0, 1.25 * Math.max(...means)], clamp: true, nice: false }
+              : { zero: true, nice: true },
+        axis: {
+          title: yTitle,
+          labelExpr: formatOf(question.metric).expression,
+          tickCount: 6,
+        },
+      };
   const isComplete = [{ filter: "datum.caveat === null" }];
-  const color =
+  const series = markedSeries("line", lines);
+  const [color, shape] = [series.color, series.shape].map((each) =>
+    lines.length === 1 && !byVariant ? { ...each, legend: null } : each,
+  );
+  // Below a point are the other lines, so a note stands next to it, on the side that has room.
+  const isLeft = "scale('x', datum.position === null ? datum.setting : datum.position) < width / 2";
+  const notePlace =
     lines.length === 1
-      ? { field: "line", type: "nominal", legend: null }
-      : colourOf("line", lines, { names: lines, symbol: "stroke" });
+      ? { dy: 14 }
+      : { align: { expr: `${isLeft} ? 'left' : 'right'` }, dx: { expr: `${isLeft} ? 10 : -10` }, dy: -6 };
   const tooltip = [
     { field: "line", type: "nominal" },
-    { field: "setting", type: "nominal", title: along.path },
+    { field: "setting", type: "nominal", title: words[place] },
     { field: "text", type: "nominal", title: titleOf(question) },
   ];
   return {
     name: "sweep-lines",
-    title: `${titleOf(question)} by ${along.path}`,
-    description: `Means over ${result.seeds.length} seed${result.seeds.length === 1 ? "" : "s"}${result.seeds.length > 1 ? ", with 95% confidence intervals" : ""}.`,
+    title: `${titleOf(question)} by ${words[place]}`,
+    description: `Means over ${result.seeds.length} seed${result.seeds.length === 1 ? "" : "s"}${result.seeds.length > 1 ? ", with 95% confidence intervals" : ""}.${notes.length > 0 ? " A hollow marker means that requests failed or service did not recover." : ""}`,
     columns: [
       { field: "line", title: "line" },
       { field: "setting", title: along.path },
@@ -110,26 +132,31 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
     spec: {
       height: LINE_HEIGHT,
       layer: [
-        // The first layer determines the legend's symbols.
         { transform: isComplete, mark: { type: "line" }, encoding: { x, y, color } },
         ...(rows.some(({ low, caveat }) => low !== null && caveat === null)
           ? [
               {
                 transform: [{ filter: "datum.low !== null" }, ...isComplete],
-                mark: { type: "area", opacity: 0.18 },
+                mark: intervalMark(lines.length),
                 encoding: { x, y: { ...y, field: "low" }, y2: { field: "high" }, color },
               },
             ]
           : []),
         {
-          mark: { type: "point", shape: { expr: "datum.note === null ? 'circle' : 'triangle-up'" } },
-          encoding: { x, y, color, tooltip },
+          transform: [{ filter: "datum.note === null" }],
+          mark: { type: "point", size: 55, opacity: 1 },
+          encoding: { x, y, color, shape, tooltip },
         },
         ...(rows.some(({ note }) => note !== null)
           ? [
               {
                 transform: [{ filter: "datum.note !== null" }],
-                mark: { type: "text", dy: 14, fontSize: 10 },
+                mark: { type: "point", size: 70, filled: false, strokeWidth: 1.6, opacity: 1 },
+                encoding: { x, y, color, shape, tooltip },
+              },
+              {
+                data: { values: notes },
+                mark: { type: "text", fontSize: 10, ...notePlace },
                 encoding: { x, y, text: { field: "note" } },
               },
             ]
@@ -152,8 +179,8 @@ function positionsOf(values: readonly string[]): number[] | undefined {
   return new Set(numbers).size === values.length && values.length > 1 ? numbers : undefined;
 }
 
-const isWideRange = (positions: readonly number[]): boolean =>
-  Math.min(...positions) > 0 && Math.max(...positions) >= LOG_AXIS_RATIO * Math.min(...positions);
+const wordsOf = (fields: readonly { readonly path: string }[]): string[] =>
+  distinctSettingWords(fields.map(({ path }) => path));
 
 /**
  * Plots the two fields with the largest effect, averaged over the others. Returns undefined for a single
@@ -188,9 +215,10 @@ export function sweepHeatMap(result: SweepResult, question: SweepQuestion): Char
     }),
   );
   if (rows.length === 0) return undefined;
-  const axis = (path: string) => ({ title: path, labelAngle: 0, labelOverlap: "greedy" });
-  const x = { field: "two", type: "ordinal", sort: [...second.values], axis: axis(second.path) };
-  const y = { field: "one", type: "ordinal", sort: [...first.values], axis: axis(first.path) };
+  const [firstWords, secondWords] = wordsOf([first, second]) as [string, string];
+  const axis = (title: string) => ({ title, labelAngle: 0, labelOverlap: "greedy" });
+  const x = { field: "two", type: "ordinal", sort: [...second.values], axis: axis(secondWords) };
+  const y = { field: "one", type: "ordinal", sort: [...first.values], axis: axis(firstWords) };
   const words = formatOf(question.metric).expression;
   const color = {
     field: "value",
@@ -200,7 +228,7 @@ export function sweepHeatMap(result: SweepResult, question: SweepQuestion): Char
   };
   return {
     name: "sweep-heat-map",
-    title: `${titleOf(question)} by ${first.path} and ${second.path}`,
+    title: `${titleOf(question)} by ${firstWords} and ${secondWords}`,
     description: `Means over seeds${result.over.length > 2 ? " and over all other settings. These two settings have the largest effect" : ""}.`,
     columns: [
       { field: "one", title: first.path },
@@ -218,8 +246,8 @@ export function sweepHeatMap(result: SweepResult, question: SweepQuestion): Char
             y,
             color,
             tooltip: [
-              { field: "one", type: "nominal", title: first.path },
-              { field: "two", type: "nominal", title: second.path },
+              { field: "one", type: "nominal", title: firstWords },
+              { field: "two", type: "nominal", title: secondWords },
               { field: "text", type: "nominal", title: titleOf(question) },
             ],
           },
@@ -253,18 +281,20 @@ function middleOf(rows: readonly Row[]): number {
 /** Ranks the fields by their effect. Returns undefined for a single field. */
 export function sweepEffects(effects: readonly Effect[], question: SweepQuestion): Chart | undefined {
   if (effects.length < 2) return undefined;
+  const words = wordsOf(effects);
   const rows = effects.map(
-    ({ path, range, bySeed }): Row => ({
+    ({ path, range, bySeed }, i): Row => ({
       path,
+      setting: words[i]!,
       range: compact(range),
       low: bySeed === null ? null : compact(bySeed.low!),
       high: bySeed === null ? null : compact(bySeed.high!),
     }),
   );
   const y = {
-    field: "path",
+    field: "setting",
     type: "nominal",
-    sort: effects.map(({ path }) => path),
+    sort: words,
     axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 300 },
   };
   const x = {

@@ -6,7 +6,7 @@ import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
 import { textWidthPixels } from "../render/font.ts";
 import { estimatePerSecond, formatNanos } from "../render/format.ts";
 import type { Chart } from "./common/chart.ts";
-import { colourOf, variantsOf } from "./common/colours.ts";
+import { variantsOf } from "./common/colours.ts";
 import {
   bandColumns,
   bandLayer,
@@ -15,6 +15,7 @@ import {
   loadEncoding,
   targetLayer,
 } from "./common/load-curves.ts";
+import { markedSeries, markerRows } from "./common/marked-series.ts";
 import { compact, hoverLayer, latencyEncoding } from "./common/parts.ts";
 
 const PERCENTILES = ["p50", "p99"] as const;
@@ -77,7 +78,7 @@ function chartOf(result: CapacityResult, operation: string, name: string): Chart
   const axis = latencyEncoding(latencies, bandTitle("latency", rows), 1.3);
   const y = { field: "mean", ...axis, scale: { ...axis.scale, clamp: false } };
   const names = variants.map(({ variant }) => variant);
-  const color = colourOf("variant", variantsOf(result), { names, symbol: "stroke" });
+  const { color, shape } = markedSeries("variant", variantsOf(result), names);
   const strokeDash = {
     field: "percentile",
     type: "nominal",
@@ -115,6 +116,11 @@ function chartOf(result: CapacityResult, operation: string, name: string): Chart
       layer: [
         { ...band, mark: { ...band.mark, clip: true } },
         { mark: { type: "line", clip: true }, encoding: { x, y, color, strokeDash } },
+        {
+          data: { values: markerRows(rows, (row) => `${row.percentile} ${row.variant}`) },
+          mark: { type: "point", size: 55, opacity: 1, clip: true },
+          encoding: { x, y, color, shape },
+        },
         ...bounds.map(({ expression, latencyNanos }) =>
           targetLayer(y, latencyNanos, `target: ${expression}`),
         ),

@@ -5,7 +5,7 @@ import { effectsOf } from "../../experiments/sweep/effects.ts";
 import type { SweepQuestion } from "../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { Chart } from "../charts/common/chart.ts";
-import { loadLatency } from "../charts/load-sweep.ts";
+import { loadCharts } from "../charts/load-sweep.ts";
 import { sensitivityChart } from "../charts/sensitivity.ts";
 import { sweepEffects, sweepHeatMap, sweepLines } from "../charts/sweep.ts";
 import { shownOperations } from "../documents/studies/load-sweep.ts";
@@ -43,7 +43,7 @@ export async function writeSweep(
 
 function chartsOf(result: SweepResult, question: SweepQuestion): Chart[] {
   const charts = isOverLoad(result)
-    ? shownOperations(result, question).map((shown) => loadLatency(result, shown))
+    ? shownOperations(result, question).flatMap((shown) => loadCharts(result, shown))
     : result.constants !== undefined
       ? sensitivities(result, question).map((each) => sensitivityChart(result, each))
       : [

@@ -3,6 +3,7 @@
 import type { CloseUpResult, SeriesResult, TimeBins } from "../../../experiments/run/result.ts";
 import { formatNanos, type Unit } from "../../render/format.ts";
 import type { Row } from "./chart.ts";
+import { type colourOf, dashesOf } from "./colours.ts";
 import { compact } from "./parts.ts";
 import { FAILURE_COLOUR } from "./theme.ts";
 
@@ -104,9 +105,19 @@ export function throughputParts(bins: TimeBins, unit: Unit, originNanos = 0) {
       { field: "perSecond", title: "completed per second" },
       ...(failing.length === 0 ? [] : [{ field: "failed", title: `${FAILED} per second` }]),
     ],
-    layers: (x: object, y: object, color: object): object[] => [
+    layers: (x: object, y: object, color: ReturnType<typeof colourOf>): object[] => [
       ...(failing.length === 0 ? [] : [failureLayer(x, y)]),
-      stepLayer({ x, y, color }),
+      stepLayer({
+        x,
+        y,
+        color,
+        ...(bins.operations.length > 1 && {
+          strokeDash: dashesOf(color.field, color.scale.domain, {
+            names: color.legend.values,
+            symbol: "stroke",
+          }),
+        }),
+      }),
     ],
   };
 }

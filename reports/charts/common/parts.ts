@@ -41,6 +41,12 @@ export function positiveExtent(values: Iterable<number | null>): readonly [numbe
   return greatest === 0 ? [1, 10] : [least, greatest];
 }
 
+/** Values need a logarithmic axis if the largest is this many times the smallest. */
+const LOG_AXIS_RATIO = 30;
+
+export const needsLogAxis = (values: readonly number[]): boolean =>
+  Math.min(...values) > 0 && Math.max(...values) >= LOG_AXIS_RATIO * Math.min(...values);
+
 const TICKS_MAX = 9;
 const TICKS_MIN = 3;
 /**

@@ -76,12 +76,11 @@ describe("a load sweep", () => {
     expect(asked).toEqual([{ operation: "append", metrics: ["p90"] }]);
   });
 
-  test("draws measured latencies as diamonds on the same axes as simulated ones", async () => {
+  test("draws measured latencies as hollow markers on the same axes as simulated ones", async () => {
     const [shown] = shownOperations(LOADS, USUAL);
     const chart = loadLatency(LOADS, shown!)!;
     expect(chart.rows.filter(({ what }) => what === "measured")).toHaveLength(4);
     const svg = await chartSvg(chart);
-    expect(svg).toContain("Latency of append vs. load, simulated and measured");
-    expect(svg).toContain(">measured<");
+    expect(svg).toContain("Latency of append vs. load, simulated (lines) and measured (hollow markers)");
   });
 });

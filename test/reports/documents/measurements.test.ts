@@ -28,7 +28,7 @@ function measured(): ScenarioResult {
 }
 
 describe("published measurements", () => {
-  test("are diamonds on the distributions at their percentiles", async () => {
+  test("are hollow markers on the distributions at their percentiles", async () => {
     const [only] = measured().variants;
     const operation = only!.operations[0]!.operation;
     const here = { ...only!, measurements: only!.measurements!.map((each) => ({ ...each, operation })) };
@@ -68,7 +68,7 @@ describe("published measurements", () => {
     );
   });
 
-  test("are diamonds on the percentile chart, and on one chart for all variants", async () => {
+  test("are hollow markers on the percentile chart, and on one chart for all variants", async () => {
     const [only] = measured().variants;
     const operation = only!.operations[0]!.operation;
     const here = { ...only!, measurements: only!.measurements!.map((each) => ({ ...each, operation })) };
@@ -78,8 +78,10 @@ describe("published measurements", () => {
       [operation, "p50", "2.000 ms"],
       [operation, "p99", "8.000 ms"],
     ]);
-    expect(await chartSvg(chart)).toContain(">measured<");
-    expect(await chartSvg(percentiles(quickstartResult().variants[0]!)!)).not.toContain(">measured<");
+    expect(await chartSvg(chart)).toContain("hollow markers are measured");
+    expect(await chartSvg(percentiles(quickstartResult().variants[0]!)!)).not.toContain(
+      "hollow markers are measured",
+    );
     expect(measuredByVariant(measured())).toBe(undefined);
     const two = { ...measured(), variants: [here, { ...here, variant: "other" }] };
     expect(ofMeasured(measuredByVariant(two)!).map(({ row }) => row)).toEqual(

@@ -65,7 +65,7 @@ describe("a sensitivity sweep", () => {
   test("draws the effect of lowering and raising each constant, and the noise band", async () => {
     const [only] = sensitivities(CONSTANTS, QUESTION);
     const svg = await chartSvg(sensitivityChart(CONSTANTS, only!)!);
-    for (const text of ["Sensitivity of append p99", "20% lower", "20% higher", "costs.tcpSend"])
+    for (const text of ["Sensitivity of append p99", "20% lower", "20% higher", "CPU cost of TCP send"])
       expect(svg).toContain(`>${text}<`);
   });
 });

@@ -44,9 +44,11 @@ describe("the report of a sweep", () => {
     );
     expect(text).toMatch(/cluster\.engines: [^:]* \(not significant\)\./);
     const svg = await chartSvg(sweepHeatMap(result, QUESTION)!);
-    expect(svg).toContain("append p99 by boki.globalCut and cluster.storages");
+    expect(svg).toContain("append p99 by global cut interval and storage nodes");
     expect(svg).toContain(">4.5 ms<");
-    expect(await chartSvg(sweepLines(result, QUESTION)!)).toContain(">globalCut 1ms, storages 3<");
+    expect(await chartSvg(sweepLines(result, QUESTION)!)).toContain(
+      ">global cut interval 1ms, storage nodes 3<",
+    );
   });
 
   test("names the points at which the system is overloaded", () => {
@@ -155,7 +157,7 @@ describe("the report of a sweep", () => {
     for (const name of pictures) {
       const svg = readFileSync(join(directory, "charts", name), "utf8");
       expectWellFormed(svg);
-      expect(svg).toContain("storages");
+      expect(svg).toContain("storage nodes");
     }
   });
 
