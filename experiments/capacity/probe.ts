@@ -15,6 +15,7 @@ import type { ReplicationResult, ReplicationSpec } from "../run/replication.ts";
 import type { VariantResult } from "../run/result.ts";
 import { variantResult } from "../run/run.ts";
 import { lackingSamples } from "../run/sample-warnings.ts";
+import { withSeed } from "../run/seeds.ts";
 import { SETTLING_POINTS, type Settling, settlingOf, type Tolerance } from "../run/steady-state.ts";
 import { hasFaults } from "../run/system-queries.ts";
 import { warmupSetting } from "../run/warmup.ts";
@@ -81,8 +82,7 @@ export const scenarioOf = (
   seed?: number,
 ): AnyScenario =>
   loadAny(text, file, {
-    set: [...settings, warmupSetting(warmupNanos), ...more],
-    ...(seed !== undefined && { seed }),
+    ...withSeed([...settings, warmupSetting(warmupNanos), ...more], seed),
     ...applicationsOf(base),
   });
 

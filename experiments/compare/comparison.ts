@@ -18,7 +18,7 @@ import { runTotalsOf } from "../run/instances.ts";
 import { figuresOfRun, measureRun } from "../run/metrics.ts";
 import { mainOperations } from "../run/operation-order.ts";
 import { runScenario } from "../run/run.ts";
-import { expectSeeds } from "../run/seeds.ts";
+import { expectSeeds, withSeed } from "../run/seeds.ts";
 import { operationMissing } from "../run/system-queries.ts";
 import { type FoundWarmup, findWarmup, warmupSetting } from "../run/warmup.ts";
 import { eachOf } from "../runner/each-of.ts";
@@ -274,7 +274,7 @@ async function runRound(
     const { text, file, set, name } = contender;
     // Each seed is a separate run, and a comparison ignores the scenario's expectations.
     const alone = [...set, "replications=1", "expect=[]"];
-    const scenario = loadAny(text, file, { set: alone, seed, ...applicationsOf(contender.scenario) });
+    const scenario = loadAny(text, file, { ...withSeed(alone, seed), ...applicationsOf(contender.scenario) });
     const result = await runScenario(scenario, { jobs: 1, workers, checked: false, signal }, metrics);
     const variant = result.variants[0]!;
     const { digests, events, violationCounts, instances } = variant;

@@ -8,3 +8,14 @@ export function expectSeeds(what: string, count: number): void {
   if (Number.isInteger(count) && count >= 1 && count <= SEEDS_MAX) return;
   throw new InputError(`${what} ${count}: expected an integer from 1 to ${SEEDS_MAX}`);
 }
+
+/**
+ * Returns the overrides of one run of a study. The seed comes last, because a `seed` in `--set` or in a variant
+ * would otherwise give all of the study's runs the same one.
+ * @internal
+ */
+export const withSeed = (
+  set: readonly string[],
+  seed: number | undefined,
+): { readonly set: readonly string[]; readonly seed?: number } =>
+  seed === undefined ? { set } : { set: [...set, `seed=${seed}`], seed };

@@ -13,6 +13,7 @@ import { runTotalsOf } from "../run/instances.ts";
 import { figuresOfRun } from "../run/metrics.ts";
 import { runScenario } from "../run/run.ts";
 import { measuredHandlers, runInputs } from "../run/run-inputs.ts";
+import { withSeed } from "../run/seeds.ts";
 import { runsUserCode } from "../run/system-queries.ts";
 import type { FinishedRun, JournalHead, RunKey, VariantKey } from "./journal-lines.ts";
 import type { SweepOptions, SweepRun } from "./sweep-types.ts";
@@ -67,15 +68,11 @@ export function overridesAt(
   settings: readonly string[],
   seed?: number,
 ): Overrides {
-  const seeded = seed !== undefined && { seed };
   const own = isCompared && scenario.variants.find(({ name }) => name === variant);
-  if (!own) return { set: [...set, ...settings], ...(variant !== undefined && { variant }), ...seeded };
   // The other variants are removed, because a swept value need not be valid for them or for the base scenario.
-  // The seed follows the variant's fields, which may include one.
-  return {
-    set: [...set, ...settingsAlone(own), ...(seeded ? [`seed=${seed}`] : []), ...settings],
-    ...seeded,
-  };
+  const before = withSeed(own ? [...set, ...settingsAlone(own)] : set, seed);
+  // The swept values come last, because the user may sweep the seed itself.
+  return { ...before, set: [...before.set, ...settings], ...(!own && variant !== undefined && { variant }) };
 }
 
 /**
