@@ -44,8 +44,9 @@ Without --over, the sweep varies the load, starting at 10% of the highest load i
 simulated latencies next to those measured on the real system (\`measured\` in the scenario).
 
 Each variant is one line in the charts. Variants that differ in the swept field, such as "Beldi, 50/s" and
-"Beldi, 100/s", share a line. If all variants have different loads, a sweep of the load has one line, and
-each load uses the settings of the nearest variant. --over takes precedence over a variant's own fields.
+"Beldi, 100/s", share a line. If all variants run one system at different loads, a sweep of the load has
+one line, and each load uses the settings of the nearest variant. --over takes precedence over a variant's
+own fields.
 
 --sensitivity shows which hardware constants the result depends on. These are the measured or estimated
 settings under costs, network and cluster. Constants that the scenario does not use are skipped.

@@ -7,7 +7,7 @@ import { overlap, type Path, valueAt } from "../../scenarios/format/findings.ts"
 import { abridged } from "../../scenarios/format/problems.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { readSetting } from "../../scenarios/format/settings.ts";
-import { gridOf, runSettings } from "../../scenarios/format/variant-grid.ts";
+import { affectsRun, gridOf } from "../../scenarios/format/variant-grid.ts";
 import { applyOverride } from "../../scenarios/systems/load.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import type { Swept } from "./over.ts";
@@ -94,7 +94,8 @@ function splitSettings(variant: Variant, over: readonly Swept[]): { replaced: Le
     const applied = setting.ok ? applyOverride(changed, setting.path, setting.value) : setting;
     return applied.ok ? [applied.path] : [];
   });
-  const leaves = runSettings(variant).flatMap(([dotted, value]) => {
+  const leaves = Object.entries(variant.settings).flatMap(([dotted, value]) => {
+    if (!affectsRun(dotted)) return [];
     const applied = applyOverride(structuredClone(written), dotted, value);
     return leavesOf({ dotted, path: applied.ok ? applied.path : dotted.split("."), value });
   });

@@ -70,14 +70,16 @@ export type LoadLines =
   | { readonly ok: false; readonly reason: string };
 
 /**
- * Returns one line if all variants differ in load. Otherwise returns one line for each series of variants that
- * differ in load, and for each other variant. All lines have the same loads, so that they can be compared.
+ * Returns one line if all variants differ in load and run the same system. Otherwise returns one line for each
+ * series of variants that differ in load, and for each other variant. All lines have the same loads, so that they can be compared.
  * @internal
  */
 export function loadLines(scenario: AnyScenario): LoadLines {
   const single = loadPoints(scenario);
-  if (single.ok) return { ok: true, lines: [{ name: scenario.name, points: single.points }] };
-  if (scenario.variants.length < 2) return single;
+  const systems = new Set(scenario.variants.map((each) => each.scenario.written.system));
+  if (single.ok && systems.size <= 1)
+    return { ok: true, lines: [{ name: scenario.name, points: single.points }] };
+  if (!single.ok && scenario.variants.length < 2) return single;
   const series = seriesOf(scenario.variants).flatMap((line) =>
     differInLoad(line.variants) ? [line] : separateLines(line.variants),
   );

@@ -14,6 +14,7 @@ import { binPosition, binsOf, binWidthText, latencyTitle, throughputParts } from
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, operationsOf } from "./common/colours.ts";
 import { faultLanes, faultsOfFirst, type Span } from "./common/fault-lanes.ts";
+import { markedSeries, markerLayers, markerRows } from "./common/marked-series.ts";
 import {
   compact,
   hoverLayer,
@@ -107,7 +108,12 @@ function latencyAround(closeUp: CloseUpResult, view: CloseUpContext, number: num
   if (values.every((each) => each === null)) return undefined;
   const x = timeAxis(view, closeUp.atNanos);
   const y = { field: "latencyNanos", ...latencyEncoding(values, latencyTitle(bins)) };
-  const color = operationColour(view, closeUp);
+  const { scale, legend } = operationColour(view, closeUp);
+  const { color, shape } = markedSeries("operation", scale.domain, legend.values);
+  const marked = markerRows(
+    rows.filter(({ latencyNanos }) => latencyNanos !== null),
+    ({ operation, measure }) => `${operation} ${measure}`,
+  );
   const strokeDash = {
     field: "measure",
     type: "nominal",
@@ -150,6 +156,7 @@ function latencyAround(closeUp: CloseUpResult, view: CloseUpContext, number: num
           mark: { type: "line", point: { size: 9, filled: true, aria: false } },
           encoding: { x, y, color, strokeDash },
         },
+        ...markerLayers(legend.values, marked, { x, y, color, shape }),
         hoverLayer({ x, y, color, tooltip }),
       ],
     },

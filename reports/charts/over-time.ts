@@ -27,7 +27,7 @@ import {
   faultsOfVariants,
   outageLanes,
 } from "./common/fault-lanes.ts";
-import { markedSeries, markerRows } from "./common/marked-series.ts";
+import { markedSeries, markerLayers, markerRows } from "./common/marked-series.ts";
 import { axisWithOfferedLoad } from "./common/offered-load.ts";
 import {
   compact,
@@ -161,16 +161,7 @@ export function latencyOverTime(result: ScenarioResult, variant: VariantResult):
           mark: { type: "line", point: { size: 9, filled: true, aria: false } },
           encoding: { x, y, color, strokeDash },
         },
-        // The dashes are taken by the percentiles, so markers tell the operations apart.
-        ...(names.length > 1
-          ? [
-              {
-                data: { values: marked },
-                mark: { type: "point", size: 60, opacity: 1 },
-                encoding: { x, y, color, shape },
-              },
-            ]
-          : []),
+        ...markerLayers(names, marked, { x, y, color, shape }),
         hoverLayer({ x, y, color, tooltip }),
       ],
     },

@@ -64,6 +64,9 @@ const DASHES = [
   [5, 5],
 ];
 
+/** A legend's stroke must be long enough to show its dashes. Its symbol is square, so the height is clipped. */
+const LONG_STROKE = { symbolSize: 324, clipHeight: 12 };
+
 interface Shown {
   /** The legend's entries, in order. */
   readonly names: readonly string[];
@@ -76,7 +79,7 @@ export const colourOf = (field: string, domain: readonly string[], { names, symb
   field,
   type: "nominal",
   scale: { domain },
-  legend: { values: names, ...(symbol && { symbolType: symbol }) },
+  legend: { values: names, ...(symbol && { symbolType: symbol, ...LONG_STROKE }) },
 });
 
 /**

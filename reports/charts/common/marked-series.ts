@@ -6,24 +6,12 @@ import { colourOf, markersOf } from "./colours.ts";
 
 const MARKERS_PER_LINE = 6;
 
-/** These follow the usual markers, so that each colour of the palette has a marker of its own. */
-const MORE_SHAPES = [
-  "triangle-right",
-  "M-1,-.6L-.6,-1L0,-.4L.6,-1L1,-.6L.4,0L1,.6L.6,1L0,.4L-.6,1L-1,.6L-.4,0Z",
-  "triangle-left",
-  "M-1,-1L1,-1L-1,1L1,1Z",
-  "M-1.2,-.45H1.2V.45H-1.2Z",
-];
-
 /** Returns the colour and marker of each series, which share one legend. `names` are those that the chart draws. */
 export function markedSeries(field: string, domain: readonly string[], names: readonly string[] = domain) {
   const legend = { values: names, symbolOpacity: 1 };
-  const usual = markersOf(field, domain, { names });
-  const shapes = [...new Set(usual.scale.range), ...MORE_SHAPES];
-  const range = domain.map((_, i) => shapes[i % shapes.length]!);
   return {
     color: { ...colourOf(field, domain, { names }), legend },
-    shape: { ...usual, scale: { domain, range }, legend },
+    shape: { ...markersOf(field, domain, { names }), legend },
   };
 }
 
@@ -68,3 +56,9 @@ export function markerRows<One extends Row>(rows: readonly One[], lineOf: (row: 
     );
   });
 }
+
+/** Returns the layer that puts markers on lines whose dashes already mean something else. One series needs none. */
+export const markerLayers = (names: readonly string[], rows: readonly Row[], encoding: object): object[] =>
+  names.length > 1
+    ? [{ data: { values: rows }, mark: { type: "point", size: 60, opacity: 1 }, encoding }]
+    : [];

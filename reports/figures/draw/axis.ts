@@ -106,6 +106,7 @@ const BYTES_LABEL = `${["GiB", "MiB", "KiB"]
 /** A value that a confidence interval may reach, as a multiple of the outermost point. */
 const INTERVAL_REACH = 1.5;
 const TICK_PIXELS = { x: 45, y: 28 };
+const LABEL_PIXELS = { x: 26, y: 17 };
 const SETTING_TICKS_MAX = 8;
 
 export function axisOf(
@@ -148,7 +149,7 @@ export function axisOf(
   const positions = isFew
     ? { values: own.toSorted((a, b) => a - b) }
     : isLog
-      ? { values: logTicks(low, high) }
+      ? { values: roomyLogTicks(low, high, data) }
       : { tickCount: Math.max(2, Math.round(data.lengthPixels / TICK_PIXELS[name])) };
   const labelExpr = dimension === "bytes" ? BYTES_LABEL : dimension === "nanos" ? TIME_LABEL : NUMBER_LABEL;
   return {
@@ -161,6 +162,14 @@ export function axisOf(
     domain: [low, high],
     ticks: { ...positions, labelExpr, labelOverlap: "greedy" },
   };
+}
+
+/** Keeps only the powers of ten if the usual ticks would be too close for all of their labels. */
+function roomyLogTicks(low: number, high: number, { name, lengthPixels }: AxisData): readonly number[] {
+  const ticks = logTicks(low, high);
+  const powers = ticks.filter((tick) => /^1e/.test(tick.toExponential()));
+  const doublingPixels = lengthPixels / Math.log2(high / low);
+  return doublingPixels < LABEL_PIXELS[name] && powers.length > 1 ? powers : ticks;
 }
 
 function titled(title: string, dimension: Dimension, { symbol }: Unit): string {

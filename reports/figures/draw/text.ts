@@ -12,7 +12,7 @@ export const widthOf = (label: string, sizePixels = TEXT_PIXELS): number =>
 
 export const heightOf = (label: string): number => label.split("\n").length * LINE_PIXELS;
 
-/** Breaks a text into lines at spaces. A word that is too long for a line is broken too, if `breaksWords` is set. */
+/** Breaks a text into lines at its comma, or else at spaces. A word that is too long for a line is broken too, if `breaksWords` is set. */
 export function wrapped(
   text: string,
   widthPixels: number,
@@ -20,6 +20,8 @@ export function wrapped(
 ): string {
   const fits = (line: string): boolean => widthOf(line, sizePixels) <= widthPixels;
   if (fits(text)) return text;
+  const clauses = text.split(/(?<=,) /);
+  if (clauses.length === 2 && clauses.every(fits)) return clauses.join("\n");
   const lines = [""];
   for (const word of text.split(/[ \n]/)) {
     const longer = lines.at(-1) === "" ? word : `${lines.at(-1)} ${word}`;

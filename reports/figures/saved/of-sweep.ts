@@ -5,6 +5,7 @@ import { measureRun } from "../../../experiments/run/metrics.ts";
 import { runsAt } from "../../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepPoint } from "../../../experiments/sweep/sweep-types.ts";
+import { VARIANT_FACTOR } from "../../../experiments/sweep/variant-factor.ts";
 import { formatShare } from "../../../scenarios/format/quantity.ts";
 import { estimate } from "../../../sim/metrics/statistics.ts";
 import { distinctSettingWords } from "../../charts/common/setting-words.ts";
@@ -18,7 +19,7 @@ export function savedSweep(result: SweepResult, file: string): SavedResult {
   const words = distinctSettingWords(paths);
   const partsOf = ({ values }: SweepPoint): string[] => {
     if (result.constants === undefined)
-      return values.map((value, i) => (paths[i] === "variant" ? value : `${words[i]}=${value}`));
+      return values.map((value, i) => (paths[i] === VARIANT_FACTOR ? value : `${words[i]}=${value}`));
     // Each point of a sensitivity analysis changes one constant. Its values are lower, usual and higher.
     const changed = values.findIndex((value, i) => value !== result.over[i]!.values[1]);
     if (changed < 0) return ["baseline"];
@@ -30,7 +31,7 @@ export function savedSweep(result: SweepResult, file: string): SavedResult {
     .map((point): Configuration => {
       const runs = runsAt(point);
       const varied = paths.map((path, i) => [path, point.values[i]] as const);
-      const settings = new Map(result.constants ? [] : varied.filter(([path]) => path !== "variant"));
+      const settings = new Map(result.constants ? [] : varied.filter(([path]) => path !== VARIANT_FACTOR));
       const instances = runs.flatMap((run) => (run.instances ? [[run.instances]] : []));
       return {
         parts: partsOf(point),

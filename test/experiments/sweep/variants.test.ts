@@ -179,6 +179,11 @@ describe("a sweep of several variants", () => {
     );
   });
 
+  test("does not join different systems just because their loads differ", async () => {
+    const result = await sweep({ Raft: { [RATE]: "1k/s" }, CORFU: { system: "corfu", [RATE]: "2k/s" } }, {});
+    expect(linesOf(result)!.values).toEqual(["Raft", "CORFU"]);
+  });
+
   test("treats names that look like numbers as text", async () => {
     const result = await sweep(
       { "1.10": {}, "1.1": { system: "corfu" }, "2.0": { system: "scalog" } },
