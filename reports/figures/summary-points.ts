@@ -4,6 +4,7 @@ import { groupBy } from "../../sim/structures/group-by.ts";
 import { settingWords } from "../charts/common/setting-words.ts";
 import type { Cell } from "./arrange.ts";
 import type { Figure, FigurePoint } from "./figure.ts";
+import { valueNotes } from "./value-notes.ts";
 import { listed, type Variable, wordsOf, wordsOfSetting } from "./variables.ts";
 
 type Place = Pick<FigurePoint, "series" | "group" | "x">;
@@ -128,17 +129,4 @@ function withoutLabel(names: readonly string[]): Positions {
   if (label === undefined || !names.every((name) => name.startsWith(`${label}=`) && !name.includes(", ")))
     return { names, title: "" };
   return { names: names.map((name) => name.slice(label.length + 1)), title: settingWords(label) };
-}
-
-function valueNotes(cells: readonly Cell[], ys: readonly Variable[]): string[] {
-  return ys.flatMap((y) => {
-    const missing = cells.filter((cell) => y.valueIn(cell) === undefined).map(({ name }) => name);
-    const isSkewed = cells.some((cell) => y.measuredIn(cell)?.hasClockError);
-    return [
-      ...(missing.length > 0
-        ? [`No ${y.name} (not saved, or too few samples) for: ${listed(missing)}.`]
-        : []),
-      ...(isSkewed ? [`The measured ${y.name} includes clock error, and the simulated one does not.`] : []),
-    ];
-  });
 }

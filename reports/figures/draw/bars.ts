@@ -25,7 +25,7 @@ import {
   titleLines,
   Y_AXIS_PIXELS,
 } from "./drawing.ts";
-import { KEYS, keyLayer, legendLayout, legendOf } from "./legends.ts";
+import { BEYOND_SHAPE, keyLayer, legendLayout, legendOf } from "./legends.ts";
 import { heightOf, LINE_PIXELS, widthOf, wrapped, wrappedNames } from "./text.ts";
 
 const LOG_RATIO = 50;
@@ -36,6 +36,8 @@ const LABEL_LINES_MAX = 3;
 /** The fraction of the width that the labels of horizontal bars may take. */
 const LABELS_SHARE = 0.4;
 const FOOT_PIXELS = 6;
+/** The sign that a bar is cut off stands this far from its end, clear of a caveat's mark. */
+const CUT_PIXELS = 10;
 
 export function drawBars(figure: Figure, layout: Layout): Drawing {
   const { widthPixels, plotPixels } = layout;
@@ -64,9 +66,15 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
     if (point.isMeasured) return { ...row, end: value };
     const end = Math.min(top, Math.max(foot, value ?? foot));
     // A bar that is cut off or missing still shows its caveat.
-    const note = row.note ?? (value !== null && value > top ? KEYS.beyond : null);
     const hidden = !row.isInside && { yLow: null, yHigh: null };
-    return { ...row, ...hidden, end, note, isInside: 1, isMissing: Number(point.y === undefined) };
+    return {
+      ...row,
+      ...hidden,
+      end,
+      isCut: Number(value !== null && value > top),
+      isInside: 1,
+      isMissing: Number(point.y === undefined),
+    };
   });
   const [across, along] = isUpright ? (["x", "y"] as const) : (["y", "x"] as const);
   const valueTitle = isUpright
@@ -103,10 +111,10 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
   const legend = names[0] === "" ? undefined : legendOf(names, "marker", widthPixels);
   const color = { ...colourOf("series", names, { names }), legend: legend?.properties ?? null };
   const shape = { ...markersOf("series", names, { names }), legend: legend?.properties ?? null };
-  const beyond = rows.some(({ note }) => note === KEYS.beyond) ? (["beyond"] as const) : [];
+  const beyond = rows.some(({ isCut }) => isCut) ? (["beyond"] as const) : [];
   const key = keyLayer(
     [...keysOf(rows), ...beyond],
-    [...caveatsIn(rows), ...beyond],
+    caveatsIn(rows),
     { ...place, ...value("end") },
     widthPixels,
     { size: 50 },
@@ -138,6 +146,20 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
       transform: intervalTransforms("y", fitted),
       mark: { type: "rule", strokeWidth: 1 },
       encoding: { ...place, ...value("from"), [`${along}2`]: { field: "until" } },
+    }),
+    ...when(beyond.length > 0, {
+      transform: [{ filter: "datum.isCut" }],
+      mark: {
+        type: "point",
+        filled: false,
+        shape: BEYOND_SHAPE,
+        size: 36,
+        stroke: "white",
+        strokeWidth: 1.2,
+        opacity: 1,
+        ...(isUpright ? { angle: 270, yOffset: CUT_PIXELS } : { xOffset: -CUT_PIXELS }),
+      },
+      encoding: { ...place, ...value("end") },
     }),
     ...when(hasMeasured(rows), {
       transform: [MEASURED, INSIDE],

@@ -63,7 +63,8 @@ export function drawCurves(figure: Figure, layout: Layout): Drawing {
   ];
   const interval = (name: "x" | "y") => ({
     transform: intervalTransforms(name, axes[name]),
-    mark: { type: "rule", strokeWidth: 0.9 },
+    // With few seeds the intervals are long, and must not be mistaken for the curves.
+    mark: { type: "rule", strokeWidth: 0.8, opacity: 0.55 },
     encoding: { x, y, [name]: { ...{ x, y }[name], field: "from" }, [`${name}2`]: { field: "until" }, color },
   });
   const key = keyLayer(keysOf(rows), caveatsIn(rows), { x, y }, widthPixels);

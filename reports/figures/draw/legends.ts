@@ -72,11 +72,13 @@ const CAVEAT_SHAPES: Readonly<Record<Caveat, string>> = {
   unsettled: "M0,-1.4L1.3,.9H-1.3Z",
 };
 
+export const BEYOND_SHAPE = "M-1,-1L0,0L-1,1M0,-1L1,0L0,1";
+
 const SHAPES: Readonly<Record<Key, string>> = {
   ...CAVEAT_SHAPES,
   interval: "M0,-1.2V1.2",
   measured: "circle",
-  beyond: "M-1,-1L0,0L-1,1M0,-1L1,0L0,1",
+  beyond: BEYOND_SHAPE,
 };
 
 /**

@@ -33,6 +33,8 @@ export interface Configuration {
   readonly runs: readonly CountedRun[];
   /** Returns the value that the command's own report shows, or undefined if the result has none. */
   metric(wanted: OperationMetric): Estimate | undefined;
+  /** The fewest completions of an operation in any run, if each run has its own percentiles. */
+  samplesMin?(operation: string): number | undefined;
   /** The values that belong to no operation, such as `capacity`, by the name that users type. */
   readonly totals: ReadonlyMap<string, Estimate>;
   readonly measured: readonly MeasuredLatency[];

@@ -23,6 +23,7 @@ export function savedComparison(result: ComparisonResult, file: string): SavedRe
           (each) =>
             each.operation === operation && each.metric === metric && each.deadlineNanos === deadlineNanos,
         )?.value,
+      samplesMin: (name) => (name === operations[0] ? variant.samplesMin : undefined),
       totals: totalsOf([["load", offeredLoad(settings)], ...instanceTotals("instances", variant.instances)]),
       measured: [],
       caveat: () => caveatOf(variant),

@@ -44,6 +44,12 @@ export function savedSweep(result: SweepResult, file: string): SavedResult {
           const values = runs.flatMap((run) => measureRun(run, wanted) ?? []);
           return isListed && values.length > 0 ? estimate(values) : undefined;
         },
+        samplesMin: (name) =>
+          Math.min(
+            ...runs.map(
+              ({ operations }) => operations.find(({ operation }) => operation === name)?.count ?? 0,
+            ),
+          ),
         totals: totalsOf([
           ["load", exactly(point.load?.offeredPerSecond) ?? offeredLoad(settings)],
           ...instanceTotals("instances", instances.length > 0 ? figuresOf(instances) : undefined),

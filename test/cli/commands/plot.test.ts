@@ -1,7 +1,7 @@
 /** The options, files and error messages of `bokisim plot`. test/reports/figures/ checks the figures themselves. */
 
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { comparisonCharts } from "../../../reports/charts/all.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
@@ -157,6 +157,25 @@ test("cpu draws the kinds of work that took time, and internalCalls their fracti
     ["B", "runtime", 5e5],
   ]);
   expect((await plotted(directory, ["grid", "--y", "internalCalls"])).rows[0].y[0]).toBe(0.75);
+});
+
+test("the output says if an operation is the whole request in only some systems", async () => {
+  const of = (name) => operation(name, { perSecond: 50, p50: 1e6, p99: 2e6 });
+  const directory = withGrid(
+    result([variant("Raft", {}, [of("append")]), variant("Boki", {}, [of("append"), of("call w")])]),
+  );
+  expect((await plotted(directory, ["grid", "--y", "append.p50"])).out).toContain(
+    'a step of the client\'s wait in "Boki"',
+  );
+  const { rows, out } = await plotted(directory, ["grid", "--y", "p50"]);
+  expect(rows.map(({ metric }) => metric)).toEqual(["append.p50", "call w.p50"]);
+  expect(out).not.toContain("a step");
+});
+
+test("the output says if a sweep's runs had too few samples for a percentile", async () => {
+  const file = resolve("test/released/0.1.0/sweeps/finished/sweep.json");
+  expect((await plotted(scratch(), [file, "--y", "p99.9"])).out).toContain("fewer than 5000 samples");
+  expect((await plotted(scratch(), [file, "--y", "p50"])).out).not.toContain("unreliable");
 });
 
 test("a label that looks like a formula stays text in the CSV file", async () => {

@@ -7,6 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { command } from "../../cli/command.ts";
 
 const SCENARIO = `
+name: study
 system: raft
 duration: 30ms
 warmup: 400ms

@@ -134,7 +134,7 @@ describe("the charts of a variant", () => {
 describe("the charts of a comparison", () => {
   test("are lines along the quantity that the variants change", async () => {
     const svgs = await svgsOf(comparisonCharts(quantityVariantsResult(5)));
-    expect(svgs.get("compare-throughput")).toContain("boki.globalCut (ms)");
+    expect(svgs.get("compare-throughput")).toContain("global cut interval (ms)");
     expect(svgs.get("compare-throughput")).toContain("mark-line role-mark");
     expect(svgs.get("compare-latency")).toContain(">p99<");
     expect(svgs.has("compare-cdf-append")).toBe(true);
