@@ -59,8 +59,23 @@ export function claimTables(directory: string): Record<string, () => string> {
     const [nightcore, servers] = read<CapacityResult>(directory, scenario, "capacity.json").variants;
     const [ours, theirs] = [nightcore!.perSecond!.mean, servers!.perSecond!.mean];
     const lower = 1 - p99At(nightcore!, LOAD_SHARE * theirs) / p99At(servers!, LOAD_SHARE * theirs);
-    return { scenario, application, ours, theirs, ratio: ours / theirs, lower };
+    return {
+      scenario,
+      application,
+      ours,
+      theirs,
+      ratio: ours / theirs,
+      lower,
+      isSteady: (nightcore!.unsettled ?? servers!.unsettled) === undefined,
+    };
   });
+  const steady = rpc.filter(({ isSteady }) => isSteady);
+  const unsteady = rpc
+    .filter(({ isSteady }) => !isSteady)
+    .map(
+      ({ application, ratio }) =>
+        `, and ${times(ratio)} times for ${application}, which was not in a steady state`,
+    );
   const tail = `p99 at ${percent(LOAD_SHARE)} of the RPC servers' capacity`;
   return {
     claims: () =>
@@ -75,9 +90,9 @@ export function claimTables(directory: string): Record<string, () => string> {
           [
             "Nightcore has 1.36 to 2.93 times the throughput of RPC servers.",
             `${range(
-              rpc.map(({ ratio }) => ratio),
+              steady.map(({ ratio }) => ratio),
               times,
-            )} times`,
+            )} times${unsteady.join("")}`,
             "capacity with a p99 below 20 ms, for five workloads on one worker server",
           ],
           [
@@ -93,12 +108,12 @@ export function claimTables(directory: string): Record<string, () => string> {
     rpc: () =>
       table(
         ["application", "scenario", "Nightcore", "RPC servers", "ratio", tail],
-        rpc.map(({ application, scenario, ours, theirs, ratio, lower }) => [
+        rpc.map(({ application, scenario, ours, theirs, ratio, lower, isSteady }) => [
           application,
           code(scenario),
           rounded(ours),
           rounded(theirs),
-          times(ratio),
+          `${times(ratio)}${isSteady ? "" : " (not steady state)"}`,
           `${percent(lower)} lower`,
         ]),
       ),

@@ -1,0 +1,20 @@
+/** `npm run gallery` takes too long for a test, so this checks that its page and its figures agree. */
+
+import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { expect, test } from "vitest";
+import { experimentsIn, GALLERY_PAGE } from "../../build/gallery/commands.ts";
+
+const page = readFileSync(GALLERY_PAGE, "utf8");
+const experiments = experimentsIn(page);
+
+test("each experiment has one figure, and says whether it is validated", () => {
+  const files = experiments.map(({ figure }) => `${figure}.svg`);
+  expect([...page.matchAll(/\(\.\.\/images\/gallery\/(.+)\)/g)].map(([, file]) => file)).toEqual(files);
+  expect(readdirSync("docs/images/gallery").sort()).toEqual(files.toSorted());
+  expect(page.match(/^\*\*(Calibrated|Not validated):\*\* \w/gm)).toHaveLength(files.length);
+});
+
+test.each(experiments)("$figure plots what its commands write, from built-in scenarios", ({ simulations, plot }) => {
+  expect(plot.filter((each) => each.startsWith("out/"))).toEqual(simulations.map(({ directory }) => directory));
+  for (const { args } of simulations) expect(existsSync(`scenarios/${args[1]}.yaml`), args[1]).toBe(true);
+});
