@@ -9,7 +9,7 @@ import { brotliCompressSync } from "node:zlib";
 import type { Plugin } from "rolldown";
 
 const WORKER = /new URL\("\.\/([\w-]+)\.ts", import\.meta\.url\)/g;
-const LIBRARY_FILE = /new URL\("(?:\.\.\/)+node_modules\/([^"]+)", import\.meta\.url\)/g;
+const LIBRARY_FILE = /new URL\(\s*"(?:\.\.\/)+node_modules\/([^"]+)",\s*import\.meta\.url,?\s*\)/g;
 const PISCINA_WORKER = "(0, node_path_1.resolve)(__dirname, 'worker.js')";
 const PISCINA_REQUIRES = /handler = await Promise\.resolve\(`\$\{filename\}`\)\.then\(.*\);/;
 
@@ -32,6 +32,9 @@ export function placed(
       // URLs and the patterns below need forward slashes on every platform.
       const place = relative(platform.root, id).replaceAll(sep, "/");
       if (place.includes("node_modules/")) {
+        // This dependency of PDFKit reads a file next to itself. Its version for browsers has the data inline.
+        if (place.endsWith("unicode-properties/binaryTrie.node.js"))
+          return readFileSync(id.replace(/node\.js$/, "browser.js"), "utf8");
         if (/piscina\/dist\/worker\.js$/.test(place)) {
           if (!PISCINA_REQUIRES.test(code)) this.error("piscina has changed how it loads modules");
           // piscina then falls back to import(). Node 20 aborts if it exits while a thread is loading an ES

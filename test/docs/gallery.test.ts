@@ -14,7 +14,12 @@ test("each experiment has one figure, and says whether it is validated", () => {
   expect(page.match(/^\*\*(Calibrated|Not validated):\*\* \w/gm)).toHaveLength(files.length);
 });
 
-test.each(experiments)("$figure plots what its commands write, from built-in scenarios", ({ simulations, plot }) => {
-  expect(plot.filter((each) => each.startsWith("out/"))).toEqual(simulations.map(({ directory }) => directory));
-  for (const { args } of simulations) expect(existsSync(`scenarios/${args[1]}.yaml`), args[1]).toBe(true);
-});
+test.each(experiments)(
+  "$figure plots what its commands write, from built-in scenarios",
+  ({ simulations, plot }) => {
+    expect(plot.filter((each) => each.startsWith("out/"))).toEqual(
+      simulations.map(({ directory }) => directory),
+    );
+    for (const { args } of simulations) expect(existsSync(`scenarios/${args[1]}.yaml`), args[1]).toBe(true);
+  },
+);

@@ -107,7 +107,8 @@ async function drawnValues(file) {
   const marks = view.scenegraph().root.items[0].items.filter(({ role }) => role === "mark");
   const [x, y] = [view.scale("x"), view.scale("y")];
   const bars = marks.find(({ marktype }) => marktype === "rect");
-  if (bars !== undefined) return bars.items.map((item) => [x.type === "band" ? y.invert(item.y) : x.invert(item.x + item.width)]);
+  if (bars !== undefined)
+    return bars.items.map((item) => [x.type === "band" ? y.invert(item.y) : x.invert(item.x + item.width)]);
   return marks
     .find(({ marktype }) => marktype === "symbol")
     .items.map((item) => [x.invert(item.x), y.invert(item.y)]);
