@@ -71,7 +71,8 @@ export type LoadLines =
 
 /**
  * Returns one line if all variants differ in load and run the same system. Otherwise returns one line for each
- * series of variants that differ in load, and for each other variant. All lines have the same loads, so that they can be compared.
+ * series of variants that differ in load, and for each other variant. All lines have the same loads, so that
+ * they can be compared.
  * @internal
  */
 export function loadLines(scenario: AnyScenario): LoadLines {

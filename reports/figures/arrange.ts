@@ -156,8 +156,8 @@ function cellsBesides(all: readonly Configuration[], path: string): GridCell[] |
 
 /**
  * Returns the setting that has another value in each cell of a series. If several do, it prefers one whose values
- * the names mention, and then the load. Any other setting qualifies only if it tells the whole story: every
- * setting that varies within a series must change at each step too.
+ * the names mention, and then the load. Any other setting qualifies only if every setting that varies within a
+ * series changes at each step too.
  */
 function alongOf(
   all: readonly Configuration[],

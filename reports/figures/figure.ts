@@ -50,5 +50,5 @@ export const namesIn = ({ points }: Pick<Figure, "points">, field: "series" | "g
   ...new Set(points.map((point) => point[field])),
 ];
 
-/** The numbers of markers and of dashes that can be told apart without colour. */
+/** The numbers of markers and of dashes that are distinguishable without colour. */
 export const SERIES_MAX = { curves: 12, bars: 12, cdf: 8, timeline: 8 } as const;

@@ -159,7 +159,7 @@ function checkReadable(figure: Figure): void {
   const max = SERIES_MAX[figure.type];
   if (series.length > max) {
     throw new InputError(
-      `the figure would have ${series.length} series, but at most ${max} can be told apart. Choose some with --series\n  series: ${listed(series)}`,
+      `the figure would have ${series.length} series, but at most ${max} can be distinguished. Choose some with --series\n  series: ${listed(series)}`,
     );
   }
   if (figure.type === "curves" && namesIn(figure, "group").length > DASHED_GROUPS_MAX)

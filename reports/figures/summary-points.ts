@@ -25,9 +25,7 @@ function pointsOf(cell: Cell, y: Variable, place: Place): FigurePoint[] {
 
 export function curves(cells: readonly Cell[], x: Variable, ys: readonly Variable[]): Figure {
   const { title, labels } = wordsOf(ys);
-  const isOneLine =
-    cells.every(({ series, along }) => series === "" && along !== undefined) ||
-    (x.path !== undefined && cells.every(({ series }) => series === ""));
+  const isOneLine = cells.every(({ series, along }) => series === "" && along !== undefined);
   const seriesOf = (cell: Cell): string => (isOneLine ? "" : cell.series || cell.name);
   // With one line for each metric, the metrics get the markers.
   const hasOneSeries = ys.length > 1 && new Set(cells.map(seriesOf)).size === 1;

@@ -256,7 +256,7 @@ export function expectValues(option: string, variable: Variable, cells: readonly
   );
 }
 
-/** Returns the title of an axis that the variables share, and a label for each that tells it from the others. */
+/** Returns the title of an axis that the variables share, and a label for each that distinguishes it. */
 export function wordsOf(variables: readonly Variable[]): {
   readonly title: string;
   readonly labels: string[];

@@ -1,4 +1,4 @@
-/** Shared parts of charts whose series have markers, and so can be told apart without colour. */
+/** Shared parts of charts whose series have markers, and so are distinguishable without colour. */
 
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { Row } from "./chart.ts";
@@ -16,8 +16,8 @@ export function markedSeries(field: string, domain: readonly string[], names: re
 }
 
 /**
- * Returns the mark of the confidence intervals of `lines` lines. Many overlapping bands cannot be told apart, least
- * of all in greyscale, so error bars replace them.
+ * Returns the mark of the confidence intervals of `lines` lines. Many overlapping bands are hard to distinguish,
+ * especially in greyscale, so error bars replace them.
  */
 export const intervalMark = (lines: number) =>
   lines > 2 ? { type: "rule", strokeWidth: 1.2, opacity: 0.55 } : { type: "area", opacity: 0.18 };
@@ -42,8 +42,8 @@ export function legibleNotes(rows: readonly Row[], position: string, heightOf: (
 }
 
 /**
- * Chooses a few rows of each line to carry its markers, for lines with too many points to mark them all. The rows
- * of a line must be in order. Successive lines are staggered, so that their markers do not hide each other.
+ * Chooses a few rows of each line to carry its markers, for lines with too many points to mark them all. Each line's
+ * rows must be in order. Successive lines are staggered, so that their markers do not hide each other.
  */
 export function markerRows<One extends Row>(rows: readonly One[], lineOf: (row: One) => string): One[] {
   const lines = [...groupBy(rows, lineOf).values()];

@@ -64,7 +64,7 @@ export function settingWords(written: string): string {
 }
 
 /**
- * Names several fields. Fields that would get the same words, such as the rates of two workloads, are told apart
+ * Names several fields. Fields that would get the same words, such as the rates of two workloads, are distinguished
  * by the parts of their paths that differ.
  */
 export function distinctSettingWords(paths: readonly string[]): string[] {

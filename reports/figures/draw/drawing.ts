@@ -1,4 +1,4 @@
-/** What the drawing of each type of figure is given and returns, and the rows that they all draw from. */
+/** The input and output of drawing a figure, and the rows that all types of figure draw from. */
 
 import type { Estimate } from "../../../experiments/run/result.ts";
 import type { Row } from "../../charts/common/chart.ts";

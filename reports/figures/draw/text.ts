@@ -12,7 +12,10 @@ export const widthOf = (label: string, sizePixels = TEXT_PIXELS): number =>
 
 export const heightOf = (label: string): number => label.split("\n").length * LINE_PIXELS;
 
-/** Breaks a text into lines at its comma, or else at spaces. A word that is too long for a line is broken too, if `breaksWords` is set. */
+/**
+ * Breaks a text into lines at its comma, or else at spaces. With `breaksWords`, it also breaks a word that is too
+ * long for a line.
+ */
 export function wrapped(
   text: string,
   widthPixels: number,

@@ -178,6 +178,13 @@ test("the output says if a sweep's runs had too few samples for a percentile", a
   expect((await plotted(scratch(), [file, "--y", "p50"])).out).not.toContain("unreliable");
 });
 
+test("different systems are not joined by a line, even along a chosen setting", async () => {
+  const systems = ["raft", "corfu", "scalog"];
+  const all = systems.map((system, i) => variant(system, { system, [CLIENTS]: i + 1 }, [request(i + 1)]));
+  const { rows } = await plotted(withGrid(result(all, SCENARIO)), ["grid", "--x", "clients", "--y", "p99"]);
+  expect(rows.map(({ series }) => series)).toEqual(systems);
+});
+
 test("a label that looks like a formula stays text in the CSV file", async () => {
   const { rows } = await plotted(withGrid(), ["grid", "--rename", "A==1+1"]);
   expect(rows[0].series).toBe("'=1+1");
