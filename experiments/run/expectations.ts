@@ -89,7 +89,7 @@ export function evaluateExpectation(
       ? measureInstances(instances, metric, instanceFunctionOf(operation))
       : metric === "success"
         ? (successOf({ operations, failures, deadlines }, expectation) ?? null)
-        : measure(result, metric);
+        : measureOperation(result, metric);
   // An outage without an end may exceed any bound, so only a lower bound on it can hold.
   const isOpen = isLowerBound(serviceIn(faults), { operation, metric });
   const isDecided = measured !== null && (!isOpen || comparison.startsWith(">"));
@@ -140,7 +140,8 @@ export function measureFaults(
     : Math.max(...byOperation.flat());
 }
 
-function measure(
+/** Returns a metric of one operation over all replications. */
+export function measureOperation(
   result: OperationResult | undefined,
   metric: Exclude<Metric, FaultMetric | "success">,
 ): number | null {

@@ -28,7 +28,6 @@ export interface RunKey {
   /**
    * Set if the sweep has several lines. The variant's fields then take precedence over `--set`, as in `run`, so
    * that the lines stay different. Only the swept values override them.
-   * @internal
    */
   readonly isCompared?: true;
   /** The swept values, as `--set` takes them: `boki.globalCut=100us`. */

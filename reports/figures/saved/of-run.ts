@@ -1,7 +1,7 @@
 /** Reads the configurations of a `result.json`. */
 
 import { serviceIn } from "../../../experiments/faults/service.ts";
-import { INSTANCE_FIGURES, measureFaults } from "../../../experiments/run/expectations.ts";
+import { INSTANCE_FIGURES, measureFaults, measureOperation } from "../../../experiments/run/expectations.ts";
 import { healthOf } from "../../../experiments/run/health.ts";
 import { latencyOf } from "../../../experiments/run/latency.ts";
 import { successOf } from "../../../experiments/run/metrics.ts";
@@ -76,5 +76,5 @@ function metricOf(variant: VariantResult, wanted: OperationMetric): Estimate | u
   if (isLatencyMetric(metric)) return found && latencyOf(found, metric);
   if (found === undefined)
     return variant.failures?.some((each) => each.operation === operation) ? exactly(0) : undefined;
-  return metric === "throughput" ? found.throughputPerSecond : exactly(found[metric]);
+  return metric === "throughput" ? found.throughputPerSecond : exactly(measureOperation(found, metric));
 }
