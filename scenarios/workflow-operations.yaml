@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What does exactly-once execution add to a single read, write, conditional write and invoke?
+# This scenario measures the latency that exactly-once execution adds to a read, a write, a conditional write
+# and an invoke.
 #
 # One workflow times the four operations at light load, on the machines of published-movie. BokiFlow logs each
 # step in the shared log, and Beldi logs it in DynamoDB. The unsafe baseline logs nothing, so its latencies

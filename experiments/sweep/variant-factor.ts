@@ -2,7 +2,7 @@
 
 import type { SweepResult } from "./result.ts";
 
-/** The `path` of that factor. No scenario has a field of this name. @internal */
+/** The `path` under which `over` lists the variants. No scenario has a field of this name. @internal */
 export const VARIANT_FACTOR = "variant";
 
 /** @internal */

@@ -1,4 +1,4 @@
-/** Wraps the labels of a figure. A figure for print never truncates them, because it has no tooltips. */
+/** Wraps the labels of a figure. A printed figure has no tooltip that could show the rest of a truncated label. */
 
 import { textWidthPixels } from "../../render/font.ts";
 
