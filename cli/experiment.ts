@@ -4,21 +4,20 @@ import type { WorkerPool } from "../experiments/runner/queue/queue.ts";
 import { EXIT_INTERRUPTED } from "./exit-codes.ts";
 import { withInterrupt } from "./interrupt.ts";
 import { printJson, printReport } from "./output.ts";
-import { openResultCache } from "./result-cache.ts";
-import { type WorkersChoice, withWorkers } from "./workers.ts";
+import { type CacheChoice, openResumeCache, openSharedCache, printReuse, withCache } from "./result-cache.ts";
+import type { Pace } from "./run-lines.ts";
+import { withWorkers } from "./workers.ts";
 
-export interface ExperimentOptions extends WorkersChoice {
+export interface ExperimentOptions extends CacheChoice {
   readonly seed?: number | undefined;
   readonly set?: readonly string[] | undefined;
-  readonly out?: string | undefined;
   readonly png?: true | undefined;
-  readonly json?: true | undefined;
 }
 
 interface Experiment<Result> {
-  /** Returns the report's directory, which keeps the finished runs for resuming. Undefined disables the cache. */
-  readonly cacheIn: (() => string | undefined) | undefined;
-  simulate(pool: WorkerPool, signal: AbortSignal): Promise<Result>;
+  /** Returns the report's directory. A command without the shared cache saves its runs there, for resuming. */
+  readonly resumesIn: () => string | undefined;
+  simulate(pool: WorkerPool & Pace, signal: AbortSignal): Promise<Result>;
   /** Returns the output of `--json` in parts. Default: the whole result. */
   json?(result: Result): Iterable<string>;
   loadRenderer(): Promise<(result: Result, colour: boolean) => string>;
@@ -35,13 +34,13 @@ export async function runExperiment<Result extends { readonly stopped?: unknown 
   options: ExperimentOptions,
   experiment: Experiment<Result>,
 ): Promise<number> {
-  const cache = experiment.cacheIn && (await openResultCache(options, experiment.cacheIn));
+  const shared = await openSharedCache(options);
+  const cache = shared ?? (await openResumeCache(options, experiment.resumesIn));
   const result = await withInterrupt((signal) =>
-    withWorkers(options, (pool) =>
-      experiment.simulate({ ...pool, workers: cache?.workers ?? pool.workers }, signal),
-    ),
+    withWorkers(options, (pool) => experiment.simulate(withCache(pool, cache), signal)),
   );
   if (result === "interrupted") return EXIT_INTERRUPTED;
+  printReuse(shared, options);
   // Print before writing files, so that the user still gets the result if the disk is full.
   if (options.json) {
     for (const part of experiment.json?.(result) ?? [`${JSON.stringify(result, undefined, 2)}\n`])
@@ -57,7 +56,6 @@ export async function runExperiment<Result extends { readonly stopped?: unknown 
   } finally {
     await experiment.close?.();
   }
-  if (result.stopped) return EXIT_INTERRUPTED;
-  await cache?.remove();
-  return experiment.status(result);
+  await cache?.close(!result.stopped);
+  return result.stopped ? EXIT_INTERRUPTED : experiment.status(result);
 }

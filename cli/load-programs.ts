@@ -38,9 +38,14 @@ export function addLoadOption(program: Command): void {
     command.option("--load <file>", `module that defines custom ${what}; can be repeated`, collect);
   }
   program.hook("preAction", async (_, command) => {
-    const { load = [] } = command.opts() as { readonly load?: readonly string[] };
+    const { load = [], watch } = command.opts() as {
+      readonly load?: readonly string[];
+      readonly watch?: true;
+    };
     if (load.length === 0) return;
     given = load;
+    // Each run loads the programs in its own process.
+    if (watch) return;
     guardAgainstPrograms();
     if (command.name() === MODELS_COMMAND) return;
     const { loadSystems } = await import("../scenarios/systems/load-systems.ts");

@@ -68,6 +68,9 @@ export function tolerateFullOutput(): () => boolean {
   return () => isLost;
 }
 
+/** The folder that contains the default output directories. */
+export const DEFAULT_PARENT = "out";
+
 /**
  * Returns the default output directory for a name. Letters and digits of any script are kept, and other
  * characters become dashes. Names with non-ASCII symbols such as emoji get a hash suffix, so that they stay
@@ -88,7 +91,7 @@ function directoryNamed(name: string, hashesReplacements: boolean): string {
   // A truncated name gets a hash too, because long names often differ only at the end.
   const isLossless = identity === plain && plain.length <= NAME_LENGTH_MAX;
   const short = isLossless ? plain : `${plain.slice(0, NAME_LENGTH_MAX)}-${hashOf(identity)}`;
-  return join("out", /^\.*$/.test(short) ? `scenario${short.replaceAll(".", "-")}` : short);
+  return join(DEFAULT_PARENT, /^\.*$/.test(short) ? `scenario${short.replaceAll(".", "-")}` : short);
 }
 
 /** File systems limit names to 255 bytes, and one character can take four. */

@@ -66,8 +66,13 @@ export function withStallWarning(
 
 /** Formats the figures that both styles show, given the wall-clock time since the start. */
 export function progressFacts(progress: Progress, elapsedMillis: number) {
-  const { simulatedNanos, totalNanos } = progress;
+  const { simulatedNanos, totalNanos, reused = { simulatedNanos: 0, events: 0 } } = progress;
   const share = totalNanos === 0 ? 0 : Math.min(1, simulatedNanos / totalNanos);
+  // Cached runs took no time, so they say nothing about the speed.
+  const ownShare = Math.min(
+    1,
+    (simulatedNanos - reused.simulatedNanos) / (totalNanos - reused.simulatedNanos) || 0,
+  );
   const seconds = Math.max(elapsedMillis, 1) / 1_000;
   return {
     share,
@@ -75,8 +80,8 @@ export function progressFacts(progress: Progress, elapsedMillis: number) {
     simulated: formatDuration(Math.round(simulatedNanos / 1e6) * 1e6),
     end: formatDuration(totalNanos),
     // Turns `2.5 M/s` into `2.5 M events/s`.
-    rate: formatPerSecond(progress.events / seconds).replace(/ ?\/s$/, " events/s"),
-    left: share < ESTIMATE_FRACTION_MIN ? "?" : `${Math.ceil((seconds * (1 - share)) / share)} s`,
+    rate: formatPerSecond((progress.events - reused.events) / seconds).replace(/ ?\/s$/, " events/s"),
+    left: ownShare < ESTIMATE_FRACTION_MIN ? "?" : `${Math.ceil((seconds * (1 - ownShare)) / ownShare)} s`,
     run:
       progress.runs === 1
         ? progress.variant

@@ -13,21 +13,31 @@ export interface RunCount {
   readonly about?: boolean;
 }
 
-/** Returns a function to call after each run. `jobs` returns the number of concurrent runs. */
+/** The facts from which the remaining time is estimated. */
+export interface Pace {
+  /** Returns the number of concurrent runs. */
+  readonly atATime: () => number;
+  /** Returns the number of runs so far that came from a cache, and therefore took no time. */
+  readonly reused: () => number;
+}
+
+/** Returns a function to call after each run. */
 export function runLines(
-  jobs: () => number,
+  { atATime, reused }: Pace,
   write: (line: string) => void = (line) => printToStderr(line),
   nowMillis: () => number = () => performance.now(),
 ): (what: string, count: RunCount) => void {
   const startedMillis = nowMillis();
+  const reusedBefore = reused();
   let calls = 0;
   let isAnnounced = false;
   return (what, { runsDone, runs, about = false }) => {
     calls++;
     const left = Math.max(0, runs - runsDone);
-    const seconds = (left * (nowMillis() - startedMillis)) / 1_000 / calls;
+    const simulated = calls - (reused() - reusedBefore);
+    const seconds = (left * (nowMillis() - startedMillis)) / 1_000 / simulated;
     // The estimate is valid only after every thread has finished a run.
-    const isKnown = calls >= Math.min(jobs(), runs) && left > 0;
+    const isKnown = simulated >= Math.min(atATime(), runs) && left > 0;
     if (isKnown && !isAnnounced && seconds >= ANNOUNCED_SECONDS_MIN) {
       isAnnounced = true;
       write(

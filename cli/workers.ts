@@ -1,8 +1,10 @@
 /** `--jobs` and `--on`: where a command executes its runs, and how many run concurrently. */
 
+import { randomUUID } from "node:crypto";
 import { availableParallelism } from "node:os";
 import type { WorkerPool } from "../experiments/runner/queue/queue.ts";
 import { maxThreads } from "../experiments/runner/thread-limit.ts";
+import type { Workers } from "../experiments/runner/workers.ts";
 import { QUEUED } from "../scenarios/format/defaults.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { printStatus } from "./output.ts";
@@ -16,11 +18,13 @@ export interface WorkersChoice {
   readonly jobs?: number | undefined;
   readonly on?: string | true | undefined;
   readonly quiet?: true | undefined;
+  /** False with `--no-cache`, and true with `--cache`. */
+  readonly cache?: boolean | undefined;
 }
 
 /** Calls `work` with local threads, or with remote workers if `--on` was given. */
 export async function withWorkers<T>(
-  { jobs, on, quiet }: WorkersChoice,
+  { jobs, on, quiet, cache }: WorkersChoice,
   work: (pool: WorkerPool) => Promise<T>,
 ): Promise<T> {
   if (on === undefined) {
@@ -28,7 +32,15 @@ export async function withWorkers<T>(
     return work({ jobs: threads, workers: undefined, atATime: () => threads });
   }
   const { withQueue } = await import("../experiments/runner/queue/queue.ts");
-  return withQueue(queueAddress(on, "--on"), { jobs, log: quiet === true ? () => {} : printStatus }, work);
+  return withQueue(queueAddress(on, "--on"), { jobs, log: quiet === true ? () => {} : printStatus }, (pool) =>
+    work(cache === false ? { ...pool, workers: withUniqueTasks(pool.workers!) } : pool),
+  );
+}
+
+/** A queue shares the results of equal tasks, so this makes the tasks differ from those of any other command. */
+function withUniqueTasks(workers: Workers): Workers {
+  const command = randomUUID();
+  return { perform: (work, task, options) => workers.perform(work, { ...task, command }, options) };
 }
 
 export const threadsFor = (jobs: number = availableParallelism()): number => Math.min(jobs, maxThreads());

@@ -14,7 +14,8 @@ import { invariantStatus } from "../invariants.ts";
 import { hasAllRuns, reportKeptText } from "../load-run.ts";
 import { prepareReport, print } from "../output.ts";
 import { preload } from "../preload.ts";
-import { runLines } from "../run-lines.ts";
+import { CACHE_HELP, NO_CACHE_HELP } from "../result-cache.ts";
+import { type Pace, runLines } from "../run-lines.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
@@ -75,6 +76,8 @@ export function addCapacity(program: Command, services: Services, finish: (statu
     .option("--variant <name>", "search only this variant of the scenario")
     .option("--jobs <number>", JOBS_HELP, parseInteger(1))
     .option("--on [address]", ON_HELP)
+    .option("--cache", CACHE_HELP)
+    .option("--no-cache", NO_CACHE_HELP)
     .option(
       "--out <directory>",
       "also measure the latency-throughput curve, and write a report with charts",
@@ -96,8 +99,8 @@ async function capacity(services: Services, name: string, options: Options): Pro
   const { findCapacity } = await import("../../experiments/capacity/capacity.ts");
   if (options.out !== undefined) await prepareReport(options.out, ["capacity.json", "capacity.html"], [file]);
   return runExperiment(options, {
-    cacheIn: () => options.out,
-    simulate({ jobs, workers, atATime }, signal) {
+    resumesIn: () => options.out,
+    simulate({ jobs, workers, ...pace }, signal) {
       const searching = findCapacity(text, file, BOKISIM_VERSION, {
         slo: options.slo,
         precision: options.precision,
@@ -109,7 +112,7 @@ async function capacity(services: Services, name: string, options: Options): Pro
         workers,
         curve: options.out !== undefined,
         signal,
-        ...(options.quiet === true ? {} : progressCallbacks(atATime)),
+        ...(options.quiet === true ? {} : progressCallbacks(pace)),
       });
       void loadReports();
       return searching;
@@ -154,8 +157,8 @@ async function writePage(result: CapacityResult, directory: string, { png }: Opt
   return `\nReport: ${await writeCapacity(result, directory, { png })}\n`;
 }
 
-function progressCallbacks(jobs: () => number): Pick<CapacityOptions, "onProbe" | "onCurve"> {
-  const printProbe = runLines(jobs);
+function progressCallbacks(pace: Pace): Pick<CapacityOptions, "onProbe" | "onCurve"> {
+  const printProbe = runLines(pace);
   // The curve's runs start after the last search, so their time estimate restarts with every probe.
   let printCurveRun = printProbe;
   return {
@@ -168,7 +171,7 @@ function progressCallbacks(jobs: () => number): Pick<CapacityOptions, "onProbe" 
           about: true,
         },
       );
-      printCurveRun = runLines(jobs);
+      printCurveRun = runLines(pace);
     },
     onCurve: ({ variant, seed, perSecond, runsDone, runs }) =>
       printCurveRun(`${variant}, seed ${seed}: ${formatPerSecond(perSecond)} for the curve`, {

@@ -11,7 +11,8 @@ import { invariantStatus } from "../invariants.ts";
 import { hasAllRuns, reportKeptText, warnOfOverwrite } from "../load-run.ts";
 import { checkPictures, defaultDirectory, prepareReport, print } from "../output.ts";
 import { preload } from "../preload.ts";
-import { runLines } from "../run-lines.ts";
+import { CACHE_HELP, NO_CACHE_HELP } from "../result-cache.ts";
+import { type Pace, runLines } from "../run-lines.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
@@ -69,6 +70,8 @@ export function addCompare(program: Command, services: Services, finish: (status
     .option("--set <path=value>", "override a field in every scenario; can be repeated", collectSetting)
     .option("--jobs <number>", JOBS_HELP, parseInteger(1))
     .option("--on [address]", ON_HELP)
+    .option("--cache", CACHE_HELP)
+    .option("--no-cache", NO_CACHE_HELP)
     .option("--out <directory>", "output directory (default: out/compare-<scenario name>)", parseDirectory)
     .option("--png", "also write the charts as PNG")
     .option("--json", "print only the result, as JSON; write files only with --out")
@@ -95,8 +98,8 @@ async function compare(services: Services, names: readonly string[], options: Op
   const directoryOf = (scenario: string) => options.out ?? defaultDirectory(`compare-${scenario}`);
   let report: string | undefined;
   return runExperiment(options, {
-    cacheIn: () => report,
-    simulate: ({ jobs, workers, atATime }, signal) =>
+    resumesIn: () => report,
+    simulate: ({ jobs, workers, ...pace }, signal) =>
       compareScenarios(texts, BOKISIM_VERSION, {
         metric: options.metric,
         precision: options.precision,
@@ -116,7 +119,7 @@ async function compare(services: Services, names: readonly string[], options: Op
           report = directory;
           if (options.out === undefined) await warnOfOverwrite(directory, "comparison.json", files);
         },
-        onRun: options.quiet === true ? undefined : runProgress(atATime),
+        onRun: options.quiet === true ? undefined : runProgress(pace),
       }),
     loadRenderer: async () => (await loadReports()).renderComparison,
     async write(result) {
@@ -147,13 +150,13 @@ async function writePage(result: ComparisonResult, directory: string, { png }: O
 }
 
 /** Prints progress per round, because the number of rounds depends on the confidence intervals. */
-function runProgress(jobs: () => number): (run: ComparisonProgress) => void {
-  let printRun = runLines(jobs);
+function runProgress(pace: Pace): (run: ComparisonProgress) => void {
+  let printRun = runLines(pace);
   let round = 1;
   return ({ variant, seed, runsDone, runs }) => {
     printRun(`${variant}, seed ${seed}${round === 1 ? "" : `, round ${round}`}`, { runsDone, runs });
     if (runsDone < runs) return;
-    printRun = runLines(jobs);
+    printRun = runLines(pace);
     round++;
   };
 }

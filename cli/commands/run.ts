@@ -15,6 +15,7 @@ import { checkPictures, defaultDirectory, prepareReport, print, printToStderr } 
 import { preload } from "../preload.ts";
 import { progressDisplay, progressStyle, withStallWarning } from "../progress.ts";
 import { releaseMemory } from "../release-memory.ts";
+import { CACHE_HELP, NO_CACHE_HELP } from "../result-cache.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
@@ -58,6 +59,7 @@ replication of the first variant, or of the one given by --variant.
 Examples:
   bokisim run quickstart
   bokisim run scenarios/quickstart.yaml --seed 7 --out out/seed-7
+  bokisim run my-scenario.yaml --watch           run again after every edit; unchanged runs come from the cache
   bokisim run quickstart --set boki.globalCut=100us --set cluster.storages=5
   bokisim run cut-interval --variant "cuts=1ms" --set cluster.storages=5
   bokisim run out/fuzz/R1-seed1-run17.yaml       replay a case saved by "bokisim fuzz"; --out and --trace work too
@@ -99,10 +101,36 @@ export function addRun(program: Command, services: Services, finish: (status: nu
     .option("--quiet", "hide progress")
     .option("--checked", "freeze states to detect accidental mutation; same result, much slower")
     .option("--details", "print all measurements of each variant")
+    .option(
+      "--watch",
+      "run again whenever the scenario, its application, its recordings or its programs change",
+    )
     .option("--jobs <number>", JOBS_HELP, parseInteger(1))
     .option("--on [address]", ON_HELP)
+    .option("--cache", CACHE_HELP)
+    .option("--no-cache", NO_CACHE_HELP)
     .addHelpText("after", HELP)
-    .action(async (file, options) => finish(await run(services, file, options)));
+    .action(async (file, options) =>
+      finish(
+        await (options.watch
+          ? runWatched(services, file, program.args, options)
+          : run(services, file, options)),
+      ),
+    );
+}
+
+/** `args` is the command line, starting with the name of the command. */
+async function runWatched(
+  services: Services,
+  name: string,
+  [command, ...args]: readonly string[],
+  { cache }: Options,
+): Promise<number> {
+  const { watch } = await import("../watch/watch.ts");
+  // With programs, a cancelled run must not even be resumed: the user may have changed a file that they read.
+  const choice = cache === undefined ? [programFiles().length > 0 ? "--no-cache" : "--cache"] : [];
+  const argv = [command!, ...choice, ...args.filter((each) => each !== "--watch")];
+  return watch(argv, await scenarioFile(services, name), programFiles());
 }
 
 async function run(services: Services, name: string, options: Options): Promise<number> {
@@ -164,10 +192,8 @@ async function run(services: Services, name: string, options: Options): Promise<
   const callsFile = scenario.hasSeparateCallHistory ? history?.callsFile : undefined;
   const calls =
     callsFile === undefined ? undefined : await openHistory(callsFile, { scenario: file, reads, report });
-  // A history or a trace can be too large for the cache.
-  const isCached = scenario.runs > 1 && options.history === undefined && trace === undefined;
   return runExperiment<ScenarioResult>(options, {
-    cacheIn: isCached ? () => report : undefined,
+    resumesIn: () => (scenario.runs > 1 ? report : undefined),
     simulate({ jobs, workers }, signal) {
       const style = progressStyle(options.quiet === true, process.stderr);
       const display = withStallWarning(

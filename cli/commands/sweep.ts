@@ -1,6 +1,7 @@
 /** `bokisim sweep`: runs a scenario with every combination of the given field values. */
 
 import { existsSync } from "node:fs";
+import { statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import { codeVersion } from "../../experiments/run/code-version.ts";
@@ -15,7 +16,8 @@ import { interruptSignal } from "../interrupt.ts";
 import { invariantStatus } from "../invariants.ts";
 import { prepareReport, print, printJson, printReport, printToStderr } from "../output.ts";
 import { preload } from "../preload.ts";
-import { runLines } from "../run-lines.ts";
+import { CACHE_HELP, NO_CACHE_HELP, openSharedCache, printReuse, withCache } from "../result-cache.ts";
+import { type Pace, runLines } from "../run-lines.ts";
 import { scenarioFile } from "../scenario-file.ts";
 import type { Services } from "../services.ts";
 import { readInput } from "../text.ts";
@@ -33,6 +35,7 @@ interface Options {
   readonly jobs?: number | undefined;
   readonly on?: string | true | undefined;
   readonly out?: string | undefined;
+  readonly cache?: boolean | undefined;
   readonly renew?: true | undefined;
   readonly png?: true | undefined;
   readonly json?: true | undefined;
@@ -103,6 +106,8 @@ export function addSweep(program: Command, services: Services, finish: (status: 
     .option("--variant <name>", "sweep only this variant; can be repeated (default: all)", collectVariant)
     .option("--jobs <number>", JOBS_HELP, parseInteger(1))
     .option("--on [address]", ON_HELP)
+    .option("--cache", CACHE_HELP)
+    .option("--no-cache", NO_CACHE_HELP)
     .option(
       "--out <directory>",
       "directory for the report and finished runs (default: out/sweep-<file>[-load|-sensitivity])",
@@ -136,7 +141,10 @@ async function sweep(services: Services, name: string, options: Options): Promis
   const directory = options.out ?? (await sweepDirectory(`sweep-${what}${kind}`, text, file, selection));
   const journal = journalIn(directory);
   await prepareReport(directory, ["sweep.json", "sweep.html", "sweep.csv", "sweep.parquet"], [file]);
-  const result = await withWorkers(options, ({ jobs, workers, atATime }) => {
+  // A sweep writes files even with --json.
+  const cache = await openSharedCache({ ...options, json: undefined }, await cacheLimits(directory));
+  const result = await withWorkers(options, (pool) => {
+    const { jobs, workers, ...pace } = withCache(pool, cache);
     const sweeping = runSweep(text, file, codeVersion(), {
       ...selection,
       ...(sensitivity === undefined
@@ -161,11 +169,13 @@ async function sweep(services: Services, name: string, options: Options): Promis
           `${journal}: a module passed to --load now gives different results, so all runs will be repeated.\n`,
         ),
       onChecked: options.quiet === true ? undefined : validationProgress(),
-      onRun: options.quiet === true ? undefined : runProgress(atATime),
+      onRun: options.quiet === true ? undefined : runProgress(pace),
     });
     void loadReports();
     return sweeping;
   });
+  printReuse(cache, options);
+  await cache?.close(true);
   const question = questionOf(result, options.metric);
   // Print before writing files, so that the user still gets the result if the disk is full.
   if (options.json) {
@@ -189,6 +199,16 @@ async function sweep(services: Services, name: string, options: Options): Promis
     );
   }
   return result.stopped ? EXIT_INTERRUPTED : invariantStatus(result.points.flatMap(({ runs }) => runs));
+}
+
+/** The journal needs the disk more than the cache does, and a sweep resumes without the cache. */
+async function cacheLimits(directory: string): Promise<{ readonly addedBytesMax: number }> {
+  const { CACHE_BYTES_MAX } = await import("../../experiments/runner/result-cache.ts");
+  const freeBytes = await statfs(directory).then(
+    ({ bavail, bsize }) => bavail * bsize,
+    () => Infinity,
+  );
+  return { addedBytesMax: Math.min(CACHE_BYTES_MAX, freeBytes / 10) };
 }
 
 const loadReports = preload(async () => {
@@ -217,14 +237,14 @@ function validationProgress(): (checked: number, combinations: number) => void {
   };
 }
 
-function runProgress(jobs: () => number): (run: SweepProgress) => void {
-  let printRun = runLines(jobs);
+function runProgress(pace: Pace): (run: SweepProgress) => void {
+  let printRun = runLines(pace);
   return ({ point, seed, runsDone, runs, repeats, isProbe }) => {
     // Probe runs are very short, so they are excluded from the time estimate.
     if (isProbe) {
       if (runsDone === 1)
         printToStderr(`Checking which of the ${runs - 1} constants affect this scenario.\n`);
-      printRun = runLines(jobs);
+      printRun = runLines(pace);
       return;
     }
     const same = repeats === undefined ? "" : `, same digest as with bokisim ${repeats}`;

@@ -1,14 +1,14 @@
 /** Identifies the exact code that runs simulations. */
 
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 /** The source folders that can affect a run. */
-const FOLDERS = ["sim", "histories", "models", "scenarios", "experiments"];
+const FOLDERS = ["sim", "histories", "models", "scenarios", "experiments", "api"];
 
 /**
  * The code hash, substituted at build time (build/rolldown.config.ts), because a package has no sources to
@@ -16,19 +16,38 @@ const FOLDERS = ["sim", "histories", "models", "scenarios", "experiments"];
  */
 declare const BUILT_OF: string | undefined;
 
-/** Hashes all sources in a checkout that can affect a run. */
-export function codeHash(root: string): string {
-  const hash = createHash("sha256");
-  for (const folder of FOLDERS) {
-    const files = readdirSync(join(root, folder), { recursive: true, encoding: "utf8" });
-    // Normalize before sorting, so that Windows hashes the files in the same order.
-    const sources = files.filter((each) => each.endsWith(".ts")).map((each) => each.replaceAll("\\", "/"));
-    for (const file of sources.sort()) {
-      hash.update(`${folder}/${file}\0`).update(readFileSync(join(root, folder, file)));
-    }
-  }
+const sourcesIn = (root: string): string[] =>
+  FOLDERS.flatMap((folder) =>
+    readdirSync(join(root, folder), { recursive: true, encoding: "utf8" })
+      .filter((each) => each.endsWith(".ts"))
+      // Normalize before sorting, so that Windows hashes the files in the same order.
+      .map((each) => `${folder}/${each.replaceAll("\\", "/")}`)
+      .sort(),
+  );
+
+/** Hashes all sources in a checkout that can affect a run, and the pinned versions of the libraries. */
+export function codeHash(root: string, sources: readonly string[] = sourcesIn(root)): string {
+  const { dependencies, devDependencies } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const hash = createHash("sha256").update(JSON.stringify([dependencies, devDependencies]));
+  for (const file of sources) hash.update(`${file}\0`).update(readFileSync(join(root, file)));
   return hash.digest("hex").slice(0, 8);
 }
+
+let ownSources: readonly string[] | undefined;
+const sources = (): readonly string[] => (ownSources ??= sourcesIn(ROOT));
+
+/** Whether a source of this checkout has changed since a time, by default the start of the process. */
+export function isCodeEdited(sinceMillis: number = performance.timeOrigin): boolean {
+  if (typeof BUILT_OF === "string") return false;
+  const nowMillis = Date.now();
+  return sources().some((file) => {
+    const changedMillis = statSync(join(ROOT, file), { throwIfNoEntry: false })?.ctimeMs ?? nowMillis;
+    // A time in the future comes from the clock of another machine.
+    return changedMillis >= sinceMillis && changedMillis <= nowMillis + CLOCK_SKEW_MILLIS;
+  });
+}
+
+const CLOCK_SKEW_MILLIS = 1_000;
 
 /** Cached, because loaded code does not change during a process's lifetime. */
 let ownHash: string | undefined;
@@ -39,7 +58,7 @@ let ownHash: string | undefined;
  * installations from a git URL. A checkout and the package built from it have the same hash.
  */
 export function codeVersion(): string {
-  ownHash ??= typeof BUILT_OF === "string" ? BUILT_OF : codeHash(ROOT);
+  ownHash ??= typeof BUILT_OF === "string" ? BUILT_OF : codeHash(ROOT, sources());
   return `${BOKISIM_VERSION}+${ownHash}`;
 }
 

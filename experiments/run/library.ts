@@ -8,6 +8,7 @@
 
 import { readFileSync, statSync } from "node:fs";
 import { availableParallelism } from "node:os";
+import { resolve } from "node:path";
 import {
   SHARED_EXPERIMENT_OPTIONS,
   warnOfUnknownOptions,
@@ -37,6 +38,7 @@ import {
 } from "../explain/run-explain.ts";
 import { runSpaceTime, type SpaceTimeRequest } from "../explain/run-space-time.ts";
 import type { States } from "../explain/states.ts";
+import { CACHE_BYTES_MAX, cacheDirectoryIn, resultCache } from "../runner/result-cache.ts";
 import { retireProgramThreads } from "../runner/threads.ts";
 import type { Workers } from "../runner/workers.ts";
 import { parseOver } from "../sweep/over.ts";
@@ -75,7 +77,15 @@ type CommandOptions<Options, Required extends keyof Options = never> = Partial<
   Changes &
   RemoteOptions;
 
-export type SimulateOptions = CommandOptions<RunOptions>;
+interface CacheChoice {
+  /**
+   * A folder in which to keep finished runs and from which to reuse them, such as `out`, where the commands keep
+   * theirs. Loaded programs must then read no other input. Default: every run is simulated.
+   */
+  readonly cache?: string | undefined;
+}
+
+export type SimulateOptions = CommandOptions<RunOptions> & CacheChoice;
 
 /** Runs every variant and replication of a scenario. */
 export async function simulate(
@@ -92,6 +102,7 @@ export async function simulate(
       signal: true,
       jobs: true,
       workers: true,
+      cache: true,
       checked: true,
       onHistory: true,
       onCallHistory: true,
@@ -101,9 +112,9 @@ export async function simulate(
     },
     SHARED_EXPERIMENT_OPTIONS,
   );
-  const { set = [], seed, on, ...others } = checkOptions(options);
+  const { set = [], seed, on, cache, ...others } = checkOptions(options);
   const scenario = load(source, { set, seed });
-  return withWorkers({ on, ...others }, (executor) =>
+  return withWorkers({ on, cache, ...others }, (executor) =>
     runScenario(scenario, { checked: false, ...others, ...executor }),
   );
 }
@@ -111,7 +122,7 @@ export async function simulate(
 /** Compares the variants of a scenario, or several scenarios, using paired replications. */
 export async function compare(
   sources: ScenarioSource | readonly ScenarioSource[],
-  options: CommandOptions<ComparisonOptions> = {},
+  options: CommandOptions<ComparisonOptions> & CacheChoice = {},
 ): Promise<ComparisonResult> {
   warnOfUnknownOptions(
     "compare",
@@ -123,6 +134,7 @@ export async function compare(
       signal: true,
       jobs: true,
       workers: true,
+      cache: true,
       metric: true,
       precision: true,
       replicationsMin: true,
@@ -134,9 +146,9 @@ export async function compare(
   );
   const texts = (isSeveral(sources) ? sources : [sources]).map(textOf);
   if (texts.length === 0) throw new TypeError("there is no scenario to compare");
-  const { metric, on, ...others } = checkOptions(options);
+  const { metric, on, cache, ...others } = checkOptions(options);
   const usual = { ...REPLICATIONS, precision: PRECISION, set: [] };
-  return withWorkers({ on, ...others }, (executor) =>
+  return withWorkers({ on, cache, ...others }, (executor) =>
     compareScenarios(texts, BOKISIM_VERSION, { ...usual, metric, ...others, ...executor }),
   );
 }
@@ -153,7 +165,8 @@ export async function compare(
  */
 export async function sweep(
   source: ScenarioSource,
-  options: CommandOptions<Omit<SweepOptions, "over">, "journal"> & { readonly over?: readonly string[] },
+  options: CommandOptions<Omit<SweepOptions, "over">, "journal"> &
+    CacheChoice & { readonly over?: readonly string[] },
 ): Promise<SweepResult> {
   warnOfUnknownOptions(
     "sweep",
@@ -165,6 +178,7 @@ export async function sweep(
       signal: true,
       jobs: true,
       workers: true,
+      cache: true,
       over: true,
       constantsBy: true,
       seeds: true,
@@ -180,7 +194,7 @@ export async function sweep(
     },
     SHARED_EXPERIMENT_OPTIONS,
   );
-  const { over, on, ...others } = checkOptions(options, "journal");
+  const { over, on, cache, ...others } = checkOptions(options, "journal");
   const { text, file } = textOf(source);
   const swept = over?.map((each) => {
     const parsed = parseOver(each);
@@ -188,7 +202,7 @@ export async function sweep(
     return parsed.swept;
   });
   const usual = { seeds: others.constantsBy === undefined ? SEEDS : SENSITIVITY.seeds, set: [] };
-  return withWorkers({ on, ...others }, (executor) =>
+  return withWorkers({ on, cache, ...others }, (executor) =>
     runSweep(text, file, codeVersion(), { ...usual, ...others, over: swept, ...executor }),
   );
 }
@@ -196,7 +210,7 @@ export async function sweep(
 /** Finds the highest load at which a scenario meets a service-level objective, such as `p99<20ms`. */
 export async function capacity(
   source: ScenarioSource,
-  options: CommandOptions<CapacityOptions, "slo">,
+  options: CommandOptions<CapacityOptions, "slo"> & CacheChoice,
 ): Promise<CapacityResult> {
   warnOfUnknownOptions(
     "capacity",
@@ -207,6 +221,7 @@ export async function capacity(
       seeds: true,
       jobs: true,
       workers: true,
+      cache: true,
       set: true,
       seed: true,
       variant: true,
@@ -219,9 +234,9 @@ export async function capacity(
     SHARED_EXPERIMENT_OPTIONS,
   );
   const { text, file } = textOf(source);
-  const { on, ...others } = checkOptions(options, "slo");
+  const { on, cache, ...others } = checkOptions(options, "slo");
   const usual = { precision: PRECISION, seeds: SEEDS, set: [] };
-  return withWorkers({ on, ...others }, (executor) =>
+  return withWorkers({ on, cache, ...others }, (executor) =>
     findCapacity(text, file, BOKISIM_VERSION, { ...usual, ...others, ...executor }),
   );
 }
@@ -370,6 +385,8 @@ function checkOptions<Options extends object>(
 /** Describes the values that an option accepts. Returns undefined if the given value is valid. */
 function expectedValue(name: string, value: unknown): string | undefined {
   if (LISTS.includes(name)) return Array.isArray(value) ? undefined : "an array";
+  if (name === "cache")
+    return typeof value === "string" && value !== "" ? undefined : 'a folder, such as "out"';
   if (name === "jobs")
     return Number.isInteger(value) && (value as number) > 0 ? undefined : "a positive integer";
   if (name.endsWith("ercentile"))
@@ -382,12 +399,28 @@ function expectedValue(name: string, value: unknown): string | undefined {
 
 /** Runs an experiment on local threads or, with `on`, on remote workers. */
 async function withWorkers<T>(
-  { on, jobs, workers }: RemoteOptions & { readonly jobs?: number; readonly workers?: Workers | undefined },
+  {
+    on,
+    cache,
+    jobs,
+    workers,
+  }: RemoteOptions & CacheChoice & { readonly jobs?: number; readonly workers?: Workers | undefined },
   make: (executor: { readonly jobs: number; readonly workers: Workers | undefined }) => Promise<T>,
 ): Promise<T> {
-  if (on === undefined) return make({ jobs: jobs ?? availableParallelism(), workers });
-  const { withQueue } = await import("../runner/queue/queue.ts");
-  return withQueue(on, { jobs }, ({ jobs, workers }) => make({ jobs, workers }));
+  if (on !== undefined) {
+    const { withQueue } = await import("../runner/queue/queue.ts");
+    return withQueue(on, { jobs }, ({ jobs, workers }) => make({ jobs, workers }));
+  }
+  const local = { jobs: jobs ?? availableParallelism(), workers };
+  if (cache === undefined) return make(local);
+  const directory = cacheDirectoryIn(resolve(cache));
+  const kept = resultCache({
+    directory: () => directory,
+    isKept: true,
+    uncached: workers,
+    addedBytesMax: CACHE_BYTES_MAX,
+  });
+  return make({ ...local, workers: kept.workers }).finally(() => kept.close(true));
 }
 
 function isSeveral(

@@ -27,9 +27,9 @@ import { type BlockedOperations, type EndedRun, watchBlocked } from "../faults/b
 import { explainRun, firedIn, monitorOperations, operationFaultsEnd } from "../faults/operation-faults.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
 import { type Timeline, timelinesOf } from "../faults/timeline.ts";
-import { twinOf } from "../faults/twin.ts";
+import { isWorthSharing, type TwinRun, twinOf } from "../faults/twin.ts";
 import { watchWorkloads } from "../workloads/watch-workloads.ts";
-import { hasMissedBound, type LatencyBound } from "./early-stop.ts";
+import { completedInWarmup, hasMissedBound, type LatencyBound } from "./early-stop.ts";
 import type { InstanceSeries, PoolSeries, TimeBins, ViolationResult } from "./result.ts";
 import { hasFaults, replaysRecording } from "./system-queries.ts";
 import { faultBoundaries, timeBins, type UnsuccessfulStarts } from "./time-bins.ts";
@@ -55,6 +55,8 @@ export interface ReplicationSpec {
   readonly points?: number;
   /** Ends the run early once it is certain to miss one of these bounds. */
   readonly stopAtMiss?: readonly LatencyBound[];
+  /** Present if a cache stores twin runs. `known` is the one that it has for this scenario and seed. */
+  readonly sharedTwin?: { readonly known: TwinRun | undefined };
 }
 
 export interface ReplicationProgress {
@@ -99,6 +101,8 @@ export interface ReplicationResult {
     readonly operations: ReplicationResult["operations"];
     readonly unanswered: Readonly<Record<string, number>>;
   }[];
+  /** The successful operations that `operations` omits because they ended in the warm-up. */
+  readonly completedInWarmup: Readonly<Record<string, number>>;
   /** For each operation, how many more were in flight at the end of the measured time than at its start. */
   readonly inFlightGrowth: Readonly<Record<string, number>>;
   readonly stations: readonly StationRow[];
@@ -139,6 +143,8 @@ export interface ReplicationResult {
   readonly violationCounts: Readonly<Record<string, number>>;
   /** Undefined if the scenario has no faults and no reconfigurations. */
   readonly faults: ReplicationFaults | undefined;
+  /** Only with `sharedTwin`, and only if the twin had to be simulated. */
+  readonly newTwin?: TwinRun;
   /** Operations that were still pending at the end, more than a second after they began. */
   readonly stuck: readonly { readonly operation: string; readonly count: number }[];
   /** Other pending operations that had waited more than twice the longest latency. */
@@ -359,12 +365,20 @@ export function startReplication(
     slice++;
   }
 
+  let twin = spec.sharedTwin?.known;
+  function twinTimelines(): readonly Timeline[] {
+    const untilNanos = simulation.nowNanos;
+    if (twin?.untilNanos !== untilNanos)
+      twin = { untilNanos, timelines: timelinesSoFar(runTwin(untilNanos)) };
+    return twin.timelines;
+  }
+
   const faultsWith = (killed: ReadonlySet<OperationId>, unsuccessfulStarts: UnsuccessfulStarts) =>
     withFaults
       ? faultsOf(scenario, replication, {
           running,
           faultLog,
-          runTwin: () => timelinesSoFar(runTwin(simulation.nowNanos)),
+          runTwin: twinTimelines,
           killed,
           unsuccessfulStarts,
         })
@@ -403,6 +417,9 @@ export function startReplication(
       ...(stoppedAfterNanos !== undefined && { stoppedAfterNanos }),
       operations: operationsOf(simulation),
       ...(workloads && { workloads }),
+      completedInWarmup: Object.fromEntries(
+        simulation.recorder.results().map((stats) => [stats.name, completedInWarmup(stats)]),
+      ),
       inFlightGrowth: inFlightGrowthOf(simulation, killed),
       stations: stationRows(running, windowNanos),
       ...(cpuTime && { cpuTime: cpuTime(windowNanos) }),
@@ -460,8 +477,10 @@ export function startReplication(
       violationCounts[PROGRESS] = 1;
     }
     const blocked = findBlocked?.();
+    const newTwin = spec.sharedTwin && twin !== spec.sharedTwin.known ? twin : undefined;
     return {
       ...result,
+      ...(newTwin && isWorthSharing(newTwin) && { newTwin }),
       ...(blocked && { blocked }),
       ...(operationTrace && { operationTrace }),
       ...(progress && { requestStatuses: progress.requests }),

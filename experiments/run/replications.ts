@@ -5,11 +5,12 @@ import { InputError } from "../../scenarios/format/input-error.ts";
 import type { AnyScenario, ScenarioSource } from "../../scenarios/format/scenario.ts";
 import { shellWord } from "../../scenarios/format/shell-word.ts";
 import { loadedPrograms } from "../../scenarios/programs/programs.ts";
+import { reuseRelated } from "../reuse/related-runs.ts";
+import { asReplication, taskOf } from "../reuse/run-task.ts";
 import { eachOf } from "../runner/each-of.ts";
 import { startAhead, threads } from "../runner/threads.ts";
 import { type Work, type Workers, WorkLost } from "../runner/workers.ts";
 import type { ReplicationProgress, ReplicationResult, ReplicationSpec } from "./replication.ts";
-import { measuredHandlers, runInputs } from "./run-inputs.ts";
 
 export interface Progress {
   readonly variant: string;
@@ -20,6 +21,8 @@ export interface Progress {
   readonly simulatedNanos: number;
   readonly totalNanos: number;
   readonly events: number;
+  /** The part of `simulatedNanos` and `events` that came from a cache. @internal */
+  readonly reused?: ReplicationProgress;
 }
 
 /** @internal */
@@ -43,7 +46,9 @@ export interface ThreadOptions {
 export const REPLICATION: Work<ReplicationSpec, ReplicationResult, ReplicationProgress> = {
   name: "replication",
   module: new URL("./replication-worker.ts", import.meta.url),
-  dependsOn: ({ scenario, ...spec }) => [spec, runInputs(scenario), measuredHandlers(scenario)],
+  // A history or a trace can be larger than the whole cache.
+  isCacheable: ({ history, callHistory, trace }) => !history && !callHistory && trace === undefined,
+  reuse: (task, entries, compute) => reuseRelated(REPLICATION, task, entries, compute),
 };
 
 /** Starts a thread in advance for the next runs. @internal */
@@ -66,6 +71,7 @@ export async function runUntilStopped(
   const progress = runs.map((): ReplicationProgress => ({ simulatedNanos: 0, events: 0 }));
   const totalNanos = runs.reduce((sum, { spec }) => sum + lengthNanos(spec.scenario), 0);
   let runsDone = 0;
+  let reused: ReplicationProgress | undefined;
   const report = ({ variant, spec: { replication } }: Run, i: number, state: ReplicationProgress): void => {
     progress[i] = state;
     onProgress?.({
@@ -76,6 +82,7 @@ export async function runUntilStopped(
       totalNanos,
       simulatedNanos: progress.reduce((sum, each) => sum + each.simulatedNanos, 0),
       events: progress.reduce((sum, each) => sum + each.events, 0),
+      ...(reused && { reused }),
     });
   };
   const results = new Array<ReplicationResult | undefined>(runs.length).fill(undefined);
@@ -84,24 +91,36 @@ export async function runUntilStopped(
     runs,
     jobs,
     async (run, signal, i) => {
+      const before = progress[i];
       const taskOptions = {
         signal,
         onProgress: onProgress && ((state: ReplicationProgress) => report(run, i, state)),
       };
-      const result = await workers.perform(REPLICATION, run.spec, taskOptions).catch((error: unknown) => {
-        throw error instanceof WorkLost ? lostRun(run, error) : error;
-      });
-      // Charts show the first replication, or another one if the first was interrupted.
+      const done = await workers
+        .perform(REPLICATION, taskOf(run.spec), taskOptions)
+        .catch((error: unknown) => {
+          throw error instanceof WorkLost ? lostRun(run, error) : error;
+        });
       const { replication } = run.spec;
+      const result = asReplication(done, replication);
+      // Charts show the first replication, or another one if the first was interrupted.
       const isCharted = replication === 0 || results[i - replication] === undefined;
       results[i] = isCharted ? result : withoutSeries(result);
       runsDone++;
-      report(run, i, { simulatedNanos: lengthNanos(run.spec.scenario), events: result.events });
+      const end = { simulatedNanos: lengthNanos(run.spec.scenario), events: result.events };
+      // A run that is simulated reports its start.
+      if (progress[i] === before) reused = added(reused, end);
+      report(run, i, end);
     },
     signal,
   );
   return results;
 }
+
+const added = (a: ReplicationProgress | undefined, b: ReplicationProgress): ReplicationProgress => ({
+  simulatedNanos: (a?.simulatedNanos ?? 0) + b.simulatedNanos,
+  events: (a?.events ?? 0) + b.events,
+});
 
 /**
  * Drops the time series, which are most of a result. 1,000 full results of a large deployment would not fit

@@ -1,4 +1,4 @@
-/** The parts of a scenario that affect its runs. Cached runs are keyed by them. */
+/** The parts of a scenario that affect its runs. A sweep's journal belongs to them. */
 
 import { isHandler } from "../../models/system/run/operation-names.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";

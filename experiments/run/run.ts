@@ -87,15 +87,15 @@ export async function runScenario(
   const hasLog = systemOf(variants[0]!.scenario).historyLines !== undefined;
   const runs: Run[] = variants.flatMap((variant, i) =>
     Array.from({ length: variant.scenario.replications }, (_, replication) => {
-      // Avoids sending the list of all variants with every run.
-      const alone: AnyScenario = { ...variant.scenario, variants: [] };
+      const alone = variant.scenario;
       const seed = variant.scenario.seed + replication;
       const isFirst = i === 0 && replication === 0;
       const history = isFirst && hasLog && options.onHistory !== undefined;
       const callHistory =
         isFirst && (options.onCallHistory !== undefined || (!hasLog && options.onHistory !== undefined));
       const trace = isFirst ? options.trace : undefined;
-      const recordsOperations = replication === 0 && mode === "fast" && alone.operationFaults !== undefined;
+      // Reports show these for the first replication, which a later command may choose by its seed.
+      const recordsOperations = mode === "fast" && alone.operationFaults !== undefined;
       const spec = {
         scenario: alone,
         seed,

@@ -1,18 +1,50 @@
 /**
- * Workers that save each result in a store, so that a repeated command does not redo what it finished before
- * it was interrupted. Keys cover the task, bokisim's code and the loaded programs, as the keys of a queue do.
+ * Workers that save each result in a store, so that no command repeats it. Keys cover the task, bokisim's code
+ * and the loaded programs, as the keys of a queue do.
  */
 
+import { writeFile } from "node:fs/promises";
+import { join } from "node:path";
+import { isCodeEdited } from "../run/code-version.ts";
 import { idOf, ownCode, queueName } from "./queue/serialize.ts";
-import { type ResultStore, resultStore } from "./result-store.ts";
+import { CLONED, type ResultStore, resultStore } from "./result-store.ts";
 import { createSpotCheck } from "./spot-check.ts";
 import { threads } from "./threads.ts";
-import type { TaskOptions, Work, Workers } from "./workers.ts";
+import type { CacheEntries, TaskOptions, Work, Workers, WorkName } from "./workers.ts";
+
+const DAY_MILLIS = 24 * 60 * 60 * 1_000;
+/** The size of a cache after a command has ended. It holds about 5,000 runs. */
+export const CACHE_BYTES_MAX = 500e6;
+const UNUSED_MILLIS_MAX = 30 * DAY_MILLIS;
+
+/** Returns the folder of the cache that commands share. It is hidden, so that `out/*` matches only reports. */
+export const cacheDirectoryIn = (parent: string): string => join(parent, ".bokisim-cache");
+
+export interface CacheOptions {
+  /** Returns undefined if nothing is to be cached. */
+  readonly directory: () => string | undefined;
+  /**
+   * Whether results outlive a command that completes. Otherwise they only let an interrupted command resume,
+   * and one of them is checked if programs are loaded.
+   */
+  readonly isKept: boolean;
+  /** The command stops adding results after this many bytes. Default: no limit, so that it can always resume. */
+  readonly addedBytesMax?: number | undefined;
+  /** Called once, when the first result of an earlier command is used. */
+  readonly onFirstReuse?: ((directory: string) => void) | undefined;
+  /** The remaining options are for tests. */
+  readonly uncached?: Workers | undefined;
+  readonly hasPrograms?: boolean | undefined;
+  readonly bytesMax?: number | undefined;
+}
 
 export interface ResultCache {
   readonly workers: Workers;
-  /** Removes this command's results. Those of other commands stay, because they may still be resumed. */
-  readonly remove: () => Promise<void>;
+  readonly directory: () => string | undefined;
+  /** Returns the number of distinct results so far, and how many of them came from earlier commands. */
+  readonly counts: () => { readonly results: number; readonly reused: number };
+  /** Frees disk space when the command ends. Unless `isComplete`, all of its results stay for resuming. */
+  readonly close: (isComplete: boolean) => Promise<void>;
   /**
    * Calls `write`. If the disk is full, frees the cached results and retries, restoring them if that fails
    * too.
@@ -20,59 +52,94 @@ export interface ResultCache {
   readonly withRoom: <T>(write: () => Promise<T>) => Promise<T>;
 }
 
-/**
- * `directory` returns undefined if nothing is to be cached. `onResume` is called once if a result of an
- * earlier command is used.
- */
-export function resultCache(
-  directory: () => string | undefined,
-  onResume: (directory: string) => void,
-  uncached: Workers = threads,
-  hasPrograms?: boolean,
-): ResultCache {
+export function resultCache(options: CacheOptions): ResultCache {
+  const { isKept, uncached = threads, addedBytesMax = Infinity, bytesMax = CACHE_BYTES_MAX } = options;
   const currentStore = (): ResultStore | undefined => {
-    const path = directory();
-    return path === undefined ? undefined : resultStore(path);
+    const path = options.directory();
+    return path === undefined ? undefined : resultStore(path, CLONED);
   };
+  const keyOf = (work: WorkName, task: unknown): string => idOf(work, task, `${queueName(ownCode())} `);
   const used = new Set<string>();
-  let isWritable = true;
-  let hasResumed = false;
-  const isValid = createSpotCheck(async () => {
-    const store = currentStore()!;
-    await store.delete(await store.keys());
-  }, hasPrograms);
+  const added = new Set<string>();
+  const delivered = new Set<string>();
+  const reused = new Set<string>();
+  let roomBytes = addedBytesMax;
+  const clear = async (): Promise<void> => {
+    const store = currentStore();
+    await store?.delete(await store.keys());
+  };
+  const isValid = createSpotCheck(clear, isKept ? false : options.hasPrograms);
+
+  async function put(store: ResultStore, key: string, result: unknown): Promise<void> {
+    // Threads start throughout a command, so after an edit a result may come from other code than its key says.
+    if (roomBytes <= 0 || isCodeEdited()) return;
+    const isFirst = added.size === 0;
+    used.add(key);
+    added.add(key);
+    // After a failed write, the remaining disk space is left for the report.
+    const bytes = await store.put(key, result).catch(() => Infinity);
+    roomBytes = bytes < roomBytes ? roomBytes - bytes : 0;
+    // Users commit the folder of a report, which may contain the cache.
+    if (isKept && isFirst) await writeFile(join(store.directory, ".gitignore"), "*\n").catch(() => {});
+  }
 
   async function perform<Task, Result, Progress>(
     work: Work<Task, Result, Progress>,
     task: Task,
     taskOptions?: TaskOptions<Progress>,
   ): Promise<Result> {
-    const compute = (): Promise<Result> => uncached.perform(work, task, taskOptions);
     const store = currentStore();
-    if (store === undefined) return compute();
-    const key = idOf(work, task, `${queueName(ownCode())} `);
-    // One command can request a run twice, for example for two identical variants.
-    const isOwn = used.has(key);
-    used.add(key);
-    const cached = await store.get(key);
-    if (cached !== undefined && (await isValid(cached, compute))) {
-      if (!hasResumed && !isOwn) {
-        hasResumed = true;
-        onResume(store.directory);
-      }
-      return cached as Result;
+    const execute = (given: Task): Promise<Result> => uncached.perform(work, given, taskOptions);
+    if (store === undefined) return execute(task);
+    const key = keyOf(work, task);
+    if (work.isCacheable?.(task) === false) return execute(task).finally(() => delivered.add(key));
+    // One command can also request a run twice, for example for two identical variants.
+    let isFromEarlierCommand = false;
+    const get = async (key: string): Promise<unknown> => {
+      used.add(key);
+      const found = await store.get(key);
+      isFromEarlierCommand = found !== undefined && !added.has(key);
+      return found;
+    };
+    const compute = (given: Task): Promise<Result> => {
+      isFromEarlierCommand = false;
+      return execute(given);
+    };
+    const entries: CacheEntries = {
+      get: (of, related) => get(keyOf(of, related)) as never,
+      put: (of, related, value) => put(store, keyOf(of, related), value),
+    };
+    let result = (await get(key)) as Result | undefined;
+    if (result === undefined || (isFromEarlierCommand && !(await isValid(result, () => execute(task))))) {
+      // A spot check does not cover related entries.
+      result = await (isKept && work.reuse ? work.reuse(task, entries, compute) : compute(task));
+      if (!isFromEarlierCommand) await put(store, key, result);
     }
-    const result = await compute();
-    // After a failed write, the remaining disk space is left for the report.
-    if (isWritable) await store.put(key, result).catch(() => (isWritable = false));
+    delivered.add(key);
+    if (isFromEarlierCommand) {
+      if (reused.size === 0) options.onFirstReuse?.(store.directory);
+      reused.add(key);
+    }
     return result;
   }
 
   return {
-    workers: { perform },
-    async remove() {
-      await currentStore()?.delete(used);
-      await currentStore()?.prune();
+    workers: { perform, cache: { uncached, clear } },
+    directory: options.directory,
+    counts: () => ({ results: delivered.size, reused: reused.size }),
+    async close(isComplete) {
+      const store = currentStore();
+      if (isKept) {
+        await store?.prune({
+          bytesMax,
+          ageMaxMillis: UNUSED_MILLIS_MAX,
+          spared: isComplete ? undefined : used,
+        });
+      } else if (isComplete) {
+        // The results of other commands stay, because those may still be resumed.
+        await store?.delete(used);
+        await store?.prune();
+      }
     },
     async withRoom(write) {
       try {
@@ -80,7 +147,7 @@ export function resultCache(
       } catch (error) {
         const store = currentStore();
         if (store === undefined || !isDiskFull(error)) throw error;
-        return store.withoutEntries(used, write);
+        return store.withoutEntries(isKept ? await store.keys() : used, write);
       }
     },
   };

@@ -7,12 +7,24 @@
 export interface Work<Task, Result, Progress = never> {
   readonly name: string;
   readonly module: URL;
-  /**
-   * Returns the parts of a task that determine its result, for use as a cache key. Default: the whole task.
-   */
-  readonly dependsOn?: (task: Task) => unknown;
+  /** Default: every task is. */
+  readonly isCacheable?: (task: Task) => boolean;
+  /** Computes a result that a cache lacks, with the help of other tasks' entries. */
+  readonly reuse?: (
+    task: Task,
+    entries: CacheEntries,
+    compute: (task: Task) => Promise<Result>,
+  ) => Promise<Result>;
   /** Never set. It only ties the type parameters together for the compiler. */
   readonly does?: (task: Task, report: (progress: Progress) => void) => Result;
+}
+
+export type WorkName = Pick<Work<never, unknown>, "name">;
+
+/** The results in a cache, by their kind of work and their task. */
+export interface CacheEntries {
+  get<Result>(work: WorkName, task: unknown): Promise<Result | undefined>;
+  put(work: WorkName, task: unknown, result: unknown): Promise<void>;
 }
 
 /** Progress reporting and cancellation for one task. */
@@ -31,6 +43,12 @@ export interface Workers {
     task: Task,
     taskOptions?: TaskOptions<Progress>,
   ): Promise<Result>;
+  /** Present if results may come from a local cache. */
+  readonly cache?: {
+    /** For checks that must repeat a task. */
+    readonly uncached: Workers;
+    readonly clear: () => Promise<void>;
+  };
 }
 
 /**

@@ -166,18 +166,23 @@ function expectRepeatable(execution: Execution, finished: JournalContents): void
  * bokisim cannot detect. The exception is an interrupted `--renew`, which resumes if it is repeated with the
  * same options.
  */
-function renewed(execution: Execution, before: JournalContents, isOther: boolean): Promise<JournalContents> {
+async function renewed(
+  execution: Execution,
+  before: JournalContents,
+  isOther: boolean,
+): Promise<JournalContents> {
   const { options, head } = execution;
   const isResumed =
     before.head.renewedFor === head.renewedFor &&
     (options.isFirst === true || missingRuns(execution, before).length > 0);
+  if (hasPrograms() && !isResumed) await options.workers?.cache?.clear();
   return renewJournal(options.journal, before, head, isOther || (hasPrograms() && !isResumed));
 }
 
 /** Starts a new journal if the user's programs no longer reproduce the finished runs. */
 async function withoutStaleRuns(execution: Execution, finished: JournalContents): Promise<JournalContents> {
   const { version, options, head, wanted } = execution;
-  const isStale = await isBehaviourChanged(finished, version, wanted, (key) => execute(execution, key)).catch(
+  const isStale = await isBehaviourChanged(finished, version, wanted, (key) => repeat(execution, key)).catch(
     (error: unknown) => {
       if (options.signal?.aborted !== true) throw error;
       return false;
@@ -185,6 +190,7 @@ async function withoutStaleRuns(execution: Execution, finished: JournalContents)
   );
   if (!isStale) return finished;
   options.onStale?.();
+  await options.workers?.cache?.clear();
   return renewJournal(options.journal, finished, head, true);
 }
 
@@ -201,7 +207,7 @@ async function continueJournal(
       finished,
       version,
       (each) => hasSameApplications(subject, each),
-      (key) => execute(execution, key),
+      (key) => repeat(execution, key),
     );
     if (!agrees) return "model";
     await appendRuns(execution, finished, missing, again);
@@ -260,6 +266,13 @@ async function execute(
     metrics,
   );
   return { ...key, applications, run: { bokisimVersion: version, ...figures } };
+}
+
+/** Executes a run for a check, which a cached result would always pass. */
+function repeat(execution: Execution, run: RunKey): Promise<FinishedRun> {
+  const { options } = execution;
+  const workers = options.workers?.cache?.uncached ?? options.workers;
+  return execute({ ...execution, options: { ...options, workers } }, run);
 }
 
 /** Whether the applications of a finished run are unchanged. */

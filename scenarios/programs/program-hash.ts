@@ -19,17 +19,42 @@ const INSTALLED = `${sep}node_modules${sep}`;
 
 export function hashModules(programs: readonly string[]): string {
   const hash = createHash("sha256");
+  visitModules(programs, (content) => hash.update(content).update("\0"));
+  return hash.digest("hex").slice(0, 16);
+}
+
+/** Returns the files whose changes would change the hash, including programs and imports that are missing. */
+export function watchedModules(programs: readonly string[]): string[] {
+  const missing: string[] = [];
+  try {
+    return [...programs, ...visitModules(programs.filter(isFile), () => {}, missing), ...missing];
+  } catch {
+    // A module is unreadable, which loading the program will report.
+    return [...programs];
+  }
+}
+
+/** Visits the content of each module, and returns their paths. Adds imports that match no file to `missing`. */
+function visitModules(
+  programs: readonly string[],
+  visit: (content: Buffer) => void,
+  missing: string[] = [],
+): Set<string> {
   // Node resolves imports from a module's real location, not from a symbolic link to it.
   const files = new Set(programs.map((program) => realpathSync(program)));
   // Iteration also visits the files that are added on the way.
   for (const file of files) {
     const content = readFileSync(file);
-    hash.update(content).update("\0");
+    visit(content);
     if (!CODE.test(file)) continue;
-    for (const specifier of content.toString().match(SPECIFIER) ?? [])
-      for (const imported of filesOf(specifier, file)) files.add(realpathSync(imported));
+    for (const specifier of content.toString().match(SPECIFIER) ?? []) {
+      const imported = filesOf(specifier, file);
+      for (const each of imported) files.add(realpathSync(each));
+      if (imported.length === 0 && PATH.test(specifier) && CODE.test(specifier))
+        missing.push(resolve(dirname(file), specifier));
+    }
   }
-  return hash.digest("hex").slice(0, 16);
+  return files;
 }
 
 /** Returns the files that stand for an import. An installed package is represented by its package.json. */

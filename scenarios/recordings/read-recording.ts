@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import { accessSync, constants, statSync } from "node:fs";
 import { basename } from "node:path";
+import { announceRead } from "../format/files/file-changes.ts";
 import { shown } from "../format/problems.ts";
 import { companionPath, withDurations, withMemory } from "./azure-companions.ts";
 import { plainScore } from "./columns.ts";
@@ -20,6 +21,7 @@ export function readRecording(file: string, options: RecordingOptions = {}): Rec
   const warnings = new Set<string>();
   const files: string[] = [];
   const open = (path: string, score: HeaderScore): Table => {
+    announceRead(path);
     requireFile(path);
     files.push(path);
     return isParquet(path) ? openParquet(path, warnings) : openCsv(path, score, warnings);

@@ -10,7 +10,7 @@ import { EXIT_FAILED, EXIT_INTERRUPTED, EXIT_OK, EXIT_UNTESTED } from "../../exi
 import { interruptSignal } from "../../interrupt.ts";
 import { prepareDirectory, printJson, printReport } from "../../output.ts";
 import { progressStyle } from "../../progress.ts";
-import { openResultCache } from "../../result-cache.ts";
+import { openResumeCache } from "../../result-cache.ts";
 import { withWorkers } from "../../workers.ts";
 import { caseFileWriter } from "./case-files.ts";
 import { type FuzzOptions, loadWords } from "./options.ts";
@@ -53,7 +53,7 @@ export async function runFuzzSession<Finding, Result extends { readonly findings
   await prepareDirectory(options.out);
   const display = campaignDisplay(progressStyle(options.quiet === true, process.stderr), process.stderr);
   const signal = interruptSignal();
-  const cache = await openResultCache(options, () => options.out);
+  const cache = await openResumeCache(options, () => options.out);
   const found = caseFileWriter(options.out);
   const save = ({ name, text }: CaseFile): Promise<string> => found.write(name, text);
   const replayArguments = (file: string): string => [shellWord(file), ...loadWords(options)].join(" ");
@@ -115,7 +115,7 @@ export async function runFuzzSession<Finding, Result extends { readonly findings
   }
   // Thrown only now: the output has the seed and run numbers, from which every case can be regenerated.
   if (writeErrors.length > 0) throw writeErrors[0];
-  if (!signal.aborted) await cache?.remove();
+  await cache?.close(!signal.aborted);
   if (result.findings.length > 0) return EXIT_FAILED;
   if (signal.aborted) return EXIT_INTERRUPTED;
   return plan.isUntested?.(result) ? EXIT_UNTESTED : EXIT_OK;

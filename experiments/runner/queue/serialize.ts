@@ -4,7 +4,7 @@ import { createHash } from "node:crypto";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { programsHash } from "../../../scenarios/programs/programs.ts";
 import { codeVersion } from "../../run/code-version.ts";
-import type { Work } from "../workers.ts";
+import type { WorkName } from "../workers.ts";
 
 /** Gzipped JSON in base64. Packing shrinks the 0.5 MB result of a long run by about 80%. */
 export type Packed = string;
@@ -39,15 +39,15 @@ export type JobData =
   | PackedResult;
 
 /** Hashes a task, so that equal tasks share one result. Pass `code` if the store mixes several versions. */
-export const idOf = <Task>(
-  { name, dependsOn }: Pick<Work<Task, unknown>, "name" | "dependsOn">,
-  task: Task,
-  code = "",
-): string =>
+export const idOf = ({ name }: WorkName, task: unknown, code = ""): string =>
   createHash("sha256")
-    .update(JSON.stringify([code + name, dependsOn?.(task) ?? task]))
+    .update(JSON.stringify([code + name, task], withAllNumbers))
     .digest("hex")
     .slice(0, 32);
+
+/** JSON alone would write both infinities and NaN as null. */
+const withAllNumbers = (_: string, value: unknown): unknown =>
+  typeof value === "number" && !Number.isFinite(value) ? { number: String(value) } : value;
 
 /** Identifies the code that computes results. Different code gives different results, so each has a queue. */
 export interface Code {

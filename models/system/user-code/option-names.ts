@@ -50,6 +50,7 @@ export const SHARED_EXPERIMENT_OPTIONS: readonly string[] = [
   "signal",
   "jobs",
   "workers",
+  "cache",
   "onProgress",
   "onRun",
   "metric",

@@ -4,13 +4,13 @@
  */
 
 import { createHash } from "node:crypto";
-import { statSync } from "node:fs";
 import { resolve } from "node:path";
 import { findRecording, type StoredRecording } from "../../../models/system/replay/recording-store.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { readRecording } from "../../recordings/read-recording.ts";
 import type { RecordedCalls, RecordedFunction, Recording } from "../../recordings/recording.ts";
 import type { OpenedRecording } from "../files/file-access.ts";
+import { stampOf } from "../files/file-changes.ts";
 import { fileNamed } from "../files/paths.ts";
 import { type FileFields, parsingOptions } from "./fields.ts";
 
@@ -29,7 +29,7 @@ export function openRecording(fields: FileFields, scenarioFile: string): OpenedR
     fields.memory,
   ]);
   const cached = byPath.get(key);
-  if (cached !== undefined && cached.stamp === stampOf(cached.recording.files)) return cached.recording;
+  if (cached !== undefined && cached.stamp === stampsOf(cached.recording.files)) return cached.recording;
   const read = readRecording(path, {
     ...parsing,
     durations: fields.durations && fileNamed(fields.durations, scenarioFile),
@@ -51,18 +51,11 @@ export function openRecording(fields: FileFields, scenarioFile: string): OpenedR
     description,
     warnings,
   };
-  byPath.set(key, { recording, stamp: stampOf(files) });
+  byPath.set(key, { recording, stamp: stampsOf(files) });
   return recording;
 }
 
-function stampOf(files: readonly string[]): string {
-  return files
-    .map((file) => {
-      const stats = statSync(file, { bigint: true, throwIfNoEntry: false });
-      return `${stats?.ino} ${stats?.size} ${stats?.ctimeNs}`;
-    })
-    .join();
-}
+const stampsOf = (files: readonly string[]): string => files.map(stampOf).join();
 
 /** Copies the rows to shared memory, so that threads need no copies of their own. */
 function storedRows({ calls, counts, names, functions = [] }: Recording): StoredRecording {

@@ -1,0 +1,31 @@
+/**
+ * The entry point of a process that executes one run of `bokisim run --watch` (watch.ts). It loads bokisim's
+ * code first, while the user is still editing, and then waits for its command line.
+ */
+
+import { once } from "node:events";
+// Not a named import, which would fail on Node 20 because that version has no compile cache.
+import nodeModule from "node:module";
+import type { FileRead } from "./watch.ts";
+
+// A message and the parent's exit can arrive while the code is loading.
+const request = once(process, "message");
+process.on("disconnect", () => process.exit());
+
+nodeModule.enableCompileCache?.();
+const [{ runProcess }, { scenarioServices }, { onRead, stampOf }] = await Promise.all([
+  import("../main.ts"),
+  import("../scenarios.ts"),
+  import("../../scenarios/format/files/file-changes.ts"),
+  import("../../scenarios/systems/load.ts"),
+  import("../../experiments/run/run.ts"),
+  import("../../experiments/runner/result-cache.ts"),
+  import("../../reports/render/table.ts"),
+  import("../../reports/render/write.ts"),
+]);
+onRead((file) => process.send!({ file, stamp: stampOf(file) } satisfies FileRead, () => {}));
+
+const [argv] = await request;
+// Otherwise the channel would hide a program's promise that can never settle.
+process.channel?.unref();
+await runProcess(argv, scenarioServices);
