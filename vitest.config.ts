@@ -31,7 +31,8 @@ const SLOW = [
   "test/reports/{browser,pages-browser,debugger/browser}.test.ts",
   "test/experiments/runner/queue/{connection,queue,retention}.test.ts",
   // Commands in processes of their own. test/cli/every-command.test.ts runs each command once in `npm test`.
-  "test/cli/{bokisim,cli,damaged,load-programs,output,own-files,own-system}.test.ts",
+  "test/cli/{bokisim,cache,cli,damaged,load-programs,output,own-files,own-system,watch}.test.ts",
+  "test/experiments/reuse/edits.test.ts",
   "test/cli/commands/{explain,explore,import,play,replay,sweep,trace,fuzz/faults,fuzz/fuzz}.test.ts",
   "test/released/{programs,programs-*,stored-*}.test.ts",
   "test/models/teaching/replaced.test.ts",
@@ -60,7 +61,7 @@ const SLOW = [
   "test/experiments/cpu-time/cpu-time.test.ts",
   "test/experiments/workloads/workloads.test.ts",
   "test/reports/documents/internal-calls.test.ts",
-  "test/experiments/capacity/{capacity,known-answers,ratio,steady-state}.test.ts",
+  "test/experiments/capacity/{capacity,known-answers,lookahead,ratio,steady-state}.test.ts",
   "test/experiments/run/{main-operation,success}.test.ts",
   "test/experiments/faults/{boki,known-answers,message-loss,partial-faults}.test.ts",
   "test/experiments/{compare/comparison,explain/explain,run/warmup,sweep/stale,sweep/sweep,sweep/variants,sweep/versions}.test.ts",

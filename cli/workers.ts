@@ -40,7 +40,10 @@ export async function withWorkers<T>(
 /** A queue shares the results of equal tasks, so this makes the tasks differ from those of any other command. */
 function withUniqueTasks(workers: Workers): Workers {
   const command = randomUUID();
-  return { perform: (work, task, options) => workers.perform(work, { ...task, command }, options) };
+  return {
+    isRemote: true,
+    perform: (work, task, options) => workers.perform(work, { ...task, command }, options),
+  };
 }
 
 export const threadsFor = (jobs: number = availableParallelism()): number => Math.min(jobs, maxThreads());

@@ -3,7 +3,6 @@
 import { eachOf } from "../runner/each-of.ts";
 import { totalPerSecond } from "./load.ts";
 import type { CapacityOptions } from "./options.ts";
-import { runProbe } from "./probe.ts";
 import type { CurvePoint } from "./result.ts";
 import { finishedSearches, type VariantSearch } from "./variant-search.ts";
 
@@ -41,7 +40,7 @@ export async function runCurves(
     missing,
     jobs,
     async ({ search, seed, factor }, signal) => {
-      const { point } = await runProbe(search.subject, { seed, factor, toEnd: true }, signal);
+      const { point } = await search.subject.probe(search.subject, { seed, factor, toEnd: true }, signal);
       curves.get(search)!.push(point);
       runsDone++;
       const { variant } = search.subject;

@@ -3,7 +3,7 @@
 import { scalingStepsFor } from "../run/system-queries.ts";
 import { type CapacityLimit, type LiftedLimit, mostCommonLimit } from "./limit.ts";
 import { totalPerSecond } from "./load.ts";
-import { accepts, runProbe, scenarioOf } from "./probe.ts";
+import { accepts, scenarioOf } from "./probe.ts";
 import { finishedSearches, type VariantSearch } from "./variant-search.ts";
 
 /**
@@ -36,7 +36,7 @@ export async function limitOf(
       // A setting that requires another change is not suggested.
       if (!accepts(subject, [`${path}=${to}`])) continue;
       const changed = { ...subject, settings: [...subject.settings, `${path}=${to}`] };
-      const { held, summary } = await runProbe(changed, { seed, factor }, signal);
+      const { held, summary } = await subject.probe(changed, { seed, factor }, signal);
       lifted.push({ path, from, to, perSecond: summary.perSecond, held });
       if (held) break;
     }

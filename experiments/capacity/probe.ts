@@ -32,8 +32,15 @@ const IN_FLIGHT_MAX = 3;
 /** Latency fluctuates widely near the capacity, so only large changes count as a transient there. */
 const NEAR_CAPACITY: Tolerance = { transient: 0.25, drift: 0.25 };
 
+export type Prober = (subject: Subject, request: ProbeRequest, signal: AbortSignal) => Promise<Probe>;
+
+export interface Executor {
+  readonly probe: Prober;
+  readonly run: (spec: ReplicationSpec, signal: AbortSignal) => Promise<ReplicationResult>;
+}
+
 /** One variant whose capacity is searched, with everything needed to run it. */
-export interface Subject {
+export interface Subject extends Executor {
   readonly variant: string;
   readonly text: string;
   readonly file: string;
@@ -44,7 +51,6 @@ export interface Subject {
   readonly fields: readonly RateField[];
   readonly conditions: readonly Condition[];
   readonly warmupNanos: Nanos;
-  readonly run: (spec: ReplicationSpec, signal: AbortSignal) => Promise<ReplicationResult>;
 }
 
 export interface ProbeRequest {
@@ -58,7 +64,7 @@ export interface ProbeRequest {
 }
 
 /** The measurements of one run that explain why it met or missed the SLO. */
-export interface Probe extends Pick<VariantResult, "violationCounts"> {
+export interface Probe extends Pick<VariantResult, "violationCounts" | "events"> {
   readonly factor: number;
   readonly held: boolean;
   /** The highest utilisation of any station. */
@@ -97,17 +103,25 @@ export function accepts(subject: Subject, more: readonly string[]): boolean {
   }
 }
 
-export async function runProbe(subject: Subject, request: ProbeRequest, signal: AbortSignal): Promise<Probe> {
+export async function runProbe(
+  subject: Subject,
+  request: ProbeRequest,
+  simulate: (spec: ReplicationSpec) => Promise<ReplicationResult>,
+): Promise<Probe> {
   const { fields, conditions, warmupNanos } = subject;
   const { seed, factor, toEnd = false, settlingFromNanos = warmupNanos } = request;
   const planned = scenarioOf(subject, settingsFor(fields, factor), seed);
   // The failure rate of a run with faults is only known at its end.
   const stopAtMiss = toEnd || hasFaults(planned) ? [] : latencyBounds(planned, conditions);
   const resolution = request.settlingFromNanos === undefined ? {} : { points: SETTLING_POINTS };
-  const run = await subject.run(
-    { scenario: planned, seed, replication: 0, mode: "fast", stopAtMiss, ...resolution },
-    signal,
-  );
+  const run = await simulate({
+    scenario: planned,
+    seed,
+    replication: 0,
+    mode: "fast",
+    stopAtMiss,
+    ...resolution,
+  });
   const { stoppedAfterNanos } = run;
   const scenario = { ...planned, durationNanos: stoppedAfterNanos ?? planned.durationNanos };
   const variant = variantResult(
@@ -176,6 +190,7 @@ export async function runProbe(subject: Subject, request: ProbeRequest, signal: 
     broken,
     settling: settlingOf(run, settlingFromNanos, NEAR_CAPACITY),
     violationCounts: variant.violationCounts,
+    events: run.events,
     summary: {
       perSecond,
       held,

@@ -5,7 +5,7 @@ import { eachOf } from "../runner/each-of.ts";
 import { searchConcurrency } from "./concurrency.ts";
 import { isConclusive, neverRecovers, persistentFailures } from "./failures.ts";
 import type { CapacityOptions } from "./options.ts";
-import { type Probe, runProbe, type Subject, scenarioOf } from "./probe.ts";
+import { type Probe, type Subject, scenarioOf } from "./probe.ts";
 import type { PersistentFailures, Unsettled } from "./result.ts";
 import { type SearchResult, searchCapacity, startNear } from "./search.ts";
 import { checkSettled, type RunProbe } from "./settling.ts";
@@ -43,7 +43,7 @@ export async function searchVariant(
   const runWith =
     (offset: number, signal: AbortSignal): RunProbe =>
     async (subject, request) => {
-      const probe = await runProbe(subject, { ...request, seed: state.firstSeed + offset }, signal);
+      const probe = await subject.probe(subject, { ...request, seed: state.firstSeed + offset }, signal);
       progress.probed(probe);
       return probe;
     };

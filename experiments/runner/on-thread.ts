@@ -9,7 +9,7 @@ import { expectSamePrograms, type LoadedPrograms } from "../../scenarios/program
 import { inSandboxIfNeeded } from "../../scenarios/sandbox/sandbox.ts";
 import { loadSystems } from "../../scenarios/systems/load-systems.ts";
 import { builtVersion } from "../run/code-version.ts";
-import { UPDATED } from "./workers.ts";
+import { CANCELLED, UPDATED } from "./workers.ts";
 
 /** The message that a thread receives for one task. */
 export interface TaskMessage<Task> {
@@ -22,17 +22,23 @@ export interface TaskMessage<Task> {
   readonly recordings?: StoredRecordings | undefined;
   /** The port for progress reports. Undefined if the caller wants none. */
   readonly port: MessagePort | undefined;
+  /** Shared memory in which the caller sets the first element to cancel the task. */
+  readonly cancellation?: Int32Array | undefined;
 }
 
 export function onThread<Task, Result, Progress = never>(
   perform: (task: Task, report: (progress: Progress) => void) => Result | Promise<Result>,
 ): (handed: TaskMessage<Task>) => Promise<Result> {
-  return async ({ task, code, programs, recordings = new Map(), port }) => {
+  return async ({ task, code, programs, recordings = new Map(), port, cancellation }) => {
     try {
       if (code !== builtVersion()) throw new Error(UPDATED);
       await loadOnThisThread(programs);
       replaceRecordings(recordings);
-      const report = port === undefined ? () => {} : throttled<Progress>(port);
+      const send = port && throttled<Progress>(port);
+      const report = (progress: Progress): void => {
+        if (cancellation && Atomics.load(cancellation, 0) !== 0) throw new Error(CANCELLED);
+        send?.(progress);
+      };
       const result = await inSandboxIfNeeded(() => perform(task, report));
       if (programs.files.length > 0 && waitsForOutput) await flushOutput();
       return result;

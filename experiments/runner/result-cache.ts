@@ -13,7 +13,7 @@ import { threads } from "./threads.ts";
 import type { CacheEntries, TaskOptions, Work, Workers, WorkName } from "./workers.ts";
 
 const DAY_MILLIS = 24 * 60 * 60 * 1_000;
-/** The size of a cache after a command has ended. It holds about 5,000 runs. */
+/** The size of a cache after a command has ended. A typical run takes 100 to 200 KB. */
 export const CACHE_BYTES_MAX = 500e6;
 const UNUSED_MILLIS_MAX = 30 * DAY_MILLIS;
 
@@ -72,7 +72,7 @@ export function resultCache(options: CacheOptions): ResultCache {
 
   async function put(store: ResultStore, key: string, result: unknown): Promise<void> {
     // Threads start throughout a command, so after an edit a result may come from other code than its key says.
-    if (roomBytes <= 0 || isCodeEdited()) return;
+    if (roomBytes <= 0 || (isKept && isCodeEdited())) return;
     const isFirst = added.size === 0;
     used.add(key);
     added.add(key);

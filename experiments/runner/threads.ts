@@ -10,7 +10,7 @@ import { builtVersion } from "../run/code-version.ts";
 import type { TaskMessage } from "./on-thread.ts";
 import { startThread } from "./start-thread.ts";
 import { createLimiter, maxThreads } from "./thread-limit.ts";
-import { type TaskOptions, UPDATED, type Work, type Workers } from "./workers.ts";
+import { CANCELLED, type TaskOptions, UPDATED, type Work, type Workers } from "./workers.ts";
 
 type Thread = Piscina<TaskMessage<unknown>, unknown>;
 
@@ -88,29 +88,67 @@ async function awaitPrintedOutput(): Promise<void> {
 async function perform<Task, Result, Progress>(
   { module: { href } }: Work<Task, Result, Progress>,
   task: Task,
-  { signal, onProgress }: TaskOptions<Progress>,
+  { signal, onProgress, keepsThread }: TaskOptions<Progress>,
 ): Promise<Result> {
   const programs = programsState();
   const thread = takeThread(href, programs);
   const { port1, port2 } = onProgress === undefined ? {} : new MessageChannel();
   port1?.on("message", onProgress!);
+  const polite = signal && keepsThread ? politeCancellation(signal) : undefined;
   try {
     const result = await thread.run(
-      { task, code: builtVersion(), programs: loadedPrograms(), recordings: recordingsOf(task), port: port2 },
+      {
+        task,
+        code: builtVersion(),
+        programs: loadedPrograms(),
+        recordings: recordingsOf(task),
+        port: port2,
+        cancellation: polite?.flag,
+      },
       {
         ...(port2 && { transferList: [port2 as never] }),
-        ...(signal && { signal }),
+        ...(signal && { signal: polite?.overdue ?? signal }),
       },
     );
     if (hasPrograms()) await awaitPrintedOutput();
     putBack(thread, href, programs);
     return result as Result;
   } catch (error) {
+    // Errors lose their class when they cross threads.
+    const { message } = (error ?? {}) as Partial<Error>;
+    if (message === CANCELLED && signal?.aborted) {
+      putBack(thread, href, programs);
+      throw signal.reason;
+    }
     // The thread may still be running the task.
     await thread.destroy();
-    // Errors lose their class when they cross threads.
-    throw (error as Error | undefined)?.message === UPDATED ? new InputError(UPDATED) : error;
+    throw message === UPDATED ? new InputError(UPDATED) : error;
   } finally {
     port1?.close();
+    polite?.dispose();
   }
+}
+
+/** A task that has not reported progress for this long loses its thread after all. */
+const CANCELLATION_MILLIS_MAX = 500;
+
+/** When `signal` aborts, sets `flag` for the thread. `overdue` aborts if the thread does not react in time. */
+function politeCancellation(signal: AbortSignal): {
+  readonly flag: Int32Array;
+  readonly overdue: AbortSignal;
+  readonly dispose: () => void;
+} {
+  const flag = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
+  const overdue = new AbortController();
+  let timer: NodeJS.Timeout | undefined;
+  const cancel = (): void => {
+    Atomics.store(flag, 0, 1);
+    timer = setTimeout(() => overdue.abort(signal.reason), CANCELLATION_MILLIS_MAX);
+  };
+  signal.addEventListener("abort", cancel);
+  const dispose = (): void => {
+    signal.removeEventListener("abort", cancel);
+    clearTimeout(timer);
+  };
+  return { flag, overdue: overdue.signal, dispose };
 }

@@ -31,6 +31,11 @@ export interface CacheEntries {
 export interface TaskOptions<Progress> {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: Progress) => void) | undefined;
+  /**
+   * Whether an abort first waits for the task's next progress report. The thread then survives with its
+   * compiled code, which a new one would need seconds to rebuild.
+   */
+  readonly keepsThread?: boolean | undefined;
 }
 
 export interface Workers {
@@ -43,6 +48,7 @@ export interface Workers {
     task: Task,
     taskOptions?: TaskOptions<Progress>,
   ): Promise<Result>;
+  readonly isRemote?: true;
   /** Present if results may come from a local cache. */
   readonly cache?: {
     /** For checks that must repeat a task. */
@@ -56,6 +62,9 @@ export interface Workers {
  * two versions.
  */
 export const UPDATED = "bokisim was updated while this command was running; run the command again";
+
+/** The error with which a thread ends a task whose `keepsThread` signal has aborted. */
+export const CANCELLED = "the task was cancelled";
 
 /** A task crashed every process that executed it. The message describes the crash. */
 export class WorkLost extends Error {

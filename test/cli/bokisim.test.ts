@@ -132,8 +132,8 @@ describe("bokisim", () => {
 
   test("gives the same result for any number of jobs", async () => {
     const args = ["run", QUICKSTART, "--json", "--quiet", "--set", "warmup=50ms", "--set", "duration=100ms"];
-    const one = await bokisim(...args, "--jobs", "1");
-    const two = await bokisim(...args, "--jobs", "2");
+    const one = await bokisim(...args, "--jobs", "1", "--no-cache");
+    const two = await bokisim(...args, "--jobs", "2", "--no-cache");
     expect(one.err).toBe("");
     expect(JSON.parse(one.out).variants[0].operations.length).toBeGreaterThan(0);
     expect(two.out).toBe(one.out);

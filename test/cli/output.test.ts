@@ -175,7 +175,7 @@ describe("if files cannot be written", () => {
         expect(JSON.parse(out)).toHaveProperty("format");
         expect({ status, err }).toEqual({ status: 2, err: expect.stringMatching(/^bokisim: ENOSPC.*\n$/) });
         // The finished runs are cached, so that a retry does not repeat them.
-        const kept = file === "sweep.html" ? "journal.jsonl" : "finished-runs";
+        const kept = file === "sweep.html" ? "journal.jsonl" : ".bokisim-cache";
         expect(existsSync(join(directory, "blocked", kept))).toBe(true);
         rmSync(join(directory, "blocked"), { recursive: true });
       },
@@ -239,7 +239,7 @@ describe("an interrupted command keeps an existing report that has more runs:", 
     test(name, async () => {
       const many = (count: number) =>
         amount === "seeds" ? `--seeds ${count}` : `--min${amount} ${count} --max${amount} ${count}`;
-      const work = `$bokisim ${command} --jobs 1 --out whole-${name}`;
+      const work = `$bokisim ${command} --jobs 1 --no-cache --out whole-${name}`;
       await shell(`${work} ${many(few)}`);
       const file = join(directory, `whole-${name}/${name}.json`);
       const whole = readFileSync(file, "utf8");

@@ -25,6 +25,15 @@ describe("progress", () => {
     });
   });
 
+  test("leaves cached runs out of the speed", () => {
+    const reused = { simulatedNanos: 2e9, events: 8_000_000 };
+    expect(progressFacts({ ...HALF, reused }, 4_000)).toMatchObject({
+      share: 0.5,
+      rate: "500.0 k events/s",
+      left: "7 s",
+    });
+  });
+
   test("gives no time estimate at the start of a run", () => {
     expect(progressFacts({ ...HALF, simulatedNanos: 1e8 }, 3_000).left).toBe("?");
     expect(progressFacts({ ...HALF, simulatedNanos: 0, events: 0 }, 10)).toMatchObject({

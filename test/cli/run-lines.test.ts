@@ -1,17 +1,19 @@
 import { expect, test } from "vitest";
 import { formatWallTime, runLines } from "../../cli/run-lines.ts";
 
-function linesOf(jobs: number, runs: number, secondsEach: number): string[] {
+function linesOf(jobs: number, runs: number, secondsEach: number, cached = 0): string[] {
   const lines: string[] = [];
   let nowMillis = 0;
+  let reused = 0;
   const tell = runLines(
-    () => jobs,
+    { atATime: () => jobs, reused: () => reused },
     (line) => lines.push(line.trimEnd()),
     () => nowMillis,
   );
   for (let runsDone = 1; runsDone <= runs; runsDone++) {
     // Concurrent runs finish at the same time.
-    nowMillis = 1_000 * secondsEach * Math.ceil(runsDone / jobs);
+    reused = Math.min(runsDone, cached);
+    nowMillis = 1_000 * secondsEach * Math.ceil((runsDone - reused) / jobs);
     tell(`run ${runsDone}`, { runsDone, runs });
   }
   return lines;
@@ -36,10 +38,14 @@ test("a command that takes seconds prints no estimate", () => {
   ]);
 });
 
+test("runs from the cache do not count towards the speed", () => {
+  expect(linesOf(1, 5, 10, 2).slice(1, 3)).toEqual(["2 of 5 runs: run 2", "3 of 5 runs, 20 s left: run 3"]);
+});
+
 test("an estimated number of runs is marked as approximate", () => {
   const lines: string[] = [];
   runLines(
-    () => 1,
+    { atATime: () => 1, reused: () => 0 },
     (line) => lines.push(line),
     () => 0,
   )("more", { runsDone: 30, runs: 27, about: true });

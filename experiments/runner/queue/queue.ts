@@ -193,6 +193,7 @@ export async function openQueue(
   }, 60_000);
 
   return {
+    isRemote: true,
     atATime: () => workers.reduce((sum, { jobs }) => sum + jobs, 0),
 
     perform<Task, Result, Progress>(
