@@ -305,13 +305,14 @@ export class StepEffects extends BaseEffects {
   }
 
   override setTimerAtTick(timer: TimerValue, periodNanos: Nanos, phaseNanos: Nanos): void {
-    this.forget(timer);
+    this.forget(timerKey(timer));
     super.setTimerAtTick(timer, periodNanos, phaseNanos);
   }
 
   override cancelTimer(timer: TimerValue): void {
-    this.forget(timer);
-    super.cancelTimer(timer);
+    const key = timerKey(timer);
+    this.forget(key);
+    super.cancelTimer(key);
   }
 
   sync(timer: TimerValue): void {
@@ -428,8 +429,7 @@ export class StepEffects extends BaseEffects {
   }
 
   /** Discards this step's earlier calls for a timer. */
-  private forget(timer: TimerValue): void {
-    const key = timerKey(timer);
+  private forget(key: TimerName): void {
     for (let i = this.timersSet - 1; i >= 0; i--) {
       if (this.timerKeys[i] !== key) continue;
       if (this.timerAfterNanos[i]! < 0) {
