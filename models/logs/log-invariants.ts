@@ -10,6 +10,7 @@
  */
 
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
+import { add, createInFlight, remove } from "../../sim/structures/in-flight.ts";
 import type { Nanos } from "../../sim/units.ts";
 
 export const LOG_INVARIANTS = {
@@ -30,29 +31,39 @@ interface Begun {
   readonly id: number;
 }
 
+interface Trim {
+  readonly line: number;
+  readonly below: number;
+}
+
 export function checkLog(
   history: readonly HistoryEvent[],
   reportViolation: (invariant: keyof typeof LOG_INVARIANTS, message: string) => void,
 ): void {
-  const begun = new Map<number, Begun>();
+  const begun = createInFlight<Begun>();
   const appended = new Set<unknown>();
   const acknowledged = new Map<number, { readonly id: number; readonly line: number }>();
   const contents = new Map<number, unknown>();
-  const trims = trimsIn(history);
-  const found = positionsRead(history);
+  // Each of these takes a pass over the history, and most histories need neither.
+  let trims: Trim[] | undefined;
+  let found: Map<unknown, number> | undefined;
   let highest = -1;
-  for (const [line, { type, name, operation, value }] of history.entries()) {
+  for (let line = 0; line < history.length; line++) {
+    const { type, name, operation, value } = history[line]!;
     if (type === "invoke") {
       const id = isAppend(name) ? (value as { id: number }).id : -1;
-      begun.set(operation, { line, highest, id });
+      add(begun, operation, { line, highest, id });
       if (isAppend(name)) appended.add(id);
       continue;
     }
-    const start = begun.get(operation)!;
-    begun.delete(operation);
+    const start = remove(begun, operation)!;
     if (type !== "ok") continue;
     if (isAppend(name)) {
-      const { position = found.get(start.id) } = value as { position?: number };
+      let { position } = value as { position?: number | undefined };
+      if (position === undefined) {
+        found ??= positionsRead(history);
+        position = found.get(start.id);
+      }
       if (position === undefined) continue;
       if (position <= start.highest) {
         reportViolation(
@@ -102,6 +113,7 @@ export function checkLog(
         );
       }
       if (content === "trimmed") {
+        trims ??= trimsIn(history);
         if (!trims.some((trim) => trim.line < line && trim.below > position)) {
           reportViolation(
             "readable",
@@ -152,7 +164,7 @@ function positionsRead(history: readonly HistoryEvent[]): Map<unknown, number> {
 /**
  * Returns each trim's invocation line and trim point. A trim that never completed may have trimmed anything.
  */
-function trimsIn(history: readonly HistoryEvent[]): { readonly line: number; readonly below: number }[] {
+function trimsIn(history: readonly HistoryEvent[]): Trim[] {
   const belows = new Map<number, number>();
   for (const { type, name, operation, value } of history) {
     if (name === "trim" && type !== "invoke") belows.set(operation, (value as { below: number }).below);
@@ -164,14 +176,20 @@ function trimsIn(history: readonly HistoryEvent[]): { readonly line: number; rea
 
 /** Returns the contents of positions as clients saw them, in the results of appends and reads. */
 export function contentsSeen(history: readonly HistoryEvent[]): SeenContent[] {
-  const ids = new Map<number, number>();
-  return history.flatMap(({ type, name, operation, value, timeNanos }) => {
-    if (type === "invoke" && isAppend(name)) ids.set(operation, (value as { id: number }).id);
-    if (type !== "ok" || !(isAppend(name) || isRead(name))) return [];
-    const { position, content = ids.get(operation) } = value as { position?: number; content?: unknown };
-    if (position === undefined || content === undefined) return [];
-    return [{ isRead: isRead(name), position, content, timeNanos }];
-  });
+  const ids = createInFlight<number>();
+  const seen: SeenContent[] = [];
+  for (const { type, name, operation, value, timeNanos } of history) {
+    if (type === "invoke") {
+      if (isAppend(name)) add(ids, operation, (value as { id: number }).id);
+      continue;
+    }
+    const id = remove(ids, operation);
+    if (type !== "ok" || !(isAppend(name) || isRead(name))) continue;
+    const { position, content = id } = value as { position?: number; content?: unknown };
+    if (position !== undefined && content !== undefined)
+      seen.push({ isRead: isRead(name), position, content, timeNanos });
+  }
+  return seen;
 }
 
 /** Returns the IDs of acknowledged appends, with the time of each acknowledgement. */
@@ -195,11 +213,11 @@ export interface SeenContent {
 }
 
 export function checkOnce(
-  history: readonly HistoryEvent[],
+  contents: readonly SeenContent[],
   reportViolation: (invariant: keyof typeof ONCE, message: string) => void,
 ): void {
   const positions = new Map<unknown, number>();
-  for (const { position, content } of contentsSeen(history)) {
+  for (const { position, content } of contents) {
     if (typeof content !== "number") continue;
     const before = positions.get(content);
     if (before !== undefined && before !== position) {

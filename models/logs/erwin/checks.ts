@@ -163,8 +163,9 @@ export function erwinChecks({
 
     finish(history) {
       checkLog(history, reportViolation);
-      checkOnce(history, reportViolation);
-      for (const { position, content, timeNanos } of contentsSeen(history)) {
+      const contents = contentsSeen(history);
+      checkOnce(contents, reportViolation);
+      for (const { position, content, timeNanos } of contents) {
         if (content === "trimmed") continue;
         const there = stable[position];
         if (there?.id === content && there!.atNanos <= timeNanos) continue;

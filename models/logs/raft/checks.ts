@@ -40,13 +40,21 @@ interface Observations {
   readonly dropped: { readonly index: number; readonly isLeader: boolean };
 }
 
+/** An entry that a node has added to its log, reduced to the fields that Log Matching compares. */
+interface AddedEntry {
+  readonly term: number;
+  readonly id: number | undefined;
+  readonly isTrim: boolean;
+  readonly prevLogTerm: number;
+}
+
 export function raftChecks(
   nodes: readonly Address[],
   reportViolation: (invariant: InvariantName, message: string) => void,
 ): Required<ChecksWithMemory> {
   const leaders = new Map<number, Address>();
-  /** Describes the entry at each index and term, together with the term of the preceding entry. */
-  const added = new Map<string, string>();
+  /** For each term, a sparse array of the entry that was last added at each index. */
+  const added = new Map<number, AddedEntry[]>();
   /** The committed entry at each index, with the term of the leader that committed it. */
   const committed: { readonly entry: RaftEntry; readonly by: number; readonly atNanos: Nanos }[] = [];
   const durable = new Map(nodes.map((node) => [node, -1]));
@@ -77,13 +85,19 @@ export function raftChecks(
       }
     },
     added(at, { index, entry, prevLogTerm }) {
-      const place = `index ${index} in term ${entry.term}`;
-      const what = `${describeEntry(entry)} after an entry of term ${prevLogTerm}`;
-      const before = added.get(place);
-      if (before !== undefined && before !== what) {
-        reportViolation("samePrefix", `at ${place}, node ${at} has ${what}, but another node has ${before}`);
-      }
-      added.set(place, what);
+      const { term, id } = entry;
+      const isTrim = id !== undefined && entry.trimBelow !== undefined;
+      if (!added.has(term)) added.set(term, []);
+      const entries = added.get(term)!;
+      const before = entries[index];
+      if (before?.prevLogTerm === prevLogTerm && before.id === id && before.isTrim === isTrim) return;
+      const own = { term, id, isTrim, prevLogTerm };
+      entries[index] = own;
+      if (before === undefined) return;
+      reportViolation(
+        "samePrefix",
+        `at index ${index} in term ${term}, node ${at} has ${describeAdded(own)}, but another node has ${describeAdded(before)}`,
+      );
     },
     committed(at, { index, entry, by = 0 }, atNanos) {
       const before = committed[index]?.entry;
@@ -131,12 +145,18 @@ export function raftChecks(
       see?.(at, observation, nowNanos);
     },
 
-    memory: () => [inKeyOrder(leaders), inKeyOrder(added), [...committed], inKeyOrder(durable)],
+    memory: () => [
+      inKeyOrder(leaders),
+      inKeyOrder(added).map(([, entries]) => [...entries]),
+      [...committed],
+      inKeyOrder(durable),
+    ],
 
     finish(history: readonly HistoryEvent[]) {
       checkLog(history, reportViolation);
-      checkOnce(history, reportViolation);
-      for (const { position, content, timeNanos } of contentsSeen(history)) {
+      const contents = contentsSeen(history);
+      checkOnce(contents, reportViolation);
+      for (const { position, content, timeNanos } of contents) {
         if (typeof content !== "number") continue;
         const there = committed[position];
         if (there?.entry.id !== content || there.atNanos > timeNanos) {
@@ -150,9 +170,11 @@ export function raftChecks(
   };
 }
 
+const describe = (term: number, id: number | undefined, isTrim: boolean): string =>
+  id === undefined ? `the no-op entry of term ${term}` : `${isTrim ? "trim" : "record"} ${id}`;
+
 const describeEntry = ({ term, id, trimBelow }: RaftEntry): string =>
-  id === undefined
-    ? `the no-op entry of term ${term}`
-    : trimBelow === undefined
-      ? `record ${id}`
-      : `trim ${id}`;
+  describe(term, id, trimBelow !== undefined);
+
+const describeAdded = ({ term, id, isTrim, prevLogTerm }: AddedEntry): string =>
+  `${describe(term, id, isTrim)} after an entry of term ${prevLogTerm}`;

@@ -131,8 +131,9 @@ export function scalogChecks(
 
     finish(history) {
       checkLog(history, reportViolation);
-      checkOnce(history, reportViolation);
-      for (const { position, content, timeNanos } of contentsSeen(history)) {
+      const contents = contentsSeen(history);
+      checkOnce(contents, reportViolation);
+      for (const { position, content, timeNanos } of contents) {
         const there = ordered[position];
         if (content === "trimmed") {
           const isTrimmed = trims.some(({ below, atNanos }) => below > position && atNanos <= timeNanos);
