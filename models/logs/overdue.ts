@@ -57,9 +57,16 @@ export const createAttempts = <Topology extends Timing>(
   isInWindow: false,
 });
 
+const isLate = ({ beganNanos, timing }: Attempts, nowNanos: Nanos): boolean =>
+  nowNanos >= beganNanos + timing.requestTimeoutNanos;
+
+/** If this is false, `limitsOn` would do nothing and return undefined, so hot code can skip its requests. */
+export const mayBeLimited = (attempts: Attempts, { retries }: WithRetries, nowNanos: Nanos): boolean =>
+  retries !== undefined || isLate(attempts, nowNanos);
+
 /** Counts the operation if it has become overdue. Returns the client's retries if they are limited. */
 export function* limitsOn(attempts: Attempts, nowNanos: Nanos): Step<Retries | undefined> {
-  if (!attempts.isOverdue && nowNanos >= attempts.beganNanos + attempts.timing.requestTimeoutNanos) {
+  if (!attempts.isOverdue && isLate(attempts, nowNanos)) {
     attempts.isOverdue = true;
     yield* updateRetries(attempts, ({ overdue }) => ({ overdue: overdue + 1 }));
   }

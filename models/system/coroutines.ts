@@ -149,7 +149,7 @@ export function coroutineDriver<Context, State extends Coroutines<Context>, Resu
     for (let requests = 0; !progress.done; requests++) {
       if (requests > REQUESTS_PER_STEP_MAX) throw neverWaits(describe(name));
       const { request } = progress;
-      if (!isValidAsk(request)) expectNumbers(request, describe(name));
+      if (!isPlainlyValid(request)) expectNumbers(request, describe(name));
       let result: unknown;
       switch (request?.kind) {
         case "ask":
@@ -203,11 +203,20 @@ const onCopies = <Result>(program: (args: unknown) => Step<Result>, copy: <T>(va
     }
   };
 
-/** A shortcut past `expectNumbers` for the most frequent request. */
-function isValidAsk(request: ClientRequest): boolean {
-  if (request?.kind !== "ask") return false;
-  const { withinNanos } = request;
-  return withinNanos === undefined || (typeof withinNanos === "number" && withinNanos >= 0);
+/** A shortcut past `expectNumbers` for the most frequent requests. */
+function isPlainlyValid(request: ClientRequest): boolean {
+  switch (request?.kind) {
+    case "ask": {
+      const { withinNanos } = request;
+      return withinNanos === undefined || (typeof withinNanos === "number" && withinNanos >= 0);
+    }
+    case "clock":
+    case "recall":
+    case "remember":
+      return true;
+    default:
+      return false;
+  }
 }
 
 interface SequentialState<Config> extends Coroutines<undefined> {

@@ -182,15 +182,16 @@ function sendAppendEntries(state: RaftNodeState, to: Address, follower: Follower
   const entries = entriesOf(log, follower.nextIndex, end);
   let bytes = 0;
   for (const entry of entries) bytes += bytesOf(entry, config.recordBytes);
-  const common = {
+  out.send(to, {
+    kind: "appendEntries",
     term,
     round,
     leaderCommit: commitIndex,
     prevLogIndex,
     prevLogTerm: termAt(log, prevLogIndex),
     bytes,
-  };
-  out.send(to, { kind: "appendEntries", ...common, entries });
+    entries,
+  });
   follower.nextIndex = end;
 }
 

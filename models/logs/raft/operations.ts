@@ -11,7 +11,6 @@ import {
   now,
   type OperationResult,
   ok,
-  recall,
   remember,
   type Step,
   sleep,
@@ -25,6 +24,7 @@ import {
   enterWindow,
   leaveWindow,
   limitsOn,
+  mayBeLimited,
   mayPoll,
   type Retries,
   updateRetries,
@@ -137,18 +137,21 @@ export function* askLeader<Reply extends Tagged>(
   const attempts = createAttempts(topology, clientState, nowNanos);
   let answer: Reply | undefined;
   for (let isNew = true; nowNanos < deadline; isNew = false, nowNanos = yield* now()) {
-    const limits = yield* limitsOn(attempts, nowNanos);
+    // Taking turns does not wait and changes only `retries`, so the leader and the suspects stay current.
+    const memory = yield* clientState(topology);
+    const limits = mayBeLimited(attempts, memory, nowNanos) ? yield* limitsOn(attempts, nowNanos) : undefined;
     if (limits !== undefined && !(yield* takeTurn(attempts, limits, isNew))) {
       yield* sleep(retryWaitNanos);
       retryWaitNanos = Math.min(2 * retryWaitNanos, topology.requestTimeoutNanos);
       continue;
     }
-    const { leader } = yield* clientState(topology);
+    const { leader } = memory;
     const reply = yield* askNode<Reply | Message<"notLeader">>(
       topology,
       leader,
       message,
       requestTimeoutNanos,
+      memory,
     );
     if (attempts.isInWindow) yield* leaveWindow(attempts);
     if (reply !== undefined && reply.kind !== "notLeader") {
@@ -233,15 +236,17 @@ function* probeLeader<Reply extends Tagged>(
 
 /**
  * Sends a request to one node and updates the list of suspects. While one request is retrying a suspected
- * node, the client's other operations keep avoiding that node.
+ * node, the client's other operations keep avoiding that node. A caller that has just read the client's state can
+ * pass it as `memory`.
  */
 export function* askNode<Reply extends Tagged>(
   topology: RaftTopology,
   to: Address,
   message: AnyMessage,
   requestTimeoutNanos: Nanos,
+  memory?: RaftClientState,
 ): Step<Reply | undefined> {
-  const { suspects } = yield* clientState(topology);
+  const { suspects } = memory ?? (yield* clientState(topology));
   const suspectNanos = topology.suspectTimeouts * requestTimeoutNanos;
   const wasSuspected = suspects.some(({ node }) => node === to);
   if (wasSuspected)
@@ -270,7 +275,9 @@ export function* deadlineOf({ operationTimeoutNanos }: RaftTopology): Step<Nanos
 }
 
 export function* clientState({ nodes }: RaftTopology): Step<RaftClientState> {
-  return (yield* recall<RaftClientState>()) ?? { leader: nodes[0]!, suspects: [], readBelow: 0, end: 0 };
+  // Bypasses `recall`, because every operation calls this several times and generators are slow to create.
+  const memory = (yield { kind: "recall" }) as RaftClientState | undefined;
+  return memory ?? { leader: nodes[0]!, suspects: [], readBelow: 0, end: 0 };
 }
 
 export function* learn<More extends RaftClientState>(
@@ -278,10 +285,9 @@ export function* learn<More extends RaftClientState>(
   news: Partial<More>,
 ): Step<void> {
   const before = yield* clientState(topology);
-  yield* remember({
-    ...before,
-    ...news,
-    readBelow: Math.max(before.readBelow, news.readBelow ?? 0),
-    end: Math.max(before.end, news.end ?? 0),
-  });
+  // A literal with two spreads takes more than twice as long.
+  const after: RaftClientState & { readBelow: number; end: number } = Object.assign({}, before, news);
+  after.readBelow = Math.max(before.readBelow, news.readBelow ?? 0);
+  after.end = Math.max(before.end, news.end ?? 0);
+  yield* remember(after);
 }
