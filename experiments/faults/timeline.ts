@@ -141,7 +141,8 @@ export const begunWithin = (attempts: readonly Attempt[], { fromNanos, untilNano
 export function latenciesOfSuccesses(
   attempts: readonly Attempt[],
 ): Latencies & { readonly completed: number } {
-  const latencies = attempts.filter(({ outcome }) => outcome === "ok").map(latencyOf);
+  const latencies: Nanos[] = [];
+  for (const each of attempts) if (each.outcome === "ok") latencies.push(latencyOf(each));
   return { ...latenciesOf(latencies), completed: latencies.length };
 }
 

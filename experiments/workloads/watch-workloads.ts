@@ -3,6 +3,7 @@
 import type { Running } from "../../models/system/run/running.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import { Recorder } from "../../sim/metrics/recorder.ts";
+import { add, createInFlight, find, remove } from "../../sim/structures/in-flight.ts";
 
 export interface WorkloadRecord {
   readonly workload: string;
@@ -27,17 +28,16 @@ export function watchWorkloads(
   // A scenario may have hundreds of workloads, and a histogram is large.
   for (const recorder of recorders.values()) recorder.deferHistograms();
   const byClient = new Map(workloads.map((name) => [`client-${name}`, name]));
-  const open = new Map<OperationId, { recorder: Recorder; name: string; own: OperationId }>();
+  const open = createInFlight<{ recorder: Recorder; name: string; own: OperationId }>();
   simulation.recorder.listener = {
     begun(operation, name, process, timeNanos) {
       const workload = byClient.get(simulation.processes[process]!.name) ?? workloadAt?.(process);
       const recorder = workload === undefined ? undefined : recorders.get(workload);
       if (recorder === undefined) return;
-      open.set(operation, { recorder, name, own: recorder.begin(name, process, timeNanos, undefined) });
+      add(open, operation, { recorder, name, own: recorder.begin(name, process, timeNanos, undefined) });
     },
     completed(operation, timeNanos, outcome) {
-      const begun = open.get(operation);
-      open.delete(operation);
+      const begun = remove(open, operation);
       begun?.recorder.complete(begun.own, timeNanos, outcome, undefined);
     },
   };
@@ -49,7 +49,7 @@ export function watchWorkloads(
       ]),
     );
     for (const operation of unanswered) {
-      const begun = open.get(operation);
+      const begun = find(open, operation);
       if (begun !== undefined) records.get(begun.recorder)!.unanswered.push(begun.name);
     }
     return [...records.values()];

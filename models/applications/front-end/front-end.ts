@@ -117,7 +117,9 @@ export const frontEnd: Machine<FrontEndConfig, FrontEndState, ApplicationMessage
       return;
     }
     if (typeof timer === "string") {
-      const [run, task] = timer.slice(SLEEP.length).split(" ").map(Number) as [number, number];
+      const space = timer.indexOf(" ", SLEEP.length);
+      const run = Number(timer.slice(SLEEP.length, space));
+      const task = Number(timer.slice(space + 1));
       resumeTask(state, { run, task }, true, false, out);
       return;
     }

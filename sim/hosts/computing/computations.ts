@@ -240,6 +240,7 @@ function takeAll<Element>(array: Element[], matches: (element: Element) => boole
     if (matches(element)) taken.push(element);
     else array[kept++] = element;
   }
-  array.length = kept;
+  // Setting the length is slow even if it does not change.
+  if (kept < array.length) array.length = kept;
   return taken;
 }
