@@ -49,7 +49,7 @@ const PROJECTS = {
       ...COMMON,
       cut: ["300us", "500us"],
       expect: [["append.p50 < 2ms"], ["append.p99 < 1us"], ["append.success(1ms) > 10%"]],
-      fault: [{ pause: "primary" }, { pause: "storage-1" }, { partition: [["engine-1"], ["storages"]] }],
+      fault: [{ pause: "primary" }, { pause: "storage-1" }, { partition: ["engine-1"] }],
     },
     metrics: ["append.p50", "append.p99", "append.success(2ms)"],
     over: ["boki.localCut=1ms,300us", "cluster.storages=3,4"],
