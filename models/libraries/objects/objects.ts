@@ -86,51 +86,63 @@ export interface Transaction extends Snapshot {
  */
 export function openObjects(options: ObjectsOptions = {}): Objects {
   warnOfUnknownOptions("openObjects", options, { defects: true, mutation: true });
-  const views = new Map<string, ObjectView>();
-
+  const views: Views = new Map();
   return {
-    ...reader(views, SEQNUM_MAX, options),
-
-    *refresh(object) {
-      return (yield* read(views, object, SEQNUM_MAX, options)).document;
-    },
-
-    *write(object, ...changes) {
-      const writes = writesOf(object, changes);
-      const seqnum = yield* appendRecord({ store: "write", writes });
-      let { document } =
-        options.mutation === "staleResult"
-          ? (views.get(object) ?? UNREAD)
-          : yield* read(views, object, seqnum, options);
-      const results = changes.map((change) => {
-        const changed = applyChange(document, change, options.defects);
-        ({ document } = changed);
-        return changed.result;
-      });
-      views.set(object, { document, next: seqnum + 1 });
-      return results;
-    },
-
-    *load(documents) {
-      for (const record of packed(documents)) {
-        const objects = objectsOf(record);
-        const seqnum = yield* appendRecord(record);
-        const views = Object.fromEntries(objects.map((object) => [object, documents[object]!]));
-        yield* attach(justAppended(seqnum, record, { views }), undefined, options);
-      }
-    },
-
-    *snapshot() {
-      if (options.mutation === "snapshotPerObject") return reader(new Map(), SEQNUM_MAX, options);
-      const newest = yield* checkTail(TAG_ALL);
-      const objects = reader(new Map(), newest === undefined ? 0 : newest.seqnum + 1, options);
-      return newest === undefined && options.defects?.emptySnapshotFails === true ? UNREADABLE : objects;
-    },
-
-    *begin() {
-      return beginAt(yield* appendRecord({ store: "begin" }), options);
-    },
+    get: getter(views, SEQNUM_MAX, options),
+    refresh: (object) => refresh(views, object, options),
+    write: (object, ...changes) => write(views, object, changes, options),
+    load: (documents) => load(documents, options),
+    snapshot: () => snapshot(options),
+    begin: () => begin(options),
   };
+}
+
+// The generator functions are declared at module level, not in the handles. Every instance of a generator
+// function has a separate prototype, so one instance per handle would defeat V8's inline caches at each
+// `yield*`.
+
+/** The objects that a handle has read, by name. */
+type Views = Map<string, ObjectView>;
+
+function* refresh(views: Views, object: string, options: ObjectsOptions): Steps<Document> {
+  return (yield* read(views, object, SEQNUM_MAX, options)).document;
+}
+
+function* write(
+  views: Views,
+  object: string,
+  changes: readonly Change[],
+  options: ObjectsOptions,
+): Steps<readonly (Value | undefined)[]> {
+  const writes = writesOf(object, changes);
+  const seqnum = yield* appendRecord({ store: "write", writes });
+  let { document } =
+    options.mutation === "staleResult"
+      ? (views.get(object) ?? UNREAD)
+      : yield* read(views, object, seqnum, options);
+  const results = changes.map((change) => {
+    const changed = applyChange(document, change, options.defects);
+    ({ document } = changed);
+    return changed.result;
+  });
+  views.set(object, { document, next: seqnum + 1 });
+  return results;
+}
+
+function* load(documents: Readonly<Record<string, Document>>, options: ObjectsOptions): Steps<void> {
+  for (const record of packed(documents)) {
+    const objects = objectsOf(record);
+    const seqnum = yield* appendRecord(record);
+    const views = Object.fromEntries(objects.map((object) => [object, documents[object]!]));
+    yield* attach(justAppended(seqnum, record, { views }), undefined, options);
+  }
+}
+
+function* snapshot(options: ObjectsOptions): Steps<Snapshot> {
+  if (options.mutation === "snapshotPerObject") return { get: getter(new Map(), SEQNUM_MAX, options) };
+  const newest = yield* checkTail(TAG_ALL);
+  if (newest === undefined && options.defects?.emptySnapshotFails === true) return UNREADABLE;
+  return { get: getter(new Map(), newest === undefined ? 0 : newest.seqnum + 1, options) };
 }
 
 const UNREADABLE: Snapshot = {
@@ -142,39 +154,47 @@ const UNREADABLE: Snapshot = {
   },
 };
 
-function beginAt(begun: Seqnum, options: ObjectsOptions): Transaction {
-  const end = options.mutation === "readsNewest" ? SEQNUM_MAX : begun;
-  const writes: ObjectWrite[] = [];
-  let isOver = false;
-  const expectOpen = (): void => {
-    if (isOver)
-      throw userCodeError(
-        "this BokiStore transaction has already committed or aborted; call begin() to start a new one",
-      );
-  };
+interface TransactionState {
+  readonly begun: Seqnum;
+  readonly writes: ObjectWrite[];
+  isOver: boolean;
+}
+
+function* begin(options: ObjectsOptions): Steps<Transaction> {
+  const begun = yield* appendRecord({ store: "begin" });
+  const transaction: TransactionState = { begun, writes: [], isOver: false };
   return {
-    ...reader(new Map(), end, options),
-
+    get: getter(new Map(), options.mutation === "readsNewest" ? SEQNUM_MAX : begun, options),
     write(object, ...changes) {
-      expectOpen();
-      writes.push(...writesOf(object, changes));
+      expectOpen(transaction);
+      transaction.writes.push(...writesOf(object, changes));
     },
-
-    *commit() {
-      expectOpen();
-      isOver = true;
-      if (writes.length === 0) return true;
-      const record: WritingRecord = { store: "commit", begun, writes };
-      const seqnum = yield* appendRecord(record);
-      return yield* decide(justAppended(seqnum, record, NOTHING_CACHED), begun, options);
-    },
-
-    *abort() {
-      expectOpen();
-      isOver = true;
-      yield* appendRecord({ store: "abort", begun });
-    },
+    commit: () => commit(transaction, options),
+    abort: () => abort(transaction),
   };
+}
+
+function* commit(transaction: TransactionState, options: ObjectsOptions): Steps<boolean> {
+  expectOpen(transaction);
+  transaction.isOver = true;
+  const { begun, writes } = transaction;
+  if (writes.length === 0) return true;
+  const record: WritingRecord = { store: "commit", begun, writes };
+  const seqnum = yield* appendRecord(record);
+  return yield* decide(justAppended(seqnum, record, NOTHING_CACHED), begun, options);
+}
+
+function* abort(transaction: TransactionState): Steps<void> {
+  expectOpen(transaction);
+  transaction.isOver = true;
+  yield* appendRecord({ store: "abort", begun: transaction.begun });
+}
+
+function expectOpen({ isOver }: TransactionState): void {
+  if (isOver)
+    throw userCodeError(
+      "this BokiStore transaction has already committed or aborted; call begin() to start a new one",
+    );
 }
 
 function writesOf(object: string, changes: readonly Change[]): readonly ObjectWrite[] {
@@ -183,23 +203,23 @@ function writesOf(object: string, changes: readonly Change[]): readonly ObjectWr
   return changes.map((change) => ({ object, change }));
 }
 
-/** Returns a reader of the objects as of just before seqnum `end`. It reads each object once. */
-function reader(views: Map<string, ObjectView>, end: Seqnum, options: ObjectsOptions): Snapshot {
-  function get(object: string): Steps<Document>;
-  function get(object: string, path: string): Steps<Value | undefined>;
-  function* get(object: string, path?: string): Steps<Value | undefined> {
-    const { document } = views.get(object) ?? (yield* read(views, object, end, options));
-    return path === undefined ? document : valueAt(document, path);
-  }
-  return { get };
+/** Returns a `get` for the objects as of just before seqnum `end`. It reads each object once. */
+function getter(views: Views, end: Seqnum, options: ObjectsOptions): Snapshot["get"] {
+  return ((object: string, path?: string) => get(views, object, path, end, options)) as Snapshot["get"];
 }
 
-function* read(
-  views: Map<string, ObjectView>,
+function* get(
+  views: Views,
   object: string,
+  path: string | undefined,
   end: Seqnum,
   options: ObjectsOptions,
-): Steps<ObjectView> {
+): Steps<Value | undefined> {
+  const { document } = views.get(object) ?? (yield* read(views, object, end, options));
+  return path === undefined ? document : valueAt(document, path);
+}
+
+function* read(views: Views, object: string, end: Seqnum, options: ObjectsOptions): Steps<ObjectView> {
   expectKey(object, "an object read");
   const view = yield* catchUp(object, views.get(object) ?? UNREAD, end, options);
   views.set(object, view);
