@@ -12,7 +12,7 @@ import { choose, measured, now } from "../boki/client/log-api.ts";
 import type { FunctionSteps } from "../functions/requests.ts";
 import { openObjects } from "../libraries/objects/objects.ts";
 import type { ObjectsOptions } from "../libraries/objects/replay.ts";
-import type { Document, Value } from "../stores/documents.ts";
+import type { Document } from "../stores/documents.ts";
 
 /**
  * Numbers of posts: shown in a list, kept per user, and kept globally. `NOTIFIED` followers receive each
@@ -126,16 +126,23 @@ export function* fill(population: Population, parts: number): FunctionSteps<void
  * without posts, so this matches their average over time.
  */
 export function userOf(user: number, { users, posts, received }: Population): Document {
-  const all = (sign: number): Value =>
-    Object.fromEntries(FOLLOWED.map((far) => [userHex((user + sign * (far % users) + users) % users), true]));
   return {
     username: `testuser_${user}`,
     password: `password_${user}`,
     auth: postHex(user * 7_919),
-    followers: all(-1),
-    followees: all(1),
+    followers: neighbours(user, users, -1),
+    followees: neighbours(user, users, 1),
     posts: newest(posts, Math.min(KEPT, Math.floor(((user % 25) * (received + 1)) / 25)), user),
   };
+}
+
+/** Returns the set of a user's followers (`sign` -1) or followees (`sign` 1), with their IDs as field names. */
+function neighbours(user: number, users: number, sign: number): Document {
+  // V8 stores an object that starts without a prototype as a hash table. An ordinary object would need a new
+  // hidden class for each field, because no two users have the same set.
+  const ids: Record<string, true> = Object.create(null);
+  for (const far of FOLLOWED) ids[userHex((user + sign * (far % users) + users) % users)] = true;
+  return Object.setPrototypeOf(ids, Object.prototype);
 }
 
 export const postOf = (id: number, users: number): Document => ({
