@@ -164,12 +164,10 @@ function indexRecord(state: IndexState, position: number, record: LogRecord): vo
   if (mutation === Mutation.onlyFirstTagIndexed) tags = tags.slice(0, 1);
   if (mutation === Mutation.tagsSharedByLogBooks) tagBook = bookOf(state, 0);
   for (const tag of tags) {
-    let positions = get(tagBook.byTag, tag);
-    if (positions === undefined) {
-      set(tagBook.byTag, tag, state.shared.handle(listName(state, record.logBook), tag));
-      positions = get(tagBook.byTag, tag)!;
-    }
+    const known = get(tagBook.byTag, tag);
+    const positions = known ?? state.shared.handle(listName(state, record.logBook), tag);
     append(positions, position);
+    if (known === undefined) set(tagBook.byTag, tag, positions);
   }
 }
 
