@@ -108,7 +108,8 @@ export function violatedInvariants(
       case "attached": {
         const { after, counts } = log[event.seqnum - first]!;
         const { views, committed } = event.attached;
-        expect("S1", shows(views, after));
+        for (const view of views)
+          if (view !== undefined) expect("S1", shows({ [view.object]: view.document }, after));
         expect("S7", committed === undefined || committed === counts);
         break;
       }

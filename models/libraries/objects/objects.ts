@@ -27,16 +27,14 @@ import {
 } from "../../stores/documents.ts";
 import { warnOfUnknownOptions } from "../../system/user-code/option-names.ts";
 import { expectKey } from "../../system/user-code/stored.ts";
-import { userCodeError } from "../../system/user-code/user-code-error.ts";
+import { oneLine, userCodeError } from "../../system/user-code/user-code-error.ts";
 import {
+  type EncodedRecord,
+  encoded,
   justAppended,
   NOTHING_CACHED,
-  type ObjectsRecord,
   type ObjectWrite,
-  objectsOf,
   packed,
-  storedBytes,
-  tagsOf,
   textBytes,
   type WritingRecord,
 } from "./records.ts";
@@ -115,7 +113,7 @@ function* write(
   options: ObjectsOptions,
 ): Steps<readonly (Value | undefined)[]> {
   const writes = writesOf(object, changes);
-  const seqnum = yield* appendRecord({ store: "write", writes });
+  const seqnum = yield* appendRecord(encoded({ store: "write", writes }));
   let { document } =
     options.mutation === "staleResult"
       ? (views.get(object) ?? UNREAD)
@@ -130,11 +128,17 @@ function* write(
 }
 
 function* load(documents: Readonly<Record<string, Document>>, options: ObjectsOptions): Steps<void> {
+  for (const object of Object.keys(documents)) {
+    const document: unknown = documents[object];
+    if (typeof document !== "object" || document === null)
+      throw userCodeError(
+        `load needs an object as the document of ${oneLine(object)}, but got ${oneLine(document)}`,
+      );
+  }
   for (const record of packed(documents)) {
-    const objects = objectsOf(record);
     const seqnum = yield* appendRecord(record);
-    const views = Object.fromEntries(objects.map((object) => [object, documents[object]!]));
-    yield* attach(justAppended(seqnum, record, { views }), undefined, options);
+    const cached = { committed: undefined, views: record.views };
+    yield* attach(justAppended(seqnum, record, cached), undefined, options);
   }
 }
 
@@ -161,7 +165,7 @@ interface TransactionState {
 }
 
 function* begin(options: ObjectsOptions): Steps<Transaction> {
-  const begun = yield* appendRecord({ store: "begin" });
+  const begun = yield* appendRecord(encoded({ store: "begin" }));
   const transaction: TransactionState = { begun, writes: [], isOver: false };
   return {
     get: getter(new Map(), options.mutation === "readsNewest" ? SEQNUM_MAX : begun, options),
@@ -179,7 +183,7 @@ function* commit(transaction: TransactionState, options: ObjectsOptions): Steps<
   transaction.isOver = true;
   const { begun, writes } = transaction;
   if (writes.length === 0) return true;
-  const record: WritingRecord = { store: "commit", begun, writes };
+  const record = encoded<WritingRecord>({ store: "commit", begun, writes });
   const seqnum = yield* appendRecord(record);
   return yield* decide(justAppended(seqnum, record, NOTHING_CACHED), begun, options);
 }
@@ -187,7 +191,7 @@ function* commit(transaction: TransactionState, options: ObjectsOptions): Steps<
 function* abort(transaction: TransactionState): Steps<void> {
   expectOpen(transaction);
   transaction.isOver = true;
-  yield* appendRecord({ store: "abort", begun: transaction.begun });
+  yield* appendRecord(encoded({ store: "abort", begun: transaction.begun }));
 }
 
 function expectOpen({ isOver }: TransactionState): void {
@@ -226,9 +230,7 @@ function* read(views: Views, object: string, end: Seqnum, options: ObjectsOption
   return view;
 }
 
-function* appendRecord(record: ObjectsRecord): Steps<Seqnum> {
-  const tags = tagsOf(record);
-  const bytes = storedBytes(record);
+function* appendRecord({ record, tags, dataBytes: bytes }: EncodedRecord): Steps<Seqnum> {
   yield* work("json", textBytes(bytes));
   try {
     return yield* append(tags, bytes, record);

@@ -29,20 +29,37 @@ export function objectsOf({ writes }: WritingRecord): readonly string[] {
 /** Up to this many writes, a linear search is faster than building a Set. */
 const LINEAR_SEARCH_MAX = 32;
 
+/** An object's document in aux data. */
+export interface CachedView {
+  readonly object: string;
+  readonly document: Document;
+  /** The length of `"object":document` as JSON. It is needed again whenever the aux data is rewritten. */
+  readonly fieldLength: number;
+}
+
+export const cachedView = (object: string, document: Document): CachedView => ({
+  object,
+  document,
+  fieldLength: jsonLength(object) + ":".length + jsonLength(document),
+});
+
 /**
  * The contents of a record's aux data: the commit outcome, and views of objects as of just after the record.
  */
 export interface CachedState {
-  readonly committed?: boolean | undefined;
-  readonly views: Readonly<Record<string, Document>>;
+  readonly committed: boolean | undefined;
+  /** Parallel to the record's write set, or empty if no view is cached. */
+  readonly views: readonly (CachedView | undefined)[];
 }
 
-export const NOTHING_CACHED: CachedState = { views: {} };
+export const NOTHING_CACHED: CachedState = { committed: undefined, views: [] };
 
 /** A decoded write or commit record, with its aux data. */
 export interface DecodedRecord {
   readonly seqnum: Seqnum;
   readonly record: WritingRecord;
+  /** The write set. */
+  readonly objects: readonly string[];
   readonly recordBytes: number;
   attached: CachedState;
 }
@@ -58,20 +75,35 @@ export function decodedOf({ seqnum, record, aux }: LogEntry): DecodedRecord | un
   return {
     seqnum,
     record: written,
+    objects: objectsOf(written),
     recordBytes,
     attached: (aux?.value as CachedState | undefined) ?? NOTHING_CACHED,
   };
 }
 
+/** A record with the tags and the payload size that it is appended with. */
+export interface EncodedRecord<Kind extends ObjectsRecord = ObjectsRecord> {
+  readonly record: Kind;
+  readonly tags: readonly Tag[];
+  readonly dataBytes: number;
+}
+
+export const encoded = <Kind extends ObjectsRecord>(record: Kind): EncodedRecord<Kind> => ({
+  record,
+  tags: tagsOf(record),
+  dataBytes: storedBytes(record),
+});
+
 /** Builds the decoded form of a record that this client has just appended, without reading it back. */
 export const justAppended = (
   seqnum: Seqnum,
-  record: WritingRecord,
+  { record, tags, dataBytes }: EncodedRecord<WritingRecord>,
   attached: CachedState,
 ): DecodedRecord => ({
   seqnum,
   record,
-  recordBytes: storedBytes(record) + TAG_BYTES * tagsOf(record).length,
+  objects: objectsOf(record),
+  recordBytes: dataBytes + TAG_BYTES * tags.length,
   attached,
 });
 
@@ -85,7 +117,7 @@ const TRANSACTIONS: Tag = tagOf(1, "transactions");
 const transactionTag = (begun: Seqnum): Tag => tagOf(3, String(begun));
 export const objectTag = (object: string): Tag => tagOf(2, object);
 
-export function tagsOf(record: ObjectsRecord): readonly Tag[] {
+function tagsOf(record: ObjectsRecord): readonly Tag[] {
   const ofTransaction = "begun" in record ? [TRANSACTIONS, transactionTag(record.begun)] : [TRANSACTIONS];
   switch (record.store) {
     case "write":
@@ -134,28 +166,19 @@ export const textBytes = (storedBytes: number): number =>
 const compressed = (length: number): number =>
   Math.ceil(length - Math.max(0, length - UNCOMPRESSED_BYTES) * (1 - COMPRESSED));
 
-/**
- * Caches JSON lengths. Documents are immutable, and each is measured again whenever its record's aux data is
- * rewritten.
- */
-const LENGTHS = new WeakMap<Document, number>();
+const jsonLength = (value: unknown): number => JSON.stringify(value).length;
 
-function lengthOf(document: Document): number {
-  let length = LENGTHS.get(document);
-  if (length === undefined) {
-    length = JSON.stringify(document).length;
-    LENGTHS.set(document, length);
-  }
-  return length;
-}
-
-/** Returns the length of `{ committed, ...views }` as JSON. */
+/** Returns the length of the JSON object that has the field `committed` and a field for each view. */
 function attachedLength({ committed, views }: CachedState): number {
-  const hasOutcome = committed !== undefined && !Object.hasOwn(views, "committed");
   // Each field is followed by a comma or the closing brace.
-  let fields = hasOutcome ? `"committed":${committed},`.length : 0;
-  for (const [object, view] of Object.entries(views))
-    fields += JSON.stringify(object).length + 1 + lengthOf(view) + 1;
+  let fields = 0;
+  let hasOutcome = committed !== undefined;
+  for (const view of views) {
+    if (view === undefined) continue;
+    fields += view.fieldLength + 1;
+    if (view.object === "committed") hasOutcome = false;
+  }
+  if (hasOutcome) fields += `"committed":${committed},`.length;
   return 1 + Math.max(1, fields);
 }
 
@@ -163,10 +186,10 @@ function attachedLength({ committed, views }: CachedState): number {
  * Returns a record's compressed payload size. It counts the values of each change, but not this model's field
  * names.
  */
-export function storedBytes(record: ObjectsRecord): number {
-  if (!("writes" in record)) return compressed(JSON.stringify(record).length);
+function storedBytes(record: ObjectsRecord): number {
+  if (!("writes" in record)) return compressed(jsonLength(record));
   return compressed(
-    JSON.stringify(record.writes.map(({ object, change }) => [object, ...Object.values(change)])).length,
+    jsonLength(record.writes.map(({ object, change }) => [object, ...Object.values(change)])),
   );
 }
 
@@ -176,41 +199,62 @@ export function storedBytes(record: ObjectsRecord): number {
  * necessary. Returns undefined if it still does not fit. `unbounded` disables the size limit.
  */
 export function auxOf(
-  { record, recordBytes, attached }: DecodedRecord,
+  { recordBytes, attached }: DecodedRecord,
   object: string | undefined,
   unbounded: boolean,
 ): { readonly aux: AuxData; readonly attached: CachedState } | undefined {
   const { committed, views } = attached;
-  const least = object === undefined ? {} : { [object]: views[object]! };
-  for (const each of [views, least]) {
-    const kept: CachedState = { committed, views: each };
+  const fitting = (kept: CachedState): ReturnType<typeof auxOf> => {
     const sizeBytes = compressed(attachedLength(kept));
-    if (!unbounded && recordBytes + sizeBytes > MESSAGE_BYTES_MAX) continue;
-    const included = objectsOf(record).map((name) => Object.hasOwn(each, name));
+    if (!unbounded && recordBytes + sizeBytes > MESSAGE_BYTES_MAX) return undefined;
     // The outcome and the views are functions of the log prefix, so a bitmask of which are present identifies
     // the aux data.
-    const data = included.reduce((sum, has, i) => sum + (has ? 2 ** (i + 2) : 0), committed ? 1 : 0);
+    const data = kept.views.reduce((sum, view, i) => sum + (view ? 2 ** (i + 2) : 0), committed ? 1 : 0);
     return { aux: { data, sizeBytes, value: kept }, attached: kept };
-  }
-  return undefined;
+  };
+  return (
+    fitting(attached) ??
+    fitting({
+      committed,
+      views: object === undefined ? [] : views.map((view) => (view?.object === object ? view : undefined)),
+    })
+  );
+}
+
+/**
+ * `storedBytes` counts a write of a whole document as `["object","set","",document]` and a separator. That is
+ * this much longer than the document's field in aux data.
+ */
+const SET_OVERHEAD_LENGTH = '[,"set","",],'.length - ":".length;
+
+/** A record that sets whole documents, and the views of those documents. */
+export interface PackedRecord extends EncodedRecord<WritingRecord> {
+  readonly views: readonly CachedView[];
 }
 
 /**
  * Packs documents into as few consecutive records as possible, leaving room in each for the views as aux
- * data.
+ * data. Serializing dominates the cost of a bulk load, so all sizes are derived from the lengths of the views.
  */
-export function packed(documents: Readonly<Record<string, Document>>): readonly WritingRecord[] {
-  const groups: ObjectWrite[][] = [];
+export function packed(documents: Readonly<Record<string, Document>>): readonly PackedRecord[] {
+  const groups: { writes: ObjectWrite[]; views: CachedView[]; length: number }[] = [];
   let room = 0;
-  for (const [object, value] of Object.entries(documents)) {
-    const write: ObjectWrite = { object, change: { change: "set", path: "", value } };
-    const bytes = TAG_BYTES + 2 * storedBytes({ store: "write", writes: [write] });
+  for (const object of Object.keys(documents)) {
+    const view = cachedView(object, documents[object]!);
+    const length = view.fieldLength + SET_OVERHEAD_LENGTH;
+    const bytes = TAG_BYTES + 2 * compressed("[".length + length);
     if (groups.length === 0 || bytes > room) {
-      groups.push([]);
+      groups.push({ writes: [], views: [], length: "[".length });
       room = MESSAGE_BYTES_MAX;
     }
-    groups.at(-1)!.push(write);
+    const group = groups.at(-1)!;
+    group.writes.push({ object, change: { change: "set", path: "", value: view.document } });
+    group.views.push(view);
+    group.length += length;
     room -= bytes;
   }
-  return groups.map((writes) => ({ store: "write", writes }));
+  return groups.map(({ writes, views, length }) => {
+    const record: WritingRecord = { store: "write", writes };
+    return { record, tags: tagsOf(record), dataBytes: compressed(length), views };
+  });
 }

@@ -7,7 +7,7 @@ import { type LogEntry, readPrev, setAuxData, work } from "../../boki/client/log
 import { SEQNUM_MAX, type Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { FunctionSteps as Steps } from "../../functions/requests.ts";
 import { applyChange, type Document, type DocumentDefects, EMPTY } from "../../stores/documents.ts";
-import { auxOf, type DecodedRecord, decodedOf, objectsOf, objectTag, textBytes } from "./records.ts";
+import { auxOf, cachedView, type DecodedRecord, decodedOf, objectTag, textBytes } from "./records.ts";
 
 /** An object's document after all records below seqnum `next`. */
 export interface ObjectView {
@@ -88,21 +88,23 @@ export function* catchUp(
   options: ObjectsOptions,
 ): Steps<ObjectView> {
   const { defects = {}, mutation } = options;
+  const tag = objectTag(object);
   const missing: DecodedRecord[] = [];
   let { document, next } = known;
   for (let at = end; at > known.next; ) {
-    const entry = yield* readPrev(objectTag(object), at === SEQNUM_MAX ? at : at - 1);
+    const entry = yield* readPrev(tag, at === SEQNUM_MAX ? at : at - 1);
     if (entry === undefined || entry.seqnum < known.next) break;
     at = entry.seqnum;
     next = Math.max(next, at + 1);
     const read = yield* decodeEntry(entry);
     if (read === undefined) continue;
-    const objects = objectsOf(read.record);
-    if (!objects.includes(object)) continue;
-    const unchecked = mutation === "secondUnchecked" && objects[0] !== object;
+    const place = read.objects.indexOf(object);
+    if (place === -1) continue;
+    const unchecked = mutation === "secondUnchecked" && place !== 0;
     if (!unchecked && !(yield* hasCommitted(read, options))) continue;
-    if (Object.hasOwn(read.attached.views, object)) {
-      document = read.attached.views[object]!;
+    const cached = read.attached.views[place];
+    if (cached !== undefined) {
+      ({ document } = cached);
       break;
     }
     missing.push(read);
@@ -112,9 +114,10 @@ export function* catchUp(
     for (const { object: changed, change } of read.record.writes)
       if (changed === object) ({ document } = applyChange(document, change, defects));
     const target = mutation === "viewOfNewest" ? newest! : read;
+    const { committed, views } = target.attached;
     target.attached = {
-      ...target.attached,
-      views: { ...target.attached.views, [object]: document },
+      committed,
+      views: target.objects.map((each, i) => (each === object ? cachedView(object, document) : views[i])),
     };
     yield* attach(target, object, options);
   }
@@ -141,18 +144,17 @@ export function* decide(read: DecodedRecord, begun: Seqnum, options: ObjectsOpti
 }
 
 function* attachOutcome(read: DecodedRecord, committed: boolean, options: ObjectsOptions): Steps<boolean> {
-  read.attached = { ...read.attached, committed };
+  read.attached = { committed, views: read.attached.views };
   yield* attach(read, undefined, options);
   return committed;
 }
 
 function* hasConflict(
-  { seqnum, record }: DecodedRecord,
+  { seqnum, objects }: DecodedRecord,
   begun: Seqnum,
   options: ObjectsOptions,
 ): Steps<boolean> {
   const { mutation } = options;
-  const objects = objectsOf(record);
   const checked = mutation === "firstObjectOnly" ? objects.slice(0, 1) : objects;
   for (const object of checked) {
     for (let at = seqnum; ; ) {
@@ -160,7 +162,7 @@ function* hasConflict(
       if (entry === undefined || entry.seqnum <= begun) break;
       at = entry.seqnum;
       const other = yield* decodeEntry(entry);
-      if (other === undefined || !objectsOf(other.record).some((each) => checked.includes(each))) continue;
+      if (other === undefined || !other.objects.some((each) => checked.includes(each))) continue;
       if (mutation === "writesIgnored" && other.record.store === "write") continue;
       if (mutation === "abortedConflicts" || (yield* hasCommitted(other, options))) return true;
     }

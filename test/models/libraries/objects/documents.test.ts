@@ -104,3 +104,11 @@ describe("as released,", () => {
     expect(largest(false)).toBe(0);
   });
 });
+
+test.each([5, "text", null, undefined])("a bulk load rejects %s as a document", (document) => {
+  expect(() =>
+    openObjects()
+      .load({ a: {}, b: document as never })
+      .next(),
+  ).toThrow("the document of b");
+});
