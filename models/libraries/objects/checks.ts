@@ -8,11 +8,18 @@
 
 import type { Seqnum } from "../../boki/protocol/identifiers.ts";
 import { applyChange, type Document, EMPTY } from "../../stores/documents.ts";
-import type { CachedState, ObjectsRecord } from "./records.ts";
+import type { ObjectsRecord } from "./records.ts";
 
 /** One thing that a client did or observed. `attached` is a write of aux data. */
 export type ObjectObservation =
-  | { readonly kind: "attached"; readonly seqnum: Seqnum; readonly attached: CachedState }
+  | {
+      readonly kind: "attached";
+      readonly seqnum: Seqnum;
+      readonly attached: {
+        readonly committed: boolean | undefined;
+        readonly views: Readonly<Record<string, Document>>;
+      };
+    }
   /**
    * Objects read from one consistent state: the start of the transaction `begun`, or a snapshot if that is
    * undefined.
@@ -108,8 +115,7 @@ export function violatedInvariants(
       case "attached": {
         const { after, counts } = log[event.seqnum - first]!;
         const { views, committed } = event.attached;
-        for (const view of views)
-          if (view !== undefined) expect("S1", shows({ [view.object]: view.document }, after));
+        expect("S1", shows(views, after));
         expect("S7", committed === undefined || committed === counts);
         break;
       }

@@ -102,7 +102,9 @@ function* readAll(objects: Snapshot, names: readonly string[]): Steps<Record<str
 const watched = <Result>(steps: Steps<Result>, { seen }: ObservationLog): Steps<Result> =>
   passOn(steps, (request) => {
     if (request.op !== "setAuxData") return;
-    seen.push({ kind: "attached", seqnum: request.seqnum, attached: request.aux.value as CachedState });
+    const cached = request.aux.value as CachedState;
+    const views = Object.fromEntries(cached.views.map(({ object, document }) => [object, document]));
+    seen.push({ kind: "attached", seqnum: request.seqnum, attached: { committed: cached.committed, views } });
   });
 
 function* passOn<Result>(

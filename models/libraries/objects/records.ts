@@ -48,11 +48,20 @@ export const cachedView = (object: string, document: Document): CachedView => ({
  */
 export interface CachedState {
   readonly committed: boolean | undefined;
-  /** Parallel to the record's write set, or empty if no view is cached. */
-  readonly views: readonly (CachedView | undefined)[];
+  /** At most one for each object of the write set. */
+  readonly views: readonly CachedView[];
 }
 
 export const NOTHING_CACHED: CachedState = { committed: undefined, views: [] };
+
+export const viewOf = ({ views }: CachedState, object: string): CachedView | undefined =>
+  views.find((view) => view.object === object);
+
+/** Adds a view, or replaces the view of the same object. */
+export function withView({ committed, views }: CachedState, view: CachedView): CachedState {
+  const place = views.findIndex(({ object }) => object === view.object);
+  return { committed, views: place === -1 ? [...views, view] : views.with(place, view) };
+}
 
 /** A decoded write or commit record, with its aux data. */
 export interface DecodedRecord {
@@ -174,7 +183,6 @@ function attachedLength({ committed, views }: CachedState): number {
   let fields = 0;
   let hasOutcome = committed !== undefined;
   for (const view of views) {
-    if (view === undefined) continue;
     fields += view.fieldLength + 1;
     if (view.object === "committed") hasOutcome = false;
   }
@@ -199,7 +207,7 @@ function storedBytes(record: ObjectsRecord): number {
  * necessary. Returns undefined if it still does not fit. `unbounded` disables the size limit.
  */
 export function auxOf(
-  { recordBytes, attached }: DecodedRecord,
+  { objects, recordBytes, attached }: DecodedRecord,
   object: string | undefined,
   unbounded: boolean,
 ): { readonly aux: AuxData; readonly attached: CachedState } | undefined {
@@ -209,16 +217,13 @@ export function auxOf(
     if (!unbounded && recordBytes + sizeBytes > MESSAGE_BYTES_MAX) return undefined;
     // The outcome and the views are functions of the log prefix, so a bitmask of which are present identifies
     // the aux data.
-    const data = kept.views.reduce((sum, view, i) => sum + (view ? 2 ** (i + 2) : 0), committed ? 1 : 0);
+    const data = objects.reduce(
+      (sum, name, i) => sum + (viewOf(kept, name) ? 2 ** (i + 2) : 0),
+      committed ? 1 : 0,
+    );
     return { aux: { data, sizeBytes, value: kept }, attached: kept };
   };
-  return (
-    fitting(attached) ??
-    fitting({
-      committed,
-      views: object === undefined ? [] : views.map((view) => (view?.object === object ? view : undefined)),
-    })
-  );
+  return fitting(attached) ?? fitting({ committed, views: views.filter((view) => view.object === object) });
 }
 
 /**

@@ -7,7 +7,16 @@ import { type LogEntry, readPrev, setAuxData, work } from "../../boki/client/log
 import { SEQNUM_MAX, type Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { FunctionSteps as Steps } from "../../functions/requests.ts";
 import { applyChange, type Document, type DocumentDefects, EMPTY } from "../../stores/documents.ts";
-import { auxOf, cachedView, type DecodedRecord, decodedOf, objectTag, textBytes } from "./records.ts";
+import {
+  auxOf,
+  cachedView,
+  type DecodedRecord,
+  decodedOf,
+  objectTag,
+  textBytes,
+  viewOf,
+  withView,
+} from "./records.ts";
 
 /** An object's document after all records below seqnum `next`. */
 export interface ObjectView {
@@ -102,7 +111,7 @@ export function* catchUp(
     if (place === -1) continue;
     const unchecked = mutation === "secondUnchecked" && place !== 0;
     if (!unchecked && !(yield* hasCommitted(read, options))) continue;
-    const cached = read.attached.views[place];
+    const cached = viewOf(read.attached, object);
     if (cached !== undefined) {
       ({ document } = cached);
       break;
@@ -114,11 +123,7 @@ export function* catchUp(
     for (const { object: changed, change } of read.record.writes)
       if (changed === object) ({ document } = applyChange(document, change, defects));
     const target = mutation === "viewOfNewest" ? newest! : read;
-    const { committed, views } = target.attached;
-    target.attached = {
-      committed,
-      views: target.objects.map((each, i) => (each === object ? cachedView(object, document) : views[i])),
-    };
+    target.attached = withView(target.attached, cachedView(object, document));
     yield* attach(target, object, options);
   }
   return { document, next: end === SEQNUM_MAX ? next : end };

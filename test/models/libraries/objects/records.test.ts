@@ -5,9 +5,11 @@ import {
   cachedView,
   encoded,
   justAppended,
+  NOTHING_CACHED,
   objectsOf,
   packed,
   type WritingRecord,
+  withView,
 } from "../../../../models/libraries/objects/records.ts";
 import type { Document } from "../../../../models/stores/documents.ts";
 
@@ -51,7 +53,7 @@ test("aux data holds all views if they fit in a message, or else only the newest
       (committed, all, gaps, at, unbounded) => {
         const present = all.filter((_, i) => !gaps.includes(i));
         const newest = present[at];
-        const views = all.map((each) => (present.includes(each) ? cachedView(...each) : undefined));
+        const views = present.map((each) => cachedView(...each));
         const read = justAppended(1, encoded(recordOf(all.map(([object]) => object))), { committed, views });
 
         const expected = [present, newest === undefined ? [] : [newest]]
@@ -64,7 +66,7 @@ test("aux data holds all views if they fit in a message, or else only the newest
         const found = auxOf(read, newest?.[0], unbounded);
         expect(
           found && {
-            kept: found.attached.views.flatMap((view) => (view ? [[view.object, view.document]] : [])),
+            kept: found.attached.views.map((view) => [view.object, view.document]),
             sizeBytes: found.aux.sizeBytes,
             data: found.aux.data,
           },
@@ -99,6 +101,17 @@ test("a bulk load fills each record in turn, and sizes it like any other write",
           views: group.map((entry) => cachedView(...entry)),
         })),
       );
+    }),
+    SEEDED,
+  );
+});
+
+test("aux data keeps the newest view of each object, in order of first caching", () => {
+  fc.assert(
+    fc.property(fc.array(fc.constantFrom("a", "b", "c")), (objects) => {
+      const views = objects.map((object, version) => cachedView(object, { version }));
+      const newest = new Map(views.map((view) => [view.object, view]));
+      expect(views.reduce(withView, NOTHING_CACHED).views).toEqual([...newest.values()]);
     }),
     SEEDED,
   );
