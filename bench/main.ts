@@ -11,7 +11,9 @@ import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import Table from "cli-table3";
 import { run as boki } from "./boki.ts";
-import { run as commands } from "./commands.ts";
+import { run as commands } from "./commands/commands.ts";
+import { run as growth } from "./commands/growth.ts";
+import { run as reuse } from "./commands/reuse.ts";
 import { run as echo } from "./echo.ts";
 import { run as explore } from "./explore.ts";
 import { run as floor } from "./floor.ts";
@@ -54,6 +56,8 @@ const suites: Record<string, Suite> = {
   testing,
   explore,
   commands,
+  reuse,
+  growth,
   play,
 };
 

@@ -3,7 +3,6 @@
  * command: reading an Azure 2021 file, simulating with a keep-alive policy, and writing the report.
  */
 
-import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -11,6 +10,7 @@ import { join } from "node:path";
 import type { ScenarioResult } from "../experiments/run/result.ts";
 import { compile } from "../sim/random/sampling.ts";
 import { streamFor } from "../sim/random/streams.ts";
+import { spentBy } from "./commands/measure.ts";
 import type { Options, Row } from "./suite.ts";
 
 const FUNCTIONS = 1_000;
@@ -26,22 +26,15 @@ instances: { coldStart: 300ms, memory: 256MiB, scaling: { keepAlive: 10min } }
 workload: [{ name: day, arrival: { file: calls.csv } }]
 `;
 
-/** Makes the command write its resource usage, which covers all its threads, to file descriptor 3. */
-const REPORT_USAGE = `
-import { writeSync } from "node:fs";
-import { isMainThread } from "node:worker_threads";
-if (isMainThread) process.on("exit", () => writeSync(3, JSON.stringify(process.resourceUsage())));
-`;
-
 export async function run({ quick }: Options): Promise<Row[]> {
   const calls = quick ? CALLS / 10 : CALLS;
   const directory = mkdtempSync(join(tmpdir(), "bokisim-bench-"));
   try {
     writeCalls(join(directory, "calls.csv"), calls);
     writeFileSync(join(directory, "day.yaml"), SCENARIO);
-    const { userCPUTime, systemCPUTime, maxRSS } = runCommand(directory);
-    const cpuSeconds = (userCPUTime + systemCPUTime) / 1e6;
-    const residentBytes = maxRSS * 1_024;
+    const launcher = join(import.meta.dirname, "../cli/launch.cjs");
+    const args = [launcher, "run", "day.yaml", "--jobs", "1", "--no-cache", "--out", "out"];
+    const { cpuSeconds, residentBytes } = spentBy(args, directory);
     const result: ScenarioResult = JSON.parse(readFileSync(join(directory, "out/result.json"), "utf8"));
     const { operations, instances } = result.variants[0]!;
     const served = operations.find(({ operation }) => operation === "request")?.count;
@@ -63,19 +56,6 @@ export async function run({ quick }: Options): Promise<Row[]> {
   } finally {
     rmSync(directory, { recursive: true });
   }
-}
-
-function runCommand(cwd: string): NodeJS.ResourceUsage {
-  const preload = `--import=data:text/javascript,${encodeURIComponent(REPORT_USAGE)}`;
-  const launcher = join(import.meta.dirname, "../cli/launch.cjs");
-  const args = [preload, launcher, "run", "day.yaml", "--jobs", "1", "--out", "out"];
-  const { status, stderr, output } = spawnSync(process.execPath, args, {
-    cwd,
-    encoding: "utf8",
-    stdio: ["ignore", "ignore", "pipe", "pipe"],
-  });
-  if (status !== 0) throw new Error(`bokisim run ended with status ${status}: ${stderr}`);
-  return JSON.parse(output[3]!);
 }
 
 /**

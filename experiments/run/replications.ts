@@ -5,6 +5,7 @@ import { InputError } from "../../scenarios/format/input-error.ts";
 import type { AnyScenario, ScenarioSource } from "../../scenarios/format/scenario.ts";
 import { shellWord } from "../../scenarios/format/shell-word.ts";
 import { loadedPrograms } from "../../scenarios/programs/programs.ts";
+import { groupBy } from "../../sim/structures/group-by.ts";
 import { reuseRelated } from "../reuse/related-runs.ts";
 import { asReplication, taskOf } from "../reuse/run-task.ts";
 import { eachOf } from "../runner/each-of.ts";
@@ -86,11 +87,11 @@ export async function runUntilStopped(
     });
   };
   const results = new Array<ReplicationResult | undefined>(runs.length).fill(undefined);
-  // Runs start in order, so that an interrupted command has the first replications.
   await eachOf(
-    runs,
+    startOrder(runs, jobs),
     jobs,
-    async (run, signal, i) => {
+    async (i, signal) => {
+      const run = runs[i]!;
       const before = progress[i];
       const taskOptions = {
         signal,
@@ -115,6 +116,17 @@ export async function runUntilStopped(
     signal,
   );
   return results;
+}
+
+/**
+ * Returns the indices of the runs in the order of their start. A variant's runs stay in order, so that an
+ * interrupted command has the first replications. Variants often rise or fall in load, so parallel runs take
+ * them from both ends. The longest then never starts last, when it would leave the other cores idle.
+ */
+function startOrder(runs: readonly Run[], jobs: number): number[] {
+  const variants = [...groupBy([...runs.keys()], (i) => runs[i]!.variant).values()];
+  if (jobs === 1) return variants.flat();
+  return variants.flatMap((_, i) => variants.at(i % 2 === 0 ? i / 2 : -(i + 1) / 2)!);
 }
 
 const added = (a: ReplicationProgress | undefined, b: ReplicationProgress): ReplicationProgress => ({

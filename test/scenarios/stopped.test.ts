@@ -44,6 +44,25 @@ describe("a run that is stopped", () => {
     expect(await lengths(runs.slice(1))).toEqual([2, 2]);
   });
 
+  test.each([
+    [1, "aabbccdd"],
+    [2, "aaddbbcc"],
+  ])("with %i jobs, variants start in the order %s and are returned in their own", async (jobs, order) => {
+    const runs = [..."aabbccdd"].map((variant, seed) => ({
+      variant,
+      spec: { scenario, seed, replication: 0 },
+    }));
+    let started = "";
+    const workers = {
+      async perform(_, { seed }) {
+        started += runs[seed].variant;
+        return { seed };
+      },
+    };
+    const results = await runAll(runs, { jobs, workers });
+    expect([started, results.map(({ seed }) => seed)]).toEqual([order, [...runs.keys()]]);
+  });
+
   test("throws if no replication had finished", async () => {
     const stopped = runScenario(scenario, { jobs: 1, checked: false, signal: AbortSignal.abort() });
     await expect(stopped).rejects.toThrow(/abort/);

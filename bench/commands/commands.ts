@@ -1,17 +1,16 @@
 /**
  * Measures the time of whole commands of the installed package, including start-up. It compares them with
- * `--baseline`, or else with a checkout, which must strip types as it loads. CPU time is summed over all threads
- * and child processes.
+ * `--baseline`, or else with a checkout, which must strip types as it loads.
  */
 
-import { spawnSync } from "node:child_process";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
-import { install } from "../test/package/installed.ts";
-import { median, type Options, type Row, roundsOf } from "./suite.ts";
+import { install } from "../../test/package/installed.ts";
+import { type Options, type Row, roundsOf } from "../suite.ts";
+import { LAUNCHER, medianOf, type Spent, spentBy } from "./measure.ts";
 
-const ROOT = join(import.meta.dirname, "..");
+const ROOT = join(import.meta.dirname, "../..");
 const HISTORY = join(ROOT, "docs/histories/register-stale-read.json");
-const LAUNCHER = "node_modules/bokisim/cli/launch.cjs";
 const TINY = ["replications=1", "warmup=0ms", "duration=10ms"].flatMap((each) => ["--set", each]);
 
 interface Measured {
@@ -36,15 +35,14 @@ const COMMANDS: readonly Measured[] = [
   { name: "run quickstart, 10 ms", args: ["run", "quickstart", ...TINY], status: 1 },
   slow("run quickstart"),
   slow("run crashes"),
+  slow("run objects-aux-data"),
+  slow("run retry-storm"),
+  slow("run raft"),
+  slow("capacity nightcore-quickstart --slo p99<10ms"),
   slow("fuzz --runs 2000"),
   slow("fuzz --mutation 9 --runs 1000", 1),
 ];
 const SLOW_ROUNDS = 3;
-
-interface Spent {
-  readonly cpuSeconds: number;
-  readonly wallSeconds: number;
-}
 
 export async function run(options: Options): Promise<Row[]> {
   const installed = await install();
@@ -62,13 +60,15 @@ export async function run(options: Options): Promise<Row[]> {
     for (let round = isSlow ? 0 : -1; round < (isSlow ? SLOW_ROUNDS : roundsOf(options)); round++) {
       // The order alternates, so that a drift of the machine's speed favours neither program.
       for (const i of round % 2 === 0 ? [0, 1] : [1, 0]) {
+        // Every command starts with an empty cache. An older baseline has no --no-cache.
+        rmSync(join(installed.directory, "out"), { recursive: true, force: true });
         const each = spentBy([programs[i]!.file, ...args], installed.directory, status);
         if (round >= 0) spent[i]!.push(each);
       }
     }
     for (const [i, { program }] of programs.entries()) {
       const figure = (field: keyof Spent): string => {
-        const [first, own] = [0, i].map((of) => median(spent[of]!.map((each) => each[field])));
+        const [first, own] = [0, i].map((of) => medianOf(spent[of]!, field));
         return `${own!.toFixed(2)} s${i === 0 ? "" : ` (${(own! / first!).toFixed(2)} x)`}`;
       };
       rows.push({
@@ -83,16 +83,4 @@ export async function run(options: Options): Promise<Row[]> {
   }
   installed.remove();
   return rows;
-}
-
-/** Uses bash's `time`, which includes all threads and child processes. */
-function spentBy(args: readonly string[], cwd: string, expected: number): Spent {
-  const script = "TIMEFORMAT='%3R %3U %3S'; time \"$@\" > /dev/null 2> /dev/null";
-  const { status, stderr } = spawnSync("bash", ["-c", script, "bash", process.execPath, ...args], {
-    cwd,
-    encoding: "utf8",
-  });
-  if (status !== expected) throw new Error(`bokisim ${args.slice(1).join(" ")} ended with status ${status}`);
-  const [wall, user, system] = stderr.trim().split(" ").map(Number);
-  return { cpuSeconds: user! + system!, wallSeconds: wall! };
 }
