@@ -20,7 +20,7 @@ cluster: { engines: 4, spareSequencers: 1 }
 workload: [{ name: callers, arrival: { poisson: { rate: 6k/s } } }]
 faults: [{ at: 1500ms, for: 100ms, pause: storage-1 }]
 expect: [append.p50 < ${bound}]
-sweep: { faults.0.for: [100ms, 300ms, ${longest}] }
+sweep: { path: faults.0.for, values: [100ms, 300ms, ${longest}] }
 `;
 
 export async function run({ quick }: Options): Promise<Row[]> {

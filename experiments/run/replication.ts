@@ -1,7 +1,6 @@
 /** Runs one replication: a scenario with one seed. The result is plain data, so that it can cross threads. */
 
 import { systemOf } from "../../models/registry.ts";
-import { hasCrashedSince } from "../../models/system/fuzz/settling.ts";
 import type { OperationsExplanation } from "../../models/system/operations/explanation.ts";
 import type { OperationMonitor } from "../../models/system/operations/monitor.ts";
 import type { PoolTraits } from "../../models/system/resource-pools.ts";
@@ -18,13 +17,24 @@ import { type FaultLog, installFaults } from "../../sim/faults/injector.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import { latencyBuckets, withBuckets } from "../../sim/metrics/histogram.ts";
 import type { Simulation } from "../../sim/simulation.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
-import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
+import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
 import { type BackgroundSeries, watchBackground } from "../bottlenecks/watch-background.ts";
 import { type GroupCpuTime, watchCpuTime } from "../cpu-time/watch-cpu-time.ts";
 import { type BlockedOperations, type EndedRun, watchBlocked } from "../faults/blocked-operations.ts";
 import { explainRun, firedIn, monitorOperations, operationFaultsEnd } from "../faults/operation-faults.ts";
+import {
+  agesOf,
+  countsOf,
+  killedIn,
+  longWaitOf,
+  overdueIn,
+  STUCK_NANOS,
+  unansweredIn,
+  unfinished,
+  unsuccessfulStartsOf,
+  waitingIn,
+} from "../faults/pending-operations.ts";
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
 import { type Timeline, timelinesOf } from "../faults/timeline.ts";
 import { isWorthSharing, type TwinRun, twinOf } from "../faults/twin.ts";
@@ -195,9 +205,6 @@ const POINTS_WANTED = 80;
 const POINTS_WANTED_WITH_FAULTS = 300;
 /** A run that stops early still measures this fraction of its duration, so that it shows the bottleneck. */
 const MEASURED_SHARE_MIN = 0.1;
-/** A pending operation is stuck after this time, and after this multiple of its lowest median latency. */
-const STUCK_NANOS: Nanos = SECOND;
-const STUCK_MEDIANS = 10;
 
 /** A running deployment together with its system's phase names, as a tracer needs it. @internal */
 export type Traceable = Running & Pick<System, "phases">;
@@ -711,111 +718,4 @@ function seriesOf(
       queueLength: queued.map((areaNanos) => areaNanos / intervalNanos),
     })),
   };
-}
-
-/** Returns the operations that are still pending because a fault killed their function. */
-function killedIn({ simulation, hasForgotten }: Running, periods: readonly FaultPeriod[]): Set<OperationId> {
-  const killed = simulation.recorder
-    .pending()
-    .filter(
-      ({ process, stepNanos, operation }) =>
-        hasCrashedSince(periods, simulation.processes[process]!.name, stepNanos) ||
-        hasForgotten?.(process, operation),
-    );
-  return new Set(killed.map(({ operation }) => operation));
-}
-
-/** Returns twice the longest latency so far, but at least `STUCK_NANOS`. */
-const longWaitOf = ({ recorder }: Simulation): Nanos =>
-  recorder.results().reduce((longest, { maxNanos }) => Math.max(longest, 2 * maxNanos), STUCK_NANOS);
-
-type Pending = ReturnType<Running["simulation"]["recorder"]["pending"]>;
-
-/** Returns the operations pending at the end that were killed, or have waited too long to be in progress. */
-function unansweredIn(
-  { simulation, loopingSince }: Running,
-  killed: ReadonlySet<OperationId>,
-  stuckNanos: Nanos,
-): Pending {
-  const stuckBeforeNanos = simulation.nowNanos - stuckNanos;
-  const looping = new Set(loopingSince?.(stuckBeforeNanos));
-  // An operation that takes seconds even at its best is not stuck after one.
-  const usualNanos = new Map(
-    simulation.recorder.results().map(({ name, p50Nanos }) => {
-      const medians = p50Nanos.filter((each) => each !== null);
-      return [name, medians.length === 0 ? 0 : medians.reduce((least, each) => Math.min(least, each))];
-    }),
-  );
-  const isStuck = (name: string, startNanos: Nanos): boolean =>
-    startNanos <
-    Math.min(stuckBeforeNanos, simulation.nowNanos - STUCK_MEDIANS * (usualNanos.get(name) ?? 0));
-  return simulation.recorder
-    .pending()
-    .filter(
-      ({ operation, name, startNanos }) =>
-        !looping.has(operation) && (killed.has(operation) || isStuck(name, startNanos)),
-    );
-}
-
-function unsuccessfulStartsOf(
-  { simulation, startUpNanos }: Running,
-  unanswered: Pending,
-): UnsuccessfulStarts {
-  const starts = new Map<string, Nanos[]>();
-  for (const { name, unsuccessfulStartsNanos } of simulation.recorder.results())
-    starts.set(
-      name,
-      unsuccessfulStartsNanos.map((nanos) => nanos - startUpNanos),
-    );
-  for (const { name, startNanos } of unanswered) starts.get(name)?.push(startNanos - startUpNanos);
-  return starts;
-}
-
-/** The maximum of a smaller sample says little about how long an operation may take. */
-const OVERDUE_SAMPLES_MIN = 50;
-
-/** Returns the pending operations that a fault has not killed, and that do not loop by design. */
-function waitingIn({ simulation, loopingSince }: Running, killed: ReadonlySet<OperationId>): Pending {
-  const looping = new Set(loopingSince?.(simulation.nowNanos - STUCK_NANOS));
-  return simulation.recorder
-    .pending()
-    .filter(({ operation }) => !killed.has(operation) && !looping.has(operation));
-}
-
-const agesOf = ({ nowNanos }: Simulation, waiting: Pending): NonNullable<ReplicationResult["pendingAges"]> =>
-  [...groupBy(waiting, ({ name }) => name)].map(([operation, own]) => ({
-    operation,
-    agesNanos: own.map(({ startNanos }) => nowNanos - startNanos),
-  }));
-
-/** Returns the waiting operations that are overdue, but not old enough to count as stuck. */
-function overdueIn({ recorder, nowNanos }: Simulation, pending: Pending): Pending {
-  return recorder.results().flatMap(({ name, count, maxNanos }) => {
-    const isOverdue = (ageNanos: Nanos): boolean => ageNanos > 2 * maxNanos && ageNanos <= STUCK_NANOS;
-    return count < OVERDUE_SAMPLES_MIN
-      ? []
-      : pending.filter((each) => each.name === name && isOverdue(nowNanos - each.startNanos));
-  });
-}
-
-const countsOf = (names: readonly string[]): [name: string, count: number][] =>
-  [...groupBy(names, (name) => name)].map(([name, all]) => [name, all.length]);
-
-/**
- * Counts the operations pending at the end: `stuck` if their function is still waiting, `lost` if it was
- * killed.
- */
-function unfinished(
-  unanswered: Pending,
-  killed: ReadonlySet<OperationId>,
-): Pick<ReplicationResult, "stuck" | "lost"> {
-  const stuck = new Map<string, number>();
-  const lost = new Map<string, number>();
-  for (const { name, operation } of unanswered) {
-    if (killed.has(operation)) lost.set(name, (lost.get(name) ?? 0) + 1);
-    else stuck.set(name, (stuck.get(name) ?? 0) + 1);
-  }
-  const rows = (counts: ReadonlyMap<string, number>) =>
-    [...counts].map(([operation, count]) => ({ operation, count }));
-  return { stuck: rows(stuck), lost: rows(lost) };
 }

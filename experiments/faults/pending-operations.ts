@@ -1,0 +1,127 @@
+/** Classifies the operations that are still pending when a run ends: killed, stuck, overdue or just in flight. */
+
+import { hasCrashedSince } from "../../models/system/fuzz/settling.ts";
+import type { Running } from "../../models/system/run/running.ts";
+import type { FaultPeriod } from "../../sim/faults/fault.ts";
+import type { OperationId } from "../../sim/machine.ts";
+import type { Simulation } from "../../sim/simulation.ts";
+import { groupBy } from "../../sim/structures/group-by.ts";
+import { type Nanos, SECOND } from "../../sim/units.ts";
+import type { UnsuccessfulStarts } from "../run/time-bins.ts";
+
+/** A pending operation is stuck after this time, and after this multiple of its lowest median latency. */
+export const STUCK_NANOS: Nanos = SECOND;
+const STUCK_MEDIANS = 10;
+
+/** Returns the operations that are still pending because a fault killed their function. */
+export function killedIn(
+  { simulation, hasForgotten }: Running,
+  periods: readonly FaultPeriod[],
+): Set<OperationId> {
+  const killed = simulation.recorder
+    .pending()
+    .filter(
+      ({ process, stepNanos, operation }) =>
+        hasCrashedSince(periods, simulation.processes[process]!.name, stepNanos) ||
+        hasForgotten?.(process, operation),
+    );
+  return new Set(killed.map(({ operation }) => operation));
+}
+
+/** Returns twice the longest latency so far, but at least `STUCK_NANOS`. */
+export const longWaitOf = ({ recorder }: Simulation): Nanos =>
+  recorder.results().reduce((longest, { maxNanos }) => Math.max(longest, 2 * maxNanos), STUCK_NANOS);
+
+type Pending = ReturnType<Running["simulation"]["recorder"]["pending"]>;
+
+/** Returns the operations pending at the end that were killed, or have waited too long to be in progress. */
+export function unansweredIn(
+  { simulation, loopingSince }: Running,
+  killed: ReadonlySet<OperationId>,
+  stuckNanos: Nanos,
+): Pending {
+  const stuckBeforeNanos = simulation.nowNanos - stuckNanos;
+  const looping = new Set(loopingSince?.(stuckBeforeNanos));
+  // An operation that takes seconds even at its best is not stuck after one.
+  const usualNanos = new Map(
+    simulation.recorder.results().map(({ name, p50Nanos }) => {
+      const medians = p50Nanos.filter((each) => each !== null);
+      return [name, medians.length === 0 ? 0 : medians.reduce((least, each) => Math.min(least, each))];
+    }),
+  );
+  const isStuck = (name: string, startNanos: Nanos): boolean =>
+    startNanos <
+    Math.min(stuckBeforeNanos, simulation.nowNanos - STUCK_MEDIANS * (usualNanos.get(name) ?? 0));
+  return simulation.recorder
+    .pending()
+    .filter(
+      ({ operation, name, startNanos }) =>
+        !looping.has(operation) && (killed.has(operation) || isStuck(name, startNanos)),
+    );
+}
+
+export function unsuccessfulStartsOf(
+  { simulation, startUpNanos }: Running,
+  unanswered: Pending,
+): UnsuccessfulStarts {
+  const starts = new Map<string, Nanos[]>();
+  for (const { name, unsuccessfulStartsNanos } of simulation.recorder.results())
+    starts.set(
+      name,
+      unsuccessfulStartsNanos.map((nanos) => nanos - startUpNanos),
+    );
+  for (const { name, startNanos } of unanswered) starts.get(name)?.push(startNanos - startUpNanos);
+  return starts;
+}
+
+/** The maximum of a smaller sample says little about how long an operation may take. */
+const OVERDUE_SAMPLES_MIN = 50;
+
+/** Returns the pending operations that a fault has not killed, and that do not loop by design. */
+export function waitingIn({ simulation, loopingSince }: Running, killed: ReadonlySet<OperationId>): Pending {
+  const looping = new Set(loopingSince?.(simulation.nowNanos - STUCK_NANOS));
+  return simulation.recorder
+    .pending()
+    .filter(({ operation }) => !killed.has(operation) && !looping.has(operation));
+}
+
+export const agesOf = (
+  { nowNanos }: Simulation,
+  waiting: Pending,
+): { operation: string; agesNanos: Nanos[] }[] =>
+  [...groupBy(waiting, ({ name }) => name)].map(([operation, own]) => ({
+    operation,
+    agesNanos: own.map(({ startNanos }) => nowNanos - startNanos),
+  }));
+
+/** Returns the waiting operations that are overdue, but not old enough to count as stuck. */
+export function overdueIn({ recorder, nowNanos }: Simulation, pending: Pending): Pending {
+  return recorder.results().flatMap(({ name, count, maxNanos }) => {
+    const isOverdue = (ageNanos: Nanos): boolean => ageNanos > 2 * maxNanos && ageNanos <= STUCK_NANOS;
+    return count < OVERDUE_SAMPLES_MIN
+      ? []
+      : pending.filter((each) => each.name === name && isOverdue(nowNanos - each.startNanos));
+  });
+}
+
+export const countsOf = (names: readonly string[]): [name: string, count: number][] =>
+  [...groupBy(names, (name) => name)].map(([name, all]) => [name, all.length]);
+
+/**
+ * Counts the operations pending at the end: `stuck` if their function is still waiting, `lost` if it was
+ * killed.
+ */
+export function unfinished(
+  unanswered: Pending,
+  killed: ReadonlySet<OperationId>,
+): Record<"stuck" | "lost", { operation: string; count: number }[]> {
+  const stuck = new Map<string, number>();
+  const lost = new Map<string, number>();
+  for (const { name, operation } of unanswered) {
+    if (killed.has(operation)) lost.set(name, (lost.get(name) ?? 0) + 1);
+    else stuck.set(name, (stuck.get(name) ?? 0) + 1);
+  }
+  const rows = (counts: ReadonlyMap<string, number>) =>
+    [...counts].map(([operation, count]) => ({ operation, count }));
+  return { stuck: rows(stuck), lost: rows(lost) };
+}
