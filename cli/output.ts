@@ -51,6 +51,11 @@ export function printStatus(news: string): void {
   process.stderr.write(`${process.stderr.isTTY ? "\r\x1b[K" : ""}${showable(news)}\n`);
 }
 
+/** Restores the cursor and line wrapping, which the progress bar of a killed process leaves turned off. */
+export function resetTerminal(): void {
+  if (process.stderr.isTTY) process.stderr.write("\x1b[?25h\x1b[?7h");
+}
+
 /**
  * Lets the command finish and write its files even if standard output or standard error fails. A closed pipe
  * (`bokisim run x | head -1`) is not an error. Other failures, such as a full disk, are reported. The

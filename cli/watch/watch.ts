@@ -16,7 +16,7 @@ import { InputError } from "../../scenarios/format/input-error.ts";
 import { watchedModules } from "../../scenarios/programs/program-hash.ts";
 import { EXIT_INTERRUPTED } from "../exit-codes.ts";
 import { interruptSignal } from "../interrupt.ts";
-import { printStatus } from "../output.ts";
+import { printStatus, resetTerminal } from "../output.ts";
 
 /** The message with which a run reports a file before it reads it. */
 export interface FileRead {
@@ -27,8 +27,6 @@ export interface FileRead {
 const POLL_MILLIS = 100;
 /** An editor may save in several steps, so a changed file must stay the same for this long. */
 const QUIET_MILLIS = 30;
-/** Undoes the terminal modes of a progress bar: the hidden cursor, and lines that do not wrap. */
-const RESET_TERMINAL = "\x1b[?25h\x1b[?7h";
 
 interface Runner {
   readonly child: ChildProcess;
@@ -75,7 +73,7 @@ export async function watch(
     runner.child.kill(changed === undefined ? "SIGTERM" : "SIGKILL");
     await runner.ended;
     if (changed === undefined) break;
-    if (isRunning && process.stderr.isTTY) process.stderr.write(RESET_TERMINAL);
+    if (isRunning) resetTerminal();
     printStatus(`${shown(changed)} changed. ${isRunning ? "Restarting the run" : "Running again"}.`);
   }
   (spare as Runner | undefined)?.child.kill("SIGKILL");

@@ -8,6 +8,7 @@ import { rateFields } from "../../experiments/capacity/load.ts";
 import { faultSpacesOf } from "../../experiments/fuzz/scenario-faults/fault-space.ts";
 import { scenarioText } from "../../experiments/fuzz/scenario-faults/found-scenario.ts";
 import { FAULT_SEARCH } from "../../experiments/fuzz/scenario-faults/search-work.ts";
+import { taskOf } from "../../experiments/reuse/run-task.ts";
 import { runReplication } from "../../experiments/run/replication.ts";
 import { REPLICATION } from "../../experiments/run/replications.ts";
 import { runScenario } from "../../experiments/run/run.ts";
@@ -273,7 +274,7 @@ describe("Azure files", () => {
 
 describe("identity", () => {
   const rows = (last) => ["time (s),request,duration (ms)", "0,view,1", `${last},buy,1`, "9,view,1"];
-  const keysOf = (scenario) => [idOf(REPLICATION, { scenario, seed: 1 }), applicationsHash(scenario)];
+  const keysOf = (scenario) => [idOf(REPLICATION, taskOf({ scenario, seed: 1 })), applicationsHash(scenario)];
 
   test("cached results and journals depend on the content of the file, not on its path", () => {
     const first = load(LAMBDA, write("first.csv", ...rows(1)));

@@ -89,7 +89,12 @@ describe("bokisim sweep with names that map to the same directory", () => {
       const { status, stdout, stderr } = spawnSync(process.execPath, all, { cwd, encoding: "utf8" });
       return status === 0 ? { resumed: JSON.parse(stdout).resumed } : { stderr };
     };
-    return { cwd, write, run, folders: () => readdirSync(join(cwd, "out")) };
+    return {
+      cwd,
+      write,
+      run,
+      folders: () => readdirSync(join(cwd, "out")).filter((name) => name !== ".bokisim-cache"),
+    };
   }
 
   test("gives each scenario its own directory and finds it again", () => {

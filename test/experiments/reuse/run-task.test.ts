@@ -69,7 +69,7 @@ test("a task gives the same result as the whole scenario, as any replication", (
     LOG,
     `${LOG}faults: [{ at: 30ms, for: 10ms, pause: primary }]`,
     `${LOG}boki: { zookeeperSessionTimeout: 5ms }\nfaults: [{ at: 20ms, crash: primary }]`,
-    `${LOG}check: on\nmutation: cutUsesMax`,
+    `${LOG}check: on\nmutation: propagatesOnCreation`,
     `${APPLICATION}expect: [handler Feed.p50 < 1ms]`,
     `${APPLICATION}measured: { handler Notes.p99: 1ms }\nfaults: [{ at: 30ms, for: 5ms, pause: gateway }]`,
     "system: raft\nduration: 1s\nworkload: [{ name: a, arrival: { poisson: { rate: 100/s } } }]",
