@@ -99,8 +99,8 @@ const eventOf = (
   value: unknown,
 ): HistoryEvent => ({ type, operation, name, process, timeNanos, value });
 
-// Times outgrow V8's small integers after about 2 s. Without this first event, V8 would then change the layout
-// of events, and convert each earlier one when a checker reads it.
+// Times outgrow V8's small integers after about 2 s. Without this first event, V8 would then change the events'
+// layout, and convert each earlier one when a checker reads it.
 eventOf("invoke", 0, "", 0, 0.5, undefined);
 
 export interface RecorderOptions {
