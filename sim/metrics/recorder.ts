@@ -90,19 +90,6 @@ interface Running {
   stepNanos: Nanos;
 }
 
-const eventOf = (
-  type: HistoryEvent["type"],
-  operation: OperationId,
-  name: string,
-  process: Address,
-  timeNanos: Nanos,
-  value: unknown,
-): HistoryEvent => ({ type, operation, name, process, timeNanos, value });
-
-// Times outgrow V8's small integers after about 2 s. Without this first event, V8 would then change the events'
-// layout, and convert each earlier one when a checker reads it.
-eventOf("invoke", 0, "", 0, 0.5, undefined);
-
 export interface RecorderOptions {
   /** Whether to keep every invocation and completion, with its values. */
   readonly history: boolean;
@@ -159,7 +146,7 @@ export class Recorder {
     add(this.running, operation, { name, process, startNanos: timeNanos, stepNanos });
     this.listener?.begun(operation, name, process, timeNanos);
     if (this.options.history) {
-      this.history.push(eventOf("invoke", operation, name, process, timeNanos, input));
+      this.history.push({ type: "invoke", operation, name, process, timeNanos, value: input });
     }
     return operation;
   }
@@ -172,7 +159,7 @@ export class Recorder {
     const { name, process, startNanos } = running;
     this.listener?.completed(operation, timeNanos, outcome);
     if (this.options.history) {
-      this.history.push(eventOf(outcome, operation, name, process, timeNanos, output));
+      this.history.push({ type: outcome, operation, name, process, timeNanos, value: output });
     }
     const stats = this.statsOf(name);
     if (startNanos < this.options.warmupNanos && timeNanos >= this.options.warmupNanos) stats.carriedOver++;
