@@ -34,7 +34,6 @@ const COMMANDS: readonly Measured[] = [
   // So short a run misses the scenario's expected throughput.
   { name: "run quickstart, 10 ms", args: ["run", "quickstart", ...TINY], status: 1 },
   slow("run quickstart"),
-  slow("run crashes"),
   slow("run objects-aux-data"),
   slow("run retry-storm"),
   slow("run raft"),
