@@ -53,7 +53,7 @@ export async function watch(
       if (!stamps.has(resolve(file))) stamps.set(resolve(file), stamp);
     };
     for (const file of [scenario, ...watchedModules(programs)]) add({ file, stamp: stampOf(file) });
-    // A program can send messages too.
+    // A user's program can also call `process.send`, so a message may have any shape.
     runner.child.on("message", (read: Partial<FileRead> | null) => read?.file && add(read as FileRead));
     runner.child.send(argv, () => {});
 

@@ -109,7 +109,7 @@ export async function runUntilStopped(
       results[i] = isCharted ? result : withoutSeries(result);
       runsDone++;
       const end = { simulatedNanos: lengthNanos(run.spec.scenario), events: result.events };
-      // A run that is simulated reports its start.
+      // A simulated run reports progress when it starts, so a run without any report came from a cache.
       if (progress[i] === before) reused = added(reused, end);
       report(run, i, end);
     },
