@@ -70,16 +70,10 @@ function* changeView(config: ErwinControllerConfig, current: ErwinView, up: read
   yield* remember(epoch);
   const seal = { kind: "seal", epoch } satisfies ErwinMessage;
   const seals = yield* askWithRetries<Message<"sealed">>(requestsTo(up, seal), config);
-  // The recovery replica is the most advanced member of the old view. Other members may be missing positions
-  // that it has ordered.
-  const [recovery] = up
-    .flatMap((replica, i) => {
-      const sealed = seals[i];
-      return sealed !== undefined && sealed.epoch >= 0 && current.members.includes(replica)
-        ? [{ replica, sealed }]
-        : [];
-    })
-    .sort((a, b) => b.sealed.epoch - a.sealed.epoch || b.sealed.next - a.sealed.next);
+  const recovery = chooseRecovery(
+    current,
+    up.flatMap((replica, i) => (seals[i] === undefined ? [] : [{ replica, sealed: seals[i] }])),
+  );
   if (recovery === undefined) return;
   const sealShard = { kind: "sealShard", epoch } satisfies ErwinMessage;
   const sealedShards = yield* askWithRetries<Message<"shardSealed">>(
@@ -93,7 +87,11 @@ function* changeView(config: ErwinControllerConfig, current: ErwinView, up: read
   if (flushed === undefined) return;
 
   const survivors = up.filter((replica, i) => seals[i] !== undefined && replica !== recovery.replica);
-  const view: ErwinView = { epoch, members: [recovery.replica, ...survivors].slice(0, members) };
+  const view: ErwinView = {
+    epoch,
+    members: [recovery.replica, ...survivors].slice(0, members),
+    basis: recovery.sealed.epoch,
+  };
   if (view.members.length < MEMBERS_MIN) return;
   yield* sleep(agreementNanos);
   const projection = { kind: "putProjection", projection: view } satisfies AuxiliaryMessage<ErwinView>;
@@ -107,4 +105,26 @@ function* changeView(config: ErwinControllerConfig, current: ErwinView, up: read
     requestsTo([recovery.replica], { kind: "lead", epoch } satisfies ErwinMessage),
     config,
   );
+}
+
+interface Sealed {
+  readonly replica: Address;
+  readonly sealed: Message<"sealed">;
+}
+
+/**
+ * Returns the most advanced replica of the last view that may have served. Other replicas may be missing positions
+ * that it has ordered.
+ */
+function chooseRecovery(
+  { epoch, members, basis = 0 }: ErwinView,
+  all: readonly Sealed[],
+): Sealed | undefined {
+  // A view serves only once all its members have started it. A replica without any view may have forgotten that.
+  const hasNeverServed = all.some(
+    ({ replica, sealed }) => members.includes(replica) && sealed.epoch >= 0 && sealed.epoch < epoch,
+  );
+  return all
+    .filter(({ replica, sealed }) => sealed.epoch >= basis && (hasNeverServed || members.includes(replica)))
+    .sort((a, b) => b.sealed.epoch - a.sealed.epoch || b.sealed.next - a.sealed.next)[0];
 }

@@ -11,6 +11,8 @@ import type { LogRecord } from "../records.ts";
 export interface ErwinView {
   readonly epoch: number;
   readonly members: readonly Address[];
+  /** The latest view that the recovery replica had started. A replica that has not started it may lack records. */
+  readonly basis?: number;
 }
 
 /** IDs of ordered records, with their positions. */
