@@ -249,6 +249,8 @@ function freeze(state: SequencerState, view: View, out: Effects<BokiMessage>): v
     const primary = state.primaries.get(logspace);
     const window = primary?.window ?? state.backups.get(logspace)?.window;
     if (window === undefined) continue;
+    // A commit would turn the waiting trims into entries, which the report would lack.
+    if (primary !== undefined && primary.waitingTrims.length > 0) primary.waitingTrims = [];
     let tail = newest(window, sealTailEntries);
     if (mutation === Mutation.reportOmitsNewest && primary) tail.pop();
     if (mutation === Mutation.reportsReplicatedOnly && primary) tail = committedTail(state, primary);
