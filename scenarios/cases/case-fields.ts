@@ -106,6 +106,7 @@ const faultSchemas = {
     of: selector,
     to: selector.optional(),
     bothWays: z.boolean().optional(),
+    kinds: z.array(z.string()).min(1).optional(),
     rule: z.strictObject({
       blocked: z.boolean().optional(),
       lossShare: share.optional(),

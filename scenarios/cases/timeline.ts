@@ -10,6 +10,7 @@ import type { OperationId } from "../../sim/machine.ts";
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
+import { describeNetworkEffect } from "./network-effect.ts";
 import { runCase } from "./run-case.ts";
 
 /** A finished run with its timeline. */
@@ -67,7 +68,7 @@ function timelineOf<Subject extends Case>(
       untilNanos: untilNanos === fromNanos ? undefined : since(untilNanos),
       who: struck.join(", "),
       what: `fault: ${fault.kind}`,
-      result: "",
+      result: describeNetworkEffect(fault, untilNanos && untilNanos - fromNanos),
     }),
   );
   const orders = system.fuzz.otherEvents?.(subject) ?? [];

@@ -136,7 +136,7 @@ export type Fault =
       readonly bothWays?: boolean;
       /** Also affects links within a host. @internal */
       readonly local?: boolean;
-      /** Affects only these kinds of message from `of`. @internal */
+      /** Affects only these kinds of message from `of`. Default: all kinds. */
       readonly kinds?: readonly string[];
       readonly rule: LinkRule;
     }
