@@ -55,7 +55,7 @@ const SLOW = [
   "test/models/functions/serialized.test.ts",
   "test/models/public/corrupted.test.ts",
   "test/models/{nightcore/fuzz/campaign,system/fault-model}.test.ts",
-  "test/scenarios/{fuzz,cases/nemesis,cases/steps}.test.ts",
+  "test/scenarios/{fuzz,cases/nemesis/{broadcasts,long-runs,recording,shorter-case},cases/steps}.test.ts",
   "test/sim/explore/soundness/{soundness,values}.test.ts",
   "test/sim/{explore/probe,explore/random,explore/teaching,faults/runs}.test.ts",
   // Long simulations, mostly to compare statistics with theory or measurements.

@@ -131,6 +131,8 @@ export class Simulation {
   /** @internal */
   readonly timers: Timers;
   /** @internal */
+  readonly shuffler: TieShuffler | undefined;
+  /** @internal */
   readonly watches: Watches = new Watches();
   nowNanos: Nanos = 0;
   /** The number of events executed. */
@@ -151,7 +153,6 @@ export class Simulation {
   private readonly lifecycle: Lifecycle;
   private readonly prefetcher: Prefetcher;
   private readonly lazyProcesses: LazyProcesses;
-  private readonly shuffler: TieShuffler | undefined;
   private readonly eventsMax: number;
   private readonly stalls = new StallDetector();
   private readonly names = new Names();
@@ -499,6 +500,15 @@ export class Simulation {
   at(timeNanos: Nanos, control: string, argument: unknown): void {
     this.controlOf(control);
     this.queue.push(timeNanos, 0, 0, metaOf(CONTROL, 0, 0, 0), [control, argument]);
+  }
+
+  /** Cancels a control that is scheduled for a later time. @internal */
+  cancelControl(control: string, argument: unknown): void {
+    const { queue } = this;
+    const slot = queue.payloads.findIndex(
+      (each) => Array.isArray(each) && each[0] === control && each[1] === argument,
+    );
+    if (slot >= 0) queue.cancel(queue.ticket(slot));
   }
 
   private controlOf(name: string): Control {

@@ -5,9 +5,10 @@
  *     npm run bugs -- --seeds 10 --runs 1000
  *     npm run bugs -- --only raft           one model, or one mutation
  *     npm run bugs -- --corrected 10000     fuzz the corrected versions instead; exit status 1 if a run fails
+ *     npm run bugs -- --shrink              also shrink each failure, and report the faults that remain
  *     npm run bugs -- --root ../older       use the fuzzer of another checkout on these models
  *
- * Everything runs on one thread, and failures are not shrunk.
+ * Everything runs on one thread.
  */
 
 import { join, resolve } from "node:path";
@@ -17,6 +18,8 @@ import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { BUGS, modelOf, type PublishedBug, urlOf } from "./bugs.ts";
 
 const FAILURES_SHOWN_MAX = 10;
+/** The default of `bokisim fuzz --shrink`. */
+const SHRINK_ATTEMPTS = 4_000;
 
 const { values: options } = parseArgs({
   options: {
@@ -24,6 +27,7 @@ const { values: options } = parseArgs({
     runs: { type: "string", default: "3000" },
     only: { type: "string" },
     corrected: { type: "string" },
+    shrink: { type: "boolean", default: false },
     root: { type: "string", default: join(import.meta.dirname, "../..") },
   },
 });
@@ -56,6 +60,9 @@ const { runBatch }: typeof import("../../experiments/fuzz/batch.ts") = await imp
 const { loadSystems }: typeof import("../../scenarios/systems/load-systems.ts") = await import(
   inRoot("scenarios/systems/load-systems.ts")
 );
+const { hunt }: typeof import("../../experiments/fuzz/hunt.ts") = await import(
+  inRoot("experiments/fuzz/hunt.ts")
+);
 await loadSystems(bugs.map(urlOf));
 
 function campaignOf(bug: PublishedBug, mutation: string, seed: number): Campaign {
@@ -85,14 +92,25 @@ function median(costs: readonly Cost[], digits: number): string {
 }
 
 function searchForBugs(seeds: number, runsMax: number): void {
-  printRow("model", "bug", "held out", "seeds that found it", "median runs", "median CPU seconds");
-  console.log("|---|---|---|--:|--:|--:|");
+  const shrinking = options.shrink ? ["median faults after shrinking", "most faults"] : [];
+  printRow(
+    "model",
+    "bug",
+    "held out",
+    "seeds that found it",
+    "median runs",
+    "median CPU seconds",
+    ...shrinking,
+  );
+  console.log(`|---|---|---|--:|--:|--:|${"--:|".repeat(shrinking.length)}`);
   for (const bug of bugs) {
     const runs: Cost[] = [];
     const seconds: Cost[] = [];
+    const faults: number[] = [];
     for (let seed = 1; seed <= seeds; seed++) {
       const before = cpuSeconds();
-      const batch = runBatch(campaignOf(bug, bug.mutation, seed), 0, runsMax, true);
+      const campaign = campaignOf(bug, bug.mutation, seed);
+      const batch = runBatch(campaign, 0, runsMax, true);
       const isFound = batch.failed.length > 0;
       seconds.push({ isFound, value: cpuSeconds() - before });
       runs.push({ isFound, value: batch.runs });
@@ -104,7 +122,14 @@ function searchForBugs(seeds: number, runsMax: number): void {
         );
         process.exitCode = 1;
       }
+      if (failure !== undefined && options.shrink)
+        faults.push(
+          hunt({ campaign, from: failure.run, runs: 1, shrinkAttempts: SHRINK_ATTEMPTS }).found!.shrunk
+            .faults!,
+        );
     }
+    faults.sort((a, b) => a - b);
+    const sizes = [faults[Math.floor(faults.length / 2)] ?? "", faults.at(-1) ?? ""];
     const found = `${runs.filter(({ isFound }) => isFound).length}/${seeds}`;
     printRow(
       modelOf(bug),
@@ -113,6 +138,7 @@ function searchForBugs(seeds: number, runsMax: number): void {
       found,
       median(runs, 0),
       median(seconds, 2),
+      ...(options.shrink ? sizes : []),
     );
   }
 }

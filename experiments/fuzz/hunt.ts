@@ -12,6 +12,8 @@ import { runBatch } from "./batch.ts";
 
 export interface Hunt {
   readonly campaign: Campaign;
+  /** The first run. Default: 0. */
+  readonly from?: number;
   readonly runs: number;
   readonly shrinkAttempts: number;
 }
@@ -31,10 +33,10 @@ export interface HuntResult {
   readonly millis: number;
 }
 
-export function hunt({ campaign, runs, shrinkAttempts }: Hunt): HuntResult {
+export function hunt({ campaign, from = 0, runs, shrinkAttempts }: Hunt): HuntResult {
   const system = fuzzTargetOf(campaign);
   const startedMillis = performance.now();
-  const { failed, runs: made } = runBatch(campaign, 0, runs, true);
+  const { failed, runs: made } = runBatch(campaign, from, runs, true);
   const [first] = failed;
   const shrunk =
     first &&

@@ -50,7 +50,7 @@ export function shrinkCase<Subject extends Case>(
   const totalSize = (of: Subject): number =>
     Object.values(sizeOf(system, of)).reduce((sum, count) => sum + count, 0);
   const failureIn = ({ failures }: Verdict) => failures.find((failure) => kindOf(failure) === kind);
-  const shortened = shortenLongCase(system, subject, failureIn, attempts / 2);
+  const shortened = shortenLongCase(system, subject, failureIn, Math.floor(0.75 * attempts));
   const smaller = shrinkLoop({
     subject: shortened.case,
     run: (candidate) => runCase(system, candidate),

@@ -44,6 +44,8 @@ export class TieShuffler {
   private readonly queue: EventQueue;
   readonly stream: RandomStream;
   tracer: Tracer | undefined = undefined;
+  /** The time of the last event before the current time. */
+  previousNanos = -1;
   private readonly lanes: Lane[] = [];
   private readonly byKey = new Map<number, Lane>();
   private lastOwnLane = CONTROLS;
@@ -57,7 +59,9 @@ export class TieShuffler {
   pop(limitNanos: number): number {
     const { queue, lanes } = this;
     if (lanes.length === 0) {
+      const beforeNanos = queue.now;
       const slot = queue.pop(limitNanos);
+      if (queue.now > beforeNanos) this.previousNanos = beforeNanos;
       if (slot < 0 || !queue.hasTie) return slot;
       const [target, source, meta] = [queue.targets[slot]!, queue.sources[slot]!, queue.metas[slot]!];
       const payload = queue.payloads[slot];

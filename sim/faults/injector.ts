@@ -87,7 +87,10 @@ export interface LiveFaults extends FaultLog {
    * begins at once, and ends when it would have.
    */
   add(fault: TimedFault): () => void;
-  /** Schedules an earlier end of a fault that is active, by its index in the plan. */
+  /**
+   * Moves the end of an active fault, by its index in the plan, to an earlier time. If that time has passed,
+   * the fault ends now.
+   */
   endAt(index: number, atNanos: Nanos): void;
 }
 
@@ -173,7 +176,13 @@ class Injector implements LiveFaults {
   }
 
   endAt(index: number, atNanos: Nanos): void {
-    for (const { plan, name } of this.active) if (plan === index) this.at(atNanos, END, name);
+    const { simulation } = this;
+    for (const { name } of this.active.filter(({ plan }) => plan === index)) {
+      // An event that does nothing would still change the order of shuffled ties.
+      simulation.cancelControl(END, name);
+      if (atNanos < simulation.nowNanos) this.end(name);
+      else this.at(atNanos, END, name);
+    }
   }
 
   schedule(): void {

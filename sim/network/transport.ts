@@ -43,7 +43,7 @@ export class Transport {
   stepNumber = 0;
   tracer: Tracer | undefined = undefined;
   /** Called before the network decides the fate of a message. It may add or remove link rules. */
-  beforeSend: ((from: Process, message: Tagged) => void) | undefined = undefined;
+  beforeSend: ((from: Process, to: Address, message: Tagged) => void) | undefined = undefined;
   readonly retransmissions: Retransmissions;
 
   private readonly queue: EventQueue;
@@ -105,7 +105,7 @@ export class Transport {
     nowNanos: Nanos,
     readyNanos: Nanos,
   ): void {
-    if (this.beforeSend !== undefined) this.beforeSend(from, message);
+    if (this.beforeSend !== undefined) this.beforeSend(from, to, message);
     // Read `kind` only once: messages have many shapes, so each access is megamorphic.
     const name = message.kind;
     const kind = name === this.lastKind ? this.lastKindIndex : this.kindOf(name);
@@ -164,6 +164,7 @@ export class Transport {
   transmitOutOfBand(from: Process, to: Address, message: Tagged, nowNanos: Nanos): void {
     const { network } = this;
     const link = this.linkTo(from, to);
+    this.beforeSend?.(from, to, message);
     const target = this.processes[to]!;
     const fate = network.faulty ? network.fateOf(link, from, target, message, nowNanos) : undefined;
     let arrival = nowNanos + (fate?.extraNanos ?? 0);
@@ -315,6 +316,7 @@ export class Transport {
   close(peer: Process, watcher: Process, nowNanos: Nanos, afterNanos: Nanos): Nanos {
     const { network } = this;
     const link = network.link(peer, watcher);
+    this.beforeSend?.(peer, watcher.address, CLOSED);
     const fate = network.faulty ? network.fateOf(link, peer, watcher, CLOSED, nowNanos) : undefined;
     const delay = link.sampler.draw(link.stream) + (fate?.extraNanos ?? 0);
     if (fate?.lost === true) {

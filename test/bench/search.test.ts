@@ -5,6 +5,8 @@ import { fuzz } from "../../api/property/fuzz.ts";
 import { targetOf } from "../../api/property/target.ts";
 import { BUGS, urlOf } from "../../bench/bugs/bugs.ts";
 import { planExploration } from "../../experiments/explore/plan.ts";
+import { hunt } from "../../experiments/fuzz/hunt.ts";
+import { withSystem } from "../../models/registry.ts";
 import { deployExplored } from "../../models/system/explore/deploy.ts";
 import { search } from "../../sim/explore/search.ts";
 
@@ -21,6 +23,17 @@ test.each(BUGS.filter(({ isHeldOut }) => !isHeldOut))(
     expect(fuzz(definition, { settings, runs: 50 }).succeeded).toBeGreaterThan(0);
   },
   120_000,
+);
+
+test.each(["truncatesBeforeTransfer", "unfencedRecoveryReads"])(
+  "the case of %s shrinks to a few faults",
+  async (name) => {
+    const bug = BUGS.find(({ mutation }) => mutation === name);
+    const target = targetOf(await definitionOf(bug));
+    const campaign = { system: target.name, seed: 1, mutation: name, calm: false, given: {} };
+    const { found } = withSystem(target, () => hunt({ campaign, runs: 1_000, shrinkAttempts: 4_000 }));
+    expect(found.shrunk.faults).toBeLessThanOrEqual(8);
+  },
 );
 
 test("walks go on after the search has stopped, and find a bug of three leaders", async () => {

@@ -5,7 +5,7 @@ import { FOREVER } from "../../../sim/units.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../constants/hardware.ts";
 import type { AnyDefinition } from "../definition.ts";
 import { LATENCY } from "../fuzz/case.ts";
-import { longestHold } from "../fuzz/faults.ts";
+import { begunFaults, longestHold, namesOf } from "../fuzz/faults.ts";
 import type { CaseRun, Deployed } from "../fuzz/fuzzing.ts";
 import { pendingIn } from "../fuzz/settling.ts";
 import type { OutcomeCounts } from "../fuzz/verdict.ts";
@@ -42,6 +42,7 @@ export function deploy(
   { periods, quietNanos, isolation, isUnchecked }: CaseRun,
 ): Deployed {
   const clients = clientsOf(requests);
+  const crashing = begunFaults(faults).flatMap(({ fault }) => (fault.kind === "crash" ? namesOf(fault) : []));
   const heldNanos = longestHold(faults.timed);
   const { simulation, nodes, invariants, unsettled, reached, ...deployment } = createSystem(system, {
     seed,
@@ -72,9 +73,10 @@ export function deploy(
       const request = requests[index]!;
       const own = clients.findIndex(({ arrival }) => arrival.operations.includes(request));
       const process = simulation.processes[deployment.clients[own]!]!;
-      if (process.up)
-        simulation.timers.arm(process, `loop ${clients[own]!.arrival.operations.indexOf(request)}`, atNanos);
-      return process.up;
+      // A client that restarts sets its timers for the original times.
+      if (!process.up || crashing.includes(process.name)) return false;
+      simulation.timers.arm(process, `loop ${clients[own]!.arrival.operations.indexOf(request)}`, atNanos);
+      return true;
     },
     marks: (faults, outcomes) => ({
       ...marksOf(faults, outcomes),

@@ -11,6 +11,33 @@ type Ends = Partial<Record<(typeof ENDS)[number], Selector>>;
 /** All processes that a fault names. */
 export const namesOf = (fault: Fault): string[] => ENDS.flatMap((end) => (fault as Ends)[end]?.names ?? []);
 
+/** The named senders and receivers of a partition or a link fault. @internal */
+export function endsOf(fault: Fault): {
+  readonly from: readonly string[];
+  readonly to: readonly string[];
+  readonly isTwoWay: boolean;
+} {
+  const { of, from, to = from } = fault as Ends;
+  const isTwoWay =
+    fault.kind === "link" ? fault.bothWays === true : "shape" in fault && fault.shape !== "oneWay";
+  return { from: of?.names ?? [], to: to?.names ?? [], isTwoWay };
+}
+
+/** Returns the fault with other names for its processes. @internal */
+export function renamed(fault: Fault, nameOf: (name: string) => string): Fault {
+  const ends = ENDS.flatMap((end) => {
+    const selector = (fault as Ends)[end];
+    return selector?.names === undefined ? [] : [[end, { ...selector, names: selector.names.map(nameOf) }]];
+  });
+  return { ...fault, ...Object.fromEntries(ends) };
+}
+
+/** Returns the timed faults, and each recurring fault as if it lasted from its start. @internal */
+export const begunFaults = ({ timed, repeated = [] }: FaultPlan): TimedFault[] => [
+  ...timed,
+  ...repeated.map(({ fromNanos, fault }) => ({ atNanos: fromNanos, fault })),
+];
+
 /** All roles, such as `primary`, that a fault targets. */
 export const partsOf = (fault: Fault): string[] => ENDS.flatMap((end) => (fault as Ends)[end]?.part ?? []);
 

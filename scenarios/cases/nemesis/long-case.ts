@@ -7,23 +7,39 @@ import type { Case } from "../../../models/system/fuzz/case.ts";
 import type { Draw } from "../../../models/system/fuzz/draw.ts";
 import { drawFaults } from "../../../models/system/fuzz/draw-faults.ts";
 import type { OptionalFault } from "../../../models/system/fuzz/fault-kinds.ts";
-import { holdOf, planWith, restrictFaults } from "../../../models/system/fuzz/faults.ts";
+import { begunFaults, planWith } from "../../../models/system/fuzz/faults.ts";
 import type { LongRunExposure } from "../../../models/system/fuzz/fuzzing.ts";
 import type { FuzzTarget } from "../../../models/system/system.ts";
-import type { TimedFault } from "../../../sim/faults/fault.ts";
-import { installLiveFaults, numbered } from "../../../sim/faults/injector.ts";
+import { numbered } from "../../../sim/faults/injector.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
-import { planOf } from "../run-case.ts";
-import { type Injected, Nemesis } from "./nemesis.ts";
-import { drawFailoverTactics, drawOpeningTactics, type Tactics } from "./tactics.ts";
+import { Nemesis } from "./nemesis.ts";
+import {
+  drawBroadcastTactics,
+  drawFailoverTactics,
+  drawOpeningTactics,
+  drawRestartTactics,
+  type Tactics,
+} from "./tactics.ts";
 import { drawTimeScale, type TimeScale } from "./time-scale.ts";
-import { trialRun } from "./trial-run.ts";
+import { caseOf, recordTrial } from "./trial-case.ts";
 
-/** The fraction of the long cases that are openings, if the system allows them. */
-const OPENINGS = 0.2;
-/** An opening tries schedules until one fails, or until it has cost about as much as a run with failovers. */
-const OPENING_EVENTS = 2_000;
-/** The fraction of the other cases that also have the system's ordinary faults, stretched to the time scale. */
+/** The weight of each style of long case, if the system allows it. */
+const STYLES = { failovers: 2, broadcasts: 2, restarts: 1, opening: 1 };
+
+/** A case tries schedules until one fails, or until it has reached one of these limits. */
+interface Budget {
+  readonly schedules: number;
+  readonly events: number;
+}
+const ONE_SCHEDULE: Budget = { schedules: 1, events: 0 };
+/** These budgets cost about as much as one schedule with failovers. */
+const OPENING: Budget = { schedules: 40, events: 2_000 };
+const LOSSY: Budget = { schedules: 8, events: 4_000 };
+/** The size of a schedule in which broadcasts are lossy. */
+const LOSSY_TIMEOUTS_MAX = 25;
+const LOSSY_REQUESTS_PER_TIMEOUT = 0.85;
+
+/** The fraction of the cases with failovers that also have the system's ordinary faults, stretched to the time scale. */
 const WITH_ORDINARY_FAULTS = 0.25;
 /** An ordinary fault lasts up to four times this. */
 const ORDINARY_SCALE_NANOS: Nanos = 25 * MILLISECOND;
@@ -34,6 +50,8 @@ export interface Context<Subject extends Case> {
   readonly exposure: LongRunExposure;
   streamOf(part: string): Draw;
 }
+
+type DrawTactics = (draw: Draw, scaleNanos: Nanos, exposure: LongRunExposure) => Tactics;
 
 /** `subject` has no faults. Returns undefined if the system has no time scale. */
 export function drawLongCase<Subject extends Case>(
@@ -48,9 +66,41 @@ export function drawLongCase<Subject extends Case>(
   const context = contextOf(system, subject, streamOf, scaleNanos);
   if (context === undefined) return undefined;
   const draw = streamOf("long run");
-  return hasOpenings && draw.chance(OPENINGS)
-    ? drawOpening(context, subject, draw)
-    : drawFailovers(context, subject, draw, added, draw.pick(timeouts));
+  const { servers, mayCrash } = context.exposure;
+  const hasCrashes = servers.some((name) => mayCrash?.(name, 0, []));
+  switch (
+    draw.weighted({ ...STYLES, ...(!hasOpenings && { opening: 0 }), ...(!hasCrashes && { restarts: 0 }) })
+  ) {
+    case "opening":
+      return drawOpening(context, subject, draw);
+    case "broadcasts":
+      return drawLossyCase(context, subject, draw, draw.pick(timeouts), drawBroadcastTactics);
+    case "restarts":
+      return drawLossyCase(context, subject, draw, draw.pick(timeouts), drawRestartTactics);
+    case "failovers":
+      return drawFailovers(context, subject, draw, draw.pick(timeouts), added);
+  }
+}
+
+/** Returns a case with the deployment and the style of `like`, but with new faults, that lasts this many timeouts. */
+export function drawSimilarCase<Subject extends Case>(
+  context: Context<Subject>,
+  like: Subject,
+  draw: Draw,
+  timeouts: number,
+): Subject {
+  const faults = like.faults.timed.map(({ fault }) => fault);
+  const requests = draw.some(like.requests, Math.ceil(timeouts));
+  const subject = { ...like, seed: draw.between(1, 1_000_000_000), requests, faults: { timed: [] } };
+  if (!faults.some((fault) => "kinds" in fault)) return drawFailovers(context, subject, draw, timeouts, []);
+  const hasCrashes = faults.some(({ kind }) => kind === "crash");
+  return drawLossyCase(
+    context,
+    subject,
+    draw,
+    timeouts,
+    hasCrashes ? drawRestartTactics : drawBroadcastTactics,
+  );
 }
 
 /** Returns the time scale that the system declares, or else learns it in a trial run. */
@@ -77,12 +127,12 @@ export function contextOf<Subject extends Case>(
 }
 
 /** Returns a case that lasts this many timeouts. */
-export function drawFailovers<Subject extends Case>(
+function drawFailovers<Subject extends Case>(
   context: Context<Subject>,
   subject: Subject,
   draw: Draw,
-  added: readonly OptionalFault[],
   timeouts: number,
+  added: readonly OptionalFault[],
 ): Subject {
   const { system, scaleNanos } = context;
   const { hasOpenings } = system.fuzz.longRuns!;
@@ -102,7 +152,9 @@ export function drawFailovers<Subject extends Case>(
     faults: planWith({ timed }, timed, repeated),
     healNanos: spanNanos,
   };
-  return finished(context, planned, runNemesis(context, planned, "nemesis", drawFailoverTactics, false));
+  // The trial must not have faults that the case loses afterwards.
+  const limited = { ...planned, faults: (system.fuzz.limitFaults?.(planned) ?? planned).faults };
+  return trySchedules(context, ONE_SCHEDULE, drawFailoverTactics, () => limited);
 }
 
 /**
@@ -111,52 +163,63 @@ export function drawFailovers<Subject extends Case>(
  */
 function drawOpening<Subject extends Case>(context: Context<Subject>, subject: Subject, draw: Draw): Subject {
   const { scaleNanos } = context;
-  for (let [attempt, events] = [0, 0]; ; attempt++) {
+  return trySchedules(context, OPENING, drawOpeningTactics, () => {
     const [count, gapNanos] = [draw.between(4, 5), draw.spread(scaleNanos, 2 * scaleNanos)];
     const isOneClient = draw.chance(0.5);
     const requests = Array.from({ length: count }, (_, index) => ({
       ...(isOneClient ? subject.requests[0]! : draw.pick(subject.requests)),
       atNanos: MICROSECOND + index * gapNanos,
     }));
-    const planned = { ...subject, requests, healNanos: count * gapNanos };
-    const tacticsOf = (own: Draw): Tactics => drawOpeningTactics(own, scaleNanos, own.chance(0.6));
-    const injected = runNemesis(context, planned, `opening ${attempt}`, tacticsOf, true);
-    events += Math.max(50, injected.events);
-    if (injected.hasFailed || events >= OPENING_EVENTS) return finished(context, planned, injected);
-  }
+    return { ...subject, requests, healNanos: count * gapNanos };
+  });
 }
 
-function runNemesis<Subject extends Case>(
+/** Returns a case for tactics that make broadcasts lossy. Those cause failovers often, so it can be short. */
+function drawLossyCase<Subject extends Case>(
+  context: Context<Subject>,
+  subject: Subject,
+  draw: Draw,
+  timeouts: number,
+  drawTactics: DrawTactics,
+): Subject {
+  const { hasOpenings } = context.system.fuzz.longRuns!;
+  const length = Math.min(timeouts, LOSSY_TIMEOUTS_MAX);
+  const healNanos = Math.round(length * context.scaleNanos);
+  const count = hasOpenings ? Math.ceil(LOSSY_REQUESTS_PER_TIMEOUT * length) : subject.requests.length;
+  return trySchedules(context, hasOpenings ? LOSSY : ONE_SCHEDULE, drawTactics, () => ({
+    ...subject,
+    requests: spreadRequests(draw, subject.requests.slice(0, count), count, healNanos),
+    healNanos,
+  }));
+}
+
+/** Lets the nemesis act on one plan after another. Returns the case of the first trial that fails, or of the last. */
+function trySchedules<Subject extends Case>(
   { system, scaleNanos, exposure, streamOf }: Context<Subject>,
-  planned: Subject,
-  stream: string,
-  tacticsOf: (draw: Draw, scaleNanos: Nanos, exposure: LongRunExposure) => Tactics,
-  isChecked: boolean,
-): Injected {
-  const { timed, repeated = [] } = planned.faults;
-  const startUpNanos = system.fuzz.startUpOf(planned);
-  return trialRun(system, planned, { untilNanos: planned.healNanos, isChecked }, (deployed, guard) => {
-    const { simulation, resolve } = deployed;
-    const draw = streamOf(stream);
-    const present = new Set(simulation.processes.map(({ name }) => name));
-    const plan = {
-      startUpNanos,
-      scaleNanos,
-      spanNanos: planned.healNanos,
-      exposure: { ...exposure, clients: exposure.clients.filter((name) => present.has(name)) },
-      tactics: tacticsOf(draw, scaleNanos, exposure),
-      planned: [...timed, ...repeated.map(({ fromNanos, fault }) => ({ atNanos: fromNanos, fault }))],
-      firstNumber: timed.length + repeated.length,
-      requestNanos: planned.requests.map(({ atNanos }) => atNanos),
-    };
-    return new Nemesis(
-      deployed,
-      installLiveFaults(simulation, planOf(planned, startUpNanos), { resolve }),
-      plan,
-      draw,
-      guard,
-    );
-  });
+  budget: Budget,
+  drawTactics: DrawTactics,
+  drawPlan: () => Subject,
+): Subject {
+  for (let [schedules, events] = [1, 0]; ; schedules++) {
+    const planned = drawPlan();
+    // The last schedule becomes the case anyway, so its trial needs no checks.
+    const isLast = schedules === budget.schedules;
+    const recorded = recordTrial(system, planned, !isLast, (deployed, recording, guard) => {
+      const draw = streamOf(`nemesis ${schedules}`);
+      const present = new Set(deployed.simulation.processes.map(({ name }) => name));
+      const plan = {
+        startUpNanos: system.fuzz.startUpOf(planned),
+        scaleNanos,
+        spanNanos: planned.healNanos,
+        exposure: { ...exposure, clients: exposure.clients.filter((name) => present.has(name)) },
+        tactics: drawTactics(draw, scaleNanos, exposure),
+        planned: begunFaults(planned.faults),
+      };
+      return new Nemesis(deployed, recording, plan, draw, guard);
+    });
+    events += recorded.events;
+    if (recorded.hasFailed || isLast || events >= budget.events) return caseOf(system, planned, recorded);
+  }
 }
 
 /** Returns `count` requests, and at least all of `requests`. In some runs they come in bursts, and so overlap. */
@@ -173,48 +236,4 @@ function spreadRequests<Request extends { readonly atNanos: Nanos }>(
     if (index === 0 || !draw.chance(burstShare)) shiftNanos = draw.between(0, spanNanos) - request.atNanos;
     return { ...request, atNanos: Math.min(spanNanos, Math.max(0, request.atNanos + shiftNanos)) };
   }).sort((a, b) => a.atNanos - b.atNanos);
-}
-
-/** Adds what the nemesis did, and cuts the case off where the trial run ended. */
-function finished<Subject extends Case>(
-  { system }: Context<Subject>,
-  planned: Subject,
-  { faults, requestNanos, endNanos }: Injected,
-): Subject {
-  const timed = [...planned.faults.timed, ...faults].sort((a, b) => a.atNanos - b.atNanos);
-  const requests = planned.requests.map((request, index) => ({ ...request, atNanos: requestNanos[index]! }));
-  return endedAt(system, { ...planned, requests, faults: { ...planned.faults, timed } }, endNanos);
-}
-
-/** Drops the faults and requests that begin after a time, and heals the other faults then. */
-export function endedAt<Subject extends Case>(
-  system: FuzzTarget<Subject>,
-  subject: Subject,
-  endNanos: Nanos,
-): Subject {
-  const { timed, repeated = [] } = subject.faults;
-  const faults = planWith(
-    subject.faults,
-    timed
-      .filter(({ atNanos }) => atNanos <= endNanos)
-      .map((each) => (endNanos < subject.healNanos ? heldAtMost(each, endNanos) : each)),
-    repeated.filter(({ fromNanos }) => fromNanos <= endNanos),
-  );
-  // A case needs one request. At its own time, that could make the case many times longer.
-  const requests = subject.requests
-    .filter(({ atNanos }, index) => atNanos <= endNanos || index === 0)
-    .map((request) => ({ ...request, atNanos: Math.min(request.atNanos, endNanos) }));
-  const cut = { ...subject, requests, faults, healNanos: Math.min(subject.healNanos, endNanos) };
-  return restrictFaults(cut, system.fuzz.namesIn(cut));
-}
-
-/**
- * A busy system uses up its events early, and could not afford to wait for messages that are held many times
- * longer than the case lasts. The messages still arrive after the end, so nothing changes before it.
- */
-function heldAtMost(timed: TimedFault, nanos: Nanos): TimedFault {
-  const { fault } = timed;
-  if (fault.kind !== "link" || holdOf(fault) <= nanos) return timed;
-  const rule = { ...fault.rule, extraLatency: { kind: "constant", value: nanos } } as const;
-  return { ...timed, fault: { ...fault, rule } };
 }

@@ -1,24 +1,20 @@
 /**
- * Injects faults into a trial run at the moments that matter, and records them as ordinary timed faults. The
- * case that results needs no nemesis, so it is replayed and shrunk like any other.
- *
- * A step's shape is its role, its input, and the first message that it sends or else its write to the disk.
- * Heartbeats have common shapes, and elections have rare ones. After a rare step, the nemesis may target the
- * process that took it.
+ * Injects faults into a trial run at the moments that matter: after a step with a rare shape (step-shapes.ts), it
+ * may target the process that took the step. The recorded case needs no nemesis, so it replays like any other.
  */
 
 import type { Draw } from "../../../models/system/fuzz/draw.ts";
 import type { ActionKind, Deployed, LongRunExposure } from "../../../models/system/fuzz/fuzzing.ts";
-import { timerName } from "../../../sim/events/timer-key.ts";
 import type { TimedFault } from "../../../sim/faults/fault.ts";
-import type { LiveFaults } from "../../../sim/faults/injector.ts";
-import type { Tagged } from "../../../sim/machine.ts";
+import type { Address } from "../../../sim/machine.ts";
 import type { Process } from "../../../sim/processes/process.ts";
 import type { StepTrigger } from "../../../sim/processes/step-hooks.ts";
 import { MICROSECOND, type Nanos } from "../../../sim/units.ts";
-import { type Action, drawAction } from "./actions.ts";
-import type { Tactics } from "./tactics.ts";
-import { type Guard, STOP, type Trial } from "./trial-run.ts";
+import { type Action, drawAction, type Lasting } from "./actions.ts";
+import type { Recorded, Recording } from "./recording.ts";
+import { followShapes, type Shape, type ShapeListener } from "./step-shapes.ts";
+import type { Source, Tactics } from "./tactics.ts";
+import { type Guard, STOP, type Timetable, type Trial } from "./trial-run.ts";
 
 /** All times count from the end of the start-up, as in a case. */
 export interface NemesisPlan {
@@ -29,54 +25,24 @@ export interface NemesisPlan {
   readonly tactics: Tactics;
   /** The faults that the case already has. */
   readonly planned: readonly TimedFault[];
-  /** The number of the nemesis's first fault. */
-  readonly firstNumber: number;
-  /** In ascending order. */
-  readonly requestNanos: readonly Nanos[];
-}
-
-export interface Injected {
-  readonly faults: readonly TimedFault[];
-  /** The times of the requests. The nemesis moves some of them to just after a rare step. */
-  readonly requestNanos: readonly Nanos[];
-  /** Earlier than the planned end if the run became too long. */
-  readonly endNanos: Nanos;
-  readonly events: number;
-  /** Whether the trial run threw an exception, or was checked and violated a safety property. */
-  readonly hasFailed: boolean;
 }
 
 /** A system with many heartbeats per timeout gets fewer timeouts. */
 const EVENTS_MAX = 6_000;
 const FAULTS_MAX = 100;
-const TIMED_ACTION = "nemesis acts";
-/** The probability that a triggered crash also isolates the server that could repair what the crash interrupted. */
-const PARTNER_SHARE = 0.5;
+/** A system with many shapes of step would otherwise use up its faults before its first failover. */
+const FAULTS_PER_TIMEOUT = 10;
 
-type Moment = "beforeSending" | "afterSending" | "anyTime";
+/** The occasion of an action: a step that is about to send, a step that only wrote, or a random time. */
+type Moment = "sending" | "written" | "anyTime";
 
-/** A node in a tree of shapes, with one level for each of their parts. That is faster than joining them into a key. */
-class Shape {
-  count = 0;
-  canTrigger: boolean | undefined = undefined;
-  private children: Map<string, Shape> | undefined = undefined;
-
-  child(name: string): Shape {
-    this.children ??= new Map();
-    let child = this.children.get(name);
-    if (child === undefined) this.children.set(name, (child = new Shape()));
-    return child;
-  }
-}
-
-export class Nemesis implements Trial<Injected> {
+export class Nemesis implements Trial<Recorded>, ShapeListener {
+  readonly timed: Timetable;
   private readonly deployed: Deployed;
-  private readonly live: LiveFaults;
+  private readonly recording: Recording;
   private readonly plan: NemesisPlan;
   private readonly draw: Draw;
-  private readonly faults: TimedFault[] = [];
-  private readonly requestNanos: Nanos[];
-  private readonly shapes = new Shape();
+  private readonly shapes = new Map<Shape, { count: number; readonly canTrigger: boolean }>();
   /** By address, whether the process is a server or a client that faults may target. */
   private readonly parts: readonly ("server" | "client" | undefined)[];
   /** By server, the messages that it has sent since the last timed action. */
@@ -85,113 +51,101 @@ export class Nemesis implements Trial<Injected> {
   private readonly lastActionNanos = new Map<string, Nanos>();
   /** By process, the latest other server from which it has received a message. */
   private readonly partners = new Map<string, string>();
-  private replaceable: { readonly index: number; end(): void }[] = [];
-  /** The shapes with the input of the current step, until it has sent its first message. */
-  private input: Shape | undefined;
+  /** The kinds of message that are lossy, because a server has sent them to several servers in one step. */
+  private readonly broadcastKinds = new Set<string>();
+  /** The kind of broadcast that triggers instead. */
+  private focusKind: string | undefined;
+  /** The latest message of the current step from one server to another. */
+  private lastSent: { readonly to: Address; readonly kind: string } | undefined;
+  /** The recorded cuts that may still be active. */
+  private cuts: number[] = [];
+  private busyUntilNanos: Nanos = 0;
   private eventsAtStart: number | undefined;
   private endNanos: Nanos;
 
-  constructor(deployed: Deployed, live: LiveFaults, plan: NemesisPlan, draw: Draw, guard: Guard) {
+  constructor(deployed: Deployed, recording: Recording, plan: NemesisPlan, draw: Draw, guard: Guard) {
     const { simulation } = deployed;
     const { spanNanos, startUpNanos, tactics } = plan;
     this.deployed = deployed;
-    this.live = live;
+    this.recording = recording;
     this.plan = plan;
     this.draw = draw;
-    this.requestNanos = [...plan.requestNanos];
     this.endNanos = spanNanos;
     const { servers, clients } = plan.exposure;
     this.parts = simulation.processes.map(({ name }) =>
       servers.includes(name) ? "server" : clients.includes(name) ? "client" : undefined,
     );
-    const beginStep = guard(this.beginStep.bind(this));
-    const afterWrite = guard(this.afterWrite.bind(this));
-    simulation.followAllSteps({
-      step: (process, trigger, out, run) => {
-        beginStep(process, trigger);
-        const writes = process.host.disk?.writes;
-        run(out);
-        if (process.host.disk?.writes !== writes) afterWrite(process);
-      },
-      crash: (_, run) => run(),
-    });
-    simulation.transport.beforeSend = guard(this.beforeSend.bind(this));
+    followShapes(simulation, startUpNanos, this, guard);
     const { gapNanos } = tactics;
-    if (gapNanos === undefined) return;
-    simulation.registerControl(TIMED_ACTION, guard(this.actOnAny.bind(this)));
-    for (
-      let atNanos = draw.between(0, gapNanos);
-      atNanos < spanNanos;
-      atNanos += draw.between(1, 2 * gapNanos)
-    )
-      simulation.at(startUpNanos + atNanos, TIMED_ACTION, undefined);
+    const atNanos: Nanos[] = [];
+    if (gapNanos !== undefined)
+      for (let nanos = draw.between(0, gapNanos); nanos < spanNanos; nanos += draw.between(1, 2 * gapNanos))
+        atNanos.push(startUpNanos + nanos);
+    this.timed = { atNanos, act: guard(this.actOnAny.bind(this)) };
   }
 
-  result(hasThrown: boolean): Injected {
-    const { faults, requestNanos, endNanos } = this;
-    const { simulation, invariants } = this.deployed;
-    return {
-      faults,
-      requestNanos,
-      endNanos,
-      events: simulation.events,
-      hasFailed: hasThrown || invariants.counts.size > 0,
-    };
+  result(hasThrown: boolean): Recorded {
+    return this.recording.result(this.endNanos, hasThrown);
   }
 
-  private get nowNanos(): Nanos {
-    return this.deployed.simulation.nowNanos - this.plan.startUpNanos;
-  }
-
-  private beginStep(process: Process, trigger: StepTrigger): void {
-    if (this.nowNanos <= 0) return;
-    const { events } = this.deployed.simulation;
+  beginStep(process: Process, trigger: StepTrigger): void {
+    const { events, processes } = this.deployed.simulation;
     this.eventsAtStart ??= events;
     if (events - this.eventsAtStart > EVENTS_MAX) {
-      this.endNanos = this.nowNanos;
+      // The faults must still be active for the earlier steps of this nanosecond.
+      this.endNanos = this.recording.nowNanos + 1;
       throw STOP;
     }
-    const sender = trigger.kind === "message" ? this.deployed.simulation.processes[trigger.from] : undefined;
+    this.lastSent = undefined;
+    const sender = trigger.kind === "message" ? processes[trigger.from] : undefined;
     if (sender !== undefined && sender !== process && this.parts[sender.address] === "server")
       this.partners.set(process.name, sender.name);
-    const name =
-      trigger.kind === "message"
-        ? trigger.message.kind
-        : trigger.kind === "timer"
-          ? timerName(trigger.timer)
-          : "";
-    this.input = this.shapes
-      .child(trigger.kind)
-      .child(typeof name === "number" || /\d$/.test(name) ? "" : name);
   }
 
-  private beforeSend({ address, name, role }: Process, { kind }: Tagged): void {
-    const { input, draw, activity } = this;
+  onShape({ address, name }: Process, shape: Shape, sentKind: string | undefined): void {
+    const { draw, activity } = this;
     const { tactics } = this.plan;
-    if (input === undefined) return;
-    this.input = undefined;
-    const isServer = this.parts[address] === "server";
-    if (isServer) activity.set(name, (activity.get(name) ?? 0) + 1);
-    else if (this.parts[address] === undefined) return;
-    if (!this.triggers(input.child(role).child(kind), !isServer)) return;
-    this.actOn(name, draw.pick(["beforeSending", "afterSending"]));
-    if (draw.chance(tactics.requestShare)) this.hastenRequest();
+    const part = this.parts[address];
+    if (part === undefined) return;
+    if (sentKind === undefined) {
+      if (part === "server" && tactics.weights.crash && this.triggers(shape, "write", false))
+        this.actOn(name, "written");
+      return;
+    }
+    if (part === "server") activity.set(name, (activity.get(name) ?? 0) + 1);
+    if (!this.triggers(shape, part, sentKind === this.focusKind)) return;
+    this.actOn(name, "sending");
+    if (draw.chance(tactics.requestShare)) this.recording.hastenRequest(MICROSECOND);
   }
 
-  /** Only a crash can affect a step that writes to the disk and sends nothing. */
-  private afterWrite({ address, name, role }: Process): void {
-    const { input, plan } = this;
-    const { crash = 0 } = plan.tactics.weights;
-    if (input === undefined || crash === 0 || this.parts[address] !== "server") return;
-    if (this.triggers(input.child(role).child("(write)"), false)) this.actOn(name, "afterSending", { crash });
+  beforeSend({ address }: Process, to: Address, kind: string): void {
+    const { parts, lastSent, recording, plan } = this;
+    recording.noteSend(address, to);
+    const lossShare = plan.tactics.broadcastLossShare;
+    if (lossShare === 0 || parts[address] !== "server" || parts[to] !== "server" || recording.nowNanos <= 0)
+      return;
+    this.lastSent = { to, kind };
+    if (lastSent?.kind !== kind || lastSent.to === to || this.broadcastKinds.has(kind)) return;
+    if (this.broadcastKinds.add(kind).size === plan.tactics.focus) {
+      this.focusKind = kind;
+      return;
+    }
+    const servers = { names: plan.exposure.servers };
+    recording.beginAfter(
+      1,
+      { kind: "link", of: servers, to: servers, kinds: [kind], rule: { lossShare } },
+      plan.spanNanos,
+    );
   }
 
   /** Counts a step of this shape, and decides whether an action follows it. */
-  private triggers(shape: Shape, isClient: boolean): boolean {
+  private triggers(shape: Shape, source: Source, isFocus: boolean): boolean {
     const { tactics, scaleNanos } = this.plan;
-    shape.canTrigger ??= tactics.canTrigger(isClient);
-    const isRare = ++shape.count <= tactics.rareCount + this.nowNanos / scaleNanos;
-    return isRare && shape.canTrigger && this.draw.chance(tactics.triggerShare);
+    let seen = this.shapes.get(shape);
+    if (seen === undefined)
+      this.shapes.set(shape, (seen = { count: 0, canTrigger: tactics.canTrigger(source) }));
+    const isRare = ++seen.count <= tactics.rareCount + this.recording.nowNanos / scaleNanos;
+    return isRare && (seen.canTrigger || isFocus) && this.draw.chance(tactics.triggerShare);
   }
 
   /** The busiest server is usually the leader. */
@@ -205,65 +159,61 @@ export class Nemesis implements Trial<Injected> {
     );
   }
 
-  private actOn(target: string, moment: Moment, kinds: Tactics["weights"] = this.plan.tactics.weights): void {
-    const { draw, plan, faults } = this;
-    const { tactics } = plan;
-    const { servers, clients, mayCrash } = plan.exposure;
+  private actOn(target: string, moment: Moment, tactics: Tactics = this.plan.tactics): void {
+    const { draw, recording } = this;
+    const { nowNanos } = recording;
+    const { servers, clients, actions } = this.plan.exposure;
+    const faultsMax = Math.min(FAULTS_MAX, FAULTS_PER_TIMEOUT * (2 + nowNanos / this.plan.scaleNanos));
     const others = servers.filter((name) => name !== target);
     const peers = others.length > 0 ? others : clients;
-    if (faults.length >= FAULTS_MAX || peers.length === 0) return;
+    if (recording.faults.length >= faultsMax || peers.length === 0 || nowNanos < this.busyUntilNanos) return;
     // A process that resumes takes many steps at one time, and their delays would add up.
-    if (this.lastActionNanos.get(target) === this.nowNanos) return;
-    this.lastActionNanos.set(target, this.nowNanos);
-    const canCrash = kinds.crash && mayCrash?.(target, this.nowNanos, [...plan.planned, ...faults]);
-    // At a random time, the target takes no step that a brief fault could affect.
-    const weights = {
-      ...kinds,
-      ...(!canCrash && { crash: 0 }),
-      ...(moment === "anyTime" && { delayStep: 0, dropStep: 0 }),
-    } as Record<ActionKind, number>;
-    if (Object.values(weights).every((weight) => weight === 0)) return;
-    const kind = draw.weighted(weights);
-    const action = drawAction(draw, tactics, kind, target, { peers, clients });
-    const isBrief = kind === "delayStep" || kind === "dropStep";
-    // In the finished case, a fault that begins 1 ns before the step is active when the step sends.
-    const atNanos = this.nowNanos + (action.isNetwork && (moment === "beforeSending" || isBrief) ? -1 : 1);
-    const replaces = action.isNetwork && !isBrief;
-    if (replaces && tactics.isExclusive) this.endNetworkFaults();
-    this.inject(action, atNanos, replaces);
-    const partner = kind === "crash" && moment !== "anyTime" ? this.partners.get(target) : undefined;
-    if (partner !== undefined && draw.chance(PARTNER_SHARE))
-      this.actOn(partner, "afterSending", { isolate: 1 });
+    if (this.lastActionNanos.get(target) === nowNanos) return;
+    this.lastActionNanos.set(target, nowNanos);
+    const isPossible = (kind: ActionKind): boolean =>
+      actions.includes(kind) &&
+      (kind === "crash" ? this.mayCrash(target, [nowNanos]) : moment === "sending" || !kind.endsWith("Step"));
+    // Only a crash can affect a step that writes to the disk and sends nothing.
+    const weights = moment === "written" ? { crash: 1 } : tactics.weights;
+    const action = drawAction(draw, { ...tactics, weights }, isPossible, { target, peers, clients });
+    if (action === undefined) return;
+    this.inject(action, target, moment === "sending");
+    const partner = action.halt?.fault.kind === "crash" && moment !== "anyTime" && this.partners.get(target);
+    if (partner && draw.chance(tactics.partnerShare))
+      this.actOn(partner, "anyTime", { ...tactics, weights: { isolate: 1 }, addedShares: {} });
   }
 
-  private inject({ faults: begun, forNanos }: Action, atNanos: Nanos, isReplaceable: boolean): void {
-    const { faults, plan } = this;
-    const lengthNanos = Math.min(forNanos, Math.max(1, plan.spanNanos - atNanos));
-    for (const fault of begun) {
-      const number = plan.firstNumber + faults.length;
-      const timed = { number, atNanos, ...(fault.kind !== "reset" && { forNanos: lengthNanos }), fault };
-      const end = this.live.add({ ...timed, atNanos: plan.startUpNanos + atNanos });
-      if (isReplaceable) this.replaceable.push({ index: faults.length, end });
-      faults.push(timed);
+  private inject({ step, cut, halt }: Action, target: string, isSending: boolean): void {
+    const { recording } = this;
+    const { overlap } = this.plan.tactics;
+    if (cut !== undefined && overlap === "replace")
+      for (const index of this.cuts.splice(0)) recording.end(index, isSending);
+    for (const fault of step) recording.beginBeforeStep(fault, 1);
+    if (cut !== undefined) {
+      const { fault, forNanos, coversStep } = cut;
+      const index =
+        (coversStep ? recording.beginBeforeStep(fault, forNanos) : undefined) ??
+        recording.beginAfter(1, fault, forNanos);
+      if (index !== undefined) this.cuts.push(index);
+      if (overlap === "wait") this.busyUntilNanos = recording.nowNanos + forNanos;
     }
+    if (halt !== undefined && this.keepsBudget(target, halt))
+      recording.beginAfter(1, halt.fault, halt.forNanos);
   }
 
-  private endNetworkFaults(): void {
-    const { faults, nowNanos } = this;
-    this.replaceable = this.replaceable.filter(({ index, end }) => {
-      const fault = faults[index]!;
-      if (fault.atNanos >= nowNanos - 1) return true;
-      end();
-      faults[index] = { ...fault, forNanos: Math.min(fault.forNanos!, nowNanos - 1 - fault.atNanos) };
-      return false;
-    });
+  /** A crash must also leave room for the planned crashes that begin while it lasts. */
+  private keepsBudget(target: string, { fault, forNanos }: Lasting): boolean {
+    if (fault.kind !== "crash") return true;
+    const { nowNanos } = this.recording;
+    const during = [...this.plan.planned, ...this.recording.faults]
+      .map(({ atNanos }) => atNanos)
+      .filter((atNanos) => nowNanos < atNanos && atNanos <= nowNanos + forNanos + MICROSECOND);
+    return this.mayCrash(target, during);
   }
 
-  private hastenRequest(): void {
-    const { requestNanos, nowNanos, deployed, plan } = this;
-    const atNanos = nowNanos + MICROSECOND;
-    const index = requestNanos.findIndex((each) => each > atNanos);
-    if (index >= 0 && deployed.moveRequest?.(index, plan.startUpNanos + atNanos))
-      requestNanos[index] = atNanos;
+  private mayCrash(target: string, times: readonly Nanos[]): boolean {
+    const { exposure, planned } = this.plan;
+    const faults = [...planned, ...this.recording.faults];
+    return times.every((atNanos) => exposure.mayCrash?.(target, atNanos, faults) === true);
   }
 }

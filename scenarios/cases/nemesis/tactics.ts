@@ -4,23 +4,45 @@ import type { Draw } from "../../../models/system/fuzz/draw.ts";
 import type { ActionKind, LongRunExposure } from "../../../models/system/fuzz/fuzzing.ts";
 import type { Nanos } from "../../../sim/units.ts";
 
+type ByKind = Readonly<Partial<Record<ActionKind, number>>>;
+
+/** A step in which a server or a client sends, or in which a server only writes to its disk. */
+export type Source = "server" | "client" | "write";
+
 export interface Tactics {
-  readonly weights: Readonly<Partial<Record<ActionKind, number>>>;
+  /** The weights of the kind with which an action begins. */
+  readonly weights: ByKind;
+  /** The probability that a kind is added to an action that lacks its part. */
+  readonly addedShares: ByKind;
   /** The range of a fault's length, and of a message's delay. */
   readonly lengthNanos: readonly [low: Nanos, high: Nanos];
   /** The probability that messages across a cut arrive late, instead of being lost. */
   readonly holdShare: number;
-  /** Whether a new cut replaces the previous one, so that a quorum usually remains. */
-  readonly isExclusive: boolean;
+  /** The probability that a cut affects only the messages from its target. */
+  readonly oneWayShare: number;
+  /** The probability that another server is isolated together with the target. */
+  readonly companionShare: number;
+  /** The probability that a crashed process restarts within a timeout. */
+  readonly quickShare: number;
+  /** The probability that a triggered crash also isolates the server that could repair what the crash interrupted. */
+  readonly partnerShare: number;
+  /** The probability that a delay affects all messages of a step that are not dropped. */
+  readonly delayAllShare: number;
+  /** While a cut lasts, a new one may be added, may replace it, or must wait. The last two usually leave a quorum. */
+  readonly overlap: "add" | "replace" | "wait";
+  /** The probability that a message between servers is lost, once a server has broadcast its kind. */
+  readonly broadcastLossShare: number;
   /** The mean gap between actions at random times. Undefined if there are none. */
   readonly gapNanos: Nanos | undefined;
   /** Decides once for each shape of step whether it can trigger an action. */
-  canTrigger(isClient: boolean): boolean;
+  canTrigger(source: Source): boolean;
+  /** If this is n, the n-th kind of message that is broadcast does not become lossy, but its steps can trigger. */
+  readonly focus?: number;
   /** A shape is rare while it has occurred at most this often, plus once per timeout. */
   readonly rareCount: number;
   /** The probability that a rare step of such a shape triggers. */
   readonly triggerShare: number;
-  /** The probability that a request follows a triggered action at once. */
+  /** The probability that a request follows a triggered action immediately. */
   readonly requestShare: number;
 }
 
@@ -34,23 +56,85 @@ const KINDS: Readonly<Record<ActionKind, readonly [weight: number, share: number
   crash: [8, 0.7],
 };
 
+const usualTactics = (scaleNanos: Nanos) =>
+  ({
+    lengthNanos: [scaleNanos, 3 * scaleNanos],
+    holdShare: 0.3,
+    oneWayShare: 0.15,
+    companionShare: 0.3,
+    quickShare: 0.4,
+    partnerShare: 0.5,
+    delayAllShare: 0.7,
+    overlap: "replace",
+    broadcastLossShare: 0,
+    gapNanos: undefined,
+    rareCount: 2,
+    requestShare: 0,
+  }) as const satisfies Partial<Tactics>;
+
 /** Tactics for a run with many failovers. */
 export function drawFailoverTactics(draw: Draw, scaleNanos: Nanos, { actions }: LongRunExposure): Tactics {
   const enabled = actions.filter((kind) => draw.chance(KINDS[kind][1]));
+  const added = draw.chance(0.4) ? [] : actions.filter(() => draw.chance(0.4));
   const strategy = draw.pick(["timed", "triggered", "both", "both", "both", "both"]);
   const shapeShare = strategy === "timed" ? 0 : draw.pick([0.3, 0.5]);
   return {
+    ...usualTactics(scaleNanos),
     weights: Object.fromEntries(
       (enabled.length > 0 ? enabled : actions).map((kind) => [kind, KINDS[kind][0]]),
     ),
+    addedShares: Object.fromEntries(added.map((kind) => [kind, 0.5])),
     lengthNanos: [(draw.chance(0.12) ? 0.1 : 1) * scaleNanos, draw.pick([3, 3, 6]) * scaleNanos],
     holdShare: draw.pick([0, 0, 0.5, 1]),
-    isExclusive: draw.chance(0.85),
+    overlap: draw.chance(0.85) ? "replace" : "add",
     gapNanos: strategy === "triggered" ? undefined : draw.spread(0.4 * scaleNanos, 2.5 * scaleNanos),
     canTrigger: () => draw.chance(shapeShare),
-    rareCount: 2,
     triggerShare: draw.pick([0.2, 0.5, 0.8]),
     requestShare: draw.pick([0, 0.5, 0.5, 1, 1]),
+  };
+}
+
+/**
+ * Tactics that cut a server off in the middle of a broadcast. Other broadcasts reach only some servers too. Replies
+ * still arrive, so the protocol makes progress, but with a different quorum in each phase.
+ */
+export function drawBroadcastTactics(draw: Draw, scaleNanos: Nanos): Tactics {
+  // Some bugs need one-way cuts that run to their end, and others two-way cuts in quick succession.
+  const isPatient = draw.chance(0.5);
+  const holdShare = draw.pick([0.5, 1]);
+  return {
+    ...usualTactics(scaleNanos),
+    weights: { isolate: 1 },
+    addedShares: { delayStep: 0.9 * holdShare, dropStep: 0.9 * (1 - holdShare) },
+    holdShare,
+    oneWayShare: isPatient ? 1 : 0,
+    companionShare: 0,
+    delayAllShare: 0,
+    overlap: isPatient ? "wait" : "replace",
+    broadcastLossShare: draw.pick([0.2, 0.35, 0.5]),
+    canTrigger: (source) => source === "server",
+    triggerShare: isPatient ? draw.pick([0.5, 1]) : 0.5,
+    requestShare: isPatient ? 0 : draw.pick([0, 0.5]),
+  };
+}
+
+/**
+ * Tactics that make a server forget a step. It restarts between two writes, or while its broadcast is in flight.
+ * Only one kind of broadcast triggers, because the servers must get through their recovery.
+ */
+export function drawRestartTactics(draw: Draw, scaleNanos: Nanos): Tactics {
+  return {
+    ...usualTactics(scaleNanos),
+    weights: { crash: 1 },
+    addedShares: { dropStep: draw.pick([0.5, 1]), delayStep: 0.9 },
+    quickShare: draw.pick([0.5, 1, 1]),
+    partnerShare: draw.pick([0, 1]),
+    delayAllShare: 1,
+    broadcastLossShare: draw.pick([0.35, 0.5]),
+    canTrigger: (source) => source === "write" && draw.chance(0.6),
+    focus: draw.between(1, 3),
+    triggerShare: draw.pick([0.5, 1]),
+    requestShare: draw.pick([0, 0.5]),
   };
 }
 
@@ -58,16 +142,17 @@ export function drawFailoverTactics(draw: Draw, scaleNanos: Nanos, { actions }: 
  * Tactics for the first few operations. Most broadcasts of one side reach only a bare quorum or arrive late,
  * so that successive quorums overlap as little as they can.
  */
-export function drawOpeningTactics(draw: Draw, scaleNanos: Nanos, targetsClients: boolean): Tactics {
+export function drawOpeningTactics(draw: Draw, scaleNanos: Nanos): Tactics {
+  const targetsClients = draw.chance(0.6);
   return {
+    ...usualTactics(scaleNanos),
     weights: { dropStep: 5, delayStep: draw.pick([2, 3]), crash: draw.pick([0, 2]) },
-    lengthNanos: [scaleNanos, 3 * scaleNanos],
+    // An operation whose messages are both dropped and delayed would get no quorum.
+    addedShares: targetsClients ? {} : { dropStep: 0.3, delayStep: 0.3 },
     holdShare: 0,
-    isExclusive: false,
-    gapNanos: undefined,
-    canTrigger: (isClient) => isClient === targetsClients && (isClient || draw.chance(0.5)),
+    overlap: "add",
+    canTrigger: (source) => (source === "client" ? targetsClients : !targetsClients && draw.chance(0.5)),
     rareCount: Number.POSITIVE_INFINITY,
     triggerShare: draw.pick([0.5, 0.9, 0.9]),
-    requestShare: 0,
   };
 }

@@ -7,8 +7,15 @@ import type { FuzzTarget } from "../../../models/system/system.ts";
 import { ContractError } from "../../../sim/processes/step-errors.ts";
 import { FOREVER, type Nanos } from "../../../sim/units.ts";
 
+/** Actions at given times, in ascending order. They are not events, because the case would lack those. */
+export interface Timetable {
+  readonly atNanos: readonly Nanos[];
+  act(): void;
+}
+
 /** Collects data during a trial run. `result` returns the data after the run ends. */
 export interface Trial<Result> {
+  readonly timed?: Timetable;
   /** If the system threw an exception, the generated case must repeat this run, so that it reports the exception. */
   result(hasThrown: boolean): Result;
 }
@@ -60,6 +67,10 @@ export function trialRun<Subject extends Case, Result>(
       let hasThrown = false;
       try {
         simulation.start();
+        for (const atNanos of trial.timed?.atNanos.filter((each) => each <= endNanos) ?? []) {
+          simulation.run(atNanos);
+          trial.timed!.act();
+        }
         simulation.run(endNanos);
         if (isChecked) deployed.invariants.finish(endNanos);
       } catch (error) {

@@ -5,19 +5,19 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { explore } from "../../../api/property/explore.ts";
-import { fuzz } from "../../../api/property/fuzz.ts";
-import { targetOf } from "../../../api/property/target.ts";
-import { missedSituations, outcomeOf } from "../../../experiments/fuzz/coverage.ts";
-import { fuzzTargetOf } from "../../../models/registry.ts";
-import { defineSystem } from "../../../models/system/definition.ts";
-import { always, sometimes } from "../../../models/system/invariant-forms.ts";
-import { ask, ok, replyTo, unknown } from "../../../models/system/requests.ts";
-import { formatCase, readCase } from "../../../scenarios/cases/case-file.ts";
-import { drawCase } from "../../../scenarios/cases/generate-case.ts";
-import { runCase } from "../../../scenarios/cases/run-case.ts";
-import { shrinkCase } from "../../../scenarios/cases/shrink.ts";
-import { caseSyntaxOf } from "../../../scenarios/systems/syntax.ts";
+import { explore } from "../../../../api/property/explore.ts";
+import { fuzz } from "../../../../api/property/fuzz.ts";
+import { targetOf } from "../../../../api/property/target.ts";
+import { missedSituations, outcomeOf } from "../../../../experiments/fuzz/coverage.ts";
+import { fuzzTargetOf } from "../../../../models/registry.ts";
+import { defineSystem } from "../../../../models/system/definition.ts";
+import { always, sometimes } from "../../../../models/system/invariant-forms.ts";
+import { ask, ok, replyTo, unknown } from "../../../../models/system/requests.ts";
+import { formatCase, readCase } from "../../../../scenarios/cases/case-file.ts";
+import { drawCase } from "../../../../scenarios/cases/generate-case.ts";
+import { runCase } from "../../../../scenarios/cases/run-case.ts";
+import { shrinkCase } from "../../../../scenarios/cases/shrink.ts";
+import { caseSyntaxOf } from "../../../../scenarios/systems/syntax.ts";
 
 /** Three nodes. One that hears no heartbeat for a timeout leads the next term, and calls `onTerm`. */
 function failover({

@@ -1,13 +1,13 @@
 /** No exception in a trial run is lost. The nemesis's own ends the campaign, and the system's fails the case. */
 
 import { afterEach, expect, test, vi } from "vitest";
-import { fuzz } from "../../../api/property/fuzz.ts";
-import { targetOf } from "../../../api/property/target.ts";
-import { defineSystem } from "../../../models/system/definition.ts";
-import { ask, ok, replyTo, unknown } from "../../../models/system/requests.ts";
-import { drawCase } from "../../../scenarios/cases/generate-case.ts";
-import { Nemesis } from "../../../scenarios/cases/nemesis/nemesis.ts";
-import { runCase } from "../../../scenarios/cases/run-case.ts";
+import { fuzz } from "../../../../api/property/fuzz.ts";
+import { targetOf } from "../../../../api/property/target.ts";
+import { defineSystem } from "../../../../models/system/definition.ts";
+import { ask, ok, replyTo, unknown } from "../../../../models/system/requests.ts";
+import { drawCase } from "../../../../scenarios/cases/generate-case.ts";
+import { Nemesis } from "../../../../scenarios/cases/nemesis/nemesis.ts";
+import { runCase } from "../../../../scenarios/cases/run-case.ts";
 
 /** Two servers that store calls. `send` sends each reply, and `onCall` sees the earlier calls of a server. */
 function store({ send = (reply) => reply(), onCall = (_calls, _call) => {} } = {}) {
