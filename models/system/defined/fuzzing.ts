@@ -98,6 +98,7 @@ export function fuzzingOf(system: AnyDefinition): Fuzzing<DefinedCase> {
         return {
           servers: [...budget.roles.values()].flat(),
           clients: clientsIn(of),
+          withDisk: rolesAndDisksIn(system, all(of)).withDisk,
           actions: ["isolate", "cutSome", "delayStep", "dropStep", "pause", "crash"],
           mayCrash: (name, atNanos, faults) => allowsCrash(budget, name, atNanos, faults),
         };

@@ -108,6 +108,8 @@ export interface LongRuns<Subject extends Case = Case> {
 export interface LongRunExposure {
   readonly servers: readonly string[];
   readonly clients: readonly string[];
+  /** The servers that have a disk. */
+  readonly withDisk?: readonly string[];
   readonly actions: readonly ActionKind[];
   /** Whether the fault budget allows a crash of this process now, besides the given faults. */
   mayCrash?(name: string, atNanos: Nanos, faults: readonly TimedFault[]): boolean;

@@ -15,16 +15,17 @@ import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { Nemesis } from "./nemesis.ts";
 import {
   drawBroadcastTactics,
+  drawChainTactics,
   drawFailoverTactics,
   drawOpeningTactics,
-  drawRestartTactics,
+  drawWriteTactics,
   type Tactics,
 } from "./tactics.ts";
 import { drawTimeScale, type TimeScale } from "./time-scale.ts";
 import { caseOf, recordTrial } from "./trial-case.ts";
 
 /** The weight of each style of long case, if the system allows it. */
-const STYLES = { failovers: 2, broadcasts: 2, restarts: 1, opening: 1 };
+const STYLES = { failovers: 2, broadcasts: 2, writes: 1, chain: 1, opening: 1 };
 
 /** A case tries schedules until one fails, or until it has reached one of these limits. */
 interface Budget {
@@ -34,10 +35,10 @@ interface Budget {
 const ONE_SCHEDULE: Budget = { schedules: 1, events: 0 };
 /** These budgets cost about as much as one schedule with failovers. */
 const OPENING: Budget = { schedules: 40, events: 2_000 };
-const LOSSY: Budget = { schedules: 8, events: 4_000 };
-/** The size of a schedule in which broadcasts are lossy. */
-const LOSSY_TIMEOUTS_MAX = 25;
-const LOSSY_REQUESTS_PER_TIMEOUT = 0.85;
+const TARGETED: Budget = { schedules: 8, events: 4_000 };
+/** The size of a schedule with targeted tactics. */
+const TARGETED_TIMEOUTS_MAX = 25;
+const TARGETED_REQUESTS_PER_TIMEOUT = 0.85;
 
 /** The fraction of the cases with failovers that also have the system's ordinary faults, stretched to the time scale. */
 const WITH_ORDINARY_FAULTS = 0.25;
@@ -66,17 +67,23 @@ export function drawLongCase<Subject extends Case>(
   const context = contextOf(system, subject, streamOf, scaleNanos);
   if (context === undefined) return undefined;
   const draw = streamOf("long run");
-  const { servers, mayCrash } = context.exposure;
-  const hasCrashes = servers.some((name) => mayCrash?.(name, 0, []));
-  switch (
-    draw.weighted({ ...STYLES, ...(!hasOpenings && { opening: 0 }), ...(!hasCrashes && { restarts: 0 }) })
-  ) {
+  const { servers, withDisk = [], mayCrash } = context.exposure;
+  const crashable = servers.filter((name) => mayCrash?.(name, 0, []));
+  const style = draw.weighted({
+    ...STYLES,
+    ...(!hasOpenings && { opening: 0 }),
+    ...(crashable.length === 0 && { chain: 0 }),
+    ...(!crashable.some((name) => withDisk.includes(name)) && { writes: 0 }),
+  });
+  switch (style) {
     case "opening":
       return drawOpening(context, subject, draw);
     case "broadcasts":
-      return drawLossyCase(context, subject, draw, draw.pick(timeouts), drawBroadcastTactics);
-    case "restarts":
-      return drawLossyCase(context, subject, draw, draw.pick(timeouts), drawRestartTactics);
+      return drawTargetedCase(context, subject, draw, draw.pick(timeouts), drawBroadcastTactics);
+    case "chain":
+      return drawTargetedCase(context, subject, draw, draw.pick(timeouts), drawChainTactics);
+    case "writes":
+      return drawTargetedCase(context, subject, draw, draw.pick(timeouts), drawWriteTactics);
     case "failovers":
       return drawFailovers(context, subject, draw, draw.pick(timeouts), added);
   }
@@ -92,15 +99,19 @@ export function drawSimilarCase<Subject extends Case>(
   const faults = like.faults.timed.map(({ fault }) => fault);
   const requests = draw.some(like.requests, Math.ceil(timeouts));
   const subject = { ...like, seed: draw.between(1, 1_000_000_000), requests, faults: { timed: [] } };
-  if (!faults.some((fault) => "kinds" in fault)) return drawFailovers(context, subject, draw, timeouts, []);
   const hasCrashes = faults.some(({ kind }) => kind === "crash");
-  return drawLossyCase(
-    context,
-    subject,
-    draw,
-    timeouts,
-    hasCrashes ? drawRestartTactics : drawBroadcastTactics,
-  );
+  if (faults.some((fault) => "kinds" in fault))
+    return drawTargetedCase(
+      context,
+      subject,
+      draw,
+      timeouts,
+      hasCrashes ? drawWriteTactics : drawBroadcastTactics,
+    );
+  // The faults of a chain look like those of failovers.
+  return hasCrashes && context.exposure.mayCrash !== undefined && draw.chance(0.5)
+    ? drawTargetedCase(context, subject, draw, timeouts, drawChainTactics)
+    : drawFailovers(context, subject, draw, timeouts, []);
 }
 
 /** Returns the time scale that the system declares, or else learns it in a trial run. */
@@ -174,8 +185,8 @@ function drawOpening<Subject extends Case>(context: Context<Subject>, subject: S
   });
 }
 
-/** Returns a case for tactics that make broadcasts lossy. Those cause failovers often, so it can be short. */
-function drawLossyCase<Subject extends Case>(
+/** Returns a case for tactics that target one kind of step. Those cause failovers often, so it can be short. */
+function drawTargetedCase<Subject extends Case>(
   context: Context<Subject>,
   subject: Subject,
   draw: Draw,
@@ -183,10 +194,10 @@ function drawLossyCase<Subject extends Case>(
   drawTactics: DrawTactics,
 ): Subject {
   const { hasOpenings } = context.system.fuzz.longRuns!;
-  const length = Math.min(timeouts, LOSSY_TIMEOUTS_MAX);
+  const length = Math.min(timeouts, TARGETED_TIMEOUTS_MAX);
   const healNanos = Math.round(length * context.scaleNanos);
-  const count = hasOpenings ? Math.ceil(LOSSY_REQUESTS_PER_TIMEOUT * length) : subject.requests.length;
-  return trySchedules(context, hasOpenings ? LOSSY : ONE_SCHEDULE, drawTactics, () => ({
+  const count = hasOpenings ? Math.ceil(TARGETED_REQUESTS_PER_TIMEOUT * length) : subject.requests.length;
+  return trySchedules(context, hasOpenings ? TARGETED : ONE_SCHEDULE, drawTactics, () => ({
     ...subject,
     requests: spreadRequests(draw, subject.requests.slice(0, count), count, healNanos),
     healNanos,

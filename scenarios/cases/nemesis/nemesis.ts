@@ -4,6 +4,7 @@
  */
 
 import type { Draw } from "../../../models/system/fuzz/draw.ts";
+import { holdOf } from "../../../models/system/fuzz/faults.ts";
 import type { ActionKind, Deployed, LongRunExposure } from "../../../models/system/fuzz/fuzzing.ts";
 import type { TimedFault } from "../../../sim/faults/fault.ts";
 import type { Address } from "../../../sim/machine.ts";
@@ -53,13 +54,12 @@ export class Nemesis implements Trial<Recorded>, ShapeListener {
   private readonly partners = new Map<string, string>();
   /** The kinds of message that are lossy, because a server has sent them to several servers in one step. */
   private readonly broadcastKinds = new Set<string>();
-  /** The kind of broadcast that triggers instead. */
-  private focusKind: string | undefined;
   /** The latest message of the current step from one server to another. */
   private lastSent: { readonly to: Address; readonly kind: string } | undefined;
   /** The recorded cuts that may still be active. */
   private cuts: number[] = [];
-  private busyUntilNanos: Nanos = 0;
+  /** No action begins before this time. */
+  private busyUntilNanos: Nanos;
   private eventsAtStart: number | undefined;
   private endNanos: Nanos;
 
@@ -71,6 +71,7 @@ export class Nemesis implements Trial<Recorded>, ShapeListener {
     this.plan = plan;
     this.draw = draw;
     this.endNanos = spanNanos;
+    this.busyUntilNanos = tactics.quietNanos;
     const { servers, clients } = plan.exposure;
     this.parts = simulation.processes.map(({ name }) =>
       servers.includes(name) ? "server" : clients.includes(name) ? "client" : undefined,
@@ -108,14 +109,15 @@ export class Nemesis implements Trial<Recorded>, ShapeListener {
     const part = this.parts[address];
     if (part === undefined) return;
     if (sentKind === undefined) {
-      if (part === "server" && tactics.weights.crash && this.triggers(shape, "write", false))
+      if (part === "server" && tactics.weights.crash && this.triggers(shape, "write"))
         this.actOn(name, "written");
       return;
     }
     if (part === "server") activity.set(name, (activity.get(name) ?? 0) + 1);
-    if (!this.triggers(shape, part, sentKind === this.focusKind)) return;
+    if (!this.triggers(shape, part)) return;
+    const isBusy = this.recording.nowNanos < this.busyUntilNanos;
     this.actOn(name, "sending");
-    if (draw.chance(tactics.requestShare)) this.recording.hastenRequest(MICROSECOND);
+    if (draw.chance(tactics.requestShare) && !isBusy) this.recording.hastenRequest(MICROSECOND);
   }
 
   beforeSend({ address }: Process, to: Address, kind: string): void {
@@ -126,10 +128,7 @@ export class Nemesis implements Trial<Recorded>, ShapeListener {
       return;
     this.lastSent = { to, kind };
     if (lastSent?.kind !== kind || lastSent.to === to || this.broadcastKinds.has(kind)) return;
-    if (this.broadcastKinds.add(kind).size === plan.tactics.focus) {
-      this.focusKind = kind;
-      return;
-    }
+    this.broadcastKinds.add(kind);
     const servers = { names: plan.exposure.servers };
     recording.beginAfter(
       1,
@@ -139,13 +138,13 @@ export class Nemesis implements Trial<Recorded>, ShapeListener {
   }
 
   /** Counts a step of this shape, and decides whether an action follows it. */
-  private triggers(shape: Shape, source: Source, isFocus: boolean): boolean {
+  private triggers(shape: Shape, source: Source): boolean {
     const { tactics, scaleNanos } = this.plan;
     let seen = this.shapes.get(shape);
     if (seen === undefined)
       this.shapes.set(shape, (seen = { count: 0, canTrigger: tactics.canTrigger(source) }));
     const isRare = ++seen.count <= tactics.rareCount + this.recording.nowNanos / scaleNanos;
-    return isRare && (seen.canTrigger || isFocus) && this.draw.chance(tactics.triggerShare);
+    return isRare && seen.canTrigger && this.draw.chance(tactics.triggerShare);
   }
 
   /** The busiest server is usually the leader. */
@@ -153,9 +152,11 @@ export class Nemesis implements Trial<Recorded>, ShapeListener {
     const [busiest] = [...this.activity].sort((a, b) => b[1] - a[1]);
     this.activity.clear();
     const { draw } = this;
+    const { tactics } = this.plan;
     this.actOn(
       busiest !== undefined && draw.chance(0.4) ? busiest[0] : draw.pick(this.plan.exposure.servers),
       "anyTime",
+      { ...tactics, weights: tactics.timedWeights ?? tactics.weights },
     );
   }
 
@@ -186,9 +187,10 @@ export class Nemesis implements Trial<Recorded>, ShapeListener {
   private inject({ step, cut, halt }: Action, target: string, isSending: boolean): void {
     const { recording } = this;
     const { overlap } = this.plan.tactics;
-    if (cut !== undefined && overlap === "replace")
+    if (overlap === "chain" || (cut !== undefined && overlap === "replace"))
       for (const index of this.cuts.splice(0)) recording.end(index, isSending);
     for (const fault of step) recording.beginBeforeStep(fault, 1);
+    if (overlap === "chain") this.busyUntilNanos = recording.nowNanos + Math.max(0, ...step.map(holdOf));
     if (cut !== undefined) {
       const { fault, forNanos, coversStep } = cut;
       const index =

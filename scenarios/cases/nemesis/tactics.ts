@@ -12,6 +12,8 @@ export type Source = "server" | "client" | "write";
 export interface Tactics {
   /** The weights of the kind with which an action begins. */
   readonly weights: ByKind;
+  /** The weights for an action at a random time, if they differ. */
+  readonly timedWeights?: ByKind;
   /** The probability that a kind is added to an action that lacks its part. */
   readonly addedShares: ByKind;
   /** The range of a fault's length, and of a message's delay. */
@@ -28,16 +30,19 @@ export interface Tactics {
   readonly partnerShare: number;
   /** The probability that a delay affects all messages of a step that are not dropped. */
   readonly delayAllShare: number;
-  /** While a cut lasts, a new one may be added, may replace it, or must wait. The last two usually leave a quorum. */
-  readonly overlap: "add" | "replace" | "wait";
+  /**
+   * While a cut lasts, a new one may be added, may replace it, or must wait. The last two usually leave a quorum.
+   * In a chain, any action ends the cut, and the next action waits until the delayed messages arrive.
+   */
+  readonly overlap: "add" | "replace" | "wait" | "chain";
+  /** The nemesis only counts steps until this time. At first, even a heartbeat is rare. */
+  readonly quietNanos: Nanos;
   /** The probability that a message between servers is lost, once a server has broadcast its kind. */
   readonly broadcastLossShare: number;
   /** The mean gap between actions at random times. Undefined if there are none. */
   readonly gapNanos: Nanos | undefined;
   /** Decides once for each shape of step whether it can trigger an action. */
   canTrigger(source: Source): boolean;
-  /** If this is n, the n-th kind of message that is broadcast does not become lossy, but its steps can trigger. */
-  readonly focus?: number;
   /** A shape is rare while it has occurred at most this often, plus once per timeout. */
   readonly rareCount: number;
   /** The probability that a rare step of such a shape triggers. */
@@ -66,6 +71,7 @@ const usualTactics = (scaleNanos: Nanos) =>
     partnerShare: 0.5,
     delayAllShare: 0.7,
     overlap: "replace",
+    quietNanos: 0,
     broadcastLossShare: 0,
     gapNanos: undefined,
     rareCount: 2,
@@ -118,23 +124,44 @@ export function drawBroadcastTactics(draw: Draw, scaleNanos: Nanos): Tactics {
   };
 }
 
-/**
- * Tactics that make a server forget a step. It restarts between two writes, or while its broadcast is in flight.
- * Only one kind of broadcast triggers, because the servers must get through their recovery.
- */
-export function drawRestartTactics(draw: Draw, scaleNanos: Nanos): Tactics {
+/** Tactics that restart a server between two writes to its disk. Lossy broadcasts cause the failovers. */
+export function drawWriteTactics(draw: Draw, scaleNanos: Nanos): Tactics {
   return {
     ...usualTactics(scaleNanos),
     weights: { crash: 1 },
-    addedShares: { dropStep: draw.pick([0.5, 1]), delayStep: 0.9 },
+    addedShares: {},
     quickShare: draw.pick([0.5, 1, 1]),
     partnerShare: draw.pick([0, 1]),
-    delayAllShare: 1,
     broadcastLossShare: draw.pick([0.35, 0.5]),
     canTrigger: (source) => source === "write" && draw.chance(0.6),
-    focus: draw.between(1, 3),
     triggerShare: draw.pick([0.5, 1]),
-    requestShare: draw.pick([0, 0.5]),
+  };
+}
+
+/**
+ * Tactics that make one server after another forget what it has sent. A cut provokes a rare step, whose messages
+ * stay in flight while their sender restarts or is cut off. Nothing else happens until they arrive, so the sender can
+ * recover. The next rare step is then usually the reaction to those messages, and continues the chain.
+ */
+export function drawChainTactics(draw: Draw, scaleNanos: Nanos): Tactics {
+  return {
+    ...usualTactics(scaleNanos),
+    weights: { crash: 2, isolate: 1 },
+    timedWeights: { isolate: 1 },
+    addedShares: { dropStep: draw.pick([0.6, 1]), delayStep: 1 },
+    holdShare: 0,
+    oneWayShare: 0,
+    quickShare: 1,
+    partnerShare: 0,
+    delayAllShare: 1,
+    overlap: "chain",
+    quietNanos: 2 * scaleNanos,
+    gapNanos: scaleNanos,
+    canTrigger: (source) => source === "server",
+    // The steps of requests occur almost once per timeout, and would interrupt the chain.
+    rareCount: -1,
+    triggerShare: 1,
+    requestShare: 1,
   };
 }
 
