@@ -8,6 +8,7 @@ import { restrictFaults } from "../../../models/system/fuzz/faults.ts";
 import type { FuzzTarget } from "../../../models/system/system.ts";
 import type { TimedFault } from "../../../sim/faults/fault.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import type { Edit } from "./edits.ts";
 import { followShapes, type ShapeListener } from "./step-shapes.ts";
 import { recordTrial } from "./trial-case.ts";
 
@@ -58,13 +59,6 @@ export interface Script<Subject extends Case> {
   readonly tailNanos: Nanos;
 }
 
-/** The part of a case to leave out: some faults, and a period with all that lies within it. */
-export interface Removal {
-  readonly faults: readonly TimedFault[];
-  readonly fromNanos: Nanos;
-  readonly untilNanos: Nanos;
-}
-
 /** A move with its step and its time in the remaining case. */
 interface Placed {
   readonly move: Move;
@@ -104,9 +98,9 @@ export function observe<Subject extends Case>(
 export function scriptOf<Subject extends Case>(
   system: FuzzTarget<Subject>,
   { subject, steps, causes }: Observed<Subject>,
-  removal: Removal,
+  edit: Edit,
 ): Script<Subject> {
-  const { fromNanos, untilNanos } = removal;
+  const [fromNanos, untilNanos] = edit.period ?? [0, 0];
   const isRemoved = (nanos: Nanos): boolean => fromNanos <= nanos && nanos < untilNanos;
   const spliced = (nanos: Nanos): Nanos =>
     Math.min(nanos, Math.max(fromNanos, nanos - (untilNanos - fromNanos)));
@@ -117,9 +111,7 @@ export function scriptOf<Subject extends Case>(
   const requests = subject.requests
     .filter((request) => request === last || !isRemoved(request.atNanos))
     .map((request) => ({ ...request, atNanos: spliced(request.atNanos) }));
-  const timed = subject.faults.timed.filter(
-    (each) => !removal.faults.includes(each) && !(isRemoved(each.atNanos) && endOf(each) <= untilNanos),
-  );
+  const timed = edit.timed.filter((each) => !(isRemoved(each.atNanos) && endOf(each) <= untilNanos));
   const healNanos = spliced(subject.healNanos);
   const left = { ...subject, requests, faults: { ...subject.faults, timed }, healNanos };
   const { faults } = restrictFaults(left, system.fuzz.namesIn(left));

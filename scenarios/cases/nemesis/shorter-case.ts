@@ -1,7 +1,7 @@
 /**
  * Shortens a long failing case before it is shrunk. Removing an early fault changes the times of all later
- * elections, so the later faults miss their moments. Each attempt therefore removes a random part of the case's
- * script (script.ts), and records a new case from the rest. If that stalls at a large case, the nemesis looks for
+ * elections, so the later faults miss their moments. Each attempt therefore makes a random edit to the case's
+ * script (script.ts), and records a new case from it. If that stalls at a large case, the nemesis looks for
  * the failure again in short runs, and the search continues from there.
  */
 
@@ -12,12 +12,13 @@ import type { Failure, Verdict } from "../../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../../models/system/system.ts";
 import { numbered } from "../../../sim/faults/injector.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
-import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
+import { MICROSECOND } from "../../../sim/units.ts";
 import { runCase } from "../run-case.ts";
+import { drawEdit, type Edit } from "./edits.ts";
 import { type Context, contextOf, drawSimilarCase, timeScaleOf } from "./long-case.ts";
 import { Performer } from "./performer.ts";
 import type { Recorded } from "./recording.ts";
-import { type Observed, observe, type Removal, type Script, scriptOf } from "./script.ts";
+import { type Observed, observe, type Script, scriptOf } from "./script.ts";
 import { caseOf, endedAt, recordTrial } from "./trial-case.ts";
 
 /** A case with at most this many faults shrinks well without a script. */
@@ -29,6 +30,8 @@ const FRUITLESS_MAX = 250;
 /** A case with more faults than this is worth a new start, from a run of this many timeouts. */
 const SMALL_FAULTS_MAX = 6;
 const SHORT_TIMEOUTS = [4, 6, 8];
+/** An edit that removes no fault may make the case this much longer. */
+const SLACK_TIMEOUTS = 0.05;
 /** Limits the time for a system whose runs are expensive. */
 const EVENTS_MAX = 3_000_000;
 
@@ -42,7 +45,7 @@ export function shortenLongCase<Subject extends Case>(
   const isLong = sizeOf(subject) > ORDINARY_FAULTS_MAX && subject.staysDown.length === 0;
   if (!isLong || system.fuzz.longRuns === undefined) return { case: subject, attempts: 0 };
   const streamOf = (part: string): Draw => drawFrom(streamFor(subject.seed, `shorter ${part}`));
-  const faultFree = { ...subject, faults: { timed: [] } };
+  const faultFree = withoutFaults(subject);
   const context = contextOf(system, faultFree, streamOf, timeScaleOf(system, faultFree, streamOf).scaleNanos);
   if (context === undefined) return { case: subject, attempts: 0 };
   const search = new Search(context, failureIn, attempts);
@@ -59,6 +62,7 @@ export function shortenLongCase<Subject extends Case>(
 class Search<Subject extends Case> {
   spent = 0;
   private events = 0;
+  private readonly tried = new Set<string>();
   private readonly context: Context<Subject>;
   private readonly failureIn: (verdict: Verdict) => Failure | undefined;
   private readonly attempts: number;
@@ -87,14 +91,16 @@ class Search<Subject extends Case> {
     return cut !== candidate && this.failureOf(cut) !== undefined ? cut : candidate;
   }
 
-  /** Removes parts of the script of a failing case for as long as that succeeds. */
+  /** Edits the script of a failing case for as long as that removes faults. */
   reduced(subject: Subject): Subject {
-    const { system } = this.context;
+    const { system, scaleNanos } = this.context;
+    const slackNanos = SLACK_TIMEOUTS * scaleNanos;
     let best = observe(system, subject);
     for (let improved = this.spent; this.canGoOn && this.spent < improved + FRUITLESS_MAX; ) {
       if (sizeOf(best.subject) <= FAULTS_MIN) break;
-      const found = this.attemptRemoval(best);
-      if (found === undefined || !isSmaller(found, best.subject)) continue;
+      const found = this.attemptEdit(best);
+      // A case of the same size is accepted too, because other edits may succeed on it.
+      if (found === undefined || isSmaller(best.subject, found, slackNanos)) continue;
       if (sizeOf(found) < sizeOf(best.subject)) improved = this.spent;
       best = observe(system, found);
     }
@@ -104,7 +110,14 @@ class Search<Subject extends Case> {
   attemptSimilar(like: Subject): Subject | undefined {
     const { context, draw, spent } = this;
     const streamOf = (part: string): Draw => context.streamOf(`${spent} ${part}`);
-    const candidate = drawSimilarCase({ ...context, streamOf }, like, draw, draw.pick(SHORT_TIMEOUTS));
+    // The time scale is a random choice, and a single one may not suit the failure.
+    const { scaleNanos = context.scaleNanos } = timeScaleOf(context.system, withoutFaults(like), streamOf);
+    const candidate = drawSimilarCase(
+      { ...context, scaleNanos, streamOf },
+      like,
+      draw,
+      draw.pick(SHORT_TIMEOUTS),
+    );
     const before = this.events;
     const found = this.confirmed(candidate);
     // The trials cost several times as much as the case.
@@ -113,20 +126,34 @@ class Search<Subject extends Case> {
     return found;
   }
 
-  private attemptRemoval(observed: Observed<Subject>): Subject | undefined {
+  private attemptEdit(observed: Observed<Subject>): Subject | undefined {
     const { context, draw } = this;
-    const removal = drawRemoval(draw, observed.subject);
-    // After a period has been removed, another server is likely to lead.
-    const isClose = draw.chance(removal.faults.length > 0 ? 0.7 : 0.25);
+    const { edit, isClose } = this.drawUntried(observed.subject);
     // A trial sees only violations of safety. For other failures, every candidate must be run as a case.
     const isChecked = observed.hasFailed;
-    const script = scriptOf(context.system, observed, removal);
+    const script = scriptOf(context.system, observed, edit);
     const { planned, recorded } = perform(context, script, draw, isClose, isChecked);
     this.spent++;
     this.events += recorded.events;
-    return isChecked && !recorded.hasFailed
-      ? undefined
-      : this.confirmed(caseOf(context.system, planned, recorded));
+    if (isChecked && !recorded.hasFailed) return undefined;
+    const candidate = caseOf(context.system, planned, recorded);
+    // A checked trial has already stopped at its failure.
+    return isChecked ? this.failureOf(candidate) && candidate : this.confirmed(candidate);
+  }
+
+  /** A close performance is deterministic, so repeating it would waste a run. */
+  private drawUntried(subject: Subject): { readonly edit: Edit; readonly isClose: boolean } {
+    const { context, draw, tried } = this;
+    tried.add(JSON.stringify([subject.seed, { timed: subject.faults.timed }]));
+    for (;;) {
+      const edit = drawEdit(draw, subject, context.exposure);
+      // After a period has been removed, another server is likely to lead.
+      if (!draw.chance(edit.period === undefined ? 0.85 : 0.4)) return { edit, isClose: false };
+      const key = JSON.stringify([subject.seed, edit]);
+      if (tried.has(key)) continue;
+      tried.add(key);
+      return { edit, isClose: true };
+    }
   }
 
   private failureOf(candidate: Subject): Failure | undefined {
@@ -138,22 +165,13 @@ class Search<Subject extends Case> {
   }
 }
 
+const withoutFaults = <Subject extends Case>(subject: Subject): Subject => ({
+  ...subject,
+  faults: { timed: [] },
+});
 const sizeOf = ({ faults }: Case): number => faults.timed.length;
-const isSmaller = (one: Case, other: Case): boolean =>
-  (sizeOf(one) - sizeOf(other) || one.healNanos - other.healNanos) < 0;
-
-/** Removes consecutive faults, and often the time that they take. */
-function drawRemoval(draw: Draw, { faults: { timed }, healNanos }: Case): Removal {
-  // Log-uniform, so that small and large steps are equally likely.
-  const some = Math.floor(draw.spread(MILLISECOND, timed.length * MILLISECOND - MICROSECOND) / MILLISECOND);
-  const kind = draw.weighted({ faults: 4, period: 3, beginning: 2 });
-  const count = kind === "beginning" ? timed.length - some : some;
-  const first = kind === "beginning" ? 0 : draw.between(0, timed.length - count);
-  if (kind === "faults") return { faults: timed.slice(first, first + count), fromNanos: 0, untilNanos: 0 };
-  const times = [0, ...timed.map(({ atNanos }) => atNanos).sort((a, b) => a - b), healNanos];
-  const before = (index: number): number => draw.between(times[index]!, times[index + 1]!);
-  return { faults: [], fromNanos: before(first), untilNanos: before(first + count) };
-}
+const isSmaller = (one: Case, other: Case, slackNanos = 0): boolean =>
+  (sizeOf(one) - sizeOf(other) || one.healNanos + slackNanos - other.healNanos) < 0;
 
 /** Follows a script, either as closely as possible or with other delays and other servers in its places. */
 function perform<Subject extends Case>(
