@@ -79,6 +79,13 @@ export const BUGS: readonly PublishedBug[] = [
     isHeldOut: false,
   },
   {
+    file: "vr-recovery.ts",
+    mutation: "forgetsViewChange",
+    breaks: ["durability"],
+    settings: {},
+    isHeldOut: false,
+  },
+  {
     file: "cassandra.ts",
     mutation: "skipsEmptyProposal",
     breaks: ["noResurrection"],

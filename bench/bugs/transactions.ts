@@ -144,7 +144,7 @@ const broker: Machine<Config, { readonly config: Config }, Message> = {
   timeout() {},
 };
 
-/** What the coordinator knows about one producer. */
+/** The coordinator's state for one producer. */
 interface Session {
   epoch: number;
   phase: "ongoing" | "writingMarkers" | "complete";

@@ -9,12 +9,23 @@
  * operations are lost. In the corrected version, the replica keeps its log and its view until the response
  * arrives.
  *
- * Replicas do not crash, so the recovery protocol is left out. A `prepare` without operations stands for the
+ * Replicas do not crash, and vr-recovery.ts adds recovery. A `prepare` without operations stands for the
  * paper's `commit` message.
  */
 
 import { type Address, type Effects, type Machine, MILLISECOND, type Nanos } from "bokisim/kernel";
-import { always, askAll, count, defineSystem, ok, replyTo, time, unknown } from "bokisim/system";
+import {
+  always,
+  askAll,
+  count,
+  defineSystem,
+  type OperationResult,
+  ok,
+  replyTo,
+  type Step,
+  time,
+  unknown,
+} from "bokisim/system";
 
 /** The part of the primary's log that follows its first `after` operations. */
 interface LogSuffix {
@@ -39,19 +50,19 @@ type PeerMessage =
   | { readonly kind: "prepareOk" | "getState"; readonly view: number; readonly opNumber: number }
   | { readonly kind: "startViewChange"; readonly view: number };
 
-type Message =
+export type Message =
   | { readonly kind: "request"; readonly operation: number }
   | { readonly kind: "reply" }
   | PeerMessage;
 type Out = Effects<Message>;
 
-interface Config {
+export interface Config {
   readonly replicas: readonly Address[];
   readonly viewTimeout: Nanos;
   readonly mutation: string | undefined;
 }
 
-interface Replica {
+export interface Replica {
   readonly config: Config;
   view: number;
   /** The status is normal if this equals `view`. Otherwise a view change is in progress. */
@@ -65,7 +76,7 @@ interface Replica {
   waiting: { readonly opNumber: number; readonly client: Address; readonly reply: Message }[];
 }
 
-const replica: Machine<Config, Replica, Message> = {
+export const replica: Machine<Config, Replica, Message> = {
   start(config, out) {
     const state: Replica = {
       config,
@@ -181,7 +192,7 @@ function startView(state: Replica, out: Out): void {
   sendToPeers(state, suffixOf(state, "startView", 0), out);
 }
 
-function enterNormalView(state: Replica, view: number, log: number[], out: Out): void {
+export function enterNormalView(state: Replica, view: number, log: number[], out: Out): void {
   state.lastNormalView = view;
   state.log = log;
   enterView(state, view, out);
@@ -217,9 +228,32 @@ function doViewChangeOf({ view, lastNormalView, log, commitNumber }: Replica): D
 }
 
 const primaryOf = ({ config: { replicas }, view }: Replica): Address => replicas[view % replicas.length]!;
-const peersInQuorum = ({ config }: Replica): number => Math.floor(config.replicas.length / 2);
-const isActivePrimary = (state: Replica, self: Address): boolean =>
+export const peersInQuorum = ({ config }: Replica): number => Math.floor(config.replicas.length / 2);
+export const isActivePrimary = (state: Replica, self: Address): boolean =>
   state.lastNormalView === state.view && primaryOf(state) === self;
+
+export function* request(topology: Config, id: number): Step<OperationResult> {
+  const requests = topology.replicas.map((to) => ({ to, message: { kind: "request", operation: id } }));
+  const replies = yield* askAll(requests, topology.viewTimeout, 1);
+  return replies.some((reply) => reply !== undefined) ? ok() : unknown();
+}
+
+export const DURABILITY = "a primary has the operations committed in its own and earlier views";
+
+export function checkDurability(
+  all: readonly { readonly name: string; readonly address: Address; readonly state: Replica }[],
+): true | string {
+  for (const { name, address, state: primary } of all) {
+    if (!isActivePrimary(primary, address)) continue;
+    for (const { state } of all) {
+      const last = state.commitNumber - 1;
+      if (state.lastNormalView > primary.view || last < 0) continue;
+      if (last >= primary.log.length || primary.log[last] !== state.log[last])
+        return `${name} has lost operation ${last + 1}`;
+    }
+  }
+  return true;
+}
 
 export default defineSystem({
   name: "bugs-vr",
@@ -237,31 +271,10 @@ export default defineSystem({
   operations: {
     request: {
       description: "Sends an operation to every replica, and waits until a primary has committed it.",
-      *run({ topology, id }) {
-        const requests = topology.replicas.map((to) => ({ to, message: { kind: "request", operation: id } }));
-        const replies = yield* askAll(requests, topology.viewTimeout, 1);
-        return replies.some((reply) => reply !== undefined) ? ok() : unknown();
-      },
+      run: ({ topology, id }) => request(topology, id),
     },
   },
-  invariants: {
-    durability: always(
-      "a primary has the operations committed in its own and earlier views",
-      { replica },
-      ({ replica: all }) => {
-        for (const { name, address, state: primary } of all) {
-          if (!isActivePrimary(primary, address)) continue;
-          for (const { state } of all) {
-            const last = state.commitNumber - 1;
-            if (state.lastNormalView > primary.view || last < 0) continue;
-            if (last >= primary.log.length || primary.log[last] !== state.log[last])
-              return `${name} has lost operation ${last + 1}`;
-          }
-        }
-        return true;
-      },
-    ),
-  },
+  invariants: { durability: always(DURABILITY, { replica }, ({ replica: all }) => checkDurability(all)) },
   mutations: {
     truncatesBeforeTransfer:
       "a replica truncates its log and joins a later view before it has received that view's log",
