@@ -16,8 +16,9 @@ function* verdicts(name: string, mutation: string, runs: number, seed = 1): Gene
 export const failuresOf = (system: string, runs: number): string[] =>
   [...verdicts(system, "none", runs)].flat();
 
-/** Returns whether any of 300 cases violates the invariant. */
+/** Returns whether any case of a default campaign violates the invariant. */
 export function isFound(system: string, mutation: string, invariant: string, seed?: number): boolean {
-  for (const violated of verdicts(system, mutation, 300, seed)) if (violated.includes(invariant)) return true;
+  for (const violated of verdicts(system, mutation, 1_000, seed))
+    if (violated.includes(invariant)) return true;
   return false;
 }

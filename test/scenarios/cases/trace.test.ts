@@ -26,7 +26,8 @@ test.each([
 ])("a traced case of %s covers the requested window and has the same digest", (name, run) => {
   const system = fuzzTargetOf({ system: name });
   const campaign = { system: name, seed: 7, mutation: "none", calm: false, given: {} };
-  const subject = drawCase(system, campaign, run);
+  // A long case could be idle during the whole window.
+  const subject = drawCase(system, campaign, run, false);
   const tracing = traceCase(system, subject, "found", request);
   const verdict = runCase(system, subject, tracing);
   expect(verdict.digest).toBe(runCase(system, subject).digest);
