@@ -79,7 +79,7 @@ test("a campaign lists the kinds that it injected and left out", async () => {
 
 test("--faults finds a bug that needs duplicates, and its case replays", async () => {
   const load = program("flag.mjs");
-  const { status, findings } = await fuzz(`${load} --runs 30 --faults duplicate`);
+  const { status, findings } = await fuzz(`${load} --runs 100 --faults duplicate`);
   expect(status).toBe(1);
   const { timed, repeated = [] } = findings[0].case.faults;
   expect([...timed, ...repeated]).toMatchObject([
@@ -91,7 +91,7 @@ test("--faults finds a bug that needs duplicates, and its case replays", async (
 
 test("the declaration and the scenario opt in too, and --no-faults overrides both", async () => {
   const declared = program("declared.mjs", "faults: { duplicate: true }");
-  expect(await fuzz(`${declared} --runs 30`)).toMatchObject({ status: 1, outcome: "failed" });
+  expect(await fuzz(`${declared} --runs 100`)).toMatchObject({ status: 1, outcome: "failed" });
   writeFileSync(
     join(directory, "till.yaml"),
     `name: till
@@ -100,8 +100,8 @@ duration: 100ms
 workload: [{ name: users, arrival: { poisson: { rate: 1k/s } } }]
 faults: [{ at: 0s, duplicate: { of: servers, share: 10% } }]`,
   );
-  expect(await fuzz(`till.yaml ${program("listed.mjs")} --runs 30`)).toMatchObject({ status: 1 });
-  expect(await fuzz(`till.yaml ${declared} --runs 30 --no-faults`)).toMatchObject({
+  expect(await fuzz(`till.yaml ${program("listed.mjs")} --runs 100`)).toMatchObject({ status: 1 });
+  expect(await fuzz(`till.yaml ${declared} --runs 100 --no-faults`)).toMatchObject({
     status: 0,
     outcome: "passed",
   });
