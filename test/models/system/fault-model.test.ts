@@ -40,9 +40,11 @@ test("no optional kind is generated unless it is asked for", () => {
 
 test.each(OPTIONAL_FAULTS)("%s is generated alike whether it is declared or added", (kind) => {
   const mayCrash = () => ({ store: 1 });
-  const added = casesOf(systemWith({ mayCrash }), [kind], 100);
+  // Only the runs that model CPU time can have a slow CPU.
+  const runs = kind === "slowCpu" ? 500 : 100;
+  const added = casesOf(systemWith({ mayCrash }), [kind], runs);
   expect(kindsIn(added)).toContain(kind);
-  expect(casesOf(systemWith({ mayCrash, faults: { [kind]: true } }), [], 100)).toEqual(added);
+  expect(casesOf(systemWith({ mayCrash, faults: { [kind]: true } }), [], runs)).toEqual(added);
 });
 
 test("a kind that is declared for some roles spares the others, even if the campaign adds it", () => {
