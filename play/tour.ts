@@ -35,7 +35,7 @@ const usersWith = (arrival: object, mix: object): Stop["fields"] => ({
   workload: [{ name: "users", arrival, mix }],
 });
 
-/** The times and names below are those of these runs. test/play/tour.test.ts checks each claim. */
+/** The times and names below are those of these runs. test/play/tour.slow.test.ts checks each claim. */
 export const TOUR: readonly Stop[] = [
   {
     title: "Cuts order the records",

@@ -11,7 +11,7 @@ export type Omittable<Members, Optional = Partial<Members>> = {
 
 /**
  * The compiler does not add `undefined` to a mapped optional member whose type mentions `void`. `NoInfer` keeps
- * it from reducing a primitive's intersection to `never`. The programs in test/released/ test this behaviour.
+ * it from reducing a primitive's intersection to `never`. The programs in test/compatibility/ test this behaviour.
  */
 // biome-ignore lint/suspicious/noConfusingVoidType: `undefined` would make the member optional to readers.
 type NoValue<Type> = void & (Type | NoInfer<Extract<Type, Primitive> & { readonly noValue?: never }>);

@@ -5,12 +5,11 @@ import { dirname, join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { Declarations } from "../declarations.ts";
 
-const RELEASED = join(import.meta.dirname, "../../test/released");
+const STORED = join(import.meta.dirname, "../../test/compatibility");
 
-const fileOf = (version: string): string => join(RELEASED, version, "declarations.json.gz");
+const fileOf = (version: string): string => join(STORED, version, "declarations.json.gz");
 
-export const storedVersions = (): string[] =>
-  readdirSync(RELEASED).filter((name) => existsSync(fileOf(name)));
+export const storedVersions = (): string[] => readdirSync(STORED).filter((name) => existsSync(fileOf(name)));
 
 export const storedDeclarations = (version: string): Declarations =>
   JSON.parse(gunzipSync(readFileSync(fileOf(version))).toString());

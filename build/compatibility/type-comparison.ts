@@ -5,7 +5,7 @@
  * parameter of a method, rejects a union that has gained a member, and stops at the first difference.
  *
  * Limits: a type parameter, or a type that is computed from one, matches anything, and `readonly` on a member
- * is not compared. The stored programs in test/released/ cover type inference.
+ * is not compared. The stored programs in test/compatibility/ cover type inference.
  */
 
 import {

@@ -1,7 +1,7 @@
 import { resolve } from "node:path";
 import { test } from "vitest";
+import { bokisim } from "../compatibility/bokisim.ts";
 import { folderWith } from "../package/folder.ts";
-import { bokisim } from "../released/bokisim.ts";
 import { runEveryCommand } from "./every-command.ts";
 
 test("every command runs", { timeout: 300_000 }, async () => {

@@ -1,4 +1,4 @@
-/** The generated pages and the JSON Schemas match the code. test/package/tutorials.test.ts has the tutorials. */
+/** The generated pages and the JSON Schemas match the code. test/package/tutorials.slow.test.ts has the tutorials. */
 
 import { expect, test } from "vitest";
 import { FIELD_PAGES } from "../../build/docs/fields.ts";

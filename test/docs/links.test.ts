@@ -1,4 +1,4 @@
-/** test/package/package.test.ts runs the same check on the installed package. */
+/** test/package/package.slow.test.ts runs the same check on the installed package. */
 
 import { join } from "node:path";
 import { expect, test } from "vitest";

@@ -5,9 +5,9 @@ import { embedPrograms } from "../../play/programs.ts";
 import { scriptOf } from "../../reports/render/browser-script.ts";
 import { inlineCode } from "../../reports/render/interactive-page.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
+import { bokisim, node } from "../compatibility/bokisim.ts";
 import { PROGRAM, SCENARIO } from "../models/system/program.ts";
 import { folderWith } from "../package/folder.ts";
-import { bokisim, node } from "../released/bokisim.ts";
 
 const MAIN = `
 // A comment may mention require("node:fs"), <!-- and <script> or </script>.

@@ -173,7 +173,7 @@ test("the output says if an operation is the whole request in only some systems"
 });
 
 test("the output says if a sweep's runs had too few samples for a percentile", async () => {
-  const file = resolve("test/released/0.1.0/sweeps/finished/sweep.json");
+  const file = resolve("test/compatibility/0.1.0/sweeps/finished/sweep.json");
   expect((await plotted(scratch(), [file, "--y", "p99.9"])).out).toContain("fewer than 5000 samples");
   expect((await plotted(scratch(), [file, "--y", "p50"])).out).not.toContain("unreliable");
 });

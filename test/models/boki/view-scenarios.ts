@@ -1,6 +1,6 @@
 /**
  * Deployments with successive view changes under load, to expose bugs that need a view change. The same
- * scenarios pass without a bug (invariants/views-clean.test.ts).
+ * scenarios pass without a bug (invariants/views-clean.slow.test.ts).
  */
 
 import type { NetworkConfig } from "../../../models/boki/protocol/config.ts";

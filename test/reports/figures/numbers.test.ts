@@ -177,7 +177,7 @@ describe("a study of systems by loads", () => {
 
 describe("the stored results of every release", () => {
   const stored = (name) =>
-    globSync(`test/released/*/*/*/${name}.json`).map((file) => [
+    globSync(`test/compatibility/*/*/*/${name}.json`).map((file) => [
       file,
       JSON.parse(readFileSync(file, "utf8")),
     ]);

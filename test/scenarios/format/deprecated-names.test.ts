@@ -112,16 +112,16 @@ sweep: { path: settings.patience, values: [9ms] }`;
 });
 
 test("the deprecated value goOn means continue, in a scenario and in a saved case", () => {
-  const file = "test/released/0.1.0/scenarios/shop.yaml";
+  const file = "test/compatibility/0.1.0/scenarios/shop.yaml";
   const withValue = (value) =>
     loadAny(readFileSync(file, "utf8"), file, { set: [`nightcore.gatewayLost=${value}`] }).written;
   expect(withValue("goOn")).toEqual(withValue("continue"));
-  const saved = "test/released/0.1.0/cases/I14-seed1-run33.yaml";
+  const saved = "test/compatibility/0.1.0/cases/I14-seed1-run33.yaml";
   expect(openCase(readFileSync(saved, "utf8"), saved).case.settings.gatewayLost).toBe("continue");
 });
 
 test("programs read the released words from a loaded scenario and application", () => {
-  const loaded = loadInProgram("test/released/0.1.0/scenarios/shop.yaml", {
+  const loaded = loadInProgram("test/compatibility/0.1.0/scenarios/shop.yaml", {
     set: ["nightcore.gatewayLost=continue"],
   });
   expect(loaded.nightcore.gatewayLost).toBe("goOn");

@@ -1,4 +1,4 @@
-/** The shapes of Lambda's segments that true-graph.test.ts does not generate, and the latencies without cold starts. */
+/** The shapes of Lambda's segments that true-graph.slow.test.ts does not generate, and the latencies without cold starts. */
 
 import { expect, test } from "vitest";
 import { warmLatencyOf } from "../../../scenarios/import/behaviour/cold-starts.ts";

@@ -1,7 +1,7 @@
 /**
  * Tests that every invariant can fail. Each mutation has a scenario that exposes it, and a list of the
- * invariants that it must violate. The same scenarios pass without a mutation (clean.test.ts,
- * views-clean.test.ts).
+ * invariants that it must violate. The same scenarios pass without a mutation (clean.slow.test.ts,
+ * views-clean.slow.test.ts).
  *
  * Some violations need a rare message order, so several seeds are tried.
  */

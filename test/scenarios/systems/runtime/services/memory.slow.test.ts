@@ -7,8 +7,8 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { studyWarnings } from "../../../../../experiments/compare/study-warnings.ts";
+import { bokisim } from "../../../../compatibility/bokisim.ts";
 import { folderWith } from "../../../../package/folder.ts";
-import { bokisim } from "../../../../released/bokisim.ts";
 import { importFiles, jaeger, otlp, records, server, withFiles, zipkin } from "../../../import/fixture.ts";
 import { load, run, service, steady } from "./service.ts";
 

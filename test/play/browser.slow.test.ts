@@ -184,7 +184,8 @@ describe.skipIf(isMissing(BROWSER_PATH, "chromium"))("the play page", { timeout:
   });
 
   test("a link that version 0.13.0 wrote opens its scenario, with its fault", async () => {
-    const stored = (name) => readFileSync(join(import.meta.dirname, "../released/0.13.0/play", name), "utf8");
+    const stored = (name) =>
+      readFileSync(join(import.meta.dirname, "../compatibility/0.13.0/play", name), "utf8");
     const cwd = folderWith({});
     const page = await open(new URL(stored("link.txt").trim(), await writePage(cwd)).href);
     await nodeOf(page, /^sequencer-1, .*down/).waitFor();

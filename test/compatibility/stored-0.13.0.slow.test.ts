@@ -1,6 +1,6 @@
 /**
  * Programs and files of version 0.13.0 still work. Never edit or regenerate the files in 0.13.0/.
- * test/play/browser.test.ts opens the link in 0.13.0/play/.
+ * test/play/browser.slow.test.ts opens the link in 0.13.0/play/.
  */
 
 import { readFileSync, writeFileSync } from "node:fs";

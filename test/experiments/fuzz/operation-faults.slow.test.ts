@@ -208,7 +208,7 @@ test("a finding shows the operations with their values and source lines", async 
   defineWindow();
   const [found] = (await search([], 2)).findings;
   expect(found!.operationTrace!.faults).toEqual([
-    expect.stringMatching(/^Work\.Run#1: crash after .*"first".*\(operation-faults\.test\.ts:\d+\)$/),
+    expect.stringMatching(/^Work\.Run#1: crash after .*"first".*\(operation-faults\.slow\.test\.ts:\d+\)$/),
   ]);
   expect(found!.operationTrace!.lines.join("\n")).toMatch(/Auditor\.Audit#1 .*"first".* -> \{ n: 1 \}/);
   expect(found!.alsoBroken.map(kindOf)).toEqual(["expect2"]);

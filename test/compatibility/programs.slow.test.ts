@@ -94,7 +94,7 @@ describe("a released command line is accepted", () => {
   );
 });
 
-/** test/cli/cli.test.ts covers status 70, an internal error, by injecting one. */
+/** test/cli/cli.slow.test.ts covers status 70, an internal error, by injecting one. */
 describe("exit status", () => {
   test("0: success, also in a checkout", async () => {
     for (const command of [bokisim, bokisimOfCheckout]) {

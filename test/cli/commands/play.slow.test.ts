@@ -3,9 +3,9 @@ import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import type { PageData } from "../../../play/page-data.ts";
+import { bokisim } from "../../compatibility/bokisim.ts";
 import { PROGRAM, SCENARIO } from "../../models/system/program.ts";
 import { folderWith } from "../../package/folder.ts";
-import { bokisim } from "../../released/bokisim.ts";
 
 const SMALL = `
 name: small
@@ -87,7 +87,7 @@ test.each([
   [["--load", "mine.mts"], "needs a scenario file"],
   [["--set", "seed=1"], "needs a scenario file"],
   [["mine.yaml", "--load", "reads.mts"], "node:fs"],
-  [[resolve("test/released/0.11.0/scenarios/calls.yaml")], "bokisim run"],
+  [[resolve("test/compatibility/0.11.0/scenarios/calls.yaml")], "bokisim run"],
 ])("%j is invalid input, and writes nothing", async (args, reason) => {
   const cwd = folderWith({
     "mine.yaml": SCENARIO,

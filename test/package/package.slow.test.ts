@@ -404,7 +404,7 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
     // The programs written for earlier releases must still compile.
     const ofRelease = ["0.8.0", "0.11.0"].flatMap((version) => {
       const released = join(package_.directory, version);
-      cpSync(join(ROOT, "test/released", version, "programs"), released, { recursive: true });
+      cpSync(join(ROOT, "test/compatibility", version, "programs"), released, { recursive: true });
       return readdirSync(released).map((name) => join(released, name));
     });
     const files = [...ofPages, ...ofRelease, "my-log.ts", "load.ts", "typed-test.mts"];

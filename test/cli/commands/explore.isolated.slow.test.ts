@@ -57,7 +57,7 @@ test("a violation exits with 1, and its case replays", async () => {
 });
 
 test("a program written for 0.8.0 is explored unchanged", async () => {
-  const load = ["--load", resolve("test/released/0.8.0/programs/copies.mts")];
+  const load = ["--load", resolve("test/compatibility/0.8.0/programs/copies.mts")];
   const args = ["--system", "register", ...load, "--clients", "1", "--script", "write,read", "--json"];
   const { status, out } = await command(directory, ["explore", ...args]);
   expect([status, JSON.parse(out).coverage.outcomes.read]).toEqual([0, ["failed", "ok"]]);

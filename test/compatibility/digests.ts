@@ -21,12 +21,12 @@ export function expectRecordedDigests(name: string, found: Digests): void {
     recorded[MINOR_VERSION] = { ...found, ...recorded[MINOR_VERSION] };
     writeFileSync(file, `${JSON.stringify(recorded, undefined, 2)}\n`);
   }
-  const advice = `These digests differ from those that test/released/${name} records for ${MINOR_VERSION}.
+  const advice = `These digests differ from those that test/compatibility/${name} records for ${MINOR_VERSION}.
 
 If the runs were not meant to change, this is a bug. Otherwise, raise the minor version in package.json and
 record its digests. Existing entries are never overwritten:
 
-    RECORD_DIGESTS=1 npx vitest run test/released/stored
+    RECORD_DIGESTS=1 npx vitest run test/compatibility/stored
 `;
   const expected = Object.keys(found).map((stored) => [stored, recorded[MINOR_VERSION]?.[stored]]);
   expect(found, advice).toEqual(Object.fromEntries(expected));

@@ -1,7 +1,7 @@
 /**
  * Programs and command lines written for version 0.8.0 still work. Most programs in 0.8.0/programs/ are the
  * examples of that version's manual. The type checker must cover that folder, because only it notices a
- * missing or changed type. The programs that define systems and functions run in stored-0.8.0.test.ts.
+ * missing or changed type. The programs that define systems and functions run in stored-0.8.0.slow.test.ts.
  */
 
 import { writeFileSync } from "node:fs";

@@ -5,7 +5,7 @@ import type { Redis } from "ioredis";
 import { describe, expect, test, vi } from "vitest";
 import { withQueue } from "../../../../experiments/runner/queue/queue.ts";
 import { freeMemory, retryWhileFull } from "../../../../experiments/runner/queue/retention.ts";
-import { bokisim } from "../../../released/bokisim.ts";
+import { bokisim } from "../../../compatibility/bokisim.ts";
 import { HAS_SERVER, startServer, startWorker } from "./server.ts";
 
 const HOUR_MILLIS = 3_600_000;
@@ -34,7 +34,7 @@ describe.skipIf(!HAS_SERVER)("on a real server", () => {
   test("a result expires after about a day, even if nothing connects again", async () => {
     const server = await startServer();
     await startWorker(server.address);
-    const scenario = "test/released/0.1.0/scenarios/tiny.yaml";
+    const scenario = "test/compatibility/0.1.0/scenarios/tiny.yaml";
     expect((await bokisim(["run", scenario, "--json", "--on", server.address])).status).toBe(0);
     const client = server.client();
     const jobs = (await client.keys("bokisim:*")).filter((key) => /:[0-9a-f]{32}$/.test(key));

@@ -6,10 +6,10 @@ import { type AddressInfo, createServer } from "node:net";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { withQueue } from "../../../../experiments/runner/queue/queue.ts";
 import manifest from "../../../../package.json" with { type: "json" };
-import { bokisim } from "../../../released/bokisim.ts";
+import { bokisim } from "../../../compatibility/bokisim.ts";
 import { createCertificate, freePort, HAS_SERVER, startServer, startWorker } from "./server.ts";
 
-const RUN = "run test/released/0.1.0/scenarios/tiny.yaml --json --quiet".split(" ");
+const RUN = "run test/compatibility/0.1.0/scenarios/tiny.yaml --json --quiet".split(" ");
 const connectTo = (address: string) => withQueue(address, {}, async () => "connected").catch(String);
 
 test("REDISS:// starts with a TLS handshake that names the server, and not with the password", async () => {

@@ -19,5 +19,5 @@ const check = (isFixed) =>
 
 test("a re-executed workflow gives the invoice another receipt number", async () => {
   const { message } = await expectPair(check, ["crash"]);
-  expect(message).toMatch(/re-execution .* different value.*receipt\.test\.ts:9/);
+  expect(message).toMatch(/re-execution .* different value.*receipt\.slow\.test\.ts:9/);
 });

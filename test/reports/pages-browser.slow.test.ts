@@ -1,5 +1,5 @@
 /**
- * Tests the pages of commands other than `run` in Debian's chromium. browser.test.ts covers the run report.
+ * Tests the pages of commands other than `run` in Debian's chromium. browser.slow.test.ts covers the run report.
  */
 
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
