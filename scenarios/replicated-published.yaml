@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
 # Do state machines on a log reach the published throughput? The first two variants follow the CORFU paper:
-# ten replicas apply commands of 512 B, with eight commands or one command per record. The paper does not say
+# ten replicas apply commands of 512 B, with eight commands or one command per record. We do not know
 # how many commands share a record. The third variant follows the Tango paper: 18 replicas serve reads during
 # a steady load of writes.
 #

@@ -39,8 +39,8 @@ function defectsPage(): string {
   return page(
     "Defects of the released code",
     "the defects and profiles in models/",
-    `By default (\`profile: intended\`) bokisim simulates each system as designed, completed where the papers leave a
-mechanism open. \`profile: published\` simulates the code that the authors released. This page lists the
+    `By default (\`profile: intended\`) bokisim simulates each system with our corrections, and with the mechanisms that its
+released code lacks. \`profile: published\` simulates the code that the authors released. This page lists the
 differences. Some are bugs. Others are features that a research prototype did not need, such as failure detection.`,
     `**${Object.keys(REPRODUCED_BY).length} of Boki's ${defects.length} defects are reproduced in our [recordings of the real systems](../results/real-systems.md).**
 The others were inferred from reading the source, and the recordings neither confirm nor refute them. When the fuzzer
