@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Compares the latency of the Raft and Scalog models with figures reported for etcd and Scalog. We know those
-# figures only from secondary sources.
+# Compares the latency of the Raft and Scalog models with figures for etcd and Scalog. Scalog's figure comes
+# from a secondary source. Those for etcd are from memory and were not checked, so do not quote them.
 #
 # Neither model is calibrated, and both are too fast (docs/results/studies.md). The reported latencies include
 # etcd's store and slower disks, and the RPC stack of Scalog's release, none of which is modelled.

@@ -300,7 +300,7 @@ export const NETWORK_SETTINGS = {
   pipeLatency: times(
     { kind: "constant", value: MICROSECOND },
     "One-way latency of the pipe between a function worker and its engine.",
-    assumed("With the CPU time of both ends, this is near the 3.4 us reported for 1 KiB through a pipe."),
+    assumed("The CPU time of both ends is charged separately."),
   ),
   zookeeperDelay: times(
     { kind: "lognormal", median: 900 * MICROSECOND, sigma: 0.6 },

@@ -39,7 +39,7 @@ export const COST_SETTINGS = {
   socketExtra: cost(
     4_800,
     "Extra time at each end if a channel is a socket instead of a pipe.",
-    assumed("Half the difference between 13 us for a gRPC message of 1 KiB and 3.4 us for a pipe."),
+    assumed("Half the difference between unverified estimates for 1 KiB over gRPC and over a pipe."),
   ),
   dispatch: cost(
     1_300,

@@ -131,9 +131,7 @@ export const MACHINES = {
       ],
     },
     "Delay from one host to another, one way, without the CPU time of either.",
-    fitted(
-      "The median matches the no-op calls, and the slow part the applications' tails. Round trips of 60 to 100 us are reported within a placement group.",
-    ),
+    fitted("The median matches the no-op calls, and the slow part the applications' tails."),
   ),
   bitsPerSecond: bitRate(
     10_000_000_000,
