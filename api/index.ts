@@ -22,8 +22,8 @@ export {
   spaceTime,
   states,
   sweep,
-} from "../experiments/run/library.ts";
-export type { ScenarioResult } from "../experiments/run/result.ts";
+} from "../experiments/library.ts";
+export type { ScenarioResult } from "../experiments/result/result.ts";
 export { SweepError } from "../experiments/sweep/sweep-error.ts";
 export type { CaseCall, LogOperation, Operation, Place } from "../models/boki/fuzz/case.ts";
 export { Mutation } from "../models/boki/protocol/mutations.ts";

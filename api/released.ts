@@ -1,7 +1,7 @@
 /** The two public functions whose released signatures mention specific systems. */
 
-import * as experiments from "../experiments/run/library.ts";
-import type { ScenarioResult } from "../experiments/run/result.ts";
+import * as experiments from "../experiments/library.ts";
+import type { ScenarioResult } from "../experiments/result/result.ts";
 import { LAMBDA_SETTINGS } from "../models/baselines/config.ts";
 import type { BokiScenario } from "../models/boki/scenario.ts";
 import { withFormerNames } from "../models/public/deprecated.ts";

@@ -9,8 +9,8 @@
 
 import type { Machine } from "../api/kernel.ts";
 import { ask, defineSystem, ok, replyTo, unknown } from "../api/system.ts";
-import { load } from "../experiments/run/library.ts";
-import { runReplication } from "../experiments/run/replication.ts";
+import { load } from "../experiments/library.ts";
+import { runReplication } from "../experiments/replication/replication.ts";
 import { userSystem, withSystem } from "../models/registry.ts";
 import type { AnyDefinition } from "../models/system/definition.ts";
 import { SECOND } from "../sim/units.ts";

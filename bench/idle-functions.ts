@@ -3,7 +3,7 @@
  * function starts a launcher and 4 workers, and may grow to 64 workers.
  */
 
-import { runReplication } from "../experiments/run/replication.ts";
+import { runReplication } from "../experiments/replication/replication.ts";
 import { loadAny } from "../scenarios/systems/load.ts";
 import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
 

@@ -7,7 +7,7 @@ import { createHash } from "node:crypto";
 import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { ScenarioResult } from "../experiments/run/result.ts";
+import type { ScenarioResult } from "../experiments/result/result.ts";
 import { compile } from "../sim/random/sampling.ts";
 import { streamFor } from "../sim/random/streams.ts";
 import { spentBy } from "./commands/measure.ts";

@@ -4,8 +4,8 @@
  * does not run the type stripper (experiments/runner/start-thread.ts).
  */
 
-import { load } from "../experiments/run/library.ts";
-import { buildReplication } from "../experiments/run/replication.ts";
+import { load } from "../experiments/library.ts";
+import { buildReplication } from "../experiments/replication/replication.ts";
 import { startThread } from "../experiments/runner/start-thread.ts";
 import { variantsOf } from "../scenarios/format/variants.ts";
 import { SECOND } from "../sim/units.ts";

@@ -3,7 +3,7 @@
  */
 
 import type { RolldownOptions } from "rolldown";
-import { codeHash } from "../experiments/run/code-version.ts";
+import { codeHash } from "../experiments/runner/code-version.ts";
 import { declarations } from "./declarations.ts";
 import { drawing } from "./drawing.ts";
 import { notices } from "./notices.ts";

@@ -1,8 +1,8 @@
 /** Loads the run that a command repeats, from a result or a scenario, and warns about mismatched reports. */
 
 import { dirname, join, resolve } from "node:path";
-import { codeVersion } from "../experiments/run/code-version.ts";
 import type { StoredResult } from "../experiments/run/stored-result.ts";
+import { codeVersion } from "../experiments/runner/code-version.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import type { AnyScenario } from "../scenarios/format/scenario.ts";
 import { findNamed } from "../scenarios/format/variants.ts";

@@ -1,6 +1,6 @@
 /** The interface through which commands load and run scenarios. Tests of the command line supply a fake. */
 
-import type { ScenarioResult } from "../experiments/run/result.ts";
+import type { ScenarioResult } from "../experiments/result/result.ts";
 import type { RunOptions as ScenarioRunOptions } from "../experiments/run/run.ts";
 import { RESULT_SCHEMAS } from "../reports/export/result-schemas.ts";
 import type { CatalogueEntry } from "../scenarios/format/catalogue.ts";

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ScenarioResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../experiments/result/result.ts";
 import { install } from "../../test/package/installed.ts";
 import type { Options, Row } from "../suite.ts";
 import { LAUNCHER, medianOf, type Spent, spentBy } from "./measure.ts";

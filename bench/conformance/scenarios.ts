@@ -2,8 +2,8 @@
 
 import { join } from "node:path";
 import { ROOT } from "../../build/docs/markdown.ts";
-import { simulate } from "../../experiments/run/library.ts";
-import type { VariantResult } from "../../experiments/run/result.ts";
+import { simulate } from "../../experiments/library.ts";
+import type { VariantResult } from "../../experiments/result/result.ts";
 import { type Estimate, estimate } from "../../sim/metrics/statistics.ts";
 import { MILLISECOND } from "../../sim/units.ts";
 import { recordedCase, replay } from "./cases.ts";

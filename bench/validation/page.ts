@@ -1,7 +1,7 @@
 /** Builds the generated tables of docs/results/validation.md. The text around them is written by hand. */
 
 import { code, fillTables, table } from "../../build/docs/markdown.ts";
-import type { MeasurementResult } from "../../experiments/run/result.ts";
+import type { MeasurementResult } from "../../experiments/result/result.ts";
 import { isClose } from "../../reports/documents/run/measurements.ts";
 import { MILLISECOND } from "../../sim/units.ts";
 import { formatError, GROUPS, isAccurate, METRICS, type Point, type PointSet, SETS } from "./points.ts";

@@ -1,7 +1,7 @@
 /** A point is one system at one load for which the authors published latencies. */
 
 import { bottleneckUtilisation } from "../../experiments/bottlenecks/validated-load.ts";
-import type { MeasurementResult, ScenarioResult } from "../../experiments/run/result.ts";
+import type { MeasurementResult, ScenarioResult } from "../../experiments/result/result.ts";
 import { isClose } from "../../reports/documents/run/measurements.ts";
 
 /** Validation points were withheld from tuning. Calibration points were visible while the model was tuned. */

@@ -2,8 +2,8 @@
 
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { simulate } from "../../experiments/run/library.ts";
-import type { ScenarioResult } from "../../experiments/run/result.ts";
+import { simulate } from "../../experiments/library.ts";
+import type { ScenarioResult } from "../../experiments/result/result.ts";
 import { catalogue } from "../../scenarios/format/catalogue.ts";
 import { writeAtomically } from "../../scenarios/format/files/atomic-write.ts";
 import { SETS, setOf } from "./points.ts";

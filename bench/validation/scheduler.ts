@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import Papa from "papaparse";
 import { read } from "../../build/docs/markdown.ts";
-import { type ReplicationResult, runReplication } from "../../experiments/run/replication.ts";
+import { type ReplicationResult, runReplication } from "../../experiments/replication/replication.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../sim/units.ts";

@@ -11,7 +11,7 @@ import { type GeneratedFile, ROOT } from "./markdown.ts";
 
 /** The TypeScript type of each result file, and the module that declares it. */
 const TYPES: Readonly<Record<ResultSchema, { readonly path: string; readonly type: string }>> = {
-  result: { path: "experiments/run/result.ts", type: "ScenarioResult" },
+  result: { path: "experiments/result/result.ts", type: "ScenarioResult" },
   comparison: { path: "experiments/compare/comparison.ts", type: "ComparisonResult" },
   sweep: { path: "experiments/sweep/result.ts", type: "SweepResult" },
   capacity: { path: "experiments/capacity/capacity.ts", type: "CapacityResult" },

@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { CapacityResult, CapacityVariant } from "../../experiments/capacity/result.ts";
+import type { ScenarioResult } from "../../experiments/result/result.ts";
 import { latencyOf } from "../../experiments/run/latency.ts";
-import type { ScenarioResult } from "../../experiments/run/result.ts";
 import { formatCount } from "../../reports/render/format.ts";
 import { code, table } from "../docs/markdown.ts";
 

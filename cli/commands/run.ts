@@ -1,7 +1,7 @@
 /** `bokisim run`: simulates a scenario, prints a summary and writes the report. */
 
 import type { Command } from "@commander-js/extra-typings";
-import type { ScenarioResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../experiments/result/result.ts";
 import { resultJson } from "../../reports/export/result-json.ts";
 import { formatDuration } from "../../reports/render/format.ts";
 import { commandOfCase, isCaseText, isExploredCaseText } from "../../scenarios/cases/case-text.ts";

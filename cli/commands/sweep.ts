@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { statfs } from "node:fs/promises";
 import { join } from "node:path";
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
-import { codeVersion } from "../../experiments/run/code-version.ts";
+import { codeVersion } from "../../experiments/runner/code-version.ts";
 import { parseOver, type Swept } from "../../experiments/sweep/over.ts";
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { SweepProgress } from "../../experiments/sweep/sweep-types.ts";

@@ -42,7 +42,7 @@ export function addWork(program: Command, _: Services): void {
         log(`keys deleted: ${await clearServer(address)}`);
         return;
       }
-      const { serveQueue } = await import("../../experiments/runner/queue/worker.ts");
+      const { serveQueue } = await import("../../experiments/queue-worker.ts");
       const finished = await serveQueue(address, { jobs: threadsFor(jobs), signal: interruptSignal(), log });
       log(`stopped; jobs finished: ${finished}`);
     });

@@ -10,7 +10,7 @@ import { statSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { isCodeEdited } from "../../experiments/run/code-version.ts";
+import { isCodeEdited } from "../../experiments/runner/code-version.ts";
 import { stampOf } from "../../scenarios/format/files/file-changes.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { watchedModules } from "../../scenarios/programs/program-hash.ts";

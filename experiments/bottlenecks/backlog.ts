@@ -6,9 +6,9 @@
 import { meanOrZero, sum } from "../../sim/metrics/sum.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { disturbedBy } from "../faults/results.ts";
-import type { OccupancySeries, ReplicationResult } from "../run/replication.ts";
-import type { BacklogResult, OperationResult } from "../run/result.ts";
-import type { BackgroundSeries } from "./watch-background.ts";
+import type { OccupancySeries, ReplicationResult } from "../replication/replication.ts";
+import type { BackgroundSeries } from "../replication/watch-background.ts";
+import type { BacklogResult, OperationResult } from "../result/result.ts";
 
 /** A period is split into this many parts. Their means smooth out the noise of single samples. */
 const PARTS = 4;

@@ -5,7 +5,7 @@
  */
 
 import { RATE, readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
-import type { StationResult } from "../run/result.ts";
+import type { StationResult } from "../result/result.ts";
 import type { BottleneckEvidence } from "./evidence.ts";
 import {
   lengthOf,

@@ -1,9 +1,9 @@
 /** The measurements from which a bottleneck is identified. */
 
 import type { Nanos } from "../../sim/units.ts";
-import type { OccupancySeries, ReplicationResult } from "../run/replication.ts";
-import type { BacklogResult, CallResult, InstancesResult, StationResult } from "../run/result.ts";
-import type { Service } from "./demand.ts";
+import type { Service } from "../inputs/demand.ts";
+import type { OccupancySeries, ReplicationResult } from "../replication/replication.ts";
+import type { BacklogResult, CallResult, InstancesResult, StationResult } from "../result/result.ts";
 
 export interface BottleneckEvidence {
   /** Aggregated over the measured time and all replications. */

@@ -8,8 +8,8 @@
 
 import { meanOrZero } from "../../sim/metrics/sum.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import type { OccupancySeries } from "../run/replication.ts";
-import type { StationResult } from "../run/result.ts";
+import type { OccupancySeries } from "../replication/replication.ts";
+import type { StationResult } from "../result/result.ts";
 import type { BottleneckEvidence } from "./evidence.ts";
 import {
   lengthOf,

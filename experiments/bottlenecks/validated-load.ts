@@ -1,6 +1,6 @@
 /** Decides whether a run is more heavily loaded than the points that bokisim is known to predict well. */
 
-import type { StationResult } from "../run/result.ts";
+import type { StationResult } from "../result/result.ts";
 
 /**
  * The highest bottleneck utilisation among the accurate validation points, rounded up to a whole percent

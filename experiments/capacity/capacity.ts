@@ -5,8 +5,8 @@
 
 import { settingsAlone, variantsOf } from "../../scenarios/format/variants.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { studyWarnings } from "../compare/study-warnings.ts";
 import { expectSeeds } from "../run/seeds.ts";
+import { studyWarnings } from "../run/study-warnings.ts";
 import { violatedIn } from "../run/violated.ts";
 import { findWarmup } from "../run/warmup.ts";
 import { boundedLatency, conditionOf, expectationSettings } from "./conditions.ts";

@@ -6,7 +6,7 @@ import { isPercentile, METRIC_PATTERN, PER_MILLE, withPlainMetric } from "../../
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import type { Expectation } from "../../scenarios/format/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import type { LatencyBound } from "../run/early-stop.ts";
+import type { LatencyBound } from "../replication/early-stop.ts";
 import { type CountedRun, mainOperation } from "../run/operation-order.ts";
 import { CapacityError, type CapacityOptions, overridesOf } from "./options.ts";
 

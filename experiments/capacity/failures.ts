@@ -2,9 +2,9 @@
 
 import { systemOf } from "../../models/registry.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
+import { hasFaults } from "../inputs/system-queries.ts";
+import type { ReplicationResult } from "../replication/replication.ts";
 import { isWholeRequest } from "../run/operation-order.ts";
-import type { ReplicationResult } from "../run/replication.ts";
-import { hasFaults } from "../run/system-queries.ts";
 import type { Condition } from "./conditions.ts";
 import type { BrokenCondition } from "./limit.ts";
 import type { CapacityProbe, PersistentFailures } from "./result.ts";

@@ -1,6 +1,6 @@
 /** Identifies a variant's bottleneck, and spends a few more runs on finding a setting that removes it. */
 
-import { scalingStepsFor } from "../run/system-queries.ts";
+import { scalingStepsFor } from "../inputs/system-queries.ts";
 import { type CapacityLimit, type LiftedLimit, mostCommonLimit } from "./limit.ts";
 import { totalPerSecond } from "./load.ts";
 import { accepts, scenarioOf } from "./probe.ts";

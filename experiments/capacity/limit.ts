@@ -4,7 +4,7 @@
  */
 
 import { saturatedStation } from "../bottlenecks/bottleneck.ts";
-import type { StationResult, VariantResult } from "../run/result.ts";
+import type { StationResult, VariantResult } from "../result/result.ts";
 
 /** A condition that was not met. */
 export interface BrokenCondition {

@@ -6,8 +6,8 @@
 
 import { isMap, parseDocument } from "yaml";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import { hasFaults } from "../inputs/system-queries.ts";
 import { cheapWaitNanos, isStillSettling, longestWaitNanos, type Settling } from "../run/steady-state.ts";
-import { hasFaults } from "../run/system-queries.ts";
 import { totalPerSecond } from "./load.ts";
 import { accepts, type Probe, type ProbeRequest, type Subject, scenarioOf } from "./probe.ts";
 import type { Unsettled } from "./result.ts";

@@ -2,10 +2,10 @@
 
 import { isLatencyMetric, type OperationMetric } from "../../scenarios/format/metrics.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
+import type { OperationFailures } from "../result/result.ts";
 import { combinedFailures, missingShare } from "../run/failures.ts";
 import type { RunFigures } from "../run/metrics.ts";
 import { isStep, isWholeRequest, mainOperations } from "../run/operation-order.ts";
-import type { OperationFailures } from "../run/result.ts";
 
 /** A count, a time or a percentage. Digits within a name, such as `node-2` or `p99`, are not figures. */
 const FIGURE = /(?<![\w.-])\d[\d,.]*(?: ?(?:[num]?s|min|h)\b)?/g;

@@ -14,17 +14,17 @@ import { suggestion } from "../../scenarios/format/problems.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { settingsAlone } from "../../scenarios/format/variants.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
+import { operationMissing } from "../inputs/system-queries.ts";
 import { runTotalsOf } from "../run/instances.ts";
 import { figuresOfRun, measureRun } from "../run/metrics.ts";
 import { mainOperations } from "../run/operation-order.ts";
 import { runScenario } from "../run/run.ts";
 import { expectSeeds, withSeed } from "../run/seeds.ts";
-import { operationMissing } from "../run/system-queries.ts";
+import { studyWarnings } from "../run/study-warnings.ts";
 import { type FoundWarmup, findWarmup, warmupSetting } from "../run/warmup.ts";
 import { eachOf } from "../runner/each-of.ts";
 import type { Workers } from "../runner/workers.ts";
 import { intervalWarnings } from "./caveats.ts";
-import { studyWarnings } from "./study-warnings.ts";
 import {
   type ComparedMetric,
   type ComparedValue,

@@ -2,11 +2,11 @@
 
 import { isLatencyMetric, type Metric, type OperationMetric } from "../../scenarios/format/metrics.ts";
 import { estimate, relativeDifference } from "../../sim/metrics/statistics.ts";
+import type { Estimate, InstanceFigures, OperationFailures, VariantResult } from "../result/result.ts";
 import { combinedFailures } from "../run/failures.ts";
 import { assess, type Finding, hasStoppedServing } from "../run/health.ts";
 import { figuresOf, type runTotalsOf } from "../run/instances.ts";
 import { isLowerBound, measureRun, type RunFigures } from "../run/metrics.ts";
-import type { Estimate, InstanceFigures, OperationFailures, VariantResult } from "../run/result.ts";
 import { type Violated, violatedIn } from "../run/violated.ts";
 import { distinctWarnings, worstFailures } from "./caveats.ts";
 

@@ -10,10 +10,10 @@ import { type Explanation, ExplanationError } from "../../scenarios/tracing/expl
 import type { StepRequest } from "../../scenarios/tracing/record-steps.ts";
 import type { StepLog } from "../../scenarios/tracing/step-log.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
-import type { ReplicationProgress } from "../run/replication.ts";
+import { operationMissing } from "../inputs/system-queries.ts";
+import type { ReplicationProgress } from "../replication/replication.ts";
 import { type Progress, runAll } from "../run/replications.ts";
 import type { EarlierRuns } from "../run/stored-result.ts";
-import { operationMissing } from "../run/system-queries.ts";
 import { settleWarmup } from "../run/warmup.ts";
 import { threads } from "../runner/threads.ts";
 import type { Work } from "../runner/workers.ts";

@@ -7,8 +7,8 @@ import { type DiagramRequest, diagramOf, type SpaceTime } from "../../scenarios/
 import { OPERATIONS_MAX, type TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import type { Nanos } from "../../sim/units.ts";
+import type { ViewChangeResult } from "../result/result.ts";
 import { runAll } from "../run/replications.ts";
-import type { ViewChangeResult } from "../run/result.ts";
 import type { EarlierRuns } from "../run/stored-result.ts";
 import { settleWarmup } from "../run/warmup.ts";
 import {

@@ -8,7 +8,7 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { ExplanationError } from "../../scenarios/tracing/explanation.ts";
 import { type Patch, type Plain, patchesBetween, plainOf } from "../../scenarios/tracing/plain-state.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { buildReplication, type ReplicationProgress } from "../run/replication.ts";
+import { buildReplication, type ReplicationProgress } from "../replication/replication.ts";
 
 /** @internal */
 export interface StatesSpec {

@@ -4,8 +4,6 @@
  */
 
 import type { Nanos } from "../../sim/units.ts";
-import type { FaultPeriodResult } from "../run/result.ts";
-import { type Baseline, BEFORE_NANOS } from "./baseline.ts";
 import {
   affectedNanos,
   hasNotRecovered,
@@ -13,7 +11,9 @@ import {
   isAffected,
   type Latencies,
   type Unserved,
-} from "./impact.ts";
+} from "../result/impact.ts";
+import type { FaultPeriodResult } from "../result/result.ts";
+import { type Baseline, BEFORE_NANOS } from "./baseline.ts";
 import { type LatencyCurve, slownessOf } from "./latency-curve.ts";
 import type { Misses } from "./misses.ts";
 import { type ActiveFault, type Observation, observe, type RunEvents } from "./observation.ts";

@@ -1,8 +1,13 @@
 /** The fine-grained time series around one fault. */
 
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import type { CloseUpResult, FaultPeriodResult } from "../run/result.ts";
-import { faultBoundaries, type IntervalSeries, timeBins, type UnsuccessfulStarts } from "../run/time-bins.ts";
+import type { CloseUpResult, FaultPeriodResult } from "../result/result.ts";
+import {
+  faultBoundaries,
+  type IntervalSeries,
+  timeBins,
+  type UnsuccessfulStarts,
+} from "../result/time-bins.ts";
 import { firstAtOrAfter, percentile, type Timeline } from "./timeline.ts";
 
 const INTERVALS = 120;

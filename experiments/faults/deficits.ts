@@ -5,7 +5,7 @@
 
 import { sum } from "../../sim/metrics/sum.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import { CHANGE_MIN } from "./impact.ts";
+import { CHANGE_MIN } from "../result/impact.ts";
 import { STALL_LENGTHS } from "./latency-curve.ts";
 import type { Observation, Symptom } from "./observation.ts";
 import { differs, risesOf } from "./scan.ts";

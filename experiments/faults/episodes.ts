@@ -4,8 +4,8 @@
  */
 
 import { groupBy } from "../../sim/structures/group-by.ts";
-import type { FaultPeriodResult } from "../run/result.ts";
-import { hasNotRecovered, type Impact } from "./impact.ts";
+import { hasNotRecovered, type Impact } from "../result/impact.ts";
+import type { FaultPeriodResult } from "../result/result.ts";
 
 export interface Episode {
   /** The faults, all from one replication and in time order. Never empty. */

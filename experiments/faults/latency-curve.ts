@@ -3,8 +3,8 @@
 import { estimate } from "../../sim/metrics/statistics.ts";
 import { log } from "../../sim/random/deterministic-math.ts";
 import type { Nanos } from "../../sim/units.ts";
+import { CHANGE_MIN, type Latencies, type Slowness, TAIL_CHANGE_MIN } from "../result/impact.ts";
 import type { Baseline } from "./baseline.ts";
-import { CHANGE_MIN, type Latencies, type Slowness, TAIL_CHANGE_MIN } from "./impact.ts";
 import type { Observation, Symptom } from "./observation.ts";
 import { differs, EVIDENCE_BITS, evidenceBeyond, risesOf } from "./scan.ts";
 import {

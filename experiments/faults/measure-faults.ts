@@ -4,9 +4,10 @@ import { systemOf } from "../../models/registry.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { sum } from "../../sim/metrics/sum.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { activeWithin, demandFor } from "../bottlenecks/demand.ts";
-import type { FaultPeriodResult, OutageResult, ServiceResult } from "../run/result.ts";
-import { replaysRecording } from "../run/system-queries.ts";
+import { activeWithin, demandFor } from "../inputs/demand.ts";
+import { replaysRecording } from "../inputs/system-queries.ts";
+import { CHANGE_MIN, type Loss, lostNanosOf } from "../result/impact.ts";
+import type { FaultPeriodResult, OutageResult, ServiceResult } from "../result/result.ts";
 import { attribute, type Period } from "./attribution.ts";
 import {
   type Baseline,
@@ -16,7 +17,6 @@ import {
   twinBaseline,
 } from "./baseline.ts";
 import { episodesOf } from "./episodes.ts";
-import { CHANGE_MIN, type Loss, lostNanosOf } from "./impact.ts";
 import { latencyCurve } from "./latency-curve.ts";
 import { missFinder } from "./misses.ts";
 import type { RunEvents } from "./observation.ts";

@@ -3,8 +3,8 @@
 import { sum } from "../../sim/metrics/sum.ts";
 import { log } from "../../sim/random/deterministic-math.ts";
 import type { Nanos } from "../../sim/units.ts";
+import { UNSERVED_MIN } from "../result/impact.ts";
 import type { Baseline } from "./baseline.ts";
-import { UNSERVED_MIN } from "./impact.ts";
 import type { Observation, Symptom } from "./observation.ts";
 import { differs, EVIDENCE_BITS, evidenceBeyond, type Rise, risesOf } from "./scan.ts";
 import { type Attempt, type Interval, isMiss } from "./timeline.ts";

@@ -7,7 +7,7 @@ import type { OperationId } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import type { UnsuccessfulStarts } from "../run/time-bins.ts";
+import type { UnsuccessfulStarts } from "../result/time-bins.ts";
 
 /** A pending operation is stuck after this time, and after this multiple of its lowest median latency. */
 export const STUCK_NANOS: Nanos = SECOND;

@@ -1,8 +1,8 @@
 /** Pools the occurrences of a recurring fault, which may each be too short to show what they show together. */
 
 import { groupBy } from "../../sim/structures/group-by.ts";
+import type { Impact } from "../result/impact.ts";
 import type { Attributed, Compared, Period } from "./attribution.ts";
-import type { Impact } from "./impact.ts";
 import { slownessOf } from "./latency-curve.ts";
 import { observe, type RunEvents } from "./observation.ts";
 import { type Attempt, begunWithin, latenciesOfSuccesses, lengthOf } from "./timeline.ts";

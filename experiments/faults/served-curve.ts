@@ -7,8 +7,8 @@
 
 import { sum } from "../../sim/metrics/sum.ts";
 import { log } from "../../sim/random/deterministic-math.ts";
+import { type Loss, UNSERVED_MIN } from "../result/impact.ts";
 import { deficitIn } from "./deficits.ts";
-import { type Loss, UNSERVED_MIN } from "./impact.ts";
 import type { Misses } from "./misses.ts";
 import type { Observation, Symptom } from "./observation.ts";
 import { EVIDENCE_BITS } from "./scan.ts";

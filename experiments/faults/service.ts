@@ -2,8 +2,6 @@
 
 import { sum } from "../../sim/metrics/sum.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
-import type { FaultPeriodResult, FaultsResult, ServiceResult } from "../run/result.ts";
-import { episodesOf } from "./episodes.ts";
 import {
   affectedNanos,
   baselineOf,
@@ -14,7 +12,9 @@ import {
   outagesIn,
   partialLossesOf,
   partialOutageIn,
-} from "./impact.ts";
+} from "../result/impact.ts";
+import type { FaultPeriodResult, FaultsResult, ServiceResult } from "../result/result.ts";
+import { episodesOf } from "./episodes.ts";
 
 /** Returns one entry per replication and operation. Results before 0.12.0 store none, and no availability. */
 export const serviceIn = (faults: FaultsResult | undefined): readonly ServiceResult[] =>

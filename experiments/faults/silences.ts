@@ -6,8 +6,8 @@
 import { sum } from "../../sim/metrics/sum.ts";
 import { sortedNanos } from "../../sim/structures/radix-sort.ts";
 import type { Nanos } from "../../sim/units.ts";
+import { UNSERVED_MIN } from "../result/impact.ts";
 import type { Baseline } from "./baseline.ts";
-import { UNSERVED_MIN } from "./impact.ts";
 import type { RunEvents } from "./observation.ts";
 import { EVIDENCE_BITS } from "./scan.ts";
 import {

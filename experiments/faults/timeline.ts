@@ -5,8 +5,8 @@ import type { Recorder } from "../../sim/metrics/recorder.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { sortedNanos } from "../../sim/structures/radix-sort.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import { activeWithin } from "../bottlenecks/demand.ts";
-import type { Latencies, Stretch } from "./impact.ts";
+import { activeWithin } from "../inputs/demand.ts";
+import type { Latencies, Stretch } from "../result/impact.ts";
 
 export interface Interval {
   readonly fromNanos: Nanos;

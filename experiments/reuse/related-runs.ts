@@ -1,8 +1,8 @@
 /** Reuse between runs whose tasks differ: runs that have the same twin, and runs that may stop early. */
 
 import { type TwinRun, twinOf } from "../faults/twin.ts";
-import { isNeverMissed } from "../run/early-stop.ts";
-import type { ReplicationResult, ReplicationSpec } from "../run/replication.ts";
+import { isNeverMissed } from "../replication/early-stop.ts";
+import type { ReplicationResult, ReplicationSpec } from "../replication/replication.ts";
 import type { CacheEntries, WorkName } from "../runner/workers.ts";
 import { taskOf } from "./run-task.ts";
 

@@ -4,8 +4,8 @@
  */
 
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
-import type { ReplicationResult, ReplicationSpec } from "../run/replication.ts";
-import { measuredHandlers } from "../run/run-inputs.ts";
+import { measuredHandlers } from "../inputs/run-inputs.ts";
+import type { ReplicationResult, ReplicationSpec } from "../replication/replication.ts";
 
 /** Every task is replication 0, because one seed can be any replication of a command. @internal */
 export function taskOf(spec: ReplicationSpec): ReplicationSpec {

@@ -13,9 +13,7 @@ import {
 import { byPercentile } from "../../scenarios/format/metrics.ts";
 import { estimate } from "../../sim/metrics/statistics.ts";
 import { sum } from "../../sim/metrics/sum.ts";
-import { inOrder, inOrderOf } from "./operation-order.ts";
-import { countOf, type Histogram, pooledLatencies, samplesOf } from "./pooled-percentiles.ts";
-import type { ReplicationResult } from "./replication.ts";
+import type { ReplicationResult } from "../replication/replication.ts";
 import type {
   AnatomyResult,
   AsyncCallResult,
@@ -27,7 +25,9 @@ import type {
   OperationResult,
   SeriesResult,
   StationResult,
-} from "./result.ts";
+} from "../result/result.ts";
+import { inOrder, inOrderOf } from "./operation-order.ts";
+import { countOf, type Histogram, pooledLatencies, samplesOf } from "./pooled-percentiles.ts";
 
 const HIT = ".hit";
 const MISS = ".miss";

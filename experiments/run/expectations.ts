@@ -11,9 +11,6 @@ import type { Expectation, InstanceMetric } from "../../scenarios/format/scenari
 import { sum } from "../../sim/metrics/sum.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { serviceIn } from "../faults/service.ts";
-import { missingShare } from "./failures.ts";
-import { latencyOf } from "./latency.ts";
-import { faultMetricOf, isLowerBound, type SuccessCounts, successOf } from "./metrics.ts";
 import type {
   DeadlineResult,
   ExpectationResult,
@@ -22,7 +19,10 @@ import type {
   InstancesResult,
   OperationFailures,
   OperationResult,
-} from "./result.ts";
+} from "../result/result.ts";
+import { missingShare } from "./failures.ts";
+import { latencyOf } from "./latency.ts";
+import { faultMetricOf, isLowerBound, type SuccessCounts, successOf } from "./metrics.ts";
 
 /**
  * Evaluates all expectations. If no operation ended at all, expectations on `failed` and `unknown` do not

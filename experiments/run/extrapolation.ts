@@ -3,9 +3,9 @@
 import { systemOf } from "../../models/registry.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { SECOND } from "../../sim/units.ts";
-import { offeredSteps } from "../bottlenecks/demand.ts";
+import { offeredSteps } from "../inputs/demand.ts";
+import type { ReplicationResult } from "../replication/replication.ts";
 import { arrivalsIn } from "./failures.ts";
-import type { ReplicationResult } from "./replication.ts";
 
 /** The count of an interval is lowered by this many standard deviations, so that noise is not taken for a peak. */
 const DEVIATIONS = 3;

@@ -4,12 +4,12 @@ import { systemOf } from "../../models/registry.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { sum } from "../../sim/metrics/sum.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import { demandFor, requestsWithin, type Service, shortfall } from "../bottlenecks/demand.ts";
 import { episodesOf } from "../faults/episodes.ts";
-import { hasNotRecovered } from "../faults/impact.ts";
+import { demandFor, requestsWithin, type Service, shortfall } from "../inputs/demand.ts";
+import type { ReplicationResult } from "../replication/replication.ts";
+import { hasNotRecovered } from "../result/impact.ts";
+import type { DeadlineResult, FaultsResult, OperationFailures, OperationResult } from "../result/result.ts";
 import { counterSums } from "./aggregate.ts";
-import type { ReplicationResult } from "./replication.ts";
-import type { DeadlineResult, FaultsResult, OperationFailures, OperationResult } from "./result.ts";
 
 /** The fraction of the calls that arrive which must complete. A growing queue looks fast at first. */
 export const COMPLETED_FRACTION_MIN = 0.95;

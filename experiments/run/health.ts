@@ -6,14 +6,14 @@
 import { sum } from "../../sim/metrics/sum.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { serviceIn } from "../faults/service.ts";
-import { mainOperation } from "./operation-order.ts";
 import type {
   AsyncCallResult,
   BacklogResult,
   OperationFailures,
   ServiceResult,
   VariantResult,
-} from "./result.ts";
+} from "../result/result.ts";
+import { mainOperation } from "./operation-order.ts";
 import { type Violated, violatedIn } from "./violated.ts";
 
 /** The facts about one or more replications that an assessment needs. */

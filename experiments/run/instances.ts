@@ -2,9 +2,9 @@
 
 import { sum } from "../../sim/metrics/sum.ts";
 import { SECOND } from "../../sim/units.ts";
+import type { InstanceTotals } from "../replication/watch-instances.ts";
+import type { InstanceFigures, InstancesResult } from "../result/result.ts";
 import { measuredOver } from "./aggregate.ts";
-import type { InstanceFigures, InstancesResult } from "./result.ts";
-import type { InstanceTotals } from "./watch-instances.ts";
 
 type RunTotals = Omit<InstanceTotals, "name" | "memoryBytes" | "startingSeconds">;
 

@@ -1,7 +1,7 @@
 /** Reads the latency estimates of a result. Tables, charts and expectations all use these accessors. */
 
 import { type LatencyMetric, PER_MILLE, type Percentile } from "../../scenarios/format/metrics.ts";
-import type { Estimate, MeasurementResult, OperationResult, PooledPercentile } from "./result.ts";
+import type { Estimate, MeasurementResult, OperationResult, PooledPercentile } from "../result/result.ts";
 
 /**
  * A percentile needs this many slower samples. With five, the true percentile of independent samples exceeds

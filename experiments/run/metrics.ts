@@ -8,8 +8,8 @@ import {
   isLatencyMetric,
   type OperationMetric,
 } from "../../scenarios/format/metrics.ts";
+import type { DeadlineResult, OperationFailures, ServiceResult, VariantResult } from "../result/result.ts";
 import { healthOf, type RunHealth } from "./health.ts";
-import type { DeadlineResult, OperationFailures, ServiceResult, VariantResult } from "./result.ts";
 import { shownWarnings } from "./warnings.ts";
 
 /** The figures of one operation in one run. */

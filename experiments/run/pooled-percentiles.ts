@@ -6,8 +6,8 @@
 import { byPercentile, PER_MILLE, type Percentile } from "../../scenarios/format/metrics.ts";
 import { sectioningInterval } from "../../sim/metrics/statistics.ts";
 import type { Nanos } from "../../sim/units.ts";
+import type { PooledLatencies, PooledPercentile } from "../result/result.ts";
 import { samplesNeeded } from "./latency.ts";
-import type { PooledLatencies, PooledPercentile } from "./result.ts";
 
 /** Ascending latencies, and their counts in a parallel array. */
 export interface Histogram {

@@ -6,12 +6,12 @@ import type { AnyScenario, ScenarioSource } from "../../scenarios/format/scenari
 import { shellWord } from "../../scenarios/format/shell-word.ts";
 import { loadedPrograms } from "../../scenarios/programs/programs.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
+import type { ReplicationProgress, ReplicationResult, ReplicationSpec } from "../replication/replication.ts";
 import { reuseRelated } from "../reuse/related-runs.ts";
 import { asReplication, taskOf } from "../reuse/run-task.ts";
 import { eachOf } from "../runner/each-of.ts";
 import { startAhead, threads } from "../runner/threads.ts";
 import { type Work, type Workers, WorkLost } from "../runner/workers.ts";
-import type { ReplicationProgress, ReplicationResult, ReplicationSpec } from "./replication.ts";
 
 export interface Progress {
   readonly variant: string;

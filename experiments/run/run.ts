@@ -9,13 +9,19 @@ import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import { backlogResult } from "../bottlenecks/backlog.ts";
 import { describeBottleneck } from "../bottlenecks/bottleneck.ts";
-import { offeredSteps } from "../bottlenecks/demand.ts";
-import { studyWarnings } from "../compare/study-warnings.ts";
-import { cpuTimeResults } from "../cpu-time/results.ts";
 import { dropsMessages } from "../faults/blocked-operations.ts";
 import { disturbedBy } from "../faults/results.ts";
-import { blockedWarnings, unfiredFaultWarnings } from "../faults/warnings.ts";
-import { workloadResults } from "../workloads/results.ts";
+import { offeredSteps } from "../inputs/demand.ts";
+import {
+  declaredOperations,
+  hasInvariants,
+  replaysRecording,
+  runsApplication,
+  runsUserCode,
+} from "../inputs/system-queries.ts";
+import type { ReplicationResult } from "../replication/replication.ts";
+import type { ScenarioResult, SettledSeries, VariantResult } from "../result/result.ts";
+import { builtVersion } from "../runner/code-version.ts";
 import {
   anatomyResults,
   asyncCallResults,
@@ -30,27 +36,21 @@ import {
   stationResults,
   violationCounts,
 } from "./aggregate.ts";
-import { builtVersion } from "./code-version.ts";
+import { cpuTimeResults } from "./cpu-time.ts";
 import { evaluateExpectations } from "./expectations.ts";
 import { extrapolationOf } from "./extrapolation.ts";
 import { deadlineResults, failureResults, shortfallOf } from "./failures.ts";
+import { blockedWarnings, unfiredFaultWarnings } from "./fault-warnings.ts";
 import { isOverloaded } from "./health.ts";
 import { instancesResult } from "./instances.ts";
 import { measurementResults } from "./measurements.ts";
 import { inDeclaredOrder, mainOperation } from "./operation-order.ts";
-import type { ReplicationResult } from "./replication.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
-import type { ScenarioResult, SettledSeries, VariantResult } from "./result.ts";
 import { omittedWaitWarnings, sampleWarnings, undecidedWarnings } from "./sample-warnings.ts";
-import {
-  declaredOperations,
-  hasInvariants,
-  replaysRecording,
-  runsApplication,
-  runsUserCode,
-} from "./system-queries.ts";
+import { studyWarnings } from "./study-warnings.ts";
 import { settleWarmup, unsteadyWarnings } from "./warmup.ts";
 import { warningsOf } from "./warnings.ts";
+import { workloadResults } from "./workloads.ts";
 
 export interface RunOptions extends ThreadOptions {
   /** Runs in checked mode, in which every state is immutable. It is at least 20 times slower. */

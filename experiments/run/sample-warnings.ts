@@ -5,9 +5,14 @@ import { isPercentile, shownMetric } from "../../scenarios/format/metrics.ts";
 import { readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import type { Expectation } from "../../scenarios/format/scenario.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import type {
+  DeadlineResult,
+  ExpectationResult,
+  OperationFailures,
+  OperationResult,
+} from "../result/result.ts";
 import { latencyOf, SLOWER_SAMPLES_MIN, samplesNeeded } from "./latency.ts";
 import { isFrequent, isStep, isWholeRequest, measuredByCode } from "./operation-order.ts";
-import type { DeadlineResult, ExpectationResult, OperationFailures, OperationResult } from "./result.ts";
 
 /** A metric that has `count` samples and needs more. */
 interface LackingSamples {

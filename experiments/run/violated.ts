@@ -1,6 +1,6 @@
 /** The invariant violations that an experiment with many runs reports if the scenario has `check: on`. */
 
-import type { VariantResult } from "./result.ts";
+import type { VariantResult } from "../result/result.ts";
 
 export interface Violated {
   /** The names of the violated invariants. Absent if all held or none were checked. */

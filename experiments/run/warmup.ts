@@ -7,9 +7,9 @@ import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { variantsOf } from "../../scenarios/format/variants.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
+import type { SettledSeries } from "../result/result.ts";
 import { eachOf } from "../runner/each-of.ts";
 import { runAll, type ThreadOptions } from "./replications.ts";
-import type { SettledSeries } from "./result.ts";
 import {
   cheapWaitNanos,
   isStillSettling,

@@ -6,10 +6,10 @@ import { systemOf } from "../../models/registry.ts";
 import { readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { mean, sum } from "../../sim/metrics/sum.ts";
+import { replaysRecording } from "../inputs/system-queries.ts";
+import type { ReplicationResult } from "../replication/replication.ts";
+import type { VariantResult } from "../result/result.ts";
 import { counterSums, sumsByName } from "./aggregate.ts";
-import type { ReplicationResult } from "./replication.ts";
-import type { VariantResult } from "./result.ts";
-import { replaysRecording } from "./system-queries.ts";
 
 /** In a steady run, the two halves of the measured time differ in median latency by at most this fraction. */
 const DRIFT_MAX = 0.25;

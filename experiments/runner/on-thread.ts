@@ -8,7 +8,7 @@ import { guardAgainstPrograms } from "../../scenarios/programs/program-guards.ts
 import { expectSamePrograms, type LoadedPrograms } from "../../scenarios/programs/programs.ts";
 import { inSandboxIfNeeded } from "../../scenarios/sandbox/sandbox.ts";
 import { loadSystems } from "../../scenarios/systems/load-systems.ts";
-import { builtVersion } from "../run/code-version.ts";
+import { builtVersion } from "./code-version.ts";
 import { CANCELLED, UPDATED } from "./workers.ts";
 
 /** The message that a thread receives for one task. */

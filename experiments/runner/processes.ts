@@ -7,7 +7,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { StoredRecordings } from "../../models/system/replay/recording-store.ts";
 import { loadedPrograms } from "../../scenarios/programs/programs.ts";
-import { builtVersion } from "../run/code-version.ts";
+import { builtVersion } from "./code-version.ts";
 import type { PackedResult, SerializedError } from "./queue/serialize.ts";
 import { compiledEnvironment } from "./start-thread.ts";
 import type { TaskOptions } from "./workers.ts";

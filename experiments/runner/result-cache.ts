@@ -5,7 +5,7 @@
 
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { isCodeEdited } from "../run/code-version.ts";
+import { isCodeEdited } from "./code-version.ts";
 import { idOf, ownCode, queueName } from "./queue/serialize.ts";
 import { CLONED, type ResultStore, resultStore } from "./result-store.ts";
 import { createSpotCheck } from "./spot-check.ts";

@@ -6,7 +6,7 @@ import type { Piscina } from "piscina";
 import { recordingsOf } from "../../models/system/replay/recording-store.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { hasPrograms, loadedPrograms } from "../../scenarios/programs/programs.ts";
-import { builtVersion } from "../run/code-version.ts";
+import { builtVersion } from "./code-version.ts";
 import type { TaskMessage } from "./on-thread.ts";
 import { startThread } from "./start-thread.ts";
 import { createLimiter, maxThreads } from "./thread-limit.ts";

@@ -8,7 +8,7 @@ import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { formatQuantity, formatShare, TIME } from "../../scenarios/format/quantity.ts";
 import { variantsOf, whichVariant } from "../../scenarios/format/variants.ts";
 import { constantsOf, scaledBy } from "../../scenarios/systems/constants.ts";
-import { hasFaults } from "../run/system-queries.ts";
+import { hasFaults } from "../inputs/system-queries.ts";
 import type { VariantKey } from "./journal-lines.ts";
 import { loadPoints } from "./load-points.ts";
 import { loadPoint, type Plan, type Point } from "./plan.ts";

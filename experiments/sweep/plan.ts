@@ -5,7 +5,7 @@ import { ScenarioError } from "../../scenarios/format/problems.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { findNamed, noVariant, variantsOf } from "../../scenarios/format/variants.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import type { StudiedScenario } from "../compare/study-warnings.ts";
+import type { StudiedScenario } from "../run/study-warnings.ts";
 import { type RunKey, type VariantKey, variantKeyOf } from "./journal-lines.ts";
 import { linesOver } from "./lines.ts";
 import { loadLines, loadValue } from "./load-points.ts";

@@ -6,9 +6,9 @@ import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { settingsAlone } from "../../scenarios/format/variants.ts";
 import { hasPrograms } from "../../scenarios/programs/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
-import { studyWarnings } from "../compare/study-warnings.ts";
+import { knownOperations, operationMissing } from "../inputs/system-queries.ts";
 import { lacksSuccess } from "../run/metrics.ts";
-import { knownOperations, operationMissing } from "../run/system-queries.ts";
+import { studyWarnings } from "../run/study-warnings.ts";
 import { eachOf } from "../runner/each-of.ts";
 import {
   archiveUnreadable,

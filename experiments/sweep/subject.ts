@@ -9,12 +9,12 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { settingsAlone } from "../../scenarios/format/variants.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
 import { applicationsOf, loadAny, type Overrides } from "../../scenarios/systems/load.ts";
+import { measuredHandlers, runInputs } from "../inputs/run-inputs.ts";
+import { runsUserCode } from "../inputs/system-queries.ts";
 import { runTotalsOf } from "../run/instances.ts";
 import { figuresOfRun } from "../run/metrics.ts";
 import { runScenario } from "../run/run.ts";
-import { measuredHandlers, runInputs } from "../run/run-inputs.ts";
 import { withSeed } from "../run/seeds.ts";
-import { runsUserCode } from "../run/system-queries.ts";
 import type { FinishedRun, JournalHead, RunKey, VariantKey } from "./journal-lines.ts";
 import type { SweepOptions, SweepRun } from "./sweep-types.ts";
 

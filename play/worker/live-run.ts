@@ -3,11 +3,11 @@
 import { describeError } from "#describe-error";
 import { backlogResult } from "../../experiments/bottlenecks/backlog.ts";
 import type { ReplicationFaults } from "../../experiments/faults/results.ts";
+import { runsApplication } from "../../experiments/inputs/system-queries.ts";
+import { type StartedReplication, startReplication } from "../../experiments/replication/replication.ts";
+import type { BacklogResult } from "../../experiments/result/result.ts";
 import { faultsResult } from "../../experiments/run/aggregate.ts";
 import { mainOperation } from "../../experiments/run/operation-order.ts";
-import { type StartedReplication, startReplication } from "../../experiments/run/replication.ts";
-import type { BacklogResult } from "../../experiments/run/result.ts";
-import { runsApplication } from "../../experiments/run/system-queries.ts";
 import { systemOf } from "../../models/registry.ts";
 import { allFaultSentences } from "../../reports/documents/faults/fault-summary.ts";
 import { formatCount } from "../../reports/render/format.ts";

@@ -1,6 +1,6 @@
 /** Selects the charts of a run's report, in display order. */
 
-import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
 import { anatomy } from "./anatomy.ts";
 import { beforeAfter } from "./before-after.ts";
 import { closeUps } from "./close-up.ts";

@@ -1,6 +1,6 @@
 /** Waterfall chart of the mean time that an operation spends in each phase. */
 
-import type { AnatomyResult } from "../../experiments/run/result.ts";
+import type { AnatomyResult } from "../../experiments/result/result.ts";
 import { textWidthPixels } from "../render/font.ts";
 import { formatCount, formatNanos, formatShare } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";

@@ -1,7 +1,7 @@
 /** Small multiples of each operation's throughput and latency before, during and after a fault. */
 
-import type { Impact, Latencies } from "../../experiments/faults/impact.ts";
-import type { VariantResult } from "../../experiments/run/result.ts";
+import type { Impact, Latencies } from "../../experiments/result/impact.ts";
+import type { VariantResult } from "../../experiments/result/result.ts";
 import { mean } from "../../sim/metrics/sum.ts";
 import {
   episodeGroups,

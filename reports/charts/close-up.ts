@@ -7,7 +7,7 @@ import type {
   ScenarioResult,
   VariantResult,
   ViewChangeResult,
-} from "../../experiments/run/result.ts";
+} from "../../experiments/result/result.ts";
 import { phaseNamesOf, phasesOf } from "../documents/faults/faults.ts";
 import { formatNanos, type Unit } from "../render/format.ts";
 import { binPosition, binsOf, binWidthText, latencyTitle, throughputParts } from "./common/bins.ts";

@@ -1,8 +1,8 @@
 /** Charts that compare the throughput and latency of variants, as lines over a setting or as one row each. */
 
+import type { Estimate, OperationResult, ScenarioResult } from "../../experiments/result/result.ts";
 import { combinedFailures } from "../../experiments/run/failures.ts";
 import { latencyOf } from "../../experiments/run/latency.ts";
-import type { Estimate, OperationResult, ScenarioResult } from "../../experiments/run/result.ts";
 import { failuresOf, failuresSuffix } from "../documents/failure-rates.ts";
 import { distinctOperations } from "../documents/run/variant.ts";
 import {

@@ -1,6 +1,6 @@
 /** Stacked bars of CPU time by kind of work. */
 
-import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
 import {
   CPU_TIME_CAVEAT,
   commonOperation,

@@ -1,6 +1,6 @@
 /** The charts that a run's report shares with `bokisim plot`: curves of a grid, and bars of measured operations. */
 
-import type { ScenarioResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../experiments/result/result.ts";
 import { arrange, type Cell } from "../figures/arrange.ts";
 import { defaultBars, defaultCurves, defaultX, measuredParts } from "../figures/defaults.ts";
 import { drawBars } from "../figures/draw/bars.ts";

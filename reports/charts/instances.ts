@@ -1,8 +1,8 @@
 /** Charts of function instances: their number over time, and the trade-off between latency and memory. */
 
+import type { InstanceSeries, ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
 import { latencyOf } from "../../experiments/run/latency.ts";
 import { jointName } from "../../experiments/run/operation-order.ts";
-import type { InstanceSeries, ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { mainOperationsOf } from "../documents/run/variant.ts";
 import { formatNanos, formatSmallShare, type Unit } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";

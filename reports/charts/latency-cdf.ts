@@ -1,12 +1,12 @@
 /** Latency distributions (CDFs), drawn on a percentile axis that stretches the tail. */
 
-import { SLOWER_SAMPLES_MIN } from "../../experiments/run/latency.ts";
 import type {
   MeasurementResult,
   OperationResult,
   ScenarioResult,
   VariantResult,
-} from "../../experiments/run/result.ts";
+} from "../../experiments/result/result.ts";
+import { SLOWER_SAMPLES_MIN } from "../../experiments/run/latency.ts";
 import { PER_MILLE } from "../../scenarios/format/metrics.ts";
 import { distinctOperations } from "../documents/run/variant.ts";
 import { formatNanos } from "../render/format.ts";

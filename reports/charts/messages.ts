@@ -1,6 +1,6 @@
 /** Bar chart of message rates by kind. */
 
-import type { VariantResult } from "../../experiments/run/result.ts";
+import type { VariantResult } from "../../experiments/result/result.ts";
 import { formatBytes, formatPerSecond } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { barLabels, compact, perSecondEncoding } from "./common/parts.ts";

@@ -1,8 +1,8 @@
 /** Charts of each operation's throughput and latency over simulated time. */
 
+import type { ScenarioResult, TimeBins, VariantResult } from "../../experiments/result/result.ts";
 import { assess, healthOf } from "../../experiments/run/health.ts";
 import { jointName } from "../../experiments/run/operation-order.ts";
-import type { ScenarioResult, TimeBins, VariantResult } from "../../experiments/run/result.ts";
 import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
 import { distinctOperations, mainOperationsOf } from "../documents/run/variant.ts";
 import type { Unit } from "../render/format.ts";

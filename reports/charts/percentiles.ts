@@ -2,8 +2,8 @@
  * Latency percentiles as points with confidence intervals, together with any measurements of the real system.
  */
 
+import type { Estimate, ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
 import { latencyOf, pooledMeasurement } from "../../experiments/run/latency.ts";
-import type { Estimate, ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
 import { shownMetric } from "../../scenarios/format/metrics.ts";
 import { distinctOperations } from "../documents/run/variant.ts";
 import { estimateNanos, formatNanos, onOneLine, positiveInterval } from "../render/format.ts";

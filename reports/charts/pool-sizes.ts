@@ -1,6 +1,6 @@
 /** Charts of each function's worker count over simulated time. */
 
-import type { PoolSeries, ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import type { PoolSeries, ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, dashesOf, variantsOf } from "./common/colours.ts";
 import { type FaultsShown, faultLanes, faultsOfFirst, faultsOfVariants } from "./common/fault-lanes.ts";

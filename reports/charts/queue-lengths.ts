@@ -1,6 +1,6 @@
 /** Chart of the mean queue length over simulated time, for the stations with the longest queues. */
 
-import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
 import { mean } from "../../sim/metrics/sum.ts";
 import { formatNumber } from "../render/format.ts";
 import { binPosition, binsOf, binWidthText } from "./common/bins.ts";

@@ -1,6 +1,6 @@
 /** Station utilisation, as bars for the whole run and as a heat map over time. */
 
-import type { ScenarioResult, StationResult, VariantResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult, StationResult, VariantResult } from "../../experiments/result/result.ts";
 import { chooseStations } from "../documents/run/station-choice.ts";
 import { estimateShare, formatNumber, onOneLine } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";

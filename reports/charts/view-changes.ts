@@ -3,7 +3,7 @@
  * thousandfold.
  */
 
-import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
 import { CHANGE_PHASES, changeGroups, durationEstimate, phasesOf } from "../documents/faults/faults.ts";
 import { textWidthPixels } from "../render/font.ts";
 import { formatNanos } from "../render/format.ts";

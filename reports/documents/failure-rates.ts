@@ -1,7 +1,7 @@
 /** The rates and causes of unsuccessful operations, as sentences and table cells. */
 
+import type { OperationFailures, VariantResult } from "../../experiments/result/result.ts";
 import { combinedFailures, missingShare } from "../../experiments/run/failures.ts";
-import type { OperationFailures, VariantResult } from "../../experiments/run/result.ts";
 import { formatCount, formatShare } from "../render/format.ts";
 import type { Cell } from "../render/table-description.ts";
 

@@ -1,5 +1,6 @@
 /** Presents the assessment of runs (experiments/run/health.ts). Every command starts with these sentences. */
 
+import type { BacklogResult, ServiceResult } from "../../experiments/result/result.ts";
 import {
   type AsyncFailuresFinding,
   type Finding,
@@ -7,7 +8,6 @@ import {
   type ServiceFinding,
   slowdownFactorOf,
 } from "../../experiments/run/health.ts";
-import type { BacklogResult, ServiceResult } from "../../experiments/run/result.ts";
 import {
   formatAvailability,
   formatBytes,

@@ -1,6 +1,6 @@
 /** Formats the measured value of an expectation with the right unit. */
 
-import type { ExpectationResult } from "../../experiments/run/result.ts";
+import type { ExpectationResult } from "../../experiments/result/result.ts";
 import {
   formatAvailability,
   formatCount,

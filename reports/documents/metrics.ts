@@ -1,6 +1,6 @@
 /** The labels and units of metrics, for the tables and charts of comparisons and sweeps. */
 
-import type { Estimate } from "../../experiments/run/result.ts";
+import type { Estimate } from "../../experiments/result/result.ts";
 import {
   definitionOf,
   type Metric,

@@ -2,7 +2,7 @@
 
 import type { CapacityResult } from "../../experiments/capacity/capacity.ts";
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
-import type { ScenarioResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../experiments/result/result.ts";
 import { questionOf } from "../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 import {

@@ -1,4 +1,4 @@
-import type { ScenarioResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../experiments/result/result.ts";
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 
 /**

@@ -1,7 +1,7 @@
 /** The points of CDFs and time lines, which only the results of `run` can supply. */
 
+import type { VariantResult } from "../../experiments/result/result.ts";
 import { SLOWER_SAMPLES_MIN } from "../../experiments/run/latency.ts";
-import type { VariantResult } from "../../experiments/run/result.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { isPercentile, type Metric, PER_MILLE } from "../../scenarios/format/metrics.ts";
 import { type BinnedOperation, binsOf } from "../charts/common/bins.ts";

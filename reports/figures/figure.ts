@@ -1,6 +1,6 @@
 /** The content of a figure: its points and axes, before any choice of size, unit or colour. */
 
-import type { Estimate } from "../../experiments/run/result.ts";
+import type { Estimate } from "../../experiments/result/result.ts";
 import type { FaultsShown } from "../charts/common/fault-lanes.ts";
 import type { Dimension } from "../charts/common/setting.ts";
 import type { Caveat } from "./saved/configuration.ts";

@@ -1,7 +1,7 @@
 /** Resolves the names of `--x` and `--y` to variables: metrics, totals such as `capacity`, and settings. */
 
+import type { Estimate } from "../../experiments/result/result.ts";
 import { isWholeRequest, jointName } from "../../experiments/run/operation-order.ts";
-import type { Estimate } from "../../experiments/run/result.ts";
 import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import {

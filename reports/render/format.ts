@@ -1,6 +1,6 @@
 /** Formats times, rates, sizes, percentages and estimates with suitable units. */
 
-import type { Estimate } from "../../experiments/run/result.ts";
+import type { Estimate } from "../../experiments/result/result.ts";
 
 /** A display unit. The displayed number is the value divided by `size`. */
 export interface Unit {

@@ -1,6 +1,6 @@
 /** Renders a run's report as a self-contained HTML page with tables and interactive charts. */
 
-import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
 import { shownWarnings } from "../../experiments/run/warnings.ts";
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
 import type { Chart } from "../charts/common/chart.ts";

@@ -1,7 +1,7 @@
 /** Renders a run's report for the terminal, at most 110 columns wide. */
 
 import pc from "picocolors";
-import type { ScenarioResult, VariantResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
 import { shownWarnings } from "../../experiments/run/warnings.ts";
 import { showable } from "../../scenarios/format/characters.ts";
 import { comparedCostsTable, costsTable } from "../documents/faults/cost-tables.ts";

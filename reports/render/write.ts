@@ -2,7 +2,7 @@
 
 import { open, rm } from "node:fs/promises";
 import { join } from "node:path";
-import type { ScenarioResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../experiments/result/result.ts";
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
 import { operationColumns } from "../documents/run/operations.ts";
 import { resultJson } from "../export/result-json.ts";

@@ -5,8 +5,8 @@
  */
 
 import type { RunOptions, Services } from "../../cli/services.ts";
+import type { ScenarioResult } from "../../experiments/result/result.ts";
 import type { Progress } from "../../experiments/run/replications.ts";
-import type { ScenarioResult } from "../../experiments/run/result.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { failedResult, quickstartResult } from "../reports/fixture.ts";
 

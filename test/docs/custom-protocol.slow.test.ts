@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { runBatch } from "../../experiments/fuzz/batch.ts";
-import { runReplication, startReplication } from "../../experiments/run/replication.ts";
+import { runReplication, startReplication } from "../../experiments/replication/replication.ts";
 import { standardSystem } from "../../models/public/standardize.ts";
 import { fuzzTargetOf, useSystem } from "../../models/registry.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";

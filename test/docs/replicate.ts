@@ -1,6 +1,6 @@
 /** Runs one replication of a guide's scenario, whose programs may be async functions. */
 
-import { runReplication } from "../../experiments/run/replication.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { inSandbox } from "../../scenarios/sandbox/sandbox.ts";
 
 type Scenario = Parameters<typeof runReplication>[0]["scenario"];

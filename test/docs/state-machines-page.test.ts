@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runBatch } from "../../experiments/fuzz/batch.ts";
-import { runReplication } from "../../experiments/run/replication.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { useSystem } from "../../models/registry.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 

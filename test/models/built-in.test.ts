@@ -4,8 +4,8 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { load } from "../../api/index.ts";
+import { runInputs } from "../../experiments/inputs/run-inputs.ts";
 import { runScenario } from "../../experiments/run/run.ts";
-import { runInputs } from "../../experiments/run/run-inputs.ts";
 import { BUILT_IN } from "../../models/built-in.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
@@ -62,7 +62,7 @@ test("the code of a simulation thread loads neither the YAML parser nor zod", ()
     import { registerHooks } from "node:module";
     const seen = new Set();
     registerHooks({ resolve: (specifier, context, next) => (seen.add(specifier), next(specifier, context)) });
-    await import("./experiments/run/replication.ts");
+    await import("./experiments/replication/replication.ts");
     await import("./scenarios/systems/load-systems.ts");
     console.log(["immer", "yaml", "zod"].filter((name) => seen.has(name)).join());`;
   expect(execFileSync(process.execPath, ["--input-type=module", "-e", script], { encoding: "utf8" })).toBe(

@@ -11,8 +11,8 @@ import {
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { codeVersion } from "../../experiments/run/code-version.ts";
-import type { ScenarioResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../experiments/result/result.ts";
+import { codeVersion } from "../../experiments/runner/code-version.ts";
 import { runEveryCommand } from "../cli/every-command.ts";
 import { brokenLinks, pagesIn } from "../docs/links.ts";
 import { programsOfPages } from "../docs/programs.ts";

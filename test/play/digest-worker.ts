@@ -1,6 +1,6 @@
 /** Stands in for the page's worker: runs the scenario in the global `scenarioText` and prints its digest. */
 
-import { runReplication } from "../../experiments/run/replication.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { loadPrograms } from "../../play/worker/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 

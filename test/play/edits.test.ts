@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse, stringify } from "yaml";
-import { runReplication } from "../../experiments/run/replication.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { withFault, withFields, withoutFault } from "../../play/edits.ts";
 import { flatten } from "../../play/scenario-text.ts";
 import { variantsOf } from "../../scenarios/format/variants.ts";

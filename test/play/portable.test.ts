@@ -9,7 +9,7 @@ import { loadAny } from "../../scenarios/systems/load.ts";
 const ROOT = join(import.meta.dirname, "../..");
 const PORTABLE = [
   "scenarios/systems/syntax.ts",
-  "experiments/run/replication.ts",
+  "experiments/replication/replication.ts",
   "scenarios/tracing/record-steps.ts",
   "api/system.ts",
   "api/functions.ts",

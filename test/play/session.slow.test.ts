@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { runReplication } from "../../experiments/run/replication.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { withFault, withFields } from "../../play/edits.ts";
 import { EXAMPLES } from "../../play/examples.ts";
 import { createSession } from "../../play/worker/session.ts";

@@ -8,7 +8,7 @@ import { type Browser, chromium, type Page } from "playwright-core";
 import { parse, View } from "vega";
 import { compile } from "vega-lite";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { ScenarioResult } from "../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../experiments/result/result.ts";
 import { comparisonCharts, variantCharts } from "../../reports/charts/all.ts";
 import { textWidthPixels } from "../../reports/render/font.ts";
 import { renderHtml } from "../../reports/render/html.ts";

@@ -1,7 +1,7 @@
 /** Synthetic fault results for testing reports. */
 
-import type { Impact, Stretch } from "../../experiments/faults/impact.ts";
-import type { FaultPeriodResult, FaultsResult, ScenarioResult } from "../../experiments/run/result.ts";
+import type { Impact, Stretch } from "../../experiments/result/impact.ts";
+import type { FaultPeriodResult, FaultsResult, ScenarioResult } from "../../experiments/result/result.ts";
 import { quickstartResult } from "./fixture.ts";
 
 const MILLISECOND = 1_000_000;

@@ -7,7 +7,7 @@ import type {
   ScenarioResult,
   StationResult,
   VariantResult,
-} from "../../experiments/run/result.ts";
+} from "../../experiments/result/result.ts";
 
 const MICROSECOND_NANOS = 1e3;
 const SECOND_NANOS = 1e9;

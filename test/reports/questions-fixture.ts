@@ -2,7 +2,7 @@
 
 import type { CapacityResult, CapacityVariant } from "../../experiments/capacity/capacity.ts";
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
-import type { Estimate } from "../../experiments/run/result.ts";
+import type { Estimate } from "../../experiments/result/result.ts";
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { SweepRun } from "../../experiments/sweep/sweep-types.ts";
 

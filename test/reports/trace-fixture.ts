@@ -1,6 +1,6 @@
 /** Traces of a short run with faults, recorded once for all trace export tests. */
 
-import { runTraced } from "../../experiments/run/replication.ts";
+import { runTraced } from "../../experiments/replication/replication.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { runReplication } from "../../experiments/run/replication.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { runtimePool } from "../../models/applications/hosting/start.ts";
 import { BASELINES } from "../../models/baselines/role-selectors.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { runReplication } from "../../experiments/run/replication.ts";
-import { hasInvariants } from "../../experiments/run/system-queries.ts";
+import { hasInvariants } from "../../experiments/inputs/system-queries.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { standardSystem } from "../../models/public/standardize.ts";
 import { fuzzTargetOf, useSystem } from "../../models/registry.ts";
 import type { SystemDefinition } from "../../models/system/definition.ts";

@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { type ReplicationResult, runReplication } from "../../experiments/run/replication.ts";
+import { type ReplicationResult, runReplication } from "../../experiments/replication/replication.ts";
 import type { BokiScenario } from "../../models/boki/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 

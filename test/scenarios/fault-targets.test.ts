@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { buildReplication, runReplication } from "../../experiments/run/replication.ts";
+import { buildReplication, runReplication } from "../../experiments/replication/replication.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const log = (head: string) =>

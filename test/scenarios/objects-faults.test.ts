@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { runReplication } from "../../experiments/run/replication.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { useFunctions } from "../../models/applications/program-registry.ts";
 import { choose, measured, now } from "../../models/boki/client/log-api.ts";
 import { openObjects } from "../../models/libraries/objects/objects.ts";

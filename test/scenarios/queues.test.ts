@@ -6,7 +6,7 @@
 import { readFileSync } from "node:fs";
 import { beforeAll, expect, test } from "vitest";
 import { type FunctionSteps, measured, now, readNext } from "../../api/functions.ts";
-import { runReplication } from "../../experiments/run/replication.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { useFunctions } from "../../models/applications/program-registry.ts";
 import { vacuumedTags } from "../../models/libraries/queue/measured.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";

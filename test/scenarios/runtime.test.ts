@@ -3,8 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { unfiredFaultWarnings } from "../../experiments/faults/warnings.ts";
-import { type ReplicationResult, runReplication } from "../../experiments/run/replication.ts";
+import { type ReplicationResult, runReplication } from "../../experiments/replication/replication.ts";
+import { unfiredFaultWarnings } from "../../experiments/run/fault-warnings.ts";
 import { runtimePool } from "../../models/applications/hosting/start.ts";
 import { NIGHTCORE_DEFAULTS, RELEASED } from "../../models/nightcore/protocol/config.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";

@@ -5,7 +5,7 @@
 
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { runReplication } from "../../experiments/run/replication.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { RELEASED_WITH_BOKI } from "../../models/nightcore/protocol/config.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import type { RuntimeScenario } from "../../scenarios/systems/runtime/scenario.ts";

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
-import { runReplication } from "../../experiments/run/replication.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { createInvariants } from "../../models/boki/invariants/invariants.ts";
 import { createNightcoreBoki, type NightcoreBokiDeployment } from "../../models/nightcore-boki/cluster.ts";
 import { isLogObservation, logPart } from "../../models/nightcore-boki/inspect.ts";

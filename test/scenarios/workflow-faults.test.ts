@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { runReplication } from "../../experiments/run/replication.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { useFunctions } from "../../models/applications/program-registry.ts";
 import type { Functions } from "../../models/functions/functions.ts";
 import { checkEffects } from "../../models/libraries/workflows/effect-checks.ts";

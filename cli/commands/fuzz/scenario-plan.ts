@@ -12,7 +12,7 @@ import {
   type LostTrial,
   searchFaults,
 } from "../../../experiments/fuzz/scenario-faults/search.ts";
-import { hasInvariants, runsUserCode } from "../../../experiments/run/system-queries.ts";
+import { hasInvariants, runsUserCode } from "../../../experiments/inputs/system-queries.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { variantsOf } from "../../../scenarios/format/variants.ts";

@@ -7,17 +7,17 @@ import { describeError } from "../../../scenarios/cases/describe-error.ts";
 import { deadlinesOf, isFaultMetric } from "../../../scenarios/format/metrics.ts";
 import type { AnyScenario, Expectation } from "../../../scenarios/format/scenario.ts";
 import { ContractError, StallError } from "../../../sim/processes/step-errors.ts";
-import { faultsResult, operationResults } from "../../run/aggregate.ts";
-import { evaluateExpectation } from "../../run/expectations.ts";
-import { deadlineResults, failureResults } from "../../run/failures.ts";
-import { instancesResult } from "../../run/instances.ts";
 import {
   buildReplication,
   type Replication,
   type ReplicationResult,
   runReplication,
-} from "../../run/replication.ts";
-import type { ExpectationResult } from "../../run/result.ts";
+} from "../../replication/replication.ts";
+import type { ExpectationResult } from "../../result/result.ts";
+import { faultsResult, operationResults } from "../../run/aggregate.ts";
+import { evaluateExpectation } from "../../run/expectations.ts";
+import { deadlineResults, failureResults } from "../../run/failures.ts";
+import { instancesResult } from "../../run/instances.ts";
 import { type RequestCoverage, requestCoverageOf } from "./request-coverage.ts";
 
 /** One failure of a trial. */

@@ -17,7 +17,7 @@ import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { settingsAlone, variantsOf } from "../../../scenarios/format/variants.ts";
 import { applicationsOf, loadAny, type Overrides } from "../../../scenarios/systems/load.ts";
 import { rateFields, settingsFor } from "../../capacity/load.ts";
-import { hasInvariants } from "../../run/system-queries.ts";
+import { hasInvariants } from "../../inputs/system-queries.ts";
 
 /** A fault in scenario syntax, without its times: `{ crash: any running worker of Shop }`. */
 export type FaultSpec = Readonly<Record<string, unknown>>;

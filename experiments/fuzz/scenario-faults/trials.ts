@@ -7,7 +7,7 @@ import { shrinkLoop } from "../../../scenarios/cases/shrink-loop.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { ownOf } from "../../../sim/structures/own-property.ts";
 import { explainRun } from "../../faults/operation-faults.ts";
-import { runsUserCode } from "../../run/system-queries.ts";
+import { runsUserCode } from "../../inputs/system-queries.ts";
 import type { Batch } from "../driver.ts";
 import {
   evaluateTrial,

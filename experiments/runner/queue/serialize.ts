@@ -3,7 +3,7 @@
 import { createHash } from "node:crypto";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { programsHash } from "../../../scenarios/programs/programs.ts";
-import { codeVersion } from "../../run/code-version.ts";
+import { codeVersion } from "../code-version.ts";
 import type { WorkName } from "../workers.ts";
 
 /** Gzipped JSON in base64. Packing shrinks the 0.5 MB result of a long run by about 80%. */

@@ -1,6 +1,6 @@
 /** The rows and layers of charts that draw a time series in bins. */
 
-import type { CloseUpResult, SeriesResult, TimeBins } from "../../../experiments/run/result.ts";
+import type { CloseUpResult, SeriesResult, TimeBins } from "../../../experiments/result/result.ts";
 import { formatNanos, type Unit } from "../../render/format.ts";
 import type { Row } from "./chart.ts";
 import { type colourOf, dashesOf } from "./colours.ts";

@@ -3,8 +3,8 @@
  * can be a hundred times as high, and would flatten everything else.
  */
 
-import { affectedNanos, baselineOf, isAffected } from "../../../experiments/faults/impact.ts";
-import type { FaultPeriodResult, TimeBins } from "../../../experiments/run/result.ts";
+import { affectedNanos, baselineOf, isAffected } from "../../../experiments/result/impact.ts";
+import type { FaultPeriodResult, TimeBins } from "../../../experiments/result/result.ts";
 import { formatPerSecond, type Unit } from "../../render/format.ts";
 import { scaleWithHeadroom } from "./parts.ts";
 

@@ -4,7 +4,7 @@
  * its chart draws.
  */
 
-import type { ScenarioResult } from "../../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../../experiments/result/result.ts";
 import { distinctOperations } from "../../documents/run/variant.ts";
 import { COLOURS_COUNT } from "./theme.ts";
 

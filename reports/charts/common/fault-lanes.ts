@@ -4,8 +4,12 @@
  */
 
 import { episodesOf } from "../../../experiments/faults/episodes.ts";
-import { affectedNanos, partialLossesOf, partialOutageIn } from "../../../experiments/faults/impact.ts";
-import type { FaultPeriodResult, VariantResult, ViewChangeResult } from "../../../experiments/run/result.ts";
+import { affectedNanos, partialLossesOf, partialOutageIn } from "../../../experiments/result/impact.ts";
+import type {
+  FaultPeriodResult,
+  VariantResult,
+  ViewChangeResult,
+} from "../../../experiments/result/result.ts";
 import { percentOf } from "../../documents/faults/effect-text.ts";
 import { faultGroups } from "../../documents/faults/faults.ts";
 import { textWidthPixels } from "../../render/font.ts";

@@ -7,7 +7,7 @@ import type {
   ScenarioResult,
   SeriesResult,
   VariantResult,
-} from "../../../experiments/run/result.ts";
+} from "../../../experiments/result/result.ts";
 import type { Chart } from "./chart.ts";
 
 /** With more operations, lines hide each other, colours repeat and Vega truncates the legend. */

@@ -1,6 +1,6 @@
 /** Adds the offered load to a throughput chart. The line shows when a burst began and ended. */
 
-import type { VariantResult } from "../../../experiments/run/result.ts";
+import type { VariantResult } from "../../../experiments/result/result.ts";
 import type { Unit } from "../../render/format.ts";
 import type { FittedAxis } from "./bursts.ts";
 import { scaleWithHeadroom } from "./parts.ts";

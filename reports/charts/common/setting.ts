@@ -1,6 +1,6 @@
 /** Detects whether variants differ in a single numeric setting, in which case charts draw them as a line. */
 
-import type { ScenarioResult } from "../../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../../experiments/result/result.ts";
 import {
   BIT_RATE,
   parseQuantity,

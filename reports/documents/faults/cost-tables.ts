@@ -1,7 +1,7 @@
 /** The impact of faults on clients, as tables. */
 
 import type { Episode } from "../../../experiments/faults/episodes.ts";
-import type { FaultsResult, ScenarioResult } from "../../../experiments/run/result.ts";
+import type { FaultsResult, ScenarioResult } from "../../../experiments/result/result.ts";
 import { formatCount, formatNanos } from "../../render/format.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
 import { percentOf } from "./effect-text.ts";

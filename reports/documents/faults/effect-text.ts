@@ -1,7 +1,7 @@
 /** The words for outages and slowdowns. The summary, each fault's sentence and `bokisim play` share them. */
 
-import { CHANGE_MIN, TAIL_CHANGE_MIN } from "../../../experiments/faults/impact.ts";
-import type { ServiceResult } from "../../../experiments/run/result.ts";
+import { CHANGE_MIN, TAIL_CHANGE_MIN } from "../../../experiments/result/impact.ts";
+import type { ServiceResult } from "../../../experiments/result/result.ts";
 import { nounOf } from "../../../experiments/run/warnings.ts";
 import { formatCount, formatNanos } from "../../render/format.ts";
 

@@ -4,6 +4,7 @@
  */
 
 import type { Episode } from "../../../experiments/faults/episodes.ts";
+import { slowdownIn } from "../../../experiments/faults/service.ts";
 import {
   affectedNanos,
   baselineOf,
@@ -15,10 +16,9 @@ import {
   outagesIn,
   partialOutageIn,
   type Unserved,
-} from "../../../experiments/faults/impact.ts";
-import { slowdownIn } from "../../../experiments/faults/service.ts";
+} from "../../../experiments/result/impact.ts";
+import type { ServiceResult } from "../../../experiments/result/result.ts";
 import { MAIN_LOSS_MIN } from "../../../experiments/run/health.ts";
-import type { ServiceResult } from "../../../experiments/run/result.ts";
 import { mean, sum } from "../../../sim/metrics/sum.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { Unavailability } from "./effect-text.ts";

@@ -1,9 +1,9 @@
 /** The impact of faults on clients, as sentences. */
 
 import type { Episode } from "../../../experiments/faults/episodes.ts";
-import { CHANGE_MIN, type Impact, TAIL_CHANGE_MIN } from "../../../experiments/faults/impact.ts";
+import { CHANGE_MIN, type Impact, TAIL_CHANGE_MIN } from "../../../experiments/result/impact.ts";
+import type { FaultsResult, VariantResult } from "../../../experiments/result/result.ts";
 import { mainOperation } from "../../../experiments/run/operation-order.ts";
-import type { FaultsResult, VariantResult } from "../../../experiments/run/result.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import { formatCount, formatDuration, formatNanos, formatPerSecond } from "../../render/format.ts";
 import { outageClauses, percentOf, slowdownClause } from "./effect-text.ts";

@@ -7,8 +7,12 @@ import {
   hasNotRecovered,
   type Impact,
   type Latencies,
-} from "../../../experiments/faults/impact.ts";
-import type { FaultPeriodResult, FaultsResult, ViewChangeResult } from "../../../experiments/run/result.ts";
+} from "../../../experiments/result/impact.ts";
+import type {
+  FaultPeriodResult,
+  FaultsResult,
+  ViewChangeResult,
+} from "../../../experiments/result/result.ts";
 import { type Estimate, estimate, sectioningInterval } from "../../../sim/metrics/statistics.ts";
 import { mean } from "../../../sim/metrics/sum.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";

@@ -1,6 +1,6 @@
 /** The tables and the sentence that describe attempts, timeouts, wasted work and asynchronous calls. */
 
-import type { AsyncCallResult, CallResult, VariantResult } from "../../../experiments/run/result.ts";
+import type { AsyncCallResult, CallResult, VariantResult } from "../../../experiments/result/result.ts";
 import type { AsyncEvent, CallEvent } from "../../../models/system/run/call-counters.ts";
 import { formatCount } from "../../render/format.ts";
 import {

@@ -1,6 +1,6 @@
 /** The tables of CPU time by kind of work. */
 
-import type { CpuTimeResult, CpuUsage, VariantResult } from "../../../experiments/run/result.ts";
+import type { CpuTimeResult, CpuUsage, VariantResult } from "../../../experiments/result/result.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import {
   estimateNanos,

@@ -1,6 +1,6 @@
 /** Summarises a failed run: the number of failed expectations and of invariant violations. */
 
-import type { ScenarioResult } from "../../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../../experiments/result/result.ts";
 import { formatCount } from "../../render/format.ts";
 
 export function failureText({ variants }: ScenarioResult): string {

@@ -1,7 +1,7 @@
 /** The tables and sentences that describe function instances: cold starts and memory cost. */
 
+import type { InstanceFigures, ScenarioResult, VariantResult } from "../../../experiments/result/result.ts";
 import { latencyOf } from "../../../experiments/run/latency.ts";
-import type { InstanceFigures, ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
 import {
   estimateGibSeconds,
   estimateSmallShare,

@@ -1,6 +1,6 @@
 /** The fraction of Nightcore's function calls that are internal (docs/reference/reports.md, "Internal calls"). */
 
-import type { VariantResult } from "../../../experiments/run/result.ts";
+import type { VariantResult } from "../../../experiments/result/result.ts";
 import { formatShare } from "../../render/format.ts";
 
 /** A brief comparison shows the fractions if they are at least this far apart, which noise rarely causes. */

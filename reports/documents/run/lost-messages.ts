@@ -1,6 +1,6 @@
 /** Reports the messages that a queue lost under faults. No operation fails for them, so no other finding does. */
 
-import type { VariantResult } from "../../../experiments/run/result.ts";
+import type { VariantResult } from "../../../experiments/result/result.ts";
 import { SECOND } from "../../../sim/units.ts";
 import { formatCount } from "../../render/format.ts";
 

@@ -1,7 +1,7 @@
 /** Compares published measurements of the real system with a run's results. */
 
+import type { ScenarioResult } from "../../../experiments/result/result.ts";
 import { pooledMeasurement } from "../../../experiments/run/latency.ts";
-import type { ScenarioResult } from "../../../experiments/run/result.ts";
 import { PERCENTILES, shownMetric } from "../../../scenarios/format/metrics.ts";
 import { estimateNanos, formatDifference, formatNanos, TOO_FEW } from "../../render/format.ts";
 import {

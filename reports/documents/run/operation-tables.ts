@@ -1,12 +1,12 @@
 /** The tables of a run's operations. They share their columns, so a figure looks the same in each of them. */
 
 import { serviceIn } from "../../../experiments/faults/service.ts";
+import type { ScenarioResult, VariantResult } from "../../../experiments/result/result.ts";
 import { measureFaults } from "../../../experiments/run/expectations.ts";
 import { combinedFailures } from "../../../experiments/run/failures.ts";
 import { hasStoppedServing, healthOf } from "../../../experiments/run/health.ts";
 import { latencyOf } from "../../../experiments/run/latency.ts";
 import { isCustom, mainOperation, measuredByCode } from "../../../experiments/run/operation-order.ts";
-import type { ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
 import { LATENCY_METRICS, type LatencyMetric, shownMetric } from "../../../scenarios/format/metrics.ts";
 import { estimateLatency, estimatePerSecond, formatAvailability, formatCount } from "../../render/format.ts";
 import {

@@ -1,8 +1,8 @@
 /** The columns of `operations.csv` and `operations.parquet`. */
 
+import type { OperationResult, ScenarioResult } from "../../../experiments/result/result.ts";
 import { measureFaults } from "../../../experiments/run/expectations.ts";
 import { successOf } from "../../../experiments/run/metrics.ts";
-import type { OperationResult, ScenarioResult } from "../../../experiments/run/result.ts";
 import {
   deadlinesOf,
   FAULT_METRICS,

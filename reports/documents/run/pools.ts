@@ -1,6 +1,6 @@
 /** The table of a run's function worker pools. */
 
-import type { ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
+import type { ScenarioResult, VariantResult } from "../../../experiments/result/result.ts";
 import { meanOrZero } from "../../../sim/metrics/sum.ts";
 import { formatCount, formatNumber } from "../../render/format.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";

@@ -1,6 +1,6 @@
 /** Selects the stations to show: the busiest ones, with every role represented. */
 
-import type { StationResult } from "../../../experiments/run/result.ts";
+import type { StationResult } from "../../../experiments/result/result.ts";
 
 export interface StationChoice {
   /** Grouped by role. Both the roles and the stations within a role are sorted busiest first. */

@@ -4,9 +4,9 @@ import {
   exceedsValidatedLoad,
   VALIDATED_UTILISATION_MAX,
 } from "../../../experiments/bottlenecks/validated-load.ts";
-import { unfiredFaultIn } from "../../../experiments/faults/warnings.ts";
+import type { ScenarioResult, VariantResult } from "../../../experiments/result/result.ts";
+import { unfiredFaultIn } from "../../../experiments/run/fault-warnings.ts";
 import { assess, healthOf } from "../../../experiments/run/health.ts";
-import type { ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
 import { expectationCaveats, failureSentences, failuresOf, MISSING_SHARE_MAX } from "../failure-rates.ts";
 import { factsOf, faultSentences, untouchedFaults } from "../faults/fault-summary.ts";
 import { findingSentences } from "../findings.ts";

@@ -1,6 +1,6 @@
 /** The sentence about CPU limits that delayed work. */
 
-import type { ScenarioResult } from "../../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../../experiments/result/result.ts";
 
 /** Less throttling than this fraction of the time appears only in the table of stations. */
 const THROTTLED_SHARE_MIN = 0.01;

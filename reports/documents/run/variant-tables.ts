@@ -1,6 +1,6 @@
 /** The tables of one variant of a run, apart from those of its operations, faults and worker pools. */
 
-import type { ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
+import type { ScenarioResult, VariantResult } from "../../../experiments/result/result.ts";
 import {
   estimateNanos,
   estimateNumber,

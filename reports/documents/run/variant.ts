@@ -1,7 +1,7 @@
 /** Descriptions of a run or variant that several reports share. */
 
+import type { ScenarioResult, SettledSeries, VariantResult } from "../../../experiments/result/result.ts";
 import { mainOperations } from "../../../experiments/run/operation-order.ts";
-import type { ScenarioResult, SettledSeries, VariantResult } from "../../../experiments/run/result.ts";
 import type { FoundWarmup } from "../../../experiments/run/warmup.ts";
 import { formatDuration, formatSetting } from "../../render/format.ts";
 

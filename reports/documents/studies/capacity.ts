@@ -8,7 +8,7 @@ import type {
 } from "../../../experiments/capacity/capacity.ts";
 import { capacityRatio } from "../../../experiments/capacity/ratio.ts";
 import type { PersistentFailures, Unsettled } from "../../../experiments/capacity/result.ts";
-import type { Estimate } from "../../../experiments/run/result.ts";
+import type { Estimate } from "../../../experiments/result/result.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { formatQuantity, TIME } from "../../../scenarios/format/quantity.ts";
 import { estimatePerSecond, formatDuration, formatPerSecond, formatShare } from "../../render/format.ts";

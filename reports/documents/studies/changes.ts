@@ -1,7 +1,7 @@
 /** Describes the difference between a variant's value and the first variant's, as a percentage or a factor. */
 
 import type { ComparedValue } from "../../../experiments/compare/summarise.ts";
-import type { Estimate } from "../../../experiments/run/result.ts";
+import type { Estimate } from "../../../experiments/result/result.ts";
 import { estimate } from "../../../sim/metrics/statistics.ts";
 import { formatFactor, formatTimes, isLargeChange } from "../../render/format.ts";
 import { formatOf } from "../metrics.ts";

@@ -3,10 +3,10 @@
 import pc from "picocolors";
 import type { ComparisonResult } from "../../../experiments/compare/comparison.ts";
 import type { ComparedValue, ComparedVariant } from "../../../experiments/compare/summarise.ts";
+import type { OperationFailures } from "../../../experiments/result/result.ts";
 import { missingShare } from "../../../experiments/run/failures.ts";
 import { isLoadBacklog } from "../../../experiments/run/health.ts";
 import { jointName } from "../../../experiments/run/operation-order.ts";
-import type { OperationFailures } from "../../../experiments/run/result.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { isLatencyMetric } from "../../../scenarios/format/metrics.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";

@@ -1,10 +1,10 @@
 /** Reports a load sweep: simulated latency by load, compared with any measurements of the real system. */
 
 import { worstFailures } from "../../../experiments/compare/caveats.ts";
+import type { Estimate, OperationFailures } from "../../../experiments/result/result.ts";
 import { assess, type Finding, hasStoppedServing } from "../../../experiments/run/health.ts";
 import { isLowerBound } from "../../../experiments/run/metrics.ts";
 import { mainOperation } from "../../../experiments/run/operation-order.ts";
-import type { Estimate, OperationFailures } from "../../../experiments/run/result.ts";
 import {
   measuredAt,
   operationAt,

@@ -1,6 +1,6 @@
 /** The input and output of drawing a figure, and the rows that all types of figure draw from. */
 
-import type { Estimate } from "../../../experiments/run/result.ts";
+import type { Estimate } from "../../../experiments/result/result.ts";
 import type { Row } from "../../charts/common/chart.ts";
 import { type Figure, type FigurePoint, namesIn } from "../figure.ts";
 import { CAVEATS, type Caveat } from "../saved/configuration.ts";

@@ -1,7 +1,7 @@
 /** One form for the results of `run`, `compare`, `sweep` and `capacity`, so that figures can mix them. */
 
+import type { Estimate, VariantResult } from "../../../experiments/result/result.ts";
 import type { CountedRun } from "../../../experiments/run/operation-order.ts";
-import type { Estimate, VariantResult } from "../../../experiments/run/result.ts";
 import type { OperationMetric } from "../../../scenarios/format/metrics.ts";
 
 /** The reasons not to take a point at face value, worst first, with their labels. */

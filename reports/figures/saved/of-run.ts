@@ -1,16 +1,16 @@
 /** Reads the configurations of a `result.json`. */
 
 import { serviceIn } from "../../../experiments/faults/service.ts";
-import { INSTANCE_FIGURES, measureFaults, measureOperation } from "../../../experiments/run/expectations.ts";
-import { healthOf } from "../../../experiments/run/health.ts";
-import { latencyOf } from "../../../experiments/run/latency.ts";
-import { successOf } from "../../../experiments/run/metrics.ts";
 import type {
   Estimate,
   InstanceFigures,
   ScenarioResult,
   VariantResult,
-} from "../../../experiments/run/result.ts";
+} from "../../../experiments/result/result.ts";
+import { INSTANCE_FIGURES, measureFaults, measureOperation } from "../../../experiments/run/expectations.ts";
+import { healthOf } from "../../../experiments/run/health.ts";
+import { latencyOf } from "../../../experiments/run/latency.ts";
+import { successOf } from "../../../experiments/run/metrics.ts";
 import { isFaultMetric, isLatencyMetric, type OperationMetric } from "../../../scenarios/format/metrics.ts";
 import { INSTANCE_METRICS } from "../../../scenarios/format/scenario.ts";
 import { internalCallShare } from "../../documents/run/internal-calls.ts";

@@ -3,7 +3,7 @@
  * but it needs the user's programs and recordings, which a figure must not depend on.
  */
 
-import type { Estimate } from "../../../experiments/run/result.ts";
+import type { Estimate } from "../../../experiments/result/result.ts";
 import { readSource } from "../../../scenarios/format/files/source.ts";
 import type { ScenarioSource } from "../../../scenarios/format/scenario.ts";
 import { applySetting, readSetting } from "../../../scenarios/format/settings.ts";

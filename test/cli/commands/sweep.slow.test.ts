@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSy
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { codeVersion } from "../../../experiments/run/code-version.ts";
+import { codeVersion } from "../../../experiments/runner/code-version.ts";
 import { withoutChecksums } from "../../experiments/sweep/edited-journal.ts";
 import { builtCommand } from "../../package/built.ts";
 

@@ -3,7 +3,7 @@
 import { describe, expect, test } from "vitest";
 import { describeBottleneck } from "../../../experiments/bottlenecks/bottleneck.ts";
 import type { BottleneckEvidence } from "../../../experiments/bottlenecks/evidence.ts";
-import type { StationResult } from "../../../experiments/run/result.ts";
+import type { StationResult } from "../../../experiments/result/result.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import { estimate } from "../../../sim/metrics/statistics.ts";

@@ -7,7 +7,7 @@ import {
   nextChange,
   requestsWithin,
   shortfall,
-} from "../../../experiments/bottlenecks/demand.ts";
+} from "../../../experiments/inputs/demand.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 
 const SECOND = 1e9;

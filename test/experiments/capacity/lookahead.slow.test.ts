@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { createLookahead } from "../../../experiments/capacity/lookahead.ts";
 import { searchCapacity } from "../../../experiments/capacity/search.ts";
-import { capacity, load } from "../../../experiments/run/library.ts";
+import { capacity, load } from "../../../experiments/library.ts";
 import { REPLICATION } from "../../../experiments/run/replications.ts";
 import { threads } from "../../../experiments/runner/threads.ts";
 

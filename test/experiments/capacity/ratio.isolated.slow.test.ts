@@ -5,7 +5,7 @@ import fc from "fast-check";
 import { beforeAll, expect, test } from "vitest";
 import { capacity, loadSystems } from "../../../api/index.ts";
 import { capacityRatio } from "../../../experiments/capacity/ratio.ts";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { capacitySentences, renderCapacity } from "../../../reports/documents/studies/capacity.ts";
 
 const CASES = Number(process.env.BOKISIM_CASES ?? 40);

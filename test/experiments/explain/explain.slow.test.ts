@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { type ExplainSpec, explain } from "../../../experiments/explain/explain.ts";
 import { runExplain } from "../../../experiments/explain/run-explain.ts";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
 import { LATE } from "../../../models/system/phases.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";

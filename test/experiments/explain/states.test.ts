@@ -5,7 +5,7 @@ import { applyPatches, enablePatches, type Patch as ImmerPatch } from "immer";
 import { describe, expect, test } from "vitest";
 import { runStates } from "../../../experiments/explain/run-explain.ts";
 import { type StatesSpec, statesOf } from "../../../experiments/explain/states.ts";
-import { buildReplication, runReplication } from "../../../experiments/run/replication.ts";
+import { buildReplication, runReplication } from "../../../experiments/replication/replication.ts";
 import { renderStates } from "../../../reports/documents/inspection/states.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import { type Patch, type Plain, patchesBetween, plainOf } from "../../../scenarios/tracing/plain-state.ts";

@@ -2,7 +2,7 @@
 
 import { expect, test } from "vitest";
 import { simulate } from "../../../api/index.ts";
-import { load } from "../../../experiments/run/library.ts";
+import { load } from "../../../experiments/library.ts";
 import { LiveRun } from "../../../play/worker/live-run.ts";
 import { comparisonCharts } from "../../../reports/charts/all.ts";
 import { phasesOf, throughputIn } from "../../../reports/documents/faults/faults.ts";

@@ -12,7 +12,7 @@ import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { capacity, compare, loadSystems, simulate, sweep } from "../../../api/index.ts";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { summaryOf } from "../../../reports/documents/run/summary.ts";
 import { verdicts } from "../../../reports/documents/studies/comparison.ts";
 

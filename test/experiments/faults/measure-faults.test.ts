@@ -2,7 +2,7 @@
 
 import { expect, test, vi } from "vitest";
 import { measureFaults } from "../../../experiments/faults/measure-faults.ts";
-import { load } from "../../../experiments/run/library.ts";
+import { load } from "../../../experiments/library.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
 
 const END = 5 * SECOND;

@@ -9,7 +9,7 @@ import {
   buildReplication,
   type ReplicationSpec,
   runReplication,
-} from "../../../experiments/run/replication.ts";
+} from "../../../experiments/replication/replication.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
 import type { Workers } from "../../../experiments/runner/workers.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";

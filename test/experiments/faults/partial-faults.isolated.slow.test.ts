@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import fc from "fast-check";
 import { beforeAll, expect, test } from "vitest";
 import { loadSystems, simulate } from "../../../api/index.ts";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { summaryOf } from "../../../reports/documents/run/summary.ts";
 
 const CASES = Number(process.env.BOKISIM_CASES ?? 150);

@@ -6,7 +6,7 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { twinOf } from "../../../experiments/faults/twin.ts";
-import { startReplication } from "../../../experiments/run/replication.ts";
+import { startReplication } from "../../../experiments/replication/replication.ts";
 import { BASELINES } from "../../../models/baselines/role-selectors.ts";
 import { BUILT_IN } from "../../../models/built-in.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";

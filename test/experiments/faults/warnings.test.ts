@@ -1,8 +1,8 @@
 /** Faults that did not happen, and the attribution of view changes. */
 
 import { describe, expect, test } from "vitest";
-import { unfiredFaultWarnings } from "../../../experiments/faults/warnings.ts";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
+import { unfiredFaultWarnings } from "../../../experiments/run/fault-warnings.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 
 function run(text: string, seeds = [1]) {

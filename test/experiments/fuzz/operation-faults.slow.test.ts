@@ -13,7 +13,7 @@ import {
   runTrials,
   shrinkTrial,
 } from "../../../experiments/fuzz/scenario-faults/trials.ts";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { variantResult } from "../../../experiments/run/run.ts";
 import type { Workers } from "../../../experiments/runner/workers.ts";
 import { useFunctions } from "../../../models/applications/program-registry.ts";

@@ -8,7 +8,7 @@ import { faultSpacesOf, scenarioWith } from "../../../experiments/fuzz/scenario-
 import { generateTrial } from "../../../experiments/fuzz/scenario-faults/generate-trial.ts";
 import { gapsOf } from "../../../experiments/fuzz/scenario-faults/request-coverage.ts";
 import { runTrials } from "../../../experiments/fuzz/scenario-faults/trials.ts";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { useFunctions } from "../../../models/applications/program-registry.ts";
 import type { Tables } from "../../../models/stores/items.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { fitResources } from "../../../experiments/import/fit.ts";
 import { loadImported } from "../../../experiments/import/simulate.ts";
 import { summarizeImport } from "../../../experiments/import/summary.ts";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { filesOf, importTraces } from "../../../scenarios/import/import-traces.ts";
 import { readRecording } from "../../../scenarios/import/recording.ts";
 import { withFiles } from "../../scenarios/import/fixture.ts";

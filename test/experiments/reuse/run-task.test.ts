@@ -1,9 +1,9 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { load } from "../../../experiments/library.ts";
+import { hasMissedBound, isNeverMissed } from "../../../experiments/replication/early-stop.ts";
+import { runReplication, startReplication } from "../../../experiments/replication/replication.ts";
 import { asReplication, taskOf } from "../../../experiments/reuse/run-task.ts";
-import { hasMissedBound, isNeverMissed } from "../../../experiments/run/early-stop.ts";
-import { load } from "../../../experiments/run/library.ts";
-import { runReplication, startReplication } from "../../../experiments/run/replication.ts";
 import { REPLICATION } from "../../../experiments/run/replications.ts";
 import { idOf } from "../../../experiments/runner/queue/serialize.ts";
 import { catalogue } from "../../../scenarios/format/catalogue.ts";

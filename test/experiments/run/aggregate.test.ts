@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import type { ReplicationResult } from "../../../experiments/replication/replication.ts";
 import { stationResults } from "../../../experiments/run/aggregate.ts";
-import type { ReplicationResult } from "../../../experiments/run/replication.ts";
 
 const idle = { utilisation: 0, queueLength: 0, queueLengthMax: 0, waitMeanNanos: 0, jobsPerSecond: 0 };
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 
 const scenario = loadAny(

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { capacity, compare, simulate, sweep } from "../../../experiments/run/library.ts";
+import { capacity, compare, simulate, sweep } from "../../../experiments/library.ts";
 import { questionOf } from "../../../experiments/sweep/question.ts";
 import { percentiles } from "../../../reports/charts/percentiles.ts";
 import { briefOperationsTable } from "../../../reports/documents/run/operation-tables.ts";

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { capacity, compare, load, simulate, states, sweep } from "../../../experiments/run/library.ts";
+import { capacity, compare, load, simulate, states, sweep } from "../../../experiments/library.ts";
 import { report } from "../../../reports/documents/report.ts";
 
 const two = { text: "name: two\nduration: 10ms\n", file: "two.yaml" };

@@ -1,9 +1,9 @@
 import { describe, expect, test } from "vitest";
+import type { ReplicationResult } from "../../../experiments/replication/replication.ts";
 import { operationResults } from "../../../experiments/run/aggregate.ts";
 import { evaluateExpectation } from "../../../experiments/run/expectations.ts";
 import { latencyOf, pooledMeasurement } from "../../../experiments/run/latency.ts";
 import { measurementResults } from "../../../experiments/run/measurements.ts";
-import type { ReplicationResult } from "../../../experiments/run/replication.ts";
 import { sampleWarnings, shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { positiveInterval } from "../../../reports/render/format.ts";
 import type { Expectation } from "../../../scenarios/format/scenario.ts";

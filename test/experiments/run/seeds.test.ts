@@ -1,7 +1,7 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { capacity, compare, sweep } from "../../../experiments/run/library.ts";
+import { capacity, compare, sweep } from "../../../experiments/library.ts";
 
 const quickstart = "quickstart";
 const journal = join(tmpdir(), "never-written.jsonl");

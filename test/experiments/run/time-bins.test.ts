@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { timeBins } from "../../../experiments/run/time-bins.ts";
+import { timeBins } from "../../../experiments/result/time-bins.ts";
 import { Recorder } from "../../../sim/metrics/recorder.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 

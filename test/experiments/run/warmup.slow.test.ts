@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { compareScenarios } from "../../../experiments/compare/comparison.ts";
 import { runExplain } from "../../../experiments/explain/run-explain.ts";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
 import { endOfWarmup } from "../../../experiments/run/steady-state.ts";
 import { measuredText } from "../../../reports/documents/run/variant.ts";

@@ -1,7 +1,7 @@
 /** The limits on I/O thread counts and the ZooKeeper session timeout. */
 
 import { describe, expect, test } from "vitest";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 
 const LOG = `name: limits

@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { findCapacity } from "../../../experiments/capacity/capacity.ts";
 import { compareScenarios } from "../../../experiments/compare/comparison.ts";
-import { codeVersion } from "../../../experiments/run/code-version.ts";
+import { codeVersion } from "../../../experiments/runner/code-version.ts";
 import { emptyJournal, JournalError, openJournal, readJournal } from "../../../experiments/sweep/journal.ts";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import { runSweep } from "../../../experiments/sweep/sweep.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import { startReplication } from "../../../experiments/run/replication.ts";
+import { startReplication } from "../../../experiments/replication/replication.ts";
 import { variantResult } from "../../../experiments/run/run.ts";
 import { workloadTables } from "../../../reports/documents/run/operation-tables.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";

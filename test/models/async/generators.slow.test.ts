@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import * as api from "../../../api/functions.ts";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { withFunctions } from "../../../models/applications/program-registry.ts";
 import { inSandbox } from "../../../scenarios/sandbox/sandbox.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";

@@ -2,7 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { recordedCase, replay } from "../../../bench/conformance/cases.ts";
-import { simulate } from "../../../experiments/run/library.ts";
+import { simulate } from "../../../experiments/library.ts";
 import type { LogCase } from "../../../models/boki/fuzz/case.ts";
 import type { Fault } from "../../../sim/faults/fault.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";

@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 import * as api from "../../../api/functions.ts";
 import { faultSpacesOf } from "../../../experiments/fuzz/scenario-faults/fault-space.ts";
 import { runTrials } from "../../../experiments/fuzz/scenario-faults/trials.ts";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { useFunctions } from "../../../models/applications/program-registry.ts";
 import * as log from "../../../models/boki/client/log-api.ts";
 import * as requests from "../../../models/functions/requests.ts";

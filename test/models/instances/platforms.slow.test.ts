@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { type ReplicationSpec, runTraced } from "../../../experiments/run/replication.ts";
+import { type ReplicationSpec, runTraced } from "../../../experiments/replication/replication.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { INVARIANTS } from "../../../models/boki/invariants/violations.ts";
 import { RUNTIME_INVARIANTS } from "../../../models/nightcore/invariants/violations.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";

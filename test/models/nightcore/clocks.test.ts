@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { createRuntimeInvariants } from "../../../models/nightcore/invariants/invariants.ts";
 import { NIGHTCORE_DEFAULTS } from "../../../models/nightcore/protocol/config.ts";
 import type { Observation } from "../../../models/nightcore/protocol/observations.ts";

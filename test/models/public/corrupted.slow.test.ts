@@ -7,7 +7,7 @@ import fc from "fast-check";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { explore, FuzzFailure, fuzz } from "../../../api/index.ts";
 import { defineStateMachine } from "../../../api/system.ts";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { standardFunctions, standardSystem } from "../../../models/public/standardize.ts";
 import { userSystem, withSystem } from "../../../models/registry.ts";
 import { USER_CODE_ERROR } from "../../../models/system/user-code/user-code-error.ts";

@@ -10,7 +10,7 @@ import {
   replyTo,
   unknown,
 } from "../../../api/system.ts";
-import { runReplication } from "../../../experiments/run/replication.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
 import { standardSystem } from "../../../models/public/standardize.ts";
 import { fuzzTargetOf, useSystem } from "../../../models/registry.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../../../models/system/constants/hardware.ts";

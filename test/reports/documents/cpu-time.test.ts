@@ -1,6 +1,6 @@
 import pc from "picocolors";
 import { expect, test } from "vitest";
-import type { CpuUsage, VariantResult } from "../../../experiments/run/result.ts";
+import type { CpuUsage, VariantResult } from "../../../experiments/result/result.ts";
 import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
 import { cpuTimeTables } from "../../../reports/documents/run/cpu-time.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";

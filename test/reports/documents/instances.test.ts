@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
+import { watchInstances } from "../../../experiments/replication/watch-instances.ts";
 import { evaluateExpectations } from "../../../experiments/run/expectations.ts";
 import { instancesResult } from "../../../experiments/run/instances.ts";
-import { watchInstances } from "../../../experiments/run/watch-instances.ts";
 import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
 import { timeUnit } from "../../../reports/charts/common/parts.ts";
 import { formatMeasured } from "../../../reports/documents/measured.ts";

@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type { ScenarioResult } from "../../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../../experiments/result/result.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
 import { internalCallShare } from "../../../reports/documents/run/internal-calls.ts";
 import { variantsTable } from "../../../reports/documents/run/operation-tables.ts";

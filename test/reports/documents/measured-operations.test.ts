@@ -1,8 +1,8 @@
 /** The tables and warnings of an application that measures several operations. */
 
 import { beforeAll, expect, test } from "vitest";
-import { simulate } from "../../../experiments/run/library.ts";
-import type { ScenarioResult, VariantResult } from "../../../experiments/run/result.ts";
+import { simulate } from "../../../experiments/library.ts";
+import type { ScenarioResult, VariantResult } from "../../../experiments/result/result.ts";
 import { omittedWaitWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { renderTable } from "../../../reports/render/table.ts";
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { ScenarioResult } from "../../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../../experiments/result/result.ts";
 import type { Chart } from "../../../reports/charts/common/chart.ts";
 import { latencyCdf, latencyCdfByVariant } from "../../../reports/charts/latency-cdf.ts";
 import { measuredByVariant, percentiles } from "../../../reports/charts/percentiles.ts";

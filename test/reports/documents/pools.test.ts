@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { PoolSeries, ScenarioResult } from "../../../experiments/run/result.ts";
+import type { PoolSeries, ScenarioResult } from "../../../experiments/result/result.ts";
 import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
 import { comparePoolSizes } from "../../../reports/charts/pool-sizes.ts";
 import { poolsTable } from "../../../reports/documents/run/pools.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { StationResult } from "../../../experiments/run/result.ts";
+import type { StationResult } from "../../../experiments/result/result.ts";
 import { chooseStations } from "../../../reports/documents/run/station-choice.ts";
 
 const certain = (mean: number) => ({ mean, low: null, high: null });

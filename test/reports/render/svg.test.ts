@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { ScenarioResult } from "../../../experiments/run/result.ts";
+import type { ScenarioResult } from "../../../experiments/result/result.ts";
 import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
 import { pngOf } from "../../../reports/render/png.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";

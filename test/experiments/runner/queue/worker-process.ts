@@ -1,6 +1,6 @@
 /** A worker like `bokisim work --jobs 1`, except that its locks expire after one second. */
 
-import { serveQueue } from "../../../../experiments/runner/queue/worker.ts";
+import { serveQueue } from "../../../../experiments/queue-worker.ts";
 import { loadSystems } from "../../../../scenarios/systems/load-systems.ts";
 
 const leave = new AbortController();

@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { runReplication } from "../../../../experiments/run/replication.ts";
+import { runReplication } from "../../../../experiments/replication/replication.ts";
 import { parseHistory } from "../../../../histories/format/read.ts";
 import { runChecker } from "../../../../histories/run-checker.ts";
 import { callsBefore } from "../../../../models/boki/client/call-order.ts";

@@ -1,7 +1,7 @@
 /** Tests the conversion of a run's history to the linearizability checker's input. */
 
 import { expect, test } from "vitest";
-import { runReplication } from "../../../../experiments/run/replication.ts";
+import { runReplication } from "../../../../experiments/replication/replication.ts";
 import { parseHistory } from "../../../../histories/format/read.ts";
 import { log } from "../../../../histories/models/log.ts";
 import { historyLines } from "../../../../models/boki/client/history-lines.ts";

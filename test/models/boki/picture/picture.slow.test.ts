@@ -3,7 +3,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
-import { startReplication } from "../../../../experiments/run/replication.ts";
+import { startReplication } from "../../../../experiments/replication/replication.ts";
 import { LOG_PICTURE } from "../../../../models/boki/picture/picture.ts";
 import { loadAny } from "../../../../scenarios/systems/load.ts";
 import { drawPicture } from "../../../../scenarios/tracing/draw-picture.ts";

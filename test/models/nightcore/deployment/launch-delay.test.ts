@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { runReplication } from "../../../../experiments/run/replication.ts";
+import { runReplication } from "../../../../experiments/replication/replication.ts";
 import { NIGHTCORE_DEFAULTS } from "../../../../models/nightcore/protocol/config.ts";
 import { loadAny } from "../../../../scenarios/systems/load.ts";
 import type { RuntimeScenario } from "../../../../scenarios/systems/runtime/scenario.ts";

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { startReplication } from "../../../../experiments/run/replication.ts";
+import { startReplication } from "../../../../experiments/replication/replication.ts";
 import { sendProbe } from "../../../../models/applications/client/control.ts";
 import { applicationOf, load, run, service, steady } from "./services/service.ts";
 

@@ -1,7 +1,7 @@
 /** Generic stores, lognormals given by percentiles, and Java. */
 
 import { describe, expect, test } from "vitest";
-import { runReplication } from "../../../../../experiments/run/replication.ts";
+import { runReplication } from "../../../../../experiments/replication/replication.ts";
 import { TIMES } from "../../../../../scenarios/format/distribution-fields.ts";
 import { loadAny } from "../../../../../scenarios/systems/load.ts";
 import { loadApplication } from "../../../../../scenarios/systems/runtime/applications/load.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import { runReplication } from "../../../../../experiments/run/replication.ts";
+import { runReplication } from "../../../../../experiments/replication/replication.ts";
 import { applicationJsonSchema } from "../../../../../scenarios/systems/formats.ts";
 import { loadAny } from "../../../../../scenarios/systems/load.ts";
 import { RUNTIMES } from "../../../../../scenarios/systems/runtime/scenario.ts";

@@ -3,8 +3,8 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { saturatedStation } from "../../../../../experiments/bottlenecks/bottleneck.ts";
+import { scalingStepsFor } from "../../../../../experiments/inputs/system-queries.ts";
 import { assess, healthOf } from "../../../../../experiments/run/health.ts";
-import { scalingStepsFor } from "../../../../../experiments/run/system-queries.ts";
 import { applicationOf, load, run, service, steady } from "./service.ts";
 
 const direct = (back, more) => ({

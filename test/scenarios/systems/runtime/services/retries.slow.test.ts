@@ -3,7 +3,7 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { runReplication } from "../../../../../experiments/run/replication.ts";
+import { runReplication } from "../../../../../experiments/replication/replication.ts";
 import { retrySentences } from "../../../../../reports/documents/run/calls.ts";
 import { loadAny } from "../../../../../scenarios/systems/load.ts";
 import { RUNTIMES } from "../../../../../scenarios/systems/runtime/scenario.ts";

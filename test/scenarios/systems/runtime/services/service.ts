@@ -1,6 +1,6 @@
 /** Builds and runs scenarios of a small application in which `front` calls `back`. */
 
-import { runReplication } from "../../../../../experiments/run/replication.ts";
+import { runReplication } from "../../../../../experiments/replication/replication.ts";
 import { variantResult } from "../../../../../experiments/run/run.ts";
 import { loadAny } from "../../../../../scenarios/systems/load.ts";
 

@@ -3,7 +3,7 @@
 import type { InstanceUsage } from "../../models/system/run/result-sections.ts";
 import type { Running } from "../../models/system/run/running.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import type { InstanceSeries } from "./result.ts";
+import type { InstanceSeries } from "../result/result.ts";
 
 const GIB = 2 ** 30;
 

@@ -1,9 +1,9 @@
 /** Combines the replications' measurements of each workload. */
 
 import { sum } from "../../sim/metrics/sum.ts";
-import { operationResults } from "../run/aggregate.ts";
-import type { ReplicationResult } from "../run/replication.ts";
-import type { WorkloadResult } from "../run/result.ts";
+import type { ReplicationResult } from "../replication/replication.ts";
+import type { WorkloadResult } from "../result/result.ts";
+import { operationResults } from "./aggregate.ts";
 
 /** Returns an empty list unless the scenario has several workloads. */
 export function workloadResults(

@@ -8,12 +8,12 @@ import { formatQuantity, readable, TIME } from "../../scenarios/format/quantity.
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { sum } from "../../sim/metrics/sum.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { sumsByName } from "../run/aggregate.ts";
-import { reconfigurationsOf } from "../run/system-queries.ts";
-import { amountOf } from "../run/warnings.ts";
-import type { BlockedOperations } from "./blocked-operations.ts";
-import { operationFaultsEnd } from "./operation-faults.ts";
-import type { ReplicationFaults } from "./results.ts";
+import type { BlockedOperations } from "../faults/blocked-operations.ts";
+import { operationFaultsEnd } from "../faults/operation-faults.ts";
+import type { ReplicationFaults } from "../faults/results.ts";
+import { reconfigurationsOf } from "../inputs/system-queries.ts";
+import { sumsByName } from "./aggregate.ts";
+import { amountOf } from "./warnings.ts";
 
 export function unfiredFaultWarnings(
   scenario: AnyScenario,

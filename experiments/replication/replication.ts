@@ -18,9 +18,6 @@ import type { OperationId } from "../../sim/machine.ts";
 import { latencyBuckets, withBuckets } from "../../sim/metrics/histogram.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
-import { type StationRow, stationRows } from "../bottlenecks/station-rows.ts";
-import { type BackgroundSeries, watchBackground } from "../bottlenecks/watch-background.ts";
-import { type GroupCpuTime, watchCpuTime } from "../cpu-time/watch-cpu-time.ts";
 import { type BlockedOperations, type EndedRun, watchBlocked } from "../faults/blocked-operations.ts";
 import { explainRun, firedIn, monitorOperations, operationFaultsEnd } from "../faults/operation-faults.ts";
 import {
@@ -38,12 +35,15 @@ import {
 import { faultsOf, type ReplicationFaults } from "../faults/results.ts";
 import { type Timeline, timelinesOf } from "../faults/timeline.ts";
 import { isWorthSharing, type TwinRun, twinOf } from "../faults/twin.ts";
-import { watchWorkloads } from "../workloads/watch-workloads.ts";
+import { hasFaults, replaysRecording } from "../inputs/system-queries.ts";
+import type { InstanceSeries, PoolSeries, TimeBins, ViolationResult } from "../result/result.ts";
+import { faultBoundaries, timeBins, type UnsuccessfulStarts } from "../result/time-bins.ts";
 import { completedInWarmup, hasMissedBound, type LatencyBound } from "./early-stop.ts";
-import type { InstanceSeries, PoolSeries, TimeBins, ViolationResult } from "./result.ts";
-import { hasFaults, replaysRecording } from "./system-queries.ts";
-import { faultBoundaries, timeBins, type UnsuccessfulStarts } from "./time-bins.ts";
+import { type StationRow, stationRows } from "./station-rows.ts";
+import { type BackgroundSeries, watchBackground } from "./watch-background.ts";
+import { type GroupCpuTime, watchCpuTime } from "./watch-cpu-time.ts";
 import { type InstanceTotals, watchInstances } from "./watch-instances.ts";
+import { watchWorkloads } from "./watch-workloads.ts";
 
 /** @internal */
 export interface ReplicationSpec {

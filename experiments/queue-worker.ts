@@ -1,13 +1,11 @@
 /** A remote worker: takes jobs from the queue and executes each in a child process, until it is stopped. */
 
 import type { Job } from "bullmq";
-import { CAMPAIGN } from "../../fuzz/campaign-work.ts";
-import { FAULT_SEARCH } from "../../fuzz/scenario-faults/search-work.ts";
-import { REPLICATION } from "../../run/replications.ts";
-import { ProcessLost, processes } from "../processes.ts";
-import type { Work } from "../workers.ts";
-import { UPDATED } from "../workers.ts";
-import { parseAddress } from "./address.ts";
+import { CAMPAIGN } from "./fuzz/campaign-work.ts";
+import { FAULT_SEARCH } from "./fuzz/scenario-faults/search-work.ts";
+import { REPLICATION } from "./run/replications.ts";
+import { ProcessLost, processes } from "./runner/processes.ts";
+import { parseAddress } from "./runner/queue/address.ts";
 import {
   bullmqOptions,
   connect,
@@ -17,11 +15,13 @@ import {
   loadBullmq,
   reportOutages,
   serverError,
-} from "./connection.ts";
-import { startHeartbeat } from "./presence.ts";
-import { recordingDownloader } from "./recordings.ts";
-import { retryWhileFull, setTimeToLive, startCleaning } from "./retention.ts";
-import { type JobData, ownCode, queueName } from "./serialize.ts";
+} from "./runner/queue/connection.ts";
+import { startHeartbeat } from "./runner/queue/presence.ts";
+import { recordingDownloader } from "./runner/queue/recordings.ts";
+import { retryWhileFull, setTimeToLive, startCleaning } from "./runner/queue/retention.ts";
+import { type JobData, ownCode, queueName } from "./runner/queue/serialize.ts";
+import type { Work } from "./runner/workers.ts";
+import { UPDATED } from "./runner/workers.ts";
 
 export interface WorkerOptions {
   /** The number of jobs to execute concurrently. */

@@ -9,45 +9,42 @@
 import { readFileSync, statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
-import {
-  SHARED_EXPERIMENT_OPTIONS,
-  warnOfUnknownOptions,
-} from "../../models/system/user-code/option-names.ts";
-import { catalogue } from "../../scenarios/format/catalogue.ts";
-import { PRECISION, REPLICATIONS, SEEDS, SENSITIVITY } from "../../scenarios/format/defaults.ts";
-import { readTextFileSync } from "../../scenarios/format/files/text-file.ts";
-import { suggestion } from "../../scenarios/format/problems.ts";
-import type { AnyScenario } from "../../scenarios/format/scenario.ts";
-import { loadAny } from "../../scenarios/systems/load.ts";
-import type { Explanation } from "../../scenarios/tracing/explanation.ts";
-import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
-import { BOKISIM_VERSION } from "../../scenarios/version.ts";
-import { type CapacityOptions, type CapacityResult, findCapacity } from "../capacity/capacity.ts";
+import { SHARED_EXPERIMENT_OPTIONS, warnOfUnknownOptions } from "../models/system/user-code/option-names.ts";
+import { catalogue } from "../scenarios/format/catalogue.ts";
+import { PRECISION, REPLICATIONS, SEEDS, SENSITIVITY } from "../scenarios/format/defaults.ts";
+import { readTextFileSync } from "../scenarios/format/files/text-file.ts";
+import { suggestion } from "../scenarios/format/problems.ts";
+import type { AnyScenario } from "../scenarios/format/scenario.ts";
+import { loadAny } from "../scenarios/systems/load.ts";
+import type { Explanation } from "../scenarios/tracing/explanation.ts";
+import type { SpaceTime } from "../scenarios/tracing/space-time.ts";
+import { BOKISIM_VERSION } from "../scenarios/version.ts";
+import { type CapacityOptions, type CapacityResult, findCapacity } from "./capacity/capacity.ts";
 import {
   type ComparisonOptions,
   type ComparisonResult,
   compareScenarios,
   type ScenarioText,
-} from "../compare/comparison.ts";
+} from "./compare/comparison.ts";
 import {
   type ExplainRequest,
   runExplain,
   runStates,
   type StatesRequest,
   type TracedRunOptions,
-} from "../explain/run-explain.ts";
-import { runSpaceTime, type SpaceTimeRequest } from "../explain/run-space-time.ts";
-import type { States } from "../explain/states.ts";
-import { CACHE_BYTES_MAX, cacheDirectoryIn, resultCache } from "../runner/result-cache.ts";
-import { retireProgramThreads } from "../runner/threads.ts";
-import type { Workers } from "../runner/workers.ts";
-import { parseOver } from "../sweep/over.ts";
-import type { SweepResult } from "../sweep/result.ts";
-import { runSweep } from "../sweep/sweep.ts";
-import type { SweepOptions } from "../sweep/sweep-types.ts";
-import { codeVersion } from "./code-version.ts";
-import type { ScenarioResult } from "./result.ts";
-import { type RunOptions, runScenario } from "./run.ts";
+} from "./explain/run-explain.ts";
+import { runSpaceTime, type SpaceTimeRequest } from "./explain/run-space-time.ts";
+import type { States } from "./explain/states.ts";
+import type { ScenarioResult } from "./result/result.ts";
+import { type RunOptions, runScenario } from "./run/run.ts";
+import { codeVersion } from "./runner/code-version.ts";
+import { CACHE_BYTES_MAX, cacheDirectoryIn, resultCache } from "./runner/result-cache.ts";
+import { retireProgramThreads } from "./runner/threads.ts";
+import type { Workers } from "./runner/workers.ts";
+import { parseOver } from "./sweep/over.ts";
+import type { SweepResult } from "./sweep/result.ts";
+import { runSweep } from "./sweep/sweep.ts";
+import type { SweepOptions } from "./sweep/sweep-types.ts";
 
 /**
  * A path, the name of a scenario in the catalogue, or `{ text, file }`. In the last form, `file` is the name
@@ -408,7 +405,7 @@ async function withWorkers<T>(
   make: (executor: { readonly jobs: number; readonly workers: Workers | undefined }) => Promise<T>,
 ): Promise<T> {
   if (on !== undefined) {
-    const { withQueue } = await import("../runner/queue/queue.ts");
+    const { withQueue } = await import("./runner/queue/queue.ts");
     return withQueue(on, { jobs }, ({ jobs, workers }) => make({ jobs, workers }));
   }
   const local = { jobs: jobs ?? availableParallelism(), workers };

@@ -6,7 +6,7 @@
 import type { OperationsExplanation } from "../../models/system/operations/explanation.ts";
 import type { ByPercentile, ByStoredPercentile, Percentile } from "../../scenarios/format/metrics.ts";
 import type { ScenarioSource } from "../../scenarios/format/scenario.ts";
-import type { Impact, PartialOutage } from "../faults/impact.ts";
+import type { Impact, PartialOutage } from "./impact.ts";
 
 /**
  * A mean over replications with its 95% confidence interval (Student's t). The bounds are null for a single

@@ -2,9 +2,9 @@
 
 import { CPU_KINDS } from "../../sim/cpu-kinds.ts";
 import { sum } from "../../sim/metrics/sum.ts";
-import { measuredOver } from "../run/aggregate.ts";
-import type { ReplicationResult } from "../run/replication.ts";
-import type { CpuTimeResult, CpuUsage } from "../run/result.ts";
+import type { ReplicationResult } from "../replication/replication.ts";
+import type { CpuTimeResult, CpuUsage } from "../result/result.ts";
+import { measuredOver } from "./aggregate.ts";
 
 /** Returns an empty list if the system does not label its costs. `main` is the main operation. */
 export function cpuTimeResults(
