@@ -43,7 +43,7 @@ export const checkTransactions: typeof transactional.checkTransactions = (transa
 
 /** Runs a checker, given as an object or as the name of a built-in checker, on each key of a history. */
 export const runChecker: typeof checkers.runChecker = (history, by, settings) => {
-  // The released type of the settings allows any name. A custom checker may read settings that it does not
+  // The public type of the settings allows any name. A custom checker may read settings that it does not
   // declare.
   if (typeof by === "string" || CHECKERS.includes(by))
     warnOfMisspeltFields("runChecker()'s settings object", settings, SHARED);

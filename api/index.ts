@@ -7,7 +7,7 @@
 import type { SweepResult as InternalSweepResult } from "../experiments/sweep/result.ts";
 import { INVARIANTS as bokiInvariants } from "../models/boki/invariants/violations.ts";
 import type { GeneratedCluster } from "../scenarios/systems/boki/arbitraries.ts";
-import { describeInvariant } from "../scenarios/systems/boki/released-cases.ts";
+import { describeInvariant } from "../scenarios/systems/boki/legacy-cases.ts";
 
 export { CapacityError } from "../experiments/capacity/options.ts";
 export type { CapacityResult } from "../experiments/capacity/result.ts";
@@ -53,10 +53,11 @@ export {
   generateCase,
   isWithinBudget,
   type Verdict,
-} from "../scenarios/systems/boki/released-cases.ts";
+} from "../scenarios/systems/boki/legacy-cases.ts";
 export { loadSystems } from "../scenarios/systems/load-systems.ts";
 export { type Explanation, ExplanationError } from "../scenarios/tracing/explanation.ts";
 export type { SpaceTime } from "../scenarios/tracing/space-time.ts";
+export { load, simulate } from "./load-and-simulate.ts";
 export { ExploreFailure, explore } from "./property/explore.ts";
 export { FuzzFailure, fuzz } from "./property/fuzz.ts";
 export { cases, formatCase, parseCase, shrink, sizeOf } from "./property/overloads.ts";
@@ -71,7 +72,6 @@ export type {
   TestedSystem,
   WithHistory,
 } from "./property/types.ts";
-export { load, simulate } from "./released.ts";
 
 /** The invariants of Boki's log: a description of each, by ID (docs/reference/invariants.md). */
 export const INVARIANTS: typeof bokiInvariants = bokiInvariants;

@@ -4,7 +4,12 @@ import { createHash } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { Case } from "../../models/system/fuzz/case.ts";
-import { describeFailure, type Failure, rulesOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
+import {
+  type CaseVerdict,
+  describeFailure,
+  type Failure,
+  rulesOf,
+} from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget, System } from "../../models/system/system.ts";
 import { formatCase } from "../../scenarios/cases/case-file.ts";
 import { shellWord } from "../../scenarios/format/shell-word.ts";
@@ -25,7 +30,7 @@ const TEST_FILE = /\.(test|spec)\.[cm]?[jt]sx?$/;
 export function reportFailure(
   target: FuzzTarget,
   subject: Case,
-  verdict: Verdict,
+  verdict: CaseVerdict,
   failures: readonly Failure[],
   { out = join("out", "fuzz"), program }: ReportOptions,
 ): FailureReport {

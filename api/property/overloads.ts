@@ -1,6 +1,6 @@
 /**
- * The functions of property tests (docs/guides/fuzzing.md). Each has a form for any system, and the released
- * form for Boki's log, whose cases have other field names and no `system`. The released form is the last
+ * The functions of property tests (docs/guides/fuzzing.md). Each has a form for any system, and the legacy
+ * form for Boki's log, whose cases have other field names and no `system`. The legacy form is the last
  * overload, because `Parameters` and `ReturnType` use that one.
  */
 
@@ -14,8 +14,8 @@ import { type ShrinkOptions, shrinkCase } from "../../scenarios/cases/shrink.ts"
 import type { SmallerCase } from "../../scenarios/cases/shrink-loop.ts";
 import { sizeOf as sizeOfAny } from "../../scenarios/cases/size.ts";
 import { type CaseOptions, warnOfCaseOptions } from "../../scenarios/systems/boki/arbitraries.ts";
+import * as boki from "../../scenarios/systems/boki/legacy-cases.ts";
 import { limitedCases } from "../../scenarios/systems/boki/limited-cases.ts";
-import * as boki from "../../scenarios/systems/boki/released-cases.ts";
 import { caseSyntaxOf } from "../../scenarios/systems/syntax.ts";
 import { CaseArbitrary, withReport } from "./arbitrary.ts";
 import { campaignOf, PROPERTY_OPTIONS } from "./campaign-options.ts";
@@ -30,8 +30,8 @@ import type {
   TestedSystem,
 } from "./types.ts";
 
-/** Released programs may add `system: "boki"` to a case with the released field names. */
-function isReleased(subject: SystemCase | boki.Case, system?: TestedSystem): subject is boki.Case {
+/** Existing programs may add `system: "boki"` to a case with the legacy field names. */
+function isLegacy(subject: SystemCase | boki.Case, system?: TestedSystem): subject is boki.Case {
   if (!("calls" in subject)) return false;
   const named = system ?? (subject as { readonly system?: unknown }).system ?? "boki";
   if (named === "boki") return true;
@@ -51,18 +51,18 @@ export function cases<S extends TestedSystem>(options: SystemCaseOptions<S>): fc
 export function cases(options?: CaseOptions): fc.Arbitrary<boki.Case>;
 export function cases(options: SystemCaseOptions | CaseOptions = {}): fc.Arbitrary<unknown> {
   // `{ system: undefined }`, as after a wrong import, must not test Boki.
-  if (!("system" in options || "build" in options)) return releasedCases(options);
+  if (!("system" in options || "build" in options)) return legacyCases(options);
   if (!("system" in options)) throw new TypeError("cases() takes options; write cases({ system })");
   warnOfUnknownOptions("cases", options, { system: true, ...PROPERTY_OPTIONS });
   const target = targetOf(options.system);
   return new CaseArbitrary(target, campaignOf("cases", target, options), options);
 }
 
-function releasedCases(options: CaseOptions): fc.Arbitrary<boki.Case> {
+function legacyCases(options: CaseOptions): fc.Arbitrary<boki.Case> {
   warnOfCaseOptions(options);
-  const { target, campaign, toReleased } = limitedCases(options);
+  const { target, campaign, toLegacy } = limitedCases(options);
   return new CaseArbitrary(target, campaign, {}).map((generated) => {
-    const subject = toReleased(generated);
+    const subject = toLegacy(generated);
     return withReport(subject, targetOf("boki"), () => boki.present(subject), {});
   });
 }
@@ -76,7 +76,7 @@ export function simulateCase(subject: SystemCase | boki.Case, options?: CaseRunO
     );
   warnOfUnknownOptions("simulate", options, { system: true, history: true });
   const run = history ? runCaseWithHistory : runCase;
-  return isReleased(subject, system)
+  return isLegacy(subject, system)
     ? run(targetOf("boki"), boki.present(subject))
     : run(targetOfCase(subject, system), subject);
 }
@@ -103,7 +103,7 @@ export function shrink(
 ): SmallerCase<unknown, unknown> {
   const { system, attempts = 4_000 } = options;
   warnOfUnknownOptions("shrink", options, { attempts: true, system: true });
-  if (isReleased(subject, system)) return boki.shrink(subject, name, { attempts });
+  if (isLegacy(subject, system)) return boki.shrink(subject, name, { attempts });
   const target = targetOfCase(subject, system);
   const { failures, counts } = runCase(target, subject);
   const failure = failures.find((each) => each.name === name);
@@ -122,7 +122,7 @@ export function sizeOf(subject: SystemCase, options?: SystemOption): Readonly<Re
 /** Returns the size of a case of Boki's log. */
 export function sizeOf(subject: boki.Case): boki.CaseSize;
 export function sizeOf(subject: SystemCase | boki.Case, options?: SystemOption): object {
-  return isReleased(subject)
+  return isLegacy(subject)
     ? boki.sizeOf(subject)
     : sizeOfAny(targetOfCase(subject, options?.system), subject);
 }
@@ -145,7 +145,7 @@ export function formatCase(
   heading: readonly string[] = [],
   options?: SystemOption,
 ): string {
-  if (isReleased(subject)) return boki.formatCase(subject, verdict as boki.Verdict, heading);
+  if (isLegacy(subject)) return boki.formatCase(subject, verdict as boki.Verdict, heading);
   return formatAny(targetOfCase(subject, options?.system), subject, verdict, heading);
 }
 

@@ -5,7 +5,7 @@ import type { Settings, ValuesOf } from "../../models/public/settings.ts";
 import type { CaseOperation } from "../../models/system/defined/fuzz-case.ts";
 import type { Case, CaseRequest } from "../../models/system/fuzz/case.ts";
 import type { CampaignFault, OptionalFault } from "../../models/system/fuzz/fault-kinds.ts";
-import type { Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { CaseVerdict } from "../../models/system/fuzz/verdict.ts";
 
 /** A value that `defineSystem` or `defineStateMachine` returned, or the name of a built-in or loaded system. */
 export type TestedSystem =
@@ -42,7 +42,7 @@ export interface SystemCase<S extends TestedSystem = TestedSystem> extends Case 
 }
 
 /** The outcome of running a case of any system. */
-export type SystemVerdict<S extends TestedSystem = TestedSystem> = Verdict<FailureNameOf<S>>;
+export type SystemVerdict<S extends TestedSystem = TestedSystem> = CaseVerdict<FailureNameOf<S>>;
 
 /** Names the system of a case. */
 export interface SystemOption<S extends TestedSystem = TestedSystem> {

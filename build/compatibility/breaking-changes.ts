@@ -21,27 +21,27 @@ const COMPILER_OPTIONS = {
  * build values of any exported type, except that it only reads the types that `outputs` names.
  */
 export function breakingChanges(
-  released: Declarations,
+  recorded: Declarations,
   current: Declarations,
   outputs: readonly string[] = [],
 ): string[] {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "bokisim-declarations-")));
   const api = new API({ cwd: folder });
   try {
-    writeDeclarations(released, join(folder, "released"));
+    writeDeclarations(recorded, join(folder, "recorded"));
     writeDeclarations(current, join(folder, "current"));
     symlinkSync(join(import.meta.dirname, "../../node_modules"), join(folder, "node_modules"), "junction");
     writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
     const config = join(folder, "tsconfig.json");
-    const include = ["released", "current"];
+    const include = ["recorded", "current"];
     writeFileSync(config, JSON.stringify({ compilerOptions: COMPILER_OPTIONS, include }));
     const project = api.updateSnapshot({ openProjects: [config] }).getProject(config)!;
     const comparison = new TypeComparison(project.checker, outputs);
-    const pairs = Object.entries(released.entries).flatMap(([specifier, file]) => {
+    const pairs = Object.entries(recorded.entries).flatMap(([specifier, file]) => {
       const entry = current.entries[specifier];
       if (entry === undefined) return [problem(`${specifier}: removed`)];
       const now = exportsOf(project, join(folder, "current", entry));
-      return [...exportsOf(project, join(folder, "released", file))].flatMap(([name, before]) =>
+      return [...exportsOf(project, join(folder, "recorded", file))].flatMap(([name, before]) =>
         compareExport(project, comparison, { specifier, name, before, now: now.get(name) }),
       );
     });

@@ -1,5 +1,5 @@
 /**
- * Compares a released type with its current version, member by member.
+ * Compares a recorded type with its current version, member by member.
  *
  * The compiler's own assignability is not enough: it accepts a removed optional member and a narrowed
  * parameter of a method, rejects a union that has gained a member, and stops at the first difference.
@@ -105,9 +105,9 @@ export class TypeComparison {
   }
 
   /** An enumeration or a tagged union may grow. */
-  #isNewKind(added: Type, released: readonly Type[]): boolean {
+  #isNewKind(added: Type, recorded: readonly Type[]): boolean {
     const isLike = isLiteral(added) ? isLiteral : isObject(added) ? isObject : () => false;
-    return released.filter(isLike).length > 1;
+    return recorded.filter(isLike).length > 1;
   }
 
   #mayCorrespond(source: Type, target: Type): boolean {

@@ -3,7 +3,7 @@
  */
 
 import { parse } from "node:path";
-import { describeFailure, rulesOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
+import { type CaseVerdict, describeFailure, rulesOf } from "../../models/system/fuzz/verdict.ts";
 import type { System } from "../../models/system/system.ts";
 import { formatDuration } from "../../reports/render/format.ts";
 import type { Expected } from "../../scenarios/cases/case-file.ts";
@@ -109,7 +109,7 @@ export function warnOfChangedProgram(system: System, expected: Expected | undefi
     printToStderr(`The module that defines ${system.name} has changed since ${file} was written.\n`);
 }
 
-export const isReproduced = ({ digest, counts }: Verdict, expected: Expected): boolean =>
+export const isReproduced = ({ digest, counts }: CaseVerdict, expected: Expected): boolean =>
   digest === expected.digest && Object.keys(counts).sort().join() === [...expected.failures].sort().join();
 
 /** Says whether the outcome is the one that the file records. Returns no line if the file records none. */
@@ -134,7 +134,10 @@ export function replayHint(file: string): string {
 
 const nameOf = (file: string): string => parse(file).name;
 
-function failuresText({ failures, counts }: Verdict, invariants: Readonly<Record<string, string>>): string[] {
+function failuresText(
+  { failures, counts }: CaseVerdict,
+  invariants: Readonly<Record<string, string>>,
+): string[] {
   if (failures.length === 0) return ["No failures."];
   return Object.keys(counts).flatMap((name) => {
     const of = failures.filter((failure) => failure.name === name);

@@ -1,6 +1,6 @@
 /** Runs an exploration on the calling thread, and confirms its counterexample on the simulation kernel. */
 
-import type { Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { CaseVerdict } from "../../models/system/fuzz/verdict.ts";
 import { predicatesOf } from "../../models/system/invariant-forms.ts";
 import { type ExploredCase, exploredRules, runExploredCase } from "../../scenarios/cases/explored-case.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
@@ -19,7 +19,7 @@ import { searchWorkloads } from "./workloads.ts";
 export interface Exploration {
   readonly result: ExplorationResult;
   /** The counterexample as a case, and the verdict of its replay. */
-  readonly replayed?: { readonly case: ExploredCase; readonly verdict: Verdict };
+  readonly replayed?: { readonly case: ExploredCase; readonly verdict: CaseVerdict };
 }
 
 /** Throws `InputError` if the replay of a counterexample does not show its violation. */

@@ -4,7 +4,7 @@ import { fuzzTargetOf, isBuiltIn } from "../../models/registry.ts";
 import type { Campaign, Case } from "../../models/system/fuzz/case.ts";
 import { kindsInjected } from "../../models/system/fuzz/fault-kinds.ts";
 import type { CaseWatcher } from "../../models/system/fuzz/happening.ts";
-import type { Failure, Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { CaseVerdict, Failure } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import {
   digestFailure,
@@ -79,7 +79,7 @@ function runAndSometimesRepeat(
   subject: Case,
   run: number,
   watcher: CaseWatcher,
-): Verdict {
+): CaseVerdict {
   const isUsers = !isBuiltIn(system);
   if (isUsers && (run < COMPARE_STEPS_FIRST || run % COMPARE_STEPS_EVERY === 0))
     return runCheckingDeterminism(system, subject, { watcher });

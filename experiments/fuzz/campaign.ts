@@ -3,7 +3,7 @@
 import { fuzzTargetOf } from "../../models/registry.ts";
 import type { Campaign, Case } from "../../models/system/fuzz/case.ts";
 import { FAULT_KINDS } from "../../models/system/fuzz/fault-kinds.ts";
-import { kindOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
+import { type CaseVerdict, kindOf } from "../../models/system/fuzz/verdict.ts";
 import { NONDETERMINISM, withNondeterminism } from "../../scenarios/cases/determinism.ts";
 import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
@@ -22,7 +22,7 @@ import {
 import { type DriverOptions, driveFuzzing, type FailureGroup, type SearchTarget } from "./driver.ts";
 
 /** A failing case. */
-export interface Finding {
+export interface FailingCase {
   /** The first run that failed in this way. */
   readonly run: number;
   /** The number of runs whose first failure is of this kind. */
@@ -34,7 +34,7 @@ export interface Finding {
   readonly original: Case;
   /** The case after shrinking. */
   readonly case: Case;
-  readonly verdict: Verdict;
+  readonly verdict: CaseVerdict;
   /** The number of runs spent on shrinking. */
   readonly attempts: number;
 }
@@ -58,14 +58,14 @@ export interface CampaignResult {
   readonly settledNanosMax: number;
   readonly wallMillis: number;
   /** One for each kind of failure, in the order of runs. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly FailingCase[];
   /** Stopped by the signal or the time limit before all runs were done. */
   readonly stopped: boolean;
 }
 
 export async function runCampaign(
   campaign: Campaign,
-  options: DriverOptions<Finding>,
+  options: DriverOptions<FailingCase>,
 ): Promise<CampaignResult> {
   const startedMillis = performance.now();
   const system = fuzzTargetOf(campaign);
@@ -82,7 +82,7 @@ export async function runCampaign(
     kind,
     original: caseOf(run),
   });
-  const target: SearchTarget<FailedRun, Finding> = {
+  const target: SearchTarget<FailedRun, FailingCase> = {
     batchSize: 10,
     // The run has killed its process, so this one must not execute the system.
     caseOf: (run) => drawCase(system, campaign, run, false),
@@ -115,7 +115,7 @@ export async function runCampaign(
         failure: found.kind,
         attempts,
       };
-      return { ...found, ...((await workers.perform(CAMPAIGN, task)) as SmallerCase<Case, Verdict>) };
+      return { ...found, ...((await workers.perform(CAMPAIGN, task)) as SmallerCase<Case, CaseVerdict>) };
     },
   };
   const { totals, findings, stopped } = await driveFuzzing([target], options);

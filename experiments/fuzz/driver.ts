@@ -35,7 +35,7 @@ export interface FailureGroup<Failed> {
 }
 
 /** A numbered sequence of cases. A run's number determines its case. */
-export interface SearchTarget<Failed extends NumberedRun, Finding> {
+export interface SearchTarget<Failed extends NumberedRun, Found> {
   /** Runs per task: enough to amortize messages between threads, and few enough for smooth progress. */
   readonly batchSize: number;
   /** Executes `count` runs, starting with run `from`. */
@@ -48,9 +48,9 @@ export interface SearchTarget<Failed extends NumberedRun, Finding> {
   /** The kinds of failure that a run counts towards. */
   kindsOf(failed: Failed): readonly string[];
   /** The finding for a group's first run, with its case as generated. */
-  unshrunk(group: FailureGroup<Failed>): Finding;
+  unshrunk(group: FailureGroup<Failed>): Found;
   /** The same finding after spending up to `attempts` runs on shrinking its case. */
-  shrink(group: FailureGroup<Failed>, attempts: number, workers: Workers): Promise<Finding>;
+  shrink(group: FailureGroup<Failed>, attempts: number, workers: Workers): Promise<Found>;
   /** The case of a run, for `CaseLost`. */
   caseOf(run: number): unknown;
 }
@@ -63,7 +63,7 @@ export interface FuzzProgress {
   readonly phase: "running" | "shrinking";
 }
 
-export interface DriverOptions<Finding> {
+export interface DriverOptions<Found> {
   /** Runs per target. */
   readonly runs: number;
   readonly jobs: number;
@@ -77,14 +77,14 @@ export interface DriverOptions<Finding> {
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: (progress: FuzzProgress) => void;
   /** Receives an unshrunk case of each kind as soon as it is found, so that a crash does not lose it. */
-  readonly onFirst?: (finding: Finding) => void;
+  readonly onFirst?: (finding: Found) => void;
 }
 
-export interface DriverResult<Failed, Finding> {
+export interface DriverResult<Failed, Found> {
   /** All batches of each target added up, with the failures in run order. */
   readonly totals: readonly Batch<Failed>[];
   /** One per kind of failure, ordered by target and then by run. */
-  readonly findings: readonly Finding[];
+  readonly findings: readonly Found[];
   /** Wall time until the last batch ended. Shrinking is not included. */
   readonly runningMillis: number;
   /** Whether the signal or the time limit left runs undone. */
@@ -110,10 +110,10 @@ const FINDINGS_MAX = 8;
 const GRACE_MILLIS = 2_000;
 
 /** Fuzzes the targets, interleaving their batches. All targets must have the same batch size. */
-export async function driveFuzzing<Failed extends NumberedRun, Finding>(
-  targets: readonly SearchTarget<Failed, Finding>[],
-  options: DriverOptions<Finding>,
-): Promise<DriverResult<Failed, Finding>> {
+export async function driveFuzzing<Failed extends NumberedRun, Found>(
+  targets: readonly SearchTarget<Failed, Found>[],
+  options: DriverOptions<Found>,
+): Promise<DriverResult<Failed, Found>> {
   const { jobs, workers = threads, signal, timeMillis = Number.POSITIVE_INFINITY } = options;
   // The wall clock only decides when the search ends. It never affects a run.
   const startedMillis = performance.now();
@@ -189,7 +189,7 @@ export async function driveFuzzing<Failed extends NumberedRun, Finding>(
   const groups = tallies.flatMap(({ target, total }) =>
     groupFailures(target, total.failed).map((group) => ({ target, group })),
   );
-  const findings: Finding[] = [];
+  const findings: Found[] = [];
   await eachOf(groups.slice(0, FINDINGS_MAX), jobs, async ({ target, group }, _, index) => {
     findings[index] = signal?.aborted
       ? target.unshrunk(group)

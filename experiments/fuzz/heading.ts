@@ -5,12 +5,12 @@ import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { describeFailure, rulesOf } from "../../models/system/fuzz/verdict.ts";
 import { NONDETERMINISM } from "../../scenarios/cases/determinism.ts";
 import { describeSize, sizeOf } from "../../scenarios/cases/size.ts";
-import type { Finding } from "./campaign.ts";
+import type { FailingCase } from "./campaign.ts";
 
 /** Returns the comment's lines. `command` is the command line that found the case. */
 export function caseHeading(
   campaign: Campaign,
-  { name, original, run, verdict, ...finding }: Finding,
+  { name, original, run, verdict, ...finding }: FailingCase,
   command: string,
 ): string[] {
   const system = fuzzTargetOf(campaign);

@@ -3,7 +3,7 @@
 import type { AnomalyCase } from "../checker.ts";
 import { hasReturned, type Operation } from "../history.ts";
 import { NO_APPEND, type Records } from "./records.ts";
-import { ANY_TAG, type Finding, type Skipped } from "./rules.ts";
+import { ANY_TAG, type BrokenRule, type Skipped } from "./rules.ts";
 import type { Session } from "./sessions.ts";
 
 /** The names of the anomalies, most severe first. */
@@ -57,7 +57,7 @@ export class Explainer {
   }
 
   /** Explains what is wrong with the record at `seqnum` that `operation` returned. `id` identifies its append. */
-  finding(operation: Operation, finding: Finding, seqnum: number, id: number): Explained {
+  finding(operation: Operation, finding: BrokenRule, seqnum: number, id: number): Explained {
     const { records } = this;
     const append = id === NO_APPEND ? undefined : this.appendOf(id, seqnum);
     const ofAppend =

@@ -46,7 +46,7 @@ export interface FoundRecord {
 }
 
 /** A broken rule, with the invariant that it belongs to. */
-export type Finding =
+export type BrokenRule =
   /** The record of the append `other` has this seqnum. */
   | { readonly rule: "H1"; readonly kind: "seqnumTaken"; readonly other: number }
   /** The record was seen at another seqnum. */
@@ -88,7 +88,7 @@ interface Book {
   readonly possibleTrimBounds: Map<number, number>;
 }
 
-const NO_FINDINGS: readonly Finding[] = [];
+const NO_FINDINGS: readonly BrokenRule[] = [];
 
 /** Checks the operations of one run or one history. */
 export class LogBookRules {
@@ -133,7 +133,7 @@ export class LogBookRules {
   }
 
   /** Records that a call has seen the record of an append at `seqnum`, and checks that against the past. */
-  recordSeen(id: number, seqnum: number): Finding | undefined {
+  recordSeen(id: number, seqnum: number): BrokenRule | undefined {
     const append = this.appends.get(id)!;
     const { logBook, tags, floor, ambiguous } = append;
     const other = this.appendAt.get(seqnum);
@@ -162,10 +162,10 @@ export class LogBookRules {
    * Checks the record that a read returned against its append and against the read's parameters. `before` is
    * what the call had seen when the read began.
    */
-  checkRecord({ logBook, direction, tag, asked, found }: Read, before: Seen): readonly Finding[] {
+  checkRecord({ logBook, direction, tag, asked, found }: Read, before: Seen): readonly BrokenRule[] {
     if (found === undefined) return NO_FINDINGS;
     const { seqnum, tags } = found;
-    const findings: Finding[] = [];
+    const findings: BrokenRule[] = [];
     const origin = this.checkOrigin(logBook, found);
     if (origin !== undefined) findings.push(origin);
     if ((direction !== "prev" && seqnum < asked) || (direction !== "next" && seqnum > asked))
@@ -194,7 +194,7 @@ export class LogBookRules {
     return direction === "prev" || last === asked ? { rule: "H2", seqnum: last } : undefined;
   }
 
-  private checkOrigin(logBook: number, { seqnum, append: id, tags }: FoundRecord): Finding | undefined {
+  private checkOrigin(logBook: number, { seqnum, append: id, tags }: FoundRecord): BrokenRule | undefined {
     const append = this.appends.get(id);
     if (append === undefined) return { rule: "H1", kind: "neverAppended" };
     if (append.logBook !== logBook) return { rule: "H1", kind: "wrongLogBook", logBook: append.logBook };

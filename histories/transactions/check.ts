@@ -19,7 +19,7 @@ import {
 } from "./consistency-models.ts";
 import { findCycles } from "./cycles.ts";
 import { explainCycle, reasonsOf } from "./explain-cycle.ts";
-import { type Finding, Findings, word } from "./findings.ts";
+import { type AnomalyFinding, AnomalyFindings, word } from "./findings.ts";
 import { Edges, PROCESS } from "./graph.ts";
 import { KeyedSteps } from "./keys.ts";
 import { addListOrder } from "./lists.ts";
@@ -52,7 +52,7 @@ export interface TransactionAnomaly<Shown> {
 }
 
 /** One occurrence of a transactional anomaly, with the transactions involved and a proof. */
-export interface TransactionCase<Shown> extends Omit<Finding, "transactions"> {
+export interface TransactionCase<Shown> extends Omit<AnomalyFinding, "transactions"> {
   /** The message and the proof refer to these as T1, T2 and so on. */
   readonly transactions: readonly Shown[];
 }
@@ -108,7 +108,7 @@ export function checkTable<Shown>(
 ): TransactionResult<Shown> {
   const models = (options.consistencyModels ?? ["strict-serializable"]).map(consistencyModelOf);
   table.finish();
-  const findings = new Findings<AnomalyName>();
+  const findings = new AnomalyFindings<AnomalyName>();
   const keyed = new KeyedSteps(table);
   const edges = new Edges(table.count, 4 * table.count + 2 * table.stepCount);
   const positions = table.write === "append" ? addListOrder(keyed, edges, findings) : undefined;

@@ -2,7 +2,7 @@
 
 import { MEANINGS, TIME_MEANINGS } from "./anomalies.ts";
 import type { Cycle } from "./cycles.ts";
-import { type Finding, shownList, word } from "./findings.ts";
+import { type AnomalyFinding, shownList, word } from "./findings.ts";
 import { PROCESS, REALTIME, RW, WR, WW } from "./graph.ts";
 import type { TransactionTable } from "./table.ts";
 
@@ -19,7 +19,7 @@ const KIND_NAMES = new Map([
  */
 export type Reasons = (from: number, to: number, kind: number, names: readonly [string, string]) => string;
 
-export function explainCycle({ base, time, transactions, kinds }: Cycle, reasons: Reasons): Finding {
+export function explainCycle({ base, time, transactions, kinds }: Cycle, reasons: Reasons): AnomalyFinding {
   const edges = kinds.map((kind, from) => ({
     from,
     to: (from + 1) % transactions.length,

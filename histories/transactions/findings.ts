@@ -5,7 +5,7 @@ import { canonical } from "../canonical.ts";
 /** The maximum number of cases described per anomaly. All cases are counted. */
 const DESCRIBED_MAX = 10;
 
-export interface Finding {
+export interface AnomalyFinding {
   /**
    * The numbers of the transactions involved. The message and the proof refer to them as T1, T2 and so on.
    */
@@ -18,12 +18,12 @@ export interface Finding {
   readonly edges?: readonly { readonly from: number; readonly to: number; readonly name: string }[];
 }
 
-export class Findings<Name extends string> {
+export class AnomalyFindings<Name extends string> {
   readonly counts = new Map<Name, number>();
-  readonly described = new Map<Name, Finding[]>();
+  readonly described = new Map<Name, AnomalyFinding[]>();
 
   /** Counts an anomaly. `describe` is called only for the first few cases of each name. */
-  add(name: Name, describe: () => Finding): void {
+  add(name: Name, describe: () => AnomalyFinding): void {
     const count = this.counts.get(name) ?? 0;
     this.counts.set(name, count + 1);
     if (count === 0) this.described.set(name, []);

@@ -1,18 +1,18 @@
 /** Finds the anomalies of one list that need no dependency graph, such as aborted and intermediate reads. */
 
 import { type AnomalyName, MEANINGS, type ReadName } from "./anomalies.ts";
-import { type Findings, shownList, word } from "./findings.ts";
+import { type AnomalyFindings, shownList, word } from "./findings.ts";
 import type { ListKey, ReadList } from "./list-key.ts";
 import { OK } from "./table.ts";
 
 export class ListChecks {
   private readonly key: ListKey;
   private readonly positions: Int32Array;
-  private readonly findings: Findings<AnomalyName>;
+  private readonly findings: AnomalyFindings<AnomalyName>;
   /** For each version, a transaction that read it and then appended, or -1. A second one is a lost update. */
   private readonly updaters: Int32Array;
 
-  constructor(key: ListKey, positions: Int32Array, findings: Findings<AnomalyName>) {
+  constructor(key: ListKey, positions: Int32Array, findings: AnomalyFindings<AnomalyName>) {
     this.key = key;
     this.positions = positions;
     this.findings = findings;

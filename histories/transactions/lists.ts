@@ -6,7 +6,7 @@
  */
 
 import type { AnomalyName } from "./anomalies.ts";
-import type { Findings } from "./findings.ts";
+import type { AnomalyFindings } from "./findings.ts";
 import { type Edges, RW, WR, WW } from "./graph.ts";
 import { INITIAL, type KeyedSteps } from "./keys.ts";
 import { ListChecks } from "./list-checks.ts";
@@ -17,7 +17,11 @@ import { OK } from "./table.ts";
  * Adds the ww, wr and rw edges to `edges`. Returns the list position of each append, or -1 if no read
  * observed it.
  */
-export function addListOrder(keyed: KeyedSteps, edges: Edges, findings: Findings<AnomalyName>): Int32Array {
+export function addListOrder(
+  keyed: KeyedSteps,
+  edges: Edges,
+  findings: AnomalyFindings<AnomalyName>,
+): Int32Array {
   const { table } = keyed;
   const positions = new Int32Array(keyed.owners.length).fill(-1);
   for (let number = 0; number < table.keyNames.length; number++) {

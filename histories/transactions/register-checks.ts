@@ -3,7 +3,7 @@
  */
 
 import { type AnomalyName, MEANINGS, type ReadName } from "./anomalies.ts";
-import { type Findings, word } from "./findings.ts";
+import { type AnomalyFindings, word } from "./findings.ts";
 import type { KeyedSteps } from "./keys.ts";
 import { FAILED } from "./table.ts";
 import type { Access, VersionOrder } from "./version-order.ts";
@@ -21,7 +21,7 @@ export class RegisterChecks {
   private readonly isAmbiguous: boolean;
   private readonly writers: ReadonlyMap<unknown, number>;
   private readonly initial: unknown;
-  private readonly findings: Findings<AnomalyName>;
+  private readonly findings: AnomalyFindings<AnomalyName>;
   /** For each version, a transaction that read it and then wrote the key. A second one is a lost update. */
   private readonly updaters = new Map<number, number>();
 
@@ -30,7 +30,7 @@ export class RegisterChecks {
     key: number,
     writers: ReadonlyMap<unknown, number>,
     initial: unknown,
-    findings: Findings<AnomalyName>,
+    findings: AnomalyFindings<AnomalyName>,
   ) {
     this.keyed = keyed;
     this.name = word(keyed.table.keyNames[key]);

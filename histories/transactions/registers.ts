@@ -6,7 +6,7 @@
  */
 
 import type { AnomalyName } from "./anomalies.ts";
-import type { Findings } from "./findings.ts";
+import type { AnomalyFindings } from "./findings.ts";
 import { type Edges, RW, WR, WW } from "./graph.ts";
 import { INITIAL, type KeyedSteps } from "./keys.ts";
 import { RegisterChecks } from "./register-checks.ts";
@@ -17,7 +17,7 @@ import { type Access, successions, type VersionOrder, withinTransactions } from 
 export function addRegisterOrder(
   keyed: KeyedSteps,
   edges: Edges,
-  findings: Findings<AnomalyName>,
+  findings: AnomalyFindings<AnomalyName>,
   assumed: readonly VersionOrder[],
 ): Map<number, unknown> {
   const { table, owners } = keyed;

@@ -5,7 +5,7 @@
 
 import { type AnomalyName, MEANINGS, type SearchName, TIME_MEANINGS } from "./anomalies.ts";
 import { type ConsistencyModel, implies, isForbidden } from "./consistency-models.ts";
-import { type Finding, type Findings, shownList, word } from "./findings.ts";
+import { type AnomalyFinding, type AnomalyFindings, shownList, word } from "./findings.ts";
 import { type Footprint, footprintsOf } from "./footprints.ts";
 import { INITIAL, type KeyedSteps } from "./keys.ts";
 import type { Requirement } from "./order-constraints.ts";
@@ -53,7 +53,7 @@ export function searchLevels(
   keyed: KeyedSteps,
   positions: Int32Array | undefined,
   expected: readonly ConsistencyModel[],
-  findings: Findings<AnomalyName>,
+  findings: AnomalyFindings<AnomalyName>,
   proven: ConsistencyModel[],
 ): void {
   const { table } = keyed;
@@ -141,7 +141,7 @@ function shrink(footprints: readonly Footprint[], level: Level): readonly Footpr
 const PROOF_LINES_MAX = 30;
 
 /** Lists the facts that no order satisfies together. */
-function explain(table: TransactionTable, part: readonly Footprint[], { name, time }: Level): Finding {
+function explain(table: TransactionTable, part: readonly Footprint[], { name, time }: Level): AnomalyFinding {
   const labels = new Map(part.map(({ transaction }, at) => [transaction, `T${at + 1}`]));
   const labelOf = ({ transaction }: Footprint): string => labels.get(transaction)!;
   const keyName = (key: number): string => word(table.keyNames[key]);

@@ -95,7 +95,7 @@ export type LogOperationName = (typeof LOG_OPERATIONS)[number];
  */
 export const LOG_PLACES = ["start", "tail", "appended", "found", "afterFound"] as const;
 export type LogPlace = (typeof LOG_PLACES)[number];
-/** Programs can read a loaded application, so an instruction keeps the released word for `afterFound`. */
+/** Programs can read a loaded application, so an instruction keeps the former word for `afterFound`. */
 export type CompiledLogPlace = Exclude<LogPlace, "afterFound"> | "behindFound";
 
 /**
@@ -274,7 +274,7 @@ export interface StoreSpec {
   readonly kind: StoreKind;
   /**
    * Set for `kind: generic`. `kind` is then `service` and has no effect, because programs can depend on the
-   * released members of `StoreKind`.
+   * public members of `StoreKind`.
    */
   readonly measured?: MeasuredStore;
   /** The host's name. Stores on the same host share its cores and its network interface. */

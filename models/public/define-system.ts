@@ -14,7 +14,7 @@ import type { Described, HasPlaces, Redescribed } from "./deprecated.ts";
 import type { Conflict, Settings, ValuesOf } from "./settings.ts";
 import type { Table } from "./table.ts";
 
-/** Lets a hand-built value leave out members that were added after its type was first released. */
+/** Lets a hand-built value leave out members that were added after its type became public. */
 type Added<Whole, Names extends keyof Whole> = Omit<Whole, Names> & Omittable<Pick<Whole, Names>>;
 
 /** The argument of an operation's `run`. */

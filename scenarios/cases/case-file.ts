@@ -8,7 +8,7 @@ import { z } from "zod";
 import type { Case } from "../../models/system/fuzz/case.ts";
 import { namesOf } from "../../models/system/fuzz/faults.ts";
 import type { CaseError } from "../../models/system/fuzz/fuzzing.ts";
-import type { Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { CaseVerdict } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import { DEFAULT_SYSTEM } from "../format/defaults.ts";
 import { standardize } from "../format/deprecated-names.ts";
@@ -37,7 +37,7 @@ export interface Expected {
 
 /** @internal */
 export const expectedOf = (
-  { digest, counts }: Pick<Verdict, "digest" | "counts">,
+  { digest, counts }: Pick<CaseVerdict, "digest" | "counts">,
   programHash: string | undefined,
 ): Expected => ({
   version: BOKISIM_VERSION,
@@ -53,7 +53,7 @@ export const expectedOf = (
 export function formatCase<Subject extends Case>(
   { fuzz: { empty }, programHash }: FuzzTarget<Subject>,
   { system, ...subject }: Subject,
-  verdict: Pick<Verdict, "digest" | "counts"> | undefined,
+  verdict: Pick<CaseVerdict, "digest" | "counts"> | undefined,
   heading: readonly string[],
 ): string {
   const expected = verdict && expectedOf(verdict, programHash?.());

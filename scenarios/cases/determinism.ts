@@ -5,7 +5,7 @@
 
 import type { Case } from "../../models/system/fuzz/case.ts";
 import type { CaseWatcher } from "../../models/system/fuzz/happening.ts";
-import type { Failure, Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { CaseVerdict, Failure } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { firstDifference, type Steps } from "../tracing/first-difference.ts";
@@ -32,7 +32,7 @@ export function runCheckingDeterminism<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
   { repeats = 1, watcher }: { readonly repeats?: number; readonly watcher?: CaseWatcher } = {},
-): Verdict {
+): CaseVerdict {
   const record = (states: boolean) => recordRun(system, subject, states);
   const { verdict, log } = recordRun(system, subject, false, watcher);
   for (let i = 0; i < repeats; i++) {
@@ -64,7 +64,7 @@ function recordRun<Subject extends Case>(
   subject: Subject,
   states: boolean,
   watcher: CaseWatcher = {},
-): { readonly verdict: Verdict; readonly log: Steps } {
+): { readonly verdict: CaseVerdict; readonly log: Steps } {
   let recorder!: StepRecorder;
   const onBuilt = (simulation: Simulation): void => {
     watcher.onBuilt?.(simulation);
@@ -92,14 +92,14 @@ export const digestFailure = (first: string, second: string): Failure => ({
 });
 
 /** Returns a verdict's `determinism` failure, if it has one. @internal */
-export const nondeterminismIn = ({ failures }: Verdict): Failure | undefined =>
+export const nondeterminismIn = ({ failures }: CaseVerdict): Failure | undefined =>
   failures.find(({ name }) => name === NONDETERMINISM);
 
 /**
  * Adds a `determinism` failure to a verdict. It comes first, because the other failures may not reproduce.
  * @internal
  */
-export const withNondeterminism = (verdict: Verdict, failure: Failure | undefined): Verdict =>
+export const withNondeterminism = (verdict: CaseVerdict, failure: Failure | undefined): CaseVerdict =>
   failure === undefined
     ? verdict
     : {

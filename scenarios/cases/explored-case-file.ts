@@ -2,7 +2,7 @@
 
 import { Document } from "yaml";
 import type { Subject } from "../../models/system/explore/declaration.ts";
-import type { Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { CaseVerdict } from "../../models/system/fuzz/verdict.ts";
 import { defaultsOf } from "../../models/system/settings.ts";
 import type { System } from "../../models/system/system.ts";
 import type { Schedule } from "../../sim/explore/schedule.ts";
@@ -21,7 +21,7 @@ export interface ExploredCase {
 export function formatExploredCase(
   system: System,
   { system: name, subject, schedule }: ExploredCase,
-  verdict: Pick<Verdict, "digest" | "counts">,
+  verdict: Pick<CaseVerdict, "digest" | "counts">,
   heading: readonly string[],
 ): string {
   const { mutation, workload, crashRoles } = subject;

@@ -3,7 +3,7 @@
 import { parse } from "node:path";
 import type { AnyDefinition } from "../../models/system/definition.ts";
 import { deployExplored, type ExploredDeployment } from "../../models/system/explore/deploy.ts";
-import { EVERY_RUN, type Failure, type Verdict } from "../../models/system/fuzz/verdict.ts";
+import { type CaseVerdict, EVERY_RUN, type Failure } from "../../models/system/fuzz/verdict.ts";
 import { descriptionsOf } from "../../models/system/invariant-forms.ts";
 import { type Isolation, runIsolated } from "../../models/system/isolation/isolation.ts";
 import type { System } from "../../models/system/system.ts";
@@ -25,7 +25,7 @@ import { requestsOf } from "./run-case.ts";
 export { type ExploredCase, formatExploredCase } from "./explored-case-file.ts";
 
 /** The times of this verdict only order events. `stepAt` converts a time to the number of a step. */
-export interface ExploredVerdict extends Verdict {
+export interface ExploredVerdict extends CaseVerdict {
   /** Says where and why the replay stopped, if the system cannot follow the schedule. */
   readonly mismatch?: string;
 }

@@ -10,7 +10,7 @@ import type { Case } from "../../models/system/fuzz/case.ts";
 import type { Deployed } from "../../models/system/fuzz/fuzzing.ts";
 import type { CaseWatcher } from "../../models/system/fuzz/happening.ts";
 import { describeWait, pendingIn, settle, staysSettled } from "../../models/system/fuzz/settling.ts";
-import type { Failure, OutcomeCounts, Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { CaseVerdict, Failure, OutcomeCounts } from "../../models/system/fuzz/verdict.ts";
 import { type Isolation, runIsolated } from "../../models/system/isolation/isolation.ts";
 import { collectHistory, type HistoryCollector } from "../../models/system/run/history.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
@@ -26,7 +26,7 @@ export function runCase<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
   watcher: CaseWatcher = {},
-): Verdict {
+): CaseVerdict {
   return runIsolated(system.explored, (isolation) => execute(system, subject, watcher, isolation), {
     rehearse: watcher.onBuilt && ((isolation) => execute(system, subject, {}, isolation)),
   });
@@ -37,7 +37,7 @@ function execute<Subject extends Case>(
   subject: Subject,
   { onBuilt, watchFailures, onFaults, onEnd, history = onEnd !== undefined }: CaseWatcher,
   isolation: Isolation | undefined,
-): Verdict {
+): CaseVerdict {
   const { clearLoss, endless } = system.fuzz;
   const startUpNanos = system.fuzz.startUpOf(subject);
   const withinBudget = system.fuzz.survives?.(subject) ?? true;
@@ -134,7 +134,7 @@ function execute<Subject extends Case>(
 export function runCaseWithHistory<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
-): Verdict & { readonly history: History } {
+): CaseVerdict & { readonly history: History } {
   let collector!: HistoryCollector;
   const verdict = runCase(system, subject, {
     history: true,

@@ -7,7 +7,7 @@
 import { type Case, hasFaults } from "../../models/system/fuzz/case.ts";
 import { planWith, restrictFaults } from "../../models/system/fuzz/faults.ts";
 import type { Shrinking } from "../../models/system/fuzz/fuzzing.ts";
-import { kindOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
+import { type CaseVerdict, kindOf } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import type { TimedFault } from "../../sim/faults/fault.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
@@ -44,12 +44,12 @@ export function shrinkCase<Subject extends Case>(
   subject: Subject,
   kind: string,
   { attempts }: ShrinkOptions,
-): SmallerCase<Subject, Verdict> {
+): SmallerCase<Subject, CaseVerdict> {
   const survives = (of: Subject): boolean => system.fuzz.survives?.(of) ?? true;
   const withinBudget = survives(subject);
   const totalSize = (of: Subject): number =>
     Object.values(sizeOf(system, of)).reduce((sum, count) => sum + count, 0);
-  const failureIn = ({ failures }: Verdict) => failures.find((failure) => kindOf(failure) === kind);
+  const failureIn = ({ failures }: CaseVerdict) => failures.find((failure) => kindOf(failure) === kind);
   const shortened = shortenLongCase(system, subject, failureIn, Math.floor(0.75 * attempts));
   const smaller = shrinkLoop({
     subject: shortened.case,

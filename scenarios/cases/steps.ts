@@ -2,7 +2,7 @@
 
 import { parse } from "node:path";
 import type { Case } from "../../models/system/fuzz/case.ts";
-import { rulesOf, type Verdict } from "../../models/system/fuzz/verdict.ts";
+import { type CaseVerdict, rulesOf } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { Simulation } from "../../sim/simulation.ts";
@@ -14,7 +14,7 @@ interface CaseStepRequest extends StepRequest {
   /** The case's file, after which the log is named. */
   readonly file?: string;
   /** The case's verdict, if known. It supplies a failure of the determinism check, which takes two runs. */
-  readonly verdict?: Verdict;
+  readonly verdict?: CaseVerdict;
 }
 
 /** Runs a case and returns its step log. */

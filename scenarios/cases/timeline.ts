@@ -3,7 +3,7 @@
 import type { Case } from "../../models/system/fuzz/case.ts";
 import type { CaseWatcher, TimelineEntry } from "../../models/system/fuzz/happening.ts";
 import { describeOperation } from "../../models/system/fuzz/happening.ts";
-import type { Verdict } from "../../models/system/fuzz/verdict.ts";
+import type { CaseVerdict } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { OperationId } from "../../sim/machine.ts";
@@ -15,7 +15,7 @@ import { runCase } from "./run-case.ts";
 
 /** A finished run with its timeline. */
 export interface RunWithTimeline {
-  readonly verdict: Verdict;
+  readonly verdict: CaseVerdict;
   readonly timeline: readonly TimelineEntry[];
   readonly simulation: Simulation;
   readonly periods: readonly FaultPeriod[];

@@ -1,7 +1,7 @@
 /** Cross-field validation rules that apply to scenarios of every system. */
 
 import { instanceFunctionOf, isInstanceMetric, parseExpectation } from "./expectation-text.ts";
-import type { Finding, Path } from "./findings.ts";
+import type { FieldFinding, Path } from "./findings.ts";
 import { isFaultMetric } from "./metrics.ts";
 import { suggestion } from "./problems.ts";
 import { WARMUP_AUTO } from "./schema-common.ts";
@@ -17,7 +17,7 @@ interface TimedFields {
  * Rejects `warmup: auto` together with any timed event. Such times count from the start of the warm-up, so
  * they need a warm-up of known length.
  */
-export function timesNeedWarmup({ warmup, faults, reconfigure = [], workload }: TimedFields): Finding[] {
+export function timesNeedWarmup({ warmup, faults, reconfigure = [], workload }: TimedFields): FieldFinding[] {
   if (warmup !== WARMUP_AUTO) return [];
   const timed: Path[] = [
     ...(faults.length > 0 ? [["faults"]] : []),
@@ -38,7 +38,7 @@ export function workloadNamesDiffer({
   workload,
 }: {
   readonly workload: readonly { readonly name: string }[];
-}): Finding[] {
+}): FieldFinding[] {
   const seen = new Set<string>();
   return workload.flatMap(({ name }, i) => {
     if (!seen.has(name)) {
@@ -64,7 +64,7 @@ export function expectationErrors(
   mixes: readonly Path[],
   disturbed: { readonly faults: boolean; readonly reconfigurations: boolean },
   withInstances: readonly string[] = [],
-): Finding[] {
+): FieldFinding[] {
   return expect.flatMap((expression, i) => {
     const parsed = parseExpectation(expression, operations);
     if (parsed.ok) {

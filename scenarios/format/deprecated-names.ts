@@ -5,26 +5,26 @@
  * affected.
  */
 
-import { type Finding, type Path, valueAt } from "./findings.ts";
+import { type FieldFinding, type Path, valueAt } from "./findings.ts";
 import type { FieldSchema, Format } from "./json-schema.ts";
 
 export interface Standardized<Content> {
   /** A copy of the content that has only standard names. */
   readonly content: Content;
   /** One error for each field that is set under both of its names. */
-  readonly duplicates: readonly Finding[];
+  readonly duplicates: readonly FieldFinding[];
   /**
    * Translates a path in `content` to the names that the user wrote, so that an error points at the right
    * text.
    */
   writtenPath(path: Path): Path;
   /** Applies `writtenPath` to the paths of a finding. */
-  asWritten(finding: Finding): Finding;
+  asWritten(finding: FieldFinding): FieldFinding;
 }
 
 /** Replaces every deprecated name in a file's content with the standard one. */
 export function standardize<Content>(format: Format, written: Content): Standardized<Content> {
-  const duplicates: Finding[] = [];
+  const duplicates: FieldFinding[] = [];
   /** The old name of each renamed field, by its standard path. */
   const oldNames = new Map<string, string>();
 
@@ -56,7 +56,7 @@ export function standardize<Content>(format: Format, written: Content): Standard
     return path.map((step, i) => oldNames.get(JSON.stringify(path.slice(0, i + 1))) ?? step);
   }
 
-  function asWritten({ path, related, ...rest }: Finding): Finding {
+  function asWritten({ path, related, ...rest }: FieldFinding): FieldFinding {
     return { path: writtenPath(path), ...(related && { related: related.map(writtenPath) }), ...rest };
   }
 

@@ -6,7 +6,7 @@ import { shown, suggestion } from "./problems.ts";
 export type Path = readonly (string | number)[];
 
 /** A validation error or warning that has not been mapped to a file position yet. */
-export interface Finding {
+export interface FieldFinding {
   readonly path: Path;
   /** Other fields that contribute to the error. It is reported at whichever field was set last. */
   readonly related?: readonly Path[];
@@ -39,7 +39,7 @@ type FieldNames = (path: Path) => readonly string[];
  * Reports the unknown names among fields that have no value. The schema never sees those fields, but they
  * matter: YAML reads `{ engines: 1,000 }` as 1 engine and an empty field "000".
  */
-export function unknownAmong(empty: readonly Path[], names: FieldNames): Finding[] {
+export function unknownAmong(empty: readonly Path[], names: FieldNames): FieldFinding[] {
   return empty.flatMap((path) => {
     const name = String(path.at(-1));
     const known = names(path.slice(0, -1));
@@ -47,12 +47,12 @@ export function unknownAmong(empty: readonly Path[], names: FieldNames): Finding
   });
 }
 
-function unknownField(path: Path, name: string, known: readonly string[]): Finding {
+function unknownField(path: Path, name: string, known: readonly string[]): FieldFinding {
   return { path, at: "key", message: `unknown field${suggestion(name, known)}` };
 }
 
 /** Translates zod's issues into findings. */
-export function findingsOf(issues: readonly Issue[], content: unknown, names: FieldNames): Finding[] {
+export function findingsOf(issues: readonly Issue[], content: unknown, names: FieldNames): FieldFinding[] {
   const all = issues.flatMap((issue) => findingsOfIssue(issue, [], content, names));
   const meant = all.map((each) => misspeltOf(each, content)).filter((each) => each !== undefined);
   return all.filter(({ path }) => !meant.some((each) => each.length === path.length && overlap(each, path)));
@@ -62,13 +62,13 @@ export function findingsOf(issues: readonly Issue[], content: unknown, names: Fi
  * Returns the absent field that an unknown field is probably a misspelling of, so that it is not also
  * reported as missing.
  */
-export function misspeltOf({ path, at, message }: Finding, content: unknown): Path | undefined {
+export function misspeltOf({ path, at, message }: FieldFinding, content: unknown): Path | undefined {
   const name = at === "key" ? /did you mean "(\w+)"\?$/.exec(message)?.[1] : undefined;
   const meant = name === undefined ? undefined : [...path.slice(0, -1), name];
   return meant !== undefined && valueAt(content, meant) === undefined ? meant : undefined;
 }
 
-function findingsOfIssue(issue: Issue, base: Path, content: unknown, names: FieldNames): Finding[] {
+function findingsOfIssue(issue: Issue, base: Path, content: unknown, names: FieldNames): FieldFinding[] {
   const path = [...base, ...(issue.path as (string | number)[])];
   switch (issue.code) {
     case "unrecognized_keys":
@@ -101,7 +101,7 @@ function findingsOfUnion(
   path: Path,
   content: unknown,
   names: FieldNames,
-): Finding[] {
+): FieldFinding[] {
   const found = valueAt(content, path);
   // A mapping or a list was not meant as a fixed word either.
   const isMisfit = ({ code, path: within }: Issue): boolean =>

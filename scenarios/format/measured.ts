@@ -4,7 +4,7 @@
  */
 
 import { ownOf } from "../../sim/structures/own-property.ts";
-import type { Finding } from "./findings.ts";
+import type { FieldFinding } from "./findings.ts";
 import { PERCENTILES, shownMetric, withPlainMetric } from "./metrics.ts";
 import { suggestion } from "./problems.ts";
 import type { Measurement } from "./scenario.ts";
@@ -38,13 +38,13 @@ export function measurementErrors(
   { measured, clockError }: MeasuredFields,
   operations: readonly string[],
   example: string,
-): Finding[] {
-  const exists = (operation: string, path: readonly string[]): Finding[] => {
+): FieldFinding[] {
+  const exists = (operation: string, path: readonly string[]): FieldFinding[] => {
     if (operations.includes(operation)) return [];
     const message = `there is no operation "${operation}"${suggestion(operation, operations, "there are")}`;
     return [{ path, at: "key", message }];
   };
-  const ofMeasured = Object.keys(measured).flatMap((path): Finding[] => {
+  const ofMeasured = Object.keys(measured).flatMap((path): FieldFinding[] => {
     const read = readMeasured(path);
     if (read === undefined) {
       const message = `a measurement is named by an operation and one of ${METRICS.map(shownMetric).join(", ")}, such as ${example}`;
@@ -56,7 +56,7 @@ export function measurementErrors(
 }
 
 /** Returns a warning if an operation has a `clockError` but no measurement. */
-export function unusedClockError(operation: string, measured: readonly string[]): Finding | undefined {
+export function unusedClockError(operation: string, measured: readonly string[]): FieldFinding | undefined {
   if (measured.includes(operation)) return undefined;
   const message = `has no effect: \`measured\` has no entry for "${operation}"${suggestion(operation, measured, "it has")}`;
   return { path: ["clockError", operation], at: "key", message };

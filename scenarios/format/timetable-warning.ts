@@ -1,7 +1,7 @@
 /** Warns about a `timetable` load whose actual request count differs from what its rate implies. */
 
 import { dueBetween, TIMETABLE_THREADS } from "../../models/system/load/timetable.ts";
-import type { Finding } from "./findings.ts";
+import type { FieldFinding } from "./findings.ts";
 import { formatQuantity, RATE, TIME } from "./quantity.ts";
 import { type CommonFields, WARMUP_AUTO } from "./schema-common.ts";
 
@@ -25,7 +25,7 @@ export function timetableWarnings({
   warmup,
   duration,
   workload,
-}: Pick<CommonFields, "warmup" | "duration"> & { readonly workload: readonly Load[] }): Finding[] {
+}: Pick<CommonFields, "warmup" | "duration"> & { readonly workload: readonly Load[] }): FieldFinding[] {
   if (warmup === WARMUP_AUTO) return [];
   return workload.flatMap(({ arrival: { timetable }, stop = warmup + duration }, i) => {
     if (timetable === undefined || typeof timetable.rate !== "number") return [];

@@ -1,14 +1,14 @@
 /** Warnings about weighted choices: mixes, mixtures and `weighted` variables. */
 
 import { sum } from "../../sim/metrics/sum.ts";
-import type { Finding, Path } from "./findings.ts";
+import type { FieldFinding, Path } from "./findings.ts";
 import type { FieldSchema, Format } from "./json-schema.ts";
 
 /** Allows for rounded percentages, such as three times 33%. */
 const TOLERANCE_PERCENT = 1;
 
 /** Finds every set of weights in a file's content, and warns if it probably does not mean what it says. */
-export function weightWarnings(format: Format, content: unknown): Finding[] {
+export function weightWarnings(format: Format, content: unknown): FieldFinding[] {
   const choices = new Map<string, { path: Path; weights: unknown[] }>();
   function visit(value: unknown, path: Path, schemas: readonly FieldSchema[]): void {
     if (typeof value === "object" && value !== null) {

@@ -3,7 +3,7 @@
 import { stateEquals } from "../../sim/structures/compare.ts";
 import { standardize } from "../format/deprecated-names.ts";
 import type { Path } from "../format/findings.ts";
-import { type Finding, findingsOf, misspeltOf, overlap, valueAt } from "../format/findings.ts";
+import { type FieldFinding, findingsOf, misspeltOf, overlap, valueAt } from "../format/findings.ts";
 import { recordedLoads } from "../format/replay/recorded-load.ts";
 import type { RecordingFiles } from "../format/replay/recording-files.ts";
 import { fitRun } from "../format/replay/run-length.ts";
@@ -12,8 +12,8 @@ import { weightWarnings } from "../format/weights.ts";
 import type { ScenarioOrigin, ScenarioSyntax } from "./scenario-syntax.ts";
 
 export type Checked =
-  | { readonly ok: true; readonly scenario: AnyScenario; readonly remarks: readonly Finding[] }
-  | { readonly ok: false; readonly findings: readonly Finding[] };
+  | { readonly ok: true; readonly scenario: AnyScenario; readonly remarks: readonly FieldFinding[] }
+  | { readonly ok: false; readonly findings: readonly FieldFinding[] };
 
 /** A scenario's file, and the readers of the files that it names. */
 interface ScenarioFiles extends Omit<ScenarioOrigin, "recorded"> {
@@ -94,8 +94,8 @@ function remainingRuleErrors(
   { fields, format, resolve: settle }: ScenarioSyntax,
   content: Readonly<Record<string, unknown>>,
   from: ScenarioOrigin,
-  findings: readonly Finding[],
-): Finding[] {
+  findings: readonly FieldFinding[],
+): FieldFinding[] {
   const rest = structuredClone(content);
   for (const { path } of findings) replace(rest, path, format.substituteAt(path));
   const parsed = fields.safeParse(rest);

@@ -10,7 +10,7 @@ import type { NamedTexts } from "../format/files/named-files.ts";
 import { NamedFiles } from "../format/files/named-files.ts";
 import { keyOf, problemAt, readSource, type Source, spanAt } from "../format/files/source.ts";
 import type { Path } from "../format/findings.ts";
-import { type Finding, overlap, unknownAmong, valueAt } from "../format/findings.ts";
+import { type FieldFinding, overlap, unknownAmong, valueAt } from "../format/findings.ts";
 import type { Problem } from "../format/input-error.ts";
 import { unusedClockError } from "../format/measured.ts";
 import { ScenarioError, shown, suggestion } from "../format/problems.ts";
@@ -129,7 +129,7 @@ interface Clock {
   readonly operation: string;
   /** The variant that sets the entry, or undefined if the base scenario does. */
   readonly variant: string | undefined;
-  readonly place: (finding: Finding) => Problem;
+  readonly place: (finding: FieldFinding) => Problem;
 }
 
 /** Collects errors, and tracks the overrides needed to attribute each error to its origin. */
@@ -221,7 +221,7 @@ class Loader {
       this.problems.push(this.place(finding, content, this.commandLine));
     const checked = this.check(content);
     if (checked.ok) {
-      const place = (finding: Finding) => this.place(finding, content, this.commandLine);
+      const place = (finding: FieldFinding) => this.place(finding, content, this.commandLine);
       for (const operation of clocksIn(content)) this.clocks.push({ operation, variant: undefined, place });
       const remarks = checked.remarks.map(place);
       return remarks.length === 0 ? checked.scenario : { ...checked.scenario, remarks };
@@ -357,7 +357,7 @@ class Loader {
         ),
       }));
       this.remarks.set(plan.name, remarks);
-      const place = (finding: Finding) => this.place(finding, content, overrides, plan.at);
+      const place = (finding: FieldFinding) => this.place(finding, content, overrides, plan.at);
       for (const operation of clocksIn(content).filter((each) => !clocksIn(base).includes(each)))
         this.clocks.push({ operation, variant: plan.name, place });
       return [
@@ -419,7 +419,7 @@ class Loader {
 
   /** Attributes a finding to the override that caused it, or else to its field in the file. */
   private place(
-    finding: Finding,
+    finding: FieldFinding,
     content: unknown,
     overrides: readonly Override[],
     otherwise?: Path,
@@ -454,6 +454,6 @@ class Loader {
 const clocksIn = ({ clockError }: Readonly<Record<string, unknown>>): string[] =>
   Object.keys(clockError ?? {});
 
-function identity({ path, message }: Finding): string {
+function identity({ path, message }: FieldFinding): string {
   return `${keyOf(path)} ${message}`;
 }

@@ -5,7 +5,7 @@
 import type { z } from "zod";
 import type { Scenario } from "../../models/system/scenario.ts";
 import type { NamedFiles } from "../format/files/named-files.ts";
-import type { Finding } from "../format/findings.ts";
+import type { FieldFinding } from "../format/findings.ts";
 import type { Format } from "../format/json-schema.ts";
 import type { RecordedLoad } from "../format/replay/recorded-load.ts";
 import type { Loaded } from "../format/scenario.ts";
@@ -23,7 +23,7 @@ export interface ScenarioSyntax<Fields = unknown, S extends Scenario = Scenario>
     written: Readonly<Record<string, unknown>>,
   ): Resolution<Loaded<S>>;
   /** Returns warnings about values that are valid but probably unintended, including defaults. */
-  warningsFor(fields: Fields): Finding[];
+  warningsFor(fields: Fields): FieldFinding[];
 }
 
 /** The origin of a scenario. */
@@ -35,10 +35,14 @@ export interface ScenarioOrigin {
 }
 
 export type Resolution<S> =
-  | { readonly findings: readonly Finding[]; readonly scenario?: undefined; readonly warnings?: undefined }
+  | {
+      readonly findings: readonly FieldFinding[];
+      readonly scenario?: undefined;
+      readonly warnings?: undefined;
+    }
   | {
       readonly findings?: undefined;
       readonly scenario: S;
       /** Warnings about the files that the scenario names. */
-      readonly warnings?: readonly Finding[];
+      readonly warnings?: readonly FieldFinding[];
     };

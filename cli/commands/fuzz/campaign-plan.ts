@@ -2,7 +2,7 @@
 
 import { parse } from "node:path";
 import { parseSettings } from "../../../experiments/explore/settings.ts";
-import { type CampaignResult, type Finding, runCampaign } from "../../../experiments/fuzz/campaign.ts";
+import { type CampaignResult, type FailingCase, runCampaign } from "../../../experiments/fuzz/campaign.ts";
 import { problemWithSettings, takesFixedSettings } from "../../../experiments/fuzz/fixed-settings.ts";
 import { caseHeading } from "../../../experiments/fuzz/heading.ts";
 import { findFuzzTarget, fuzzTargetNames, fuzzTargetOf } from "../../../models/registry.ts";
@@ -28,12 +28,12 @@ export function campaignPlan(
   loaded: AnyScenario | undefined,
   scenario: string | undefined,
   options: FuzzOptions,
-): FuzzPlan<Finding, CampaignResult> {
+): FuzzPlan<FailingCase, CampaignResult> {
   const campaign = campaignOf(scenario, loaded, options);
   const system = fuzzTargetOf(campaign);
   const command = commandOf(scenario, options, campaign.system);
   const prefix = caseSyntaxOf(system).omitsSystemInFileName ? "" : `${campaign.system}-`;
-  const pages = new Map<Finding, string | undefined>();
+  const pages = new Map<FailingCase, string | undefined>();
   const pagesOf = ({ findings }: CampaignResult): FindingFiles =>
     findings.map((finding) => pages.get(finding));
   return {

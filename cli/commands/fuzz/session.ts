@@ -26,18 +26,18 @@ export interface CaseFile {
 export type FindingFiles = readonly (string | undefined)[];
 
 /** How the command runs and presents one kind of target. */
-export interface FuzzPlan<Finding, Result extends { readonly findings: readonly Finding[] }> {
+export interface FuzzPlan<Found, Result extends { readonly findings: readonly Found[] }> {
   /** The defaults of `--runs` and `--shrink`. */
   readonly defaults: { readonly runs: number; readonly shrink: number };
-  run(options: DriverOptions<Finding>): Promise<Result>;
+  run(options: DriverOptions<Found>): Promise<Result>;
   /** Identifies a finding's kind of failure within the search. */
-  kindOf(finding: Finding): string;
+  kindOf(finding: Found): string;
   /** The further kinds of failure that a finding stands for. Default: none. */
-  mergedKindsOf?(finding: Finding): readonly string[];
-  caseFile(finding: Finding): Promise<CaseFile>;
+  mergedKindsOf?(finding: Found): readonly string[];
+  caseFile(finding: Found): Promise<CaseFile>;
   lostCaseFile(error: CaseLost): Promise<CaseFile>;
   /** Writes further files, such as diagrams, next to a finding's case file. */
-  illustrate?(finding: Finding, file: string): Promise<void>;
+  illustrate?(finding: Found, file: string): Promise<void>;
   /** Whether a result without findings tested too little to count as a success. Default: false. */
   isUntested?(result: Result): boolean;
   json(result: Result, files: FindingFiles): object;
@@ -46,8 +46,8 @@ export interface FuzzPlan<Finding, Result extends { readonly findings: readonly 
 }
 
 /** Runs the plan, saves and prints its findings, and returns the exit status. */
-export async function runFuzzSession<Finding, Result extends { readonly findings: readonly Finding[] }>(
-  plan: FuzzPlan<Finding, Result>,
+export async function runFuzzSession<Found, Result extends { readonly findings: readonly Found[] }>(
+  plan: FuzzPlan<Found, Result>,
   options: FuzzOptions,
 ): Promise<number> {
   await prepareDirectory(options.out);
@@ -59,7 +59,7 @@ export async function runFuzzSession<Finding, Result extends { readonly findings
   const replayArguments = (file: string): string => [shellWord(file), ...loadWords(options)].join(" ");
 
   const earlySaves: Promise<{ readonly kind: string; readonly file: string | undefined }>[] = [];
-  const saveEarly = async (finding: Finding) => ({
+  const saveEarly = async (finding: Found) => ({
     kind: plan.kindOf(finding),
     // A failure is ignored here, because every finding is saved again at the end.
     file: await plan

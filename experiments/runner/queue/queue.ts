@@ -1,5 +1,5 @@
 /**
- * The command's side of the queue: submits jobs to remote workers (worker.ts) and collects their results.
+ * The command's side of the queue: submits jobs to remote workers (queue-worker.ts) and collects results.
  *
  * A job's ID is a hash of its task, so submitting is idempotent. After an outage, or when a command is
  * repeated, the same tasks are submitted again and any stored results are reused.

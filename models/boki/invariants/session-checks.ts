@@ -12,7 +12,7 @@
  */
 
 import {
-  type Finding,
+  type BrokenRule,
   type FoundRecord,
   LogBookRules,
   mergeSeen,
@@ -103,7 +103,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
     const { op, outcome, seqnum, logBook, tag, asked, record } = observation;
     const session = sessionOf(observation);
     const { before } = session;
-    const report = (rule: Finding["rule"] | "H2", what: string): void =>
+    const report = (rule: BrokenRule["rule"] | "H2", what: string): void =>
       violations.report(rule, nowNanos, `${describe(observation)} ${what}`);
     if (outcome === "trimmed" && !rules.mayBeTrimmed(logBook))
       report("T1", `"trimmed", but no call has trimmed the LogBook`);
@@ -169,7 +169,7 @@ export function createSessionChecks({ violations }: Pick<CheckContext, "violatio
 }
 
 /** Describes the record that an operation placed or returned, and what is wrong with it. */
-function describeFinding(finding: Finding, { seqnum, append, tags }: FoundRecord): string {
+function describeFinding(finding: BrokenRule, { seqnum, append, tags }: FoundRecord): string {
   const record = `the record of append ${append}`;
   const at = formatSeqnum(seqnum);
   switch (finding.kind) {

@@ -117,7 +117,7 @@ export const either = (expected: string, ...shapes: readonly Shape[]): Shape => 
 });
 
 /**
- * Also accepts some values of a wrong type, with a warning, because released programs may rely on them
+ * Also accepts some values of a wrong type, with a warning, because existing programs may rely on them
  * (docs/reference/compatibility.md). `convert` returns the value to use instead.
  */
 export const tolerating = (

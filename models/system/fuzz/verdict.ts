@@ -11,7 +11,7 @@ export interface Failure<Name extends string = string> {
 }
 
 /** The result of running a case: its digest, its violations and its coverage. */
-export interface Verdict<Name extends string = string, Mark extends string = string> {
+export interface CaseVerdict<Name extends string = string, Mark extends string = string> {
   readonly digest: string;
   /** Whether the case stays within the fault budget that the system claims to tolerate. */
   readonly withinBudget: boolean;

@@ -1,6 +1,6 @@
 /**
  * Optional sections of a result. A system fills the sections that apply to it, and reports show only those
- * that are filled. The shapes are declared here because they are part of the released result format.
+ * that are filled. The shapes are declared here because they are part of the stored result format.
  */
 
 import type { Nanos } from "../../../sim/units.ts";

@@ -17,7 +17,7 @@ import { lostMessages } from "./lost-messages.ts";
 import { throttlingSentences } from "./throttling.ts";
 
 export interface RunSummary {
-  readonly verdict: Verdict;
+  readonly verdict: SummaryVerdict;
   /** The summary's paragraphs, in order. The worst findings come first, then the verdict unless it is "untested". */
   readonly sentences: readonly string[];
 }
@@ -26,9 +26,9 @@ export interface RunSummary {
  * "untested" means that nothing could fail: no request finished, or no expectation or invariant was checked.
  * "warning" replaces "held" and "untested" if service was worse than normal or the verdict needs a qualification.
  */
-export type Verdict = "held" | "failed" | "untested" | "warning";
+export type SummaryVerdict = "held" | "failed" | "untested" | "warning";
 
-export const VERDICT_WORDS: Readonly<Record<Verdict, string>> = {
+export const VERDICT_WORDS: Readonly<Record<SummaryVerdict, string>> = {
   held: "✔ held",
   failed: "✘ failed",
   untested: "not tested",
@@ -40,7 +40,7 @@ const VARIANTS_SHOWN_MAX = 4;
 export function verdictOf(
   { invariantsChecked }: Pick<ScenarioResult, "invariantsChecked">,
   variant: VariantResult,
-): Verdict {
+): SummaryVerdict {
   const { violations, expectations } = variant;
   if (violations.length > 0 || expectations.some(({ held }) => !held)) return "failed";
   return hasMeasured(variant) && (expectations.length > 0 || invariantsChecked) ? "held" : "untested";
@@ -111,7 +111,7 @@ export function summaryOf(result: ScenarioResult): RunSummary {
   };
 }
 
-function verdictText(result: ScenarioResult, verdict: Verdict): string {
+function verdictText(result: ScenarioResult, verdict: SummaryVerdict): string {
   if (verdict === "failed") return failureText(result);
   const { variants, invariantsChecked, withoutInvariants } = result;
   const idle = variants.filter((variant) => !hasMeasured(variant));

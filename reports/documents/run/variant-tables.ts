@@ -27,20 +27,20 @@ import { MISSING_SHARE_MAX } from "../failure-rates.ts";
 import { formatMeasured } from "../measured.ts";
 import { internalCallNotes } from "./internal-calls.ts";
 import { chooseStations } from "./station-choice.ts";
-import type { Verdict } from "./summary.ts";
+import type { SummaryVerdict } from "./summary.ts";
 import { changedText } from "./variant.ts";
 
 const BUSIEST_STATIONS = 12;
 const VIOLATIONS_SHOWN_MAX = 50;
 
-const VERDICT_CELLS: Readonly<Record<Verdict, Cell>> = {
+const VERDICT_CELLS: Readonly<Record<SummaryVerdict, Cell>> = {
   held: { text: "held", tone: "good" },
   failed: { text: "failed", tone: "bad" },
   untested: { text: "not tested", tone: "quiet" },
   warning: { text: "held (!)", tone: "warning" },
 };
 
-export const verdictCell = (verdict: Verdict): Cell => VERDICT_CELLS[verdict];
+export const verdictCell = (verdict: SummaryVerdict): Cell => VERDICT_CELLS[verdict];
 
 /** The `limit` busiest stations, grouped by role. */
 export function stationsTable({ stations }: VariantResult, limit = BUSIEST_STATIONS): Table {

@@ -1,7 +1,7 @@
 /** The terminal report of a fuzzing campaign: its totals, coverage and failures. */
 
 import pc from "picocolors";
-import type { CampaignResult, Finding } from "../../../experiments/fuzz/campaign.ts";
+import type { CampaignResult, FailingCase } from "../../../experiments/fuzz/campaign.ts";
 import { fuzzTargetOf } from "../../../models/registry.ts";
 import type { Campaign } from "../../../models/system/fuzz/case.ts";
 import { describeFailure, rulesOf } from "../../../models/system/fuzz/verdict.ts";
@@ -66,7 +66,7 @@ function marksTable(
 
 function findingText(
   campaign: Campaign,
-  finding: Finding,
+  finding: FailingCase,
   file: string | undefined,
   page: string | undefined,
   colours: Colours,

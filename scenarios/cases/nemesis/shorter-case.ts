@@ -8,7 +8,7 @@
 import type { Case } from "../../../models/system/fuzz/case.ts";
 import { type Draw, drawFrom } from "../../../models/system/fuzz/draw.ts";
 import { begunFaults } from "../../../models/system/fuzz/faults.ts";
-import type { Failure, Verdict } from "../../../models/system/fuzz/verdict.ts";
+import type { CaseVerdict, Failure } from "../../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../../models/system/system.ts";
 import { numbered } from "../../../sim/faults/injector.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
@@ -39,7 +39,7 @@ const EVENTS_MAX = 3_000_000;
 export function shortenLongCase<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
-  failureIn: (verdict: Verdict) => Failure | undefined,
+  failureIn: (verdict: CaseVerdict) => Failure | undefined,
   attempts: number,
 ): { readonly case: Subject; readonly attempts: number } {
   const isLong = sizeOf(subject) > ORDINARY_FAULTS_MAX && subject.staysDown.length === 0;
@@ -64,13 +64,13 @@ class Search<Subject extends Case> {
   private events = 0;
   private readonly tried = new Set<string>();
   private readonly context: Context<Subject>;
-  private readonly failureIn: (verdict: Verdict) => Failure | undefined;
+  private readonly failureIn: (verdict: CaseVerdict) => Failure | undefined;
   private readonly attempts: number;
   private readonly draw: Draw;
 
   constructor(
     context: Context<Subject>,
-    failureIn: (verdict: Verdict) => Failure | undefined,
+    failureIn: (verdict: CaseVerdict) => Failure | undefined,
     attempts: number,
   ) {
     this.context = context;

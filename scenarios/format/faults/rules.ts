@@ -2,7 +2,7 @@
 
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { largest } from "../../../sim/random/distribution.ts";
-import type { Finding, Path } from "../findings.ts";
+import type { FieldFinding, Path } from "../findings.ts";
 import { formatQuantity, TIME } from "../quantity.ts";
 import { type CommonFields, WARMUP_AUTO } from "../schema-common.ts";
 import { constantOf, type FaultFields } from "./resolve.ts";
@@ -15,7 +15,7 @@ const EVERY_NANOS_MIN = 10_000;
 type TimedFields = Pick<CommonFields, "faults" | "heal" | "warmup" | "duration">;
 
 /** Returns the errors in the times of `faults` and `heal`. With `hasDefaultFaults`, `heal` needs no `faults`. */
-export function faultTimeErrors(fields: TimedFields, hasDefaultFaults = false): Finding[] {
+export function faultTimeErrors(fields: TimedFields, hasDefaultFaults = false): FieldFinding[] {
   // The length of the run is unknown. `timesNeedWarmup` reports that.
   if (fields.warmup === WARMUP_AUTO) return [];
   return [
@@ -50,9 +50,9 @@ export function targetsOf(fault: FaultFields, path: Path): Target[] {
 export const isSelector = (value: unknown): value is WrittenSelector =>
   typeof value === "object" && value !== null && "selector" in value;
 
-function timingErrors(fields: TimedFields, fault: FaultFields, path: Path): Finding[] {
+function timingErrors(fields: TimedFields, fault: FaultFields, path: Path): FieldFinding[] {
   const { at, every, for: length, from, until } = fault;
-  const findings: Finding[] = [];
+  const findings: FieldFinding[] = [];
   const add = (name: string, message: string, ...related: Path[]) =>
     findings.push({ path: [...path, name], related, message });
   const end = endOf(fields);
@@ -108,7 +108,7 @@ function timingErrors(fields: TimedFields, fault: FaultFields, path: Path): Find
   return findings;
 }
 
-export function healErrors(fields: TimedFields, hasDefaultFaults = false): Finding[] {
+export function healErrors(fields: TimedFields, hasDefaultFaults = false): FieldFinding[] {
   const { heal, faults } = fields;
   if (heal === undefined) return [];
   if (faults.length === 0 && !hasDefaultFaults)

@@ -1,7 +1,7 @@
 /** Validation rules for zones: zones and their members must exist, and zone names must be unambiguous. */
 
 import type { Selector } from "../../../sim/faults/fault.ts";
-import type { Finding, Path } from "../findings.ts";
+import type { FieldFinding, Path } from "../findings.ts";
 import { suggestion } from "../problems.ts";
 import { parseSelector, type WrittenSelector } from "./selector-field.ts";
 import type { ZonesFields } from "./zone-schema.ts";
@@ -14,7 +14,7 @@ const NAME = /^[A-Za-z][\w-]*$/;
 /** Returns the reason why a selector matches no process of the deployment, or undefined if it is valid. */
 export type WhyMissing = (selector: Selector) => string | undefined;
 
-export function zoneErrors(zones: ZonesFields | undefined, whyMissing: WhyMissing): Finding[] {
+export function zoneErrors(zones: ZonesFields | undefined, whyMissing: WhyMissing): FieldFinding[] {
   if (zones === undefined) return [];
   const names = zoneNames(zones);
   return [
@@ -28,7 +28,7 @@ export function zoneErrors(zones: ZonesFields | undefined, whyMissing: WhyMissin
   ];
 }
 
-function enoughZones({ count, spread }: ZonesFields, names: readonly string[]): Finding[] {
+function enoughZones({ count, spread }: ZonesFields, names: readonly string[]): FieldFinding[] {
   if (names.length < 2) {
     const found = names.length === 0 ? "no zones" : `only ${names[0]}`;
     const message = `found ${found}; at least two zones are needed: set count, as in { count: 3, apart: 1ms }, or list them in members`;
@@ -44,9 +44,9 @@ function nameFits(
   names: readonly string[],
   name: string,
   whyMissing: WhyMissing,
-): Finding[] {
+): FieldFinding[] {
   const path: Path = [...ZONES, "members", name];
-  const complain = (message: string): Finding[] => [
+  const complain = (message: string): FieldFinding[] => [
     { path, related: [[...ZONES, "count"]], at: "key", message },
   ];
   if (!names.includes(name)) {
@@ -63,7 +63,11 @@ function nameFits(
     : [];
 }
 
-function membersExist(members: readonly WrittenSelector[], path: Path, whyMissing: WhyMissing): Finding[] {
+function membersExist(
+  members: readonly WrittenSelector[],
+  path: Path,
+  whyMissing: WhyMissing,
+): FieldFinding[] {
   return members.flatMap(({ written, selector }) => {
     const isGroup = selector.part !== undefined || selector.count !== undefined;
     const wrong = isGroup
@@ -73,7 +77,7 @@ function membersExist(members: readonly WrittenSelector[], path: Path, whyMissin
   });
 }
 
-function linksFit({ links }: ZonesFields, names: readonly string[]): Finding[] {
+function linksFit({ links }: ZonesFields, names: readonly string[]): FieldFinding[] {
   return links.flatMap(({ between }, i) => {
     const path: Path = [...ZONES, "links", i, "between"];
     const unknown = between.find((name) => !names.includes(name));

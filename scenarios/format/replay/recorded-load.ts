@@ -3,7 +3,7 @@
 import { largest } from "../../../sim/random/distribution.ts";
 import { FOREVER, type Nanos } from "../../../sim/units.ts";
 import type { OpenedRecording } from "../files/file-access.ts";
-import { type Finding, findingsOf, type Path, valueAt } from "../findings.ts";
+import { type FieldFinding, findingsOf, type Path, valueAt } from "../findings.ts";
 import { InputError } from "../input-error.ts";
 import type { Format } from "../json-schema.ts";
 import { RATE, readable, readableCount, TIME } from "../quantity.ts";
@@ -31,8 +31,8 @@ export function recordedLoads(
   content: Readonly<Record<string, unknown>>,
   files: RecordingFiles,
   format: Format,
-): { readonly recorded: readonly (RecordedLoad | undefined)[]; readonly findings: readonly Finding[] } {
-  const findings: Finding[] = [];
+): { readonly recorded: readonly (RecordedLoad | undefined)[]; readonly findings: readonly FieldFinding[] } {
+  const findings: FieldFinding[] = [];
   const recorded = (Array.isArray(content.workload) ? content.workload : []).map((_, i) => {
     const path: Path = ["workload", i, "arrival", "file"];
     const written = valueAt(content, path);

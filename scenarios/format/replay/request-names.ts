@@ -4,7 +4,7 @@ import { FROM_MIX, type Replay } from "../../../models/system/replay/replay.ts";
 import { sum } from "../../../sim/metrics/sum.ts";
 import { ownOf } from "../../../sim/structures/own-property.ts";
 import { FOREVER } from "../../../sim/units.ts";
-import type { Finding } from "../findings.ts";
+import type { FieldFinding } from "../findings.ts";
 import { shown, suggestion } from "../problems.ts";
 import type { RecordedLoad } from "./recorded-load.ts";
 
@@ -12,7 +12,7 @@ export interface BoundReplay {
   readonly replay: Replay;
   /** Each operation's share of the replayed calls. It replaces the workload's mix in rules and reports. */
   readonly shares: readonly number[];
-  readonly findings: readonly Finding[];
+  readonly findings: readonly FieldFinding[];
 }
 
 /** A recording may have thousands of unknown names. */
@@ -78,12 +78,12 @@ function nameErrors(
   unknown: readonly string[],
   operations: readonly string[],
   noun: string,
-): Finding[] {
+): FieldFinding[] {
   const missing = (name: string): string =>
     `there is no ${noun} ${shown(name)}${suggestion(name, operations, "there are")}`;
   const findings = Object.entries(requests)
     .filter(([, target]) => !operations.includes(target))
-    .map(([name, target]): Finding => ({ path: [...path, "requests", name], message: missing(target) }));
+    .map(([name, target]): FieldFinding => ({ path: [...path, "requests", name], message: missing(target) }));
   const unmapped = unknown.filter((name) => !Object.hasOwn(requests, name));
   if (unmapped.length === 0) return findings;
   const [first, ...others] = unmapped as [string, ...string[]];
@@ -105,7 +105,11 @@ export function bindOperations<
   workloads: readonly Workload[],
   recorded: readonly (RecordedLoad | undefined)[],
   operations: readonly string[],
-): { readonly workload: Workload[]; readonly replays: (Replay | undefined)[]; readonly findings: Finding[] } {
+): {
+  readonly workload: Workload[];
+  readonly replays: (Replay | undefined)[];
+  readonly findings: FieldFinding[];
+} {
   const bound = workloads.map(({ mix }, i) => {
     const weights = operations.map((name) => ownOf(mix, name) ?? 0);
     return recorded[i] && bindNames(recorded[i], { operations, weights, noun: "operation" });

@@ -1,7 +1,7 @@
 /** Fits the length of a run to the recordings that it replays. */
 
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
-import { type Finding, valueAt } from "../findings.ts";
+import { type FieldFinding, valueAt } from "../findings.ts";
 import { formatQuantity, parseQuantity, readable, TIME } from "../quantity.ts";
 import { RUN_NANOS_MAX } from "../schema-common.ts";
 import type { RecordedLoad } from "./recorded-load.ts";
@@ -13,8 +13,8 @@ export interface FittedRun {
   readonly content: Content;
   /** See `ScenarioFile.drainNanos`. */
   readonly drainNanos?: Nanos;
-  readonly errors: readonly Finding[];
-  readonly warnings: readonly Finding[];
+  readonly errors: readonly FieldFinding[];
+  readonly warnings: readonly FieldFinding[];
 }
 
 /** How much longer than the longest recorded duration a run waits for its last calls. */
@@ -33,12 +33,12 @@ export function fitRun(given: Content, recorded: readonly (RecordedLoad | undefi
   if (loads.length === 0) return { content: given, errors: [], warnings: [] };
   const last = loads.reduce((latest, each) => (each.endNanos > latest.endNanos ? each : latest));
   const { endNanos } = last;
-  const about = (field: string, message: string): Finding => ({
+  const about = (field: string, message: string): FieldFinding => ({
     path: [field],
     related: [last.path],
     message,
   });
-  const refused = (error: Finding): FittedRun => ({ content: given, errors: [error], warnings: [] });
+  const refused = (error: FieldFinding): FittedRun => ({ content: given, errors: [error], warnings: [] });
   const ends = `the replay of ${last.fields.path} ends after ${readable(TIME, endNanos)}`;
 
   if (given.warmup === "auto")
@@ -61,7 +61,7 @@ export function fitRun(given: Content, recorded: readonly (RecordedLoad | undefi
   const totalNanos = warmupNanos + (timeOf(given.duration) ?? wholeNanos);
 
   const warnings = loads.flatMap(({ path, recording }) =>
-    recording.warnings.map((message): Finding => ({ path, message })),
+    recording.warnings.map((message): FieldFinding => ({ path, message })),
   );
   if (Array.isArray(given.faults) && given.faults.length > 0) {
     const message =

@@ -25,7 +25,7 @@ import type {
 } from "../../../sim/faults/fault.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
-import { type Case, EMPTY_CASE } from "./released-cases.ts";
+import { type Case, EMPTY_CASE } from "./legacy-cases.ts";
 
 /** By default, calls, faults and reconfigurations start within this time. */
 const SPAN_NANOS: Nanos = 10 * MILLISECOND;

@@ -50,7 +50,7 @@ export const BOKI_CASE_SYNTAX: CaseSyntax = {
     settleNanos: nanos,
     startUpNanos: nanos,
   },
-  // The public API still uses this layout (released-cases.ts).
+  // The public API still uses this layout (legacy-cases.ts).
   firstLayout: {
     moved: { cluster: "population", boki: "settings", calls: "requests" },
     absent: ["system"],

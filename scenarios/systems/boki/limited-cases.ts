@@ -1,7 +1,7 @@
 /**
  * Restricts the generator and the shrinker of `bokisim fuzz` to the options of `cases()` without a system.
  *
- * Released programs read and modify these cases, so every case also has these properties:
+ * Existing programs read and modify these cases, so every case also has these properties:
  *
  * - Its faults are timed, have a duration and are within the fault budget. CPU time is not modelled.
  * - It has at least one call and two sequencers, and lists its node counts, replica counts and latency.
@@ -24,12 +24,12 @@ import type { Drawing, Fuzzing } from "../../../models/system/fuzz/fuzzing.ts";
 import type { FuzzTarget } from "../../../models/system/system.ts";
 import type { FaultKind, TimedFault } from "../../../sim/faults/fault.ts";
 import { type CaseOptions, DEFAULT_LIMITS, FAULT_KINDS } from "./arbitraries.ts";
-import { type Case, present, released } from "./released-cases.ts";
+import { type Case, present, toLegacy } from "./legacy-cases.ts";
 
 export interface LimitedCases {
   readonly target: FuzzTarget;
   readonly campaign: Omit<Campaign, "seed">;
-  toReleased(subject: AnyCase): Case;
+  toLegacy(subject: AnyCase): Case;
 }
 
 /** The options, with their defaults. */
@@ -76,7 +76,7 @@ export function limitedCases(options: CaseOptions): LimitedCases {
     target: { ...boki, fuzz: limited },
     campaign: { system: "boki", mutation, calm: false, given, spanNanos, faultSpanNanos, faultsMax },
     // Some shrinking passes change a field such as `shuffleTies` without a repair.
-    toReleased: (subject) => released({ ...(subject as LogCase), ...fixed }),
+    toLegacy: (subject) => toLegacy({ ...(subject as LogCase), ...fixed }),
   };
 }
 

@@ -16,13 +16,13 @@ import { SELECTOR_WORDS } from "../../format/faults/selector-field.ts";
 import { zoneErrors } from "../../format/faults/zone-rules.ts";
 import type { ZonesFields } from "../../format/faults/zone-schema.ts";
 import { zoneNames, zoneWith } from "../../format/faults/zones.ts";
-import type { Finding, Path } from "../../format/findings.ts";
+import type { FieldFinding, Path } from "../../format/findings.ts";
 import { suggestion } from "../../format/problems.ts";
 import type { ScenarioFields } from "./schema.ts";
 
 type Names = ReturnType<typeof processNames>;
 
-export function faultErrors(fields: ScenarioFields): Finding[] {
+export function faultErrors(fields: ScenarioFields): FieldFinding[] {
   const { faults, reconfigure, network, workload, cluster } = fields;
   if (faults.length === 0 && reconfigure.length === 0 && network.zones === undefined) {
     return healErrors(fields);
@@ -47,7 +47,7 @@ export function faultErrors(fields: ScenarioFields): Finding[] {
 const FRONT_HOST = "gateway-host";
 const NO_DISK = /^(engine-|worker-|client-|gateway(-host)?$|controller$|operator$|zookeeper$)/;
 
-function targetsExist(fields: ScenarioFields, names: Names, fault: FaultFields, path: Path): Finding[] {
+function targetsExist(fields: ScenarioFields, names: Names, fault: FaultFields, path: Path): FieldFinding[] {
   const { zones } = fields.network;
   return targetsOf(fault, path).flatMap(({ path: at, target }) => {
     const wrong = whyMissing(fields, names, target.selector, [
@@ -107,14 +107,14 @@ function knownNames(
 const GROUP_EXAMPLES = "primary, backups, nodes, storages, any storage, any 2 storages and so on";
 
 /** Rejects disk faults on processes without a disk. */
-function targetsHaveDisk(fault: FaultFields, path: Path): Finding[] {
+function targetsHaveDisk(fault: FaultFields, path: Path): FieldFinding[] {
   if (fault.disk === undefined || hasDisk(fault.disk.of.selector)) return [];
   const message = `found "${fault.disk.of.written}"; only storage nodes and sequencers have a modelled disk`;
   return [{ path: [...path, "disk", "of"], message }];
 }
 
 /** Rejects a crash of ZooKeeper, of its host or of its zone. */
-function zooKeeperSurvives(zones: ZonesFields | undefined, fault: FaultFields, path: Path): Finding[] {
+function zooKeeperSurvives(zones: ZonesFields | undefined, fault: FaultFields, path: Path): FieldFinding[] {
   const [first] = targetsOf(fault, path);
   if (fault.crash === undefined || first === undefined) return [];
   const { names = [] } = first.target.selector;
@@ -134,7 +134,7 @@ function zooKeeperSurvives(zones: ZonesFields | undefined, fault: FaultFields, p
 }
 
 /** Rejects a crash of the zone that contains ZooKeeper, because ZooKeeper cannot crash. */
-export function zoneCanCrash(zones: ZonesFields | undefined, fault: FaultFields, path: Path): Finding[] {
+export function zoneCanCrash(zones: ZonesFields | undefined, fault: FaultFields, path: Path): FieldFinding[] {
   if (zones === undefined || fault.crash === undefined) return [];
   const home = zoneWith(zones, ZOOKEEPER_HOST);
   return targetsOf(fault, path).flatMap(({ path: at, target }) => {
@@ -152,10 +152,10 @@ function hasDisk({ names, role, part }: Selector): boolean {
   return part !== undefined || role === "storage" || role === "sequencer";
 }
 
-function reconfigurationErrors(fields: ScenarioFields, i: number): Finding[] {
+function reconfigurationErrors(fields: ScenarioFields, i: number): FieldFinding[] {
   const { at, sequencers } = fields.reconfigure[i]!;
   const path: Path = ["reconfigure", i];
-  const findings: Finding[] = [];
+  const findings: FieldFinding[] = [];
   const end = endOf(fields);
   if (at >= end) {
     const message = `found ${time(at)}, but the run ends after ${time(end)} ${END_TEXT}`;

@@ -3,7 +3,7 @@
 import { AUX_BYTES_MAX } from "../../../models/boki/protocol/config.ts";
 import { largest } from "../../../sim/random/distribution.ts";
 import { expectationErrors, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
-import type { Finding, Path } from "../../format/findings.ts";
+import type { FieldFinding, Path } from "../../format/findings.ts";
 import { measurementErrors } from "../../format/measured.ts";
 import { formatQuantity, SIZE, TIME } from "../../format/quantity.ts";
 import { operationsOf } from "./measured-operations.ts";
@@ -17,7 +17,7 @@ const TAGS_PER_PUSH = 2;
 
 type Workload = ScenarioFields["workload"][number];
 
-export function bokiErrors(fields: ScenarioFields): Finding[] {
+export function bokiErrors(fields: ScenarioFields): FieldFinding[] {
   return [
     ...replicasFit(fields),
     ...workersFit(fields),
@@ -32,11 +32,11 @@ export function bokiErrors(fields: ScenarioFields): Finding[] {
 }
 
 /** Each replica needs its own node. */
-function replicasFit({ cluster, boki }: ScenarioFields): Finding[] {
+function replicasFit({ cluster, boki }: ScenarioFields): FieldFinding[] {
   const enough = (
     nodes: "sequencers" | "storages" | "engines",
     replicas: "metalogReplicas" | "userlogReplicas" | "indexReplicas" | "physicalLogs",
-  ): Finding[] =>
+  ): FieldFinding[] =>
     cluster[nodes] >= boki[replicas]
       ? []
       : [
@@ -64,7 +64,9 @@ const REPLICAS = {
 /** Workers are allocated up front at about 8 KB each, and a Node thread has a 4 GB heap. */
 const WORKERS_MAX = 400_000;
 
-function workersFit({ cluster: { engines, spareEngines, workersPerEngine } }: ScenarioFields): Finding[] {
+function workersFit({
+  cluster: { engines, spareEngines, workersPerEngine },
+}: ScenarioFields): FieldFinding[] {
   const workers = (engines + spareEngines) * workersPerEngine;
   if (workers <= WORKERS_MAX) return [];
   const message = `found ${engines + spareEngines} engines with ${workersPerEngine} function workers each (cluster.workersPerEngine), ${workers} in total; at most ${WORKERS_MAX} fit in memory`;
@@ -81,7 +83,7 @@ export function loopingClients({ workload }: Pick<ScenarioFields, "workload">) {
 }
 
 /** A looping client occupies a worker for the whole run, so a client without a worker would never start. */
-function workersSuffice({ cluster, workload }: ScenarioFields): Finding[] {
+function workersSuffice({ cluster, workload }: ScenarioFields): FieldFinding[] {
   const looping = loopingClients({ workload });
   const clients = looping.reduce((sum, each) => sum + each.clients, 0);
   const workers = cluster.engines * cluster.workersPerEngine;
@@ -103,11 +105,11 @@ function workersSuffice({ cluster, workload }: ScenarioFields): Finding[] {
   return [];
 }
 
-function workloadFits(fields: ScenarioFields, workload: Workload, path: Path): Finding[] {
+function workloadFits(fields: ScenarioFields, workload: Workload, path: Path): FieldFinding[] {
   const { tags, recordSize, auxSize, mix, arrival, start, stop } = workload;
   const tagsPerRecord = tagsPerRecordOf(workload);
   const limit = fields.boki.appendBytesMax;
-  const findings: Finding[] = [];
+  const findings: FieldFinding[] = [];
   const add = (field: string, message: string, ...related: Path[]) =>
     findings.push({ path: [...path, ...field.split(".")], related, message });
 
@@ -152,7 +154,7 @@ function workloadFits(fields: ScenarioFields, workload: Workload, path: Path): F
   return findings;
 }
 
-function bokiExpectationErrors({ expect, workload, faults, reconfigure }: ScenarioFields): Finding[] {
+function bokiExpectationErrors({ expect, workload, faults, reconfigure }: ScenarioFields): FieldFinding[] {
   const operations = operationsOf(workload);
   const mixes: Path[] = workload.map((_, i) => ["workload", i, "mix"]);
   const disturbed = { faults: faults.length > 0, reconfigurations: reconfigure.length > 0 };

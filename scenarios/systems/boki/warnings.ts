@@ -6,13 +6,13 @@ import {
   type Operation,
   type OperationField,
 } from "../../../models/boki/workload/operations.ts";
-import type { Finding, Path } from "../../format/findings.ts";
+import type { FieldFinding, Path } from "../../format/findings.ts";
 import { timetableWarnings } from "../../format/timetable-warning.ts";
 import { loopingClients } from "./rules.ts";
 import type { ScenarioFields } from "./schema.ts";
 
 /** The caller drops the warnings about fields that the user did not set. */
-export function bokiWarnings(fields: ScenarioFields): Finding[] {
+export function bokiWarnings(fields: ScenarioFields): FieldFinding[] {
   const { cluster, boki, workload, faults, reconfigure } = fields;
   const isFaultFree = faults.length + reconfigure.length === 0;
   return [
@@ -28,8 +28,8 @@ export function bokiWarnings(fields: ScenarioFields): Finding[] {
 }
 
 /** The model can change the number of sequencers in a view, but the released controller cannot. */
-function resizedViews({ cluster, reconfigure }: ScenarioFields): Finding[] {
-  return reconfigure.flatMap(({ sequencers }, i): Finding[] => {
+function resizedViews({ cluster, reconfigure }: ScenarioFields): FieldFinding[] {
+  return reconfigure.flatMap(({ sequencers }, i): FieldFinding[] => {
     if (sequencers === undefined || sequencers.length === cluster.sequencers) return [];
     return [
       {
@@ -45,7 +45,7 @@ function resizedViews({ cluster, reconfigure }: ScenarioFields): Finding[] {
  * With random balancing, an engine may get more looping clients than it has workers. The excess clients then
  * never start.
  */
-function crowdedEngines({ boki, cluster, workload }: ScenarioFields): Finding[] {
+function crowdedEngines({ boki, cluster, workload }: ScenarioFields): FieldFinding[] {
   const looping = loopingClients({ workload });
   const clients = looping.reduce((sum, each) => sum + each.clients, 0);
   const mean = clients / cluster.engines;
@@ -62,8 +62,12 @@ function crowdedEngines({ boki, cluster, workload }: ScenarioFields): Finding[] 
 }
 
 /** Returns a "has no effect" warning unless the setting's precondition `isThere` holds. */
-export const noEffectUnless = (isThere: boolean, path: Path, why: string, ...related: Path[]): Finding[] =>
-  isThere ? [] : [{ path, related, message: `has no effect: ${why}` }];
+export const noEffectUnless = (
+  isThere: boolean,
+  path: Path,
+  why: string,
+  ...related: Path[]
+): FieldFinding[] => (isThere ? [] : [{ path, related, message: `has no effect: ${why}` }]);
 
 type Nodes = Pick<ScenarioFields["cluster"], "sequencers" | "spareSequencers" | "spareStorages"> & {
   readonly spareEngines?: number;
@@ -74,7 +78,7 @@ export function idleNodes(
   nodes: Nodes,
   { metalogReplicas, physicalLogs }: ScenarioFields["boki"],
   section: string,
-): Finding[] {
+): FieldFinding[] {
   // A metalog's backups are on the sequencers that follow its primary.
   const used = Math.min(nodes.sequencers, physicalLogs + metalogReplicas - 1);
   const logs = physicalLogs === 1 ? "the metalog has" : `${physicalLogs} metalogs have`;
@@ -96,7 +100,7 @@ export function idleNodes(
 }
 
 /** Warns if there are more physical logs than LogBooks, since each LogBook uses only one log. */
-function idleLogs({ boki: { physicalLogs }, workload }: ScenarioFields): Finding[] {
+function idleLogs({ boki: { physicalLogs }, workload }: ScenarioFields): FieldFinding[] {
   const logBooks = Math.max(...workload.map(({ logBooks: { count } }) => count));
   if (logBooks >= physicalLogs) return [];
   const have = logBooks === 1 ? "there is 1 LogBook" : `there are ${logBooks} LogBooks`;
@@ -107,7 +111,7 @@ function idleLogs({ boki: { physicalLogs }, workload }: ScenarioFields): Finding
 /** The workload fields that only some operations use. */
 const FIELDS: readonly OperationField[] = ["recordSize", "tagsPerRecord", "auxSize", "read", "keepRecords"];
 
-function idleSizes({ mix }: ScenarioFields["workload"][number], path: Path): Finding[] {
+function idleSizes({ mix }: ScenarioFields["workload"][number], path: Path): FieldFinding[] {
   return FIELDS.flatMap((name) => {
     const operations = OPERATION_NAMES.filter((each) => usesOf(OPERATIONS[each]).includes(name));
     return noEffectUnless(

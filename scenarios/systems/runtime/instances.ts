@@ -4,7 +4,7 @@ import type { Application, FunctionSpec } from "../../../models/applications/app
 import { functionsCalled } from "../../../models/applications/resource-pools.ts";
 import { limitOf, withInstanceSettings } from "../../../models/instances/spec.ts";
 import { ownOf } from "../../../sim/structures/own-property.ts";
-import type { Finding, Path } from "../../format/findings.ts";
+import type { FieldFinding, Path } from "../../format/findings.ts";
 import { suggestion } from "../../format/problems.ts";
 import { formatQuantity, SIZE } from "../../format/quantity.ts";
 import { givenSettings } from "./schema-instances.ts";
@@ -39,19 +39,19 @@ function calleesOf(application: Application): Set<string> {
 }
 
 /** Warns about the application's settings on RPC servers. warnings.ts covers the scenario's section. */
-export function instanceWarnings({ system }: Fields, { functions }: Application): Finding[] {
+export function instanceWarnings({ system }: Fields, { functions }: Application): FieldFinding[] {
   const first = functions.find(({ instances }) => instances !== undefined);
   if (system !== "rpc" || first === undefined) return [];
   const message = `has instance settings for ${first.name}, which have no effect: RPC servers are always running`;
   return [{ path: ["application"], related: [["system"]], message }];
 }
 
-export function instanceErrors(fields: Fields, application: Application): Finding[] {
+export function instanceErrors(fields: Fields, application: Application): FieldFinding[] {
   const names = application.functions.map(({ name }) => name);
   const unknown = Object.keys(fields.instances?.functions ?? {})
     .filter((name) => !names.includes(name))
     .map(
-      (name): Finding => ({
+      (name): FieldFinding => ({
         path: ["instances", "functions", name],
         at: "key",
         message: `the application has no function "${name}"${suggestion(name, names, "it has")}`,
@@ -73,11 +73,11 @@ function functionError(
   { instances: section = {} }: Fields,
   { name, instances }: FunctionSpec,
   reservedBytes: number,
-): Finding | undefined {
+): FieldFinding | undefined {
   if (instances === undefined) return undefined;
   const { minInstances, maxInstances, memoryBytes, nodeMemoryBytes, scaling } = instances;
   /** Reports the error at the most specific of these fields that the scenario sets. */
-  const at = (settings: readonly string[], message: string): Finding => {
+  const at = (settings: readonly string[], message: string): FieldFinding => {
     const setIn = (given: object, path: Path): Path[] =>
       settings.filter((setting) => setting in given).map((setting) => [...path, setting]);
     const [path = ["application"], ...related] = [

@@ -9,7 +9,7 @@ import {
   type OperationFault,
 } from "../../../models/system/operations/faults.ts";
 import { count, quantity, text, word } from "../../format/fields.ts";
-import type { Finding } from "../../format/findings.ts";
+import type { FieldFinding } from "../../format/findings.ts";
 import { suggestion } from "../../format/problems.ts";
 import { TIME } from "../../format/quantity.ts";
 import { isNightcore, type Runtime } from "./scenario.ts";
@@ -59,14 +59,14 @@ export const resolveOperationFaults = ({ operationFaults = [] }: Fields): Operat
     return { method, call, operation, kind, when: each[kind]!, ...(forNanos !== undefined && { forNanos }) };
   });
 
-export function operationFaultErrors(fields: Fields, application: Application): Finding[] {
+export function operationFaultErrors(fields: Fields, application: Application): FieldFinding[] {
   const faults = resolveOperationFaults(fields);
   if (faults.length > 0 && !isNightcore(fields.system)) {
     const message = `needs the system nightcore or nightcore-boki, but system is ${fields.system}`;
     return [{ path: ["operationFaults"], related: [["system"]], message }];
   }
   const methods = programMethods(application);
-  return faults.flatMap((fault, i): Finding[] => {
+  return faults.flatMap((fault, i): FieldFinding[] => {
     const path = ["operationFaults", i];
     if (!methods.includes(fault.method)) {
       const message = `the application has no method "${fault.method}" with a \`run\` step${suggestion(fault.method, methods, "it has")}`;

@@ -2,7 +2,7 @@
 
 import { type Application, RECORDED_DURATION } from "../../../models/applications/application.ts";
 import type { Replay } from "../../../models/system/replay/replay.ts";
-import type { Finding } from "../../format/findings.ts";
+import type { FieldFinding } from "../../format/findings.ts";
 import { readable, TIME } from "../../format/quantity.ts";
 import type { RecordedLoad } from "../../format/replay/recorded-load.ts";
 import { bindNames } from "../../format/replay/request-names.ts";
@@ -14,8 +14,8 @@ export interface ReplayedRequests {
   /** By workload. The mix of a workload that replays a recording is that of the replayed calls. */
   readonly applications: readonly Application[];
   readonly replays: readonly (Replay | undefined)[];
-  readonly errors: readonly Finding[];
-  readonly warnings: readonly Finding[];
+  readonly errors: readonly FieldFinding[];
+  readonly warnings: readonly FieldFinding[];
 }
 
 /** `compiled` and `recorded` have one entry per workload. `isDerived` means that there is no application file. */
@@ -39,7 +39,7 @@ export function bindRequests(
     );
   });
   const errors = bound.flatMap((each) => each?.findings ?? []);
-  const warnings: Finding[] = [];
+  const warnings: FieldFinding[] = [];
   const withoutDurations = [...compiled.keys()].filter((i) => !recorded[i]?.recording.rows.durations.length);
   if (isDerived) {
     const message =
@@ -68,7 +68,7 @@ export function bindRequests(
 }
 
 /** Azure loads and unloads all functions of an application together, which the instance model cannot do. */
-function sharedApplicationWarnings({ path, recording, calls }: RecordedLoad): Finding[] {
+function sharedApplicationWarnings({ path, recording, calls }: RecordedLoad): FieldFinding[] {
   const replayed = recording.functions!.filter((_, name) => calls[name]! > 0);
   const applications = new Set(replayed.map(({ application }) => application)).size;
   if (applications === replayed.length) return [];
@@ -81,7 +81,7 @@ export function timeoutWarnings(
   fields: RuntimeFields,
   { variables }: Application,
   recorded: readonly (RecordedLoad | undefined)[],
-): Finding[] {
+): FieldFinding[] {
   if (!fields.system.startsWith("nightcore") || !variables.includes(RECORDED_DURATION)) return [];
   const { callTimeoutNanos } = resolveNightcore(fields);
   return recorded.flatMap((load) => {

@@ -19,7 +19,7 @@ import { faultTimeErrors, targetsOf } from "../../format/faults/rules.ts";
 import { parseSelector } from "../../format/faults/selector-field.ts";
 import { zoneErrors } from "../../format/faults/zone-rules.ts";
 import { zoneNames } from "../../format/faults/zones.ts";
-import type { Finding, Path } from "../../format/findings.ts";
+import type { FieldFinding, Path } from "../../format/findings.ts";
 import { measurementErrors } from "../../format/measured.ts";
 import { suggestion } from "../../format/problems.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
@@ -37,7 +37,7 @@ const COMMON_ROLES: readonly string[] = ["store", "queue", "consumer", "web", "c
 const NIGHTCORE_ROLES: readonly string[] = ["engine", "launcher", "worker"];
 const LOG_ROLES: readonly string[] = ["sequencer", "storage", "controller"];
 
-export function runtimeErrors(fields: RuntimeFields, application: Application): Finding[] {
+export function runtimeErrors(fields: RuntimeFields, application: Application): FieldFinding[] {
   const disturbed = { faults: fields.faults.length > 0, reconfigurations: false };
   const mixes: Path[] = fields.workload.map((_, i) => ["workload", i, "mix"]);
   const whyMissing = missingFrom(fields, application);
@@ -74,9 +74,9 @@ function workloadFits(
   fields: RuntimeFields,
   { arrival, stop }: RuntimeFields["workload"][number],
   path: Path,
-): Finding[] {
+): FieldFinding[] {
   const end = fields.warmup + fields.duration;
-  const findings: Finding[] = [];
+  const findings: FieldFinding[] = [];
   const { timetable } = arrival;
   const { threads = 1, connections = 1 } = timetable ?? { connections: 1 };
   if (threads > connections) {
@@ -94,7 +94,7 @@ function workloadFits(
   return findings;
 }
 
-function workersFit({ functions }: Application): Finding[] {
+function workersFit({ functions }: Application): FieldFinding[] {
   const unfit = functions.flatMap(({ name, minWorkers: min = 0, maxWorkers: max = 0 }) =>
     max === 0 || min <= max ? [] : [{ name, min, max }],
   );
@@ -113,10 +113,10 @@ const LAUNCHER = 1;
 const SERVERS_MAX = 5_000;
 
 /** Checks that the deployment fits in memory. Every potential worker is allocated up front. */
-function processesFit(fields: RuntimeFields, application: Application): Finding[] {
+function processesFit(fields: RuntimeFields, application: Application): FieldFinding[] {
   const { functions } = application;
   const { nodes } = fields.cluster;
-  const refused = (what: string, most: number, how = ""): Finding[] => {
+  const refused = (what: string, most: number, how = ""): FieldFinding[] => {
     const message = `found ${functions.length} functions on ${nodes} nodes, ${what}; at most ${most} fit in memory${how}`;
     return [{ path: ["cluster", "nodes"], related: [["workers"], ["application"]], message }];
   };
@@ -139,7 +139,7 @@ function processesFit(fields: RuntimeFields, application: Application): Finding[
 /** All connections open at the same time with one event each, and the event queue holds 2^24 events. */
 const CONNECTIONS_MAX = 16_000_000;
 
-function connectionsFit(fields: RuntimeFields): Finding[] {
+function connectionsFit(fields: RuntimeFields): FieldFinding[] {
   const { engineThreads, connectionsPerThread } = resolveNightcore(fields);
   const connections = fields.cluster.nodes * engineThreads * connectionsPerThread;
   if (!isNightcore(fields.system) || connections <= CONNECTIONS_MAX) return [];
@@ -151,7 +151,7 @@ function connectionsFit(fields: RuntimeFields): Finding[] {
   return [{ path: ["nightcore", "connectionsPerThread"], related, message }];
 }
 
-function poolsExist({ pools }: RuntimeFields, { functions }: Application): Finding[] {
+function poolsExist({ pools }: RuntimeFields, { functions }: Application): FieldFinding[] {
   const names = functions.map(({ name }) => name);
   return Object.keys(pools).flatMap((name) =>
     names.includes(name)
@@ -167,9 +167,9 @@ function poolsExist({ pools }: RuntimeFields, { functions }: Application): Findi
 }
 
 /** Each entry of `costs` must name a calibrated cost and have the same type, a factor or a time. */
-function costsExist({ costs }: RuntimeFields): Finding[] {
+function costsExist({ costs }: RuntimeFields): FieldFinding[] {
   const names = [COSTS, LOG_COSTS, BASELINE_COSTS, APPLICATION_COSTS].flatMap((each) => Object.keys(each));
-  return Object.entries(costs).flatMap(([name, { isFactor }]): Finding[] => {
+  return Object.entries(costs).flatMap(([name, { isFactor }]): FieldFinding[] => {
     const path = ["costs", name];
     if (!names.includes(name)) {
       return [{ path, at: "key", message: `unknown cost${suggestion(name, names)}` }];
@@ -182,7 +182,7 @@ function costsExist({ costs }: RuntimeFields): Finding[] {
   });
 }
 
-function machinesExist({ cluster }: RuntimeFields, { stores, queues }: Application): Finding[] {
+function machinesExist({ cluster }: RuntimeFields, { stores, queues }: Application): FieldFinding[] {
   const names = [...new Set([...stores, ...queues].map(({ machine }) => machine))];
   return Object.keys(cluster.machineCores).flatMap((name) =>
     names.includes(name)
@@ -198,13 +198,13 @@ function machinesExist({ cluster }: RuntimeFields, { stores, queues }: Applicati
 }
 
 /** Only the systems based on Nightcore have invariants. */
-function checkable({ system, check }: RuntimeFields): Finding[] {
+function checkable({ system, check }: RuntimeFields): FieldFinding[] {
   if (!check || isNightcore(system)) return [];
   const message = `found on, but ${system} has no invariants to check; only nightcore and nightcore-boki do`;
   return [{ path: ["check"], related: [["system"]], message }];
 }
 
-function hasBugs({ mutation, system }: RuntimeFields): Finding[] {
+function hasBugs({ mutation, system }: RuntimeFields): FieldFinding[] {
   if (mutation === 0 || isNightcore(system)) return [];
   return [
     {
@@ -276,11 +276,15 @@ function missingFrom(fields: RuntimeFields, application: Application): WhyMissin
   };
 }
 
-function targetsExist(fields: RuntimeFields, hosts: readonly string[], whyMissing: WhyMissing): Finding[] {
+function targetsExist(
+  fields: RuntimeFields,
+  hosts: readonly string[],
+  whyMissing: WhyMissing,
+): FieldFinding[] {
   const hasLog = fields.system === "nightcore-boki";
   const { zones } = fields.network;
   return fields.faults.flatMap((fault, i) => [
-    ...targetsOf(fault, ["faults", i]).flatMap(({ path, target }): Finding[] => {
+    ...targetsOf(fault, ["faults", i]).flatMap(({ path, target }): FieldFinding[] => {
       const missing = whyMissing(target.selector, [...hosts, ...(zones ? zoneNames(zones) : [])]);
       const wrong =
         missing ??
@@ -322,7 +326,7 @@ function logProcesses({ log }: RuntimeFields): string[] {
 function logFits(
   { system, log, boki, cluster, nightcore }: RuntimeFields,
   application: Application,
-): Finding[] {
+): FieldFinding[] {
   if (system !== "nightcore-boki") {
     if (nightcore.membership === "zookeeper") {
       const message = `found zookeeper, which ${system} does not have; use nightcore-boki`;
@@ -338,7 +342,7 @@ function logFits(
     ["userlogReplicas", boki.userlogReplicas, "log.storages", log.storages],
     ["indexReplicas", boki.indexReplicas, "cluster.nodes", cluster.nodes],
   ] as const;
-  return wanted.flatMap(([name, replicas, nodes, there]): Finding[] =>
+  return wanted.flatMap(([name, replicas, nodes, there]): FieldFinding[] =>
     replicas <= there
       ? []
       : [
@@ -352,10 +356,10 @@ function logFits(
 }
 
 /** Workflows need a DynamoDB store, and BokiFlow also needs the shared log. */
-function workflowsFit({ system, workflows }: RuntimeFields, application: Application): Finding[] {
+function workflowsFit({ system, workflows }: RuntimeFields, application: Application): FieldFinding[] {
   if (!hasWorkflows(application)) return [];
   const { library = "bokiflow" } = workflows;
-  const findings: Finding[] = [];
+  const findings: FieldFinding[] = [];
   if (library === "bokiflow" && system !== "nightcore-boki") {
     const message = `found ${library}, which needs the shared log, and ${system} has none; use nightcore-boki, or the library beldi or unsafe`;
     findings.push({ path: ["workflows", "library"], related: [["system"]], message });

@@ -1,6 +1,6 @@
 /** The syntax of scenarios of applications, whichever system hosts them. */
 
-import type { Finding, Path } from "../../format/findings.ts";
+import type { FieldFinding, Path } from "../../format/findings.ts";
 import { suggestion } from "../../format/problems.ts";
 import { usesMix } from "../../format/replay/request-names.ts";
 import { weightWarnings } from "../../format/weights.ts";
@@ -70,7 +70,7 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
   },
 };
 
-function applicationWarnings({ source }: ReadApplication): Finding[] {
+function applicationWarnings({ source }: ReadApplication): FieldFinding[] {
   return weightWarnings(applicationFormat, source.value).map(({ path, message }) => ({
     path: ["application"],
     message: `${path.join(".")} ${message}`,
@@ -82,16 +82,16 @@ function namesUnknown(
   { variables, workload }: RuntimeFields,
   application: ReadApplication["fields"],
   recorded: ScenarioOrigin["recorded"],
-): Finding[] {
+): FieldFinding[] {
   const related: readonly Path[] = [["application"]];
   const names = Object.keys(application.variables);
   const mixes = Object.keys(application.mixes);
-  const ofVariables = Object.keys(variables).flatMap((name): Finding[] => {
+  const ofVariables = Object.keys(variables).flatMap((name): FieldFinding[] => {
     if (names.includes(name)) return [];
     const message = `the application has no variable "${name}"${suggestion(name, names, "it has")}`;
     return [{ path: ["variables", name], at: "key", related, message }];
   });
-  const ofMixes = workload.flatMap(({ mix }, i): Finding[] => {
+  const ofMixes = workload.flatMap(({ mix }, i): FieldFinding[] => {
     if (mix === undefined) {
       const message = `the application has several mixes; choose one with "mix": ${mixes.join(", ")}`;
       return mixes.length > 1 && (recorded[i] === undefined || usesMix(recorded[i]))

@@ -1,14 +1,14 @@
 /** Warnings for scenarios of applications, about settings that are valid but have no effect. */
 
 import { unmodelledCrash } from "../../format/faults/rules.ts";
-import type { Finding } from "../../format/findings.ts";
+import type { FieldFinding } from "../../format/findings.ts";
 import { timetableWarnings } from "../../format/timetable-warning.ts";
 import { ZOOKEEPER_HOST } from "../boki/rules-faults.ts";
 import { idleNodes, noEffectUnless } from "../boki/warnings.ts";
 import { isNightcore, type Runtime } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 
-export function runtimeWarnings(fields: RuntimeFields): Finding[] {
+export function runtimeWarnings(fields: RuntimeFields): FieldFinding[] {
   const { system, log, boki, faults, operationFaults = [] } = fields;
   const hasLog = system === "nightcore-boki";
   return [
@@ -46,8 +46,8 @@ export function runtimeWarnings(fields: RuntimeFields): Finding[] {
   ];
 }
 
-/** Warns about crashes of ZooKeeper or its host. They are not errors, because released versions accepted them. */
-const zooKeeperCrashes = ({ faults }: RuntimeFields): Finding[] =>
+/** Warns about crashes of ZooKeeper or its host. They are not errors, because earlier versions accepted them. */
+const zooKeeperCrashes = ({ faults }: RuntimeFields): FieldFinding[] =>
   faults.flatMap(({ crash }, i) => {
     if (crash === undefined) return [];
     const { of, host } = "selector" in crash ? { of: crash, host: undefined } : crash;

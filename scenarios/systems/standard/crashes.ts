@@ -1,7 +1,7 @@
 /**
  * Crashes in the standard scenario syntax. A crash includes the host by default, so unsynced disk writes are
  * lost. Some processes, such as ZooKeeper, stand for a fault-tolerant service. Group targets and the default
- * host crash leave them running. Crashing one explicitly causes a warning rather than an error, because released
+ * host crash leave them running. Crashing one explicitly causes a warning rather than an error, because earlier
  * scenarios may do that.
  */
 

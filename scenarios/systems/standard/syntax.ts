@@ -18,7 +18,7 @@ import { faultTimeErrors } from "../../format/faults/rules.ts";
 import type { WrittenSelector } from "../../format/faults/selector-field.ts";
 import { zoneErrors } from "../../format/faults/zone-rules.ts";
 import { resolveZones, zoneNames } from "../../format/faults/zones.ts";
-import type { Finding, Path } from "../../format/findings.ts";
+import type { FieldFinding, Path } from "../../format/findings.ts";
 import { measurementErrors, resolveMeasured } from "../../format/measured.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
 import { bindOperations } from "../../format/replay/request-names.ts";
@@ -49,7 +49,7 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
       if (bound.findings.length > 0) return { findings: bound.findings };
       const given = { ...parsed, workload: bound.workload };
       const conflicts = (system.conflicts?.(given.settings) ?? []).map(
-        ({ field, related = [], message }): Finding => ({
+        ({ field, related = [], message }): FieldFinding => ({
           path: ["settings", field],
           related: related.map((each) => ["settings", each]),
           message,
@@ -66,7 +66,7 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
       );
       const operations = operationsMeasured(given.workload);
       const disturbed = { faults: given.faults.length > 0, reconfigurations: false };
-      const warnings: Finding[] = [];
+      const warnings: FieldFinding[] = [];
       const faults = aimed.faults.map((fault, i) => {
         if (fault.crash === undefined) return fault;
         const { crash, warning } = resolveCrash(fault.crash, population, aimed.zones);
@@ -129,7 +129,7 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
 }
 
 /** Warns if `check: on` has nothing to check, so that the run is not mistaken for a verified one. */
-const checksNothing = (system: System, { check }: StandardFields): Finding[] =>
+const checksNothing = (system: System, { check }: StandardFields): FieldFinding[] =>
   check && system.invariants === undefined
     ? [
         {
@@ -154,7 +154,7 @@ function networkOf({ network: { zones: _, ...network }, host }: StandardFields):
 
 type Built =
   | { readonly ok: true; readonly population: Population }
-  | { readonly ok: false; readonly finding: Finding };
+  | { readonly ok: false; readonly finding: FieldFinding };
 
 const NO_TARGETS: FaultTargets = { hosts: new Map(), dynamicRoles: [], faultTolerant: [] };
 
@@ -179,8 +179,8 @@ const isProcessOrRole = (name: string, { roles }: Population): boolean =>
 function resolveTargets<T>(
   value: T,
   population: Population,
-): { readonly value: T; readonly findings: Finding[] } {
-  const findings: Finding[] = [];
+): { readonly value: T; readonly findings: FieldFinding[] } {
+  const findings: FieldFinding[] = [];
   const inside = (each: unknown, path: Path): unknown => {
     if (typeof each !== "object" || each === null) return each;
     if ("selector" in each && "written" in each) {
@@ -203,9 +203,9 @@ function resolveTargets<T>(
   return { value: inside(value, []) as T, findings };
 }
 
-function timesFit({ workload, warmup, duration }: StandardFields): Finding[] {
+function timesFit({ workload, warmup, duration }: StandardFields): FieldFinding[] {
   const end = warmup + duration;
-  return workload.flatMap(({ start, stop, arrival: { timetable } }, i): Finding[] => {
+  return workload.flatMap(({ start, stop, arrival: { timetable } }, i): FieldFinding[] => {
     const path: Path = ["workload", i];
     if (start >= end) {
       const message = `found ${formatQuantity(TIME, start)}, but the run ends after ${formatQuantity(TIME, end)} (warmup + duration)`;

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { load as loadInProgram } from "../../../api/released.ts";
+import { load as loadInProgram } from "../../../api/load-and-simulate.ts";
 import { useSystem } from "../../../models/registry.ts";
 import { ScenarioError } from "../../../scenarios/format/problems.ts";
 import { applicationJsonSchema, scenarioJsonSchema } from "../../../scenarios/systems/formats.ts";

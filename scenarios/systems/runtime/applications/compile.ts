@@ -24,7 +24,7 @@ import { AMOUNT_MAX } from "../../../../models/applications/execution.ts";
 import { knownFunctions } from "../../../../models/applications/program-registry.ts";
 import { limitOf, withInstanceSettings } from "../../../../models/instances/spec.ts";
 import { ownOf } from "../../../../sim/structures/own-property.ts";
-import type { Finding, Path } from "../../../format/findings.ts";
+import type { FieldFinding, Path } from "../../../format/findings.ts";
 import { suggestion } from "../../../format/problems.ts";
 import { givenSettings } from "../schema-instances.ts";
 import { policyOf, resourcesIn, type ServiceOverrides } from "../services/schema.ts";
@@ -46,7 +46,7 @@ const DEFAULT_POSITIONS: Readonly<Record<LogOperationName, CompiledLogPlace>> = 
 
 export type Compiled =
   | { readonly ok: true; readonly application: Application }
-  | { readonly ok: false; readonly findings: readonly Finding[] };
+  | { readonly ok: false; readonly findings: readonly FieldFinding[] };
 
 /**
  * `mix` selects the request mix. If it is undefined, the only mix is used, or equal weights if the
@@ -86,7 +86,7 @@ class Compiler {
   private readonly fields: ApplicationFields;
   /** The source of the timeouts and retries that a scenario sets. */
   private readonly overrides: ServiceOverrides;
-  private readonly findings: Finding[] = [];
+  private readonly findings: FieldFinding[] = [];
   private readonly variables: string[];
   private readonly stores: string[];
   private readonly queues: string[];

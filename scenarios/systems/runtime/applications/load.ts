@@ -5,7 +5,7 @@ import { ownOf } from "../../../../sim/structures/own-property.ts";
 import { isDeprecatedName, type Standardized, standardize } from "../../../format/deprecated-names.ts";
 import { problemAt, readSource, type Source, spanAt } from "../../../format/files/source.ts";
 import type { Path } from "../../../format/findings.ts";
-import { type Finding, findingsOf, unknownAmong } from "../../../format/findings.ts";
+import { type FieldFinding, findingsOf, unknownAmong } from "../../../format/findings.ts";
 import type { Problem } from "../../../format/input-error.ts";
 import { ScenarioError } from "../../../format/problems.ts";
 import type { ServiceOverrides } from "../services/schema.ts";
@@ -91,7 +91,7 @@ export function withOverrides(
   return { ...fields, functions: merged(fields.functions, services), stores: merged(fields.stores, stores) };
 }
 
-function place(source: Source, { path, at, message }: Finding): Problem {
+function place(source: Source, { path, at, message }: FieldFinding): Problem {
   return problemAt(source, spanAt(source, path, at), shownPath(path), message);
 }
 

@@ -5,7 +5,7 @@ import type { ScenarioFaults } from "../../../../models/system/scenario.ts";
 import type { Fault, Selector } from "../../../../sim/faults/fault.ts";
 import { selectorsOf } from "../../../../sim/faults/selector.ts";
 import { targetsOf } from "../../../format/faults/rules.ts";
-import type { Finding } from "../../../format/findings.ts";
+import type { FieldFinding } from "../../../format/findings.ts";
 import { isNightcore, type Runtime } from "../scenario.ts";
 import type { RuntimeFields } from "../schema-runtime.ts";
 
@@ -47,8 +47,8 @@ function selectsServices(selector: Selector, system: Runtime): boolean {
   return role === undefined ? isService(selector) : roles.includes(role);
 }
 
-export function serviceFaultWarnings({ system, faults }: RuntimeFields): Finding[] {
-  return faults.flatMap((fault, i): Finding[] => {
+export function serviceFaultWarnings({ system, faults }: RuntimeFields): FieldFinding[] {
+  return faults.flatMap((fault, i): FieldFinding[] => {
     const path = ["faults", i];
     const services = targetsOf(fault, path).filter(({ target }) => isService(target.selector));
     if (services.length !== 2 || system === "rpc") return [];

@@ -14,7 +14,7 @@ import {
 } from "../../../../models/applications/application.ts";
 import { LAMBDA_SETTINGS } from "../../../../models/baselines/config.ts";
 import { ownOf } from "../../../../sim/structures/own-property.ts";
-import type { Finding, Path } from "../../../format/findings.ts";
+import type { FieldFinding, Path } from "../../../format/findings.ts";
 import { abridged } from "../../../format/problems.ts";
 import { formatQuantity, SIZE } from "../../../format/quantity.ts";
 import type { ScenarioFile } from "../../../format/scenario.ts";
@@ -104,10 +104,10 @@ export function inertMemories(memories: readonly FunctionMemory[]): Pick<Scenari
 }
 
 /** `application` has the scenario's instance settings. */
-export const memoryWarnings = (memories: readonly FunctionMemory[], application: Application): Finding[] => [
-  ...defaultMemory(memories, application),
-  ...assumedFullCore(memories),
-];
+export const memoryWarnings = (
+  memories: readonly FunctionMemory[],
+  application: Application,
+): FieldFinding[] => [...defaultMemory(memories, application), ...assumedFullCore(memories)];
 
 const RELATED: readonly Path[] = [["system"], ["instances"]];
 
@@ -115,7 +115,7 @@ const hasAssumedTimes = ({ cpuSteps, isMeasured }: FunctionMemory): boolean => !
 const namesOf = (memories: readonly FunctionMemory[]): string => abridged(memories.map(({ name }) => name));
 
 /** With the default memory, a function would look as cheap as the smallest size and as fast as a larger one. */
-function defaultMemory(memories: readonly FunctionMemory[], { functions }: Application): Finding[] {
+function defaultMemory(memories: readonly FunctionMemory[], { functions }: Application): FieldFinding[] {
   const unsized = memories.filter((memory, fn) => {
     const { bytes, recordedBytes = 0, cpuSteps } = memory;
     const { instances } = functions[fn]!;
@@ -128,7 +128,7 @@ function defaultMemory(memories: readonly FunctionMemory[], { functions }: Appli
 }
 
 /** A time that was copied from Lambda's logs looks like any other, and would be slowed twice. */
-function assumedFullCore(memories: readonly FunctionMemory[]): Finding[] {
+function assumedFullCore(memories: readonly FunctionMemory[]): FieldFinding[] {
   const slowed = memories.filter(
     (memory) => memory.recordedBytes === undefined && hasAssumedTimes(memory) && slowdownOf(memory) > 1,
   );

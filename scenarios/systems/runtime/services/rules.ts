@@ -3,7 +3,7 @@
 import type { Application, FunctionSpec, Instruction } from "../../../../models/applications/application.ts";
 import { groupBy } from "../../../../sim/structures/group-by.ts";
 import { ownOf } from "../../../../sim/structures/own-property.ts";
-import type { Finding, Path } from "../../../format/findings.ts";
+import type { FieldFinding, Path } from "../../../format/findings.ts";
 import { abridged, suggestion } from "../../../format/problems.ts";
 import type { ApplicationFields } from "../applications/schema.ts";
 import { isNightcore } from "../scenario.ts";
@@ -15,8 +15,8 @@ import { RESOURCES, type Resource, type WrittenPolicy } from "./schema.ts";
 export function overrideErrors(
   { services = {}, stores = {} }: RuntimeFields,
   application: ApplicationFields,
-): Finding[] {
-  const unknown = (section: string, given: object, noun: string, known: object): Finding[] =>
+): FieldFinding[] {
+  const unknown = (section: string, given: object, noun: string, known: object): FieldFinding[] =>
     Object.keys(given)
       .filter((name) => !Object.hasOwn(known, name))
       .map((name) => ({
@@ -38,7 +38,7 @@ export function overrideErrors(
 }
 
 /** `functions` have the resources that apply on the scenario's runtime. */
-export const resourceErrors = (fields: RuntimeFields, { functions }: Application): Finding[] =>
+export const resourceErrors = (fields: RuntimeFields, { functions }: Application): FieldFinding[] =>
   findingsAbout(fields, functions, "queueLimit", ({ workers, maxWorkers = 0 }) =>
     workers !== undefined || (isNightcore(fields.system) && maxWorkers > 0)
       ? undefined
@@ -46,7 +46,11 @@ export const resourceErrors = (fields: RuntimeFields, { functions }: Application
   );
 
 /** `given` has the resources as written, and `deployed` has those that apply on the scenario's runtime. */
-export function serviceWarnings(fields: RuntimeFields, given: Application, deployed: Application): Finding[] {
+export function serviceWarnings(
+  fields: RuntimeFields,
+  given: Application,
+  deployed: Application,
+): FieldFinding[] {
   return [
     ...RESOURCES.flatMap((resource) =>
       findingsAbout(fields, given.functions, resource, (spec) => {
@@ -70,7 +74,7 @@ function findingsAbout(
   functions: readonly FunctionSpec[],
   resource: Resource,
   problemOf: (spec: FunctionSpec) => string | undefined,
-): Finding[] {
+): FieldFinding[] {
   const related: readonly Path[] = [["system"]];
   const found = functions.flatMap((spec) => {
     const message = spec[resource] === undefined ? undefined : problemOf(spec);
@@ -93,7 +97,7 @@ function findingsAbout(
   ];
 }
 
-function unusableCores(fields: RuntimeFields, { functions }: Application): Finding[] {
+function unusableCores(fields: RuntimeFields, { functions }: Application): FieldFinding[] {
   const { nodes, coresPerNode } = fields.cluster;
   return findingsAbout(fields, functions, "cores", ({ language, cores = 0, replicas = nodes }) => {
     if (cores > 1 && (language === "node" || language === "python"))
@@ -106,7 +110,7 @@ function unusableCores(fields: RuntimeFields, { functions }: Application): Findi
 }
 
 /** The finding is not related to `system`, so a comparison with Nightcore, which uses the bounds, omits it. */
-function nightcorePools({ system }: RuntimeFields, { functions }: Application): Finding[] {
+function nightcorePools({ system }: RuntimeFields, { functions }: Application): FieldFinding[] {
   const bounded = functions.filter(({ minWorkers, maxWorkers }) => minWorkers || maxWorkers);
   if (isNightcore(system) || bounded.length === 0) return [];
   const limit = system === "lambda" ? "maxInstances" : "workers";
@@ -118,7 +122,7 @@ function nightcorePools({ system }: RuntimeFields, { functions }: Application): 
 function remainingHandlers(
   { system, services = {}, rpc }: RuntimeFields,
   { functions }: Application,
-): Finding[] {
+): FieldFinding[] {
   const message = `still leaves a limit of ${rpc.handlers} calls, because a C++ RPC server has rpc.handlers threads; give a number for more`;
   return functions
     .filter(
@@ -131,7 +135,10 @@ function remainingHandlers(
 export const stepsOf = ({ methods, requests, queues }: Application): Instruction[] =>
   [...methods, ...requests, ...queues.map(({ consumer }) => consumer)].flatMap(({ code }) => code);
 
-function unusedPolicies({ services = {}, stores = {} }: RuntimeFields, application: Application): Finding[] {
+function unusedPolicies(
+  { services = {}, stores = {} }: RuntimeFields,
+  application: Application,
+): FieldFinding[] {
   const targets = new Set(
     stepsOf(application).map((step) => ("policy" in step ? step.policy.target : undefined)),
   );
@@ -140,7 +147,7 @@ function unusedPolicies({ services = {}, stores = {} }: RuntimeFields, applicati
     target: string,
     { timeout, retry }: WrittenPolicy,
     reason: string,
-  ): Finding[] =>
+  ): FieldFinding[] =>
     (timeout || retry) && !targets.has(target)
       ? [{ path: [...path, timeout ? "timeout" : "retry"], message: `has no effect: ${reason}` }]
       : [];

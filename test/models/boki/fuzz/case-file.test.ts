@@ -9,7 +9,7 @@ import {
   generateCase,
   parseCase,
   simulateCase,
-} from "../../../../scenarios/systems/boki/released-cases.ts";
+} from "../../../../scenarios/systems/boki/legacy-cases.ts";
 
 const VERDICT = simulateCase(EMPTY_CASE);
 

@@ -1,7 +1,7 @@
 /** Tests which faults count as permanent loss of state, and how many of them the fault budget allows. */
 
 import { describe, expect, test } from "vitest";
-import { type Case, EMPTY_CASE, isWithinBudget } from "../../../../scenarios/systems/boki/released-cases.ts";
+import { type Case, EMPTY_CASE, isWithinBudget } from "../../../../scenarios/systems/boki/legacy-cases.ts";
 import type { DiskRule, Fault } from "../../../../sim/faults/fault.ts";
 
 /** Three nodes of each role with three replicas of everything, so two storage nodes may lose their state. */

@@ -17,7 +17,7 @@ import {
   parseCase,
   simulateCase,
   sizeOf,
-} from "../../../../scenarios/systems/boki/released-cases.ts";
+} from "../../../../scenarios/systems/boki/legacy-cases.ts";
 import type { Fault, FaultKind } from "../../../../sim/faults/fault.ts";
 
 const CAMPAIGN: Campaign = { seed: 1, mutation: 0, defects: [] };

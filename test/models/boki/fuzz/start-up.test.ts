@@ -5,7 +5,7 @@ import { boki } from "../../../../models/boki/system.ts";
 import { formatCase } from "../../../../scenarios/cases/case-file.ts";
 import { drawCase } from "../../../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../../../scenarios/cases/run-case.ts";
-import { parseCase } from "../../../../scenarios/systems/boki/released-cases.ts";
+import { parseCase } from "../../../../scenarios/systems/boki/legacy-cases.ts";
 
 const caseOf = (run, given = {}) =>
   drawCase(boki, { system: "boki", seed: 5, mutation: "none", calm: true, given }, run);

@@ -15,7 +15,7 @@ import type { LogFailure } from "../../../models/boki/invariants/violations.ts";
 import { Mutation } from "../../../models/boki/protocol/mutations.ts";
 import { boki } from "../../../models/boki/system.ts";
 import type { CommonCase } from "../../../models/system/fuzz/case.ts";
-import type { Failure as AnyFailure, Verdict as AnyVerdict } from "../../../models/system/fuzz/verdict.ts";
+import type { Failure as AnyFailure, CaseVerdict } from "../../../models/system/fuzz/verdict.ts";
 import { rulesOf } from "../../../models/system/fuzz/verdict.ts";
 import { warnOfUnknownOptions } from "../../../models/system/user-code/option-names.ts";
 import { type Expected, formatCase as formatAny, readCase } from "../../cases/case-file.ts";
@@ -46,7 +46,7 @@ export type FailureName = LogFailure | "determinism";
 /** An invariant violation: its name, its time, and a message with the expected and actual values. */
 export type Failure = AnyFailure<FailureName>;
 /** The outcome of running a case. */
-export type Verdict = AnyVerdict<FailureName, MarkName>;
+export type Verdict = CaseVerdict<FailureName, MarkName>;
 
 /** The parameters that all cases of a campaign share. */
 export interface Campaign {
@@ -70,15 +70,15 @@ const nameOf = (mutation: number): string =>
 export const present = ({ mutation, ...fields }: Case): LogCase =>
   ({ system: "boki", ...upgraded(fields, firstLayout), mutation: nameOf(mutation) }) as LogCase;
 
-/** Converts a case to the released layout. @internal */
-export const released = ({ mutation, ...fields }: LogCase): Case =>
+/** Converts a case to the legacy layout. @internal */
+export const toLegacy = ({ mutation, ...fields }: LogCase): Case =>
   ({
     ...downgraded(fields, firstLayout),
     mutation: Mutation[mutation as keyof typeof Mutation],
   }) as unknown as Case;
 
 /** The case in which every field has its default. */
-export const EMPTY_CASE: Case = released(EMPTY_LOG_CASE);
+export const EMPTY_CASE: Case = toLegacy(EMPTY_LOG_CASE);
 
 /** The size of a case. */
 export interface CaseSize {
@@ -116,7 +116,7 @@ export function generateCase(campaign: Campaign, index: number): Case {
     ...(base && upgraded(base as object as Readonly<Record<string, unknown>>, firstLayout)),
     ...(operations !== undefined && { operations }),
   };
-  return released(drawCase(boki, { system: "boki", seed, mutation: nameOf(mutation), calm, given }, index));
+  return toLegacy(drawCase(boki, { system: "boki", seed, mutation: nameOf(mutation), calm, given }, index));
 }
 
 /**
@@ -126,7 +126,7 @@ export function generateCase(campaign: Campaign, index: number): Case {
 export function shrink(subject: Case, kind: string, options: ShrinkOptions): SmallerCase<Case, Verdict> {
   warnOfUnknownOptions("shrink", options, { attempts: true });
   const { case: smaller, verdict, attempts } = shrinkCase(boki, present(subject), kind, options);
-  return { case: released(smaller), verdict: verdict as Verdict, attempts };
+  return { case: toLegacy(smaller), verdict: verdict as Verdict, attempts };
 }
 
 /** Returns the text of a case file that `bokisim run` can replay. `heading` is its header comment. */
@@ -150,7 +150,7 @@ export function parseCase(text: string, file: string): CaseFile {
     syntaxOf: () => BOKI_CASE_SYNTAX,
   };
   const { case: subject, expected } = readCase(text, file, systems);
-  return { case: released(subject as LogCase), expected };
+  return { case: toLegacy(subject as LogCase), expected };
 }
 
 /** Returns the one-sentence description of an invariant or other check. */

@@ -1,4 +1,4 @@
-/** The two public functions whose released signatures mention specific systems. */
+/** The two public functions whose signatures mention specific systems. */
 
 import * as experiments from "../experiments/library.ts";
 import type { ScenarioResult } from "../experiments/result/result.ts";
@@ -8,7 +8,7 @@ import { withFormerNames } from "../models/public/deprecated.ts";
 import { systemOf } from "../models/registry.ts";
 import type { StandardScenario } from "../models/system/scenario.ts";
 import type { AnyScenario, Loaded } from "../scenarios/format/scenario.ts";
-import type { Case, Verdict } from "../scenarios/systems/boki/released-cases.ts";
+import type { Case, Verdict } from "../scenarios/systems/boki/legacy-cases.ts";
 import type { RuntimeScenario } from "../scenarios/systems/runtime/scenario.ts";
 import { simulateCase } from "./property/overloads.ts";
 import type {
@@ -47,7 +47,7 @@ export function simulate(
   return experiments.simulate(subject, options as experiments.SimulateOptions | undefined);
 }
 
-type ReleasedRuntime = Omit<RuntimeScenario, "nightcore"> & {
+type LegacyRuntime = Omit<RuntimeScenario, "nightcore"> & {
   readonly nightcore: Omit<RuntimeScenario["nightcore"], "gatewayLost"> & {
     /** `goOn` is the value that scenario files call `continue`. */
     readonly gatewayLost: "goOn" | "reconnect" | "stop";
@@ -57,7 +57,7 @@ type ReleasedRuntime = Omit<RuntimeScenario, "nightcore"> & {
 /** `kind` lets a program narrow the type. bokisim itself does not use it. */
 type TaggedScenario =
   | Loaded<BokiScenario & { readonly kind: "log" }>
-  | Loaded<ReleasedRuntime & { readonly kind: "runtime" }>
+  | Loaded<LegacyRuntime & { readonly kind: "runtime" }>
   | Loaded<StandardScenario & { readonly kind: "defined" }>;
 
 /** Reads and validates a scenario without running it. */
@@ -84,7 +84,7 @@ function withOldSettings(scenario: Loaded<StandardScenario>): object {
   };
 }
 
-/** Keeps the released names of a renamed value and a renamed field, because programs may use them. */
+/** Keeps the former names of a renamed value and a renamed field, because programs may use them. */
 function withOldValues({ nightcore, written }: Loaded<RuntimeScenario>): object {
   const lambda = withFormerNames(written.lambda as object, {
     memoryPerCore: LAMBDA_SETTINGS.memoryPerCoreBytes,
