@@ -6,7 +6,7 @@
 
 import { spawnSync } from "node:child_process";
 import { load } from "../experiments/library.ts";
-import { buildReplication } from "../experiments/replication/replication.ts";
+import { buildReplication } from "../experiments/replication/build.ts";
 import { START_UP_NANOS } from "../models/boki/deployment/cluster.ts";
 import { CLUSTER_DEFAULTS } from "../models/boki/protocol/config.ts";
 import { variantsOf } from "../scenarios/format/variants.ts";

@@ -5,7 +5,7 @@
  */
 
 import { load } from "../experiments/library.ts";
-import { buildReplication } from "../experiments/replication/replication.ts";
+import { buildReplication } from "../experiments/replication/build.ts";
 import { startThread } from "../experiments/runner/start-thread.ts";
 import { variantsOf } from "../scenarios/format/variants.ts";
 import { SECOND } from "../sim/units.ts";

@@ -1,7 +1,7 @@
 /** The limits of what a page can simulate and draw. */
 
 import { replaysRecording } from "../experiments/inputs/system-queries.ts";
-import { buildReplication } from "../experiments/replication/replication.ts";
+import { buildReplication } from "../experiments/replication/build.ts";
 import { systemOf } from "../models/registry.ts";
 import { formatCount } from "../reports/render/format.ts";
 import type { AnyScenario } from "../scenarios/format/scenario.ts";

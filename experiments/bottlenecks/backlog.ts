@@ -6,7 +6,7 @@
 import { meanOrZero, sum } from "../../sim/metrics/sum.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { disturbedBy } from "../faults/results.ts";
-import type { OccupancySeries, ReplicationResult } from "../replication/replication.ts";
+import type { OccupancySeries, ReplicationResult } from "../replication/replication-result.ts";
 import type { BackgroundSeries } from "../replication/watch-background.ts";
 import type { BacklogResult, OperationResult } from "../result/result.ts";
 

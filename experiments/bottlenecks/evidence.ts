@@ -2,7 +2,7 @@
 
 import type { Nanos } from "../../sim/units.ts";
 import type { Service } from "../inputs/demand.ts";
-import type { OccupancySeries, ReplicationResult } from "../replication/replication.ts";
+import type { OccupancySeries, ReplicationResult } from "../replication/replication-result.ts";
 import type { BacklogResult, CallResult, InstancesResult, StationResult } from "../result/result.ts";
 
 export interface BottleneckEvidence {

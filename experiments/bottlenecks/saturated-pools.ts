@@ -8,7 +8,7 @@
 
 import { meanOrZero } from "../../sim/metrics/sum.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import type { OccupancySeries } from "../replication/replication.ts";
+import type { OccupancySeries } from "../replication/replication-result.ts";
 import type { StationResult } from "../result/result.ts";
 import type { BottleneckEvidence } from "./evidence.ts";
 import {

@@ -2,7 +2,8 @@
 
 import { availableParallelism } from "node:os";
 import pLimit from "p-limit";
-import type { ReplicationResult, ReplicationSpec } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
+import type { ReplicationSpec } from "../replication/spec.ts";
 import { runAll } from "../run/replications.ts";
 import { threads } from "../runner/threads.ts";
 import type { Workers } from "../runner/workers.ts";

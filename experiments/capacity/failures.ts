@@ -3,7 +3,7 @@
 import { systemOf } from "../../models/registry.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { hasFaults } from "../inputs/system-queries.ts";
-import type { ReplicationResult } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
 import { isWholeRequest } from "../run/operation-order.ts";
 import type { Condition } from "./conditions.ts";
 import type { BrokenCondition } from "./limit.ts";

@@ -9,7 +9,8 @@ import { growingBacklog, LIKELY, worstBacklog } from "../bottlenecks/backlog.ts"
 import { demandFor, requestsWithin } from "../inputs/demand.ts";
 import { hasFaults } from "../inputs/system-queries.ts";
 import type { LatencyBound } from "../replication/early-stop.ts";
-import type { ReplicationResult, ReplicationSpec } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
+import type { ReplicationSpec } from "../replication/spec.ts";
 import type { VariantResult } from "../result/result.ts";
 import { evaluateExpectation } from "../run/expectations.ts";
 import { arrivalsIn, COMPLETED_FRACTION_MIN } from "../run/failures.ts";

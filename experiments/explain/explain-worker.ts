@@ -1,7 +1,7 @@
 /** The worker side of `bokisim explain`. */
 
 import { type Explanation, ExplanationError } from "../../scenarios/tracing/explanation.ts";
-import type { ReplicationProgress } from "../replication/replication.ts";
+import type { ReplicationProgress } from "../replication/spec.ts";
 import { onThread } from "../runner/on-thread.ts";
 import { type ExplainSpec, explain } from "./explain.ts";
 

@@ -12,12 +12,9 @@ import {
 } from "../../scenarios/tracing/explanation.ts";
 import { type CollectedPath, PathCollector } from "../../scenarios/tracing/paths.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
-import type { Traceable } from "../replication/replication.ts";
-import {
-  measureReplication,
-  type ReplicationProgress,
-  type ReplicationSpec,
-} from "../replication/replication.ts";
+import type { Traceable } from "../replication/build.ts";
+import { measureReplication } from "../replication/replication.ts";
+import type { ReplicationProgress, ReplicationSpec } from "../replication/spec.ts";
 
 export interface ExplainSpec extends Omit<ReplicationSpec, "history" | "mode"> {
   readonly variant: string;

@@ -11,7 +11,7 @@ import type { StepRequest } from "../../scenarios/tracing/record-steps.ts";
 import type { StepLog } from "../../scenarios/tracing/step-log.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import { operationMissing } from "../inputs/system-queries.ts";
-import type { ReplicationProgress } from "../replication/replication.ts";
+import type { ReplicationProgress } from "../replication/spec.ts";
 import { type Progress, runAll } from "../run/replications.ts";
 import type { EarlierRuns } from "../run/stored-result.ts";
 import { settleWarmup } from "../run/warmup.ts";

@@ -2,7 +2,7 @@
 
 import { ExplanationError } from "../../scenarios/tracing/explanation.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
-import type { ReplicationProgress } from "../replication/replication.ts";
+import type { ReplicationProgress } from "../replication/spec.ts";
 import { onThread } from "../runner/on-thread.ts";
 import { type States, type StatesSpec, statesOf } from "./states.ts";
 

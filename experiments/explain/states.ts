@@ -8,7 +8,8 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { ExplanationError } from "../../scenarios/tracing/explanation.ts";
 import { type Patch, type Plain, patchesBetween, plainOf } from "../../scenarios/tracing/plain-state.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { buildReplication, type ReplicationProgress } from "../replication/replication.ts";
+import { buildReplication } from "../replication/build.ts";
+import type { ReplicationProgress } from "../replication/spec.ts";
 
 /** @internal */
 export interface StatesSpec {

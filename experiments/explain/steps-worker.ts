@@ -2,7 +2,7 @@
 
 import { ExplanationError } from "../../scenarios/tracing/explanation.ts";
 import type { StepLog } from "../../scenarios/tracing/step-log.ts";
-import type { ReplicationProgress } from "../replication/replication.ts";
+import type { ReplicationProgress } from "../replication/spec.ts";
 import { onThread } from "../runner/on-thread.ts";
 import { runSteps, type StepsSpec } from "./steps.ts";
 

@@ -9,7 +9,8 @@ import { type Execution, recordSteps, type StepRequest } from "../../scenarios/t
 import type { StepLog } from "../../scenarios/tracing/step-log.ts";
 import type { StepRecorder } from "../../scenarios/tracing/step-recorder.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
-import { type ReplicationProgress, runReplication } from "../replication/replication.ts";
+import { runReplication } from "../replication/replication.ts";
+import type { ReplicationProgress } from "../replication/spec.ts";
 
 /** Times count from the start of the warm-up. @internal */
 export interface StepsSpec extends StepRequest {

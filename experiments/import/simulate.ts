@@ -15,7 +15,7 @@ import { connectionsText, runSizeOf, SECONDS_MAX } from "../../scenarios/import/
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { SECOND } from "../../sim/units.ts";
-import { buildReplication } from "../replication/replication.ts";
+import { buildReplication } from "../replication/build.ts";
 
 /** The latencies of some requests, in ascending order. */
 export interface Outcomes {

@@ -2,7 +2,8 @@
 
 import { type TwinRun, twinOf } from "../faults/twin.ts";
 import { isNeverMissed } from "../replication/early-stop.ts";
-import type { ReplicationResult, ReplicationSpec } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
+import type { ReplicationSpec } from "../replication/spec.ts";
 import type { CacheEntries, WorkName } from "../runner/workers.ts";
 import { taskOf } from "./run-task.ts";
 

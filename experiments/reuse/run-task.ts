@@ -5,7 +5,8 @@
 
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { measuredHandlers } from "../inputs/run-inputs.ts";
-import type { ReplicationResult, ReplicationSpec } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
+import type { ReplicationSpec } from "../replication/spec.ts";
 
 /** Every task is replication 0, because one seed can be any replication of a command. @internal */
 export function taskOf(spec: ReplicationSpec): ReplicationSpec {

@@ -13,7 +13,7 @@ import {
 import { byPercentile } from "../../scenarios/format/metrics.ts";
 import { estimate } from "../../sim/metrics/statistics.ts";
 import { sum } from "../../sim/metrics/sum.ts";
-import type { ReplicationResult } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
 import type {
   AnatomyResult,
   AsyncCallResult,

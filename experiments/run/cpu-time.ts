@@ -2,7 +2,7 @@
 
 import { CPU_KINDS } from "../../sim/cpu-kinds.ts";
 import { sum } from "../../sim/metrics/sum.ts";
-import type { ReplicationResult } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
 import type { CpuTimeResult, CpuUsage } from "../result/result.ts";
 import { measuredOver } from "./aggregate.ts";
 

@@ -4,7 +4,7 @@ import { systemOf } from "../../models/registry.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { SECOND } from "../../sim/units.ts";
 import { offeredSteps } from "../inputs/demand.ts";
-import type { ReplicationResult } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
 import { arrivalsIn } from "./failures.ts";
 
 /** The count of an interval is lowered by this many standard deviations, so that noise is not taken for a peak. */

@@ -6,7 +6,7 @@ import { sum } from "../../sim/metrics/sum.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { episodesOf } from "../faults/episodes.ts";
 import { demandFor, requestsWithin, type Service, shortfall } from "../inputs/demand.ts";
-import type { ReplicationResult } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
 import { hasNotRecovered } from "../result/impact.ts";
 import type { DeadlineResult, FaultsResult, OperationFailures, OperationResult } from "../result/result.ts";
 import { counterSums } from "./aggregate.ts";

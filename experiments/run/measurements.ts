@@ -4,7 +4,7 @@ import { PER_MILLE } from "../../scenarios/format/metrics.ts";
 import type { Measurement } from "../../scenarios/format/scenario.ts";
 import { exp } from "../../sim/random/deterministic-math.ts";
 import type { Nanos } from "../../sim/units.ts";
-import type { ReplicationResult } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
 import type { MeasurementResult, OperationResult } from "../result/result.ts";
 import { measuredOver } from "./aggregate.ts";
 import { type Histogram, pooledPercentile, samplesOf } from "./pooled-percentiles.ts";

@@ -1,11 +1,8 @@
 /** Runs one replication on a thread. */
 
-import {
-  type ReplicationProgress,
-  type ReplicationResult,
-  type ReplicationSpec,
-  runTraced,
-} from "../replication/replication.ts";
+import { runTraced } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
+import type { ReplicationProgress, ReplicationSpec } from "../replication/spec.ts";
 import { onThread } from "../runner/on-thread.ts";
 
 export default onThread<ReplicationSpec, ReplicationResult, ReplicationProgress>((spec, report) => {

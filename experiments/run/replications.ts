@@ -6,7 +6,8 @@ import type { AnyScenario, ScenarioSource } from "../../scenarios/format/scenari
 import { shellWord } from "../../scenarios/format/shell-word.ts";
 import { loadedPrograms } from "../../scenarios/programs/programs.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
-import type { ReplicationProgress, ReplicationResult, ReplicationSpec } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
+import type { ReplicationProgress, ReplicationSpec } from "../replication/spec.ts";
 import { reuseRelated } from "../reuse/related-runs.ts";
 import { asReplication, taskOf } from "../reuse/run-task.ts";
 import { eachOf } from "../runner/each-of.ts";

@@ -19,7 +19,7 @@ import {
   runsApplication,
   runsUserCode,
 } from "../inputs/system-queries.ts";
-import type { ReplicationResult } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "../result/result.ts";
 import { builtVersion } from "../runner/code-version.ts";
 import {

@@ -6,7 +6,7 @@
 import { warmupEnd } from "../../sim/metrics/statistics.ts";
 import { mean } from "../../sim/metrics/sum.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import type { ReplicationResult } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
 import type { PoolSeries, SettledSeries } from "../result/result.ts";
 
 /** The intervals in a run that is analysed. They must be short, because MSER-5 truncates in batches of five. */

@@ -7,7 +7,7 @@ import { readable, readableCount, TIME } from "../../scenarios/format/quantity.t
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { mean, sum } from "../../sim/metrics/sum.ts";
 import { replaysRecording } from "../inputs/system-queries.ts";
-import type { ReplicationResult } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
 import type { VariantResult } from "../result/result.ts";
 import { counterSums, sumsByName } from "./aggregate.ts";
 

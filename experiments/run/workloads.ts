@@ -1,7 +1,7 @@
 /** Combines the replications' measurements of each workload. */
 
 import { sum } from "../../sim/metrics/sum.ts";
-import type { ReplicationResult } from "../replication/replication.ts";
+import type { ReplicationResult } from "../replication/replication-result.ts";
 import type { WorkloadResult } from "../result/result.ts";
 import { operationResults } from "./aggregate.ts";
 

@@ -1,6 +1,6 @@
 /** Converts an operation's critical path into legs that the cluster picture can animate. */
 
-import type { Traceable } from "../../experiments/replication/replication.ts";
+import type { Traceable } from "../../experiments/replication/build.ts";
 import { causalDependenciesOf, phaseOf } from "../../scenarios/tracing/paths.ts";
 import { followPath, type Part } from "../../sim/trace/critical-path.ts";
 import type { TracedOperation } from "../../sim/trace/records.ts";

@@ -1,6 +1,6 @@
 /** Converts a run's time series into the points of the charts. */
 
-import type { Replication } from "../../experiments/replication/replication.ts";
+import type { Replication } from "../../experiments/replication/build.ts";
 import { MILLISECOND, SECOND } from "../../sim/units.ts";
 import type { Point } from "../protocol.ts";
 

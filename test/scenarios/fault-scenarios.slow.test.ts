@@ -6,7 +6,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { type ReplicationResult, runReplication } from "../../experiments/replication/replication.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
+import type { ReplicationResult } from "../../experiments/replication/replication-result.ts";
 import type { BokiScenario } from "../../models/boki/scenario.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 

@@ -2,7 +2,8 @@
 
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { buildReplication, runReplication } from "../../experiments/replication/replication.ts";
+import { buildReplication } from "../../experiments/replication/build.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
 const log = (head: string) =>

@@ -3,7 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { type ReplicationResult, runReplication } from "../../experiments/replication/replication.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
+import type { ReplicationResult } from "../../experiments/replication/replication-result.ts";
 import { unfiredFaultWarnings } from "../../experiments/run/fault-warnings.ts";
 import { runtimePool } from "../../models/applications/hosting/start.ts";
 import { NIGHTCORE_DEFAULTS, RELEASED } from "../../models/nightcore/protocol/config.ts";

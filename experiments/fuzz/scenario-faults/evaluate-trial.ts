@@ -7,12 +7,9 @@ import { describeError } from "../../../scenarios/cases/describe-error.ts";
 import { deadlinesOf, isFaultMetric } from "../../../scenarios/format/metrics.ts";
 import type { AnyScenario, Expectation } from "../../../scenarios/format/scenario.ts";
 import { ContractError, StallError } from "../../../sim/processes/step-errors.ts";
-import {
-  buildReplication,
-  type Replication,
-  type ReplicationResult,
-  runReplication,
-} from "../../replication/replication.ts";
+import { buildReplication, type Replication } from "../../replication/build.ts";
+import { runReplication } from "../../replication/replication.ts";
+import type { ReplicationResult } from "../../replication/replication-result.ts";
 import type { ExpectationResult } from "../../result/result.ts";
 import { faultsResult, operationResults } from "../../run/aggregate.ts";
 import { evaluateExpectation } from "../../run/expectations.ts";

@@ -11,7 +11,7 @@ import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
-import type { Replication } from "../../replication/replication.ts";
+import type { Replication } from "../../replication/build.ts";
 import { recordTrial } from "./evaluate-trial.ts";
 import { baseOf, type FaultSpace, scenarioWith, type Trial } from "./fault-space.ts";
 import { generateTrial, longestFault, pickFault } from "./generate-trial.ts";

@@ -2,7 +2,7 @@
 
 import type { RequestKindStatus } from "../../../models/system/run/progress.ts";
 import type { AnyScenario, Expectation } from "../../../scenarios/format/scenario.ts";
-import type { ReplicationResult } from "../../replication/replication.ts";
+import type { ReplicationResult } from "../../replication/replication-result.ts";
 
 /**
  * The best that requests of one kind achieved, in ascending order:

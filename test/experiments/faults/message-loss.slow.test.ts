@@ -5,11 +5,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
-import {
-  buildReplication,
-  type ReplicationSpec,
-  runReplication,
-} from "../../../experiments/replication/replication.ts";
+import { buildReplication } from "../../../experiments/replication/build.ts";
+import { runReplication } from "../../../experiments/replication/replication.ts";
+import type { ReplicationSpec } from "../../../experiments/replication/spec.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
 import type { Workers } from "../../../experiments/runner/workers.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";

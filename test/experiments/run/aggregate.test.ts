@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import type { ReplicationResult } from "../../../experiments/replication/replication.ts";
+import type { ReplicationResult } from "../../../experiments/replication/replication-result.ts";
 import { stationResults } from "../../../experiments/run/aggregate.ts";
 
 const idle = { utilisation: 0, queueLength: 0, queueLengthMax: 0, waitMeanNanos: 0, jobsPerSecond: 0 };

@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import type { ReplicationResult } from "../../../experiments/replication/replication.ts";
+import type { ReplicationResult } from "../../../experiments/replication/replication-result.ts";
 import { operationResults } from "../../../experiments/run/aggregate.ts";
 import { evaluateExpectation } from "../../../experiments/run/expectations.ts";
 import { latencyOf, pooledMeasurement } from "../../../experiments/run/latency.ts";

@@ -1,6 +1,6 @@
 /** Loads scenarios of a small application on Lambda. */
 
-import { buildReplication } from "../../../experiments/replication/replication.ts";
+import { buildReplication } from "../../../experiments/replication/build.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import type { RuntimeScenario } from "../../../scenarios/systems/runtime/scenario.ts";
 import { SECOND } from "../../../sim/units.ts";

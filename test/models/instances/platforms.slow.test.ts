@@ -4,7 +4,8 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { type ReplicationSpec, runTraced } from "../../../experiments/replication/replication.ts";
+import { runTraced } from "../../../experiments/replication/replication.ts";
+import type { ReplicationSpec } from "../../../experiments/replication/spec.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 

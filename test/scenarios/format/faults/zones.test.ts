@@ -3,7 +3,8 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { buildReplication, runReplication } from "../../../../experiments/replication/replication.ts";
+import { buildReplication } from "../../../../experiments/replication/build.ts";
+import { runReplication } from "../../../../experiments/replication/replication.ts";
 import { runScenario } from "../../../../experiments/run/run.ts";
 import { ScenarioError } from "../../../../scenarios/format/problems.ts";
 import { loadAny } from "../../../../scenarios/systems/load.ts";

@@ -1,0 +1,90 @@
+/** Checks a measured replication for violated invariants, lack of progress and blocked operations. */
+
+import { systemOf } from "../../models/registry.ts";
+import { PROGRESS, PROGRESS_RULE } from "../../models/system/run/progress.ts";
+import type { AnyScenario } from "../../scenarios/format/scenario.ts";
+import type { Nanos } from "../../sim/units.ts";
+import { type EndedRun, watchBlocked } from "../faults/blocked-operations.ts";
+import { explainRun } from "../faults/operation-faults.ts";
+import { killedIn } from "../faults/pending-operations.ts";
+import { hasFaults } from "../inputs/system-queries.ts";
+import { buildReplication, healedFrom, type Replication } from "./build.ts";
+import type { WatchedReplication } from "./measure.ts";
+import type { Measured, ReplicationResult } from "./replication-result.ts";
+import type { ReplicationSpec } from "./spec.ts";
+
+/** May continue the simulation, to let the system settle. */
+export function checkReplication(run: WatchedReplication, measured: Measured): ReplicationResult {
+  const { spec, running, periods, twin } = run;
+  const { scenario, replication } = spec;
+  const { simulation, startUpNanos, invariants } = running;
+  const checksProgress = scenario.progressNanos !== undefined && measured.stoppedAfterNanos === undefined;
+  const findBlocked = spec.findsBlocked
+    ? watchBlocked(scenario, endedRun(run), controlRunner(spec))
+    : undefined;
+  const continues = running.settle !== undefined || checksProgress || findBlocked !== undefined;
+  // Copy the results first, because they refer to counters that settling would change.
+  const result = continues ? structuredClone(measured) : measured;
+  // The requests of the progress check would hide the end of the run.
+  const operationTrace = explainRun(scenario, run);
+  const warnings = running.settle?.(periods) ?? [];
+  invariants?.finish(simulation.nowNanos);
+  // The invariants do not cover the progress check, in which a call that loops would count as unanswered.
+  const violations = (invariants?.violations ?? []).map((each) => ({
+    ...each,
+    rule: systemOf(scenario).invariants![each.invariant]!,
+  }));
+  const violationCounts = Object.fromEntries(invariants?.counts ?? []);
+  const twinAt =
+    hasFaults(scenario) || scenario.operationFaults
+      ? (nanos: Nanos) => twin.runUntil(nanos).running
+      : undefined;
+  const healedNanos = startUpNanos + healedFrom(scenario);
+  const progress = checksProgress ? running.checkProgress?.(healedNanos, twinAt) : undefined;
+  if (progress?.stall !== undefined) {
+    violations.push({
+      invariant: PROGRESS,
+      rule: PROGRESS_RULE,
+      atNanos: simulation.nowNanos,
+      message: progress.stall,
+    });
+    violationCounts[PROGRESS] = 1;
+  }
+  const blocked = findBlocked?.();
+  const newTwin = twin.toShare();
+  return {
+    ...result,
+    ...(newTwin && { newTwin }),
+    ...(blocked && { blocked }),
+    ...(operationTrace && { operationTrace }),
+    ...(progress && { requestStatuses: progress.requests }),
+    violations: violations.map(({ invariant, rule, atNanos, message }) => ({
+      invariant,
+      rule,
+      replication,
+      atNanos: atNanos - startUpNanos,
+      message,
+    })),
+    violationCounts,
+    userCodeWarnings: [...result.userCodeWarnings!, ...warnings, ...(progress?.warnings ?? [])],
+  };
+}
+
+const endedRun = ({ running, periods, faultLog }: Replication): EndedRun => ({
+  running,
+  faultLog,
+  killed: () => killedIn(running, periods),
+});
+
+/** Returns a function that runs another scenario with the same seed until a simulation time. */
+function controlRunner({
+  seed,
+  replication,
+}: ReplicationSpec): (scenario: AnyScenario, endNanos: Nanos) => EndedRun {
+  return (scenario, endNanos) => {
+    const control = buildReplication({ scenario, seed, replication, mode: "fast" });
+    control.running.simulation.start();
+    control.running.simulation.run(endNanos);
+    return endedRun(control);
+  };
+}

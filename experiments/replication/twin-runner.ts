@@ -1,0 +1,49 @@
+/** Runs a replication's twin: the same seed without the faults, as the baseline for their impact. */
+
+import type { Nanos } from "../../sim/units.ts";
+import { killedIn } from "../faults/pending-operations.ts";
+import { type Timeline, timelinesOf } from "../faults/timeline.ts";
+import { isWorthSharing, type TwinRun, twinOf } from "../faults/twin.ts";
+import { buildReplication, type Replication } from "./build.ts";
+import type { ReplicationSpec } from "./spec.ts";
+
+export interface TwinRunner {
+  /** Runs the twin until a simulation time. The first call builds it, and later calls continue that run. */
+  runUntil(untilNanos: Nanos): Replication;
+  /** Returns the twin's timelines up to a simulation time, from the cache if it has them. */
+  timelinesUntil(untilNanos: Nanos): readonly Timeline[];
+  /** Returns the twin that the cache should store, if there is one. */
+  toShare(): TwinRun | undefined;
+}
+
+export function twinRunner({ scenario, seed, replication, sharedTwin }: ReplicationSpec): TwinRunner {
+  let twin: Replication | undefined;
+  let latest = sharedTwin?.known;
+
+  function runUntil(untilNanos: Nanos): Replication {
+    if (twin === undefined) {
+      twin = buildReplication({ scenario: twinOf(scenario), seed, replication, mode: "fast" }, true);
+      twin.running.simulation.start();
+    }
+    twin.running.simulation.run(untilNanos);
+    return twin;
+  }
+
+  function timelinesUntil(untilNanos: Nanos): readonly Timeline[] {
+    if (latest?.untilNanos !== untilNanos)
+      latest = { untilNanos, timelines: timelinesSoFar(runUntil(untilNanos)) };
+    return latest.timelines;
+  }
+
+  function toShare(): TwinRun | undefined {
+    const simulated = sharedTwin && latest !== sharedTwin.known ? latest : undefined;
+    return simulated && isWorthSharing(simulated) ? simulated : undefined;
+  }
+
+  return { runUntil, timelinesUntil, toShare };
+}
+
+function timelinesSoFar({ running, periods }: Replication): Timeline[] {
+  const whole = { fromNanos: running.startUpNanos, untilNanos: running.simulation.nowNanos };
+  return timelinesOf(running.simulation.recorder, killedIn(running, periods), whole);
+}
