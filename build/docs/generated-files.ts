@@ -1,6 +1,6 @@
 /** Every text file that `npm run docs` writes. A test fails if one of them is stale. */
 
-import { API_PAGE } from "./api.ts";
+import { API_PAGES } from "./api/pages.ts";
 import { CATALOGUE_PAGE } from "./catalogue.ts";
 import { CLI_PAGE } from "./cli.ts";
 import { COSTS_PAGE } from "./costs.ts";
@@ -26,7 +26,7 @@ export const TUTORIALS = [
 
 export const GENERATED_FILES: readonly GeneratedFile[] = [
   CLI_PAGE,
-  API_PAGE,
+  ...API_PAGES,
   CATALOGUE_PAGE,
   PROGRAMS_PAGE,
   INVARIANTS_PAGE,
