@@ -54,15 +54,18 @@ export type ScenarioSource = string | ScenarioText;
 
 /** Overrides of a scenario, like `--set` and `--seed`. */
 export interface Changes {
+  /** Overrides of scenario fields, such as `["duration=2s", "boki.globalCut=1ms"]`. */
   readonly set?: readonly string[];
+  /** The seed of the first replication. Default: the scenario's. */
   readonly seed?: number | undefined;
 }
 
-/**
- * Like `--on`: the address of a queue whose remote workers execute the runs
- * (docs/guides/distributed-runs.md).
- */
+/** Like `--on`. */
 interface RemoteOptions {
+  /**
+   * The address of a queue whose remote workers execute the runs (docs/guides/distributed-runs.md).
+   * `explain`, `spaceTime` and `states` ignore it.
+   */
   readonly on?: string | undefined;
 }
 
@@ -163,7 +166,10 @@ export async function compare(
 export async function sweep(
   source: ScenarioSource,
   options: CommandOptions<Omit<SweepOptions, "over">, "journal"> &
-    CacheChoice & { readonly over?: readonly string[] },
+    CacheChoice & {
+      /** The fields to vary, each like a value of `--over`. Default: the load. */
+      readonly over?: readonly string[];
+    },
 ): Promise<SweepResult> {
   warnOfUnknownOptions(
     "sweep",

@@ -6,15 +6,21 @@ import type { Nanos } from "./units.ts";
 
 /** The options of a simulation. Only `seed`, `mode` and `routing` are required. */
 export interface SimulationOptions {
+  /** Determines every random number of the run. */
   readonly seed: number | string;
+  /** `fast` for measurements, or `checked` to detect steps that break the contract. */
   readonly mode: Mode;
+  /** Returns the link from one process to another. */
   readonly routing: Routing;
+  /** Whether to keep every invocation and completion, with its values. Default: false. */
   readonly history?: boolean;
+  /** The width of an interval of the time series. Default: 0, which disables the series. */
   readonly seriesIntervalNanos?: Nanos;
   /**
    * Makes everything before this time the first interval of the series. By default all intervals are equal.
    */
   readonly seriesFromNanos?: Nanos;
+  /** Histograms and counts exclude the time before this. Default: 0. */
   readonly warmupNanos?: Nanos;
   /** Whether to keep the time and latency of every completed operation. */
   readonly completions?: boolean;

@@ -46,6 +46,7 @@ export type SystemVerdict<S extends TestedSystem = TestedSystem> = CaseVerdict<F
 
 /** Names the system of a case. */
 export interface SystemOption<S extends TestedSystem = TestedSystem> {
+  /** A system definition, or the name of a built-in or loaded system. */
   readonly system: S;
 }
 

@@ -6,10 +6,14 @@ import type { Workers } from "../runner/workers.ts";
 export interface CapacityOptions {
   /** The conditions to meet, such as `p99<20ms` (for every operation) or `append.p99 < 2ms`. */
   readonly slo: readonly string[];
-  /** The relative precision of each search, such as 0.02. */
+  /** The relative precision of each search. Default: 0.02. */
   readonly precision: number;
-  /** The number of seeds. Each has a separate search, and their spread gives the confidence interval. */
+  /**
+   * The number of seeds. Each has a separate search, and their spread gives the confidence interval. Default:
+   * 3.
+   */
   readonly seeds: number;
+  /** The number of concurrent runs. Default: the number of cores. */
   readonly jobs: number;
   /** Executes the runs. Default: threads of this process. @internal */
   readonly workers?: Workers | undefined;
@@ -21,8 +25,11 @@ export interface CapacityOptions {
    * Whether to also run each variant at loads below and above its capacity, for a latency-throughput curve.
    */
   readonly curve?: boolean | undefined;
+  /** Stops the runs when it is aborted. */
   readonly signal?: AbortSignal | undefined;
+  /** Called for each load that a search has tried. */
   readonly onProbe?: ((probe: ProbeProgress) => void) | undefined;
+  /** Called after each run for `curve`. */
   readonly onCurve?: ((run: CurveProgress) => void) | undefined;
 }
 

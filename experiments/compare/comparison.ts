@@ -45,19 +45,24 @@ export interface ComparisonOptions {
   readonly metric: string | undefined;
   /**
    * The target half-width of the confidence interval, as a fraction of the first variant's value or the
-   * variant's own, whichever is larger.
+   * variant's own, whichever is larger. Default: 0.02.
    */
   readonly precision: number;
+  /** The minimum number of replications of each variant. Default: 5. */
   readonly replicationsMin: number;
+  /** The number of replications at which to stop, even without reaching `precision`. Default: 30. */
   readonly replicationsMax: number;
+  /** The number of concurrent runs. Default: the number of cores. */
   readonly jobs: number;
   /** Executes the runs. Default: threads of this process. @internal */
   readonly workers?: Workers | undefined;
   readonly set: readonly string[];
   readonly seed?: number | undefined;
+  /** Stops the runs when it is aborted. */
   readonly signal?: AbortSignal | undefined;
   /** Called with the result's name before any run starts. If it throws, nothing runs. */
   readonly onStart?: ((scenario: string) => Promise<void>) | undefined;
+  /** Called after each run. */
   readonly onRun?: ((run: ComparisonProgress) => void) | undefined;
 }
 

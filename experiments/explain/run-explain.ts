@@ -22,12 +22,15 @@ import type { States, StatesSpec } from "./states.ts";
 import type { StepsSpec } from "./steps.ts";
 
 export interface ExplainRequest {
+  /** The operation whose latency to explain, such as `append`. */
   readonly operation: string;
+  /** The percentile of the slow operations. Default: 99. */
   readonly percentile: number;
+  /** The percentile of the typical operations. Default: 50. */
   readonly usualPercentile: number;
   /** The variant to explain. Required if the scenario has several. */
   readonly variant?: string | undefined;
-  /** The replication's index, from 0. */
+  /** The replication's index, from 0. Default: 0. */
   readonly replication: number;
 }
 
@@ -46,7 +49,9 @@ const STEPS: Work<StepsSpec, StepLog | string, ReplicationProgress> = {
 
 /** Progress reporting and cancellation for a traced run. */
 export interface TracedRunOptions {
+  /** Called periodically while a run advances. */
   readonly onProgress?: (progress: Progress) => void;
+  /** Stops the run when it is aborted. */
   readonly signal?: AbortSignal;
 }
 
@@ -160,12 +165,17 @@ export function progressOf(
 }
 
 export interface StatesRequest {
+  /** The name of the process, such as `sequencer-1`. */
   readonly node: string;
+  /** The time of the state. */
   readonly atNanos: number;
+  /** Also returns the process's steps until this time. */
   readonly untilNanos?: number | undefined;
   /** Omits the steps that do not change the state. */
   readonly changesOnly?: boolean | undefined;
+  /** The variant to run. Required if the scenario has several. */
   readonly variant?: string | undefined;
+  /** The replication's index, from 0. Default: 0. */
   readonly replication: number;
 }
 

@@ -21,8 +21,9 @@ import {
 } from "./run-explain.ts";
 
 export interface SpaceTimeRequest extends DiagramRequest {
+  /** The variant to run. Required if the scenario has several. */
   readonly variant?: string | undefined;
-  /** The replication's index, from 0. */
+  /** The replication's index, from 0. Default: 0. */
   readonly replication: number;
 }
 

@@ -36,11 +36,13 @@ export interface Run {
 }
 
 export interface ThreadOptions {
-  /** The number of concurrent runs. */
+  /** The number of concurrent runs. Default: the number of cores. */
   readonly jobs: number;
   /** Executes the runs. Default: threads of this process. @internal */
   readonly workers?: Workers | undefined;
+  /** Called periodically while a run advances. */
   readonly onProgress?: (progress: Progress) => void;
+  /** Stops the runs when it is aborted. */
   readonly signal?: AbortSignal;
 }
 

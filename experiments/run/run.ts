@@ -64,6 +64,7 @@ export interface RunOptions extends ThreadOptions {
   readonly onCallHistory?: ((lines: readonly string[]) => void) | undefined;
   /** The trace to record for the first variant's first replication. `onTrace` receives it after all runs. */
   readonly trace?: TraceRequest | undefined;
+  /** Receives the trace that `trace` requested. */
   readonly onTrace?: ((trace: Trace) => void) | undefined;
 }
 

@@ -18,6 +18,7 @@ export interface SweepOptions {
    * fraction.
    */
   readonly constantsBy?: number | undefined;
+  /** The number of seeds for each point. Default: 3, or 2 with `constantsBy`. */
   readonly seeds: number;
   readonly seed?: number | undefined;
   /** The `--set` values that apply to all runs. */
@@ -28,6 +29,7 @@ export interface SweepOptions {
   readonly variants?: readonly string[] | undefined;
   /** The metric that will be reported, such as `append.p99`. It is validated before anything runs. */
   readonly metric?: string | undefined;
+  /** The number of concurrent runs. Default: the number of cores. */
   readonly jobs: number;
   /** Executes the runs. Default: threads of this process. @internal */
   readonly workers?: Workers | undefined;
@@ -35,6 +37,7 @@ export interface SweepOptions {
   readonly journal: string;
   /** Archives runs of another version or scenario and repeats them. */
   readonly renew?: boolean | undefined;
+  /** Stops the runs when it is aborted. */
   readonly signal?: AbortSignal | undefined;
   /** Called with the numbers of damaged journal lines. Their runs count as missing. */
   readonly onDamaged?: ((lines: readonly number[]) => void) | undefined;
@@ -45,6 +48,7 @@ export interface SweepOptions {
   readonly onStale?: (() => void) | undefined;
   /** Called periodically while the combinations are validated, before anything runs. */
   readonly onChecked?: ((checked: number, combinations: number) => void) | undefined;
+  /** Called after each run. */
   readonly onRun?: ((run: SweepProgress) => void) | undefined;
 }
 

@@ -13,8 +13,11 @@ import { isIndependent, withKeys } from "./independent.ts";
 
 /** How to interpret a history. By default, its format decides. */
 export interface Meaning {
+  /** Whether values are `[key value]` tuples, by which to split the history. Default: detected. */
   readonly independent?: boolean | undefined;
+  /** Whether a register's read of `nil` has an unknown result or found no value. Default: by format. */
   readonly nilReads?: "unknown" | "value" | undefined;
+  /** Whether a failed `cas` shows nothing, or that the value was different. Default: by format. */
   readonly failedCas?: "nothing" | "mismatch" | undefined;
 }
 

@@ -46,6 +46,7 @@ export const defineFunctions = <Given extends Readonly<Record<string, unknown>>>
 export function workflow<Input = Data, Output = void>(
   handler: WorkflowHandler<Input, Output>,
 ): AsyncWorkflow<Input, Output>;
+/** Takes the workflow as an object with a generator. */
 export function workflow<const Given extends Arguments>(
   program: workflows.WorkflowProgram<Given>,
 ): FunctionProgram<Given>;

@@ -86,6 +86,7 @@ export interface ProcessOptions<Config = any> {
    * of the state.
    */
   readonly programs?: Programs | undefined;
+  /** Default: a new host with one core. */
   readonly host?: Host;
   /** Without a cost model, steps are instantaneous and need no thread. */
   readonly costs?: CostModel;

@@ -91,11 +91,12 @@ test.each([
   { page: "histories.md", name: "check", before: [undefined, undefined] },
   { page: "histories.md", name: "checkTransactions", before: [undefined] },
   { page: "kernel.md", name: "installFaults", before: [undefined, undefined] },
-])("$name lists exactly the options that it accepts", async ({ page, name, before }) => {
+])("$name describes exactly the options that it accepts", async ({ page, name, before }) => {
   const module = await moduleOf(page);
   const accepted = await acceptedBy((options) => module[name](...before, options));
   const listed = namesOf(section(page, `function ${name}`)).filter((each) => !each.includes("."));
   expect(listed.sort()).toEqual(accepted.filter((each) => !INTERNAL.includes(each)).sort());
+  expect(rowsOf(section(page, `function ${name}`)).filter(([, , description]) => !description)).toEqual([]);
 });
 
 test("a function has all of its overloads, the general one first", () => {

@@ -103,8 +103,11 @@ function times(lowNanos: Nanos, highNanos: Nanos): fc.Arbitrary<Nanos> {
 
 /** The options of `workloads`. */
 export interface WorkloadOptions {
+  /** The maximum number of function calls. */
   readonly callsMax?: number;
+  /** The maximum number of log operations in one call. */
   readonly operationsPerCallMax?: number;
+  /** The number of LogBooks. */
   readonly logBooks?: number;
   /** The number of tags, which are numbered from 1. */
   readonly tags?: number;
@@ -199,7 +202,9 @@ export const FAULT_KINDS = [
 
 /** The kinds, maximum number (default: 4) and timing of generated faults. */
 export interface FaultOptions {
+  /** The kinds of fault to generate. Default: all. */
   readonly kinds?: readonly (typeof FAULT_KINDS)[number][];
+  /** The maximum number of faults. Default: 4. */
   readonly faultsMax?: number;
   /** Faults start within this time. */
   readonly spanNanos?: Nanos;
@@ -315,7 +320,9 @@ function faultIn(of: GeneratedCluster, draft: FaultDraft): TimedFault | undefine
 
 /** The options of `cases`. */
 export interface CaseOptions {
+  /** Limits the number of nodes, and fixes settings. */
   readonly cluster?: ClusterOptions;
+  /** Limits the size and the duration of the workload. */
   readonly workload?: WorkloadOptions;
   /** `false` disables faults. */
   readonly faults?: FaultOptions | false;
