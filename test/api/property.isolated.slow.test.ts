@@ -1,6 +1,5 @@
 /** Property tests for any system, through the public API. */
 
-import { spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -21,6 +20,7 @@ import {
 } from "../../api/index.ts";
 import { defineStateMachine, failed, ok, sleep } from "../../api/system.ts";
 import { findSystem } from "../../models/registry.ts";
+import { bokisimFromSource } from "../cli/launch.ts";
 import buggy, { storeThat } from "./store.ts";
 
 const fixed = storeThat({ syncs: true });
@@ -36,26 +36,25 @@ function thrownBy(call) {
   throw new Error("nothing was thrown");
 }
 
-const bokisim = (...args) => spawnSync(process.execPath, ["cli/bokisim.ts", ...args], { encoding: "utf8" });
 const replayArguments = ({ message }) => /npx bokisim replay (.*)/.exec(message)[1].split(" ");
 const holds = (subject) => simulate(subject).failures.length === 0;
 const failure = thrownBy(() => fuzz(buggy, { out, shrink: 500 }));
 
 describe("fuzz", () => {
-  test("reports the shrunk case, the invariant and a command that reproduces the failure", () => {
+  test("reports the shrunk case, the invariant and a command that reproduces the failure", async () => {
     expect(failure).toBeInstanceOf(FuzzFailure);
     expect(failure.invariant).toBe("durable");
     expect(sizeOf(failure.case)).toMatchObject({ faults: 1, operations: 1 });
     expect(failure.message).toContain("an acknowledged write is never lost");
     expect(failure.message).toContain(formatCase(failure.case).trim());
     expect(replayArguments(failure)).toEqual([failure.file, "--load", "test/api/store.ts"]);
-    const { status, stdout } = bokisim("run", ...replayArguments(failure), "--json");
-    expect([status, JSON.parse(stdout).reproduced]).toEqual([1, true]);
+    const { status, out: json } = await bokisimFromSource(["run", ...replayArguments(failure), "--json"]);
+    expect([status, JSON.parse(json).reproduced]).toEqual([1, true]);
   });
 
-  test("finds the same case as the command", () => {
+  test("finds the same case as the command", async () => {
     const options = `--runs ${failure.run + 1} --shrink 500 --jobs 1 --json`.split(" ");
-    const { stdout } = bokisim(
+    const { out: json } = await bokisimFromSource([
       "fuzz",
       "--system",
       "store",
@@ -64,8 +63,8 @@ describe("fuzz", () => {
       "--out",
       join(out, "cli"),
       ...options,
-    );
-    const [{ run, verdict }] = JSON.parse(stdout).findings;
+    ]);
+    const [{ run, verdict }] = JSON.parse(json).findings;
     expect([run, verdict.digest]).toEqual([failure.run, failure.verdict.digest]);
   });
 

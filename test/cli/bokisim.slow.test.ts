@@ -1,24 +1,16 @@
 /** End-to-end tests of the real command on real scenarios. */
 
-import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { builtCommand } from "../package/built.ts";
+import { bokisimIn } from "./launch.ts";
 
-const PROGRAM = builtCommand();
 const QUICKSTART = new URL("../../scenarios/quickstart.yaml", import.meta.url).pathname;
 const directory = mkdtempSync(join(tmpdir(), "bokisim-real-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const bokisim = (...args: string[]): Promise<{ status: number; out: string; err: string }> =>
-  new Promise((resolve) => {
-    const options = { cwd: directory, maxBuffer: 64 * 1_024 * 1_024 };
-    execFile(process.execPath, [PROGRAM, ...args], options, (error, out, err) => {
-      resolve({ status: error === null ? 0 : Number(error.code), out, err });
-    });
-  });
+const bokisim = bokisimIn(directory);
 
 /** A scenario of a few milliseconds with three engines and the given operation mix. */
 const tiny = (mix: string): string => `

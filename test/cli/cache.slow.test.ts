@@ -1,6 +1,5 @@
 /** Tests which commands share runs, and which never do. test/experiments/reuse/ tests that results stay equal. */
 
-import { execFile } from "node:child_process";
 import {
   appendFileSync,
   cpSync,
@@ -19,6 +18,7 @@ import { capacity, compare, simulate, sweep } from "../../api/index.ts";
 import { threads } from "../../experiments/runner/threads.ts";
 import { PROGRAM, SCENARIO } from "../models/system/program.ts";
 import { builtCommand } from "../package/built.ts";
+import { node } from "./launch.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const root = mkdtempSync(join(tmpdir(), "bokisim-cache-"));
@@ -40,14 +40,13 @@ function project(files = { "study.yaml": STUDY }, launcher = builtCommand()) {
   const cwd = mkdtempSync(join(root, "project-"));
   const write = (name, text) => writeFileSync(join(cwd, name), text);
   for (const [name, text] of Object.entries(files)) write(name, text);
-  const bokisim = (line, onOutput = () => {}) =>
-    new Promise((resolve) => {
-      const child = execFile(process.execPath, [launcher, ...line.split(" ")], { cwd }, (error, out, err) => {
-        const [, reused = "none"] = /^Reused (\d+ of \d+) runs? from /m.exec(err) ?? [];
-        resolve({ status: error?.code ?? 0, out, err, reused });
-      });
-      child.stderr.once("data", onOutput);
-    });
+  const bokisim = async (line, onOutput = () => {}) => {
+    const running = node([launcher, ...line.split(" ")], { cwd });
+    running.child.stderr.once("data", onOutput);
+    const result = await running;
+    const [, reused = "none"] = /^Reused (\d+ of \d+) runs? from /m.exec(result.err) ?? [];
+    return { ...result, reused };
+  };
   const reusedBy = async (line) => {
     const { status, err, reused } = await bokisim(line);
     expect(status, err).toBe(0);

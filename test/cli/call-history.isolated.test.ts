@@ -1,6 +1,5 @@
 /** The history of an application's calls, from `run --history` and `simulate` to the checkers' verdicts. */
 
-import { spawnSync } from "node:child_process";
 import {
   existsSync,
   mkdirSync,
@@ -16,6 +15,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { check, MODELS, parseHistory } from "../../api/histories.ts";
 import { loadSystems, simulate } from "../../api/index.ts";
 import { RUNTIMES } from "../../scenarios/systems/runtime/scenario.ts";
+import { bokisimFromSource } from "./launch.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "bokisim-calls-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -83,8 +83,7 @@ function scenario(system: string, requests: Record<string, string>, workload = {
   return inside("scenario.yaml");
 }
 
-const bokisim = (...args: string[]) =>
-  spawnSync(process.execPath, [resolve("cli/bokisim.ts"), ...args], { cwd: folder, encoding: "utf8" });
+const bokisim = (...args: string[]) => bokisimFromSource(args, { cwd: folder });
 const record = (file: string, history: string) =>
   bokisim("run", file, "--load", "programs.mjs", "--json", "--history", history);
 
@@ -95,23 +94,23 @@ async function callsOf(file: string, options = {}) {
   return { result, lines, calls: lines.map((line) => JSON.parse(line)), verdict };
 }
 
-test("bokisim check accepts a correct register, and rejects one that acknowledges writes early", () => {
+test("bokisim check accepts a correct register, and rejects one that acknowledges writes early", async () => {
   for (const [write, status] of [
     ["write", 0],
     ["early", 1],
   ] as const) {
-    expect(record(scenario("nightcore", { write, read: "read" }), "h.jsonl").status).toBe(0);
-    const checked = bokisim("check", "h.jsonl", "--json");
+    expect((await record(scenario("nightcore", { write, read: "read" }), "h.jsonl")).status).toBe(0);
+    const checked = await bokisim("check", "h.jsonl", "--json");
     expect(checked.status).toBe(status);
-    expect(JSON.parse(checked.stdout)).toMatchObject({ model: "register", operations: 100 });
+    expect(JSON.parse(checked.out)).toMatchObject({ model: "register", operations: 100 });
   }
   expect(existsSync(inside("h.calls.jsonl"))).toBe(false);
 });
 
 test("a system with a log writes the calls to a second file, with the lines that simulate gives", async () => {
   const file = scenario("nightcore-boki", { echo: "echo" });
-  expect(record(file, "log.jsonl").stderr).toContain("log.calls.jsonl");
-  expect(bokisim("check", "log.jsonl", "--model", "logbook").status).toBe(0);
+  expect((await record(file, "log.jsonl")).err).toContain("log.calls.jsonl");
+  expect((await bokisim("check", "log.jsonl", "--model", "logbook")).status).toBe(0);
   const { lines, calls } = await callsOf(file);
   expect(readFileSync(inside("log.calls.jsonl"), "utf8")).toBe(`${lines.join("\n")}\n`);
   expect(calls.map(({ output }) => output)).toEqual(Array(100).fill("hello"));

@@ -1,10 +1,10 @@
-import { spawn } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeEach, describe, expect, test } from "vitest";
-import { command, type Ended } from "./command.ts";
+import { command } from "./command.ts";
 import { services } from "./fake-services.ts";
+import { interrupted, node } from "./launch.ts";
 
 const PROGRAM = new URL("fake-bokisim.ts", import.meta.url).pathname;
 const directory = mkdtempSync(join(tmpdir(), "bokisim-cli-"));
@@ -16,40 +16,14 @@ beforeEach(() => {
 });
 
 /** Runs the command line in the test's process. */
-const ended = (args: readonly string[]): Promise<Ended> => {
+const ended = (args: readonly string[]) => {
   process.env.FAKE_QUICKSTART = join(directory, "held.yaml");
   return command(directory, args, services);
 };
 
 /** Runs the command line as a child process in a temporary directory. */
-function bokisim(
-  args: readonly string[],
-  onErr?: (kill: (signal: NodeJS.Signals) => void) => void,
-): Promise<Ended> {
-  return new Promise((resolve, reject) => {
-    let told = false;
-    const child = spawn(process.execPath, [PROGRAM, ...args], {
-      cwd: directory,
-      env: {
-        ...process.env,
-        FAKE_QUICKSTART: join(directory, "held.yaml"),
-        NO_COLOR: "1",
-      },
-    });
-    let out = "";
-    let err = "";
-    child.stdout.on("data", (data) => {
-      out += data;
-    });
-    child.stderr.on("data", (data) => {
-      err += data;
-      if (!told) onErr?.((signal) => child.kill(signal));
-      told = true;
-    });
-    child.on("error", reject);
-    child.on("close", (status) => resolve({ status: status ?? -1, out, err }));
-  });
-}
+const bokisim = (args: readonly string[]) =>
+  node([PROGRAM, ...args], { cwd: directory, env: { FAKE_QUICKSTART: join(directory, "held.yaml") } });
 
 describe("help", () => {
   test.each([
@@ -132,15 +106,9 @@ describe("run", () => {
   });
 
   test("exits silently if its output pipe is closed", async () => {
-    const child = spawn(process.execPath, [PROGRAM, "run", "held.yaml", "--json", "--quiet"], {
-      cwd: directory,
-    });
-    let err = "";
-    child.stderr.on("data", (data) => {
-      err += data;
-    });
-    child.stdout.once("data", () => child.stdout.destroy());
-    const status = await new Promise((resolve) => child.on("close", resolve));
+    const running = bokisim(["run", "held.yaml", "--json", "--quiet"]);
+    running.child.stdout.once("data", () => running.child.stdout.destroy());
+    const { status, err } = await running;
     expect({ status, err }).toEqual({ status: 0, err: "" });
   });
 
@@ -183,10 +151,9 @@ describe("run", () => {
     ["terminated, even if SIGTERM arrives twice", "SIGTERM"],
   ] as const)("keeps its partial results when it is %s", async (_, signal) => {
     const place = `kept-${signal}`;
-    const { status, out } = await bokisim(["run", "stopped.yaml", "--out", place], (kill) => {
-      kill(signal);
-      setTimeout(() => kill(signal), 50);
-    });
+    const running = interrupted(bokisim(["run", "stopped.yaml", "--out", place]), signal);
+    running.child.stderr.once("data", () => setTimeout(() => running.child.kill(signal), 50));
+    const { status, out } = await running;
     expect(status).toBe(130);
     expect(out).toContain("1 of 3 runs");
     expect(existsSync(join(directory, place, "report.html"))).toBe(true);
@@ -197,17 +164,13 @@ describe("run", () => {
     const file = join(directory, "whole", "result.json");
     const whole = `${readFileSync(file, "utf8")}\n`;
     writeFileSync(file, whole);
-    const { status, out } = await bokisim(["run", "stopped.yaml", "--out", "whole"], (kill) =>
-      kill("SIGINT"),
-    );
+    const { status, out } = await interrupted(bokisim(["run", "stopped.yaml", "--out", "whole"]));
     expect({ status, out }).toEqual({ status: 130, out: expect.stringContaining("left unchanged") });
     expect(readFileSync(file, "utf8")).toBe(whole);
   });
 
   test("exits with status 130 and a message if it is interrupted", async () => {
-    const { status, out, err } = await bokisim(["run", "slow.yaml", "--out", "slow"], (kill) =>
-      kill("SIGINT"),
-    );
+    const { status, out, err } = await interrupted(bokisim(["run", "slow.yaml", "--out", "slow"]));
     expect({ status, out }).toEqual({ status: 130, out: "" });
     expect(err).toContain("bokisim: interrupted");
   });

@@ -6,12 +6,7 @@
 import { main } from "../../cli/main.ts";
 import { scenarioServices } from "../../cli/scenarios.ts";
 import type { Services } from "../../cli/services.ts";
-
-export interface Ended {
-  readonly status: number;
-  readonly out: string;
-  readonly err: string;
-}
+import type { CommandResult } from "./launch.ts";
 
 const SIGNALS = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
 
@@ -22,7 +17,7 @@ export async function command(
   directory: string,
   args: readonly string[],
   services: Services = scenarioServices,
-): Promise<Ended> {
+): Promise<CommandResult> {
   const streams = [process.stdout, process.stderr] as const;
   const texts = ["", ""];
   const before = streams.map((stream) => ({

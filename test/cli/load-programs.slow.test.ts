@@ -1,23 +1,16 @@
 /** Tests `--load`: errors in a module, and what happens to results when a module changes. */
 
-import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { PROGRAM, SCENARIO } from "../models/system/program.ts";
-import { builtCommand } from "../package/built.ts";
+import { bokisimIn } from "./launch.ts";
 
-const BOKISIM = builtCommand();
 const directory = mkdtempSync(join(tmpdir(), "bokisim-load-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const bokisim = (...args: string[]): Promise<{ status: number; out: string; err: string }> =>
-  new Promise((resolve) => {
-    execFile(process.execPath, [BOKISIM, ...args], { cwd: directory }, (error, out, err) => {
-      resolve({ status: error === null ? 0 : Number(error.code), out, err });
-    });
-  });
+const bokisim = bokisimIn(directory);
 
 const write = (name: string, text: string): void => writeFileSync(join(directory, name), text);
 const edited = (from: string, to: string): string => {

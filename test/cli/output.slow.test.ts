@@ -1,6 +1,5 @@
 /** Tests commands whose output cannot be delivered: closed pipes, full disks and unwritable directories. */
 
-import { execFile } from "node:child_process";
 import {
   copyFileSync,
   existsSync,
@@ -19,18 +18,16 @@ import { defaultDirectory } from "../../cli/output.ts";
 import { removeLeftovers, writeAtomically, writeNew } from "../../scenarios/format/files/atomic-write.ts";
 import { builtCommand } from "../package/built.ts";
 import { command } from "./command.ts";
+import { launch } from "./launch.ts";
 
-const PROGRAM = builtCommand();
 const directory = mkdtempSync(join(tmpdir(), "bokisim-output-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
 /** Runs a shell script, in which `$bokisim` is the command. */
-const shell = (script: string): Promise<{ status: number; out: string; err: string }> =>
-  new Promise((resolve) => {
-    const env = { ...process.env, NO_COLOR: "1", bokisim: `${process.execPath} ${PROGRAM}` };
-    execFile("bash", ["-o", "pipefail", "-c", script], { cwd: directory, env }, (error, out, err) =>
-      resolve({ status: error === null ? 0 : Number(error.code), out, err }),
-    );
+const shell = (script: string) =>
+  launch("bash", ["-o", "pipefail", "-c", script], {
+    cwd: directory,
+    env: { bokisim: `${process.execPath} ${builtCommand()}` },
   });
 
 writeFileSync(

@@ -1,13 +1,11 @@
 /** End-to-end tests of the command line with a custom system. */
 
-import { execFile } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
-import { builtCommand } from "../package/built.ts";
+import { bokisimIn } from "./launch.ts";
 
-const PROGRAM = builtCommand();
 const SYSTEM = new URL("../models/system/kit.ts", import.meta.url);
 const directory = mkdtempSync(join(tmpdir(), "bokisim-own-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -17,13 +15,7 @@ writeFileSync(
   "name: users\nsystem: register\nduration: 200ms\nwarmup: 50ms\nsettings: { servers: 3 }\nworkload:\n  - { name: users, arrival: { poisson: { rate: 2k/s } }, mix: { read: 3, write: 1 } }\n",
 );
 
-const bokisim = (...args: string[]): Promise<{ status: number; out: string; err: string }> =>
-  new Promise((resolve) => {
-    const env = { ...process.env, NO_COLOR: "1" };
-    execFile(process.execPath, [PROGRAM, ...args], { cwd: directory, env }, (error, out, err) => {
-      resolve({ status: error === null ? 0 : Number(error.code), out, err });
-    });
-  });
+const bokisim = bokisimIn(directory);
 const LOAD = ["--load", "register.ts"];
 
 describe("a custom system", () => {

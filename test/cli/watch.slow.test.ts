@@ -1,12 +1,11 @@
-import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { PROGRAM, SCENARIO } from "../models/system/program.ts";
-import { builtCommand } from "../package/built.ts";
 import { command } from "./command.ts";
+import { bokisim } from "./launch.ts";
 
 const root = mkdtempSync(join(tmpdir(), "bokisim-watch-"));
 afterAll(() => rmSync(root, { recursive: true }));
@@ -17,7 +16,7 @@ function watching(files, line) {
   const cwd = mkdtempSync(join(root, "project-"));
   const write = (name, text) => writeFileSync(join(cwd, name), text);
   for (const [name, text] of Object.entries(files)) write(name, text);
-  const child = spawn(process.execPath, [builtCommand(), ...line.split(" ")], { cwd });
+  const { child } = bokisim(line.split(" "), { cwd });
   onTestFinished(() => void child.kill("SIGKILL"));
   let unread = "";
   for (const stream of [child.stdout, child.stderr]) stream.on("data", (text) => (unread += text));

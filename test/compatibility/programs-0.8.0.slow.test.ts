@@ -7,7 +7,7 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { bokisim, node } from "./bokisim.ts";
+import { bokisim, node } from "../cli/launch.ts";
 import { projectWithFilesOf } from "./project.ts";
 
 const cwd = projectWithFilesOf("0.8.0");

@@ -12,7 +12,8 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { bokisim, bokisimOfCheckout, node } from "./bokisim.ts";
+import manifest from "../../package.json" with { type: "json" };
+import { bokisim, interrupted, node } from "../cli/launch.ts";
 import { broken } from "./schemas.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -97,6 +98,7 @@ describe("a released command line is accepted", () => {
 /** test/cli/cli.slow.test.ts covers status 70, an internal error, by injecting one. */
 describe("exit status", () => {
   test("0: success, also in a checkout", async () => {
+    const bokisimOfCheckout = (args) => node([manifest.bin.bokisim, ...args]);
     for (const command of [bokisim, bokisimOfCheckout]) {
       const { status, out } = await command(["run", TINY, "--json", "--quiet"]);
       expect(status).toBe(0);
@@ -121,6 +123,6 @@ describe("exit status", () => {
 
   test("130: the command was interrupted", async () => {
     const long = ["--min-replications", "1000", "--max-replications", "1000", "--jobs", "1", "--json"];
-    expect((await bokisim(["compare", TINY, TINY, ...long], { interrupted: true })).status).toBe(130);
+    expect((await interrupted(bokisim(["compare", TINY, TINY, ...long]))).status).toBe(130);
   });
 });

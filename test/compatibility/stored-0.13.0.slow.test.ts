@@ -6,7 +6,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { bokisim, node } from "./bokisim.ts";
+import { bokisim, node } from "../cli/launch.ts";
 import { projectWithFilesOf } from "./project.ts";
 import { broken } from "./schemas.ts";
 

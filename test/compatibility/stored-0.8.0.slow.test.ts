@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { bokisim, node } from "./bokisim.ts";
+import { bokisim, node } from "../cli/launch.ts";
 import { expectRecordedDigests } from "./digests.ts";
 import { projectWithFilesOf } from "./project.ts";
 import { broken } from "./schemas.ts";

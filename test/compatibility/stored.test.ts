@@ -4,8 +4,8 @@ import { cpSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
+import { bokisim, node } from "../cli/launch.ts";
 import verdicts from "./0.1.0/verdicts.json" with { type: "json" };
-import { bokisim, node } from "./bokisim.ts";
 import { expectRecordedDigests } from "./digests.ts";
 import { broken } from "./schemas.ts";
 

@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect } from "vitest";
-import { bokisim } from "../compatibility/bokisim.ts";
+import { bokisim } from "../cli/launch.ts";
 
 /** In CI, a missing browser is a failure rather than a reason to skip. */
 export function isMissing(path, debianPackage) {

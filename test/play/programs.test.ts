@@ -5,7 +5,7 @@ import { embedPrograms } from "../../play/programs.ts";
 import { scriptOf } from "../../reports/render/browser-script.ts";
 import { inlineCode } from "../../reports/render/interactive-page.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
-import { bokisim, node } from "../compatibility/bokisim.ts";
+import { bokisim, node } from "../cli/launch.ts";
 import { PROGRAM, SCENARIO } from "../models/system/program.ts";
 import { folderWith } from "../package/folder.ts";
 

@@ -1,29 +1,17 @@
 /** End-to-end tests of `bokisim explain` with scenarios, results and invalid input. */
 
-import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { builtCommand } from "../../package/built.ts";
 import { command } from "../command.ts";
+import { bokisimIn } from "../launch.ts";
 
-const PROGRAM = builtCommand();
 const directory = mkdtempSync(join(tmpdir(), "bokisim-explain-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const bokisim = (...args: string[]): Promise<{ status: number; out: string; err: string }> =>
-  new Promise((resolve) => {
-    const options = {
-      cwd: directory,
-      maxBuffer: 64 * 1_024 * 1_024,
-      env: { ...process.env, NO_COLOR: "1" },
-    };
-    execFile(process.execPath, [PROGRAM, ...args], options, (error, out, err) => {
-      resolve({ status: error === null ? 0 : Number(error.code), out, err });
-    });
-  });
+const bokisim = bokisimIn(directory);
 
 writeFileSync(
   join(directory, "tiny.yaml"),

@@ -1,12 +1,11 @@
 /** `bokisim explore`: exit statuses, files and limits. test/api/explore.test.ts covers the options. */
 
-import { spawn } from "node:child_process";
-import { once } from "node:events";
 import { existsSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { command } from "../command.ts";
+import { node } from "../launch.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "bokisim-explore-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -86,12 +85,8 @@ test.each([
 
 function start(nodeOptions, args) {
   const argv = [...nodeOptions, resolve("cli/bokisim.ts"), ...COUNTER, ...HUGE, "--json", ...args];
-  const child = spawn(process.execPath, argv, { cwd: directory });
-  let out = "";
-  child.stdout.on("data", (text) => {
-    out += text;
-  });
-  return { child, ended: once(child, "close").then(([status]) => ({ status, ...JSON.parse(out) })) };
+  const running = node(argv, { cwd: directory });
+  return { child: running.child, ended: running.then(({ status, out }) => ({ status, ...JSON.parse(out) })) };
 }
 
 test("a search stops before Node's heap is full", async () => {

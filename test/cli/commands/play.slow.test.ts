@@ -3,9 +3,9 @@ import { join, resolve } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import type { PageData } from "../../../play/page-data.ts";
-import { bokisim } from "../../compatibility/bokisim.ts";
 import { PROGRAM, SCENARIO } from "../../models/system/program.ts";
 import { folderWith } from "../../package/folder.ts";
+import { bokisim } from "../launch.ts";
 
 const SMALL = `
 name: small

@@ -1,24 +1,16 @@
 /** `bokisim replay` and `bokisim spacetime`, end to end. */
 
-import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { builtCommand } from "../../package/built.ts";
 import { command } from "../command.ts";
+import { bokisimIn } from "../launch.ts";
 
-const PROGRAM = builtCommand();
 const directory = mkdtempSync(join(tmpdir(), "bokisim-states-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const bokisim = (...args: string[]): Promise<{ status: number; out: string; err: string }> =>
-  new Promise((resolve) => {
-    const env = { ...process.env, NO_COLOR: "1" };
-    execFile(process.execPath, [PROGRAM, ...args], { cwd: directory, env }, (error, out, err) => {
-      resolve({ status: error === null ? 0 : Number(error.code), out, err });
-    });
-  });
+const bokisim = bokisimIn(directory);
 
 writeFileSync(
   join(directory, "tiny.yaml"),

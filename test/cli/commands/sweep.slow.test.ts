@@ -1,27 +1,22 @@
 /** End-to-end tests of `bokisim sweep`: resuming another version's sweep, and choosing the directory. */
 
-import { execFile, spawnSync } from "node:child_process";
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { codeVersion } from "../../../experiments/runner/code-version.ts";
 import { withoutChecksums } from "../../experiments/sweep/edited-journal.ts";
-import { builtCommand } from "../../package/built.ts";
+import { bokisim } from "../launch.ts";
 
-const PROGRAM = builtCommand();
 const directory = mkdtempSync(join(tmpdir(), "bokisim-sweep-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const sweep = (...args: string[]): Promise<{ status: number; out: string; err: string }> =>
-  new Promise((resolve) => {
-    const env = { ...process.env, NO_COLOR: "1" };
-    const all = [PROGRAM, "sweep", "tiny.yaml", "--over", "boki.globalCut=200us,1ms", ...args];
-    execFile(process.execPath, all, { cwd: directory, env }, (error, out, err) => {
-      // Joined into one line, because line wrapping is not under test.
-      resolve({ status: error === null ? 0 : Number(error.code), out: out.replaceAll(/\s+/g, " "), err });
-    });
-  });
+async function sweep(...args: string[]) {
+  const all = ["sweep", "tiny.yaml", "--over", "boki.globalCut=200us,1ms", ...args];
+  const result = await bokisim(all, { cwd: directory });
+  // Joined into one line, because line wrapping is not under test.
+  return { ...result, out: result.out.replaceAll(/\s+/g, " ") };
+}
 
 const inOut = (name: string): string => join(directory, "out/sweep-tiny", name);
 
@@ -84,10 +79,10 @@ describe("bokisim sweep with names that map to the same directory", () => {
     const write = (name: string, text: string) => writeFileSync(join(cwd, name), text);
     write("C++.yaml", TINY);
     write("C#.yaml", TINY.replace("1k/s", "2k/s"));
-    const run = (...args: string[]) => {
-      const all = [PROGRAM, "sweep", ...args, "--over", "boki.globalCut=1ms", "--seeds", "1", "--json"];
-      const { status, stdout, stderr } = spawnSync(process.execPath, all, { cwd, encoding: "utf8" });
-      return status === 0 ? { resumed: JSON.parse(stdout).resumed } : { stderr };
+    const run = async (...args: string[]) => {
+      const all = ["sweep", ...args, "--over", "boki.globalCut=1ms", "--seeds", "1", "--json"];
+      const { status, out, err } = await bokisim(all, { cwd });
+      return status === 0 ? { resumed: JSON.parse(out).resumed } : { err };
     };
     return {
       cwd,
@@ -97,29 +92,29 @@ describe("bokisim sweep with names that map to the same directory", () => {
     };
   }
 
-  test("gives each scenario its own directory and finds it again", () => {
+  test("gives each scenario its own directory and finds it again", async () => {
     const { run, folders } = place();
-    expect([run("C++.yaml"), run("C#.yaml")]).toEqual([{ resumed: 0 }, { resumed: 0 }]);
-    expect([run("C#.yaml"), run("C++.yaml")]).toEqual([{ resumed: 1 }, { resumed: 1 }]);
+    expect([await run("C++.yaml"), await run("C#.yaml")]).toEqual([{ resumed: 0 }, { resumed: 0 }]);
+    expect([await run("C#.yaml"), await run("C++.yaml")]).toEqual([{ resumed: 1 }, { resumed: 1 }]);
     expect(folders().sort()).toEqual(["sweep-C-", expect.stringMatching(/^sweep-C--\w+$/)]);
   });
 
-  test("resumes in the directory without a hash if that has its journal, even without a report", () => {
+  test("resumes in the directory without a hash if that has its journal, even without a report", async () => {
     const { cwd, write, run, folders } = place();
-    run("C++.yaml", "--out", "out/sweep-C-");
+    await run("C++.yaml", "--out", "out/sweep-C-");
     rmSync(join(cwd, "out/sweep-C-/sweep.json"));
     write("C++.yaml", `# With a comment.${TINY}`);
-    expect([run("C#.yaml"), run("C++.yaml")]).toEqual([{ resumed: 0 }, { resumed: 1 }]);
+    expect([await run("C#.yaml"), await run("C++.yaml")]).toEqual([{ resumed: 0 }, { resumed: 1 }]);
     write("C++.yaml", TINY.replace("1k/s", "3k/s"));
-    expect(run("C++.yaml").stderr).toContain("scenario has changed");
+    expect((await run("C++.yaml")).err).toContain("scenario has changed");
     expect(folders()).toHaveLength(2);
   });
 
-  test("distinguishes variants too", () => {
+  test("distinguishes variants too", async () => {
     const { write, run } = place();
     write("two.yaml", `${TINY}variants: [{ name: C++ }, { name: "C#", set: { cluster.engines: 4 } }]\n`);
-    run("two.yaml", "--variant", "C++", "--out", "out/sweep-two-C-");
-    expect(run("two.yaml", "--variant", "C#")).toEqual({ resumed: 0 });
-    expect(run("two.yaml", "--variant", "C++")).toEqual({ resumed: 1 });
+    await run("two.yaml", "--variant", "C++", "--out", "out/sweep-two-C-");
+    expect(await run("two.yaml", "--variant", "C#")).toEqual({ resumed: 0 });
+    expect(await run("two.yaml", "--variant", "C++")).toEqual({ resumed: 1 });
   });
 });

@@ -1,32 +1,15 @@
 /** Tests the file that `bokisim run --trace` writes, and invalid trace options. */
 
-import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { builtCommand } from "../../package/built.ts";
+import { bokisim } from "../launch.ts";
 
-const PROGRAM = builtCommand();
 const directory = mkdtempSync(join(tmpdir(), "bokisim-trace-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const bokisim = (...args: string[]): Promise<{ status: number; out: string; err: string }> =>
-  new Promise((resolve) => {
-    const options = {
-      cwd: directory,
-      maxBuffer: 64 * 1_024 * 1_024,
-      env: { ...process.env, NO_COLOR: "1" },
-    };
-    execFile(
-      process.execPath,
-      [PROGRAM, "run", "tiny.yaml", "--quiet", ...args],
-      options,
-      (error, out, err) => {
-        resolve({ status: error === null ? 0 : Number(error.code), out, err });
-      },
-    );
-  });
+const runTiny = (...args: string[]) => bokisim(["run", "tiny.yaml", "--quiet", ...args], { cwd: directory });
 
 writeFileSync(
   join(directory, "tiny.yaml"),
@@ -45,8 +28,8 @@ const written = (path: string) => JSON.parse(readFileSync(join(directory, path),
 
 describe("bokisim run --trace", () => {
   test("perfetto records the steps of the window without changing the digest", async () => {
-    const plain = await bokisim("--json");
-    const { status, out, err } = await bokisim("--trace", "perfetto", "--trace-window", "12ms..14ms");
+    const plain = await runTiny("--json");
+    const { status, out, err } = await runTiny("--trace", "perfetto", "--trace-window", "12ms..14ms");
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out).toMatch(
       /Trace: out\/tiny\/trace\.perfetto\.json \([\d,]+ steps and \d+ operations, 12 ms to 14 ms\)/,
@@ -65,7 +48,7 @@ describe("bokisim run --trace", () => {
     const args = ["--trace", "otlp", "--trace-sample", "5", "--json", "--out", "here"];
     // One chart cannot be written, which must not prevent writing the trace.
     mkdirSync(join(directory, "here/charts/latency-cdf.svg"), { recursive: true });
-    const { status, out, err } = await bokisim(...args);
+    const { status, out, err } = await runTiny(...args);
     expect({ status, err }).toEqual({ status: 2, err: expect.stringContaining("latency-cdf.svg") });
     expect(JSON.parse(out).format).toBe("bokisim-result-1");
     const ids = new Set(
@@ -86,7 +69,7 @@ describe("bokisim run --trace", () => {
     [["--trace-sample", "5"], "need --trace"],
     [["--trace", "otlp", "--json"], "Add --out"],
   ])("%j exits with status 2 and an explanation", async (args, message) => {
-    const { status, out, err } = await bokisim(...args, "--set", "name=other");
+    const { status, out, err } = await runTiny(...args, "--set", "name=other");
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toContain(message);
     expect(existsSync(join(directory, "out/other"))).toBe(false);

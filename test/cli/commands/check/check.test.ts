@@ -1,6 +1,5 @@
 /** Tests the output and exit status of `bokisim check`, and that the documentation agrees with them. */
 
-import { execFile } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,22 +10,10 @@ import { parseHistory } from "../../../../histories/format/read.ts";
 import { MODELS } from "../../../../histories/models/models.ts";
 import { BUILT_IN_MODELS_AND_CHECKERS, isChecker, recognise } from "../../../../histories/recognise.ts";
 import { runChecker } from "../../../../histories/run-checker.ts";
-import { builtCommand } from "../../../package/built.ts";
+import { bokisim } from "../../launch.ts";
 
-const PROGRAM = builtCommand();
 const directory = mkdtempSync(join(tmpdir(), "bokisim-check-"));
 afterAll(() => rmSync(directory, { recursive: true }));
-
-const bokisim = (
-  args: readonly string[],
-  input = "",
-): Promise<{ status: number; out: string; err: string }> =>
-  new Promise((resolve) => {
-    const child = execFile(process.execPath, [PROGRAM, ...args], (error, out, err) => {
-      resolve({ status: error === null ? 0 : Number(error.code), out, err });
-    });
-    child.stdin!.end(input);
-  });
 
 const PAGE = ["guides/histories", "reference/history-formats"]
   .map((page) => readFileSync(`docs/${page}.md`, "utf8"))
@@ -46,7 +33,7 @@ describe("bokisim check", () => {
 
   test("exits with 0 for a linearizable history, and reads standard input", async () => {
     const text = readFileSync("docs/histories/register-crash.edn", "utf8");
-    const { status, out } = await bokisim(["check", "-", "--model", "register"], text);
+    const { status, out } = await bokisim(["check", "-", "--model", "register"], { input: text });
     expect({ status, out }).toEqual({
       status: 0,
       out: "-: linearizable (register, 5 operations, 2 configurations visited); ignored: 1 nemesis event\n",
@@ -81,11 +68,11 @@ describe("bokisim check", () => {
       returnedNanos: 30,
     };
     const text = JSON.stringify([...writes, read]);
-    const limited = await bokisim(["check", "-", "--model", "kv", "--limit", "2"], text);
+    const limited = await bokisim(["check", "-", "--model", "kv", "--limit", "2"], { input: text });
     expect(limited.status).toBe(3);
     expect(limited.out).toContain("undecided, the limit was reached");
     expect(limited.out).toContain("Undecided: key x.");
-    const json = await bokisim(["check", "-", "--model", "kv", "--limit", "2", "--json"], text);
+    const json = await bokisim(["check", "-", "--model", "kv", "--limit", "2", "--json"], { input: text });
     expect(JSON.parse(json.out)).toMatchObject({
       verdict: "unknown",
       objects: [
@@ -125,8 +112,10 @@ describe("bokisim check", () => {
     const text = JSON.stringify([
       { process: 0, operation: "read", output: 0, invokedNanos: 0, returnedNanos: 1 },
     ]);
-    expect((await bokisim(["check", "-", "--model", "register"], text)).status).toBe(1);
-    expect((await bokisim(["check", "-", "--model", "register", "--initial", "0"], text)).status).toBe(0);
+    expect((await bokisim(["check", "-", "--model", "register"], { input: text })).status).toBe(1);
+    expect(
+      (await bokisim(["check", "-", "--model", "register", "--initial", "0"], { input: text })).status,
+    ).toBe(0);
   });
 
   test.each([
@@ -141,7 +130,7 @@ describe("bokisim check", () => {
       'log-gap.jsonl:1  operation 0, operation: is "append"; ',
     ],
   ])("%j exits with 2 and an error message", async (args, message) => {
-    const { status, out, err } = await bokisim(args, "[]");
+    const { status, out, err } = await bokisim(args, { input: "[]" });
     expect({ status, out }).toEqual({ status: 2, out: "" });
     expect(err).toContain(message);
     expect(err).not.toContain("    at ");

@@ -1,22 +1,15 @@
 /** End-to-end tests of fault models, `fuzz --faults`, and campaigns that test nothing. */
 
-import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
-import { builtCommand } from "../../../package/built.ts";
+import { bokisimIn } from "../../launch.ts";
 
-const PROGRAM = builtCommand();
 const directory = mkdtempSync(join(tmpdir(), "bokisim-faults-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-const bokisim = (line: string): Promise<{ status: number; out: string; err: string }> =>
-  new Promise((resolve) => {
-    execFile(process.execPath, [PROGRAM, ...line.split(" ")], { cwd: directory }, (error, out, err) => {
-      resolve({ status: error === null ? 0 : Number(error.code), out, err });
-    });
-  });
+const bokisim = (line: string) => bokisimIn(directory)(...line.split(" "));
 
 /** Writes a system whose server applies a duplicated request twice. `members` override its declaration. */
 function program(file: string, members = "") {

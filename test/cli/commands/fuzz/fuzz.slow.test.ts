@@ -1,32 +1,18 @@
 /** End-to-end tests of `bokisim fuzz`, and of replaying its cases with `bokisim run`. */
 
-import { execFile } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { campaignFacts } from "../../../../cli/commands/fuzz/progress.ts";
-import { builtCommand } from "../../../package/built.ts";
 import { command } from "../../command.ts";
+import { bokisimIn } from "../../launch.ts";
 
-const PROGRAM = builtCommand();
 const QUICKSTART = new URL("../../../../scenarios/quickstart.yaml", import.meta.url).pathname;
 const directory = mkdtempSync(join(tmpdir(), "bokisim-fuzz-"));
 afterAll(() => rmSync(directory, { recursive: true }));
 
-interface Ended {
-  readonly status: number;
-  readonly out: string;
-  readonly err: string;
-}
-
-const bokisim = (...args: string[]): Promise<Ended> =>
-  new Promise((resolve) => {
-    const env = { ...process.env, NO_COLOR: "1" };
-    execFile(process.execPath, [PROGRAM, ...args], { cwd: directory, env }, (error, out, err) => {
-      resolve({ status: error === null ? 0 : Number(error.code), out, err });
-    });
-  });
+const bokisim = bokisimIn(directory);
 
 describe("bokisim fuzz", () => {
   test("finds an injected bug and saves a shrunk case that replays", async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseAddress } from "../../../../experiments/runner/queue/address.ts";
 import { InputError } from "../../../../scenarios/format/input-error.ts";
-import { bokisim } from "../../../compatibility/bokisim.ts";
+import { bokisim } from "../../../cli/launch.ts";
 
 const host = "queue.invalid";
 const port = 6379;

@@ -6,7 +6,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { withQueue } from "../../../../experiments/runner/queue/queue.ts";
 import manifest from "../../../../package.json" with { type: "json" };
-import { bokisim } from "../../../compatibility/bokisim.ts";
+import { bokisim } from "../../../cli/launch.ts";
 import { createCertificate, freePort, HAS_SERVER, startServer, startWorker } from "./server.ts";
 
 const RUN = "run test/compatibility/0.1.0/scenarios/tiny.yaml --json --quiet".split(" ");

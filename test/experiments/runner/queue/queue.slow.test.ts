@@ -1,6 +1,5 @@
 /** Distributed runs give the same results as local runs, whatever happens to the workers and the server. */
 
-import { execFile } from "node:child_process";
 import { readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Queue } from "bullmq";
@@ -10,6 +9,7 @@ import { openQueue, type RemoteWorkers } from "../../../../experiments/runner/qu
 import { clearServer } from "../../../../experiments/runner/queue/retention.ts";
 import { ownCode, queueName } from "../../../../experiments/runner/queue/serialize.ts";
 import { loadAny } from "../../../../scenarios/systems/load.ts";
+import { bokisimFromSource } from "../../../cli/launch.ts";
 import { HAS_SERVER, startServer, startWorker, type TestWorker, temporaryDirectory } from "./server.ts";
 
 const TEXT = `
@@ -189,12 +189,7 @@ describe.skipIf(!HAS_SERVER)("with remote workers", () => {
     await startWorker(address, [join(directory, "crash.ts")]);
     expect(await openQueue(address, () => {}).catch(String)).toContain("was started with another --load");
     const command = ["run", "crash.yaml", "--load", "crash.ts", "--json", "--quiet", "--on"];
-    const ended = await new Promise((resolve) => {
-      const env = { ...process.env, BOKISIM_QUEUE: address };
-      execFile(process.execPath, [PROGRAM, ...command], { cwd: directory, env }, (error, out, err) =>
-        resolve({ status: error?.code, out, err }),
-      );
-    });
+    const ended = await bokisimFromSource(command, { cwd: directory, env: { BOKISIM_QUEUE: address } });
     const again = "bokisim run crash.yaml --set replications=1 --seed 7 --load crash.ts";
     expect(ended).toEqual({
       status: 2,
@@ -204,7 +199,6 @@ describe.skipIf(!HAS_SERVER)("with remote workers", () => {
   });
 });
 
-const PROGRAM = new URL("../../../../cli/bokisim.ts", import.meta.url).pathname;
 const CRASHING = `import { register } from "${new URL("../../../models/system/kit.ts", import.meta.url)}";
 const read = { ...register.operations.read, run: () => process.kill(process.pid, "SIGKILL") };
 export default { ...register, operations: { ...register.operations, read } };

@@ -5,7 +5,7 @@ import type { Redis } from "ioredis";
 import { describe, expect, test, vi } from "vitest";
 import { withQueue } from "../../../../experiments/runner/queue/queue.ts";
 import { freeMemory, retryWhileFull } from "../../../../experiments/runner/queue/retention.ts";
-import { bokisim } from "../../../compatibility/bokisim.ts";
+import { bokisim } from "../../../cli/launch.ts";
 import { HAS_SERVER, startServer, startWorker } from "./server.ts";
 
 const HOUR_MILLIS = 3_600_000;

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { studyWarnings } from "../../../../../experiments/run/study-warnings.ts";
-import { bokisim } from "../../../../compatibility/bokisim.ts";
+import { bokisim } from "../../../../cli/launch.ts";
 import { folderWith } from "../../../../package/folder.ts";
 import { importFiles, jaeger, otlp, records, server, withFiles, zipkin } from "../../../import/fixture.ts";
 import { load, run, service, steady } from "./service.ts";
