@@ -9,22 +9,33 @@
 
 import { defineConfig, type TestProjectConfiguration } from "vitest/config";
 
+// Not inherited with `extends`, which would also copy `maxWorkers` into each project and override --maxWorkers.
+const common = {
+  // Node loads the modules, as it does for the command. With Vite's runner, every call into another module
+  // goes through a getter, which slows simulations down. As a result, `vi.mock` is not available.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  setupFiles: ["test/seeded.ts"],
+  // No test asserts speed. The timeout only ends a test that hangs, so it allows for a busy machine.
+  testTimeout: 120_000,
+  hookTimeout: 120_000,
+};
+
 /** Without a mode, as in `npx vitest run FILE`, every test file can run. */
 function projectsOf(mode: string): TestProjectConfiguration[] {
   const ending = mode === "slow" ? "slow.test.ts" : "test.ts";
   const exclude = mode === "main" ? ["**/*.slow.test.ts"] : [];
   const isolated = `test/**/*.isolated.*${ending}`;
   return [
-    { extends: true, test: { name: "isolated", include: [isolated], exclude } },
+    { test: { ...common, name: "isolated", include: [isolated], exclude } },
     {
-      extends: true,
       test: {
+        ...common,
         name: "shared",
         include: [`test/**/*.${ending}`],
         exclude: [...exclude, isolated],
         // Loading bokisim again for each file would take a fifth of the total time.
         isolate: false,
-        setupFiles: ["test/built-in-only.ts"],
+        setupFiles: [...common.setupFiles, "test/built-in-only.ts"],
         globalSetup: "test/package/place.ts",
       },
     },
@@ -33,15 +44,8 @@ function projectsOf(mode: string): TestProjectConfiguration[] {
 
 export default defineConfig(({ mode }) => ({
   test: {
-    // Node loads the modules, as it does for the command. With Vite's runner, every call into another module
-    // goes through a getter, which slows simulations down. As a result, `vi.mock` is not available.
-    experimental: { viteModuleRunner: false, nodeLoader: false },
-    setupFiles: ["test/seeded.ts"],
     // The default reserves one core for the mostly idle runner, which is half of a two-core machine.
     maxWorkers: "100%",
-    // No test asserts speed. The timeout only ends a test that hangs, so it allows for a busy machine.
-    testTimeout: 120_000,
-    hookTimeout: 120_000,
     projects: projectsOf(mode),
   },
 }));
