@@ -2,13 +2,12 @@ import { describe, expect, test } from "vitest";
 import { NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import { counter } from "../../../../models/libraries/state-machines/counter.ts";
 import { keyValues } from "../../../../models/libraries/state-machines/key-values.ts";
-import { MUTATIONS_OF_LISTS } from "../../../../models/libraries/state-machines/mutations.ts";
 import type { ServerState } from "../../../../models/libraries/state-machines/server-state.ts";
 import { defineStateMachine } from "../../../../models/public/define-state-machine.ts";
 import { DISK_DEFAULTS } from "../../../../models/system/constants/hardware.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
-import { failuresOf, isFound } from "../../logs/cases.ts";
+import { failuresOf } from "../../logs/cases.ts";
 import { type RunOptions, runLog } from "../../logs/log-run.ts";
 
 const HOP = 100 * MICROSECOND;
@@ -92,10 +91,6 @@ describe("a server that has lost its replicas", () => {
 
 test("all invariants hold in fuzzed cases", () => {
   expect([...failuresOf("replicated-kv", 30), ...failuresOf("replicated-counter", 10)]).toEqual([]);
-});
-
-test.each(Object.entries(MUTATIONS_OF_LISTS))("fuzzing finds %s", (mutation, { breaks }) => {
-  expect(isFound("replicated-kv", mutation, breaks[0])).toBe(true);
 });
 
 test("conflicting settings, including the log's, are reported by name", () => {

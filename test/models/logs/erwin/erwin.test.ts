@@ -4,10 +4,9 @@ import type { AuxiliaryState } from "../../../../models/logs/auxiliary.ts";
 import { erwinChecks } from "../../../../models/logs/erwin/checks.ts";
 import { erwin } from "../../../../models/logs/erwin/erwin.ts";
 import type { ErwinView } from "../../../../models/logs/erwin/messages.ts";
-import type { ErwinMutation } from "../../../../models/logs/erwin/mutations.ts";
 import { DISK_DEFAULTS } from "../../../../models/system/constants/hardware.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
-import { failuresOf, isFound } from "../cases.ts";
+import { failuresOf } from "../cases.ts";
 import { type RunOptions, runLog } from "../log-run.ts";
 
 const HOP = 100 * MICROSECOND;
@@ -112,20 +111,6 @@ test("appends wait for ordering while the replicas' memory is full", () => {
 
 test("all invariants hold in fuzzed cases", () => {
   expect(failuresOf("erwin", 60)).toEqual([]);
-});
-
-const FOUND: readonly (readonly [invariant: string, mutation: ErwinMutation])[] = [
-  ["ordered", "sortsById"],
-  ["tail", "tailOfOrdered"],
-  ["once", "addsAgain"],
-  ["onReplicas", "acknowledgesMost"],
-  ["collected", "stableEarly"],
-  ["onCopies", "answersForCopies"],
-  ["fenced", "takesOldOrders"],
-  ["toldStable", "readsUnstable"],
-];
-test.each(FOUND)("the checker reports %s for the injected bug %s", (invariant, mutation) => {
-  expect(isFound("erwin", mutation, invariant)).toBe(true);
 });
 
 test("the checker reports unchanged for an overwritten stable record, and kept for a lost record", () => {

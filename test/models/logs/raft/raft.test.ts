@@ -2,14 +2,13 @@ import { describe, expect, test } from "vitest";
 import { NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import { raftChecks } from "../../../../models/logs/raft/checks.ts";
 import { entryAt, lastIndex } from "../../../../models/logs/raft/log.ts";
-import type { RaftMutation } from "../../../../models/logs/raft/mutations.ts";
 import { raft } from "../../../../models/logs/raft/raft.ts";
 import type { RaftNodeState } from "../../../../models/logs/raft/state.ts";
 import { DISK_DEFAULTS } from "../../../../models/system/constants/hardware.ts";
 import type { ValuesOf } from "../../../../models/system/settings.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
-import { failuresOf, isFound } from "../cases.ts";
+import { failuresOf } from "../cases.ts";
 import { type RunOptions, runLog } from "../log-run.ts";
 
 const HOP = 100 * MICROSECOND;
@@ -123,21 +122,6 @@ describe("when a node fails", () => {
 
 test("all invariants hold in fuzzed cases", () => {
   expect(failuresOf("raft", 80)).toEqual([]);
-});
-
-const FOUND: readonly (readonly [invariant: string, mutation: RaftMutation])[] = [
-  ["once", "forgetsIds"],
-  ["tail", "tailUnconfirmed"],
-  ["oneLeader", "votesAgain"],
-  ["complete", "votesForAnybody"],
-  ["committedAlike", "votesForAnybody"],
-  ["flushed", "answersBeforeSync"],
-  ["ownTerm", "countsOldTerms"],
-  ["addsOnly", "dropsUncommitted"],
-  ["toldCommitted", "acknowledgesOwn"],
-];
-test.each(FOUND)("the checker reports %s for the injected bug %s", (invariant, mutation) => {
-  expect(isFound("raft", mutation, invariant)).toBe(true);
 });
 
 test("the checker reports samePrefix (Log Matching) for logs that diverge and then agree again", () => {

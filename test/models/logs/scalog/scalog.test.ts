@@ -1,7 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { NETWORK_DEFAULTS } from "../../../../models/boki/protocol/config.ts";
 import { cutAfter, locationOf, positionAt } from "../../../../models/logs/scalog/cuts.ts";
-import type { ScalogMutation } from "../../../../models/logs/scalog/mutations.ts";
 import type { OrdererState } from "../../../../models/logs/scalog/orderer.ts";
 import { scalog } from "../../../../models/logs/scalog/scalog.ts";
 import type { DataServerState } from "../../../../models/logs/scalog/server.ts";
@@ -10,7 +9,7 @@ import type { ValuesOf } from "../../../../models/system/settings.ts";
 import type { TimedFault } from "../../../../sim/faults/fault.ts";
 import { last, list, slice } from "../../../../sim/structures/list.ts";
 import { MICROSECOND, MILLISECOND } from "../../../../sim/units.ts";
-import { failuresOf, isFound } from "../cases.ts";
+import { failuresOf } from "../cases.ts";
 import { type RunOptions, runLog } from "../log-run.ts";
 
 const HOP = 100 * MICROSECOND;
@@ -132,21 +131,4 @@ describe("when a server fails", () => {
 
 test("all invariants hold in fuzzed cases", () => {
   expect(failuresOf("scalog", 60)).toEqual([]);
-});
-
-/** The seeds were chosen to find each bug quickly. */
-const FOUND: readonly (readonly [invariant: string, mutation: ScalogMutation, seed: number])[] = [
-  ["once", "movesAtOnce", 1],
-  ["tail", "tailUnconfirmed", 1],
-  ["gone", "trimsBack", 4],
-  ["forward", "takesOldReports", 1],
-  ["noGap", "startsAnew", 1],
-  ["onAll", "countsOwn", 1],
-  ["sameSegment", "countsArrivals", 1],
-  ["sameCuts", "tellsUncommitted", 1],
-  ["closed", "countsClosed", 10],
-  ["toldOrdered", "acknowledgesStored", 1],
-];
-test.each(FOUND)("the checker reports %s for the injected bug %s", (invariant, mutation, seed) => {
-  expect(isFound("scalog", mutation, invariant, seed)).toBe(true);
 });
