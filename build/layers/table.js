@@ -1,0 +1,42 @@
+// @ts-check
+/** The import rules, which `npm run lint` enforces (docs/architecture.md). Paths start at the repository's root. */
+
+/**
+ * The rules for every file in a folder, at any depth.
+ * @typedef {object} Layer
+ * @property {string} [order] Children of the folder, lowest first. None may import one to its right.
+ * @property {true} [complete] `order` must name every child that imports another child or is imported by one.
+ * @property {true} [generic] Imports no specific system.
+ * @property {true} [simulated] Imports no module of Node.
+ * @property {readonly string[]} [never] Further folders and files that it may not import.
+ */
+
+/** @type {Readonly<Record<string, Layer>>} */
+export const LAYERS = {
+  ".": {
+    order: "sim < histories < models < scenarios < experiments < reports < api < play < cli",
+    complete: true,
+  },
+  sim: { simulated: true },
+  histories: { simulated: true },
+  models: { simulated: true, order: "instances < functions < stores < libraries < workloads < applications" },
+  "models/system": { generic: true, never: ["models/registry.ts", "package.json"] },
+  scenarios: { order: "format < tracing < cases < systems" },
+  "scenarios/format": { generic: true },
+  "scenarios/tracing": { generic: true },
+  "scenarios/cases": { generic: true },
+  "scenarios/programs": { generic: true, never: ["scenarios/systems"] },
+  "scenarios/systems/standard": { generic: true },
+  experiments: {
+    generic: true,
+    order: `runner < inputs < result < faults < replication < bottlenecks < reuse < run
+      < compare < capacity < sweep < explain < explore < import < fuzz < library.ts < queue-worker.ts`,
+    complete: true,
+  },
+  reports: { generic: true },
+  play: { generic: true },
+  cli: { generic: true, never: ["api"] },
+};
+
+/** Specific systems: models/ except for the interface and the registry, and the folders in scenarios/systems/. */
+export const SPECIFIC_SYSTEM = /^models\/(?!system\/|registry\.ts$)|^scenarios\/systems\/[^/]+\//;
