@@ -3,6 +3,7 @@
  * linearized, and a small counterexample.
  */
 
+import { firstWhere } from "../sim/structures/binary-search.ts";
 import { canonical } from "./canonical.ts";
 import { type CheckOptions, checkInitial, checkObject, objectsOf } from "./check.ts";
 import type { History, Operation } from "./history.ts";
@@ -78,13 +79,9 @@ export function explain<State>(
   const isViolated = (some: readonly Operation[]): boolean =>
     checkObject(timelineOf(some), model, options).verdict === "violated";
   // Linearizability is prefix-closed, so a binary search finds the first return that violates it.
-  let fits = 0;
-  let breaks = timeline.byReturn.length;
-  while (breaks - fits > 1) {
-    const middle = (fits + breaks) >>> 1;
-    if (isViolated(until(timeline, middle))) breaks = middle;
-    else fits = middle;
-  }
+  const returns = timeline.byReturn.length;
+  const fits = returns - firstWhere(1, returns, (dropped) => !isViolated(until(timeline, returns - dropped)));
+  const breaks = fits + 1;
   const before = timelineOf(until(timeline, fits));
   const beginning = until(timeline, breaks);
   const operation = timeline.operations[timeline.byReturn[breaks - 1]!]!;

@@ -2,6 +2,7 @@
 
 import type { OperationId } from "../../sim/machine.ts";
 import type { Recorder } from "../../sim/metrics/recorder.ts";
+import { firstWhere } from "../../sim/structures/binary-search.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { sortedNanos } from "../../sim/structures/radix-sort.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
@@ -126,13 +127,7 @@ export function attemptsOf(
 
 /** Binary search: returns the index of the first operation that began at or after a time. */
 export function firstBegun(attempts: readonly Attempt[], nanos: Nanos): number {
-  let [low, high] = [0, attempts.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (attempts[middle]!.startNanos < nanos) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstWhere(0, attempts.length, (i) => attempts[i]!.startNanos >= nanos);
 }
 
 export const begunWithin = (attempts: readonly Attempt[], { fromNanos, untilNanos }: Interval): Attempt[] =>
@@ -197,14 +192,7 @@ export function percentile(ascending: ArrayLike<number>, fraction: number): numb
 
 /** Binary search: returns the index of the first element that is at least `value`. */
 export function firstAtOrAfter(ascending: ArrayLike<number>, value: number): number {
-  let low = 0;
-  let high = ascending.length;
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (ascending[middle]! < value) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstWhere(0, ascending.length, (i) => ascending[i]! >= value);
 }
 
 /** Returns the last of the ascending times that lies in [from, until]. */

@@ -6,6 +6,7 @@
 
 import { sum } from "../../sim/metrics/sum.ts";
 import { log } from "../../sim/random/deterministic-math.ts";
+import { firstWhere } from "../../sim/structures/binary-search.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import type { FaultPeriodResult, TimeBins } from "./result.ts";
 
@@ -156,20 +157,9 @@ function pooledPercentile(all: readonly Sample[], percent: number): Nanos | null
   const rank = Math.ceil((percent * sum(samples.map(({ count }) => count))) / 100);
   const rankOf = (nanos: Nanos): number =>
     samples.reduce((total, { count, ascending }) => {
-      const atOrBelow = firstWhere(ascending.length, (i) => ascending[i]! > nanos);
+      const atOrBelow = firstWhere(0, ascending.length, (i) => ascending[i]! > nanos);
       return total + Math.ceil((count * atOrBelow) / ascending.length);
     }, 0);
   const longest = Math.max(...samples.map(({ ascending }) => ascending.at(-1)!));
-  return firstWhere(longest, (nanos) => rankOf(nanos) >= rank);
-}
-
-/** Binary search: returns the first integer from 0 at which `holds` is true, or `end` if none before it is. */
-function firstWhere(end: number, holds: (value: number) => boolean): number {
-  let [low, high] = [0, end];
-  while (low < high) {
-    const middle = Math.floor((low + high) / 2);
-    if (holds(middle)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
+  return firstWhere(0, longest, (nanos) => rankOf(nanos) >= rank);
 }

@@ -3,6 +3,7 @@
 import { PER_MILLE } from "../../scenarios/format/metrics.ts";
 import type { Measurement } from "../../scenarios/format/scenario.ts";
 import { exp } from "../../sim/random/deterministic-math.ts";
+import { firstWhere } from "../../sim/structures/binary-search.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { ReplicationResult } from "../replication/replication-result.ts";
 import type { MeasurementResult, OperationResult } from "../result/result.ts";
@@ -59,18 +60,11 @@ export function percentileWithClockError(
 ): Nanos {
   const deviation = Math.SQRT2 * errorNanos;
   const wanted = share * counts.reduce((sum, count) => sum + count, 0);
-  let low = Math.floor(latencies[0]! - REACH * deviation);
-  let high = Math.ceil(latencies.at(-1)! + REACH * deviation);
-  while (high - low > 1) {
-    const middle = Math.floor((low + high) / 2);
-    const below = counts.reduce(
-      (sum, count, i) => sum + count * normalCdf((middle - latencies[i]!) / deviation),
-      0,
-    );
-    if (below < wanted) low = middle;
-    else high = middle;
-  }
-  return high;
+  const low = Math.floor(latencies[0]! - REACH * deviation);
+  const high = Math.ceil(latencies.at(-1)! + REACH * deviation);
+  const countBelow = (nanos: Nanos): number =>
+    counts.reduce((sum, count, i) => sum + count * normalCdf((nanos - latencies[i]!) / deviation), 0);
+  return firstWhere(low + 1, high, (nanos) => countBelow(nanos) >= wanted);
 }
 
 /**

@@ -8,6 +8,7 @@
  * unknown outcome.
  */
 
+import { firstWhere } from "../../sim/structures/binary-search.ts";
 import type { AnomalyCase, Checker, CheckerResult } from "../checker.ts";
 import type { Operation } from "../history.ts";
 import { hasOnly, returnedBy } from "../sample.ts";
@@ -97,15 +98,10 @@ function sums(
     all.push({ more: more + Math.max(0, amount), less: less + Math.min(0, amount) });
   }
   return (until, isInclusive) => {
-    let from = 0;
-    let to = moments.length;
-    while (from < to) {
-      const middle = (from + to) >>> 1;
-      const isBefore = isInclusive ? moments[middle]! <= until : moments[middle]! < until;
-      if (isBefore) from = middle + 1;
-      else to = middle;
-    }
-    return all[from]!;
+    const before = firstWhere(0, moments.length, (i) =>
+      isInclusive ? moments[i]! > until : moments[i]! >= until,
+    );
+    return all[before]!;
   };
 }
 

@@ -15,6 +15,8 @@
  * real time, tracks what each call has seen, and puts findings into words.
  */
 
+import { firstWhere } from "../../sim/structures/binary-search.ts";
+
 /** The tag that matches every record of a LogBook. */
 export const ANY_TAG = 0;
 const NOTHING = -1;
@@ -255,13 +257,7 @@ function insert(list: number[], seqnum: number): void {
 
 /** Returns the index of the first element that is at least `bound` (binary search). */
 function lowerBound(list: readonly number[], bound: number): number {
-  let [low, high] = [0, list.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (list[middle]! < bound) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstWhere(0, list.length, (i) => list[i]! >= bound);
 }
 
 /** Compares tags as sets, because a function may repeat a tag. */

@@ -245,6 +245,7 @@ function commonLength(a: string, b: string): number {
   if (a.length <= b.length && b.startsWith(a)) return length;
   if (b.length < a.length && a.startsWith(b)) return length;
   let from = 0;
+  // Unlike `firstWhere`, this search uses its lower bound, so that it skips the prefix that already matched.
   while (from < length) {
     const middle = (from + length + 1) >>> 1;
     if (a.startsWith(b.slice(from, middle), from)) from = middle;

@@ -137,6 +137,7 @@ function indexEntries(entries: readonly Entry[], given: number): Book {
     countBelow(among, seqnum, orEqual) {
       let low = 0;
       let high = among.length;
+      // `firstWhere` would slow down the check of a log (bench/linearizability.ts).
       while (low < high) {
         const middle = (low + high) >>> 1;
         const there = seqnums[among[middle]!]!;

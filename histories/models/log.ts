@@ -151,6 +151,7 @@ function answerOf(book: Book, { output }: Operation): number {
 function countBelowRank(ranks: readonly number[], limit: number): number {
   let low = 0;
   let high = ranks.length;
+  // `firstWhere` would slow down the check of a log (bench/linearizability.ts).
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (ranks[middle]! < limit) low = middle + 1;

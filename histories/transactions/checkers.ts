@@ -1,5 +1,6 @@
 /** The checkers for Elle's list-append and rw-register workloads. */
 
+import { firstWhere } from "../../sim/structures/binary-search.ts";
 import type { Checker, CheckerOption, CheckerResult, Packer, Sample, Settings } from "../checker.ts";
 import { shown } from "../format/items.ts";
 import type { History, Operation } from "../history.ts";
@@ -142,13 +143,7 @@ class TransactionPacker implements Packer {
 
 /** Binary search for the operation with the given index. `operations` must be sorted by index. */
 function operationAt(operations: readonly Operation[], index: number): Operation {
-  let low = 0;
-  for (let high = operations.length - 1; low < high; ) {
-    const middle = (low + high) >>> 1;
-    if (operations[middle]!.index < index) low = middle + 1;
-    else high = middle;
-  }
-  return operations[low]!;
+  return operations[firstWhere(0, operations.length - 1, (i) => operations[i]!.index >= index)]!;
 }
 
 /** Only the completion has the values that were read. Without one, the invocation supplies the steps. */

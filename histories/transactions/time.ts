@@ -86,6 +86,7 @@ function placeBelow(moments: Float64Array, time: number, guess: number): number 
     high = Math.min(moments.length, high + step);
     step *= 2;
   }
+  // This runs twice per transaction, so it avoids the callback of `firstWhere` (bench/transactions.ts).
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (moments[middle]! < time) low = middle + 1;

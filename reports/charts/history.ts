@@ -3,6 +3,7 @@
  */
 
 import type { Clock, Operation } from "../../histories/history.ts";
+import { firstWhere } from "../../sim/structures/binary-search.ts";
 import type { Counterexample } from "../histories/counterexample.ts";
 import { callText, timeFormat } from "../histories/text.ts";
 import { textWidthPixels } from "../render/font.ts";
@@ -188,13 +189,10 @@ function roomOf(bar: Bar, bars: readonly Bar[], width: number): number {
 
 function fitting(text: string, pixels: number): string {
   if (textWidthPixels(text, LABEL_PIXELS) <= pixels) return text;
-  let [length, tooLong] = [0, text.length];
-  while (tooLong - length > 1) {
-    const middle = Math.floor((length + tooLong) / 2);
-    if (textWidthPixels(`${text.slice(0, middle)}…`, LABEL_PIXELS) <= pixels) length = middle;
-    else tooLong = middle;
-  }
-  return length === 0 ? "" : `${text.slice(0, length)}…`;
+  const isTooLong = (kept: number): boolean =>
+    textWidthPixels(`${text.slice(0, kept)}…`, LABEL_PIXELS) > pixels;
+  const length = firstWhere(1, text.length, isTooLong) - 1;
+  return length <= 0 ? "" : `${text.slice(0, length)}…`;
 }
 
 type Axis = (field: string) => Readonly<Record<string, unknown>>;

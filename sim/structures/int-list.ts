@@ -168,6 +168,7 @@ export function lowerBound(list: IntList, value: number): number {
   if (store.small !== null) return searchIn(store.small, length, value);
   const chunks = store.chunks!;
   // Find the last chunk that starts below the value. The result is in that chunk or directly after it.
+  // Index lookups are hot, so they avoid the callback of `firstWhere`.
   let low = 0;
   let high = (length - 1) >>> CHUNK_BITS;
   while (low < high) {

@@ -12,6 +12,7 @@
  * The model keeps every record of the run, so it stores only a pointer and a few numbers for each.
  */
 
+import { firstWhere } from "../../../sim/structures/binary-search.ts";
 import { append, at, type IntList, intList, lowerBound } from "../../../sim/structures/int-list.ts";
 import { type CutEntry, type Trim, vectorAt } from "../metalog/entry.ts";
 import {
@@ -282,13 +283,7 @@ export function endBefore(log: LogReference, metalogPosition: number): number {
 /** Returns the metalog position of the entry that ordered the record at `position` (binary search). */
 export function entryOf(log: LogReference, position: number): number {
   const { ends } = log;
-  let [low, high] = [0, ends.length];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (ends[middle]! <= position) low = middle + 1;
-    else high = middle;
-  }
-  return low;
+  return firstWhere(0, ends.length, (i) => ends[i]! > position);
 }
 
 /** The parameters of a read that determine its result. */

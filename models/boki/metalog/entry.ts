@@ -105,6 +105,7 @@ export function indexInEntry(entry: CutEntry, shard: number): number {
   const { shards } = entry;
   let low = 0;
   let high = shards.length;
+  // Every node runs this for every cut, and `firstWhere` takes at least twice as long.
   while (low < high) {
     const middle = (low + high) >> 1;
     if (shards[middle]! < shard) low = middle + 1;

@@ -1,5 +1,6 @@
 /** Collects what the nodes that are up know about one physical log, for the state picture. */
 
+import { firstWhere } from "../../../sim/structures/binary-search.ts";
 import type { EngineState } from "../engine/state.ts";
 import { type MetalogEntry, vectorAt } from "../metalog/entry.ts";
 import { entryAt, type MetalogWindow } from "../metalog/window.ts";
@@ -116,13 +117,9 @@ export function lastOrdered({ committed, entryAt }: LogSnapshot, count: number):
 
 /** Returns the entry that orders a record, committed or not, if a sequencer still has it (binary search). */
 export function cutOf(log: LogSnapshot, { shard, counter }: ShardRecord): MetalogEntry | undefined {
-  let [low, high] = [0, (newestEntry(log)?.position ?? -1) + 1];
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if (countAfter(log.entryAt(middle), shard) <= counter) low = middle + 1;
-    else high = middle;
-  }
-  const entry = log.end !== undefined && low >= log.end.final ? undefined : log.entryAt(low);
+  const entries = (newestEntry(log)?.position ?? -1) + 1;
+  const position = firstWhere(0, entries, (i) => countAfter(log.entryAt(i), shard) > counter);
+  const entry = log.end !== undefined && position >= log.end.final ? undefined : log.entryAt(position);
   return entry !== undefined && vectorAt(entry.starts, shard) <= counter ? entry : undefined;
 }
 

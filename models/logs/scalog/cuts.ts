@@ -6,6 +6,7 @@
  * segment and then by index, so the sequence of cuts determines the position of every record.
  */
 
+import { firstWhere } from "../../../sim/structures/binary-search.ts";
 import { at, type List, last } from "../../../sim/structures/list.ts";
 import type { Bytes } from "../../../sim/units.ts";
 
@@ -83,11 +84,5 @@ export function positionOffset(cut: Cut, before: Cut | undefined, segment: numbe
  * earlier cuts and true for all later ones.
  */
 function findFirstCut(cuts: List<Cut>, has: (cut: Cut) => boolean): number {
-  let [from, to] = [0, cuts.length - 1];
-  while (from < to) {
-    const middle = (from + to) >>> 1;
-    if (has(at(cuts, middle))) to = middle;
-    else from = middle + 1;
-  }
-  return from;
+  return firstWhere(0, cuts.length - 1, (i) => has(at(cuts, i)));
 }

@@ -1,6 +1,7 @@
 /** Searches for the limit that explains why a station is slower at a higher load. */
 
 import { mean } from "../../../sim/metrics/sum.ts";
+import { firstWhere } from "../../../sim/structures/binary-search.ts";
 import { ascending, quantile } from "../numbers.ts";
 import { CALL_CPU_NANOS } from "../overhead.ts";
 import { selfNanos } from "../steps.ts";
@@ -189,13 +190,8 @@ const allows = ({ coresMin = 1, coresMax = Infinity }: CoreRule, servers: number
 /** Binary search for the fewest servers whose bias is at most `biasMax`. */
 function fewestServers(model: StationModel, base: Limit, biasMax: number): number {
   const busy = model.busyServers({ ...base, servers: SERVERS_MAX });
-  let [low, high] = [1, Math.min(SERVERS_MAX, 4 * ampleServers(busy + 1))];
-  while (low < high) {
-    const servers = Math.floor((low + high) / 2);
-    if (model.mismatch({ ...base, servers }).bias <= biasMax) high = servers;
-    else low = servers + 1;
-  }
-  return low;
+  const ample = Math.min(SERVERS_MAX, 4 * ampleServers(busy + 1));
+  return firstWhere(1, ample, (servers) => model.mismatch({ ...base, servers }).bias <= biasMax);
 }
 
 /** Bisects a parameter with which the bias grows. */
