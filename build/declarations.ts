@@ -5,6 +5,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join, posix } from "node:path";
 import type { Plugin } from "rolldown";
+import { entryPointsOf } from "./entry-points.ts";
 
 const RELATIVE_IMPORT = /((?:from |import\()")(\.{1,2}\/[^"]+)\.ts(")/g;
 
@@ -39,7 +40,9 @@ export function declarationsOf(checkout: string): Declarations {
       cwd: checkout,
       stdio: "inherit",
     });
-    const entries = entriesOf(checkout);
+    const entries = Object.fromEntries(
+      entryPointsOf(checkout).map(({ specifier, name }) => [specifier, `api/${name}.d.ts`]),
+    );
     const files: Record<string, string> = {};
     const reached = new Set(Object.values(entries));
     // The loop also visits the files that it adds to the set.
@@ -53,13 +56,4 @@ export function declarationsOf(checkout: string): Declarations {
   } finally {
     rmSync(all, { recursive: true });
   }
-}
-
-function entriesOf(checkout: string): Record<string, string> {
-  const { exports } = JSON.parse(readFileSync(join(checkout, "package.json"), "utf8"));
-  return Object.fromEntries(
-    Object.entries<string>(exports)
-      .filter(([, file]) => file.endsWith(".ts"))
-      .map(([name, file]) => [posix.join("bokisim", name), posix.normalize(file).replace(/ts$/, "d.ts")]),
-  );
 }

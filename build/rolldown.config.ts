@@ -1,11 +1,12 @@
 /**
- * Builds the package: bundled JavaScript and type declarations. npm.js calls this; a clone needs no build.
+ * Builds the package: bundled JavaScript and type declarations. `npm pack` runs this; a clone needs no build.
  */
 
 import type { RolldownOptions } from "rolldown";
 import { codeHash } from "../experiments/runner/code-version.ts";
 import { declarations } from "./declarations.ts";
 import { drawing } from "./drawing.ts";
+import { entryPointsOf } from "./entry-points.ts";
 import { notices } from "./notices.ts";
 import { placed } from "./placed.ts";
 import { prebuiltScripts } from "./prebuilt-scripts.ts";
@@ -13,12 +14,7 @@ import { stripper } from "./stripper.ts";
 
 const options: RolldownOptions = {
   input: {
-    index: "api/index.ts",
-    kernel: "api/kernel.ts",
-    histories: "api/histories.ts",
-    system: "api/system.ts",
-    functions: "api/functions.ts",
-    testing: "api/testing.ts",
+    ...Object.fromEntries(entryPointsOf(".").map(({ name, source }) => [name, source])),
     cli: "cli/bokisim.ts",
   },
   platform: "node",

@@ -4,17 +4,22 @@
  */
 
 import { execFileSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdtempSync, renameSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { inject } from "vitest";
 import manifest from "../../package.json" with { type: "json" };
 
 const ROOT = join(import.meta.dirname, "../..");
 /** The folders with data files that the package needs. */
-const FOLDERS = ["scenarios", "reports", "play", "docs"];
+const FOLDERS = ["scenarios", "reports", "play", "docs", "examples"];
+/** Node would resolve links to these files, and then find the source next to them. */
+const COPIED = ["package.json", "api/entries", "cli/launch.cjs", "cli/start.cjs"];
 
 /** Returns the path of the launcher. */
-export function builtCommand(): string {
+export const builtCommand = (): string => join(builtPackage(), manifest.bin.bokisim);
+
+/** Returns the folder of the package. */
+export function builtPackage(): string {
   const modules = join(inject("place"), "node_modules");
   if (!existsSync(modules)) {
     const made = build();
@@ -25,26 +30,16 @@ export function builtCommand(): string {
       if (!existsSync(modules)) throw error;
     }
   }
-  return join(modules, "bokisim", manifest.bin.bokisim);
+  return join(modules, "bokisim");
 }
 
 function build(): string {
   const made = mkdtempSync(join(inject("place"), "making-"));
   const package_ = join(made, "bokisim");
-  mkdirSync(join(package_, "cli"), { recursive: true });
-  for (const name of ["launch.cjs", "start.cjs"])
-    cpSync(join(ROOT, "cli", name), join(package_, "cli", name));
+  for (const name of COPIED) cpSync(join(ROOT, name), join(package_, name), { recursive: true });
   for (const name of FOLDERS) symlinkSync(join(ROOT, name), join(package_, name));
   for (const name of Object.keys({ ...manifest.dependencies, ...manifest.peerDependencies }))
     symlinkSync(join(ROOT, "node_modules", name), join(made, name));
-  const exports = Object.entries(manifest.exports).map(([name, file]) => [
-    name,
-    file.replace(/^\.\/api\/(.*)\.ts$/, "./dist/$1.js"),
-  ]);
-  writeFileSync(
-    join(package_, "package.json"),
-    JSON.stringify({ ...manifest, exports: Object.fromEntries(exports) }),
-  );
   const rolldown = join(ROOT, "node_modules/rolldown/bin/cli.mjs");
   const config = join(import.meta.dirname, "rolldown.config.ts");
   execFileSync(process.execPath, [rolldown, "-c", config, "-d", join(package_, "dist")], {

@@ -4,11 +4,13 @@ import { type ExecFileOptions, execFile } from "node:child_process";
 import {
   cpSync,
   existsSync,
+  globSync,
   mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
   rmSync,
+  statSync,
   symlinkSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -48,6 +50,8 @@ export interface Installed {
   readonly tarball: string;
   /** The copy of the repository that was packed. */
   readonly clone: string;
+  /** The files of that copy that packing wrote, even if it restored their contents. */
+  readonly written: readonly string[];
   /** The folder that it was installed in. */
   readonly directory: string;
   readonly install: Ended;
@@ -57,11 +61,12 @@ export interface Installed {
 export async function install(): Promise<Installed> {
   const place = mkdtempSync(join(tmpdir(), "bokisim-package-"));
   const copy = join(place, "checkout");
-  // Pack a copy, because packing temporarily replaces files that other tests read.
+  // Pack a copy, because packing writes dist/.
   for (const name of readdirSync(ROOT)) {
     if (!LEFT_OUT.has(name)) cpSync(join(ROOT, name), join(copy, name), { recursive: true });
   }
   symlinkSync(join(ROOT, "node_modules"), join(copy, "node_modules"));
+  const before = changeTimes(copy);
   const packed = await run("npm", ["pack", "--silent", "--pack-destination", place], { cwd: copy });
   const tarball = join(place, packed.out.trim());
   if (packed.status !== 0 || !existsSync(tarball)) throw new Error(`npm pack: ${packed.out}${packed.err}`);
@@ -71,10 +76,17 @@ export async function install(): Promise<Installed> {
   return {
     tarball,
     clone: copy,
+    written: [...changeTimes(copy)].filter(([file, time]) => before.get(file) !== time).map(([file]) => file),
     directory,
     install: installed,
     remove: () => rmSync(place, { recursive: true }),
   };
+}
+
+function changeTimes(folder: string): Map<string, number> {
+  const paths = globSync("**", { cwd: folder, exclude: ["node_modules"] });
+  const entries = paths.map((path) => [path, statSync(join(folder, path))] as const);
+  return new Map(entries.filter(([, stats]) => stats.isFile()).map(([path, stats]) => [path, stats.ctimeMs]));
 }
 
 /** Size of all files below, in bytes. */

@@ -9,7 +9,8 @@ import {
   SymbolFlags,
   type Symbol as TypeSymbol,
 } from "typescript/unstable/sync";
-import { ROOT, read } from "../markdown.ts";
+import { entryPointsOf } from "../../entry-points.ts";
+import { ROOT } from "../markdown.ts";
 import { type Description, describe, typeOf } from "./describe.ts";
 import { type Context, resolveAlias } from "./type-text.ts";
 
@@ -28,14 +29,11 @@ export interface Item extends Description {
   readonly mentions: Item[];
 }
 
-export const ENTRY_POINTS: readonly EntryPoint[] = Object.entries<string>(
-  JSON.parse(read("package.json")).exports,
-)
-  .filter(([, file]) => file.endsWith(".ts"))
-  .map(([path, file]) => {
-    const module = `bokisim${path.slice(1)}`;
-    return { module, file, page: `${basename(module)}.md` };
-  });
+export const ENTRY_POINTS: readonly EntryPoint[] = entryPointsOf(ROOT).map(({ specifier, source }) => ({
+  module: specifier,
+  file: source,
+  page: `${basename(specifier)}.md`,
+}));
 
 /** How many steps from an export an unexported type may be. Further steps lead into the models' internals. */
 const DEPTH_MAX = 2;

@@ -1,0 +1,2 @@
+// The source in a clone, and the build in the package (docs/contributing.md, "The package").
+export * from "#api/system";
