@@ -5,7 +5,7 @@ import { USER_CODE_ERROR } from "../models/system/user-code/user-code-error.ts";
 import { InputError } from "../scenarios/format/input-error.ts";
 import { placeInProgram } from "../scenarios/programs/program-guards.ts";
 import { BOKISIM_VERSION } from "../scenarios/version.ts";
-import { COMMANDS } from "./commands/all.ts";
+import { addCommands } from "./commands/all.ts";
 import { EXIT_BUG, EXIT_CODES_HELP, EXIT_INVALID_INPUT, EXIT_OK } from "./exit-codes.ts";
 import { outliveTerminal } from "./interrupt.ts";
 import { addLoadOption, describeProgramError, unsettledPromiseError } from "./load-programs.ts";
@@ -14,20 +14,11 @@ import type { Services } from "./services.ts";
 
 const HELP = `
 Examples:
-  bokisim run quickstart                      simulate a built-in scenario
-  bokisim run my-scenario.yaml --seed 7       simulate your own scenario
-  bokisim play                                watch a cluster in a browser, and break it
-  bokisim list                                list the built-in scenarios
-  bokisim validate my-scenario.yaml           check a scenario file for errors
-  bokisim check store/latest                  check a recorded history for consistency
-  bokisim fuzz --runs 1000                    look for schedules that break the protocol
-  bokisim explore --system paxos              check every schedule of a small configuration
-  bokisim compare cut-interval --metric append.p99
-  bokisim capacity my-scenario.yaml --slo "p99<20ms"
-  bokisim explain out/quickstart --op append  break down the latency of slow appends
-  bokisim spacetime quickstart --op append    draw the messages of one append
-  bokisim replay quickstart --at 1s --node storage-1
-  bokisim help run                            show the options of a command
+  bokisim init fault-study        copy a small project to start from
+  bokisim run quickstart          simulate a built-in scenario
+  bokisim fuzz --runs 1000        look for schedules that break Boki
+  bokisim compare cut-interval    compare the variants of a scenario
+  bokisim help run                show the options of a command
 ${EXIT_CODES_HELP}`;
 
 /** Runs the command line and returns the exit status. */
@@ -52,7 +43,7 @@ export async function main(argv: readonly string[], services: Services): Promise
     .exitOverride()
     .configureOutput({ writeErr: (text) => printToStderr(withoutPasswords(text)) })
     .addHelpText("after", HELP);
-  for (const add of COMMANDS) add(program, services, finish);
+  addCommands(program, services, finish);
   addLoadOption(program);
   try {
     // For `help <unknown>`, Commander would print the general help without mentioning the typo.

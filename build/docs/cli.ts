@@ -1,7 +1,7 @@
 /** The page with the help text of every command. */
 
 import { Command } from "@commander-js/extra-typings";
-import { COMMANDS } from "../../cli/commands/all.ts";
+import { addCommands } from "../../cli/commands/all.ts";
 import { addLoadOption } from "../../cli/load-programs.ts";
 import { scenarioServices } from "../../cli/scenarios.ts";
 import { anchorOf, type GeneratedFile, page, plain, table } from "./markdown.ts";
@@ -19,7 +19,7 @@ function cliPage(): string {
     getOutHelpWidth: () => WIDTH,
     getOutHasColors: () => false,
   });
-  for (const add of COMMANDS) add(program, scenarioServices, () => {});
+  addCommands(program, scenarioServices, () => {});
   addLoadOption(program);
   return page(
     "Command line",

@@ -1,7 +1,8 @@
 /** `bokisim list`: lists the built-in scenarios. */
 
 import type { Command } from "@commander-js/extra-typings";
-import { print, printJson } from "../output.ts";
+import type { CatalogueEntry } from "../../scenarios/format/catalogue.ts";
+import { print, printJson, printToStderr } from "../output.ts";
 import type { Services } from "../services.ts";
 
 const HELP = `
@@ -13,13 +14,25 @@ export function addList(program: Command, services: Services): void {
   program
     .command("list")
     .summary("list the built-in scenarios")
-    .description("List the built-in scenarios. Run one by its name: bokisim run quickstart")
-    .option("--json", "print each scenario's name, summary and file as JSON")
+    .description(
+      "List the built-in scenarios, starting with the ten to try first. Run one by its name: bokisim run quickstart",
+    )
+    .option("--json", "print each scenario's name, summary and file as JSON, sorted by file name")
     .addHelpText("after", HELP)
     .action(async ({ json }) => {
       const entries = await services.catalogue();
       if (json) return printJson(`${JSON.stringify(entries, null, 2)}\n`);
-      const width = Math.max(0, ...entries.map((entry) => entry.name.length));
-      await print(entries.map((entry) => `${entry.name.padEnd(width)}  ${entry.summary}\n`).join(""));
+      const { FIRST_SCENARIOS } = await import("../../scenarios/format/catalogue.ts");
+      const first = FIRST_SCENARIOS.flatMap((name) => entries.filter((entry) => entry.name === name));
+      await print(linesOf(first) + linesOf(entries.filter((entry) => !first.includes(entry))));
+      // Standard output has only one line per scenario, because scripts read it.
+      printToStderr(
+        `\nStart with the first ${first.length}. \`bokisim run NAME\` runs a scenario, and \`bokisim init NAME\` copies it.\n`,
+      );
     });
+}
+
+function linesOf(entries: readonly CatalogueEntry[]): string {
+  const width = Math.max(0, ...entries.map(({ name }) => name.length));
+  return entries.map(({ name, summary }) => `${name.padEnd(width)}  ${summary}\n`).join("");
 }

@@ -13,6 +13,20 @@ export interface CatalogueEntry {
   readonly file: string;
 }
 
+/** The scenarios that a newcomer should try, in that order: the log, its faults, functions, then other systems. */
+export const FIRST_SCENARIOS: readonly string[] = [
+  "quickstart",
+  "primary-crash",
+  "lossy-network",
+  "cut-interval",
+  "nightcore-quickstart",
+  "functions-on-log",
+  "workflow-operations",
+  "workflow-crash",
+  "retry-storm",
+  "raft",
+];
+
 const DIRECTORY = fileURLToPath(new URL("..", import.meta.url));
 
 /** Matches the first top-level field after the file's header (`name` and `summary`). */

@@ -8,6 +8,8 @@ const SHORT = ["--set", "duration=50ms", "--set", "warmup=10ms", "--quiet"];
 /** Each command line with its exit status and a part of its output. `root` is the folder of the package. */
 const usesOf = (root: string) => [
   [["list"], 0, "quickstart"],
+  [["init", "noop"], 0, "apps/noop.yaml"],
+  [["init", "figure"], 0, "cuts.yaml"],
   [["schema", "scenario"], 0, '"workload"'],
   [["schema", "result"], 0, '"variants"'],
   [["validate", join(root, "scenarios/quickstart.yaml")], 0, "valid"],
@@ -49,12 +51,7 @@ const usesOf = (root: string) => [
 export async function runEveryCommand(bokisim, root: string): Promise<void> {
   const uses = usesOf(root);
   const { out: help } = await bokisim(["--help"]);
-  const listed = [
-    ...help
-      .split("Commands:")[1]
-      .split("\n\n")[0]
-      .matchAll(/^ {2}(\w+)/gm),
-  ].map(([, name]) => name);
+  const listed = [...help.split("Examples:")[0].matchAll(/^ {2}(\w+)/gm)].map(([, name]) => name);
   expect(new Set(uses.map(([[name]]) => name))).toEqual(new Set(listed.filter((name) => name !== "help")));
   for (const [args, expected, printed] of uses) {
     const { status, out, err } = await bokisim(args);

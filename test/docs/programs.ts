@@ -1,7 +1,7 @@
 /**
  * Extracts the example programs from the guides. `<!-- program: NAME -->` precedes each code block. If the
  * page shows the program's output, `<!-- prints -->` and another block follow. A page can also link to a program in
- * docs/examples/, which ends with its output in a comment.
+ * examples/scripts/, which ends with its output in a comment.
  */
 
 import { readFileSync } from "node:fs";
@@ -24,11 +24,10 @@ const PAGES = [
   "docs/guides/workflows.md",
   "docs/guides/objects.md",
   "docs/guides/queues.md",
-  "docs/guides/testing.md",
   "docs/guides/state-machines.md",
 ];
 const PROGRAM = /<!-- program: (\S+) -->\n```ts\n(.*?)^```\n(?:\n<!-- prints -->\n```\w*\n(.*?)^```\n)?/gms;
-const EXAMPLE_LINK = /\]\(\.\.\/examples\/(\S+?)\)/g;
+const EXAMPLE_LINK = /\]\(\.\.\/\.\.\/examples\/scripts\/(\S+?)\)/g;
 
 /** Returns the programs of each page, in order. Each runs on its own wherever the package is installed. */
 export function programsOfPages(): readonly {
@@ -48,7 +47,7 @@ export function programsOfPages(): readonly {
 }
 
 function readExample(file: string): Program {
-  const text = readFileSync(`docs/examples/${file}`, "utf8");
+  const text = readFileSync(`examples/scripts/${file}`, "utf8");
   const [, output] = text.split("// Prints:\n");
   return { file, text, prints: output!.replaceAll(/^\/\/ /gm, "") };
 }

@@ -1,0 +1,7 @@
+import { fuzz } from "bokisim";
+import { test } from "vitest";
+import commit from "./commit.mts";
+
+test("two-phase commit survives crashes and network faults", { timeout: 60_000 }, () => {
+  fuzz(commit, { runs: 500 });
+});
