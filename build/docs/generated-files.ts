@@ -1,4 +1,4 @@
-/** Every text file that `npm run docs` writes. A test fails if one of them is stale. */
+/** The text files that `npm run docs` generates from the code. A test fails if one of them is stale. */
 
 import { API_PAGES } from "./api/pages.ts";
 import { CATALOGUE_PAGE } from "./catalogue.ts";
@@ -7,22 +7,12 @@ import { COSTS_PAGE } from "./costs.ts";
 import { DEFECTS_PAGE } from "./defects.ts";
 import { FIELD_PAGES } from "./fields.ts";
 import { INVARIANTS_PAGE } from "./invariants.ts";
-import { type GeneratedFile, read } from "./markdown.ts";
+import type { GeneratedFile } from "./markdown.ts";
 import { MUTATIONS_PAGE } from "./mutations.ts";
 import { PROGRAMS_PAGE } from "./programs.ts";
 import { SAMPLE_SERVICE } from "./sample-service.ts";
-import { withSamples } from "./samples.ts";
 import { SCHEMAS } from "./schemas.ts";
 import { VALIDATION_EXAMPLES } from "./validation-examples.ts";
-
-/** Pages whose commands are run, and whose sample output is filled in. */
-export const TUTORIALS = [
-  "README.md",
-  "docs/getting-started.md",
-  "docs/guides/metalog-cut.md",
-  "docs/guides/fuzzing.md",
-  "docs/guides/your-service.md",
-];
 
 export const GENERATED_FILES: readonly GeneratedFile[] = [
   CLI_PAGE,
@@ -37,5 +27,4 @@ export const GENERATED_FILES: readonly GeneratedFile[] = [
   ...VALIDATION_EXAMPLES,
   ...SCHEMAS,
   ...SAMPLE_SERVICE,
-  ...TUTORIALS.map((file) => ({ file, text: () => withSamples(read(file)) })),
 ];

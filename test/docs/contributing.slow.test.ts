@@ -36,12 +36,12 @@ for (const { kind, file, text } of changes) {
   writeFileSync(path, kind === "new" ? text : patched(readFileSync(path, "utf8"), text));
 }
 
-/** Hunks are separated by `@@`. Each line begins with a space or a plus sign. */
+/** Hunks are separated by `@@`. Each line begins with a space, a plus or a minus sign. */
 function patched(text: string, hunks: string): string {
   return hunks.split("@@\n").reduce((before, hunk) => {
-    const kept = hunk.replaceAll(/^\+.*\n/gm, "").replaceAll(/^ /gm, "");
+    const kept = hunk.replaceAll(/^\+.*\n/gm, "").replaceAll(/^[ -]/gm, "");
     expect(before.split(kept)).toHaveLength(2);
-    return before.replace(kept, () => hunk.replaceAll(/^[ +]/gm, ""));
+    return before.replace(kept, () => hunk.replaceAll(/^-.*\n/gm, "").replaceAll(/^[ +]/gm, ""));
   }, text);
 }
 

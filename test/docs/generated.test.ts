@@ -2,15 +2,12 @@
 
 import { expect, test } from "vitest";
 import { FIELD_PAGES } from "../../build/docs/fields.ts";
-import { GENERATED_FILES, TUTORIALS } from "../../build/docs/generated-files.ts";
+import { GENERATED_FILES } from "../../build/docs/generated-files.ts";
 import { read } from "../../build/docs/markdown.ts";
 
-test.each(GENERATED_FILES.filter(({ file }) => !TUTORIALS.includes(file)))(
-  "$file is up to date (run `npm run docs` if not)",
-  async ({ file, text }) => {
-    expect(read(file)).toBe(await text());
-  },
-);
+test.each(GENERATED_FILES)("$file is up to date (run `npm run docs` if not)", async ({ file, text }) => {
+  expect(read(file)).toBe(await text());
+});
 
 test.each(FIELD_PAGES)("$file describes every field", ({ file }) => {
   const rows = read(file)

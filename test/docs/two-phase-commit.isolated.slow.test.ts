@@ -1,15 +1,7 @@
-/** Follows docs/guides/two-phase-commit.md in an empty folder: finds the bug, replays it and fixes it. */
+/** Checks what docs/guides/two-phase-commit.md claims about its code. test/package/ runs its commands. */
 
 import { spawnSync } from "node:child_process";
-import {
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -22,9 +14,9 @@ const blocks = (marker) =>
     .slice(1)
     .map((rest) => /^```\w+\n(.*?)^```/ms.exec(rest)[1]);
 
-const protocol = blocks("code: commit.mts").join("\n");
-const [testFile] = blocks("code: commit.test.mts");
-const fixed = blocks("fix").reduce((text, diff) => {
+const protocol = readFileSync("examples/protocol/commit.mts", "utf8");
+const testFile = readFileSync("examples/protocol/commit.test.mts", "utf8");
+const fixed = blocks("edit: commit.mts").reduce((text, diff) => {
   const before = diff.replaceAll(/^\+.*\n/gm, "").replaceAll(/^./gm, "");
   const after = diff.replaceAll(/^-.*\n/gm, "").replaceAll(/^./gm, "");
   if (text.split(before).length !== 2) throw new Error(`this fix does not match exactly one place:\n${diff}`);
@@ -38,28 +30,9 @@ mkdirSync(join(folder, "node_modules"));
 symlinkSync(resolve("."), join(folder, "node_modules", "bokisim"));
 for (const name of ["vitest", "@types"])
   symlinkSync(resolve("node_modules", name), join(folder, "node_modules", name));
-// Vitest leaves an installed package to Node, but it would transform the linked sources, which is slow.
-write("vitest.config.mjs", "export default { test: { server: { deps: { external: [/\\.ts$/] } } } };\n");
 write("commit.mts", protocol);
 write("commit.test.mts", testFile);
 write("fixed.mts", fixed);
-
-function run(program, ...args) {
-  const env = { ...process.env, NO_COLOR: "1" };
-  const { status, stdout, stderr } = spawnSync(process.execPath, [resolve(program), ...args], {
-    cwd: folder,
-    env,
-    encoding: "utf8",
-  });
-  return { status, output: stdout + stderr };
-}
-
-const vitest = () => run("node_modules/vitest/vitest.mjs", "run");
-
-/** A line of three dots in an excerpt stands for omitted lines. */
-function expectExcerpt(name, output) {
-  for (const part of blocks(`excerpt: ${name}`)[0].split("...\n")) expect(output).toContain(part);
-}
 
 test("the code has fewer than 150 lines, and no casts or suppressed errors", () => {
   for (const code of [protocol + testFile, fixed + testFile]) {
@@ -74,26 +47,12 @@ test("the code type-checks before and after the fix", () => {
   // The linked sources need the repository's compiler options and its declarations for untyped libraries.
   const include = ["*.mts", resolve("sim/**/*.d.ts")];
   write("tsconfig.check.json", JSON.stringify({ extends: resolve("tsconfig.json"), include }));
-  expect(run("node_modules/typescript/bin/tsc", "-p", "tsconfig.check.json")).toEqual({
+  const tsc = [resolve("node_modules/typescript/bin/tsc"), "-p", "tsconfig.check.json"];
+  expect(spawnSync(process.execPath, tsc, { cwd: folder, encoding: "utf8" })).toMatchObject({
     status: 0,
-    output: "",
+    stdout: "",
   });
 });
-
-test("Vitest finds the bug, the printed command explains it, and the fix passes", () => {
-  const failing = vitest();
-  expectExcerpt("vitest", failing.output);
-  expect(failing.status).toBe(1);
-
-  const command = /npx bokisim (replay .*)/.exec(failing.output)[1].split(" ");
-  expectExcerpt("replay", run("cli/bokisim.ts", ...command).output);
-  run("cli/bokisim.ts", ...command, "--out", "out/debug");
-  expect(readdirSync(join(folder, "out/debug"))).toEqual([expect.stringMatching(/\.html$/)]);
-
-  write("commit.mts", fixed);
-  const passing = vitest();
-  expect(passing.status, passing.output).toBe(0);
-}, 300_000);
 
 test("the fixed protocol fails with duplicated messages", async () => {
   const { default: commit } = await import(join(folder, "fixed.mts"));

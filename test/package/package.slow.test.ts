@@ -3,6 +3,7 @@
 import {
   cpSync,
   existsSync,
+  globSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -11,14 +12,15 @@ import {
 } from "node:fs";
 import { dirname, join, relative } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { EXAMPLE_PAGES } from "../../build/docs/tutorials/pages.ts";
 import type { ScenarioResult } from "../../experiments/result/result.ts";
 import { codeVersion } from "../../experiments/runner/code-version.ts";
 import { runEveryCommand } from "../cli/every-command.ts";
+import { expectUpToDate } from "../docs/followed.ts";
 import { brokenLinks, pagesIn } from "../docs/links.ts";
 import { programsOfPages } from "../docs/programs.ts";
 import { PROGRAM, PROGRAM_IN_JAVASCRIPT, SCENARIO } from "../models/system/program.ts";
 import { type Ended, type Installed, install, run, sizeOf } from "./installed.ts";
-import { followTestingTutorial, TESTING_TUTORIAL } from "./testing-tutorial.ts";
 import { installWithYarn, YARN, type YarnProject } from "./yarn.ts";
 
 const ROOT = new URL("../..", import.meta.url).pathname;
@@ -72,14 +74,20 @@ describe("the package in an empty folder", { timeout: 300_000 }, () => {
     expect(brokenLinks(root)).toEqual([]);
   });
 
-  test("was packed without changing the clone", () => {
-    for (const file of [
-      "package.json",
-      ...pagesIn(package_.clone).map((page) => relative(package_.clone, page)),
-    ])
-      expect(readFileSync(join(package_.clone, file), "utf8"), file).toBe(
-        readFileSync(join(ROOT, file), "utf8"),
-      );
+  test("was packed without writing to any file of the clone outside dist/", () => {
+    expect(package_.written.filter((file) => !file.startsWith("dist/"))).toEqual([]);
+    expect(package_.written).toContain("dist/index.js");
+  });
+
+  test("leaves a clone that imports its source, although dist/ exists", async () => {
+    const script =
+      'console.log((await import("bokisim")).simulate === (await import("./api/index.ts")).simulate)';
+    const ended = await run(process.execPath, ["--input-type=module", "-e", script], { cwd: package_.clone });
+    expect(ended).toMatchObject({ status: 0, out: "true\n" });
+  });
+
+  test.each(EXAMPLE_PAGES)("runs %s", (page) => {
+    expectUpToDate(page, join(package_.directory, "node_modules/bokisim"));
   });
 
   test("has the JSON Schemas that its YAML files refer to", () => {
@@ -407,7 +415,15 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
       cpSync(join(ROOT, "test/compatibility", version, "programs"), released, { recursive: true });
       return readdirSync(released).map((name) => join(released, name));
     });
-    const files = [...ofPages, ...ofRelease, "my-log.ts", "load.ts", "typed-test.mts"];
+    cpSync(join(ROOT, "examples"), join(package_.directory, "examples"), { recursive: true });
+    const files = [
+      ...globSync("examples/*/*.mts"),
+      ...ofPages,
+      ...ofRelease,
+      "my-log.ts",
+      "load.ts",
+      "typed-test.mts",
+    ];
     expect(ofPages.length).toBeGreaterThanOrEqual(pages.length);
     writeFileSync(join(package_.directory, "tsconfig.json"), JSON.stringify({ compilerOptions, files }));
     const checked = await run(tool("tsc"), ["-p", "."], { cwd: package_.directory });
@@ -439,22 +455,16 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
     },
   );
 
-  test("the testing tutorial finds its bug, replays it, fixes it and draws its chart", () =>
-    followTestingTutorial(folderOf(TESTING_TUTORIAL), tool("vitest")));
-
-  test.each(pages.map(({ page }) => page).filter((page) => page !== TESTING_TUTORIAL))(
-    "run: %s",
-    async (page) => {
-      const { programs } = pages.find((each) => each.page === page)!;
-      expect(programs).not.toEqual([]);
-      for (const { file, prints } of programs) {
-        const [program, args] = file.endsWith(".test.mts")
-          ? [tool("vitest"), ["run", file, "--root", ".", "--testTimeout", "120000"]]
-          : [process.execPath, [file]];
-        const ended = await run(program!, args as string[], { cwd: folderOf(page) });
-        expect(ended, `${file}\n${ended.out}${ended.err}`).toMatchObject({ status: 0 });
-        if (prints !== undefined) expect(ended.out).toBe(prints);
-      }
-    },
-  );
+  test.each(pages.map(({ page }) => page))("run: %s", async (page) => {
+    const { programs } = pages.find((each) => each.page === page)!;
+    expect(programs).not.toEqual([]);
+    for (const { file, prints } of programs) {
+      const [program, args] = file.endsWith(".test.mts")
+        ? [tool("vitest"), ["run", file, "--root", ".", "--testTimeout", "120000"]]
+        : [process.execPath, [file]];
+      const ended = await run(program!, args as string[], { cwd: folderOf(page) });
+      expect(ended, `${file}\n${ended.out}${ended.err}`).toMatchObject({ status: 0 });
+      if (prints !== undefined) expect(ended.out).toBe(prints);
+    }
+  });
 });
