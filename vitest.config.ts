@@ -42,10 +42,13 @@ function projectsOf(mode: string): TestProjectConfiguration[] {
   ];
 }
 
+/** The tests of an example in the current folder. They are in neither group, because some fail on purpose. */
+const example = { test: { name: "example", include: ["*.test.mts"], experimental: common.experimental } };
+
 export default defineConfig(({ mode }) => ({
   test: {
     // The default reserves one core for the mostly idle runner, which is half of a two-core machine.
     maxWorkers: "100%",
-    projects: projectsOf(mode),
+    projects: mode === "test" ? [...projectsOf(mode), example] : projectsOf(mode),
   },
 }));
