@@ -1,5 +1,6 @@
 /** test/package/package.slow.test.ts runs the same check on the installed package. */
 
+import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { folderWith } from "../package/folder.ts";
@@ -10,6 +11,13 @@ const ROOT = join(import.meta.dirname, "../..");
 test("no page of the repository has a broken link", () => {
   expect(pagesIn(ROOT)).toContain(join(ROOT, "README.md"));
   expect(brokenLinks(ROOT)).toEqual([]);
+});
+
+test.each(pagesIn(join(ROOT, "docs")))("the source files that %s names exist", (page) => {
+  const source =
+    /(?<=`)(api|bench|build|cli|experiments|histories|models|play|reports|scenarios|sim|test)\/[\w./-]+(\.[jt]s|\.md|\/)(?=`)/g;
+  const paths = readFileSync(page, "utf8").match(source) ?? [];
+  expect(paths.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
 });
 
 const check = (page: string) =>
