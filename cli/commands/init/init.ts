@@ -1,7 +1,8 @@
 /** `bokisim init`: copies an example or a built-in scenario into the current directory. */
 
+import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
-import { resolve } from "node:path";
+import { join, resolve, sep } from "node:path";
 import type { Command } from "@commander-js/extra-typings";
 import { guess } from "../../../models/system/user-code/suggestion.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
@@ -64,8 +65,13 @@ function describeCopy({ files, command, notes }: Template, created: readonly str
 
 /** Whether a module in the current directory can import the package. */
 function isInstalled(name: string): boolean {
+  const require = createRequire(resolve("module.js"));
+  // pnpm puts bokisim's own dependencies on NODE_PATH, which `require` searches but `import` does not.
+  const folder = require.resolve.paths(name)?.find((each) => existsSync(join(each, name)));
+  if (folder !== undefined) return join(process.cwd(), sep).startsWith(join(folder, "..", sep));
+  // A clone and Yarn's Plug'n'Play resolve packages that are in no such folder.
   try {
-    createRequire(resolve("module.js")).resolve(`${name}/package.json`);
+    require.resolve(`${name}/package.json`);
     return true;
   } catch {
     return false;

@@ -14,6 +14,7 @@ import { EXAMPLES } from "../../../cli/commands/init/examples.ts";
 import { catalogue } from "../../../scenarios/format/catalogue.ts";
 import { folderWith } from "../../package/folder.ts";
 import { command } from "../command.ts";
+import { bokisim } from "../launch.ts";
 
 function contentsOf(folder) {
   return Object.fromEntries(
@@ -129,4 +130,15 @@ test.each([
   );
   const { out } = await command(folder, ["init", name]);
   expect(/npm install --save-dev (.*)/.exec(out)?.[1]).toBe(missing);
+});
+
+test("a package on NODE_PATH does not count as installed, but one in a parent folder does", async () => {
+  const root = folderWith({
+    "node_modules/.pnpm/node_modules/fast-check/package.json": "{}",
+    "node_modules/vitest/package.json": "{}",
+    "tests/.keep": "",
+  });
+  const env = { NODE_PATH: join(root, "node_modules/.pnpm/node_modules") };
+  const { out } = await bokisim(["init", "tested-workflow"], { cwd: join(root, "tests"), env });
+  expect(out).toContain("--save-dev fast-check@4\n");
 });
