@@ -14,11 +14,12 @@ import type { Services } from "./services.ts";
 
 const HELP = `
 Examples:
-  bokisim init fault-study        copy a small project to start from
-  bokisim run quickstart          simulate a built-in scenario
-  bokisim fuzz --runs 1000        look for schedules that break Boki
-  bokisim compare cut-interval    compare the variants of a scenario
-  bokisim help run                show the options of a command
+  bokisim init fault-study               copy a small project to start from
+  bokisim run quickstart                 simulate a built-in scenario
+  bokisim run my-scenario.yaml --seed 7  simulate your own scenario
+  bokisim fuzz --runs 1000               look for schedules that break Boki
+  bokisim compare cut-interval           compare the variants of a scenario
+  bokisim help run                       show the options of a command
 ${EXIT_CODES_HELP}`;
 
 /** Runs the command line and returns the exit status. */
