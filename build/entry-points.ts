@@ -4,7 +4,7 @@ import { readFileSync } from "node:fs";
 import { join, posix } from "node:path";
 
 export interface PackageEntry {
-  /** What a program imports, such as `bokisim/kernel`. */
+  /** The import specifier, such as `bokisim/kernel`. */
   readonly specifier: string;
   /** The name of its files without an extension, such as `kernel`. */
   readonly name: string;

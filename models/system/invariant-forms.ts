@@ -66,8 +66,8 @@ export const always = <R extends Roles>(
 ): StateInvariant => ({ form: "always", description, roles, holds });
 
 /**
- * Declares a liveness property. Once faults and load have stopped, it must become true and must not become false
- * for good. The load can stop at any moment, even before the first operation.
+ * Declares a liveness property. After faults and load have stopped, the property must become true, and must
+ * not become permanently false. The load can stop at any moment, even before the first operation.
  */
 export const eventually = <R extends Roles>(
   description: string,

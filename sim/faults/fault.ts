@@ -204,7 +204,7 @@ export interface FaultPeriod {
   /** The fault's position in the plan, with timed faults first. */
   readonly index: number;
   readonly fault: Fault;
-  /** The names of the affected processes: those of `of`, and for a host crash all processes on the host. */
+  /** The names of the processes that the fault selected. A host crash includes every process on the host. */
   readonly struck: readonly string[];
   readonly fromNanos: Nanos;
   /** Undefined if the fault lasted until the end of the run. */
