@@ -16,11 +16,12 @@ import {
 import { WORKFLOW_DEFAULTS, type WorkflowSettings } from "../../functions/workflow-settings.ts";
 import type { Bug } from "../../system/bugs.ts";
 import { sequentialRole } from "../../system/coroutines.ts";
-import { defineSystem } from "../../system/definition.ts";
+import { defineSystem, type Operation } from "../../system/definition.ts";
 import { ask, choose, type OperationResult, ok, type Step, sleep, unknown } from "../../system/requests.ts";
 import { count, time, type ValuesOf } from "../../system/settings.ts";
 import { type FuzzLogState, log } from "../queue/log.ts";
-import { ACCOUNTS, FUZZ_WORKFLOWS, type Move, SAGA_ROUTES, type Saga } from "./fuzz-workflows.ts";
+import { WORKFLOW_OPERATIONS, type WorkflowOperation } from "./fuzz-operations.ts";
+import { FUZZ_WORKFLOWS } from "./fuzz-workflows.ts";
 import { type Id, idOf, inEnvelope } from "./invocation.ts";
 import { restart } from "./restart.ts";
 import { type FuzzStoreState, store } from "./store.ts";
@@ -88,6 +89,18 @@ function settingsWith(
   return mutation in DEFECTS ? { library, [mutation]: true } : { library, bug: mutation as WorkflowBug };
 }
 
+const OPERATIONS = Object.fromEntries(
+  Object.entries(WORKFLOW_OPERATIONS).map(([name, operation]) => [name, clientOperation(operation)]),
+);
+
+function clientOperation({ description, method, input }: WorkflowOperation): Operation<Topology> {
+  return {
+    description,
+    ...(input !== undefined && { input: ({ choose }) => input(choose) }),
+    run: (request) => call(request.topology, method, idOf("client", request.id), request.input),
+  };
+}
+
 function workflowsOn(
   library: "bokiflow" | "beldi",
   about: {
@@ -127,53 +140,7 @@ function workflowsOn(
       add("restarter", { machine: sequentialRole(restartUnfinished), config: restarter });
       return topology;
     },
-    operations: {
-      buy: {
-        description: "Make a purchase: a synchronous payment and an asynchronous mail.",
-        run: ({ topology, id }) => call(topology, "Shop.Buy", idOf("client", id)),
-      },
-      move: {
-        description: "Write two accounts and read a third, in a transaction that spans three functions.",
-        input: ({ choose }): Move => ({
-          first: choose(ACCOUNTS.length),
-          thinksMillis: THINKS_MILLIS[choose(THINKS_MILLIS.length)]!,
-          givesUp: choose(6) === 0,
-        }),
-        run: ({ topology, id, input }) => call(topology, "Bank.Move", idOf("client", id), input),
-      },
-      moveAtOnce: {
-        description: "Like `move`, but call the two writing functions concurrently.",
-        input: ({ choose }): Move => ({
-          first: choose(ACCOUNTS.length),
-          thinksMillis: 0,
-          givesUp: choose(6) === 0,
-          atOnce: true,
-        }),
-        run: ({ topology, id, input }) => call(topology, "Bank.Move", idOf("client", id), input),
-      },
-      moveCatching: {
-        description: "Like `move`, but catch and ignore every error of the calls.",
-        input: ({ choose }): Move => ({
-          first: choose(ACCOUNTS.length),
-          thinksMillis: THINKS_MILLIS[choose(THINKS_MILLIS.length)]!,
-          givesUp: choose(6) === 0,
-          catches: true,
-        }),
-        run: ({ topology, id, input }) => call(topology, "Bank.Move", idOf("client", id), input),
-      },
-      saga: {
-        description: "Call a workflow that writes twice, and pay a refund if the call fails.",
-        input: ({ choose }): Saga => ({
-          route: SAGA_ROUTES[choose(SAGA_ROUTES.length)]!,
-          declines: choose(3) === 0,
-        }),
-        run: ({ topology, id, input }) => call(topology, "Saga.Run", idOf("client", id), input),
-      },
-      book: {
-        description: "Book a trip: three concurrent calls, then a final write.",
-        run: ({ topology, id }) => call(topology, "Trip.Book", idOf("client", id)),
-      },
-    },
+    operations: OPERATIONS,
     invariants: WORKFLOW_INVARIANTS,
     check: ({ topology, stateOf, reportViolation }) =>
       workflowChecks(viewOf(topology, stateOf), reportViolation),
@@ -211,9 +178,6 @@ const viewOf = (
       ),
     ),
 });
-
-/** Long think times make slow transactions overlap with faster ones. */
-const THINKS_MILLIS = [0, 0, 1, 10, 100] as const;
 
 const RESTART = "Restarter.Run";
 
