@@ -1,7 +1,7 @@
 /** Runs the body of a test once. The body and the simulation take turns, in one synchronous call. */
 
 import { Scope } from "../../models/async/scope.ts";
-import { COMBINED_INVARIANTS } from "../../models/nightcore-boki/start.ts";
+import { COMBINED_INVARIANTS } from "../../models/nightcore-boki/invariants.ts";
 import type { OperationMonitor } from "../../models/system/operations/monitor.ts";
 import type { Outcome } from "../../models/system/operations/trace.ts";
 import { inSandbox } from "../../scenarios/sandbox/sandbox.ts";

@@ -3,6 +3,7 @@
 import type { Nanos } from "../../sim/units.ts";
 import type { Reply, RequestResult } from "../boki/client/log-api.ts";
 import { handleLocally } from "../boki/client/log-client.ts";
+import type { ObserveRequest } from "../functions/observe.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
 import { guess } from "../system/user-code/suggestion.ts";
 import { expectNumbers, userCodeError } from "../system/user-code/user-code-error.ts";
@@ -41,7 +42,7 @@ export interface ProgramSite<Context> {
 export function issueRequest<Context>(
   place: ProgramSite<Context>,
   task: number,
-  request: FunctionRequest,
+  request: FunctionRequest | ObserveRequest,
 ): RequestResult | undefined {
   const { execution, step, host, context, out } = place;
   const { names, program } = step;
@@ -102,6 +103,9 @@ export function issueRequest<Context>(
       return afterWork(place, task, "cpu");
     case "now":
       return clock(out);
+    case "observe":
+      out.observe?.(request.observation);
+      return DONE;
     case "measured":
     case "place":
     case "choose":

@@ -10,7 +10,7 @@ import type { RoleOptions } from "../applications/builder.ts";
 import type { Routing } from "../applications/network.ts";
 import { retrySleepsOf } from "../boki/client/log-client.ts";
 import type { Reconfiguration } from "../boki/control/operator.ts";
-import { START_UP_NANOS as LOG_START_UP_NANOS } from "../boki/deployment/cluster.ts";
+import { firstCutDelayFor, START_UP_NANOS as LOG_START_UP_NANOS } from "../boki/deployment/cluster.ts";
 import {
   COSTS,
   type Costs,
@@ -96,7 +96,7 @@ export function createNightcoreBoki(config: NightcoreBokiConfig): NightcoreBokiD
   const defects = defectsOf(config.defects ?? []);
   const ofLog = createLogRouting(boki, { ...network, zookeeperDelay });
   const ofLogWorker = logWorkerCosts(costs);
-  const startUpNanos = combinedStartUpOf(config);
+  const startUpNanos = config.startUpNanos ?? combinedStartUpOf(config);
   const sharedLists = new SharedLists();
   let zooKeeper: Address = -1;
   let storageAddresses: readonly Address[] = [];
@@ -130,6 +130,7 @@ export function createNightcoreBoki(config: NightcoreBokiConfig): NightcoreBokiD
           ...each,
           atNanos: startUpNanos + each.atNanos,
         })),
+        ...firstCutDelayFor(startUpNanos),
         add: (role, { host, ...options }) => add(role, host!, options),
         host: (name, disk = false) =>
           simulation.addHost({

@@ -19,6 +19,7 @@ import { closeCall, openExternalCall, openNestedCall } from "../boki/engine/disp
 import { engine as logEngine } from "../boki/engine/engine.ts";
 import type { EngineConfig as LogEngineConfig, EngineState as LogEngineState } from "../boki/engine/state.ts";
 import { join } from "../boki/protocol/identifiers.ts";
+import type { CallId } from "../boki/protocol/messages.ts";
 import { engine as runtimeEngine } from "../nightcore/engine/engine.ts";
 import type {
   EngineTimer,
@@ -29,6 +30,7 @@ import type {
 import { firstNumber } from "../system/first-number.ts";
 import { LogEffects } from "./log-effects.ts";
 import { type CombinedMessage, isRuntimeMessage } from "./messages.ts";
+import { SessionBug } from "./mutations.ts";
 import { isRuntimeTimer } from "./timers.ts";
 
 export interface CombinedEngineConfig {
@@ -63,7 +65,10 @@ export const combinedEngine: Machine<CombinedEngineConfig, CombinedEngineState, 
     // Both halves are one process, so an abort in the log also stops the runtime.
     if (state.log.aborted !== undefined) return;
     if (!isRuntimeMessage(message)) {
+      const { view } = state.log;
       logEngine.receive(state.log, from, message, new LogEffects(out));
+      if (mutationOf(state) === SessionBug.progressLostInNewView && state.log.view !== view)
+        forgetProgress(state);
       return;
     }
     const { runtime, log } = state;
@@ -74,6 +79,8 @@ export const combinedEngine: Machine<CombinedEngineConfig, CombinedEngineState, 
       runtime.ended.push(runtime.arriving);
       runtime.arriving = undefined;
     }
+    if (mutationOf(state) === SessionBug.lostCallKeepsSession && message.kind === "closed")
+      runtime.ended.length = 0;
     closeSessions(runtime, log, out);
   },
 
@@ -106,6 +113,7 @@ function openSession(
   // Workers always set `session` when the runtime has a log.
   const { call, parent } = message.session!;
   openNestedCall(log, call, parent, message.async, effects);
+  if (mutationOf(state) !== SessionBug.none) damageSession(state, call, message.async);
   // If the engine no longer knows the parent, the call gets no context and its operations are cancelled.
   runtime.arriving = { call, logBook: log.contexts.get(call)?.logBook ?? 0 };
 }
@@ -115,4 +123,23 @@ function closeSessions({ ended }: RuntimeEngineState, log: LogEngineState, out: 
   const effects = new LogEffects(out);
   for (const { call } of ended) closeCall(log, call, effects);
   ended.length = 0;
+}
+
+// ---- Injected bugs ----------------------------------------------------------------------------------------
+
+const mutationOf = ({ config }: CombinedEngineState): number => config.runtime.mutation;
+
+function forgetProgress({ log }: CombinedEngineState): void {
+  for (const context of log.contexts.values()) context.progress = 0;
+}
+
+function damageSession(state: CombinedEngineState, call: CallId, isAsync: boolean): void {
+  const { contexts } = state.log;
+  const context = contexts.get(call);
+  if (context === undefined) return;
+  const mutation = mutationOf(state);
+  if (mutation === (isAsync ? SessionBug.asyncCalleeStartsAtZero : SessionBug.calleeStartsAtZero))
+    context.progress = 0;
+  if (mutation === SessionBug.calleeProgressDropped) contexts.set(call, { ...context, parent: undefined });
+  if (mutation === SessionBug.asyncCalleeLacksSession && isAsync) contexts.delete(call);
 }

@@ -6,11 +6,14 @@
 import type { Address, Observed, OperationId } from "../../sim/machine.ts";
 import { type InFlight, oldestFirst } from "../../sim/structures/in-flight.ts";
 import type { ClientObservation } from "../applications/client/state.ts";
+import { selectService } from "../applications/hosting/service-selector.ts";
 import type { WorkerState as LogWorkerState } from "../boki/client/worker.ts";
+import { holdersOf as logHoldersOf, readPart } from "../boki/deployment/role-selectors.ts";
 import type { Inspected } from "../boki/invariants/context.ts";
-import type { DeploymentView } from "../nightcore/deployment/role-selectors.ts";
+import { type DeploymentView, selectProcesses } from "../nightcore/deployment/role-selectors.ts";
 import type { Observation as RuntimeObservation } from "../nightcore/protocol/observations.ts";
 import type { WorkerState as RuntimeWorkerState } from "../nightcore/worker/state.ts";
+import type { Observer } from "../system/invariants.ts";
 import type { NightcoreBokiDeployment } from "./cluster.ts";
 import type { CombinedEngineState } from "./engine.ts";
 import type { CombinedGatewayState } from "./gateway.ts";
@@ -61,6 +64,17 @@ export function runtimePart({ simulation, gateway, nodes }: NightcoreBokiDeploym
   };
   return { simulation: { stateOf }, gateway, nodes };
 }
+
+/** Returns the processes that hold a role of either model now. */
+export const holdersOf = (
+  part: string,
+  deployment: NightcoreBokiDeployment,
+  functions: readonly string[],
+): readonly Address[] =>
+  readPart(part) !== undefined && part !== "processes"
+    ? logHoldersOf(part, deployment)
+    : (selectService(deployment.simulation, part) ??
+      selectProcesses(part, runtimePart(deployment), functions));
 
 /** The observation kinds that both models emit. They belong to the log if an engine emits them. */
 const BY_ROLE: ReadonlySet<string> = new Set(["callEnded"]);
@@ -117,3 +131,13 @@ export function isLogObservation(
   if (BY_ROLE.has(kind)) return simulation.processes[at]!.role === "engine";
   return !Object.hasOwn(RUNTIME_KINDS, kind);
 }
+
+/** Passes each observation to the observer of the model that made it. */
+export const byModel =
+  (
+    deployment: () => NightcoreBokiDeployment,
+    forLog: Observer | undefined,
+    forRuntime: Observer | undefined,
+  ): Observer =>
+  (at, observed, nowNanos) =>
+    (isLogObservation(deployment(), at, observed) ? forLog : forRuntime)?.(at, observed, nowNanos);

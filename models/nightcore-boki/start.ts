@@ -1,13 +1,9 @@
 /** Builds the deployment for one run of an application on Nightcore with Boki's log. */
 
-import { selectService } from "../applications/hosting/service-selector.ts";
 import { deploymentOf, runningApplication } from "../applications/hosting/start.ts";
 import { flushWork } from "../boki/deployment/background-work.ts";
 import { diagnoseLog } from "../boki/deployment/diagnosis.ts";
-import { holdersOf as logHoldersOf, readPart as readLogPart } from "../boki/deployment/role-selectors.ts";
 import { createViewChanges } from "../boki/deployment/view-changes.ts";
-import { createLogChecker } from "../boki/invariants/invariants.ts";
-import { INVARIANTS } from "../boki/invariants/violations.ts";
 import type { BokiConfig, NetworkConfig } from "../boki/protocol/config.ts";
 import type { DefectId } from "../boki/protocol/defects.ts";
 import { instanceSections } from "../instances/usage.ts";
@@ -15,13 +11,9 @@ import { followAsyncCalls } from "../nightcore/deployment/async-calls.ts";
 import { measureHandlers } from "../nightcore/deployment/handler-latency.ts";
 import { poolSizes } from "../nightcore/deployment/pool-sizes.ts";
 import { resourcePoolsOf } from "../nightcore/deployment/resource-pools.ts";
-import { selectProcesses } from "../nightcore/deployment/role-selectors.ts";
 import type { NightcoreScenario } from "../nightcore/deployment/start.ts";
-import { createRuntimeChecker } from "../nightcore/invariants/invariants.ts";
-import { RUNTIME_INVARIANTS } from "../nightcore/invariants/violations.ts";
 import { executionsOf } from "../nightcore/worker/state.ts";
 import type { DiskConfig } from "../system/constants/hardware.ts";
-import type { Observer } from "../system/invariants.ts";
 import { type Checker, monitorInvariants, observerOf, type Reporter } from "../system/invariants.ts";
 import type { Running, RunOptions } from "../system/run/running.ts";
 import { injectsFaults } from "../system/scenario.ts";
@@ -29,7 +21,8 @@ import type { NightcoreBokiConfig } from "./cluster.ts";
 import { combinedStartUpOf, createNightcoreBoki, type NightcoreBokiDeployment } from "./cluster.ts";
 import type { CombinedEngineState } from "./engine.ts";
 import type { CombinedGatewayState } from "./gateway.ts";
-import { hasForgotten, isLogObservation, logPart, runtimePart } from "./inspect.ts";
+import { byModel, hasForgotten, holdersOf, runtimePart } from "./inspect.ts";
+import { COMBINED_INVARIANTS, createCombinedChecker } from "./invariants.ts";
 
 /** The configuration of the shared log. Its engines run on the worker nodes. */
 export interface SharedLogScenario {
@@ -45,47 +38,16 @@ export interface NightcoreBokiScenario extends NightcoreScenario {
   readonly log: SharedLogScenario;
 }
 
-/** Both models have an I1 and an I2, so the log's invariants get a prefix. */
-const ofLog = (invariant: string): string => `log ${invariant}`;
-
-export const COMBINED_INVARIANTS: Readonly<Record<string, string>> = {
-  ...RUNTIME_INVARIANTS,
-  ...Object.fromEntries(Object.entries(INVARIANTS).map(([name, rule]) => [ofLog(name), rule])),
-};
-
 export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: RunOptions): Running {
   const { application, nightcore, mutation, log } = scenario;
   const functions = application.functions.map(({ name }) => name);
   const startUpNanos = combinedStartUpOf(scenario);
   const healedFromNanos = startUpNanos + options.healedFromNanos;
-  /** Passes each observation to the observer of the model that made it. */
-  const byModel =
-    (forLog: Observer | undefined, forRuntime: Observer | undefined): Observer =>
-    (at, observed, nowNanos) =>
-      (isLogObservation(deployment, at, observed) ? forLog : forRuntime)?.(at, observed, nowNanos);
-  const createChecker = (violations: Reporter): Checker => {
-    const runtimeChecker = createRuntimeChecker(violations, {
-      settings: nightcore,
-      functions,
-      healedFromNanos,
-      clockOf: (process) => deployment.simulation.clockOf(process),
+  const createChecker = (violations: Reporter): Checker =>
+    createCombinedChecker(violations, () => deployment, {
+      runtime: { settings: nightcore, functions, healedFromNanos },
+      log: { blockingReadLimitNanos: log.boki.blockingReadLimitNanos, healedFromNanos },
     });
-    const logChecker = createLogChecker(
-      { report: (name, atNanos, message) => violations.report(ofLog(name), atNanos, message) },
-      {
-        blockingReadLimitNanos: log.boki.blockingReadLimitNanos,
-        inspected: () => logPart(deployment),
-        healedFromNanos,
-      },
-    );
-    return {
-      observe: byModel(logChecker.observe, runtimeChecker.observe),
-      finish(nowNanos) {
-        runtimeChecker.finish(nowNanos);
-        logChecker.finish(nowNanos);
-      },
-    };
-  };
   const invariants = scenario.check ? monitorInvariants(COMBINED_INVARIANTS, createChecker) : undefined;
   const viewChanges = injectsFaults(scenario) ? createViewChanges() : undefined;
   const handlers = measureHandlers(scenario, () => deployment.simulation);
@@ -98,7 +60,10 @@ export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: Run
     disk: log.disk,
     zookeeperDelay: log.zookeeperDelay,
     defects: log.defects,
-    ...observerOf(invariants?.observe, (viewChanges ?? handlers) && byModel(viewChanges?.observe, handlers)),
+    ...observerOf(
+      invariants?.observe,
+      (viewChanges ?? handlers) && byModel(() => deployment, viewChanges?.observe, handlers),
+    ),
   });
   followAsyncCalls(deployment, (state) => (state as CombinedEngineState | CombinedGatewayState).runtime);
   return {
@@ -110,11 +75,7 @@ export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: Run
     ),
     startUpNanos,
     backgroundWork: () => flushWork(deployment.simulation, scenario.costs),
-    holdersOf: (part) =>
-      readLogPart(part) !== undefined && part !== "processes"
-        ? logHoldersOf(part, deployment)
-        : (selectService(deployment.simulation, part) ??
-          selectProcesses(part, runtimePart(deployment), functions)),
+    holdersOf: (part) => holdersOf(part, deployment, functions),
     diagnose: () => diagnoseLog(deployment.simulation, (role) => (role === "engines" ? undefined : "log")),
     hasForgotten: (process, operation) => hasForgotten(deployment, process, operation),
     invariants,

@@ -11,26 +11,30 @@ import { historyLines } from "../boki/client/history-lines.ts";
 import { COSTS as LOG_COSTS } from "../boki/deployment/costs.ts";
 import { COSTS as RUNTIME_COSTS } from "../nightcore/deployment/costs.ts";
 import { NIGHTCORE_SETTINGS } from "../nightcore/protocol/config.ts";
-import { BUGS } from "../nightcore/protocol/mutations.ts";
 import { engineAborts, methodsCrashedBy, NIGHTCORE_SCALING, TRANSIENT_FAULTS } from "../nightcore/system.ts";
-import type { System } from "../system/system.ts";
+import type { FuzzTarget } from "../system/system.ts";
+import type { CombinedCase } from "./fuzz/case.ts";
+import { COMBINED_FUZZING } from "./fuzz/fuzzing.ts";
+import { COMBINED_MUTATIONS } from "./fuzz/mutations.ts";
+import { COMBINED_INVARIANTS } from "./invariants.ts";
 import { COMBINED_PHASES } from "./phases.ts";
 import { COMBINED_PICTURE } from "./picture.ts";
-import { COMBINED_INVARIANTS, type NightcoreBokiScenario, startNightcoreBoki } from "./start.ts";
+import { type NightcoreBokiScenario, startNightcoreBoki } from "./start.ts";
 
 const hosting = hostsApplications({ costs: RUNTIME_COSTS, hasLog: true, observesHandlers: true });
 const { threads, cores, nic } = NIGHTCORE_SCALING.stations;
 
-export const nightcoreBoki: System<NightcoreBokiScenario> = {
+export const nightcoreBoki: FuzzTarget<CombinedCase, NightcoreBokiScenario> = {
   ...hosting,
   name: "nightcore-boki",
   summary: "Nightcore with Boki's shared log",
   settings: NIGHTCORE_SETTINGS,
   phases: COMBINED_PHASES,
   invariants: COMBINED_INVARIANTS,
-  mutations: BUGS,
+  mutations: COMBINED_MUTATIONS,
 
   start: startNightcoreBoki,
+  fuzz: COMBINED_FUZZING,
   constants: (scenario) => ({ ...hosting.constants(scenario), costs: unambiguousCosts() }),
   scaling: {
     stations: {

@@ -74,11 +74,20 @@ export const dynamodb: Machine<DynamodbConfig, DynamodbState, StoreMessage, numb
     reply(
       from,
       message,
-      question === undefined ? undefined : executeOnTables(state.tables, command as Command, question),
+      question === undefined ? undefined : execute(state.tables, command as Command, question, out),
       out,
     );
   },
 };
+
+/** Executes a command, and reports a successful update to the observers, who check the versions of workflows. */
+function execute(tables: Tables, command: Command, question: unknown, out: Effects<StoreMessage>): unknown {
+  if (command !== "update" || out.observe === undefined) return executeOnTables(tables, command, question);
+  const before = executeOnTables(tables, "get", question);
+  const output = executeOnTables(tables, command, question);
+  if (output === true) out.observe({ kind: "updated", update: question, before });
+  return output;
+}
 
 function reply(from: number, asked: StoreRequestMessage, value: unknown, out: Effects<StoreMessage>): void {
   const { exchange, connection, replyBytes } = asked;

@@ -9,6 +9,7 @@ import type { CaseSyntax } from "../cases/case-fields.ts";
 import { BOKI_CASE_SYNTAX } from "./boki/case-syntax.ts";
 import { BOKI_SYNTAX } from "./boki/syntax.ts";
 import { NIGHTCORE_CASE_SYNTAX } from "./runtime/case-syntax.ts";
+import { COMBINED_CASE_SYNTAX } from "./runtime/combined-case-syntax.ts";
 import { RUNTIMES } from "./runtime/scenario.ts";
 import { RUNTIME_SYNTAX } from "./runtime/syntax.ts";
 import type { ScenarioSyntax } from "./scenario-syntax.ts";
@@ -23,6 +24,7 @@ const SCENARIO_SYNTAX = new Map<string, ScenarioSyntax>([
 const CASE_SYNTAX = new Map<string, CaseSyntax>([
   ["boki", BOKI_CASE_SYNTAX],
   ["nightcore", NIGHTCORE_CASE_SYNTAX],
+  ["nightcore-boki", COMBINED_CASE_SYNTAX],
 ]);
 
 export const scenarioSyntaxOf = (system: System): ScenarioSyntax =>

@@ -3,7 +3,7 @@
  * periodically and re-executes lost workflows.
  */
 
-import { SECOND } from "../../../sim/units.ts";
+import { type Nanos, SECOND } from "../../../sim/units.ts";
 import type { WorkflowSettings } from "../../functions/workflow-settings.ts";
 import type { Application, MethodSpec } from "../application.ts";
 import type { ClientsConfig } from "../deployment.ts";
@@ -13,6 +13,8 @@ import { hasWorkflows } from "../program-registry.ts";
 export const RESTARTER = "Restarter";
 /** The operation that measures its rounds. */
 export const RESTART_OPERATION = "restart";
+/** The program that it runs. */
+export const RESTART_PROGRAM = "workflow.restart";
 const NO_BYTES = { factor: 0, variables: [] };
 
 /** Returns the application and its clients, extended by the restarter function and its client if needed. */
@@ -23,6 +25,15 @@ export function withRestarter(
 ): { readonly application: Application; readonly clients: readonly ClientsConfig[] } {
   if (library === "unsafe" || restartEveryNanos === 0 || !hasWorkflows(application))
     return { application, clients };
+  return addRestarter(application, clients, restartEveryNanos);
+}
+
+/** Adds the restarter to an application that has at least one program step. */
+export function addRestarter(
+  application: Application,
+  clients: readonly ClientsConfig[],
+  restartEveryNanos: Nanos,
+): { readonly application: Application; readonly clients: readonly ClientsConfig[] } {
   const { functions, methods } = application;
   const method: MethodSpec = {
     name: `${RESTARTER}.Run`,
@@ -30,7 +41,7 @@ export function withRestarter(
     code: [
       {
         op: "program",
-        program: "workflow.restart",
+        program: RESTART_PROGRAM,
         method: `${RESTARTER}.Run`,
         given: [],
         names: namesOf(application),

@@ -165,9 +165,7 @@ export function createDeployments(config: DeploymentConfig, prefixes: readonly s
         ...each,
         atNanos: startUpNanos + each.atNanos,
       })),
-      ...(startUpNanos < START_UP_NANOS && {
-        firstCutDelayNanos: Math.max(0, FIRST_BOOT_DELAY_NANOS - (START_UP_NANOS - startUpNanos)),
-      }),
+      ...firstCutDelayFor(startUpNanos),
       add: (role, options) => add(prefix, role, options),
       host: (name, disk) => host(prefix, name, disk),
       drift: (name) => (config.free === true ? 0 : driftOf(config.seed, `${prefix}${name}`)),
@@ -263,3 +261,9 @@ function addDeployment(
     clients,
   };
 }
+
+/** Starts the cut timers earlier if the start-up is shorter than usual, so that they run when it ends. */
+export const firstCutDelayFor = (startUpNanos: Nanos): Pick<LogPlan, "firstCutDelayNanos"> =>
+  startUpNanos < START_UP_NANOS
+    ? { firstCutDelayNanos: Math.max(0, FIRST_BOOT_DELAY_NANOS - (START_UP_NANOS - startUpNanos)) }
+    : {};

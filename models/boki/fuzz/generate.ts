@@ -45,7 +45,16 @@ export interface CaseLimits {
 
 const LINE_BITS_PER_SECOND = 10e9;
 
-export function drawParts({
+export function drawParts(drawing: Drawing): Partial<LogCase> {
+  const { operations, limits = {} } = drawing.given as FixedCaseParts;
+  return {
+    ...drawLog(drawing),
+    requests: drawCalls(drawing.streamOf("calls"), drawing.spanNanos, operations, limits),
+  };
+}
+
+/** Generates everything but the calls: the log's nodes, settings, network and reconfigurations. */
+export function drawLog({
   streamOf,
   spanNanos,
   isFaulty,
@@ -53,7 +62,7 @@ export function drawParts({
   costs,
   given,
 }: Drawing): Partial<LogCase> {
-  const { defects = [], operations, limits = {}, ...deployment } = given as FixedCaseParts;
+  const { defects = [], limits = {}, ...deployment } = given as FixedCaseParts;
   const population = deployment.population ?? drawCluster(streamOf("cluster"), limits);
   const flags = deployment.settings ?? drawBoki(streamOf("boki"), { ...CASE_CLUSTER, ...population });
   const network = deployment.network ?? drawNetwork(streamOf("network"));
@@ -68,7 +77,6 @@ export function drawParts({
     },
     ...(deployment.settings && { settleNanos: settleNanosFor(deployment.settings) }),
     network: costs ? { ...network, bitsPerSecond: LINE_BITS_PER_SECOND } : network,
-    requests: drawCalls(streamOf("calls"), spanNanos, operations, limits),
     reconfigurations: faultFree ? [] : drawReconfigurations(streamOf("reconfigurations"), spanNanos, limits),
     startUpNanos: startUpFor(network),
   };
@@ -227,11 +235,27 @@ const KIND_PROBABILITY = 0.65;
 /** The fraction of cases in which several calls tail the log, like the consumers of a queue. */
 const TAILING_PROBABILITY = 0.25;
 
-interface Swarm {
+/** The subset of the operations, tags and LogBooks that one case uses. */
+export interface Swarm {
   readonly weights: Readonly<Record<Kind, number>>;
   readonly tags: number;
   readonly logBooks: number;
   readonly longestSleepNanos: Nanos;
+}
+
+export function drawSwarm(draw: Draw, { logBooks = 4, tags = 4 }: CaseLimits): Swarm {
+  const weights = Object.fromEntries(
+    Object.entries(WEIGHTS).map(([kind, weight]) => [
+      kind,
+      kind === "append" || draw.chance(KIND_PROBABILITY) ? weight : 0,
+    ]),
+  ) as Swarm["weights"];
+  return {
+    weights,
+    tags: draw.between(1, tags),
+    logBooks: draw.between(1, logBooks),
+    longestSleepNanos: draw.spread(50 * MICROSECOND, 3 * MILLISECOND),
+  };
 }
 
 function drawCalls(
@@ -240,19 +264,8 @@ function drawCalls(
   operations: number | undefined,
   limits: CaseLimits,
 ): CaseCall[] {
-  const { callsMax, operationsPerCallMax = 20, logBooks = 4, tags = 4 } = limits;
-  const weights = Object.fromEntries(
-    Object.entries(WEIGHTS).map(([kind, weight]) => [
-      kind,
-      kind === "append" || draw.chance(KIND_PROBABILITY) ? weight : 0,
-    ]),
-  ) as Swarm["weights"];
-  const swarm: Swarm = {
-    weights,
-    tags: draw.between(1, tags),
-    logBooks: draw.between(1, logBooks),
-    longestSleepNanos: draw.spread(50 * MICROSECOND, 3 * MILLISECOND),
-  };
+  const { callsMax, operationsPerCallMax = 20 } = limits;
+  const swarm = drawSwarm(draw, limits);
   let left = operations ?? draw.between(60, 236);
   const perCall = draw.between(Math.min(6, operationsPerCallMax), operationsPerCallMax);
   if (callsMax !== undefined) left = perCall * draw.between(Math.ceil(callsMax / 2), callsMax);
@@ -279,7 +292,7 @@ function drawCalls(
   return draw.some(calls, callsMax);
 }
 
-function drawOperations(draw: Draw, swarm: Swarm, count: number, mayInvoke: boolean): Operation[] {
+export function drawOperations(draw: Draw, swarm: Swarm, count: number, mayInvoke: boolean): Operation[] {
   const list: Operation[] = [];
   for (let left = count; left > 0; ) {
     const kind = draw.weighted(swarm.weights);

@@ -29,7 +29,8 @@ export const body: LogProgram<BodyArgs> = function* ({ operations, known }): Ste
   return { output: { known: seen } };
 };
 
-function* execute(operation: Operation, seen: Seqnum[]): Steps<void> {
+/** Runs one operation, and adds the seqnums that it returns to `seen`. */
+export function* execute(operation: Operation, seen: Seqnum[]): Steps<void> {
   switch (operation.op) {
     case "sleep":
       yield operation.nanos > 0 ? { op: "sleep", nanos: operation.nanos } : { op: "now" };
@@ -60,7 +61,7 @@ function learn(seen: Seqnum[], { outcome, seqnum, record }: LogResult, request: 
 }
 
 /** Inserts a seqnum into the sorted list, unless it is already there. */
-function remember(seen: Seqnum[], seqnum: Seqnum): void {
+export function remember(seen: Seqnum[], seqnum: Seqnum): void {
   let at = seen.length;
   while (at > 0 && seen[at - 1]! > seqnum) at--;
   if (seen[at - 1] === seqnum) return;

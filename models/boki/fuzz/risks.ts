@@ -22,7 +22,16 @@ const STAYS_DOWN_PROBABILITY = 0.3;
 const ALL_NODES: Selector = { part: "nodes" };
 const ZOOKEEPER: Selector = { names: ["zookeeper"] };
 
-export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, FaultGenerator>> {
+export const risksOf = (draw: Draw, subject: LogCase): Readonly<Record<string, FaultGenerator>> =>
+  // Some cases exceed the budget, to check that the log then fails visibly instead of returning wrong results.
+  logRisks(draw, subject, draw.chance(OVER_BUDGET_PROBABILITY) ? 1 : 0);
+
+/** `beyond` is the number of nodes per role that may lose their state in addition to those of the budget. */
+export function logRisks(
+  draw: Draw,
+  subject: LogCase,
+  beyond: number,
+): Readonly<Record<string, FaultGenerator>> {
   const cluster = { ...CASE_CLUSTER, ...subject.population };
   const journal = subject.settings.journal ?? CASE_BOKI.journal;
   const named = (role: string, count: number): string[] =>
@@ -33,9 +42,6 @@ export function risksOf(draw: Draw, subject: LogCase): Readonly<Record<string, F
   const nodes = [...sequencers, ...storages, ...engines];
   const watched = [...nodes, "controller"];
 
-  // Some cases exceed the budget, to check that the log then fails visibly instead of returning wrong
-  // results.
-  const beyond = draw.chance(OVER_BUDGET_PROBABILITY) ? 1 : 0;
   const budget = budgetOf(subject);
   /** The storage nodes whose disks may corrupt or lose writes. */
   const unreliableDisks = draw.some(storages, budget.storages + beyond);

@@ -36,7 +36,7 @@ import { createOpenReads } from "./open-reads.ts";
 import { createOrderChecks } from "./order-checks.ts";
 import { createReadChecks } from "./read-checks.ts";
 import { createRebuildChecks } from "./rebuild-checks.ts";
-import { createReference, type EachOrdered } from "./reference.ts";
+import { createReference, type EachOrdered, type Reference } from "./reference.ts";
 import { createSessionChecks } from "./session-checks.ts";
 import { createViewChecks } from "./view-checks.ts";
 import { INVARIANTS, type InvariantName, type Violations } from "./violations.ts";
@@ -45,13 +45,15 @@ export interface InvariantOptions extends Partial<LivenessLimits> {
   readonly blockingReadLimitNanos: Nanos;
   /** Returns the deployment to check. It is called only after the run has started. */
   readonly inspected: () => Inspected;
+  /** An empty reference model for the checker to fill, so that the caller can read the log's contents. */
+  readonly reference?: Reference;
 }
 
 export const createInvariants = (options: InvariantOptions): InvariantMonitor<InvariantName> =>
   monitorInvariants(INVARIANTS, (violations) => createLogChecker(violations, options));
 
 export function createLogChecker(violations: Violations, options: InvariantOptions): Checker {
-  const reference = createReference();
+  const { reference = createReference() } = options;
   const context: CheckContext = { reference, violations, inspected: options.inspected };
   const reads = createOpenReads();
   const metalog = createMetalogChecks(context);

@@ -412,3 +412,17 @@ export function describeRecord(record: LogRecord | undefined): string {
 export function seconds(timeNanos: number): string {
   return `${(timeNanos / 1e9).toFixed(6)} s`;
 }
+
+/** Returns the records of a LogBook in the order of the log, including those that are trimmed. */
+export function recordsOf(
+  { logs }: Reference,
+  logBook: LogBookId,
+): (LogRecord & { readonly seqnum: Seqnum })[] {
+  return [...logs.values()]
+    .sort((a, b) => a.logspace - b.logspace)
+    .flatMap(({ logspace, records }) =>
+      records.flatMap((record, position) =>
+        record?.logBook === logBook ? [{ ...record, seqnum: join(logspace, position) }] : [],
+      ),
+    );
+}

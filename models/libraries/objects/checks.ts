@@ -41,8 +41,8 @@ export type ObjectObservation =
       readonly limit: number;
     };
 
-/** The records of the log, in order. The checker needs only their values. */
-export type LogValues = readonly { readonly value?: unknown }[];
+/** BokiStore's records, in the order of the log. */
+export type LogValues = readonly { readonly seqnum: Seqnum; readonly value?: unknown }[];
 
 interface Folded {
   readonly seqnum: Seqnum;
@@ -60,10 +60,10 @@ const writeSetsOverlap = (a: ObjectsRecord, b: ObjectsRecord) => {
 };
 
 /** Replays the whole log, and returns for each record whether it took effect and the resulting state. */
-function fold(records: LogValues, first: Seqnum): readonly Folded[] {
+function fold(records: LogValues): readonly Folded[] {
   const folded: Folded[] = [];
   let after: Readonly<Record<string, Document>> = {};
-  records.forEach(({ value }, i) => {
+  for (const { seqnum, value } of records) {
     const record = value as ObjectsRecord;
     const counts =
       record.store === "write" ||
@@ -74,8 +74,8 @@ function fold(records: LogValues, first: Seqnum): readonly Folded[] {
     if (counts)
       for (const { object, change } of writesOf(record))
         after = { ...after, [object]: applyChange(after[object] ?? EMPTY, change).document };
-    folded.push({ seqnum: first + i, record, counts, after });
-  });
+    folded.push({ seqnum, record, counts, after });
+  }
   return folded;
 }
 
@@ -99,21 +99,20 @@ export type ObjectInvariant = keyof typeof OBJECT_INVARIANTS;
 /** Returns the invariants that the observations violate. */
 export function violatedInvariants(
   records: LogValues,
-  first: Seqnum,
   seen: readonly ObjectObservation[],
 ): ReadonlySet<ObjectInvariant> {
-  const log = fold(records, first);
+  const log = fold(records);
   const found = new Set<ObjectInvariant>();
   const expect = (invariant: ObjectInvariant, holds: boolean) => void (holds || found.add(invariant));
-  const before = (seqnum: Seqnum) => log[seqnum - first - 1]?.after ?? {};
-  const between = (from: Seqnum, to: Seqnum) => log.slice(from - first + 1, to - first);
+  const before = (seqnum: Seqnum) => log.findLast((each) => each.seqnum < seqnum)?.after ?? {};
+  const between = (from: Seqnum, to: Seqnum) => log.filter(({ seqnum }) => from < seqnum && seqnum < to);
   const shows = (documents: Readonly<Record<string, Document>>, state: Readonly<Record<string, Document>>) =>
     Object.entries(documents).every(([object, document]) => isSame(document, state[object] ?? EMPTY));
 
   for (const event of seen) {
     switch (event.kind) {
       case "attached": {
-        const { after, counts } = log[event.seqnum - first]!;
+        const { after, counts } = log.find(({ seqnum }) => seqnum === event.seqnum)!;
         const { views, committed } = event.attached;
         expect("S1", shows(views, after));
         expect("S7", committed === undefined || committed === counts);

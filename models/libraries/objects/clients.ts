@@ -3,8 +3,8 @@
  * observe for the checker.
  */
 
-import type { LogResult, RequestResult } from "../../boki/client/log-api.ts";
-import type { FunctionRequest, FunctionSteps as Steps } from "../../functions/requests.ts";
+import { appending, passOn } from "../../functions/observe.ts";
+import type { FunctionSteps as Steps } from "../../functions/requests.ts";
 import type { Change, Document } from "../../stores/documents.ts";
 import type { ObjectObservation } from "./checks.ts";
 import { openObjects, type Snapshot } from "./objects.ts";
@@ -83,15 +83,6 @@ function* actOnce(action: Action, options: ObjectsOptions, witness: ObservationL
   }
 }
 
-/** Runs `steps`, and returns their result with the seqnum of the last record that they appended. */
-function* appending<Result>(steps: Steps<Result>) {
-  let seqnum = 0;
-  const result = yield* passOn(steps, (request, answer) => {
-    if (request.op === "append") ({ seqnum } = answer as LogResult);
-  });
-  return { result, seqnum };
-}
-
 function* readAll(objects: Snapshot, names: readonly string[]): Steps<Record<string, Document>> {
   const documents: Record<string, Document> = {};
   for (const name of names) documents[name] = yield* objects.get(name);
@@ -106,19 +97,6 @@ const watched = <Result>(steps: Steps<Result>, { seen }: ObservationLog): Steps<
     const views = Object.fromEntries(cached.views.map(({ object, document }) => [object, document]));
     seen.push({ kind: "attached", seqnum: request.seqnum, attached: { committed: cached.committed, views } });
   });
-
-function* passOn<Result>(
-  steps: Steps<Result>,
-  note: (request: FunctionRequest, result: RequestResult) => void,
-): Steps<Result> {
-  let step = steps.next();
-  while (step.done !== true) {
-    const result = yield step.value;
-    note(step.value, result);
-    step = steps.next(result);
-  }
-  return step.value;
-}
 
 /** Reads the bounded array in a transaction, so that the checker knows the log position of the read. */
 export function* look(options: ObjectsOptions, { seen }: ObservationLog): Steps<void> {

@@ -11,7 +11,7 @@ import type { Bug } from "../../system/bugs.ts";
 import { defineSystem } from "../../system/definition.ts";
 import { choose, failed, type OperationResult, ok, type Step, unknown } from "../../system/requests.ts";
 import { time } from "../../system/settings.ts";
-import { type Appended, FIRST, log, onLog } from "../queue/log.ts";
+import { type Appended, log, onLog } from "../queue/log.ts";
 import {
   OBJECT_INVARIANTS,
   type ObjectInvariant,
@@ -31,7 +31,7 @@ interface Topology {
 const IDS_PER_OPERATION = 10;
 
 // biome-ignore format: one bug per line reads as a table.
-const MUTATIONS = {
+export const OBJECT_MUTATIONS = {
   viewOfNewest: { description: "an object view is cached on the newest record that was read, instead of the record that produced it", breaks: ["S1"] },
   missingOutcomeCommits: { description: "a commit record with no cached outcome is treated as committed", breaks: ["S3", "S8"] },
   readsNewest: { description: "a transaction reads the latest objects instead of those at its start", breaks: ["S3"] },
@@ -95,12 +95,12 @@ export const bokiStore = defineSystem({
         const seen = history.flatMap(({ type, value }) =>
           type === "ok" ? (value as readonly ObjectObservation[]) : [],
         );
-        for (const invariant of violatedInvariants(appended, FIRST, seen))
+        for (const invariant of violatedInvariants(appended, seen))
           reportViolation(invariant, OBJECT_INVARIANTS[invariant]);
       },
     };
   },
-  mutations: MUTATIONS,
+  mutations: OBJECT_MUTATIONS,
   explore: { defaults: { mix: ["change", "push", "look"], timeouts: 0, choices: 2 } },
 });
 

@@ -43,7 +43,17 @@ export type WorkOutput =
 
 type ReportViolation = (invariant: keyof typeof QUEUE_INVARIANTS, message: string) => void;
 
-const what = (push?: Seqnum) => (push === undefined ? "nothing" : `the message at position ${push - FIRST}`);
+/** What a check of the queues needs. `placeOf` describes where a record is, as in `position 3`. */
+export interface QueueRun {
+  readonly appended: readonly Omit<Appended, "kind">[];
+  readonly shards: number;
+  readonly pops: readonly PopOutput[];
+  readonly works: readonly NonNullable<WorkOutput>[];
+  placeOf(seqnum: Seqnum): string;
+}
+
+const messageAt = (push: Seqnum | undefined, placeOf: QueueRun["placeOf"]): string =>
+  push === undefined ? "nothing" : `the message at ${placeOf(push)}`;
 
 export function queueChecks(shards: number, reportViolation: ReportViolation): Required<Checks> {
   const appended: Appended[] = [];
@@ -57,18 +67,19 @@ export function queueChecks(shards: number, reportViolation: ReportViolation): R
         if (name === "pop") pops.push(value as PopOutput);
         if (name === "work" && value !== undefined) works.push(value as NonNullable<WorkOutput>);
       }
-      checkPops(appended, shards, pops, reportViolation);
-      checkWorks(appended, works, reportViolation);
+      const placeOf = (seqnum: Seqnum): string => `position ${seqnum - FIRST}`;
+      checkQueues({ appended, shards, pops, works, placeOf }, reportViolation);
     },
   };
 }
 
-function checkPops(
-  appended: readonly Appended[],
-  shards: number,
-  pops: readonly PopOutput[],
-  reportViolation: ReportViolation,
-): void {
+export function checkQueues(run: QueueRun, reportViolation: ReportViolation): void {
+  checkPops(run, reportViolation);
+  checkWorks(run, reportViolation);
+}
+
+function checkPops({ appended, shards, pops, placeOf }: QueueRun, reportViolation: ReportViolation): void {
+  const what = (push?: Seqnum): string => messageAt(push, placeOf);
   const given = new Map(pops.map((each) => [each.own, each]));
   const taken = new Set<Seqnum>();
   for (const { push } of pops) {
@@ -90,17 +101,14 @@ function checkPops(
       if (seen !== undefined && seen.push !== first)
         reportViolation(
           "byLog",
-          `the pop at position ${seqnum - FIRST} got ${what(seen.push)} instead of ${what(first)}`,
+          `the pop at ${placeOf(seqnum)} got ${what(seen.push)} instead of ${what(first)}`,
         );
     }
   }
 }
 
-function checkWorks(
-  appended: readonly Appended[],
-  works: readonly NonNullable<WorkOutput>[],
-  reportViolation: ReportViolation,
-): void {
+function checkWorks({ appended, works, placeOf }: QueueRun, reportViolation: ReportViolation): void {
+  const what = (push?: Seqnum): string => messageAt(push, placeOf);
   const waiting: Seqnum[] = [];
   const leased = new Map<Seqnum, Seqnum>();
   const takenBy = new Map<Seqnum, Seqnum | undefined>();
@@ -128,10 +136,7 @@ function checkWorks(
   for (const { take, push, counts } of works) {
     const first = takenBy.get(take);
     if (push !== first)
-      reportViolation(
-        "byLog",
-        `the take at position ${take - FIRST} got ${what(push)} instead of ${what(first)}`,
-      );
+      reportViolation("byLog", `the take at ${placeOf(take)} got ${what(push)} instead of ${what(first)}`);
     if (counts !== counted.has(take))
       reportViolation(
         "counted",

@@ -80,7 +80,7 @@ const BELDI_SETTINGS = {
   }),
 };
 
-function settingsWith(
+export function settingsWith(
   library: WorkflowSettings["library"],
   mutation: string | undefined,
 ): Partial<WorkflowSettings> {

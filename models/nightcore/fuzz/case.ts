@@ -159,10 +159,25 @@ function codeOf(steps: readonly CaseStep[], numberOf: (fn: string) => number): I
   return code;
 }
 
-export const clientNames = ({ requests }: RuntimeCase): string[] => requests.map((_, i) => `client-load${i}`);
+/** The part of a case that determines its clients. */
+export interface Loads {
+  readonly requests: readonly Omit<CaseLoad, "fn">[];
+}
+
+export const clientNames = ({ requests }: Loads): string[] => requests.map((_, i) => `client-load${i}`);
+
+/** Returns the faults of a case that has lost some loads of `before`. A client is named by its load's position. */
+export function withClientsRenumbered(subject: Loads & Pick<Case, "faults">, before: Loads): Case["faults"] {
+  if (subject.requests.length === before.requests.length) return subject.faults;
+  const faults = JSON.stringify(subject.faults).replaceAll(/client-load(\d+)/g, (_, place) => {
+    const now = subject.requests.indexOf(before.requests[Number(place)]!);
+    return now < 0 ? "nobody" : `client-load${now}`;
+  });
+  return JSON.parse(faults);
+}
 
 /** Returns one client for each load, named `client-load0`, `client-load1` and so on. */
-export function clientsOf({ requests }: RuntimeCase): ClientsConfig[] {
+export function clientsOf({ requests }: Loads): ClientsConfig[] {
   return requests.map(({ atNanos, count, gapNanos, connections }, i) => {
     const moments = Array.from({ length: count }, (_, n) => atNanos + n * gapNanos);
     return {

@@ -43,31 +43,31 @@ function drawFunctions(draw: Draw): CaseFunction[] {
       const steps = drawSteps(draw, language, below, callsOf, withAsync);
       const made = callsIn(steps).reduce((sum, fn) => sum + 1 + callsOf.get(fn)!, 0);
       callsOf.set(name, made);
-      const minWorkers = draw.pick([undefined, 0, 1, 1, 2, 4]);
-      const maxWorkers = draw.pick([
-        1,
-        2,
-        minWorkers ?? 4,
-        minWorkers ?? 4,
-        20,
-        ...(draw.chance(0.2) ? [undefined] : []),
-      ]);
-      here.push({
-        name,
-        language,
-        minWorkers:
-          maxWorkers === undefined || minWorkers === undefined
-            ? minWorkers
-            : Math.min(minWorkers, maxWorkers || minWorkers),
-        maxWorkers,
-        outputBytes: drawBytes(draw),
-        steps,
-      });
+      here.push({ name, language, ...drawPoolBounds(draw), outputBytes: drawBytes(draw), steps });
     }
     functions.unshift(...here);
     below = here.map(({ name }) => name);
   }
   return functions;
+}
+
+export function drawPoolBounds(draw: Draw): Pick<CaseFunction, "minWorkers" | "maxWorkers"> {
+  const minWorkers = draw.pick([undefined, 0, 1, 1, 2, 4]);
+  const maxWorkers = draw.pick([
+    1,
+    2,
+    minWorkers ?? 4,
+    minWorkers ?? 4,
+    20,
+    ...(draw.chance(0.2) ? [undefined] : []),
+  ]);
+  return {
+    minWorkers:
+      maxWorkers === undefined || minWorkers === undefined
+        ? minWorkers
+        : Math.min(minWorkers, maxWorkers || minWorkers),
+    maxWorkers,
+  };
 }
 
 function drawSteps(
@@ -102,7 +102,7 @@ function drawSteps(
 }
 
 /** Generates a payload size, usually near the limit above which the payload goes through a file. */
-function drawBytes(draw: Draw): number {
+export function drawBytes(draw: Draw): number {
   if (draw.chance(0.4)) return draw.between(0, 400);
   return INLINE_BYTES_MAX + draw.pick([-1, 0, 1, 2, 500, 10_000]);
 }
@@ -132,7 +132,7 @@ function drawLoads(draw: Draw, functions: readonly CaseFunction[]): CaseLoad[] {
 
 // ---- Deployments ------------------------------------------------------------------------------------------
 
-function drawSettings(draw: Draw): Partial<NightcoreConfig> {
+export function drawSettings(draw: Draw): Partial<NightcoreConfig> {
   const maxRunningPerNode = draw.pick([0, 0, 0, 1, 2, 5, 12]);
   return {
     engineThreads: draw.pick([1, 1, 2, 4]),

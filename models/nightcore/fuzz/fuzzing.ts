@@ -8,11 +8,20 @@ import { suggestion } from "../../system/user-code/suggestion.ts";
 import { parseRoleSelector } from "../deployment/role-selectors.ts";
 import { START_UP_NANOS } from "../deployment/start-up.ts";
 import { RELEASED } from "../protocol/config.ts";
-import { type CaseStep, callsIn, clientNames, type RuntimeCase } from "./case.ts";
+import { type CaseStep, callsIn, clientNames, type RuntimeCase, withClientsRenumbered } from "./case.ts";
 import { deploy } from "./deploy.ts";
 import { drawCaseFields } from "./draw.ts";
 import { RUNTIME_MARKS } from "./marks.ts";
 import { FAULT_MODEL, risksOf } from "./risks.ts";
+
+/** The simpler values for the fields of loads, payloads and the settings that depend on the load. */
+export const SIMPLER_LOADS = {
+  count: (of: number) => [1, of >> 1, of - 1].filter((each) => each >= 1),
+  inputBytes: () => [0],
+  outputBytes: () => [0],
+  maxRunningPerNode: (most: number) => (most > 1 ? [1] : []),
+  averageSamplesMin: () => [2],
+};
 
 export const NIGHTCORE_FUZZING: Fuzzing<RuntimeCase> = {
   empty: { ...EMPTY, system: "nightcore", functions: [] },
@@ -50,11 +59,7 @@ export const NIGHTCORE_FUZZING: Fuzzing<RuntimeCase> = {
       const names = functions.map(({ name }) => name);
       return names.slice(names.indexOf(fn) + 1).reverse();
     },
-    count: (of: number) => [1, of >> 1, of - 1].filter((each) => each >= 1),
-    inputBytes: () => [0],
-    outputBytes: () => [0],
-    maxRunningPerNode: (most: number) => (most > 1 ? [1] : []),
-    averageSamplesMin: () => [2],
+    ...SIMPLER_LOADS,
   },
 };
 
@@ -114,10 +119,5 @@ function repair(subject: RuntimeCase, before: RuntimeCase): RuntimeCase | undefi
     return calls.length === 0 ? [] : [{ op: "parallel", calls }];
   };
   const functions = subject.functions.map((each) => ({ ...each, steps: each.steps.flatMap(left) }));
-  if (subject.requests.length === before.requests.length) return { ...subject, functions };
-  const faults = JSON.stringify(subject.faults).replaceAll(/client-load(\d+)/g, (_, place) => {
-    const now = subject.requests.indexOf(before.requests[Number(place)]!);
-    return now < 0 ? "nobody" : `client-load${now}`;
-  });
-  return { ...subject, functions, faults: JSON.parse(faults) };
+  return { ...subject, functions, faults: withClientsRenumbered(subject, before) };
 }

@@ -10,7 +10,7 @@ import type { Draw } from "../../system/fuzz/draw.ts";
 import { clockFault, type FaultGenerator, linkRisks, one } from "../../system/fuzz/draw-faults.ts";
 import type { OptionalFault } from "../../system/fuzz/fault-kinds.ts";
 import type { FaultModel } from "../../system/fuzz/fuzzing.ts";
-import { clientNames, type RuntimeCase } from "./case.ts";
+import { type CaseFunction, clientNames, type Loads, type RuntimeCase } from "./case.ts";
 
 /** An engine must stay down until its workers, which may be in a long computation, have noticed the crash. */
 const ENGINE_DOWN_NANOS_MIN: Nanos = 50 * MILLISECOND;
@@ -33,9 +33,11 @@ export const FAULT_MODEL: FaultModel = {
   },
 };
 
+type Named = Pick<CaseFunction, "name">;
+
 export function risksOf(
   draw: Draw,
-  subject: RuntimeCase,
+  subject: Loads & Pick<RuntimeCase, "population" | "costs"> & { readonly functions: readonly Named[] },
   added: readonly OptionalFault[] = [],
 ): Readonly<Record<string, FaultGenerator>> {
   const { functions, population } = subject;

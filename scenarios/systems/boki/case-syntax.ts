@@ -19,12 +19,15 @@ const logOperations = [
   z.strictObject({ op: z.literal("setAuxData"), at: place }),
   z.strictObject({ op: z.literal("trim"), tag, at: place }),
 ] as const;
-const logOperation = z.discriminatedUnion("op", logOperations);
+/** The steps of a call, other than nested calls. */
+export const LOG_STEPS = [
+  ...logOperations,
+  z.strictObject({ op: z.literal("sleep"), nanos }),
+  z.strictObject({ op: z.literal("all"), operations: z.array(z.discriminatedUnion("op", logOperations)) }),
+] as const;
 const operation: z.ZodType = z.lazy(() =>
   z.discriminatedUnion("op", [
-    ...logOperations,
-    z.strictObject({ op: z.literal("sleep"), nanos }),
-    z.strictObject({ op: z.literal("all"), operations: z.array(logOperation) }),
+    ...LOG_STEPS,
     z.strictObject({ op: z.literal("invoke"), operations: z.array(operation) }),
   ]),
 );

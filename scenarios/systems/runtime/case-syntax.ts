@@ -25,34 +25,29 @@ const step = z.discriminatedUnion("op", [
 ]);
 const launchDelay = z.strictObject(Object.fromEntries(LANGUAGES.map((language) => [language, distribution])));
 
+export const FUNCTION_FIELDS = {
+  name: z.string(),
+  language: z.enum(LANGUAGES),
+  minWorkers: population.optional(),
+  maxWorkers: population.optional(),
+  outputBytes: count.default(0),
+};
+
+export const LOAD_FIELDS = {
+  inputBytes: count.default(0),
+  atNanos: nanos.default(0),
+  count: z.int().min(1).max(REQUESTS_MAX),
+  gapNanos: nanos.default(0),
+  connections: population.min(1),
+};
+
 export const NIGHTCORE_CASE_SYNTAX: CaseSyntax = {
   fields: {
     population: z.strictObject({ nodes: population.min(1).optional() }),
     settings: z.strictObject({ ...settingsOf(NIGHTCORE_SETTINGS), launchDelay: launchDelay.optional() }),
     network: z.strictObject(settingsOf(NETWORK_SETTINGS)),
-    functions: z
-      .array(
-        z.strictObject({
-          name: z.string(),
-          language: z.enum(LANGUAGES),
-          minWorkers: population.optional(),
-          maxWorkers: population.optional(),
-          outputBytes: count.default(0),
-          steps: z.array(step).default([]),
-        }),
-      )
-      .min(1),
-    requests: z
-      .array(
-        z.strictObject({
-          ...call,
-          atNanos: nanos.default(0),
-          count: z.int().min(1).max(REQUESTS_MAX),
-          gapNanos: nanos.default(0),
-          connections: population.min(1),
-        }),
-      )
-      .min(1),
+    functions: z.array(z.strictObject({ ...FUNCTION_FIELDS, steps: z.array(step).default([]) })).min(1),
+    requests: z.array(z.strictObject({ fn: z.string(), ...LOAD_FIELDS })).min(1),
   },
   firstLayout: { moved: { nodes: "population.nodes", loads: "requests" }, absent: ["staysDown"] },
   omitsSystemInFileName: true,

@@ -105,7 +105,8 @@ function playAtOnce(
 
 function brokenBy(...play: Parameters<typeof playAtOnce>): readonly string[] {
   const { records, seen } = playAtOnce(...play);
-  return [...violatedInvariants(records, FIRST, seen)].sort();
+  const log = records.map(({ value }, i) => ({ seqnum: FIRST + i, value }));
+  return [...violatedInvariants(log, seen)].sort();
 }
 
 const clients = fc.array(actions, { minLength: 2, maxLength: 4 });

@@ -1,0 +1,45 @@
+/** Checks the invariants of Nightcore and of Boki's log together, in scenarios and in fuzz cases. */
+
+import { createLogChecker, type InvariantOptions } from "../boki/invariants/invariants.ts";
+import { INVARIANTS } from "../boki/invariants/violations.ts";
+import { createRuntimeChecker, type RuntimeInvariantOptions } from "../nightcore/invariants/invariants.ts";
+import { RUNTIME_INVARIANTS } from "../nightcore/invariants/violations.ts";
+import type { Checker, Reporter } from "../system/invariants.ts";
+import type { NightcoreBokiDeployment } from "./cluster.ts";
+import { byModel, logPart } from "./inspect.ts";
+
+/** Both models have an I1 and an I2, so the log's invariants get a prefix. */
+export const ofLog = (invariant: string): string => `log ${invariant}`;
+
+export const COMBINED_INVARIANTS: Readonly<Record<string, string>> = {
+  ...RUNTIME_INVARIANTS,
+  ...Object.fromEntries(Object.entries(INVARIANTS).map(([name, rule]) => [ofLog(name), rule])),
+};
+
+interface CombinedOptions {
+  readonly runtime: Omit<RuntimeInvariantOptions, "clockOf">;
+  readonly log: Omit<InvariantOptions, "inspected">;
+}
+
+/** `deployment` is called only after the run has started. */
+export function createCombinedChecker(
+  violations: Reporter,
+  deployment: () => NightcoreBokiDeployment,
+  { runtime, log }: CombinedOptions,
+): Checker {
+  const runtimeChecker = createRuntimeChecker(violations, {
+    ...runtime,
+    clockOf: (process) => deployment().simulation.clockOf(process),
+  });
+  const logChecker = createLogChecker(
+    { report: (name, atNanos, message) => violations.report(ofLog(name), atNanos, message) },
+    { ...log, inspected: () => logPart(deployment()) },
+  );
+  return {
+    observe: byModel(deployment, logChecker.observe, runtimeChecker.observe),
+    finish(nowNanos) {
+      runtimeChecker.finish(nowNanos);
+      logChecker.finish(nowNanos);
+    },
+  };
+}
