@@ -99,6 +99,7 @@ export function* catchUp(
   const { defects = {}, mutation } = options;
   const tag = objectTag(object);
   const missing: DecodedRecord[] = [];
+  const outcomes: Outcomes = new Map();
   let { document, next } = known;
   for (let at = end; at > known.next; ) {
     const entry = yield* readPrev(tag, at === SEQNUM_MAX ? at : at - 1);
@@ -110,7 +111,7 @@ export function* catchUp(
     const place = read.objects.indexOf(object);
     if (place === -1) continue;
     const unchecked = mutation === "secondUnchecked" && place !== 0;
-    if (!unchecked && !(yield* hasCommitted(read, options))) continue;
+    if (!unchecked && !(yield* hasCommitted(read, outcomes, options))) continue;
     const cached = viewOf(read.attached, object);
     if (cached !== undefined) {
       ({ document } = cached);
@@ -130,22 +131,30 @@ export function* catchUp(
 }
 
 /**
+ * The outcomes that one read or commit has computed, by seqnum. An outcome depends on those of all concurrent
+ * commits, and aux data may be lost at any time, so without this the number of reads could grow exponentially.
+ */
+type Outcomes = Map<Seqnum, boolean>;
+
+/**
  * Returns whether a record took effect. A plain write always does. A commit does unless an effective write to
  * its write set lies between the transaction's begin record and the commit record (first committer wins). The
  * result depends only on earlier records, so all readers agree.
  */
-export function* hasCommitted(read: DecodedRecord, options: ObjectsOptions): Steps<boolean> {
+function* hasCommitted(read: DecodedRecord, outcomes: Outcomes, options: ObjectsOptions): Steps<boolean> {
   const { record, attached } = read;
   if (record.store === "write") return true;
   if (attached.committed !== undefined) return attached.committed;
   if (options.mutation === "missingOutcomeCommits") return true;
-  return yield* attachOutcome(read, !(yield* hasConflict(read, record.begun, options)), options);
+  const committed = outcomes.get(read.seqnum) ?? !(yield* hasConflict(read, record.begun, outcomes, options));
+  outcomes.set(read.seqnum, committed);
+  return yield* attachOutcome(read, committed, options);
 }
 
 /** Computes and caches the outcome of a commit record that this client has just appended. */
 export function* decide(read: DecodedRecord, begun: Seqnum, options: ObjectsOptions): Steps<boolean> {
   const guesses = options.mutation === "outcomeGuessed";
-  return yield* attachOutcome(read, guesses || !(yield* hasConflict(read, begun, options)), options);
+  return yield* attachOutcome(read, guesses || !(yield* hasConflict(read, begun, new Map(), options)), options);
 }
 
 function* attachOutcome(read: DecodedRecord, committed: boolean, options: ObjectsOptions): Steps<boolean> {
@@ -157,6 +166,7 @@ function* attachOutcome(read: DecodedRecord, committed: boolean, options: Object
 function* hasConflict(
   { seqnum, objects }: DecodedRecord,
   begun: Seqnum,
+  outcomes: Outcomes,
   options: ObjectsOptions,
 ): Steps<boolean> {
   const { mutation } = options;
@@ -169,7 +179,7 @@ function* hasConflict(
       const other = yield* decodeEntry(entry);
       if (other === undefined || !other.objects.some((each) => checked.includes(each))) continue;
       if (mutation === "writesIgnored" && other.record.store === "write") continue;
-      if (mutation === "abortedConflicts" || (yield* hasCommitted(other, options))) return true;
+      if (mutation === "abortedConflicts" || (yield* hasCommitted(other, outcomes, options))) return true;
     }
   }
   return false;

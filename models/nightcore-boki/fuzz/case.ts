@@ -92,6 +92,13 @@ export interface CombinedCase extends Case, Pick<LogCase, "defects" | "reconfigu
 const { spareEngines: _, ...cluster } = LOG_CLUSTER;
 export const CASE_CLUSTER: CombinedCluster = cluster;
 
+/** The typical duration of a test workflow. Most of it is spent in DynamoDB, where Beldi also keeps its logs. */
+export const WORKFLOW_NANOS: Readonly<Record<WorkflowSettings["library"], Nanos>> = {
+  bokiflow: 60 * MILLISECOND,
+  beldi: 600 * MILLISECOND,
+  unsafe: 30 * MILLISECOND,
+};
+
 const LAUNCH = { kind: "exponential", mean: 2 * MILLISECOND } as const;
 
 /** Every timer is short, because the log's nodes keep pinging ZooKeeper for as long as a case lasts. */

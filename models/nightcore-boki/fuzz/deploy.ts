@@ -1,5 +1,6 @@
 /** Builds the deployment for a fuzz case, with the checkers of the runtime, the log and the libraries. */
 
+import { sum } from "../../../sim/metrics/sum.ts";
 import { fifoLength } from "../../../sim/structures/fifo.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { ClientState } from "../../applications/client/state.ts";
@@ -20,7 +21,7 @@ import type { CombinedEngineState } from "../engine.ts";
 import { holdersOf } from "../inspect.ts";
 import { COMBINED_INVARIANTS, createCombinedChecker } from "../invariants.ts";
 import { applicationOf } from "./application.ts";
-import { CASE_CLUSTER, CASE_NETWORK, CASE_SETTINGS, type CombinedCase, flattened } from "./case.ts";
+import { CASE_CLUSTER, CASE_NETWORK, CASE_SETTINGS, type CombinedCase, flattened, isWorkflow, type Operation, WORKFLOW_NANOS } from "./case.ts";
 import { createLibraryChecker, type LibraryChecker } from "./library-checks.ts";
 import { LIBRARY_INVARIANTS } from "./library-invariants.ts";
 import { createCombinedMarks } from "./marks.ts";
@@ -33,8 +34,10 @@ const EVENTS_MAX = 3_000_000;
 const POLL_NANOS: Nanos = 2 * MILLISECOND;
 /** A case has this long to recover from its faults, and then the time below for each operation. */
 const RECOVERY_NANOS: Nanos = 3 * SECOND;
-/** The slowest operations are a blocking read and a workflow. With one worker, all of them run in sequence. */
+/** Longer than a blocking read, which is the slowest operation besides workflows. */
 const OPERATION_NANOS: Nanos = 100 * MILLISECOND;
+/** Allows for the duplicates that the restarter starts. */
+const EXECUTIONS_PER_WORKFLOW = 10;
 const RECONNECT_NANOS: Nanos = 5 * MILLISECOND;
 
 export function deploy(subject: CombinedCase, run: CaseRun): Deployed {
@@ -47,7 +50,7 @@ export function deploy(subject: CombinedCase, run: CaseRun): Deployed {
   const workflows: WorkflowSettings = { ...settings, ...bug.workflows };
   const { application, clients } = applicationOf(subject, workflows);
   const functions = application.functions.map(({ name }) => name);
-  const settleNanos = settleNanosOf(subject);
+  const settleNanos = settleNanosOf(subject, workflows);
   const reference = createReference();
   const pending = () => pendingIn(simulation, periods());
 
@@ -127,14 +130,13 @@ export function deploy(subject: CombinedCase, run: CaseRun): Deployed {
   };
 }
 
-function settleNanosOf({ requests }: CombinedCase): Nanos {
-  const nanosOf = ({ count, operations }: CombinedCase["requests"][number]): Nanos =>
-    count *
-    flattened(operations).reduce(
-      (sum, each) => sum + OPERATION_NANOS + ("nanos" in each ? each.nanos : 0),
-      0,
-    );
-  return requests.reduce((sum, load) => sum + nanosOf(load), RECOVERY_NANOS);
+/** With one worker, all operations run in sequence. */
+function settleNanosOf({ requests }: CombinedCase, { library }: WorkflowSettings): Nanos {
+  const nanosOf = (operation: Operation): Nanos =>
+    isWorkflow(operation)
+      ? EXECUTIONS_PER_WORKFLOW * WORKFLOW_NANOS[library]
+      : OPERATION_NANOS + ("nanos" in operation ? operation.nanos : 0);
+  return RECOVERY_NANOS + sum(requests.map(({ count, operations }) => count * sum(flattened(operations).map(nanosOf))));
 }
 
 /** A function's log operations are pending too, but end with its call. */

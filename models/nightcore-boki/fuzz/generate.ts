@@ -25,6 +25,7 @@ import {
   PLAIN_TAGS,
   type ProgramLoad,
   QUEUE_SHARDS,
+  WORKFLOW_NANOS,
 } from "./case.ts";
 
 const NODES_MAX = 4;
@@ -63,24 +64,25 @@ export function drawParts(drawing: Drawing): Partial<CombinedCase> {
 }
 
 function drawRuntime(draw: Draw, isFaulty: boolean): Partial<CombinedSettings> {
-  const { internalFastPath, ...runtime } = drawSettings(draw);
+  // A call that goes through the gateway is an external call, which inherits neither LogBook nor progress.
+  const { internalFastPath: _, ...runtime } = drawSettings(draw);
+  const library = draw.chance(0.15) ? "beldi" : "bokiflow";
+  // A restarter that is much faster than the workflows overloads them with duplicates.
+  const workflowNanos = WORKFLOW_NANOS[library];
   return {
     ...runtime,
     // Only the timeout ends a call that the network has lost, so cases without one lose no call (risks.ts).
     ...(isFaulty && draw.chance(0.3) && { callTimeoutNanos: draw.spread(20 * MILLISECOND, SECOND) }),
     ...(draw.chance(0.2) && { membership: "connections" }),
-    ...(draw.chance(0.15) && { library: "beldi", rowCapacity: draw.pick([1, 2, 1_000]) }),
-    restartEveryNanos: draw.pick([30, 100, 300]) * MILLISECOND,
-    restartAfterNanos: draw.pick([5, 50, 200]) * MILLISECOND,
+    ...(library === "beldi" && { library, rowCapacity: draw.pick([1, 2, 1_000]) }),
+    restartEveryNanos: draw.pick([0.5, 2, 5]) * workflowNanos,
+    restartAfterNanos: draw.pick([0.1, 1, 3]) * workflowNanos,
   };
 }
 
-/** A workflow takes several requests to DynamoDB, of a few milliseconds each. */
-const TYPICAL_NANOS = { workflow: 60 * MILLISECOND, other: MILLISECOND } as const;
-
 /** Estimates how long a load keeps the system busy, so that faults fall within that time. */
 export function lengthOf({ count, gapNanos, operations }: ProgramLoad): Nanos {
-  const nanos = flattened(operations).map((each) => TYPICAL_NANOS[isWorkflow(each) ? "workflow" : "other"]);
+  const nanos = flattened(operations).map((each) => (isWorkflow(each) ? WORKFLOW_NANOS.bokiflow : MILLISECOND));
   return (count - 1) * gapNanos + nanos.reduce((sum, each) => sum + each, 0);
 }
 
