@@ -110,6 +110,7 @@ export function* confirm(
   const own = yield* write(tags, { queue: "confirm", take });
   if (mutation === "trustsConfirmation") return true;
   const before = yield* catchUp(RULES, tags, known, own - 1);
+  if (tags.vacuums !== undefined) yield* expectUntrimmed(tags, own);
   return before.leases.some((lease) => lease.take === take) || mutation === "confirmsReturned";
 }
 

@@ -114,14 +114,22 @@ export function* popWaiting(
 }
 
 /**
- * Throws if the queue was vacuumed twice during the pop whose record is `own`. The replay may then have
- * missed trimmed records, and the message is lost as if the consumer had crashed. Call this after all other
- * reads: a vacuum trims old checkpoints first, so any trim that affected those reads is visible here.
+ * Returns whether a replay of the records below `end` may have missed trimmed ones, because the queue was trimmed
+ * to a checkpoint that the replay did not reach. Call this after all other reads: a vacuum trims old checkpoints
+ * first, so any trim that affected those reads is visible here.
+ */
+export function* wasOvertaken(tags: QueueTags, end: Seqnum): Steps<boolean> {
+  const oldest = yield* readNext(tags.vacuums!, 0);
+  return oldest !== undefined && oldest.seqnum >= end && checkpointIn(tags, oldest)!.next > 0;
+}
+
+/**
+ * Throws if the queue was vacuumed twice since a consumer appended the record `own`. The consumer then does not
+ * learn what its record did, as if it had crashed.
  */
 export function* expectUntrimmed(tags: QueueTags, own: Seqnum): Steps<void> {
-  const oldest = yield* readNext(tags.vacuums!, 0);
-  if (oldest !== undefined && checkpointIn(tags, oldest)!.next > own)
-    throw new OperationError("a pop was so slow that a vacuum trimmed the records it needed");
+  if (yield* wasOvertaken(tags, own))
+    throw new OperationError("a consumer was so slow that a vacuum trimmed the records it needed");
 }
 
 export function isEmpty({ consumed, tail }: QueueState): boolean {

@@ -50,6 +50,9 @@ export interface QueueRules<State extends QueueState> {
 /**
  * Advances `view` through seqnum `last`. Scans backwards to a known state, then replays forwards and caches
  * each new state as aux data.
+ *
+ * A vacuum can trim the records of a slow replay, which then computes wrong states. It leaves them in its view,
+ * and in the aux data of records before that vacuum's checkpoint. A checkpoint therefore overrides both.
  */
 export function* catchUp<State extends QueueState>(
   rules: QueueRules<State>,
@@ -61,20 +64,22 @@ export function* catchUp<State extends QueueState>(
   /** `state` includes all records below this seqnum. */
   let from = view.next;
   let { next } = view;
+  let isBehindCheckpoint = false;
   const missing: LogEntry[] = [];
   for (let at = last; ; ) {
     const entry = yield* readPrev(tags.queue, at);
     if (entry === undefined || entry.seqnum < from) break;
     yield* decode(entry);
     next = Math.max(next, entry.seqnum + 1);
-    const attached = entry.aux && rules.stateOf(entry.aux, entry.seqnum);
+    const attached = isBehindCheckpoint ? undefined : entry.aux && rules.stateOf(entry.aux, entry.seqnum);
     if (attached !== undefined) {
       state = attached;
       break;
     }
     const checkpoint = checkpointIn<State>(tags, entry);
     if (checkpoint === undefined) missing.push(entry);
-    else if (checkpoint.next > from) {
+    else if (checkpoint.next > (isBehindCheckpoint ? from : 0)) {
+      isBehindCheckpoint = true;
       state = checkpoint;
       from = checkpoint.next;
     }

@@ -15,7 +15,7 @@ import { append, now, readPrev, trim } from "../../boki/client/log-api.ts";
 import { SEQNUM_MAX, type Seqnum, TAG_ALL } from "../../boki/protocol/identifiers.ts";
 import { warnOfUnknownOptions } from "../../system/user-code/option-names.ts";
 import { userCodeError } from "../../system/user-code/user-code-error.ts";
-import { RULES, UNSEEN } from "./queue.ts";
+import { RULES, UNSEEN, wasOvertaken } from "./queue.ts";
 import {
   catchUp,
   checkpointIn,
@@ -78,6 +78,8 @@ export function* vacuumBy<State extends QueueState>(
     checkpoint === undefined && mutation === undefined
       ? unseen
       : yield* catchUp(rules, tags, unseen, SEQNUM_MAX);
+  // Other vacuums have done the work, and `state` may be wrong.
+  if (state !== unseen && (yield* wasOvertaken(tags, state.next))) return 0;
   const written: Checkpoint<State> = { ...state, atNanos: at };
   const trimTo = mutation === "trimsAtOnce" || mutation === "leavesNothing" ? written : checkpoint;
   const bound = trimTo === undefined ? 0 : Math.min(neededFrom(trimTo), trimTo.next);

@@ -25,6 +25,7 @@ const LEASE = 60;
 
 interface Confirmed {
   readonly take: Seqnum;
+  readonly message: Seqnum;
   readonly counts: boolean;
 }
 
@@ -73,7 +74,11 @@ function* consume(rounds: number, seen: Confirmed[], bug?: LeaseMutation): Funct
       view = next;
       yield* sleep(1);
       if (taken === undefined) continue;
-      seen.push({ take: taken.take, counts: yield* confirm(TAGS, view, taken.take, bug) });
+      seen.push({
+        take: taken.take,
+        message: taken.entry.seqnum,
+        counts: yield* confirm(TAGS, view, taken.take, bug),
+      });
     } catch (error) {
       // The take was too slow, and the message will be returned.
       if (!(error instanceof RequestError)) throw error;
@@ -112,6 +117,9 @@ function play({ consumers, vacuums, crash }: Play, draws: Iterator<number>, bug?
   const pushed = world.records.flatMap(({ tags }, i) => (tags.includes(TAGS.pushes) ? [FIRST + i] : []));
   const violated = new Set<string>();
   if (pushed.some((message) => !messages.includes(message))) violated.add("L1");
+  // A consumer that got another message than its lease holds has confirmed one that nobody processed.
+  if (seen.some(({ take, message }) => (messages[takes.indexOf(take)] ?? message) !== message))
+    violated.add("L1");
   if (seen.some(({ take, counts }) => counts !== takes.includes(take))) violated.add("L2");
   return {
     violated: [...violated],
