@@ -423,12 +423,14 @@ export function followMembership(
   const { nodes } = state;
   const { online, known, listed } = nodes;
   if (online === undefined) return;
+  const gone: number[] = [];
   for (const engine of [...online]) {
     if (engines.has(engine)) continue;
     online.delete(engine);
     const nodeIndex = nodeIndexOf(nodes, engine);
-    if (listed.includes(nodeIndex)) removeNode(state, nodeIndex, out);
+    if (listed.includes(nodeIndex)) gone.push(nodeIndex);
   }
+  removeNodes(state, gone, out);
   for (const engine of engines) {
     online.add(engine);
     const nodeIndex = nodeIndexOf(nodes, engine);
@@ -461,7 +463,7 @@ function loseNode(state: GatewayState, nodeIndex: number, out: GatewayEffects): 
   const { nodesLeave, membership, failureHandling } = config.settings;
   // With ZooKeeper membership, the released code waits for ZooKeeper. The design acts on whichever signal
   // comes first.
-  if (nodesLeave && (membership === "connections" || failureHandling)) removeNode(state, nodeIndex, out);
+  if (nodesLeave && (membership === "connections" || failureHandling)) removeNodes(state, [nodeIndex], out);
 }
 
 function unlistNode({ nodes, config }: GatewayState, nodeIndex: number): void {
@@ -469,17 +471,17 @@ function unlistNode({ nodes, config }: GatewayState, nodeIndex: number): void {
   unlist(nodes, nodeIndex);
 }
 
-function removeNode(state: GatewayState, nodeIndex: number, out: GatewayEffects): void {
+function removeNodes(state: GatewayState, gone: readonly number[], out: GatewayEffects): void {
   const { nodes, calls, config } = state;
-  const node = nodes.known[nodeIndex]!;
-  if (nodes.listed.includes(nodeIndex)) {
+  // All of them leave before any call is admitted, so that none of them gets it or counts toward the limit.
+  for (const nodeIndex of gone.filter((each) => nodes.listed.includes(each))) {
     unlistNode(state, nodeIndex);
-    out.observe?.({ kind: "nodeUnlisted", node: node.node } satisfies Observation);
+    out.observe?.({ kind: "nodeUnlisted", node: nodes.known[nodeIndex]!.node } satisfies Observation);
   }
   // The gateway released with Boki removes the node but keeps counting its calls as running.
-  if (!config.settings.failureHandling) return;
+  if (!config.settings.failureHandling || gone.length === 0) return;
   for (const open of oldestFirst(calls)) {
-    if (open.nodeIndex === nodeIndex) end(state, open, 500, undefined, out);
+    if (gone.includes(open.nodeIndex)) end(state, open, 500, undefined, out);
   }
   admitAll(state, out);
 }
