@@ -64,8 +64,7 @@ export function drawParts(drawing: Drawing): Partial<CombinedCase> {
 }
 
 function drawRuntime(draw: Draw, isFaulty: boolean): Partial<CombinedSettings> {
-  // A call that goes through the gateway is an external call, which inherits neither LogBook nor progress.
-  const { internalFastPath: _, ...runtime } = drawSettings(draw);
+  const runtime = drawSettings(draw);
   const library = draw.chance(0.15) ? "beldi" : "bokiflow";
   // A restarter that is much faster than the workflows overloads them with duplicates.
   const workflowNanos = WORKFLOW_NANOS[library];
@@ -82,7 +81,9 @@ function drawRuntime(draw: Draw, isFaulty: boolean): Partial<CombinedSettings> {
 
 /** Estimates how long a load keeps the system busy, so that faults fall within that time. */
 export function lengthOf({ count, gapNanos, operations }: ProgramLoad): Nanos {
-  const nanos = flattened(operations).map((each) => (isWorkflow(each) ? WORKFLOW_NANOS.bokiflow : MILLISECOND));
+  const nanos = flattened(operations).map((each) =>
+    isWorkflow(each) ? WORKFLOW_NANOS.bokiflow : MILLISECOND,
+  );
   return (count - 1) * gapNanos + nanos.reduce((sum, each) => sum + each, 0);
 }
 

@@ -7,6 +7,7 @@ import type { Observed } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { type Reference, recordsOf } from "../../boki/invariants/reference.ts";
 import { formatSeqnum } from "../../boki/protocol/identifiers.ts";
+import type { Observation as LogObservation } from "../../boki/protocol/observations.ts";
 import type { WorkflowSettings } from "../../functions/workflow-settings.ts";
 import {
   OBJECT_INVARIANTS,
@@ -21,6 +22,7 @@ import type { Checker, Reporter } from "../../system/invariants.ts";
 import { LIBRARY_LOGBOOK, QUEUE_SHARDS } from "./case.ts";
 import { type Library, ofLibrary } from "./library-invariants.ts";
 import type { ProgramObservation } from "./programs.ts";
+import { createStaleReads } from "./stale-reads.ts";
 
 export interface LibraryView {
   readonly workflows: WorkflowSettings;
@@ -51,6 +53,7 @@ export function createLibraryChecker(
   const reporterFor = (library: Library) => (invariant: string, message: string) =>
     violations.report(ofLibrary(library, invariant), atNanos, message);
   const ofWorkflows = workflowChecks(view, reporterFor("workflow"));
+  const staleReads = createStaleReads();
   const ofObjects: ObjectObservation[] = [];
   const pops: PopOutput[] = [];
   const works: NonNullable<WorkOutput>[] = [];
@@ -58,12 +61,19 @@ export function createLibraryChecker(
   return {
     isQuiescent: () => isQuiescent(view),
     observe(at, observed, nowNanos) {
-      const observation = observed as unknown as ProgramObservation | { readonly kind: "updated" };
+      const observation = observed as unknown as
+        | ProgramObservation
+        | LogObservation
+        | { readonly kind: "updated" };
       atNanos = nowNanos;
       switch (observation.kind) {
         case "updated":
           return ofWorkflows.observe!(at, observed, nowNanos);
+        case "appendDone":
+        case "readReturned":
+          return staleReads.observe(observation);
         case "workflowSeen":
+          if (staleReads.excuses(observation.seen)) return;
           return ofWorkflows.observe!(at, observation.seen as unknown as Observed, nowNanos);
         case "objectsSeen":
           return void ofObjects.push(...observation.seen);
