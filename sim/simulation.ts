@@ -39,6 +39,7 @@ import type { Address, Tagged, TimerName } from "./machine.ts";
 import { Digest } from "./metrics/digest.ts";
 import { Recorder } from "./metrics/recorder.ts";
 import { Network } from "./network/network.ts";
+import { RESEND, type Resend } from "./network/resends.ts";
 import { type Connection, RETRANSMIT } from "./network/retransmissions.ts";
 import { type Corrupt, type MessageCount, Transport } from "./network/transport.ts";
 import { Watches } from "./network/watches.ts";
@@ -216,6 +217,7 @@ export class Simulation {
     this.shuffler =
       options.shuffleTies === true ? new TieShuffler(queue, streamFor(this.seed, "ties")) : undefined;
     this.registerControl("interval", () => this.closeInterval());
+    this.registerControl(RESEND, (_, each) => this.transport.resend(each as Resend, this.nowNanos));
     this.registerControl(RETRANSMIT, (_, each) => this.transport.retransmissions.expire(each as Connection));
     this.registerControl("warm", () => this.resetCounts());
     this.registerControl(CRASH_ITSELF, (_, ended) => this.endItself(ended as EndedProcess));

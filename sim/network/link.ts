@@ -24,6 +24,7 @@ export interface Link {
   readonly owners: number;
   readonly shift: number;
   readonly keepAliveNanos: Nanos | undefined;
+  readonly resent: readonly string[] | undefined;
   /**
    * The latest arrival time on each connection, which later messages must not overtake. For each sending
    * thread it holds the last step that sent, the connection that step used, and then one arrival time per

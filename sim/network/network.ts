@@ -47,6 +47,8 @@ export interface LinkProfile {
   readonly local?: boolean;
   /** The time after which a process detects that a peer's host has lost power. Default: never. */
   readonly keepAliveNanos?: Nanos;
+  /** The kinds of message that are sent again if a fault drops or corrupts them (resends.ts). @internal */
+  readonly resent?: readonly string[];
 }
 
 /** Offsets within a thread's part of `lanes`. The arrival times of its connections start at `ARRIVALS`. */
@@ -414,6 +416,7 @@ export function createLink(
     owners: ioThreadCount,
     shift,
     keepAliveNanos,
+    resent: profile.resent,
     sampler: compile(profile.latency),
     stream,
     lanes,

@@ -5,7 +5,7 @@
  */
 
 import type { EventQueue } from "../events/event-queue.ts";
-import { DELIVER, HAND_OFF, KINDS_MAX, metaOf, typeOf } from "../events/events.ts";
+import { CONTROL, DELIVER, HAND_OFF, KINDS_MAX, metaOf, typeOf } from "../events/events.ts";
 import type { Fate } from "../faults/link-rules.ts";
 import { type Address, CLOSED, type Tagged } from "../machine.ts";
 import type { Process } from "../processes/process.ts";
@@ -13,6 +13,7 @@ import type { Tracer } from "../trace/tracer.ts";
 import { type Bytes, FOREVER, type Nanos, toNanos } from "../units.ts";
 import type { Link } from "./link.ts";
 import { connectionOwner, LOST, type Network, NO_SLOT, ownerThread } from "./network.ts";
+import { mustResend, RESEND, RESEND_NANOS, type Resend } from "./resends.ts";
 import { type Connection, lonePacketDelayNanos, packetsOf, Retransmissions } from "./retransmissions.ts";
 import type { Watches } from "./watches.ts";
 
@@ -127,6 +128,10 @@ export class Transport {
     } else {
       if (network.faulty) {
         fate = network.fateOf(link, from, target, message, readyNanos);
+        if (fate !== undefined && mustResend(link, message, fate)) {
+          fate.lost = true;
+          this.resendLater(from, target, message, connection, readyNanos);
+        }
         lossy = this.lossyConnection(link, from, target, connection, slot, sizeBytes, fate);
       }
       arrival = network.arrivalNanos(
@@ -320,6 +325,7 @@ export class Transport {
     const fate = network.faulty ? network.fateOf(link, peer, watcher, CLOSED, nowNanos) : undefined;
     const delay = link.sampler.draw(link.stream) + (fate?.extraNanos ?? 0);
     if (fate?.lost === true) {
+      if (mustResend(link, CLOSED, fate)) this.resendLater(peer, watcher, CLOSED, 0, nowNanos + afterNanos);
       this.lostMessages++;
       return LOST;
     }
@@ -330,6 +336,49 @@ export class Transport {
     this.tracer?.link.fill(nowNanos, 0, 2).fill(arrival, 2);
     this.tracer?.sent(event, CLOSED, peer.address, watcher.address, nowNanos, arrival);
     return arrival;
+  }
+
+  private resendLater(
+    from: Process,
+    target: Process,
+    message: Tagged,
+    connection: number,
+    sentNanos: Nanos,
+  ): void {
+    const resend: Resend = {
+      from: from.address,
+      to: target.address,
+      message,
+      connection,
+      fromBoots: from.boots,
+      toBoots: target.boots,
+      resets: this.network.resetsOf(from, target),
+    };
+    const atNanos = sentNanos + RESEND_NANOS;
+    this.queue.push(toNanos(atNanos), 0, 0, metaOf(CONTROL, 0, 0, 0), [RESEND, resend]);
+  }
+
+  /** Makes another attempt to deliver a lost message (resends.ts). */
+  resend(resend: Resend, nowNanos: Nanos): void {
+    const { network } = this;
+    const { message, connection } = resend;
+    const [from, target] = [this.processes[resend.from]!, this.processes[resend.to]!];
+    if (!target.up || target.boots !== resend.toBoots) return;
+    const isBroken =
+      !from.up || from.boots !== resend.fromBoots || network.resetsOf(from, target) !== resend.resets;
+    // `closed` reports a connection that is already gone, so it is due whatever has happened to the peer since.
+    if (isBroken && message.kind !== CLOSED.kind) return;
+    const link = network.link(from, target);
+    const fate = network.faulty ? network.fateOf(link, from, target, message, nowNanos) : undefined;
+    if (mustResend(link, message, fate)) {
+      this.resendLater(from, target, message, connection, nowNanos);
+      return;
+    }
+    const arrival = toNanos(nowNanos + link.sampler.draw(link.stream) + (fate?.extraNanos ?? 0));
+    const meta = this.deliveryMeta(link, connection, from, target, message);
+    const event = this.queue.push(arrival, resend.to, resend.from, meta, message);
+    this.tracer?.link.fill(nowNanos, 0, 2).fill(arrival, 2);
+    this.tracer?.sent(event, message, resend.from, resend.to, nowNanos, arrival);
   }
 
   /**

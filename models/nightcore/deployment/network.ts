@@ -3,8 +3,15 @@
 import type { LinkProfile } from "../../../sim/network/network.ts";
 import { createTcpRouting, type NetworkConfig, type Routing } from "../../applications/network.ts";
 import { CHANNELS_PER_PROCESS, type NightcoreConfig } from "../protocol/config.ts";
+import type { NightcoreMessage } from "../protocol/messages.ts";
 
 const NODE_ROLES: ReadonlySet<string> = new Set(["engine", "launcher", "worker"]);
+
+/**
+ * The messages that open and close the connections between an engine and the gateway. Each is sent once, so
+ * without TCP's retransmission the loss of one would leave the engine disconnected permanently.
+ */
+const CONNECTION_CONTROL: readonly NightcoreMessage["kind"][] = ["engineHello", "closed"];
 
 export function createRouting(
   settings: NightcoreConfig,
@@ -28,6 +35,7 @@ export function createRouting(
     }
     const profile = tcp(from, to);
     if (from.role !== "engine" && to.role !== "engine") return profile;
-    return { ...profile, connections: Math.max(2, engineThreads * connectionsPerThread), shift: 0 };
+    const connections = Math.max(2, engineThreads * connectionsPerThread);
+    return { ...profile, connections, shift: 0, resent: CONNECTION_CONTROL };
   };
 }

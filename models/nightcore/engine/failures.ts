@@ -28,7 +28,10 @@ import {
 import { countAsyncEnd, freeRecord } from "./tracer.ts";
 import { refill } from "./worker-manager.ts";
 
-/** Opens all connections to the gateway, and sends a handshake on each to identify the node. */
+/**
+ * Opens all connections to the gateway, and sends a handshake on each to identify the node. The engine needs no
+ * acknowledgement: the link resends a lost handshake, and `closed` reports a failed attempt (deployment/network.ts).
+ */
 export function greetGateway(state: EngineState, out: EngineEffects): void {
   const { node, gateway, settings } = state.config;
   const connections = settings.engineThreads * settings.connectionsPerThread;
