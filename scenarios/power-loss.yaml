@@ -4,7 +4,7 @@
 #
 # - journal off: a record is acknowledged once three nodes hold it in memory, so records that had not reached
 #   a database are lost. The log continues in a new view, but the checkers report missing acknowledged records
-#   (Boki invariant D1) and reads that never return (L1). The run therefore exits with status 1.
+#   (Boki invariant D1), and reads of those records get no result. The run exits with status 1.
 # - journal on: a record is acknowledged once it is on three disks. The nodes recover their records, and every
 #   invariant holds. In exchange, every append waits for a disk write.
 #

@@ -1,10 +1,12 @@
 /** Checks the invariants of Nightcore and of Boki's log together, in scenarios and in fuzz cases. */
 
+import type { Nanos } from "../../sim/units.ts";
 import { createLogChecker, type InvariantOptions } from "../boki/invariants/invariants.ts";
 import { INVARIANTS } from "../boki/invariants/violations.ts";
 import { createRuntimeChecker, type RuntimeInvariantOptions } from "../nightcore/invariants/invariants.ts";
 import { RUNTIME_INVARIANTS } from "../nightcore/invariants/violations.ts";
 import type { Checker, Reporter } from "../system/invariants.ts";
+import { backlogNanosOf } from "../system/run/backlog.ts";
 import type { NightcoreBokiDeployment } from "./cluster.ts";
 import { byModel, logPart } from "./inspect.ts";
 
@@ -17,8 +19,8 @@ export const COMBINED_INVARIANTS: Readonly<Record<string, string>> = {
 };
 
 interface CombinedOptions {
-  readonly runtime: Omit<RuntimeInvariantOptions, "clockOf">;
-  readonly log: Omit<InvariantOptions, "inspected">;
+  readonly runtime: Omit<RuntimeInvariantOptions, "clockOf" | "backlogNanos">;
+  readonly log: Omit<InvariantOptions, "inspected" | "backlogNanos">;
 }
 
 /** `deployment` is called only after the run has started. */
@@ -27,13 +29,15 @@ export function createCombinedChecker(
   deployment: () => NightcoreBokiDeployment,
   { runtime, log }: CombinedOptions,
 ): Checker {
+  const backlogNanos = (): Nanos => backlogNanosOf(deployment().simulation);
   const runtimeChecker = createRuntimeChecker(violations, {
     ...runtime,
+    backlogNanos,
     clockOf: (process) => deployment().simulation.clockOf(process),
   });
   const logChecker = createLogChecker(
     { report: (name, atNanos, message) => violations.report(ofLog(name), atNanos, message) },
-    { ...log, inspected: () => logPart(deployment()) },
+    { ...log, backlogNanos, inspected: () => logPart(deployment()) },
   );
   return {
     observe: byModel(deployment, logChecker.observe, runtimeChecker.observe),

@@ -4,6 +4,7 @@ import { deploymentOf, runningApplication } from "../applications/hosting/start.
 import { flushWork } from "../boki/deployment/background-work.ts";
 import { diagnoseLog } from "../boki/deployment/diagnosis.ts";
 import { createViewChanges } from "../boki/deployment/view-changes.ts";
+import { livenessLimitsOf } from "../boki/invariants/liveness-limits.ts";
 import type { BokiConfig, NetworkConfig } from "../boki/protocol/config.ts";
 import type { DefectId } from "../boki/protocol/defects.ts";
 import { instanceSections } from "../instances/usage.ts";
@@ -43,11 +44,20 @@ export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: Run
   const functions = application.functions.map(({ name }) => name);
   const startUpNanos = combinedStartUpOf(scenario);
   const healedFromNanos = startUpNanos + options.healedFromNanos;
-  const createChecker = (violations: Reporter): Checker =>
-    createCombinedChecker(violations, () => deployment, {
-      runtime: { settings: nightcore, functions, healedFromNanos },
-      log: { blockingReadLimitNanos: log.boki.blockingReadLimitNanos, healedFromNanos },
+  const createChecker = (violations: Reporter): Checker => {
+    const limits = livenessLimitsOf({
+      boki: log.boki,
+      latency: scenario.network.latency,
+      hasFaults: injectsFaults(scenario) || scenario.operationFaults !== undefined,
+      timesOut: true,
     });
+    // The gateway sends no calls to a restarted engine until ZooKeeper lists it.
+    const detectionNanos = scenario.network.keepAliveNanos + limits.recoveryNanos;
+    return createCombinedChecker(violations, () => deployment, {
+      runtime: { settings: nightcore, functions, healedFromNanos, detectionNanos },
+      log: { ...limits, healedFromNanos },
+    });
+  };
   const invariants = scenario.check ? monitorInvariants(COMBINED_INVARIANTS, createChecker) : undefined;
   const viewChanges = injectsFaults(scenario) ? createViewChanges() : undefined;
   const handlers = measureHandlers(scenario, () => deployment.simulation);

@@ -2,9 +2,12 @@
 
 import { timerKey } from "../../../sim/events/timer-key.ts";
 import { observerOf } from "../../system/invariants.ts";
+import { backlogNanosOf } from "../../system/run/backlog.ts";
 import type { Running, RunOptions } from "../../system/run/running.ts";
 import { injectsFaults } from "../../system/scenario.ts";
 import { createInvariants } from "../invariants/invariants.ts";
+import { livenessLimitsOf } from "../invariants/liveness-limits.ts";
+import { defectsOf } from "../protocol/defects.ts";
 import type { BokiScenario } from "../scenario.ts";
 import { STOP } from "../workload/client.ts";
 import { APPEND_PHASES, createAppendAnatomy } from "./append-anatomy.ts";
@@ -25,7 +28,13 @@ export function startBoki(scenario: BokiScenario, options: RunOptions): Running 
   const anatomy = createAppendAnatomy(ANATOMY_EVERY, START_UP_NANOS + warmupNanos);
   const invariants = scenario.check
     ? createInvariants({
-        blockingReadLimitNanos: scenario.boki.blockingReadLimitNanos,
+        ...livenessLimitsOf({
+          boki: scenario.boki,
+          latency: scenario.network.latency,
+          hasFaults: injectsFaults(scenario),
+          timesOut: !defectsOf(scenario.defects).noTimeouts,
+        }),
+        backlogNanos: () => backlogNanosOf(deployment.simulation),
         inspected: (): Deployment => deployment,
         healedFromNanos: START_UP_NANOS + healedFromNanos,
       })

@@ -68,6 +68,9 @@ export function createLogChecker(violations: Violations, options: InvariantOptio
     stuckNanos: STUCK_NANOS,
     promptNanos: PROMPT_NANOS,
     healedFromNanos: 0,
+    recoveryNanos: 0,
+    timeoutNanos: 0,
+    backlogNanos: () => 0,
     ...options,
   });
 

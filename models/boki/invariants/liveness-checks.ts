@@ -1,6 +1,6 @@
 /**
- * Checks liveness (L1 and L2). Both invariants apply only from `healedFromNanos` on, which is the end of the
- * last fault, or 0 in a fault-free run.
+ * Checks liveness (L1 and L2). Both invariants apply only once the log has had `recoveryNanos` to recover from the
+ * last fault. liveness-limits.ts derives the limits of a scenario.
  *
  * L1: every log operation completes, and no node aborts. At the end of the run, no operation may be long
  * overdue unless its worker has crashed.
@@ -43,6 +43,12 @@ export interface LivenessLimits {
   readonly promptNanos: Nanos;
   /** The end of the last fault, from which liveness is required. Infinity disables the liveness deadlines. */
   readonly healedFromNanos: Nanos;
+  /** The time that the log may need after the last fault, to detect failures and to repair losses. */
+  readonly recoveryNanos: Nanos;
+  /** An operation that began before the log had recovered may be waiting for a timeout of this length. */
+  readonly timeoutNanos: Nanos;
+  /** Returns how long the oldest input that waits for a thread has waited. */
+  readonly backlogNanos: () => Nanos;
 }
 
 export interface LivenessChecks {
@@ -67,14 +73,22 @@ const OPERATIONS = new Set([
   "trim",
 ]);
 
+/** An operation can wait in the queue of an overloaded process this many times. */
+const QUEUES_PER_OPERATION = 4;
+
 export function createLivenessChecks(
   { reference, violations, inspected }: CheckContext,
   open: OpenReads,
   limits: LivenessLimits,
 ): LivenessChecks {
-  const { blockingReadLimitNanos, stuckNanos, promptNanos, healedFromNanos } = limits;
+  const { blockingReadLimitNanos, stuckNanos, promptNanos, timeoutNanos, backlogNanos } = limits;
+  const recoveredNanos = limits.healedFromNanos + limits.recoveryNanos;
   /** For each log and engine, the time at which the index passed each metalog position. */
   const advances = new Map<LogspaceId, (Nanos[] | undefined)[]>();
+
+  /** Whether a wait exceeds its limit by more than overload explains. Measuring the backlog is slow, so it comes last. */
+  const exceeds = (waitedNanos: Nanos, limitNanos: Nanos): boolean =>
+    waitedNanos > limitNanos && waitedNanos > limitNanos + QUEUES_PER_OPERATION * backlogNanos();
 
   /**
    * Returns when a record became visible to a blocked read: when its index reached the record, or when the
@@ -87,8 +101,8 @@ export function createLivenessChecks(
   }
 
   function checkLimit(read: OpenRead, nowNanos: Nanos, done: boolean): void {
-    const waitedNanos = nowNanos - Math.max(read.blockedNanos, healedFromNanos);
-    if (waitedNanos <= blockingReadLimitNanos + promptNanos) return;
+    const waitedNanos = nowNanos - Math.max(read.blockedNanos, recoveredNanos);
+    if (!exceeds(waitedNanos, blockingReadLimitNanos + promptNanos)) return;
     const { started } = read;
     violations.report(
       "L2",
@@ -112,8 +126,8 @@ export function createLivenessChecks(
   }
 
   function checkMatch(read: OpenRead, seqnum: Seqnum, nowNanos: Nanos, done: boolean): void {
-    const sinceNanos = nowNanos - Math.max(shownNanos(read, seqnum), healedFromNanos);
-    if (sinceNanos <= promptNanos) return;
+    const sinceNanos = nowNanos - Math.max(shownNanos(read, seqnum), recoveredNanos);
+    if (!exceeds(sinceNanos, promptNanos)) return;
     const { started } = read;
     violations.report(
       "L2",
@@ -168,10 +182,12 @@ export function createLivenessChecks(
     },
 
     finish(nowNanos) {
+      const overloadNanos = QUEUES_PER_OPERATION * backlogNanos();
       for (const { name, process, startNanos, operation } of inspected().simulation.recorder.pending()) {
         const mayTakeNanos = stuckNanos + (name === "readNextBlock" ? blockingReadLimitNanos : 0);
-        const openNanos = nowNanos - Math.max(startNanos, healedFromNanos);
-        if (!OPERATIONS.has(name) || openNanos <= mayTakeNanos) continue;
+        const dueNanos =
+          startNanos < recoveredNanos ? Math.max(recoveredNanos, startNanos + timeoutNanos) : startNanos;
+        if (!OPERATIONS.has(name) || nowNanos - dueNanos <= mayTakeNanos + overloadNanos) continue;
         if (!isAwaited(process, operation)) continue;
         const who = inspected().simulation.processes[process]!.name;
         violations.report(

@@ -21,7 +21,16 @@ import type { CombinedEngineState } from "../engine.ts";
 import { holdersOf } from "../inspect.ts";
 import { COMBINED_INVARIANTS, createCombinedChecker } from "../invariants.ts";
 import { applicationOf } from "./application.ts";
-import { CASE_CLUSTER, CASE_NETWORK, CASE_SETTINGS, type CombinedCase, flattened, isWorkflow, type Operation, WORKFLOW_NANOS } from "./case.ts";
+import {
+  CASE_CLUSTER,
+  CASE_NETWORK,
+  CASE_SETTINGS,
+  type CombinedCase,
+  flattened,
+  isWorkflow,
+  type Operation,
+  WORKFLOW_NANOS,
+} from "./case.ts";
 import { createLibraryChecker, type LibraryChecker } from "./library-checks.ts";
 import { LIBRARY_INVARIANTS } from "./library-invariants.ts";
 import { createCombinedMarks } from "./marks.ts";
@@ -136,7 +145,10 @@ function settleNanosOf({ requests }: CombinedCase, { library }: WorkflowSettings
     isWorkflow(operation)
       ? EXECUTIONS_PER_WORKFLOW * WORKFLOW_NANOS[library]
       : OPERATION_NANOS + ("nanos" in operation ? operation.nanos : 0);
-  return RECOVERY_NANOS + sum(requests.map(({ count, operations }) => count * sum(flattened(operations).map(nanosOf))));
+  return (
+    RECOVERY_NANOS +
+    sum(requests.map(({ count, operations }) => count * sum(flattened(operations).map(nanosOf))))
+  );
 }
 
 /** A function's log operations are pending too, but end with its call. */

@@ -5,6 +5,7 @@ import { selectService } from "../../applications/hosting/service-selector.ts";
 import { deploymentOf, runningApplication } from "../../applications/hosting/start.ts";
 import { instanceSections } from "../../instances/usage.ts";
 import { observerOf } from "../../system/invariants.ts";
+import { backlogNanosOf } from "../../system/run/backlog.ts";
 import type { Running, RunOptions } from "../../system/run/running.ts";
 import type { EngineState } from "../engine/state.ts";
 import { createRuntimeInvariants } from "../invariants/invariants.ts";
@@ -31,6 +32,8 @@ export function startNightcore(scenario: NightcoreScenario, options: RunOptions)
         settings: nightcore,
         functions,
         healedFromNanos: startUpNanos + options.healedFromNanos,
+        detectionNanos: scenario.network.keepAliveNanos,
+        backlogNanos: () => backlogNanosOf(deployment.simulation),
         clockOf: (process) => deployment.simulation.clockOf(process),
       })
     : undefined;

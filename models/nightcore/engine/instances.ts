@@ -28,7 +28,7 @@ const RESERVED_WORKERS_MAX = 1_024;
 export function startInstances(state: EngineState, out: EngineEffects): void {
   const specs = state.config.functions.map(({ instances }) => instances);
   if (specs.every((spec) => spec === undefined)) return;
-  const pool = createPool({ specs, overflow: "queue" }, poolEffects(out));
+  const pool = createPool({ specs, overflow: "queue" }, poolEffects(state, out));
   state.instances = { pool, held: new Set(), ended: [] };
   for (const [fn, spec] of specs.entries()) {
     if (spec !== undefined) reserveWorkers(state, fn, spec.minInstances * Math.max(1, spec.concurrency), out);
@@ -44,7 +44,7 @@ export function requestInstance(
 ): void {
   const { pool, held } = state.instances!;
   const { fn, call } = state.tracingLog[recordIndex]!;
-  const admission = admitCall(pool, fn, recordIndex, poolEffects(out));
+  const admission = admitCall(pool, fn, recordIndex, poolEffects(state, out));
   if (admission === "rejected") {
     drop(state, recordIndex, "rejected", out);
     return;
@@ -61,7 +61,7 @@ export function requestInstance(
 }
 
 export function takePoolTimer(state: EngineState, timer: PoolTimer, drop: Drop, out: EngineEffects): void {
-  admit(state, poolTimeout(state.instances!.pool, timer, poolEffects(out)), drop, out);
+  admit(state, poolTimeout(state.instances!.pool, timer, poolEffects(state, out)), drop, out);
 }
 
 /**
@@ -71,7 +71,7 @@ export function takePoolTimer(state: EngineState, timer: PoolTimer, drop: Drop, 
  */
 export function releaseInstances(state: EngineState, drop: Drop, out: EngineEffects): void {
   const { pool, ended } = state.instances!;
-  while (ended.length > 0) admit(state, endCall(pool, ended.pop()!, poolEffects(out)), drop, out);
+  while (ended.length > 0) admit(state, endCall(pool, ended.pop()!, poolEffects(state, out)), drop, out);
 }
 
 /**
@@ -80,7 +80,7 @@ export function releaseInstances(state: EngineState, drop: Drop, out: EngineEffe
  */
 export function loseInstances(state: EngineState, fn: number, drop: Drop, out: EngineEffects): void {
   const { pool, held } = state.instances!;
-  for (const recordIndex of crashInstances(pool, fn, poolEffects(out))) {
+  for (const recordIndex of crashInstances(pool, fn, poolEffects(state, out))) {
     if (held.delete(recordIndex)) drop(state, recordIndex, "workerLost", out);
   }
 }
@@ -109,16 +109,15 @@ function reservableWorkers(spec: FunctionSpec): number {
   return Math.min(workers, limitOf(maxInstances) * limitOf(concurrency));
 }
 
-/** Reports each cold start to the checkers, so that they do not take a call that waits for one as lost. */
-function poolEffects(out: EngineEffects): PoolEffects {
+/** Reports each timer to the checkers, so that they do not take a call that waits for one as lost. */
+function poolEffects({ config }: EngineState, out: EngineEffects): PoolEffects {
   if (out.observe === undefined) return out;
   return {
     now: out.now,
     sample: (distribution) => out.sample(distribution),
     setTimer(timer, afterNanos) {
       out.setTimer(timer, afterNanos);
-      if (timer.kind !== "coldStart") return;
-      out.observe?.({ kind: "coldStartBegan", durationNanos: afterNanos } satisfies Observation);
+      out.observe?.({ kind: "instanceTimerSet", node: config.node, afterNanos } satisfies Observation);
     },
   };
 }

@@ -7,7 +7,7 @@ import type { CaseRun, Deployed } from "../../system/fuzz/fuzzing.ts";
 import { pendingIn } from "../../system/fuzz/settling.ts";
 import { createNightcore } from "../deployment/cluster.ts";
 import { selectProcesses } from "../deployment/role-selectors.ts";
-import { QUIET_NANOS } from "../invariants/gateway-checks.ts";
+import { QUIET_NANOS } from "../invariants/deadlines.ts";
 import { createRuntimeInvariants } from "../invariants/invariants.ts";
 import { Bug, SWITCHED } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";

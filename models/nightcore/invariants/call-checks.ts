@@ -4,7 +4,7 @@ import type { Nanos } from "../../../sim/units.ts";
 import { agoText } from "../../system/invariants.ts";
 import { type CallId, type ClientId, clientOf } from "../protocol/messages.ts";
 import type { EngineObservation, WorkerObservation } from "../protocol/observations.ts";
-import { QUIET_NANOS, STUCK_NANOS } from "./gateway-checks.ts";
+import { isOverdue, type RunEnd } from "./deadlines.ts";
 import type { Violations } from "./violations.ts";
 
 type CallObservation =
@@ -16,15 +16,13 @@ type CallObservation =
 
 export interface CallChecks {
   observe(observation: CallObservation, nowNanos: Nanos): void;
-  finish(nowNanos: Nanos, healedFromNanos: Nanos): void;
+  finish(end: RunEnd): void;
   /** Returns the checker's state, which exploration compares. */
   memory(): unknown;
 }
 
 /** The checker's state for one node. */
 interface Node {
-  /** The internal calls that have no result yet, with their arrival times. */
-  readonly open: Map<CallId, Nanos>;
   /** The most recent calls that have returned. */
   readonly returned: Set<CallId>;
   /** The call that each worker reports it is running. */
@@ -40,7 +38,7 @@ export function createCallChecks(violations: Violations): CallChecks {
   function nodeOf(number: number): Node {
     let node = nodes.get(number);
     if (node === undefined) {
-      node = { open: new Map(), returned: new Set(), running: new Map() };
+      node = { returned: new Set(), running: new Map() };
       nodes.set(number, node);
     }
     return node;
@@ -61,7 +59,7 @@ export function createCallChecks(violations: Violations): CallChecks {
     if (clientOf(call) !== client) {
       violations.report("I2", nowNanos, `${name} did not make that call: worker ${clientOf(call)} did`);
     }
-    if (!node.open.delete(call) && node.returned.has(call)) {
+    if (node.returned.has(call)) {
       violations.report("I2", nowNanos, `${name} has already received that call's result`);
     }
     node.returned.add(call);
@@ -88,8 +86,6 @@ export function createCallChecks(violations: Violations): CallChecks {
               `call ${call}, whose ID names client ${clientOf(call)}, arrived ${where}`,
             );
           }
-          // With `nestedPipes`, the caller may have timed out before the call even reached the engine.
-          if (internal && !node.returned.has(call)) node.open.set(call, nowNanos);
           return;
         }
         case "callBegun": {
@@ -110,35 +106,26 @@ export function createCallChecks(violations: Violations): CallChecks {
         case "resultTaken":
           taken(seen, nowNanos);
           return;
-        case "callDropped":
-          // For any other reason, the caller must still receive a failure result.
-          if (seen.reason === "callerGone") node.open.delete(seen.call);
-          return;
         case "workerConnected":
           // A restarted engine reuses worker IDs. The earlier worker's call ended with its process.
           node.running.delete(seen.client);
           return;
         case "workerDisconnected":
           node.running.delete(seen.client);
-          for (const call of node.open.keys()) if (clientOf(call) === seen.client) node.open.delete(call);
           return;
         case "engineStarted":
           nodes.delete(seen.node);
       }
     },
 
-    finish(nowNanos, healedFromNanos) {
-      const quiet = nowNanos - Math.max(lastNanos, healedFromNanos) > QUIET_NANOS;
-      for (const [number, { open }] of nodes) {
-        for (const [call, madeNanos] of open) {
-          const openNanos = nowNanos - Math.max(madeNanos, healedFromNanos);
-          if (openNanos <= (quiet ? QUIET_NANOS : STUCK_NANOS)) continue;
-          violations.report(
-            "I2",
-            nowNanos,
-            `node ${number}: call ${call} of worker ${clientOf(call)}, made ${agoText(madeNanos, nowNanos)}, never returned`,
-          );
-        }
+    finish(end) {
+      for (const { node, call, madeNanos, activeNanos } of end.activity.awaited) {
+        if (!isOverdue(end, activeNanos, lastNanos)) continue;
+        violations.report(
+          "I2",
+          end.nowNanos,
+          `node ${node}: call ${call} of worker ${clientOf(call)}, made ${agoText(madeNanos, end.nowNanos)}, never returned`,
+        );
       }
     },
   };

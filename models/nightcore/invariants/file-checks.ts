@@ -4,7 +4,7 @@ import type { Nanos } from "../../../sim/units.ts";
 import { agoText } from "../../system/invariants.ts";
 import { type ClientId, clientOf, INLINE_BYTES_MAX } from "../protocol/messages.ts";
 import type { EngineObservation, FileObservation } from "../protocol/observations.ts";
-import { QUIET_NANOS } from "./gateway-checks.ts";
+import { isOverdue, isQuiet, type RunEnd } from "./deadlines.ts";
 import type { Violations } from "./violations.ts";
 
 type CheckedObservation = FileObservation | Extract<EngineObservation, { kind: "engineStarted" }>;
@@ -13,7 +13,7 @@ type File = Extract<FileObservation, { kind: "fileCreated" }> & { readonly madeN
 
 export interface FileChecks {
   observe(observation: CheckedObservation, nowNanos: Nanos): void;
-  finish(nowNanos: Nanos, healedFromNanos: Nanos): void;
+  finish(end: RunEnd): void;
   /** Returns the checker's state, which exploration compares. */
   memory(): unknown;
 }
@@ -65,10 +65,14 @@ export function createFileChecks(violations: Violations): FileChecks {
       files.set(name, { ...seen, madeNanos: nowNanos });
     },
 
-    finish(nowNanos, healedFromNanos) {
-      // Calls in flight still need their files, so leaks can be detected only once the system is idle.
-      if (nowNanos - Math.max(lastNanos, healedFromNanos) <= QUIET_NANOS) return;
-      for (const [name, { madeNanos }] of files) {
+    finish(end) {
+      const { nowNanos, activity } = end;
+      // A file outlives its call by a message, so leaks are reported only once files have stopped changing.
+      if (!isQuiet(end, lastNanos)) return;
+      for (const [name, { node, call, madeNanos }] of files) {
+        // A C++ caller keeps the output files of its callees until it ends.
+        const neededNanos = Math.max(activity.ofCall(node, call), activity.ofWorker(node, clientOf(call)));
+        if (!isOverdue(end, Math.max(madeNanos, neededNanos), lastNanos)) continue;
         violations.report(
           "I12",
           nowNanos,

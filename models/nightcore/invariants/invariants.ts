@@ -4,10 +4,13 @@
  * The checker observes the events that engines, workers and the gateway report, keeps its own counts, and
  * compares them with what the roles report. Each file covers one family:
  *
- * - gateway-checks.ts: external calls (I1, I9)
+ * - gateway-checks.ts: the admission and the end of external calls (I1, I9)
+ * - response-checks.ts: external calls that get no response (I1)
  * - call-checks.ts: internal calls (I2, I15)
  * - pool-checks.ts: the calls and workers of one dispatcher (I3 to I8, I10, I11, I13, I14)
  * - file-checks.ts: payload files (I12)
+ *
+ * The liveness checks learn from node-calls.ts which calls are merely slow, and share deadlines.ts.
  *
  * Observing does not change a run's digest.
  */
@@ -18,9 +21,12 @@ import { type Checker, type InvariantMonitor, monitorInvariants } from "../../sy
 import type { NightcoreConfig } from "../protocol/config.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { createCallChecks } from "./call-checks.ts";
+import type { RunEnd } from "./deadlines.ts";
 import { createFileChecks } from "./file-checks.ts";
-import { createGatewayChecks, type PendingOperation } from "./gateway-checks.ts";
+import { createGatewayChecks } from "./gateway-checks.ts";
+import { createNodeCalls } from "./node-calls.ts";
 import { createPoolChecks } from "./pool-checks.ts";
+import { createResponseChecks, type PendingOperation } from "./response-checks.ts";
 import { RUNTIME_INVARIANTS, type RuntimeInvariant, type Violations } from "./violations.ts";
 
 export interface RuntimeInvariantOptions {
@@ -29,6 +35,10 @@ export interface RuntimeInvariantOptions {
   readonly functions: readonly string[];
   /** When the last fault ends. Liveness deadlines count from this time, and Infinity disables them. */
   readonly healedFromNanos?: Nanos;
+  /** How long a process can take to learn that a peer is gone, as after a power loss. Default: 0. */
+  readonly detectionNanos?: Nanos;
+  /** Returns how long the oldest input that waits for a thread has waited. Default: 0. */
+  readonly backlogNanos?: () => Nanos;
   /** Returns the client operations that have not ended. Default: none. */
   readonly pending?: () => readonly PendingOperation[];
   /** Returns the current time on a process's clock. Default: the true time. */
@@ -42,14 +52,22 @@ export const createRuntimeInvariants = (
 
 export function createRuntimeChecker(
   violations: Violations,
-  { settings, functions, healedFromNanos = 0, pending = () => [], clockOf }: RuntimeInvariantOptions,
+  options: RuntimeInvariantOptions,
 ): Checker & { memory(): unknown } {
-  const gateway = createGatewayChecks(violations, pending);
+  const {
+    settings,
+    functions,
+    healedFromNanos = 0,
+    detectionNanos = 0,
+    pending = () => [],
+    clockOf,
+  } = options;
+  const gateway = createGatewayChecks(violations);
+  const responses = createResponseChecks(violations, settings, detectionNanos, pending);
+  const nodeCalls = createNodeCalls(settings);
   const calls = createCallChecks(violations);
   const pools = createPoolChecks(settings, (fn) => functions[fn]!, violations);
   const files = createFileChecks(violations);
-  /** A cold start can delay calls for any length of time, so it postpones liveness deadlines as a fault does. */
-  let deadlinesFromNanos = healedFromNanos;
 
   return {
     observe(at, observed, nowNanos) {
@@ -66,6 +84,7 @@ export function createRuntimeChecker(
         case "nodeUnlisted":
         case "gatewaySettled":
           gateway.observe(seen, nowNanos);
+          responses.observe(seen, nowNanos, clockOf?.(at) ?? nowNanos);
           return;
         case "fileCreated":
         case "fileRemoved":
@@ -76,33 +95,46 @@ export function createRuntimeChecker(
         case "callEnded":
         case "resultTaken":
           calls.observe(seen, nowNanos);
+          nodeCalls.observe(seen, nowNanos);
           return;
-        case "coldStartBegan":
-          deadlinesFromNanos = Math.max(deadlinesFromNanos, nowNanos + seen.durationNanos);
+        case "callTimerSet":
+        case "instanceTimerSet":
+          nodeCalls.observe(seen, nowNanos);
           return;
         case "engineStarted":
           files.observe(seen, nowNanos);
           calls.observe(seen, nowNanos);
-          pools.observe(seen, nowNanos, clockOf?.(at) ?? nowNanos);
-          return;
-        case "callArrived":
+          break;
+        case "callFinished":
+          responses.endedOnNode(seen, nowNanos);
+          break;
         case "callDropped":
+          responses.endedOnNode(seen, nowNanos);
+          calls.observe(seen, nowNanos);
+          break;
+        case "callArrived":
         case "workerConnected":
         case "workerDisconnected":
           calls.observe(seen, nowNanos);
-          pools.observe(seen, nowNanos, clockOf?.(at) ?? nowNanos);
-          return;
+          break;
         default:
-          pools.observe(seen, nowNanos, clockOf?.(at) ?? nowNanos);
       }
+      nodeCalls.observe(seen, nowNanos);
+      pools.observe(seen, nowNanos, clockOf?.(at) ?? nowNanos);
     },
 
     finish(nowNanos) {
-      gateway.finish(nowNanos, deadlinesFromNanos);
-      calls.finish(nowNanos, deadlinesFromNanos);
-      files.finish(nowNanos, deadlinesFromNanos);
+      const end: RunEnd = {
+        nowNanos,
+        healedFromNanos,
+        backlogNanos: options.backlogNanos?.() ?? 0,
+        activity: nodeCalls.activity(healedFromNanos),
+      };
+      responses.finish(end);
+      calls.finish(end);
+      files.finish(end);
     },
 
-    memory: () => [gateway, calls, pools, files].map((checks) => checks.memory()),
+    memory: () => [gateway, responses, nodeCalls, calls, pools, files].map((checks) => checks.memory()),
   };
 }

@@ -69,7 +69,8 @@ export type EngineObservation =
   | (OfCall & { readonly kind: "callHeld" })
   /** A held call got an instance, and goes to its dispatcher. */
   | (OfCall & { readonly kind: "callAdmitted" })
-  | { readonly kind: "coldStartBegan"; readonly durationNanos: number }
+  /** The instance pool began to wait for a cold start, or for its next scaling decision. */
+  | { readonly kind: "instanceTimerSet"; readonly node: number; readonly afterNanos: Nanos }
   /** A call entered the dispatch queue, after `behind` other calls. */
   | (OfCall & { readonly kind: "callQueued"; readonly behind: number })
   /**
@@ -188,6 +189,13 @@ export type WorkerObservation =
       readonly ok: boolean;
       readonly processingNanos: Nanos;
     })
+  /** A worker made an internal call, and will stop waiting for it after `afterNanos`. */
+  | {
+      readonly kind: "callTimerSet";
+      readonly node: number;
+      readonly call: CallId;
+      readonly afterNanos: Nanos;
+    }
   /**
    * A worker accepted a result for `call`, which it had made while running `parent`, or timed out waiting for
    * one. `of` is the call that actually produced the result. `request` and `outputRequest` are the client

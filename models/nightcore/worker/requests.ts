@@ -162,7 +162,11 @@ function invoke(
     session: session?.call,
     timedTarget,
   });
-  if (policy?.timeoutNanos !== undefined) out.setTimer({ kind: "invokeTimeout", call }, policy.timeoutNanos);
+  if (policy?.timeoutNanos !== undefined) {
+    const afterNanos = policy.timeoutNanos;
+    out.setTimer({ kind: "invokeTimeout", call }, afterNanos);
+    out.observe?.({ kind: "callTimerSet", node: state.config.node, call, afterNanos } satisfies Observation);
+  }
   if (inputBytes > INLINE_BYTES_MAX) noteFile(state, call, "input", inputBytes, out);
   if (settings.nestedPipes && !async) {
     out.work(WORKER_WORK.nestedPipe, 1);

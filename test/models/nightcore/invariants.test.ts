@@ -98,6 +98,17 @@ describe("I1", () => {
     expect(early.violations).toEqual([]);
   });
 
+  test("is violated by a call that the gateway does not end at its timeout", () => {
+    const violationsAt = (seconds: number) => {
+      const invariants = createRuntimeInvariants({ settings: NIGHTCORE_DEFAULTS, functions: [] });
+      invariants.observe(0, { kind: "externalReceived", call: 1, method: 0, async: false }, 0);
+      invariants.finish(seconds * SECOND);
+      return invariants.violations.map(({ invariant }) => invariant);
+    };
+    expect(violationsAt(31)).toEqual([]);
+    expect(violationsAt(33)).toEqual(["I1"]);
+  });
+
   test("is violated by a second response", () => {
     const received = { kind: "externalReceived", call: 1, method: 0, async: false } as const;
     const ended = { kind: "externalEnded", call: 1, status: 200, told: true } as const;
