@@ -19,6 +19,7 @@ import {
   unknown,
 } from "../../system/requests.ts";
 import { positionOf } from "../log-clients.ts";
+import { awaitWindow, createAttempts, endAttempts, leaveWindow } from "../overdue.ts";
 import {
   askLeader,
   askNode,
@@ -86,13 +87,20 @@ function* chooseShard(topology: ScalogTopology): Step<number> {
   return from[yield* choose(from.length)]!;
 }
 
+/** Picks a random server, preferring those that the client does not suspect. */
+function* chooseServer(topology: ScalogTopology, servers: readonly Address[]): Step<Address> {
+  const likely = yield* candidates(topology, servers);
+  return likely[yield* choose(likely.length)]!;
+}
+
 function* finalizedShards(): Step<readonly number[]> {
   return (yield* recall<ScalogClientState>())?.finalized ?? [];
 }
 
 /**
  * Appends to one shard and retries there until the outcome is known. Moving to another shard any earlier
- * could put the record in the log twice. Returns undefined if the deadline passes.
+ * could put the record in the log twice. Returns undefined if the deadline passes. If many operations are overdue,
+ * they take turns (../overdue.ts).
  */
 function* appendTo(
   { topology, id, input }: ClientArgs<ScalogTopology>,
@@ -102,8 +110,7 @@ function* appendTo(
 ): Step<AppendOutcome | undefined> {
   const { recordBytes, mutation } = topology;
   const members = topology.shards[shard]!;
-  const likely = yield* candidates(topology, members);
-  const server = likely[yield* choose(likely.length)]!;
+  const server = yield* chooseServer(topology, members);
   const message = {
     kind: "append",
     id,
@@ -114,21 +121,28 @@ function* appendTo(
   let requestTimeoutNanos = firstTimeoutNanos;
   const atFirst = yield* askNode<AppendOutcome>(topology, server, message, requestTimeoutNanos);
   if (atFirst !== undefined || mutation === "movesAtOnce") return atFirst;
-  const requests = members.map((to) => ({
-    to,
-    message: (to === server
-      ? { ...message, isRetry: true }
-      : { kind: "locate", id }) satisfies DataServerMessage,
-  }));
-  while ((yield* now()) < deadline) {
+  const retryFor = (to: Address): DataServerMessage =>
+    to === server ? { ...message, isRetry: true } : { kind: "locate", id };
+  const attempts = createAttempts(topology, clientState, deadline - topology.operationTimeoutNanos);
+  let outcome: AppendOutcome | undefined;
+  while (outcome === undefined) {
+    yield* awaitWindow(attempts, deadline);
+    if ((yield* now()) >= deadline) break;
     // With a fixed timeout, no reply would ever arrive in time on a slow network.
     requestTimeoutNanos *= topology.timeoutBackoff;
-    const outcome = (yield* askAll<AppendOutcome>(requests, requestTimeoutNanos, 1)).find(
-      (each) => each !== undefined,
-    );
-    if (outcome !== undefined) return outcome;
+    if (attempts.isInWindow) {
+      // Asking every server would take the capacity that the shard needs to work off its backlog.
+      const to = yield* chooseServer(topology, members);
+      outcome = yield* askNode<AppendOutcome>(topology, to, retryFor(to), requestTimeoutNanos);
+    } else {
+      const requests = members.map((to) => ({ to, message: retryFor(to) }));
+      const replies = yield* askAll<AppendOutcome>(requests, requestTimeoutNanos, 1);
+      outcome = replies.find((each) => each !== undefined);
+    }
+    yield* leaveWindow(attempts);
   }
-  return undefined;
+  yield* endAttempts(attempts);
+  return outcome;
 }
 
 /** Gets the tail from the ordering leader, which confirms its leadership with Raft's ReadIndex. */
@@ -153,8 +167,7 @@ export function* read({ topology, input }: ClientArgs<ScalogTopology>): Step<Ope
   let { requestTimeoutNanos, retryWaitNanos } = topology;
   let servers = topology.shards.flat();
   while ((yield* now()) < deadline) {
-    const likely = yield* candidates(topology, servers);
-    const to = likely[yield* choose(likely.length)]!;
+    const to = yield* chooseServer(topology, servers);
     const message = { kind: "read", position } satisfies DataServerMessage;
     const reply = yield* askNode<Message<"content" | "trimmed" | "wrongShard" | "lagging">>(
       topology,
