@@ -1,6 +1,7 @@
 /** Checks a measured replication for violated invariants, lack of progress and blocked operations. */
 
 import { systemOf } from "../../models/registry.ts";
+import { describeBroken } from "../../models/system/run/fault-budget.ts";
 import { PROGRESS, PROGRESS_RULE } from "../../models/system/run/progress.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { watchBlocked } from "../faults/blocked-operations.ts";
@@ -39,12 +40,17 @@ export function checkReplication(run: WatchedReplication, measured: Measured): R
       : undefined;
   const healedNanos = startUpNanos + healedFrom(scenario);
   const progress = checksProgress ? running.checkProgress?.(healedNanos, twinAt) : undefined;
+  const exceededBy = (atNanos: Nanos): string | undefined => {
+    const earlier = periods.filter(({ fromNanos }) => fromNanos <= atNanos);
+    return describeBroken(systemOf(scenario).brokenAssumptions?.(scenario, earlier) ?? []);
+  };
   if (progress?.stall !== undefined) {
+    const { symptom, advice } = progress.stall;
     violations.push({
       invariant: PROGRESS,
       rule: PROGRESS_RULE,
       atNanos: simulation.nowNanos,
-      message: progress.stall,
+      message: exceededBy(simulation.nowNanos) === undefined ? `${symptom}. ${advice}` : symptom,
     });
     violationCounts[PROGRESS] = 1;
   }
@@ -56,13 +62,17 @@ export function checkReplication(run: WatchedReplication, measured: Measured): R
     ...(blocked && { blocked }),
     ...(operationTrace && { operationTrace }),
     ...(progress && { requestStatuses: progress.requests }),
-    violations: violations.map(({ invariant, rule, atNanos, message }) => ({
-      invariant,
-      rule,
-      replication,
-      atNanos: atNanos - startUpNanos,
-      message,
-    })),
+    violations: violations.map(({ invariant, rule, atNanos, message }) => {
+      const exceededBudget = exceededBy(atNanos);
+      return {
+        invariant,
+        rule,
+        replication,
+        atNanos: atNanos - startUpNanos,
+        message,
+        ...(exceededBudget !== undefined && { exceededBudget }),
+      };
+    }),
     violationCounts,
     userCodeWarnings: [...result.userCodeWarnings!, ...warnings, ...(progress?.warnings ?? [])],
   };

@@ -449,6 +449,8 @@ export interface ViolationResult {
   readonly replication: number;
   readonly atNanos: number;
   readonly message: string;
+  /** The assumptions of the system's fault budget that the faults had broken by then. Absent if there are none. */
+  readonly exceededBudget?: string;
 }
 
 /** Work that kept piling up at one resource. The load is not sustainable, even if latencies look good. */

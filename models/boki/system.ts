@@ -6,6 +6,7 @@ import { operationsOfClients } from "../system/run/operation-names.ts";
 import type { FuzzTarget, Scaling } from "../system/system.ts";
 import { HISTORY_OBSERVATIONS } from "./client/call-order.ts";
 import { historyLines } from "./client/history-lines.ts";
+import { brokenLogAssumptions } from "./deployment/broken-assumptions.ts";
 import { COSTS } from "./deployment/costs.ts";
 import { LOG_PHASES } from "./deployment/phases.ts";
 import { startBoki } from "./deployment/start.ts";
@@ -70,6 +71,8 @@ export const boki: FuzzTarget<LogCase, BokiScenario> = {
   historyLines,
   historyObservations: HISTORY_OBSERVATIONS,
   fuzz: BOKI_FUZZING,
+  brokenAssumptions: ({ cluster, boki, network, defects }, periods) =>
+    brokenLogAssumptions({ population: cluster, settings: boki, network, defects }, periods),
   explored: BOKI_CORE,
   presentation: {
     columns: [

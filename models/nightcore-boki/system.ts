@@ -13,6 +13,7 @@ import { COSTS as RUNTIME_COSTS } from "../nightcore/deployment/costs.ts";
 import { NIGHTCORE_SETTINGS } from "../nightcore/protocol/config.ts";
 import { engineAborts, methodsCrashedBy, NIGHTCORE_SCALING, TRANSIENT_FAULTS } from "../nightcore/system.ts";
 import type { FuzzTarget } from "../system/system.ts";
+import { brokenAssumptions } from "./broken-assumptions.ts";
 import type { CombinedCase } from "./fuzz/case.ts";
 import { COMBINED_FUZZING } from "./fuzz/fuzzing.ts";
 import { COMBINED_MUTATIONS } from "./fuzz/mutations.ts";
@@ -54,6 +55,7 @@ export const nightcoreBoki: FuzzTarget<CombinedCase, NightcoreBokiScenario> = {
   historyLines,
   historyObservations: HISTORY_OBSERVATIONS,
   methodsCrashedBy,
+  brokenAssumptions,
   // Replacing a crashed node of the log takes seconds, so a scenario that is long enough lists such crashes
   // itself.
   scenarioFaults: (scenario) => [

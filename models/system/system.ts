@@ -7,6 +7,7 @@
  * `operations` and `processes`, unless the system has a syntax of its own there.
  */
 
+import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { Observed } from "../../sim/machine.ts";
 import type { HistoryEvent } from "../../sim/metrics/recorder.ts";
 import type { Simulation } from "../../sim/simulation.ts";
@@ -17,6 +18,7 @@ import type { Case } from "./fuzz/case.ts";
 import type { Fuzzing } from "./fuzz/fuzzing.ts";
 import type { Phases } from "./phases.ts";
 import type { Presentation } from "./presentation.ts";
+import type { BrokenAssumption } from "./run/fault-budget.ts";
 import type { OfferedLoad } from "./run/offered-load.ts";
 import type { Running, RunOptions } from "./run/running.ts";
 import type { Scenario, SettingValues } from "./scenario.ts";
@@ -103,6 +105,11 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
    * has this member, that command runs the scenario itself under random faults instead of generating cases.
    */
   scenarioFaults?(scenario: S): readonly UntimedFault[];
+  /**
+   * Returns the assumptions of the system's fault budget that these faults break, the earliest first. `fuzz SCENARIO`
+   * stays within the budget, and a violated invariant is reported with them. @internal
+   */
+  brokenAssumptions?(scenario: S, periods: readonly FaultPeriod[]): readonly BrokenAssumption[];
   /**
    * Returns the methods whose code a fault would crash in mid-call. `fuzz SCENARIO` places faults at their
    * operations. @internal

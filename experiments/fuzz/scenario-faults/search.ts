@@ -1,4 +1,4 @@
-/** A fault search: fuzzing a user's scenario with generated faults. All variants get the same timed faults. */
+/** A fault search: fuzzing a user's scenario with generated faults. All variants draw the same timed faults. */
 
 import { type CampaignFault, FAULT_KINDS } from "../../../models/system/fuzz/fault-kinds.ts";
 import type { OperationFault } from "../../../models/system/operations/faults.ts";
@@ -41,7 +41,7 @@ export interface FoundTrial extends ShrunkTrial {
   readonly shrunkRun: number;
   /** The kinds of failure that this finding stands for, besides its own. */
   readonly mergedKinds: readonly string[];
-  /** The trial of `shrunkRun` as generated. */
+  /** The trial of `shrunkRun` before shrinking. */
   readonly original: Trial;
 }
 
@@ -58,6 +58,11 @@ export interface FaultSearchResult {
     readonly failures: Readonly<Record<string, number>>;
     readonly faults: TrialBatch["faults"];
     readonly requests: RequestGaps;
+    /**
+     * The number of runs from which faults were removed to stay within the fault budget, and the assumption that the
+     * first of them would have broken. Absent if there are none.
+     */
+    readonly limitedByBudget?: { readonly runs: number; readonly example: string };
     /** The single faults at operations that were listed and tried, and the pairs that were tried. */
     readonly operationFaults: { readonly listed: number; readonly singles: number; readonly pairs: number };
   }[];
@@ -112,6 +117,7 @@ export async function searchFaults(
       const failures = Object.fromEntries(
         groupFailures(target, failed).map((each) => [each.kind, each.runs]),
       );
+      const [firstLimited] = target.limited.toSorted((a, b) => a.run - b.run);
       return {
         variant: spaces[i]!.variant,
         runs,
@@ -120,6 +126,9 @@ export async function searchFaults(
         failures,
         faults: target.faults,
         requests: gapsOf(target.seen.requests),
+        ...(firstLimited && {
+          limitedByBudget: { runs: target.limited.length, example: firstLimited.description },
+        }),
         operationFaults: { listed: spaces[i]!.operations.singles.length, ...target.tried },
       };
     }),
@@ -197,6 +206,7 @@ interface VariantTarget extends SearchTarget<FailedTrial, FoundTrial> {
   /** The fault counts of all batches so far. */
   readonly faults: TrialBatch["faults"];
   readonly covers: readonly string[];
+  readonly limited: TrialBatch["limited"];
   readonly tried: { singles: number; pairs: number };
   readonly seen: { readonly kinds: Set<CampaignFault>; succeeded: number; requests: RequestCoverage };
 }
@@ -205,6 +215,7 @@ function variantTarget(space: FaultSpace, seed: number): VariantTarget {
   const faults: Record<string, { drawn: number; struck: number }> = {};
   const seen: VariantTarget["seen"] = { kinds: new Set(), succeeded: 0, requests: {} };
   const tried = { singles: 0, pairs: 0 };
+  const limited: TrialBatch["limited"][number][] = [];
   /** The failing trials without timed faults, which shrink to the fewest requests. */
   const untimed: FailedTrial[] = [];
   const unshrunk = ({ kind, runs, first }: FailureGroup<FailedTrial>): FoundTrial => {
@@ -226,6 +237,7 @@ function variantTarget(space: FaultSpace, seed: number): VariantTarget {
   return {
     faults,
     covers: space.operations.covers,
+    limited,
     tried,
     seen,
     // Runs of a scenario take much longer than generated cases.
@@ -242,6 +254,7 @@ function variantTarget(space: FaultSpace, seed: number): VariantTarget {
       for (const kind of batch.kinds) seen.kinds.add(kind);
       untimed.push(...batch.failed.filter(({ trial }) => trial.faults.length === 0));
       untimed.sort((a, b) => a.run - b.run);
+      limited.push(...batch.limited);
       tried.singles += batch.singles;
       tried.pairs += batch.pairs;
       seen.succeeded += batch.succeeded;

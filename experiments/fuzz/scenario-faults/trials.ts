@@ -12,6 +12,7 @@ import type { Batch } from "../driver.ts";
 import {
   evaluateTrial,
   kindOf,
+  plainKind,
   recordTrial,
   type TrialFailure,
   type TrialVerdict,
@@ -20,6 +21,7 @@ import { baseOf, type FaultSpace, scenarioWith, settingsOf, type Trial } from ".
 import { generateTrial, singleFaultOf, timedTrial, triesPair } from "./generate-trial.ts";
 import { withSecondFault } from "./placements.ts";
 import { bestOf, type RequestCoverage } from "./request-coverage.ts";
+import { withoutSurplus } from "./surplus-faults.ts";
 
 /** Every tenth run is executed twice, to check that it depends only on the scenario and its programs. */
 const REPEAT_EVERY = 10;
@@ -40,6 +42,25 @@ export interface TrialBatch extends Batch<FailedTrial> {
   readonly pairs: number;
   readonly succeeded: number;
   readonly requests: RequestCoverage;
+  /** The runs that lost surplus faults, each with the first assumption that its faults would have broken. */
+  readonly limited: readonly { readonly run: number; readonly description: string }[];
+}
+
+interface AdmittedTrial {
+  readonly trial: Trial;
+  readonly scenario: AnyScenario;
+  readonly verdict: TrialVerdict;
+  /** The first assumption that the removed faults would have broken. */
+  readonly avoided?: string;
+}
+
+/** Runs a trial without its surplus faults. */
+export function runWithinBudget(space: FaultSpace, base: AnyScenario, trial: Trial): AdmittedTrial {
+  const scenario = scenarioWith(space, base, trial);
+  const verdict = evaluateTrial(scenario, base);
+  const { surplus } = verdict;
+  if (surplus === undefined) return { trial, scenario, verdict };
+  return { ...runWithinBudget(space, base, withoutSurplus(trial, surplus)), avoided: surplus.description };
 }
 
 export function runTrials(space: FaultSpace, seed: number, from: number, count: number): TrialBatch {
@@ -47,6 +68,7 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
   const failed: FailedTrial[] = [];
   const faults: Record<string, { drawn: number; struck: number }> = {};
   const injected = new Set<CampaignFault>();
+  const limited: TrialBatch["limited"][number][] = [];
   let events = 0;
   let succeeded = 0;
   let singles = 0;
@@ -54,13 +76,13 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
   let requests: RequestCoverage = {};
   for (let run = from; run < from + count; run++) {
     const generated = generateTrial(space, seed, run);
-    const trial = triesPair(space, run)
+    const planned = triesPair(space, run)
       ? (withSecondFault(space, base, generated, run) ?? timedTrial(space, seed, run))
       : generated;
+    const { trial, scenario, verdict, avoided } = runWithinBudget(space, base, planned);
+    if (avoided !== undefined) limited.push({ run, description: avoided });
     if (singleFaultOf(space, run) !== undefined) singles++;
     if (trial.operationFaults?.length === 2) pairs++;
-    const scenario = scenarioWith(space, base, trial);
-    const verdict = evaluateTrial(scenario, base);
     events += verdict.events;
     succeeded += verdict.succeeded;
     requests = bestOf(requests, verdict.requests);
@@ -88,6 +110,7 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
     pairs,
     succeeded,
     requests,
+    limited,
   };
 }
 
@@ -108,7 +131,10 @@ export interface ShrunkTrial {
   readonly operationTrace?: OperationsExplanation;
 }
 
-/** Removes faults and then requests, as long as the trial still has a failure of this kind. */
+/**
+ * Removes faults and then requests, as long as the trial still has a failure of this kind. A smaller trial can hit
+ * other targets. If that gives it a surplus fault, its verdict has no failure, so the shrinker rejects it.
+ */
 export function shrinkTrial(space: FaultSpace, trial: Trial, kind: string, attempts: number): ShrunkTrial {
   const base = baseOf(space);
   const verdicts = new Map<string, TrialVerdict>();
@@ -125,7 +151,7 @@ export function shrinkTrial(space: FaultSpace, trial: Trial, kind: string, attem
     faultFreeFailures(each).some(
       (one) => !faultFreeFailures({ seed: each.seed, faults: [], load: 1 }).includes(one),
     );
-  const lowersLoad = canLowerLoad(base, kind, () => faultFreeFailures(trial));
+  const lowersLoad = canLowerLoad(base, plainKind(kind), () => faultFreeFailures(trial));
   const shrunk = shrinkLoop<Trial, boolean>({
     subject: trial,
     run: (each) => verdictOf(each).broken.some((one) => kindOf(one) === kind) && !isTooSmall(each),
@@ -139,7 +165,9 @@ export function shrinkTrial(space: FaultSpace, trial: Trial, kind: string, attem
   const { broken } = verdictOf(shrunk.case);
   // Among the calls of many requests, only a fault at an operation or an error points at the relevant ones.
   const isExplained =
-    Boolean(shrunk.case.operationFaults?.length) || kind === "error" || isLimited(base, shrunk.case);
+    Boolean(shrunk.case.operationFaults?.length) ||
+    plainKind(kind) === "error" ||
+    isLimited(base, shrunk.case);
   const scenario = scenarioWith(space, base, shrunk.case);
   const operationTrace =
     isExplained && runsUserCode(scenario) ? explainRun(scenario, recordTrial(scenario)) : undefined;

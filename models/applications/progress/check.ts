@@ -7,7 +7,7 @@
 import type { Simulation } from "../../../sim/simulation.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { describeWait } from "../../system/fuzz/settling.ts";
-import type { ProgressReport, RequestKindStatus } from "../../system/run/progress.ts";
+import type { ProgressReport, RequestKindStatus, Stall } from "../../system/run/progress.ts";
 import { awaitedRequests, sendProbe } from "../client/control.ts";
 import { declaredMeasures, requestKinds } from "../hosting/measured-operations.ts";
 import { RESTART_OPERATION } from "../hosting/restarter.ts";
@@ -50,7 +50,7 @@ export function checkProgress(
   const open = openRequests(scenario, running);
   const isOn = scenario.progressNanos !== 0;
   const heals = Number.isFinite(healedNanos);
-  let stall: string | undefined;
+  let stall: Stall | undefined;
   if (isOn && heals) {
     const fromNanos = Math.max(simulation.nowNanos, healedNanos);
     simulation.run(fromNanos);
@@ -86,10 +86,10 @@ function findStall(
   scenario: ApplicationScenario,
   run: Stopped,
   getTwin: (() => Stopped) | undefined,
-): string | undefined {
+): Stall | undefined {
   const hung = waitForCalls(run);
-  const hungText = hung && describeHung(run, hung, getTwin);
-  if (hungText !== undefined) return hungText;
+  const stall = hung && describeHung(run, hung, getTwin);
+  if (stall !== undefined) return stall;
   const hasRestarter = scenario.clients.some(({ own }) => own !== undefined);
   const unfinished = hasRestarter && hung === undefined ? finishWorkflows(run, scenario, getTwin) : undefined;
   return unfinished ?? (getTwin && probeRequests(run, requestKinds(scenario.application), getTwin));
@@ -102,7 +102,7 @@ function finishWorkflows(
   run: Stopped,
   { workflows }: ApplicationScenario,
   getTwin: (() => Stopped) | undefined,
-): string | undefined {
+): Stall | undefined {
   const { simulation, withinNanos } = run;
   const restarts = (): number => simulation.recorder.counts().get(RESTARTS_COUNTER) ?? 0;
   const fromNanos = simulation.nowNanos;
@@ -121,15 +121,18 @@ function finishWorkflows(
     if (round === 0 || simulation.nowNanos - fromNanos < withinNanos) continue;
     const wait = describeWait(simulation.nowNanos - fromNanos);
     return isAnswered
-      ? `a workflow was still unfinished ${wait}, because every re-execution fails. To end a workflow that cannot succeed, throw a RequestError`
-      : `the restarter of workflows was still failing ${wait}. ${ADVICE}`;
+      ? {
+          symptom: `a workflow was still unfinished ${wait}, because every re-execution fails`,
+          advice: "To end a workflow that cannot succeed, throw a RequestError",
+        }
+      : { symptom: `the restarter of workflows was still failing ${wait}`, advice: ADVICE };
   }
 }
 
 // ---- Requests ---------------------------------------------------------------------------------------------
 
 /** Sends more requests of each kind whose latest request did not succeed, until one does. */
-function probeRequests(run: Stopped, kinds: readonly string[], getTwin: () => Stopped): string | undefined {
+function probeRequests(run: Stopped, kinds: readonly string[], getTwin: () => Stopped): Stall | undefined {
   const { simulation, loopKinds } = run;
   for (const kind of kinds) {
     if (loopKinds.has(kind) || !endsUnsuccessfully(simulation, kind)) continue;
@@ -138,7 +141,10 @@ function probeRequests(run: Stopped, kinds: readonly string[], getTwin: () => St
     if (probe(run, kind, 1)) continue;
     // Requests may be meant to fail by now, for example because the stock is sold out.
     if (!probe(getTwin(), kind, ATTEMPTS / 2)) continue;
-    return `"${kind}" still did not succeed ${describeWait(simulation.nowNanos - fromNanos)}, although it does without the faults. ${ADVICE}`;
+    return {
+      symptom: `"${kind}" still did not succeed ${describeWait(simulation.nowNanos - fromNanos)}, although it does without the faults`,
+      advice: ADVICE,
+    };
   }
   return undefined;
 }

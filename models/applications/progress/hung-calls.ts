@@ -2,7 +2,7 @@
 
 import type { Nanos } from "../../../sim/units.ts";
 import { describeWait } from "../../system/fuzz/settling.ts";
-import type { ProgramInProgress } from "../../system/run/progress.ts";
+import type { ProgramInProgress, Stall } from "../../system/run/progress.ts";
 import { awaitedRequests, sendProbe } from "../client/control.ts";
 import { ADVICE, eventLimit, type Stopped, waitUntil } from "./stopped-run.ts";
 
@@ -100,7 +100,7 @@ export function describeHung(
   run: Stopped,
   { programs, polling, waitedNanos }: Hung,
   getTwin: (() => Stopped) | undefined,
-): string | undefined {
+): Stall | undefined {
   let suspects = programs.filter(({ request }) => run.overdue.has(request) && polling.has(request));
   if (suspects.length === 0 && getTwin !== undefined)
     suspects = withoutRequestsOf(programs, endlessMethods(getTwin()));
@@ -117,7 +117,7 @@ export function describeHung(
     ? `, and had made up to ${most} operations`
     : ", waiting for one operation";
   const limit = waitedNanos < run.withinNanos ? ". The wait ended early, at its limit of events" : "";
-  return `${calls} still running at least ${describeWait(waitedNanos)}${doing}${limit}. ${advice}`;
+  return { symptom: `${calls} still running at least ${describeWait(waitedNanos)}${doing}${limit}`, advice };
 }
 
 /** Includes the loops without rounds, because a fault can separate such a loop from its client. */

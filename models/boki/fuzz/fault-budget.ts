@@ -86,7 +86,11 @@ export function leavesEnough({
   );
 }
 
-function victimsOf({ faults, settings, staysDown }: LogCase): Victims {
+export function victimsOf({
+  faults,
+  settings,
+  staysDown,
+}: Pick<LogCase, "faults" | "settings" | "staysDown">): Victims {
   const sequencers = new Set<string>();
   const storages = new Set<string>();
   const engines = new Set<string>();

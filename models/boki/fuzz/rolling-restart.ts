@@ -10,6 +10,8 @@ import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { Draw } from "../../system/fuzz/draw.ts";
 import { CASE_BOKI, CASE_CLUSTER, CASE_NETWORK, type LogCase } from "./case.ts";
 
+type Deployment = Pick<LogCase, "population" | "settings" | "network" | "defects">;
+
 /** The fraction of the cases with faults that are rolling restarts. */
 const ROLLING_PROBABILITY = 0.06;
 /** The probability that a rolling restart includes a role. */
@@ -44,7 +46,7 @@ export function drawRollingRestart(draw: Draw, subject: LogCase): LogCase | unde
 }
 
 /** Whether the case's only faults are restarts that leave the log time to recover from each. */
-export function isRollingRestart(subject: LogCase): boolean {
+export function isRollingRestart(subject: Deployment & Pick<LogCase, "faults" | "staysDown">): boolean {
   const { timed, repeated = [] } = subject.faults;
   if (repeated.length > 0 || subject.staysDown.length > 0) return false;
   const restartable = restartableRoles(subject).flat();
@@ -61,7 +63,7 @@ export function isRollingRestart(subject: LogCase): boolean {
 }
 
 /** Returns the nodes of each role that the log is designed to survive a rolling restart of. */
-function restartableRoles({ population, settings, defects }: LogCase): string[][] {
+function restartableRoles({ population, settings, defects }: Deployment): string[][] {
   const cluster = { ...CASE_CLUSTER, ...population };
   const boki = { ...CASE_BOKI, ...settings };
   // The release does not support restarts.
@@ -82,7 +84,7 @@ function restartableRoles({ population, settings, defects }: LogCase): string[][
  * Returns a generous bound on the time from a restart until the next view is installed and the previous one
  * is on disk.
  */
-function recoveryNanos({ settings, network }: LogCase): Nanos {
+function recoveryNanos({ settings, network }: Deployment): Nanos {
   const { latency, zookeeperDelay } = { ...CASE_NETWORK, ...network };
   const { flushIntervalNanos } = { ...CASE_BOKI, ...settings };
   const nanos = 60 * meanOf(zookeeperDelay) + 40 * meanOf(latency) + 2 * flushIntervalNanos;

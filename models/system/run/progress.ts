@@ -33,10 +33,17 @@ export interface RequestKindStatus {
   readonly hasSucceeded: boolean;
 }
 
+/** A lack of progress. @internal */
+export interface Stall {
+  readonly symptom: string;
+  /** The remedy, provided that the system is designed to survive the faults. */
+  readonly advice: string;
+}
+
 /** @internal */
 export interface ProgressReport {
-  /** Describes the first lack of progress, if any. */
-  readonly stall: string | undefined;
+  /** The first lack of progress, if any. */
+  readonly stall: Stall | undefined;
   readonly requests: readonly RequestKindStatus[];
   readonly warnings: readonly string[];
 }

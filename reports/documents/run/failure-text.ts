@@ -1,4 +1,4 @@
-/** Summarises a failed run: the number of failed expectations and of invariant violations. */
+/** Summarises a failed run: the number of failed expectations and of invariant violations, and any excess of faults. */
 
 import type { ScenarioResult } from "../../../experiments/result/result.ts";
 import { formatCount } from "../../render/format.ts";
@@ -23,5 +23,13 @@ export function failureText({ variants }: ScenarioResult): string {
       ? [`${formatCount(violations)} invariant violation${violations === 1 ? "" : "s"}`]
       : []),
   ];
-  return `${parts.join(", ") || "The run failed"}.`;
+  const exceeded = variants.flatMap(({ variant, violations }) => {
+    const first = violations.find(({ exceededBudget }) => exceededBudget !== undefined);
+    const where = variants.length > 1 ? ` in "${variant}"` : "";
+    return first === undefined ? [] : [exceededBudgetText(first.exceededBudget!, where)];
+  });
+  return [`${parts.join(", ") || "The run failed"}.`, ...exceeded].join(" ");
 }
+
+export const exceededBudgetText = (assumptions: string, where = ""): string =>
+  `The faults${where} exceeded the fault budget: ${assumptions}.`;

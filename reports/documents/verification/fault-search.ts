@@ -9,6 +9,7 @@ import { formatCount, formatNanos, formatShare } from "../../render/format.ts";
 import { numberColumn, tableOf, textColumn } from "../../render/table-description.ts";
 import { type Colours, paragraph, textTable } from "../../render/text-table.ts";
 import { formatMeasured } from "../measured.ts";
+import { exceededBudgetText } from "../run/failure-text.ts";
 import { operationTraceText } from "../run/operation-trace.ts";
 
 /**
@@ -25,6 +26,7 @@ export function renderFaultSearch(
   const sections = [
     variantsTable(result, colours),
     faultsTable(result, colours),
+    budgetText(result),
     ...result.findings.map((found, i) => findingText(found, commands[i], colours)),
     kindsText(result, colours),
     [
@@ -77,6 +79,16 @@ function faultsTable({ variants }: FaultSearchResult, colours: Colours): string 
   return textTable(table, colours);
 }
 
+/** Says in how many runs the search left faults out, and why. */
+function budgetText({ variants }: FaultSearchResult): string {
+  const limited = variants.flatMap(({ limitedByBudget }) => limitedByBudget ?? []);
+  if (limited.length === 0) return "";
+  const runs = limited.reduce((sum, each) => sum + each.runs, 0);
+  return paragraph(
+    `In ${formatCount(runs)} run${runs === 1 ? "" : "s"}, the search left out faults that would have exceeded the fault budget. For example, ${limited[0]!.example}.`,
+  );
+}
+
 function findingText(found: FoundTrial, command: string | undefined, colours: Colours): string {
   const { space, broken, run, runs, operationTrace } = found;
   const where = space.variant === "base" ? "" : ` in "${space.variant}"`;
@@ -92,7 +104,7 @@ function findingText(found: FoundTrial, command: string | undefined, colours: Co
 }
 
 const alsoText = ({ alsoBroken }: FoundTrial): string[] =>
-  alsoBroken.map((each) => `In the same case, ${titleOf(each)}. ${detailsOf(each)}`);
+  alsoBroken.map((each) => `In the same case, ${titleOf(each)}. ${symptomText(each)}`);
 
 /** Describes how many of the faults at operations were tried, if the function code has any. */
 function operationsText({ variants }: FaultSearchResult): string[] {
@@ -199,14 +211,19 @@ function titleOf(broken: TrialFailure): string {
   }
 }
 
-function detailsOf(broken: TrialFailure): string[] {
+const detailsOf = (broken: TrialFailure): string[] => [
+  symptomText(broken),
+  ...(broken.exceededBudget === undefined ? [] : [exceededBudgetText(broken.exceededBudget)]),
+];
+
+function symptomText(broken: TrialFailure): string {
   switch (broken.kind) {
     case "expectation":
-      return [`Measured: ${formatMeasured(broken.expectation)}.`];
+      return `Measured: ${formatMeasured(broken.expectation)}.`;
     case "invariant":
-      return [`${broken.rule}: ${broken.message}.`];
+      return `${broken.rule}: ${broken.message}.`;
     default:
-      return [`${broken.message}.`];
+      return `${broken.message}.`;
   }
 }
 
