@@ -151,7 +151,13 @@ export function takeWorker(
   state.workers[client] = worker;
   dispatcher.workers++;
   out.watch(from);
-  out.observe?.({ kind: "workerConnected", node: state.config.node, fn, client } satisfies Observation);
+  out.observe?.({
+    kind: "workerConnected",
+    node: state.config.node,
+    fn,
+    client,
+    process: from,
+  } satisfies Observation);
   return worker;
 }
 

@@ -25,6 +25,7 @@ import type { RunEnd } from "./deadlines.ts";
 import { createFileChecks } from "./file-checks.ts";
 import { createGatewayChecks } from "./gateway-checks.ts";
 import { createNodeCalls } from "./node-calls.ts";
+import { createOrphans } from "./orphans.ts";
 import { createPoolChecks } from "./pool-checks.ts";
 import { createResponseChecks, type PendingOperation } from "./response-checks.ts";
 import { RUNTIME_INVARIANTS, type RuntimeInvariant, type Violations } from "./violations.ts";
@@ -68,10 +69,13 @@ export function createRuntimeChecker(
   const calls = createCallChecks(violations);
   const pools = createPoolChecks(settings, (fn) => functions[fn]!, violations);
   const files = createFileChecks(violations);
+  const orphans = createOrphans();
 
   return {
     observe(at, observed, nowNanos) {
+      if (orphans.processes.has(at)) return;
       const seen = observed as Observation;
+      orphans.observe(seen);
       switch (seen.kind) {
         case "gatewayStarted":
         case "externalReceived":
@@ -135,6 +139,9 @@ export function createRuntimeChecker(
       files.finish(end);
     },
 
-    memory: () => [gateway, responses, nodeCalls, calls, pools, files].map((checks) => checks.memory()),
+    memory: () => [
+      ...[gateway, responses, nodeCalls, calls, pools, files].map((checks) => checks.memory()),
+      orphans.processes,
+    ],
   };
 }

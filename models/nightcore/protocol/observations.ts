@@ -3,6 +3,7 @@
  * depends on them, and a run without observers does not even allocate them.
  */
 
+import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { HttpStatus } from "../../applications/messages.ts";
 import type { CallId, ClientId } from "./messages.ts";
@@ -126,7 +127,7 @@ export type EngineObservation =
       /** The current concurrency limit; Infinity if there is none. */
       readonly limit: number;
     }
-  | (OfWorker & { readonly kind: "workerConnected" })
+  | (OfWorker & { readonly kind: "workerConnected"; readonly process: Address })
   | (OfWorker & {
       readonly kind: "workerDisconnected";
       readonly how: "died" | "stopped";
