@@ -149,6 +149,8 @@ export interface FaultTargets {
   readonly dynamicRoles: readonly string[];
   /** The processes that stand for a fault-tolerant service, whose crash the model does not cover. */
   readonly faultTolerant: readonly string[];
+  /** The processes that the system assumes never crash, such as a perfect log under a library. */
+  readonly neverFailing?: readonly string[];
 }
 
 export interface Constants {

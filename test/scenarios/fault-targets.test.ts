@@ -131,3 +131,34 @@ describe("ZooKeeper", () => {
     expect(nodes).not.toContain("zookeeper");
   });
 });
+
+describe("a process that never fails", () => {
+  const zones = "network: { zones: { count: 2, apart: 1ms } }\n";
+
+  test.each([
+    ["boki-flow", "log-1"],
+    ["boki-flow", "[worker-1, store-1]"],
+    ["boki-flow", "{ of: log-1, host: off }"],
+    ["beldi", "any store"],
+    ["boki-store", "log-1"],
+    ["boki-queue", "nodes"],
+  ])("of %s cannot be crashed through %s, but can be paused", (system, target) => {
+    const text = log(`system: ${system}`);
+    expect(() => load(text, `{ at: 30ms, for: 1ms, crash: ${target} }`)).toThrow(
+      /(log|store)-1 cannot crash/,
+    );
+    expect(() => load(text, "{ at: 30ms, for: 1ms, pause: nodes }")).not.toThrow();
+  });
+
+  test("cannot be crashed through its zone", () => {
+    expect(() => load(log("system: boki-flow") + zones, "{ at: 30ms, crash: zone-1 }")).toThrow(
+      /cannot crash/,
+    );
+  });
+
+  test("survives a crash of all nodes, unlike the log that Beldi does not use", () => {
+    const others = ["worker-1", "worker-2", "restarter-1"];
+    expect(struckBy(log("system: boki-flow"), "{ at: 30ms, crash: nodes }")).toEqual([others]);
+    expect(struckBy(log("system: beldi"), "{ at: 30ms, crash: nodes }")).toEqual([["log-1", ...others]]);
+  });
+});

@@ -11,7 +11,7 @@ import type { Bug } from "../../system/bugs.ts";
 import { defineSystem } from "../../system/definition.ts";
 import { choose, failed, type OperationResult, ok, type Step, unknown } from "../../system/requests.ts";
 import { time } from "../../system/settings.ts";
-import { type Appended, log, onLog } from "../queue/log.ts";
+import { type Appended, addLog, onLog } from "../queue/log.ts";
 import {
   OBJECT_INVARIANTS,
   type ObjectInvariant,
@@ -52,8 +52,8 @@ export const bokiStore = defineSystem({
       formerName: "patience",
     }),
   },
-  build: ({ settings, mutation, add }): Topology => ({
-    log: add("log", { machine: log, config: undefined }),
+  build: ({ settings, mutation, add, lowLevel }): Topology => ({
+    log: addLog({ add, lowLevel }),
     requestTimeoutNanos: settings.requestTimeout,
     options: mutation === undefined ? {} : { mutation: mutation as ObjectsMutation },
   }),

@@ -12,6 +12,7 @@ import type { Nanos } from "../../../sim/units.ts";
 import { LogError, type LogRequest, type LogResult, type RequestResult } from "../../boki/client/log-api.ts";
 import { join, logspaceId, type Seqnum, TAG_ALL, type Tag } from "../../boki/protocol/identifiers.ts";
 import type { AuxData, LogRecord } from "../../boki/protocol/messages.ts";
+import type { Deployment } from "../../system/definition.ts";
 import { type AnyMessage, ask, now, replyTo, type Step } from "../../system/requests.ts";
 import type { Steps } from "./replay.ts";
 
@@ -49,6 +50,13 @@ export const log: Machine<undefined, FuzzLogState, Message> = {
   },
   timeout() {},
 };
+
+/** Adds the log to a deployment. It keeps its records in memory, so no scenario may crash it. */
+export function addLog({ add, lowLevel }: Pick<Deployment<unknown>, "add" | "lowLevel">): Address {
+  const address = add("log", { machine: log, config: undefined });
+  lowLevel.markNeverFailing(address);
+  return address;
+}
 
 function operate(
   { records, tagged, aux, trimmed }: FuzzLogState,

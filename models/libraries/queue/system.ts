@@ -30,7 +30,7 @@ import {
   type WorkOutput,
 } from "./checks.ts";
 import { confirm, type LeaseMutation, NOTHING_LEASED, takeLeased, vacuumLeased } from "./leases.ts";
-import { log, onLog } from "./log.ts";
+import { addLog, onLog } from "./log.ts";
 import { pop, push, type QueueMutation, type QueueView, UNSEEN } from "./queue.ts";
 import { shardTags } from "./shards.ts";
 import { type VacuumMutation, vacuum } from "./vacuum.ts";
@@ -63,8 +63,8 @@ export const bokiQueue = defineSystem({
       fuzzValues: [2 * MILLISECOND, 10 * MILLISECOND],
     }),
   },
-  build: ({ settings, mutation, add }): Topology => ({
-    log: add("log", { machine: log, config: undefined }),
+  build: ({ settings, mutation, add, lowLevel }): Topology => ({
+    log: addLog({ add, lowLevel }),
     shards: settings.shards,
     requestTimeoutNanos: settings.requestTimeout,
     restNanos: settings.rest,

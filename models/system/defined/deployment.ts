@@ -51,6 +51,8 @@ export interface SystemDeployment<Topology = unknown> {
   readonly dynamicRoles: ReadonlyMap<string, () => readonly Address[]>;
   /** The processes that stand for a fault-tolerant service. */
   readonly faultTolerant: readonly Address[];
+  /** The processes that no scenario may crash. */
+  readonly neverFailing: readonly Address[];
   /** Returns the system's liveness conditions that are false now. */
   unsettled(): readonly string[];
   backgroundWork(): readonly BackgroundWork[];
@@ -134,6 +136,7 @@ export function createSystem<S extends Settings, Topology>(
   const nodes: Address[] = [];
   const dynamicRoles = new Map<string, () => readonly Address[]>();
   const faultTolerant: Address[] = [];
+  const neverFailing: Address[] = [];
   const lowLevel: LowLevelDeployment = {
     seed: options.seed,
     free,
@@ -159,6 +162,9 @@ export function createSystem<S extends Settings, Topology>(
     },
     markFaultTolerant(address) {
       faultTolerant.push(address);
+    },
+    markNeverFailing(address) {
+      neverFailing.push(address);
     },
   };
   const deployment: Deployment<ValuesOf<S>> = {
@@ -245,6 +251,7 @@ export function createSystem<S extends Settings, Topology>(
     clients: clientAddresses,
     dynamicRoles,
     faultTolerant,
+    neverFailing,
     unsettled: () => unsettledIn(system, view),
     backgroundWork: () => system.backgroundWork?.(view) ?? [],
     reached: check ? watchSituations(system, simulation, view) : new Set(),

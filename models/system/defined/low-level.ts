@@ -26,4 +26,6 @@ export interface LowLevelDeployment {
   route(routing: RoleRouting): void;
   /** Declares that a process stands for a fault-tolerant service. Crashing it causes a warning. */
   markFaultTolerant(address: Address): void;
+  /** Declares that the system assumes that a process never crashes. A scenario that crashes it is rejected. */
+  markNeverFailing(address: Address): void;
 }

@@ -3,6 +3,7 @@
  * but not run.
  */
 
+import type { Address } from "../../../sim/machine.ts";
 import type { Process } from "../../../sim/processes/process.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../constants/hardware.ts";
@@ -30,11 +31,13 @@ export function rolesAndDisksIn(
 }
 
 export function faultTargetsIn(system: AnyDefinition, settings: Values): FaultTargets {
-  const { simulation, dynamicRoles, faultTolerant } = build(system, settings);
+  const { simulation, dynamicRoles, faultTolerant, neverFailing } = build(system, settings);
+  const nameOf = (address: Address): string => simulation.processes[address]!.name;
   return {
     hosts: namesBy(simulation.processes, ({ host }) => host.name),
     dynamicRoles: [...dynamicRoles.keys()],
-    faultTolerant: faultTolerant.map((address) => simulation.processes[address]!.name),
+    faultTolerant: faultTolerant.map(nameOf),
+    neverFailing: neverFailing.map(nameOf),
   };
 }
 

@@ -2,7 +2,8 @@
  * Crashes in the standard scenario syntax. A crash includes the host by default, so unsynced disk writes are
  * lost. Some processes, such as ZooKeeper, stand for a fault-tolerant service. Group targets and the default
  * host crash leave them running. Crashing one explicitly causes a warning rather than an error, because earlier
- * scenarios may do that.
+ * scenarios may do that. A process that the system assumes never fails is spared in the same way, but crashing it
+ * is an error, because the run would report the loss of its state as a bug.
  */
 
 import type { FaultFields } from "../../format/faults/resolve.ts";
@@ -15,12 +16,13 @@ type Crash = NonNullable<FaultFields["crash"]>;
 interface CrashRead {
   readonly crash: Crash;
   readonly warning?: string;
+  readonly error?: string;
 }
 
 /** Completes a crash whose target `selectorAmong` has resolved. */
 export function resolveCrash(
   crash: Crash,
-  { hosts, faultTolerant }: Population,
+  { hosts, faultTolerant, neverFailing = [] }: Population,
   zones: ZonesFields | undefined,
 ): CrashRead {
   const { of, host, disk } =
@@ -29,23 +31,35 @@ export function resolveCrash(
     crash: { of: target, host: host ?? byDefault, disk },
   });
   const { names } = of.selector;
-  if (names === undefined || faultTolerant.length === 0) return accept(of, true);
-  const warn = (): CrashRead => ({
-    ...accept(of, true),
-    warning: unmodelledCrash(of.written, faultTolerant.join(", ")),
-  });
-  const sparedHosts = [...hosts].filter(([, own]) => own.some((name) => faultTolerant.includes(name)));
+  const services = [...faultTolerant, ...neverFailing];
+  if (names === undefined || services.length === 0) return accept(of, true);
+  const sparedHosts = [...hosts].filter(([, own]) => own.some((name) => services.includes(name)));
+  const isHit = (service: string): boolean =>
+    sparedHosts.some(
+      ([name, own]) =>
+        own.includes(service) &&
+        [name, ...own, ...(zones ? [zoneWith(zones, own)] : [])].some((each) => names.includes(each)),
+    );
+  const warnOrReject = (): CrashRead => {
+    const hit = neverFailing.find(isHit);
+    return hit === undefined
+      ? { ...accept(of, true), warning: unmodelledCrash(of.written, faultTolerant.join(", ")) }
+      : { ...accept(of, true), error: impossibleCrash(of.written, hit) };
+  };
   const spared = sparedHosts.flatMap(([, own]) => own);
   const others = names.filter((name) => !spared.includes(name));
   const isGroup = of.written !== names.join(", ");
   if (isGroup && others.length > 0)
     return accept({ ...of, selector: { ...of.selector, names: others } }, true);
-  if (names.some((name) => faultTolerant.includes(name))) return warn();
+  if (names.some((name) => services.includes(name))) return warnOrReject();
   const hostsAndZones = sparedHosts.flatMap(([name, own]) => [
     name,
     ...(zones ? [zoneWith(zones, own)] : []),
   ]);
-  if (names.some((name) => hostsAndZones.includes(name))) return warn();
+  if (names.some((name) => hostsAndZones.includes(name))) return warnOrReject();
   if (others.length === names.length) return accept(of, true);
-  return host === true || disk === "lost" ? warn() : accept(of, false);
+  return host === true || disk === "lost" ? warnOrReject() : accept(of, false);
 }
+
+const impossibleCrash = (target: string, process: string): string =>
+  `found "${target}", but ${process} cannot crash: this system assumes that it never fails, and it would restart without its data. Pause or partition it instead`;

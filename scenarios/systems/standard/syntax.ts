@@ -67,14 +67,17 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
       const operations = operationsMeasured(given.workload);
       const disturbed = { faults: given.faults.length > 0, reconfigurations: false };
       const warnings: FieldFinding[] = [];
+      const crashErrors: FieldFinding[] = [];
       const faults = aimed.faults.map((fault, i) => {
         if (fault.crash === undefined) return fault;
-        const { crash, warning } = resolveCrash(fault.crash, population, aimed.zones);
+        const { crash, warning, error } = resolveCrash(fault.crash, population, aimed.zones);
         if (warning !== undefined) warnings.push({ path: ["faults", i, "crash"], message: warning });
+        if (error !== undefined) crashErrors.push({ path: ["faults", i, "crash"], message: error });
         return { ...fault, crash };
       });
       const findings = [
         ...missing,
+        ...crashErrors,
         ...zoneErrors(aimed.zones, ({ names = [] }) =>
           names.every((name) => isProcessOrRole(name, population)) ? undefined : "there is no such process",
         ),
