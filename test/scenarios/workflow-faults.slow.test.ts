@@ -148,6 +148,36 @@ test.for(["bokiflow", "beldi"])(
   },
 );
 
+test("the restarter completes a crashed workflow while 3,000 others start per second", () => {
+  const busy = {
+    ...library,
+    functions: {
+      Library: { ...library.functions.Library, minWorkers: 4 },
+      Empty: { language: "go", minWorkers: 32, methods: { Run: { steps: [{ run: "operations.noop" }] } } },
+    },
+    requests: { ...library.requests, empty: { call: "Empty.Run" } },
+    mixes: { lend: { lend: "100%" }, empty: { empty: "100%" } },
+  };
+  writeFileSync(join(folder, "busy.app.yaml"), JSON.stringify(busy));
+  const content = {
+    name: "busy",
+    system: "nightcore-boki",
+    application: "busy.app.yaml",
+    warmup: "0s",
+    duration: "400ms",
+    nightcore: { restart: "50ms" },
+    workload: [
+      { name: "reader", arrival: { closedLoop: { clients: 1 } }, mix: "lend", requests: 1 },
+      { name: "others", arrival: { poisson: { rate: "3k/s" } }, mix: "empty" },
+    ],
+    operationFaults: [{ in: "Library.Lend", operation: 3, crash: "after" }],
+  };
+  const loansWith = (restartEvery: string) =>
+    tablesAfter({ ...content, workflows: { restartEvery, restartAfter: "100ms" } }, "bokiflow").get("loans");
+  expect(loansWith("250ms")?.size).toBe(1);
+  expect(loansWith("0s")).toBeUndefined();
+});
+
 test("the unsafe library loses or duplicates effects", () => {
   expect(leftBehind("unsafe").broken).not.toEqual([]);
 });

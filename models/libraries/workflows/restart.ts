@@ -6,12 +6,13 @@
  * A workflow that is merely slow then runs twice concurrently, which is safe.
  */
 
-import { now, readNext, trim } from "../../boki/client/log-api.ts";
+import { now, trim } from "../../boki/client/log-api.ts";
 import type { FunctionProgram } from "../../functions/functions.ts";
 import { callAgain, type FunctionSteps } from "../../functions/requests.ts";
 import { INTENT_TABLE } from "./beldi.ts";
 import { type Id, inEnvelope } from "./invocation.ts";
 import { dynamoClient } from "./items.ts";
+import { readStream } from "./read-stream.ts";
 import { type Intent, type IntentStart, ROOTS } from "./steps.ts";
 
 type Unfinished = IntentStart & Required<Pick<Intent, "cause">>;
@@ -32,19 +33,18 @@ export const restart: FunctionProgram = {
 function* unfinishedInLog(): FunctionSteps<readonly Unfinished[]> {
   const open = new Map<Id, Unfinished & { readonly seqnum: number }>();
   const ended = new Set<Id>();
-  let next = 0;
-  for (;;) {
-    const entry = yield* readNext(ROOTS, next);
-    if (entry === undefined) break;
-    const { seqnum, record } = entry;
-    next = seqnum + 1;
+  const entries = yield* readStream(ROOTS);
+  for (const { seqnum, record } of entries) {
     const { instance, begun, cause, hasEnded } = (record.value as { readonly intent: Intent }).intent;
     if (hasEnded) {
       open.delete(instance);
       ended.add(instance);
-    } else if (begun !== undefined && !open.has(instance) && !ended.has(instance))
-      open.set(instance, { ...begun, cause: cause!, seqnum });
+    } else if (begun !== undefined && !ended.has(instance))
+      // Each execution logs the intent again. Keeping only the last record lets the trim pass a workflow that
+      // keeps failing, which would otherwise make every round longer than the one before.
+      open.set(instance, { ...(open.get(instance) ?? { ...begun, cause: cause! }), seqnum });
   }
+  const next = (entries.at(-1)?.seqnum ?? -1) + 1;
   const first = [...open.values()].reduce((least, { seqnum }) => Math.min(least, seqnum), next);
   if (first > 0) yield* trim(ROOTS, first);
   return [...open.values()];
