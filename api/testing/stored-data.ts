@@ -111,4 +111,5 @@ export function valuesOf(tables: Tables, name: string): Record<string, unknown> 
 const ATTRIBUTES = ["V", "VERSION", "CHANGES", "MADE", "LOGS", "LOGSIZE", "HOLDER", "ROW", "NEXTROW"];
 
 const isOfLibrary = (item: Item): boolean =>
-  ("V" in item || "MADE" in item) && Object.keys(item).every((name) => ATTRIBUTES.includes(name));
+  ("V" in item || "MADE" in item || "CHANGES" in item) &&
+  Object.keys(item).every((name) => ATTRIBUTES.includes(name));

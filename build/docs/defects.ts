@@ -76,7 +76,7 @@ as designed. The [model](../models/nightcore.md#design-and-release) explains the
 Boki's copy. The other values were inferred from the source.`,
     profileTable(NIGHTCORE_SETTINGS, { "Nightcore's release": RELEASED, "Boki's copy": RELEASED_WITH_BOKI }),
     "## BokiFlow and Beldi",
-    "Each difference is a field under `workflows:`. None was reproduced, but the authors' published logs support\n`emptyScans`.",
+    "Each difference is a field under `workflows:`. All were inferred from the source and none was reproduced, but the authors'\npublished logs support `emptyScans`.",
     profileTable(WORKFLOW_SETTINGS, { release: WORKFLOWS_RELEASED }),
     "## BokiStore",
     "The [guide to durable objects](../guides/objects.md) lists the defects of the released library. None was reproduced.",

@@ -6,7 +6,7 @@ export const WORKFLOW_INVARIANTS = {
   once: "no effect of a workflow is applied twice",
   ended: "every workflow that starts eventually finishes, with all its effects applied",
   whole: "transactions are atomic",
-  serial: "transactions are serializable",
+  serial: "transactions are serializable, and a serial execution explains the results of generated programs",
   unlocked: "no item is locked once all workflows have finished",
   same: "all executions of a workflow instance return the same output",
   inOrder: "writes to an item are applied in log order, and at most once",
@@ -31,12 +31,14 @@ export const BOKIFLOW_BUGS = {
   skipsCommit: { description: "a re-execution skips a callee whose commit was logged but may not have finished", breaks: ["whole", "unlocked"] },
   unlocksEarly: { description: "a commit releases a lock before it writes the item", breaks: ["serial", "whole"] },
   catchesFailures: { description: "a caller can catch the crash of its callee, and then ends without completing the callee", breaks: ["calleeEnds", "whole", "exception"] },
+  forgetsRefusal: { description: "a conditional write does not record that its condition failed, so a late execution can apply it", breaks: ["serial"] },
 } as const satisfies Bugs;
 
 // biome-ignore format: one bug per line reads as a table.
 export const BELDI_BUGS = {
   looksAtLastRow: { description: "a write looks for its earlier attempt only in the last row of the linked DAAL", breaks: ["once", "unlocked", "whole"] },
   linksEmptyRow: { description: "a new row of the linked DAAL is linked before its value is copied", breaks: ["ended", "whole", "serial", "unlocked"] },
+  scansUnlinkedRows: { description: "a scan also returns a new row that is not linked to its item", breaks: ["serial"] },
 } as const satisfies Bugs;
 
 export type WorkflowBug = keyof typeof BOKIFLOW_BUGS | keyof typeof BELDI_BUGS;

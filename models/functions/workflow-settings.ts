@@ -28,6 +28,14 @@ export const WORKFLOW_SETTINGS = {
     false,
     "BokiFlow drops an update that reaches an item after one with a later log record, even if it is an increment.",
   ),
+  lostWrites: onOff(
+    false,
+    "BokiFlow drops a write that reaches an item after a conditional write with a later log record, and a re-execution evaluates a failed condition again.",
+  ),
+  calleesCommitLast: onOff(
+    false,
+    "A commit applies a function's writes before those of its callees, whatever their order in the program.",
+  ),
   locksOutlive: onOff(
     false,
     "A finished transaction keeps its read locks, and any locks that a late duplicate execution takes.",
@@ -55,6 +63,8 @@ export const WORKFLOWS_RELEASED: Partial<WorkflowSettings> = {
   restartEveryNanos: 0,
   emptyScans: true,
   lostUpdates: true,
+  lostWrites: true,
+  calleesCommitLast: true,
   locksOutlive: true,
   repeatedCommits: true,
   abortsKeepLocks: true,

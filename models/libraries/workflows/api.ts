@@ -33,7 +33,7 @@ export interface Workflow {
   readonly id: number;
   /** Returns an item's value, or undefined if the item does not exist. */
   read(table: string, key: Key): FunctionSteps<unknown>;
-  /** Returns the values of all items in a table. */
+  /** Returns the values of all items in a table. It takes no locks, so a transaction does not isolate it. */
   scan(table: string): FunctionSteps<readonly unknown[]>;
   /**
    * Replaces an item's value. With `onlyIf` the write is conditional, and does not report whether the
@@ -56,7 +56,8 @@ export interface Workflow {
   /**
    * Runs `body`, including the workflows that it calls, as one atomic transaction with two-phase locking.
    * Every item that it reads or writes is locked. If another transaction holds a lock, this one aborts and
-   * returns undefined. Reads do not see the transaction's own writes.
+   * returns undefined. Reads do not see the transaction's own writes, which the commit applies in program
+   * order.
    */
   transaction<Value>(body: () => FunctionSteps<Value>): FunctionSteps<Value | undefined>;
 }

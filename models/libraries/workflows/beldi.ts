@@ -17,7 +17,7 @@ import type { CallOf } from "../../functions/call.ts";
 import { all, type Cause, call, callAsync, type FunctionSteps } from "../../functions/requests.ts";
 import type { Condition, Item, Update } from "../../stores/items.ts";
 import type { Library, Workflow } from "./api.ts";
-import { readRow, writeRow } from "./daal.ts";
+import { lastRows, readRow, writeRow } from "./daal.ts";
 import {
   causeOf,
   type Id,
@@ -26,6 +26,7 @@ import {
   idOf,
   inEnvelope,
   isOutcome,
+  isSameItem,
   type LockedItem,
   outcomeOf,
   outputFor,
@@ -35,7 +36,14 @@ import {
   type WorkflowReply,
 } from "./invocation.ts";
 import { changeOf, conditionsOf, dynamoClient, ownTable, valuesIn } from "./items.ts";
-import type { DeferredCallee, DeferredWrite } from "./transactions.ts";
+import {
+  type Deferred,
+  type DeferredCallee,
+  type DeferredWrite,
+  inCommitOrder,
+  isWrite,
+  warnOfScanInTransaction,
+} from "./transactions.ts";
 
 export const INTENT_TABLE = ownTable("intents");
 const LOG_TABLE = ownTable("log");
@@ -71,9 +79,6 @@ function* registerIntent(
   const intent = { method, invocation, atNanos: yield* now(), cause };
   yield* ask("update", { table: INTENT_TABLE, key: String(invocation.instance), set: intent });
 }
-
-const isSameItem = (one: ItemName, other: ItemName): boolean =>
-  one.table === other.table && one.key === other.key;
 
 /** Removes duplicate items, keeping the first of each. */
 const distinct = (items: readonly LockedItem[]): LockedItem[] =>
@@ -125,7 +130,7 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
   /**
    * Records a write or a callee in the shadow item, for the commit. Repeating a name has no further effect.
    */
-  function* defer(name: string, what: DeferredWrite | DeferredCallee): FunctionSteps<void> {
+  function* defer(name: string, what: Deferred): FunctionSteps<void> {
     yield* write(shadowItem(current!, instance), { setFields: { V: { [name]: what } } });
   }
 
@@ -171,9 +176,9 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
     current === undefined ? undefined : { id: current, task: "run" };
 
   /**
-   * Commits or aborts one instance's part of a transaction: applies its writes on commit, releases the locks
-   * that no other instance needs, and recurses into its callees. `all` lists the locks of the whole
-   * transaction.
+   * Commits or aborts one instance's part of a transaction: applies its writes on commit and recurses into its
+   * callees, in program order, and releases the locks that no other instance needs. `all` lists the locks of the
+   * whole transaction.
    */
   function* finishTransaction({
     id,
@@ -184,12 +189,13 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
     const place = shadowItem(id, of);
     const row = yield* readRow(ask, place);
     const { V = {} } = yield* logStep(steps++, { V: row?.V });
-    const deferred = Object.values(V as Readonly<Record<string, DeferredWrite | DeferredCallee>>);
-    const writes = deferred.filter((each): each is DeferredWrite => "table" in each);
+    const deferred = inCommitOrder(Object.values(V as Readonly<Record<string, Deferred>>), workflows);
+    const writes = deferred.filter(isWrite);
     const isExclusive = (item: ItemName) => all.every((each) => each.by === of || !isSameItem(each, item));
     const free: Partial<Update> = { remove: ["HOLDER"] };
-    for (const [i, item] of writes.entries()) {
-      const isLast = !writes.some((each, j) => j > i && isSameItem(each, item));
+
+    function* finishWrite(item: DeferredWrite): FunctionSteps<void> {
+      const isLast = item === writes.findLast((each) => isSameItem(each, item));
       const release = isLast && isExclusive(item) ? free : {};
       if (task === "commit") {
         // One update writes the value and releases the lock. If the user's condition fails, the lock must
@@ -199,15 +205,22 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
       } else if (isLast && isExclusive(item) && !workflows.abortsKeepLocks)
         yield* write(item, free, [isHeld(id)]);
     }
+
+    function* finish(each: Deferred): FunctionSteps<void> {
+      if (isWrite(each)) return yield* finishWrite(each);
+      const theirs: TransactionContext = { id, task, of: each.instance, locked: all };
+      takeReplies([yield* makeCall(yield* proposeCall(each.method, undefined, theirs))]);
+    }
+
+    // The instance's read locks need not wait for the callees that follow its last write.
+    const afterWrites = deferred.findLastIndex(isWrite) + 1;
+    for (const each of deferred.slice(0, afterWrites)) yield* finish(each);
     const isWritten = (item: ItemName) => writes.some((each) => isSameItem(each, item));
     if (!workflows.locksOutlive)
       for (const item of distinct(all))
         if (item.by === of && isExclusive(item) && !isWritten(item)) yield* write(item, free, [isHeld(id)]);
     yield* ask("delete", place);
-    for (const callee of deferred.filter((each): each is DeferredCallee => "method" in each)) {
-      const theirs: TransactionContext = { id, task, of: callee.instance, locked: all };
-      takeReplies([yield* makeCall(yield* proposeCall(callee.method, undefined, theirs))]);
-    }
+    for (const each of deferred.slice(afterWrites)) yield* finish(each);
     // The root releases the locks that several instances share, now that all of them have finished.
     const isShared = (item: LockedItem) => all.some((each) => each.by !== item.by && isSameItem(each, item));
     if (of === instance)
@@ -223,8 +236,9 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
       return (yield* logStep(steps++, { V: row?.V })).V;
     },
     *scan(table) {
+      if (current !== undefined) warnOfScanInTransaction(method, table);
       const rows = (yield* ask("scan", { table })) as readonly Item[];
-      const values = valuesIn(rows.filter(({ NEXTROW, V }) => NEXTROW === undefined && V !== undefined));
+      const values = valuesIn(lastRows(rows, workflows));
       return (yield* logStep(steps++, { V: values })).V as readonly unknown[];
     },
     write: (table, key, value, onlyIf) => writeOrDefer({ table, key: String(key), value, onlyIf }),

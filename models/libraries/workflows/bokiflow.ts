@@ -8,17 +8,15 @@
  * Each effect happens exactly once, however often an instance is re-executed:
  *
  * - The result of every read and call is logged, and a re-execution takes it from the log.
- * - A write uses the seqnum of its step record as a version, and is conditional on the item having a lower
- *   version. Repeating it changes nothing.
+ * - The seqnum of a write's step record identifies the write in the item, so repeating it changes nothing
+ *   (write-once.ts).
  * - A callee's instance ID is derived from the caller's ID and step number. A repeated call resumes the same
  *   instance, and the first result that it logs for the caller wins.
  */
 
 import { choose, now, readNext } from "../../boki/client/log-api.ts";
-import type { Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { CallOf } from "../../functions/call.ts";
 import { all, call, callAsync, type FunctionSteps } from "../../functions/requests.ts";
-import type { Update } from "../../stores/items.ts";
 import type { Library, Workflow } from "./api.ts";
 import {
   causeOf,
@@ -27,6 +25,7 @@ import {
   idOf,
   inEnvelope,
   isOutcome,
+  isSameItem,
   outcomeOf,
   outputFor,
   TransactionAborted,
@@ -34,7 +33,7 @@ import {
   valueFrom,
   type WorkflowReply,
 } from "./invocation.ts";
-import { changeOf, conditionsOf, dynamoClient, emptyTable, valueIn, valuesIn } from "./items.ts";
+import { dynamoClient, emptyTable, valueIn, valuesIn } from "./items.ts";
 import { type KnownLocks, lock, nameOf, unlock } from "./locks.ts";
 import {
   appendRecord,
@@ -51,7 +50,15 @@ import {
   tagOf,
   type WorkflowStep,
 } from "./steps.ts";
-import { type DeferredWrite, defer, readDeferred } from "./transactions.ts";
+import {
+  type DeferredWrite,
+  defer,
+  inCommitOrder,
+  isWrite,
+  readDeferred,
+  warnOfScanInTransaction,
+} from "./transactions.ts";
+import { writeOnce } from "./write-once.ts";
 
 export const runOnBokiFlow: Library = function* (body, invocation, context) {
   const { instance, caller, part, input, isAsync } = invocation;
@@ -100,9 +107,14 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
    */
   let current: Id | undefined = part?.task === "run" ? part.id : undefined;
   const begun: Id[] = [];
-  /** Counts lock requests. `deferred` counts deferred writes. */
+  /**
+   * Counts the transaction's lock requests, and `deferred` its deferred writes. Two executions can abort at
+   * different requests, so each transaction counts from 0.
+   */
   let claims = 0;
   let deferred = 0;
+  /** Since the last step, the transaction has passed a lock or a callee at which another execution may abort. */
+  let mayDiverge = false;
 
   function* isOver(transaction: Id): FunctionSteps<boolean> {
     return !workflows.locksOutlive && (yield* readNext(tagOf("end", transaction), 0)) !== undefined;
@@ -116,7 +128,8 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     if (current === undefined) return;
     const claim = claims++;
     const next = nextLogged(steps);
-    if (next?.did === "abort" && next.claim === claim) throw new TransactionAborted();
+    mayDiverge = true;
+    if (next?.did === "abort" && next.claim === claim) yield* abort(next);
     // The next step is already logged, so an earlier execution got this lock.
     if (next !== undefined && !workflows.locksOutlive) return;
     const isMine = yield* lock(
@@ -139,7 +152,10 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
    */
   function* abort(step: WorkflowStep): FunctionSteps<void> {
     const taken = yield* propose(steps, step);
-    if (taken?.step.did === "abort") throw new TransactionAborted();
+    if (taken?.step.did === "abort") {
+      mayDiverge = false;
+      throw new TransactionAborted();
+    }
     if (taken !== undefined) steps.next--;
   }
 
@@ -149,59 +165,18 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
    */
   function* proposeOrAbort(proposed: WorkflowStep, intent?: Intent): FunctionSteps<ChosenStep> {
     const taken = yield* propose(steps, proposed, intent);
+    mayDiverge = false;
     if (taken === undefined) yield* propose(steps, { did: "abort", call: steps.abortedCall! });
     if (taken === undefined || taken.step.did === "abort") throw new TransactionAborted();
     return taken;
   }
 
-  /** Updates an item exactly once. */
-  function* update(
-    table: string,
-    key: string,
-    change: (seqnum: Seqnum) => Omit<Update, "table" | "key">,
-    /**
-     * For a deferred write, the seqnum of its record in the transaction stream, which is used as its version.
-     */
-    version?: Seqnum,
-  ): FunctionSteps<void> {
+  function* write(item: DeferredWrite): FunctionSteps<void> {
+    const { table, key } = item;
     const { seqnum, number, isOwn } = yield* proposeOrAbort({ did: "write", table, key });
     if (!isOwn && steps.results.has(number) && bug !== "repeatsDone") return;
-    yield* ask("update", { table, key, ...change(version ?? seqnum) });
+    yield* writeOnce(ask, item, seqnum, workflows);
     yield* logResult(instance, number, true);
-  }
-
-  const ifOlder =
-    (change: Omit<Update, "table" | "key">, { when = [] }: Pick<Update, "when"> = change) =>
-    (seqnum: Seqnum) => ({
-      ...change,
-      when:
-        bug === "writesAgain"
-          ? when
-          : [{ attribute: "VERSION", is: "below", value: seqnum } as const, ...when],
-      set: { ...change.set, VERSION: seqnum },
-    });
-
-  /**
-   * A version check would drop an increment that arrives after a later write. Instead, the item records the
-   * seqnum of each change that it has applied.
-   */
-  const ifNotApplied = (change: Omit<Update, "table" | "key">) => (seqnum: Seqnum) => ({
-    ...change,
-    when: [{ attribute: "CHANGES", field: String(seqnum), is: "absent" } as const],
-    setFields: { ...change.setFields, CHANGES: { [seqnum]: true } },
-  });
-
-  function* write(item: DeferredWrite): FunctionSteps<void> {
-    const { table, key, seqnum } = item;
-    if (item.change === undefined)
-      yield* update(table, key, ifOlder({ set: { V: item.value }, when: conditionsOf(item.onlyIf) }), seqnum);
-    else
-      yield* update(
-        table,
-        key,
-        (workflows.lostUpdates ? ifOlder : ifNotApplied)(changeOf(item.change)),
-        seqnum,
-      );
   }
 
   function* writeOrDefer(item: DeferredWrite): FunctionSteps<void> {
@@ -250,6 +225,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
 
   /** Returns a callee's reply, or aborts the transaction if the callee aborted. */
   function* replyOrAbort({ number }: ProposedCall, returned: WorkflowReply): FunctionSteps<WorkflowReply> {
+    mayDiverge = true;
     if (!returned.aborted) return returned;
     yield* abort({ did: "abort", call: number });
     // Another execution of the callee succeeded and logged its result first.
@@ -261,8 +237,11 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     try {
       return yield* body();
     } catch (error) {
-      if (error instanceof TransactionAborted || !isOutcome(error)) throw error;
-      yield* proposeOrAbort({ did: "throw" });
+      if (!isOutcome(error)) throw error;
+      const isAbort = error instanceof TransactionAborted;
+      // Without this step, another execution's abort could take the number of a step after the transaction.
+      if (!isAbort || mayDiverge) yield* proposeOrAbort({ did: "throw" });
+      if (isAbort) throw error;
       current = undefined;
       yield* finishTransaction({ id, task: "abort" });
       throw error;
@@ -273,27 +252,23 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     current === undefined ? undefined : { id: current, task: "run" };
 
   /**
-   * Commits or aborts one instance's part of a transaction: applies its deferred writes on commit, releases
-   * their locks, and recurses into its callees.
+   * Commits or aborts one instance's part of a transaction. It goes through the deferred writes and callees in
+   * program order: applies a write on commit, releases an item's lock after its last write, and recurses into
+   * a callee.
    */
   function* finishTransaction({ id, task, of = instance }: TransactionContext): FunctionSteps<void> {
-    const { writes, calls } = yield* readDeferred(idOf(id, of), workflows.repeatedCommits);
+    const parts = inCommitOrder(yield* readDeferred(idOf(id, of), workflows.repeatedCommits), workflows);
+    const writes = parts.filter(isWrite);
+    const holder = { transaction: id, instance: of };
     for (const { lock, ...item } of writes) if (lock !== undefined) locks.set(nameOf(item), lock);
-    for (const [index, item] of writes.entries()) {
-      if (bug === "unlocksEarly") yield* unlock(locks, item, { transaction: id, instance: of });
-      if (task === "commit") yield* write(item);
-      const isLast = !writes.some(
-        ({ table, key }, i) => i > index && table === item.table && key === item.key,
-      );
-      if (isLast) yield* unlock(locks, item, { transaction: id, instance: of }, bug);
-    }
-    for (const callee of calls) {
-      const calleeContext: TransactionContext = { id, task, of: callee.instance };
-      if (bug === "skipsCommit" && nextLogged(steps) !== undefined) {
-        steps.next++;
-        continue;
-      }
-      yield* makeCall(yield* proposeCall(callee.method, undefined, calleeContext));
+    for (const each of parts) {
+      if (isWrite(each)) {
+        if (bug === "unlocksEarly") yield* unlock(locks, each, holder);
+        if (task === "commit") yield* write(each);
+        const isLast = each === writes.findLast((other) => isSameItem(other, each));
+        if (isLast) yield* unlock(locks, each, holder, bug);
+      } else if (bug === "skipsCommit" && nextLogged(steps) !== undefined) steps.next++;
+      else yield* makeCall(yield* proposeCall(each.method, undefined, { id, task, of: each.instance }));
     }
   }
 
@@ -308,6 +283,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
       return (step as { readonly value?: unknown }).value;
     },
     *scan(table) {
+      if (current !== undefined) warnOfScanInTransaction(method, table);
       const scanned = workflows.emptyScans ? emptyTable(table) : table;
       const value =
         nextLogged(steps) === undefined ? valuesIn(yield* ask("scan", { table: scanned })) : undefined;
@@ -342,6 +318,9 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
       const id = idOf(instance, "transaction", begun.length);
       begun.push(id);
       current = id;
+      claims = 0;
+      deferred = 0;
+      mayDiverge = false;
       try {
         const value = yield* runOrRollBack(id, body);
         current = undefined;

@@ -48,6 +48,19 @@ function lastRowKey(rows: readonly Row[]): string {
   }
 }
 
+/** Returns the last row of each item in the result of a scan. A row that was never linked belongs to no item. */
+export function lastRows(rows: readonly Row[], { bug }: RowSettings): Row[] {
+  if (bug === "scansUnlinkedRows") return rows.filter(({ NEXTROW }) => NEXTROW === undefined);
+  // A row's sort key contains the name of a write, so it is unique in the table.
+  const bySortKey = new Map(rows.map((row) => [row.ROW, row]));
+  const heads = rows.filter(({ ROW }) => ROW === undefined);
+  return heads.map((head) => {
+    let row = head;
+    while (row.NEXTROW !== undefined) row = bySortKey.get(row.NEXTROW)!;
+    return row;
+  });
+}
+
 function* queryRows(ask: DynamoClient, { table, key }: ItemName): FunctionSteps<readonly Row[]> {
   return (yield* ask("query", { table, key })) as readonly Row[];
 }

@@ -1,5 +1,6 @@
 /** The requests that fuzz clients send. Each one starts a method of `FUZZ_WORKFLOWS`. */
 
+import { generateProgram } from "./fuzz-programs.ts";
 import { ACCOUNTS, type Move, SAGA_ROUTES, type Saga } from "./fuzz-workflows.ts";
 
 export interface WorkflowOperation {
@@ -58,5 +59,20 @@ export const WORKFLOW_OPERATIONS: Readonly<Record<string, WorkflowOperation>> = 
   book: {
     description: "Book a trip: three concurrent calls, then a final write.",
     method: "Trip.Book",
+  },
+  program: {
+    description: "Run a generated program of reads, scans, writes, transactions and calls on a few items.",
+    method: "Program.Run",
+    input: (choose) => generateProgram(choose, "mixed"),
+  },
+  plainProgram: {
+    description: "Like `program`, but without transactions and calls.",
+    method: "Program.Run",
+    input: (choose) => generateProgram(choose, "plain"),
+  },
+  transactionProgram: {
+    description: "Like `program`, but with every operation in a transaction.",
+    method: "Program.Run",
+    input: (choose) => generateProgram(choose, "transactions"),
   },
 };

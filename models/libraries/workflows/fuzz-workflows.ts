@@ -4,6 +4,7 @@ import { MILLISECOND } from "../../../sim/units.ts";
 import { RequestError, sleep } from "../../boki/client/log-api.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
 import type { Body, Workflow } from "./api.ts";
+import { PROGRAM_WORKFLOWS } from "./fuzz-programs.ts";
 import { type Id, TransactionAborted } from "./invocation.ts";
 
 /**
@@ -171,6 +172,7 @@ export const FUZZ_WORKFLOWS = {
     if (givesUp) throw new TransactionAborted();
     return { written, read };
   },
+  ...PROGRAM_WORKFLOWS,
 } satisfies Readonly<Record<string, Body>>;
 
 interface Added {

@@ -28,6 +28,9 @@ export interface ItemName {
   readonly key: string;
 }
 
+export const isSameItem = (one: ItemName, other: ItemName): boolean =>
+  one.table === other.table && one.key === other.key;
+
 /** An item that the instance `by` has locked. */
 export interface LockedItem extends ItemName {
   readonly by: Id;

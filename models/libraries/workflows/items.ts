@@ -42,7 +42,9 @@ export const isMadeUp = (table: string): boolean =>
 
 export const valueIn = (item: unknown): unknown => (item as Item | undefined)?.V;
 
-export const valuesIn = (items: unknown): unknown[] => (items as readonly Item[]).map(valueIn);
+/** Skips items without a value, which a lock or a refused conditional write has created. */
+export const valuesIn = (items: unknown): unknown[] =>
+  (items as readonly Item[]).map(valueIn).filter((value) => value !== undefined);
 
 /** Translates a user's condition on the value into a condition on the item. */
 export const conditionsOf = (onlyIf: OnlyIf | undefined): readonly Condition[] =>

@@ -73,15 +73,18 @@ export function* lock(
   bug?: WorkflowBug,
 ): FunctionSteps<boolean> {
   const { transaction } = holder;
-  const before = yield* readLock(locks, item);
-  if (before.holder?.transaction === transaction) {
-    if (!writes || isSame(before.holder, holder) || before.holder.instance === SHARED) return true;
-    yield* appendLock(item, before, { transaction, instance: SHARED });
-    return (yield* readLock(locks, item)).holder?.transaction === transaction;
+  let state = yield* readLock(locks, item);
+  if (state.holder?.transaction !== transaction) {
+    if (state.holder !== undefined && !(yield* isOver(state.holder.transaction))) return false;
+    yield* appendLock(item, state, holder);
+    if (bug === "takesLockUnseen") return true;
+    state = yield* readLock(locks, item);
+    if (state.holder?.transaction !== transaction) return false;
   }
-  if (before.holder !== undefined && !(yield* isOver(before.holder.transaction))) return false;
-  yield* appendLock(item, before, holder);
-  return bug === "takesLockUnseen" || (yield* readLock(locks, item)).holder?.transaction === transaction;
+  // Another instance of the transaction may hold the lock, also a concurrent callee whose record has just won.
+  if (!writes || isSame(state.holder, holder) || state.holder.instance === SHARED) return true;
+  yield* appendLock(item, state, { transaction, instance: SHARED });
+  return (yield* readLock(locks, item)).holder?.transaction === transaction;
 }
 
 /** Releases a lock. Does nothing unless `holder` holds it. */

@@ -20,6 +20,7 @@ import {
 } from "./effect-checks.ts";
 import { type Id, type Invocation, invocationIn, type WorkflowReply } from "./invocation.ts";
 import type { LockRecord } from "./locks.ts";
+import { type AppliedWrites, checkPrograms, noteUpdate } from "./serial-check.ts";
 import { type Intent, tagOf } from "./steps.ts";
 import type { Updated } from "./store.ts";
 import type { WorkerObserved } from "./worker.ts";
@@ -62,6 +63,7 @@ export function workflowChecks(seen: SimulationView, reportViolation: ReportViol
   const running = new Map<string, Run>();
   const ended: EndedRun[] = [];
   const finished = new Set<Id>();
+  const applied: AppliedWrites = new Map();
 
   function observeWorker(at: Address, observed: WorkerObserved): void {
     const name = `${at} ${observed.run}`;
@@ -103,15 +105,18 @@ export function workflowChecks(seen: SimulationView, reportViolation: ReportViol
     observe(at, observation) {
       const observed = observation as unknown as Appended | Updated | WorkerObserved;
       if (observed.kind === "appended") return;
-      if (observed.kind === "updated") checkVersion(observed, reportViolation);
-      else observeWorker(at, observed);
+      if (observed.kind === "updated") {
+        checkVersion(observed, reportViolation);
+        noteUpdate(applied, observed.update);
+      } else observeWorker(at, observed);
     },
-    memory: () => ({ running, ended, finished }),
+    memory: () => ({ running, ended, finished, applied }),
     finish() {
       checkSameOutputs(ended, reportViolation);
       // Unfinished workflows have partial effects, which would look like violations.
       if (!isQuiescent(seen)) return;
       checkEffects(tables(), ended, reportViolation);
+      checkPrograms(tables(), applied, reportViolation);
       const [locked] = library === "beldi" ? lockedItems(tables()) : heldLocks(records(), workflows);
       if (locked !== undefined)
         reportViolation("unlocked", `${locked} is still locked after all workflows have finished`);

@@ -42,6 +42,8 @@ interface Topology {
 // biome-ignore format: one defect per line reads as a table.
 const DEFECTS = {
   lostUpdates: { description: "as released: an update is dropped if it reaches an item after one with a later log record", breaks: ["ended"] },
+  lostWrites: { description: "as released: a write is dropped if it reaches an item after a conditional write with a later log record", breaks: ["serial"] },
+  calleesCommitLast: { description: "as released: a commit applies a function's writes before those of its callees", breaks: ["serial"] },
   repeatedCommits: { description: "as released: a callee is committed once per logged call record, including duplicates", breaks: ["exception", "skipped", "once", "whole"] },
   abortsKeepLocks: { description: "as released: an aborted transaction keeps its write locks", breaks: ["unlocked"] },
   rowsLoseLocks: { description: "as released: a new row of an item copies the value of the previous row, but not its lock", breaks: ["serial", "whole", "unlocked"] },
@@ -112,7 +114,7 @@ function workflowsOn(
   return defineSystem({
     ...about,
     settings: library === "beldi" ? { ...SETTINGS, ...BELDI_SETTINGS } : SETTINGS,
-    build({ settings, mutation, add }): Topology {
+    build({ settings, mutation, add, lowLevel }): Topology {
       const { requestTimeout: requestTimeoutNanos, retryAfter: retryAfterNanos, restartAfter } = settings;
       const { rowCapacity = WORKFLOW_DEFAULTS.rowCapacity } = settings as Partial<
         ValuesOf<typeof BELDI_SETTINGS>
@@ -135,6 +137,9 @@ function workflowsOn(
         attempts: settings.attempts,
         workflows,
       };
+      lowLevel.markNeverFailing(topology.store);
+      // Beldi does not use the log.
+      if (library === "bokiflow") lowLevel.markNeverFailing(topology.log);
       for (let i = 0; i < settings.workers; i++) workers.push(add("worker", { machine, config: topology }));
       const restarter = { topology, everyNanos: settings.restartEvery };
       add("restarter", { machine: sequentialRole(restartUnfinished), config: restarter });
@@ -215,20 +220,47 @@ interface RestarterConfig {
 
 function* restartUnfinished({ topology, everyNanos }: RestarterConfig): Step<void> {
   yield* sleep(everyNanos);
-  // The timeout is long, because the restarter reads all intents sequentially.
+  // The timeout is long, because the restarter reads every intent since its last round.
   yield* askWorker(topology, SECOND, RESTART);
 }
 
-const { lostUpdates, repeatedCommits, abortsKeepLocks, rowsLoseLocks, locksOutlive } = DEFECTS;
+const {
+  lostUpdates,
+  lostWrites,
+  calleesCommitLast,
+  repeatedCommits,
+  abortsKeepLocks,
+  rowsLoseLocks,
+  locksOutlive,
+} = DEFECTS;
+// `--mutation B13` selects a mutation by its position, so new ones go at the end.
+const { forgetsRefusal, ...firstOfBokiFlow } = BOKIFLOW_BUGS;
+const { scansUnlinkedRows, ...firstOfBeldi } = BELDI_BUGS;
 
 export const bokiFlow = workflowsOn("bokiflow", {
   name: "boki-flow",
   summary: "BokiFlow workflows on crashing workers, with a log and a store that never fail",
-  mutations: { ...BOKIFLOW_BUGS, lostUpdates, repeatedCommits, locksOutlive, unsafe: UNSAFE },
+  mutations: {
+    ...firstOfBokiFlow,
+    lostUpdates,
+    repeatedCommits,
+    locksOutlive,
+    unsafe: UNSAFE,
+    lostWrites,
+    calleesCommitLast,
+    forgetsRefusal,
+  },
 });
 
 export const beldi = workflowsOn("beldi", {
   name: "beldi",
   summary: "Beldi workflows on crashing workers, with a store that never fails",
-  mutations: { ...BELDI_BUGS, abortsKeepLocks, rowsLoseLocks, locksOutlive },
+  mutations: {
+    ...firstOfBeldi,
+    abortsKeepLocks,
+    rowsLoseLocks,
+    locksOutlive,
+    calleesCommitLast,
+    scansUnlinkedRows,
+  },
 });

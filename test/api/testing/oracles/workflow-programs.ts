@@ -72,21 +72,18 @@ export const shortWorkflowProgram = fc
   .chain((steps) => fc.shuffledSubarray(steps, { minLength: steps.length }))
   .map(withLanes);
 
-/**
- * Callees that run concurrently with other code get a lane, which is a pair of tables. So do the callees of a
- * transaction, because the libraries commit a caller's writes before its callees'.
- */
+/** Callees that run concurrently with other code get a lane, which is a pair of tables. */
 function withLanes(given) {
   let lanes = 1;
-  const assign = (steps, isInside) =>
+  const assign = (steps) =>
     steps.map((step) => ({
       ...step,
-      ...((step.kind === "callAsync" || (step.kind === "call" && isInside)) && { lane: lanes++ }),
+      ...(step.kind === "callAsync" && { lane: lanes++ }),
       ...(step.kind === "callAll" && { lanes: step.branches.map(() => lanes++) }),
-      ...(step.steps && { steps: assign(step.steps, isInside || step.kind === "transaction") }),
-      ...(step.branches && { branches: step.branches.map((each) => assign(each, isInside)) }),
+      ...(step.steps && { steps: assign(step.steps) }),
+      ...(step.branches && { branches: step.branches.map((each) => assign(each)) }),
     }));
-  const steps = assign(given, false);
+  const steps = assign(given);
   return { steps, lanes };
 }
 

@@ -17,8 +17,8 @@ import {
 beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
 afterEach(() => void vi.restoreAllMocks());
 
-/** Small rows make Beldi chain them. Its scan then also returns a row that another execution has not linked yet. */
-const settingsFor = (steps) => (JSON.stringify(steps).includes("scan") ? [] : ["workflows.rowCapacity=2"]);
+/** Small rows make Beldi chain them. */
+const SETTINGS = ["workflows.rowCapacity=2"];
 
 test.for(["bokiflow", "beldi", "unsafe"])("on %s, results and tables equal the oracle's", async (library) => {
   await fc.assert(
@@ -32,7 +32,7 @@ test.for(["bokiflow", "beldi", "unsafe"])("on %s, results and tables equal the o
         }
         return { results, tables: tablesOf(cluster, lanes) };
       };
-      const options = { library, seed, tables: INITIAL_TABLES, set: settingsFor(steps) };
+      const options = { library, seed, tables: INITIAL_TABLES, set: SETTINGS };
       expect(await runOnce({ main: workflow(interpret) }, body, options)).toEqual(
         await expectedOf(program, library, 2),
       );
@@ -60,7 +60,7 @@ async function checkExactlyOnce(program, options) {
     await cluster.sleep("500ms");
     expect({ starts, tables: tablesOf(cluster, lanes) }).toEqual(settled);
   };
-  return checkEveryFault({ main }, body, { ...options, tables: INITIAL_TABLES, set: settingsFor(steps) });
+  return checkEveryFault({ main }, body, { ...options, tables: INITIAL_TABLES, set: SETTINGS });
 }
 
 test.for(["bokiflow", "beldi"])(

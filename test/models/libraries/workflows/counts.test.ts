@@ -13,8 +13,8 @@ type Counts = readonly [appends: number, logReads: number, storeReads: number, s
 const EMPTY: Body = function* () {};
 
 /** Counts the operations of the second of two identical calls. */
-function countsOf(library: Library, body: Body, callee: Body = EMPTY): Counts {
-  const world = createWorkflows({ "F.It": body, "F.Callee": callee }, { library });
+function countsOf(library: Library, body: Body, settings: Partial<WorkflowSettings> = {}): Counts {
+  const world = createWorkflows({ "F.It": body, "F.Callee": EMPTY }, { library, ...settings });
   const ask = (): Counts => {
     for (const name of Object.keys(world.counts)) delete world.counts[name];
     const run = world.call("F.It", 1);
@@ -32,8 +32,8 @@ const minus = (counts: Counts, others: Counts): Counts =>
   counts.map((count, i) => count - others[i]!) as unknown as Counts;
 
 /** Subtracts the overhead of an empty call. */
-const costOf = (library: Library, body: Body): Counts =>
-  minus(countsOf(library, body), countsOf(library, EMPTY));
+const costOf = (library: Library, body: Body, settings?: Partial<WorkflowSettings>): Counts =>
+  minus(countsOf(library, body, settings), countsOf(library, EMPTY));
 
 const LIBRARIES = ["bokiflow", "beldi", "unsafe"] as const;
 const callEmpty: Body = (flow) => flow.call("F.Callee");
@@ -70,17 +70,18 @@ describe("undisturbed", () => {
       [0, 0, 1, 1],
       [0, 0, 0, 1],
     ],
-    [
-      "write whose condition does not hold",
-      function* (flow) {
-        yield* flow.write("t", "a", 1, { is: "equal", value: 2 });
-      },
+  ])("%s", ([, body, bokiflow, beldi, unsafe]) => {
+    expect(LIBRARIES.map((library) => costOf(library, body))).toEqual([bokiflow, beldi, unsafe]);
+  });
+
+  test("a write whose condition does not hold records that, except in the released BokiFlow", () => {
+    const body: Body = (flow) => flow.write("t", "a", 1, { is: "equal", value: 2 });
+    expect(LIBRARIES.map((library) => costOf(library, body, { lostWrites: true }))).toEqual([
       [2, 2, 0, 1],
       [0, 0, 1, 2],
       [0, 0, 0, 1],
-    ],
-  ])("%s", ([, body, bokiflow, beldi, unsafe]) => {
-    expect(LIBRARIES.map((library) => costOf(library, body))).toEqual([bokiflow, beldi, unsafe]);
+    ]);
+    expect(costOf("bokiflow", body)).toEqual([2, 2, 0, 2]);
   });
 
   test("a read after a write or a call reads one more record", () => {
