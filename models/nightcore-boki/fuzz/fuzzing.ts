@@ -114,6 +114,8 @@ export const COMBINED_FUZZING: Fuzzing<CombinedCase> = {
     at: (at: unknown) => (at === "start" ? [] : ["start", { back: 0 }]),
     language: () => ["go"],
     meanwhile: () => [[]],
+    // The steps of a generated workflow.
+    steps: (steps: readonly unknown[]) => steps.map((_, i) => steps.toSpliced(i, 1)),
     // Inlines a nested call or a concurrent batch as sequential operations.
     operations: (operations: readonly Operation[]) =>
       operations.flatMap((each, i) => {

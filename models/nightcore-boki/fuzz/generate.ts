@@ -65,7 +65,7 @@ export function drawParts(drawing: Drawing): Partial<CombinedCase> {
 
 function drawRuntime(draw: Draw, isFaulty: boolean): Partial<CombinedSettings> {
   const runtime = drawSettings(draw);
-  const library = draw.chance(0.15) ? "beldi" : "bokiflow";
+  const library = draw.chance(0.2) ? "beldi" : "bokiflow";
   // A restarter that is much faster than the workflows overloads them with duplicates.
   const workflowNanos = WORKFLOW_NANOS[library];
   return {
