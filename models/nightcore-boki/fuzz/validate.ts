@@ -47,7 +47,7 @@ function isRole(words: string, functions: readonly string[]): boolean {
 function problemIn({ operations, logBook }: ProgramLoad, functions: number): string | undefined {
   const depth = depthOf(operations);
   if (depth > functions)
-    return `these calls are nested ${depth} deep, but the case has only ${functions} functions; list one for each depth`;
+    return `these calls are nested ${depth} deep, but the case has only ${functions} ${functions === 1 ? "function" : "functions"}; list one for each depth`;
   for (const operation of flattened(operations)) {
     const problem = logBook === LIBRARY_LOGBOOK ? besideLibraries(operation) : withoutLibraries(operation);
     if (problem !== undefined) return problem;
