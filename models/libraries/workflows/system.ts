@@ -44,7 +44,7 @@ const DEFECTS = {
   lostUpdates: { description: "as released: an update is dropped if it reaches an item after one with a later log record", breaks: ["ended"] },
   lostWrites: { description: "as released: a write is dropped if it reaches an item after a conditional write with a later log record", breaks: ["serial"] },
   calleesCommitLast: { description: "as released: a commit applies a function's writes before those of its callees", breaks: ["serial"] },
-  repeatedCommits: { description: "as released: a callee is committed once per logged call record, including duplicates", breaks: ["exception", "skipped", "once", "whole"] },
+  repeatedCommits: { description: "as released: a callee is committed once per logged call record, including duplicates", breaks: ["exception", "skipped", "once", "whole", "serial"] },
   abortsKeepLocks: { description: "as released: an aborted transaction keeps its write locks", breaks: ["unlocked"] },
   rowsLoseLocks: { description: "as released: a new row of an item copies the value of the previous row, but not its lock", breaks: ["serial", "whole", "unlocked"] },
   locksOutlive: { description: "as released: a finished transaction keeps some of its locks", breaks: ["unlocked"] },
