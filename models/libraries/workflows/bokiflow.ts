@@ -76,10 +76,12 @@ export const runOnBokiFlow: Library = function* (body, invocation, context) {
   if (part === undefined || part.task === "run")
     returned = { ...returned, ...(yield* outcomeOf(body(flow.workflow, input), invocation)) };
   else yield* flow.finishTransaction(part);
-  if (caller !== undefined) yield* logResult(caller.instance, caller.step, returned);
-  if (context.workflows.bug === "beginsLate") yield* appendRecord([stream], { intent }, input);
+  // These tags free the transactions' read locks. A callee whose result is in the log may never run again.
   const ended = flow.transactions().map((transaction) => tagOf("end", transaction));
-  yield* appendRecord([stream, ...ended], { intent: { instance, hasEnded: true } satisfies Intent });
+  if (caller !== undefined) yield* logResult(caller.instance, caller.step, returned, ended);
+  if (context.workflows.bug === "beginsLate") yield* appendRecord([stream], { intent }, input);
+  const tags = caller === undefined ? [stream, ...ended] : [stream];
+  yield* appendRecord(tags, { intent: { instance, hasEnded: true } satisfies Intent });
   return outputFor(invocation, returned);
 };
 

@@ -203,8 +203,13 @@ export function* propose(
   return { step: logged.step, seqnum, number, isOwn: logged.seqnum === own };
 }
 
-/** Appends the result of a step to an instance's stream. */
-export function* logResult(instance: Id, step: number, result: unknown): FunctionSteps<void> {
+/** Appends the result of a step to an instance's stream, and to the streams of `moreTags`. */
+export function* logResult(
+  instance: Id,
+  step: number,
+  result: unknown,
+  moreTags: readonly Tag[] = [],
+): FunctionSteps<void> {
   const record: StepRecord = { kind: "result", instance, step, result };
-  yield* appendRecord([tagOf("steps", instance)], record, result);
+  yield* appendRecord([tagOf("steps", instance), ...moreTags], record, result);
 }

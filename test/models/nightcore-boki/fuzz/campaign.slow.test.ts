@@ -14,7 +14,7 @@ import { openCase } from "../../../../scenarios/systems/open-case.ts";
 const INTENDED = { system: "nightcore-boki", seed: 7, mutation: "none", calm: false, given: {} };
 
 describe("a short campaign on the design", () => {
-  let batch;
+  let batch: ReturnType<typeof runBatch>;
   beforeAll(() => {
     batch = runBatch(INTENDED, 0, 400);
   }, 300_000);
@@ -72,7 +72,7 @@ describe("the library", () => {
     ["staleResult", /^objects /],
     ["newestFirst", /^queue /],
   ])("finds %s, and shrinks its case", (mutation, invariant) => {
-    let failure;
+    let failure: FuzzFailure | undefined;
     try {
       fuzz("nightcore-boki", { mutation, runs: 200, shrink: 150, out: false });
     } catch (error) {
