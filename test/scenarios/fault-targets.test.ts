@@ -162,3 +162,11 @@ describe("a process that never fails", () => {
     expect(struckBy(log("system: beldi"), "{ at: 30ms, crash: nodes }")).toEqual([["log-1", ...others]]);
   });
 });
+
+test.each(["corfu", "erwin"])(
+  "a crash of the register that stores the views of %s causes a warning",
+  (system) => {
+    const { remarks } = load(log(`system: ${system}`), "{ at: 30ms, for: 1ms, crash: auxiliary-1 }");
+    expect(JSON.stringify(remarks)).toContain("stands for a fault-tolerant service");
+  },
+);

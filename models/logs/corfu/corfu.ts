@@ -163,7 +163,7 @@ export const corfu = defineSystem({
       .map(([related, , message]) => ({ field: "operationTimeout", related: [related], message }));
   },
 
-  build({ settings, mutation: named, add, addDynamicRole }): CorfuTopology {
+  build({ settings, mutation: named, add, addDynamicRole, lowLevel }): CorfuTopology {
     const mutation = named as CorfuMutation | undefined;
     const { chains, replicas, spares, durable, recordSize: recordBytes } = settings;
     const several = (length: number, one: (index: number) => Address) =>
@@ -204,6 +204,7 @@ export const corfu = defineSystem({
       machine: auxiliaryOf<Projection>(),
       config: { first, replaces: mutation === "projectionReplaced" },
     });
+    lowLevel.markFaultTolerant(register);
     several(settings.managers, () =>
       add("manager", {
         machine: sequentialRole(manage),

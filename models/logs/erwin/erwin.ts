@@ -177,7 +177,7 @@ export const erwin = defineSystem({
     "Erwin (LazyLog): appends are acknowledged once replicated, and ordered lazily before they are read",
   settings,
 
-  build({ settings, mutation: named, add, addDynamicRole }): ErwinTopology {
+  build({ settings, mutation: named, add, addDynamicRole, lowLevel }): ErwinTopology {
     const mutation = named as ErwinMutation | undefined;
     const { durable, recordSize: recordBytes } = settings;
     const several = (length: number, one: (index: number) => Address) =>
@@ -226,6 +226,7 @@ export const erwin = defineSystem({
       machine: auxiliaryOf<ErwinView>(),
       config: { first, replaces: false },
     });
+    lowLevel.markFaultTolerant(auxiliary);
     add("controller", {
       machine: sequentialRole(manage),
       config: {
