@@ -181,3 +181,14 @@ test("the restarter completes a crashed workflow while 3,000 others start per se
 test("the unsafe library loses or duplicates effects", () => {
   expect(leftBehind("unsafe").broken).not.toEqual([]);
 });
+
+test.each([
+  ["book", "bokiflow", true],
+  [7, "bokiflow", false],
+  ["book", "beldi", false],
+])("with logBook %s on %s, a scenario warns that workflows are not restarted: %s", (logBook, name, warns) => {
+  writeFileSync(join(folder, "books.app.yaml"), JSON.stringify({ ...library, logBook }));
+  const content = { ...scenario, application: "books.app.yaml", workflows: { library: name } };
+  const { remarks } = loadAny(JSON.stringify(content), join(folder, "books.yaml"));
+  expect(JSON.stringify(remarks ?? []).includes("only the workflows in LogBook 0")).toBe(warns);
+});

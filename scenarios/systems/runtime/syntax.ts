@@ -19,7 +19,7 @@ import { serviceFaultWarnings } from "./services/faults.ts";
 import { functionMemories, inertMemories, memoryWarnings, withMemories } from "./services/memory.ts";
 import { withResources } from "./services/resources.ts";
 import { overrideErrors, serviceWarnings } from "./services/rules.ts";
-import { runtimeWarnings } from "./warnings.ts";
+import { runtimeWarnings, workflowWarnings } from "./warnings.ts";
 
 export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
   fields: runtimeReader,
@@ -59,6 +59,7 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
           },
           warnings: [
             ...applicationWarnings(read.content),
+            ...workflowWarnings(fields, applications[0]!),
             ...instanceWarnings(fields, applications[0]!),
             ...serviceWarnings(fields, compiled[0]!, applications[0]!),
             ...memoryWarnings(memories, withInstances(applications[0]!, fields)),

@@ -1,5 +1,7 @@
-/** Warnings for scenarios of applications, about settings that are valid but have no effect. */
+/** Warnings for scenarios of applications, about settings that are valid but do not have their effect. */
 
+import type { Application } from "../../../models/applications/application.ts";
+import { hasWorkflows } from "../../../models/applications/program-registry.ts";
 import { unmodelledCrash } from "../../format/faults/rules.ts";
 import type { FieldFinding } from "../../format/findings.ts";
 import { timetableWarnings } from "../../format/timetable-warning.ts";
@@ -44,6 +46,16 @@ export function runtimeWarnings(fields: RuntimeFields): FieldFinding[] {
         ]
       : []),
   ];
+}
+
+/** BokiFlow keeps its locks and intents in the LogBook of the request, and the restarter has no request. */
+export function workflowWarnings({ workflows }: RuntimeFields, application: Application): FieldFinding[] {
+  const { library = "bokiflow" } = workflows;
+  if (library !== "bokiflow" || !application.logBook?.variables.length || !hasWorkflows(application))
+    return [];
+  const message =
+    "has workflows and a logBook that depends on the request; BokiFlow restarts only the workflows in LogBook 0, and does not isolate the transactions of different LogBooks, so give logBook a constant value";
+  return [{ path: ["application"], message }];
 }
 
 /** Warns about crashes of ZooKeeper or its host. They are not errors, because earlier versions accepted them. */
