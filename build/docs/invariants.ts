@@ -11,7 +11,8 @@ export const INVARIANTS_PAGE: GeneratedFile = {
       "Invariants",
       "the invariants that each system in models/ declares",
       `\`bokisim fuzz\` checks these invariants in every run. A scenario checks them if it sets \`check: on\`, except for
-\`determinism\`, which the fuzzer checks by running a case twice. Each system has its own names, so Boki's I1 and
+\`determinism\`, which the fuzzer checks by running a case twice. A scenario of \`nightcore-boki\` also leaves out
+the libraries' invariants, which need the fuzzer's own programs. Each system has its own names, so Boki's I1 and
 Nightcore's I1 are unrelated. The model pages say under which faults the invariants of
 [Boki](../models/boki.md#invariants) and [Nightcore](../models/nightcore.md#invariants) hold, and
 [Mutation results](mutations.md) shows which injected bugs they catch.`,

@@ -68,7 +68,9 @@ Finding them all shows that the checks can fail. It does not show that they woul
 finds all three [published bugs](../results/published-bugs.md#held-out-bugs) that were held out from its development,
 but those need only one or two faults, so they are weak evidence.`,
       `To repeat a row, run \`npx bokisim fuzz --system NAME --mutation ID\`, or \`--defect ID\` for a
-[defect](defects.md). A scenario for Boki or Nightcore injects one with \`mutation: ID\`. *Expected* lists the
+[defect](defects.md). A scenario injects a bug of Boki or Nightcore with \`mutation: ID\`. The section of
+\`nightcore-boki\` repeats the bugs of Nightcore and the libraries on the whole stack, and a scenario of that system accepts only
+Nightcore's. Its cases were shrunk for only 200 runs each. *Expected* lists the
 invariants that the bug should violate, by reasoning. *Violated* lists those that the failing run did violate, the
 earliest first. *Runs* counts the runs up to the first failure.`,
       contents(fuzzTargetNames()),

@@ -33,9 +33,11 @@ import {
   storedResults,
 } from "./mutations.ts";
 
-/** Runs of other systems are shorter than Boki's, so they get more runs in about the same time. */
-const RUNS_FACTOR: Readonly<Record<string, number>> = { boki: 1, nightcore: 5 };
+/** Most systems have shorter runs than Boki, so they get more runs in about the same time. */
+const RUNS_FACTOR: Readonly<Record<string, number>> = { boki: 1, nightcore: 5, "nightcore-boki": 3 };
 const RUNS_FACTOR_OTHERS = 10;
+/** With the default number of runs, shrinking the cases of the whole stack would take hours. */
+const SHRINK_FRACTION: Readonly<Record<string, number>> = { "nightcore-boki": 0.05 };
 
 const { values } = parseArgs({
   options: {
@@ -49,7 +51,8 @@ const { values } = parseArgs({
   },
 });
 const seed = Number(values.seed);
-const shrinkAttempts = values.check ? 0 : Number(values.shrink);
+const shrinkAttemptsOf = (system: string): number =>
+  values.check ? 0 : Math.round(Number(values.shrink) * (SHRINK_FRACTION[system] ?? 1));
 
 // `bokisim fuzz` sets this flag too, and cli/bokisim.ts gives the reason.
 setFlagsFromString("--no-allocation-site-pretenuring");
@@ -78,7 +81,12 @@ await eachOf(longestFirst, Number(values.jobs), async (hunt) => {
     ? { mutation: "none", given: { defects: [bug.id] } }
     : { mutation: bug.name, given: {} };
   const campaign = { system, seed, calm: false, ...injected };
-  const task = { kind: "hunt", campaign, runs: runsMaxOf(system), shrinkAttempts } as const;
+  const task = {
+    kind: "hunt",
+    campaign,
+    runs: runsMaxOf(system),
+    shrinkAttempts: shrinkAttemptsOf(system),
+  } as const;
   const result = resultOf((await threads.perform(CAMPAIGN, task)) as HuntResult);
   console.log(
     `${system} ${bug.id} ${bug.name}: ${result.violated.join(" ") || "nothing"} violated in ${result.runs} runs`,
