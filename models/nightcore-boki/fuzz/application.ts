@@ -6,7 +6,7 @@ import { addRestarter } from "../../applications/hosting/restarter.ts";
 import type { WorkflowSettings } from "../../functions/workflow-settings.ts";
 import { FUZZ_WORKFLOWS } from "../../libraries/workflows/fuzz-workflows.ts";
 import { clientsOf } from "../../nightcore/fuzz/case.ts";
-import { type CombinedCase, hasWorkflows } from "./case.ts";
+import { type CombinedCase, flattened } from "./case.ts";
 import { INTERPRETER, STORE, VARIABLES } from "./programs.ts";
 
 const fixed = (factor: number): Amount => ({ factor, variables: [] });
@@ -16,14 +16,16 @@ export function applicationOf(
   subject: CombinedCase,
   { library, restartEveryNanos }: WorkflowSettings,
 ): { readonly application: Application; readonly clients: readonly ClientsConfig[] } {
-  const workflows = hasWorkflows(subject) ? Object.keys(FUZZ_WORKFLOWS) : [];
+  const operations = subject.requests.flatMap((load) => flattened(load.operations));
+  const named = new Set(operations.flatMap((each) => ("method" in each ? each.method : [])));
+  const workflows = named.size > 0 ? Object.keys(FUZZ_WORKFLOWS) : [];
   const functions = [
     ...subject.functions.map((each) => ({ ...each, program: INTERPRETER })),
-    // Their workers start on demand, because a case uses only some of the workflows.
+    // The workers of callees start on demand, because a case uses only some of the workflows.
     ...workflows.map((name) => ({
       name,
       ...subject.workflowFunctions,
-      minWorkers: 0,
+      minWorkers: named.has(name) ? (subject.workflowFunctions.minWorkers ?? 0) : 0,
       outputBytes: 0,
       program: name,
     })),

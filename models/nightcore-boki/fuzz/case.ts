@@ -84,8 +84,12 @@ export interface CombinedCase extends Case, Pick<LogCase, "defects" | "reconfigu
   readonly requests: readonly ProgramLoad[];
   /** One function for each depth of calls, so that callers cannot use up the workers of their callees. */
   readonly functions: readonly Omit<CaseFunction, "steps">[];
-  /** The language and the pool size of the workflows' functions. */
-  readonly workflowFunctions: { readonly language: Language; readonly maxWorkers: number };
+  /** The language and the pool sizes of the workflows' functions. `minWorkers` applies to those that `requests` name. */
+  readonly workflowFunctions: {
+    readonly language: Language;
+    readonly minWorkers?: number;
+    readonly maxWorkers: number;
+  };
   readonly startUpNanos: Nanos;
 }
 

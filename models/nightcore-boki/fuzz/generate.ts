@@ -10,6 +10,7 @@ import type { LogOperation } from "../../boki/fuzz/case.ts";
 import { drawLog, drawOperations, drawSwarm, type Swarm } from "../../boki/fuzz/generate.ts";
 import { type Action, OBJECTS } from "../../libraries/objects/clients.ts";
 import { WORKFLOW_OPERATIONS } from "../../libraries/workflows/fuzz-operations.ts";
+import { PROGRAM_WORKFLOWS, type Program } from "../../libraries/workflows/fuzz-programs.ts";
 import { drawBytes, drawPoolBounds, drawSettings } from "../../nightcore/fuzz/draw.ts";
 import type { Draw } from "../../system/fuzz/draw.ts";
 import type { Drawing } from "../../system/fuzz/fuzzing.ts";
@@ -31,11 +32,19 @@ import {
 const NODES_MAX = 4;
 const DEPTH_MAX = 3;
 /** Limits the size of a case, in the units of `workOf`, because a campaign works best with many small runs. */
-const WORK = { least: 60, most: 300 } as const;
+const WORK = { least: 60, most: 300, ofWorkflowCrowd: 600 } as const;
+
+/**
+ * Some bugs of a library need many concurrent uses of one item. A crowded case uses only one library, and has
+ * enough workers from the start.
+ */
+const CROWDED_PROBABILITY = 0.35;
+const CROWDED_POOL = { minWorkers: 8, maxWorkers: 8 } as const;
 
 export function drawParts(drawing: Drawing): Partial<CombinedCase> {
   const { streamOf, spanNanos, isFaulty, given } = drawing;
-  const requests = drawLoads(streamOf("loads"), spanNanos);
+  const isCrowded = streamOf("crowd").chance(CROWDED_PROBABILITY);
+  const requests = drawLoads(streamOf("loads"), spanNanos, isCrowded);
   const log = drawLog({
     ...drawing,
     // View changes must also happen while the last requests run.
@@ -53,10 +62,13 @@ export function drawParts(drawing: Drawing): Partial<CombinedCase> {
     functions: tabulate(Math.max(...requests.map(({ operations }) => depthOf(operations))), (i) => ({
       name: `f${i + 1}`,
       language: draw.pick(languages),
-      ...drawPoolBounds(draw),
+      ...(isCrowded ? CROWDED_POOL : drawPoolBounds(draw)),
       outputBytes: drawBytes(draw),
     })),
-    workflowFunctions: { language: draw.pick(languages), maxWorkers: draw.pick([1, 2, 4, 8]) },
+    workflowFunctions: {
+      language: draw.pick(languages),
+      ...(isCrowded ? CROWDED_POOL : { maxWorkers: draw.pick([1, 2, 4, 8]) }),
+    },
     requests,
     reconfigurations: log.reconfigurations!,
     startUpNanos: log.startUpNanos!,
@@ -91,8 +103,8 @@ export function lengthOf({ count, gapNanos, operations }: ProgramLoad): Nanos {
 
 const WEIGHTS = { plain: 6, workflow: 3, objects: 6, queue: 8, leases: 8, calls: 3, cpu: 1 } as const;
 type Kind = keyof typeof WEIGHTS;
-/** A case uses each kind with this probability (swarm testing). Bugs of a library need many uses of it. */
-const KIND_PROBABILITY = 0.4;
+/** The probability that a case uses a kind besides its main one (swarm testing). */
+const KIND_PROBABILITY = { calls: 0.7, others: 0.25 } as const;
 
 /** What the programs of one case consist of. */
 interface Mix {
@@ -100,24 +112,36 @@ interface Mix {
   readonly plain: Swarm;
   readonly workflows: readonly string[];
   readonly shards: number;
+  readonly vacuumWeight: number;
   readonly restNanos: Nanos;
   readonly leaseNanos: Nanos;
 }
 
-function drawMix(draw: Draw): Mix {
+function drawMix(draw: Draw, isCrowded: boolean): Mix {
   const kinds = Object.keys(WEIGHTS) as Kind[];
-  const main = draw.pick(["plain", "workflow", "workflow", "objects", "queue", "leases"] as const);
+  const main = draw.weighted({
+    plain: isCrowded ? 0 : 1,
+    workflow: isCrowded ? 4 : 2,
+    objects: 1,
+    queue: 1,
+    leases: 1,
+  });
   const isUsed = (kind: Kind): boolean =>
-    kind === main || draw.chance(kind === "calls" ? 0.7 : KIND_PROBABILITY / 2);
-  const workflows = Object.keys(WORKFLOW_OPERATIONS);
+    kind === main || (!isCrowded && draw.chance(KIND_PROBABILITY[kind === "calls" ? kind : "others"]));
+  // Generated workflows use more of the API than the fixed ones, and contend only with each other.
+  const isGenerated = draw.chance(isCrowded ? 0.8 : 0.4);
+  const workflows = Object.keys(WORKFLOW_OPERATIONS).filter(
+    (name) => Object.hasOwn(PROGRAM_WORKFLOWS, WORKFLOW_OPERATIONS[name]!.method) === isGenerated,
+  );
   return {
     weights: Object.fromEntries(
       kinds.map((kind) => [kind, isUsed(kind) ? WEIGHTS[kind] : 0]),
     ) as Mix["weights"],
     plain: drawSwarm(draw, { logBooks: 2 }),
-    workflows: draw.some(workflows, draw.between(1, 3)),
+    workflows: draw.some(workflows, draw.pick([1, 1, 2, 3])),
     shards: draw.between(1, QUEUE_SHARDS),
-    restNanos: draw.pick([0, 2, 20]) * MILLISECOND,
+    vacuumWeight: draw.pick([1, 6]),
+    restNanos: draw.pick([0, 0, 2, 20]) * MILLISECOND,
     leaseNanos: draw.pick([1, 3, 10]) * MILLISECOND,
   };
 }
@@ -126,16 +150,20 @@ function drawMix(draw: Draw): Mix {
 const workOf = (operations: readonly Operation[]): number =>
   flattened(operations).reduce((sum, each) => sum + (isWorkflow(each) ? 25 : 3), 0);
 
-function drawLoads(draw: Draw, spanNanos: Nanos): ProgramLoad[] {
-  const mix = drawMix(draw);
-  const lengthMax = draw.pick([2, 4, 8]);
+function drawLoads(draw: Draw, spanNanos: Nanos, isCrowded: boolean): ProgramLoad[] {
+  const mix = drawMix(draw, isCrowded);
+  const hasWorkflowCrowd = isCrowded && mix.weights.workflow > 0;
+  const lengthMax = hasWorkflowCrowd ? 1 : draw.pick([2, 4, 8]);
   const loads: ProgramLoad[] = [];
-  for (let left = draw.between(WORK.least, WORK.most); left > 0; ) {
+  const total = hasWorkflowCrowd
+    ? WORK.ofWorkflowCrowd
+    : draw.between(isCrowded ? WORK.most : WORK.least, WORK.most);
+  for (let left = total; left > 0; ) {
     const isPlain = mix.weights.plain > 0 && draw.chance(0.4);
     const logBook = isPlain ? draw.between(1, mix.plain.logBooks) : LIBRARY_LOGBOOK;
     const operations = drawProgram(draw, mix, logBook, draw.between(1, lengthMax), 1);
     const work = Math.max(3, workOf(operations));
-    const count = Math.min(Math.ceil(left / work), draw.pick([1, 1, 2, 3, 5, 12]));
+    const count = Math.min(Math.ceil(left / work), hasWorkflowCrowd ? 1 : draw.pick([1, 1, 2, 3, 5, 12]));
     left -= count * work;
     loads.push({
       atNanos: draw.between(0, Math.floor(spanNanos / MICROSECOND)) * MICROSECOND,
@@ -169,18 +197,23 @@ function drawProgram(draw: Draw, mix: Mix, logBook: number, length: number, dept
       case "workflow": {
         const { method, input } = WORKFLOW_OPERATIONS[draw.pick(mix.workflows)]!;
         const op = draw.chance(0.3) ? "workflowAsync" : "workflow";
-        return [{ op, method, ...(input && { input: input((n) => draw.between(0, n - 1)) }) }];
+        const drawn = input?.((n) => draw.between(0, n - 1));
+        // A case has too few generated workflows to spread them over groups of tables.
+        const grouped = Object.hasOwn(PROGRAM_WORKFLOWS, method)
+          ? { ...(drawn as Program), group: 0 }
+          : drawn;
+        return [{ op, method, ...(grouped !== undefined && { input: grouped }) }];
       }
       case "objects":
         return [{ op: "objects", action: drawAction(draw, true) }];
       case "queue": {
-        const op = draw.weighted({ push: 4, pop: 4, vacuum: 2 });
+        const op = draw.weighted({ push: 4, pop: 4, vacuum: mix.vacuumWeight });
         const shard = draw.between(0, mix.shards - 1);
         return [op === "vacuum" ? { op, shard, restNanos: mix.restNanos } : { op, shard }];
       }
       case "leases": {
         const { leaseNanos, restNanos } = mix;
-        const op = draw.weighted({ pushLeased: 3, lease: 4, vacuumLeased: 2 });
+        const op = draw.weighted({ pushLeased: 3, lease: 4, vacuumLeased: mix.vacuumWeight });
         if (op === "lease") return [{ op, leaseNanos, nanos: draw.spread(10 * MICROSECOND, 4 * leaseNanos) }];
         return [op === "pushLeased" ? { op } : { op, restNanos }];
       }

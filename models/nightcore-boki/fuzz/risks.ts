@@ -70,6 +70,16 @@ export function risksOf(draw: Draw, subject: CombinedCase): Readonly<Record<stri
         from: GATEWAY,
       }),
     },
+    // Writes then reach DynamoDB in another order than that of their records in the log.
+    delayToStore: {
+      weight: withWorkflows(30),
+      fault: () => ({
+        kind: "link",
+        of: draw.chance(0.3) ? workers : { part: "processes" },
+        to: store,
+        rule: { extraLatency: { kind: "exponential", mean: draw.spread(2 * MILLISECOND, 40 * MILLISECOND) } },
+      }),
+    },
     pauseStore: { weight: withWorkflows(2), fault: () => ({ kind: "pause", of: store }) },
     resetStore: { weight: withWorkflows(3), fault: () => ({ kind: "reset", of: store }) },
   };

@@ -74,7 +74,11 @@ export const COMBINED_CASE_SYNTAX: CaseSyntax = {
     }),
     network: z.strictObject({ ...shapeOf(ofRuntime.network), zookeeperDelay: distribution.optional() }),
     functions: z.array(z.strictObject(FUNCTION_FIELDS)).min(1),
-    workflowFunctions: z.strictObject({ language: z.enum(LANGUAGES), maxWorkers: population }),
+    workflowFunctions: z.strictObject({
+      language: z.enum(LANGUAGES),
+      minWorkers: population.optional(),
+      maxWorkers: population,
+    }),
     requests: z
       .array(
         z.strictObject({
