@@ -9,6 +9,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runReplication } from "../../experiments/replication/replication.ts";
 import { useFunctions } from "../../models/applications/program-registry.ts";
+import { sleep } from "../../models/boki/client/log-api.ts";
 import type { Functions } from "../../models/functions/functions.ts";
 import { checkEffects } from "../../models/libraries/workflows/effect-checks.ts";
 import { FUZZ_WORKFLOWS } from "../../models/libraries/workflows/fuzz-workflows.ts";
@@ -192,3 +193,39 @@ test.each([
   const { remarks } = loadAny(JSON.stringify(content), join(folder, "books.yaml"));
   expect(JSON.stringify(remarks ?? []).includes("only the workflows in LogBook 0")).toBe(warns);
 });
+
+test.each(["bokiflow", "beldi"])(
+  "on %s, the restarts of a slow workflow end when it has finished",
+  (name) => {
+    let executions = 0;
+    useFunctions({
+      dawdle: workflow({
+        description: "",
+        *run(flow) {
+          executions++;
+          yield* sleep(500e6);
+          yield* flow.write("loans", 1, true);
+        },
+      }),
+    } as unknown as Functions);
+    // With one worker, the duplicates start only after the original has finished.
+    const Library = {
+      language: "go",
+      minWorkers: 1,
+      maxWorkers: 1,
+      methods: { Lend: { steps: [{ run: "dawdle" }] } },
+    };
+    writeFileSync(join(folder, "slow.app.yaml"), JSON.stringify({ ...library, functions: { Library } }));
+    const content = {
+      ...scenario,
+      application: "slow.app.yaml",
+      duration: "5s",
+      workflows: { restartEvery: "200ms", restartAfter: "100ms" },
+      workload: [{ name: "reader", arrival: { closedLoop: { clients: 1 } }, requests: 1 }],
+      faults: [],
+    };
+    expect(tablesAfter(content, name).get("loans")?.size).toBe(1);
+    // The original, and one for each round during its 500 ms.
+    expect(executions).toBe(3);
+  },
+);

@@ -76,8 +76,14 @@ function* registerIntent(
   invocation: Invocation,
   cause: Cause,
 ): FunctionSteps<void> {
+  const isListed = { attribute: "method", is: "present" } as const;
   const intent = { method, invocation, atNanos: yield* now(), cause };
-  yield* ask("update", { table: INTENT_TABLE, key: String(invocation.instance), set: intent });
+  yield* ask("update", {
+    table: INTENT_TABLE,
+    key: String(invocation.instance),
+    set: intent,
+    ...(invocation.isRestart && { when: [isListed] }),
+  });
 }
 
 /** Removes duplicate items, keeping the first of each. */

@@ -68,9 +68,10 @@ export const runOnBokiFlow: Library = function* (body, invocation, context) {
   // external and asynchronous calls need an intent that the restarter can re-execute.
   const isRoot = caller === undefined || isAsync;
   const stream = isRoot ? ROOTS : CALLED;
-  const intent: Intent = isRoot
-    ? { instance, begun: yield* beginning(context.method, invocation), cause: causeOf(context) }
-    : { instance };
+  const intent: Intent =
+    isRoot && invocation.isRestart !== true
+      ? { instance, begun: yield* beginning(context.method, invocation), cause: causeOf(context) }
+      : { instance };
   if (context.workflows.bug !== "beginsLate") yield* appendRecord([stream], { intent }, input);
   let returned: WorkflowReply = { value: undefined, aborted: false, locked: [] };
   if (part === undefined || part.task === "run")

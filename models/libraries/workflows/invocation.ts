@@ -50,6 +50,8 @@ export interface Invocation {
   readonly isAsync: boolean;
   readonly part: TransactionContext | undefined;
   readonly input: unknown;
+  /** Set by the restarter. The instance may have finished since, so this execution must not list it again. */
+  readonly isRestart?: true;
 }
 
 /** The reply of a workflow to the workflow that called it. */

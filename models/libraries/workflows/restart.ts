@@ -3,17 +3,19 @@
  * a function, engine or caller failed. A caller fails with its synchronous callee (guard.ts) and repeats the
  * call when it is re-executed, so only external and asynchronous calls need a restart.
  *
- * A workflow that is merely slow then runs twice concurrently, which is safe.
+ * A workflow that is merely slow then runs twice concurrently, which is safe. The restarter's execution does not
+ * list the instance again. Otherwise a slow duplicate of a finished instance would be restarted too, and so on forever.
  */
 
+import type { Nanos } from "../../../sim/units.ts";
 import { now, trim } from "../../boki/client/log-api.ts";
 import type { FunctionProgram } from "../../functions/functions.ts";
-import { callAgain, type FunctionSteps } from "../../functions/requests.ts";
+import { all, callAgain, type FunctionSteps } from "../../functions/requests.ts";
 import { INTENT_TABLE } from "./beldi.ts";
 import { type Id, inEnvelope } from "./invocation.ts";
 import { dynamoClient } from "./items.ts";
 import { readStream } from "./read-stream.ts";
-import { type Intent, type IntentStart, ROOTS } from "./steps.ts";
+import { appendRecord, type Intent, type IntentStart, ROOTS } from "./steps.ts";
 
 type Unfinished = IntentStart & Required<Pick<Intent, "cause">>;
 
@@ -21,16 +23,22 @@ export const restart: FunctionProgram = {
   description: "Re-executes workflows that have started but not finished.",
   *run(_, { workflows, store }) {
     const { library, restartAfterNanos } = workflows;
-    const open = library === "bokiflow" ? yield* unfinishedInLog() : yield* unfinishedInTable(store);
-    const before = (yield* now()) - restartAfterNanos;
-    const lost = open.filter(({ atNanos }) => atNanos <= before);
-    for (const { method, invocation, cause } of lost) yield* callAgain(method, inEnvelope(invocation), cause);
+    const lost = yield* library === "bokiflow"
+      ? lostInLog(restartAfterNanos)
+      : lostInTable(store, restartAfterNanos);
+    for (const { method, invocation, cause } of lost)
+      yield* callAgain(method, inEnvelope({ ...invocation, isRestart: true }), cause);
     return lost.length;
   },
 };
 
-/** Returns the unfinished intents in the log, and trims the stream up to the oldest of them. */
-function* unfinishedInLog(): FunctionSteps<readonly Unfinished[]> {
+function* olderThan<Each extends Unfinished>(open: readonly Each[], nanos: Nanos): FunctionSteps<Each[]> {
+  const before = (yield* now()) - nanos;
+  return open.filter(({ atNanos }) => atNanos <= before);
+}
+
+/** Returns the old unfinished intents in the log, and trims the stream up to the oldest of the others. */
+function* lostInLog(afterNanos: Nanos): FunctionSteps<readonly Unfinished[]> {
   const open = new Map<Id, Unfinished & { readonly seqnum: number }>();
   const ended = new Set<Id>();
   const entries = yield* readStream(ROOTS);
@@ -39,17 +47,25 @@ function* unfinishedInLog(): FunctionSteps<readonly Unfinished[]> {
     if (hasEnded) {
       open.delete(instance);
       ended.add(instance);
-    } else if (begun !== undefined && !ended.has(instance))
-      // Each execution logs the intent again. Keeping only the last record lets the trim pass a workflow that
-      // keeps failing, which would otherwise make every round longer than the one before.
-      open.set(instance, { ...(open.get(instance) ?? { ...begun, cause: cause! }), seqnum });
+    } else if (begun !== undefined && !open.has(instance) && !ended.has(instance))
+      open.set(instance, { ...begun, cause: cause!, seqnum });
   }
+  const lost = yield* olderThan([...open.values()], afterNanos);
+  // Logging them again lets the trim pass a workflow that keeps failing, which would make every round longer.
+  if (lost.length > 0) yield* all(lost.map(logAgain));
+  for (const { invocation } of lost) open.delete(invocation.instance);
   const next = (entries.at(-1)?.seqnum ?? -1) + 1;
   const first = [...open.values()].reduce((least, { seqnum }) => Math.min(least, seqnum), next);
   if (first > 0) yield* trim(ROOTS, first);
-  return [...open.values()];
+  return lost;
 }
 
-function* unfinishedInTable(store: string | undefined): FunctionSteps<readonly Unfinished[]> {
-  return (yield* dynamoClient(store)("scan", { table: INTENT_TABLE })) as readonly Unfinished[];
+function logAgain({ method, invocation, atNanos, cause }: Unfinished): FunctionSteps<unknown> {
+  const intent: Intent = { instance: invocation.instance, begun: { method, invocation, atNanos }, cause };
+  return appendRecord([ROOTS], { intent }, invocation.input);
+}
+
+function* lostInTable(store: string | undefined, afterNanos: Nanos): FunctionSteps<readonly Unfinished[]> {
+  const open = (yield* dynamoClient(store)("scan", { table: INTENT_TABLE })) as readonly Unfinished[];
+  return yield* olderThan(open, afterNanos);
 }

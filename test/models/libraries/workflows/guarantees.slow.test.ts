@@ -63,7 +63,7 @@ test.for<[Partial<WorkflowSettings>, string, Crowd?]>([
   [{ bug: "ownProposal" }, "once"],
   [{ bug: "writesAgain" }, "inOrder"],
   [{ bug: "ownVersion" }, "once"],
-  [{ bug: "freshCallee" }, "once"],
+  [{ bug: "freshCallee" }, "whole"],
   [{ bug: "lastResult" }, OTHERWISE],
   [{ bug: "repeatsDone" }, "skipped"],
   [{ bug: "beginsLate" }, "unlocked"],
