@@ -19,7 +19,7 @@ export const COMBINED_INVARIANTS: Readonly<Record<string, string>> = {
 };
 
 interface CombinedOptions {
-  readonly runtime: Omit<RuntimeInvariantOptions, "clockOf" | "backlogNanos">;
+  readonly runtime: Omit<RuntimeInvariantOptions, "clockOf" | "backlogNanos" | "lostNodes">;
   readonly log: Omit<InvariantOptions, "inspected" | "backlogNanos">;
 }
 
@@ -33,6 +33,10 @@ export function createCombinedChecker(
   const runtimeChecker = createRuntimeChecker(violations, {
     ...runtime,
     backlogNanos,
+    lostNodes() {
+      const { simulation, engines } = deployment();
+      return engines.flatMap((engine, i) => (simulation.isUp(engine) ? [] : i + 1));
+    },
     clockOf: (process) => deployment().simulation.clockOf(process),
   });
   const logChecker = createLogChecker(

@@ -66,7 +66,7 @@ function timelineOf<Subject extends Case>(
     ({ fault, struck, fromNanos, untilNanos }): TimelineEntry => ({
       fromNanos: fromNanos - startUpNanos,
       untilNanos: untilNanos === fromNanos ? undefined : since(untilNanos),
-      who: struck.join(", "),
+      who: describeTargets(struck),
       what: `fault: ${fault.kind}`,
       result: describeNetworkEffect(fault, untilNanos && untilNanos - fromNanos),
     }),
@@ -74,3 +74,9 @@ function timelineOf<Subject extends Case>(
   const orders = system.fuzz.otherEvents?.(subject) ?? [];
   return [...operations, ...faults, ...orders].sort((a, b) => a.fromNanos - b.fromNanos);
 }
+
+/** A worker node's host has dozens of processes, whose names would make every row of the timeline that wide. */
+const TARGETS_SHOWN_MAX = 12;
+
+const describeTargets = (names: readonly string[]): string =>
+  names.length > TARGETS_SHOWN_MAX ? `${names[0]} and ${names.length - 1} more` : names.join(", ");

@@ -42,6 +42,8 @@ export interface RuntimeInvariantOptions {
   readonly backlogNanos?: () => Nanos;
   /** Returns the client operations that have not ended. Default: none. */
   readonly pending?: () => readonly PendingOperation[];
+  /** Returns the nodes whose engine has crashed and not restarted. Default: none. */
+  readonly lostNodes?: () => readonly number[];
   /** Returns the current time on a process's clock. Default: the true time. */
   readonly clockOf?: (process: Address) => Nanos;
 }
@@ -128,6 +130,10 @@ export function createRuntimeChecker(
     },
 
     finish(nowNanos) {
+      // The calls and files of a lost engine are gone, as they would be after its restart.
+      for (const node of options.lostNodes?.() ?? [])
+        for (const checks of [files, calls, nodeCalls])
+          checks.observe({ kind: "engineStarted", node }, nowNanos);
       const end: RunEnd = {
         nowNanos,
         healedFromNanos,
