@@ -4,10 +4,9 @@
  * call when it is re-executed, so only external and asynchronous calls need a restart.
  *
  * A workflow that is merely slow then runs twice concurrently, which is safe. The restarter's execution does not
- * list the instance again. Otherwise a slow duplicate of a finished instance would be restarted too, and so on forever.
+ * list the instance again. Otherwise a slow duplicate of a finished instance would be restarted in turn, forever.
  */
 
-import type { Nanos } from "../../../sim/units.ts";
 import { now, trim } from "../../boki/client/log-api.ts";
 import type { FunctionProgram } from "../../functions/functions.ts";
 import { all, callAgain, type FunctionSteps } from "../../functions/requests.ts";
@@ -23,22 +22,18 @@ export const restart: FunctionProgram = {
   description: "Re-executes workflows that have started but not finished.",
   *run(_, { workflows, store }) {
     const { library, restartAfterNanos } = workflows;
-    const lost = yield* library === "bokiflow"
-      ? lostInLog(restartAfterNanos)
-      : lostInTable(store, restartAfterNanos);
+    const open = library === "bokiflow" ? yield* unfinishedInLog() : yield* unfinishedInTable(store);
+    const before = (yield* now()) - restartAfterNanos;
+    const lost = open.filter(({ atNanos }) => atNanos <= before);
     for (const { method, invocation, cause } of lost)
       yield* callAgain(method, inEnvelope({ ...invocation, isRestart: true }), cause);
+    if (library === "bokiflow" && lost.length > 0) yield* all(lost.map(logAgain));
     return lost.length;
   },
 };
 
-function* olderThan<Each extends Unfinished>(open: readonly Each[], nanos: Nanos): FunctionSteps<Each[]> {
-  const before = (yield* now()) - nanos;
-  return open.filter(({ atNanos }) => atNanos <= before);
-}
-
-/** Returns the old unfinished intents in the log, and trims the stream up to the oldest of the others. */
-function* lostInLog(afterNanos: Nanos): FunctionSteps<readonly Unfinished[]> {
+/** Returns the unfinished intents in the log, and trims the stream up to the oldest of them. */
+function* unfinishedInLog(): FunctionSteps<readonly Unfinished[]> {
   const open = new Map<Id, Unfinished & { readonly seqnum: number }>();
   const ended = new Set<Id>();
   const entries = yield* readStream(ROOTS);
@@ -47,25 +42,22 @@ function* lostInLog(afterNanos: Nanos): FunctionSteps<readonly Unfinished[]> {
     if (hasEnded) {
       open.delete(instance);
       ended.add(instance);
-    } else if (begun !== undefined && !open.has(instance) && !ended.has(instance))
-      open.set(instance, { ...begun, cause: cause!, seqnum });
+    } else if (begun !== undefined && !ended.has(instance))
+      // Only the last record of an intent is needed.
+      open.set(instance, { ...(open.get(instance) ?? { ...begun, cause: cause! }), seqnum });
   }
-  const lost = yield* olderThan([...open.values()], afterNanos);
-  // Logging them again lets the trim pass a workflow that keeps failing, which would make every round longer.
-  if (lost.length > 0) yield* all(lost.map(logAgain));
-  for (const { invocation } of lost) open.delete(invocation.instance);
   const next = (entries.at(-1)?.seqnum ?? -1) + 1;
   const first = [...open.values()].reduce((least, { seqnum }) => Math.min(least, seqnum), next);
   if (first > 0) yield* trim(ROOTS, first);
-  return lost;
+  return [...open.values()];
 }
 
+/** Lets the next trim pass a workflow that keeps failing, which would otherwise make every round longer. */
 function logAgain({ method, invocation, atNanos, cause }: Unfinished): FunctionSteps<unknown> {
   const intent: Intent = { instance: invocation.instance, begun: { method, invocation, atNanos }, cause };
   return appendRecord([ROOTS], { intent }, invocation.input);
 }
 
-function* lostInTable(store: string | undefined, afterNanos: Nanos): FunctionSteps<readonly Unfinished[]> {
-  const open = (yield* dynamoClient(store)("scan", { table: INTENT_TABLE })) as readonly Unfinished[];
-  return yield* olderThan(open, afterNanos);
+function* unfinishedInTable(store: string | undefined): FunctionSteps<readonly Unfinished[]> {
+  return (yield* dynamoClient(store)("scan", { table: INTENT_TABLE })) as readonly Unfinished[];
 }
