@@ -37,7 +37,7 @@ import {
 const RUNS_FACTOR: Readonly<Record<string, number>> = { boki: 1, nightcore: 5, "nightcore-boki": 5 };
 const RUNS_FACTOR_OTHERS = 10;
 /** With the default number of runs, shrinking the cases of the whole stack would take hours. */
-const SHRINK_FRACTION: Readonly<Record<string, number>> = { "nightcore-boki": 0.05 };
+const SHRINK_FRACTION: Readonly<Record<string, number>> = { "nightcore-boki": 0.025 };
 
 const { values } = parseArgs({
   options: {
