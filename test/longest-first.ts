@@ -17,6 +17,7 @@ const LONG = [
   "sim/explore/teaching.slow",
   "cli/cache.slow",
   "models/system/fault-model.slow",
+  "models/nightcore-boki/fuzz/campaign.slow",
   "docs/contributing.slow",
   "validation/accuracy.slow",
   "docs/readme",

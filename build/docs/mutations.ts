@@ -70,7 +70,7 @@ but those need only one or two faults, so they are weak evidence.`,
       `To repeat a row, run \`npx bokisim fuzz --system NAME --mutation ID\`, or \`--defect ID\` for a
 [defect](defects.md). A scenario injects a bug of Boki or Nightcore with \`mutation: ID\`. The section of
 \`nightcore-boki\` repeats the bugs of Nightcore and the libraries on the whole stack, and a scenario of that system accepts only
-Nightcore's. Its cases were shrunk for only 100 runs each. *Expected* lists the
+Nightcore's. Its cases were shrunk for only 100 runs each, and those of the workflow libraries for 400. *Expected* lists the
 invariants that the bug should violate, by reasoning. *Violated* lists those that the failing run did violate, the
 earliest first. *Runs* counts the runs up to the first failure.`,
       contents(fuzzTargetNames()),

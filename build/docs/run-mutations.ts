@@ -36,8 +36,12 @@ import {
 /** Most systems have shorter runs than Boki, so they get more runs in about the same time. */
 const RUNS_FACTOR: Readonly<Record<string, number>> = { boki: 1, nightcore: 5, "nightcore-boki": 5 };
 const RUNS_FACTOR_OTHERS = 10;
-/** With the default number of runs, shrinking the cases of the whole stack would take hours. */
-const SHRINK_FRACTION: Readonly<Record<string, number>> = { "nightcore-boki": 0.025 };
+/** With the default number of runs, shrinking the cases of these systems would take hours. */
+const SHRINK_FRACTION: Readonly<Record<string, number>> = {
+  "nightcore-boki": 0.025,
+  "boki-flow": 0.1,
+  beldi: 0.1,
+};
 
 const { values } = parseArgs({
   options: {

@@ -65,7 +65,9 @@ test("the README gives the number of bugs that can be injected", () => {
   const bugs = fuzzTargetNames()
     .flatMap(bugsOf)
     .filter(({ isDefect, breaks }) => !isDefect && breaks.length > 0);
-  expect(readFileSync("README.md", "utf8")).toContain(`${bugs.length} bugs`);
+  // The whole stack repeats the bugs of its parts.
+  const distinct = new Set(bugs.map(({ name, description }) => `${name} ${description}`));
+  expect(readFileSync("README.md", "utf8")).toContain(`${distinct.size} bugs`);
 });
 
 test("a defect that violates no invariant on its own is shown by a unit test", () => {
