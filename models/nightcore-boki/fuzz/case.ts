@@ -50,6 +50,18 @@ export type LibraryOperation =
   | { readonly op: "objects"; readonly action: Action }
   | QueueOperation;
 
+export const LIBRARY_OPERATIONS: ReadonlySet<Operation["op"]> = new Set([
+  "workflow",
+  "workflowAsync",
+  "objects",
+  "push",
+  "pop",
+  "vacuum",
+  "pushLeased",
+  "lease",
+  "vacuumLeased",
+]);
+
 /** One step of a call. */
 export type Operation =
   | Exclude<LogStep, { op: "invoke" }>

@@ -28,6 +28,7 @@ import {
   type CombinedCase,
   flattened,
   isWorkflow,
+  LIBRARY_OPERATIONS,
   type Operation,
   WORKFLOW_NANOS,
 } from "./case.ts";
@@ -45,6 +46,8 @@ const POLL_NANOS: Nanos = 2 * MILLISECOND;
 const RECOVERY_NANOS: Nanos = 3 * SECOND;
 /** Longer than a blocking read, which is the slowest operation besides workflows. */
 const OPERATION_NANOS: Nanos = 100 * MILLISECOND;
+/** An engine without a cache keeps no aux data, so a library replays its whole stream, one remote read at a time. */
+const REPLAY_NANOS: Nanos = SECOND;
 /** Allows for the duplicates that the restarter starts. */
 const EXECUTIONS_PER_WORKFLOW = 10;
 const RECONNECT_NANOS: Nanos = 5 * MILLISECOND;
@@ -59,7 +62,7 @@ export function deploy(subject: CombinedCase, run: CaseRun): Deployed {
   const workflows: WorkflowSettings = { ...settings, ...bug.workflows };
   const { application, clients } = applicationOf(subject, workflows);
   const functions = application.functions.map(({ name }) => name);
-  const settleNanos = settleNanosOf(subject, workflows);
+  const settleNanos = settleNanosOf(subject, workflows, settings.engineCache);
   const reference = createReference();
   const pending = () => pendingIn(simulation, periods());
 
@@ -140,11 +143,12 @@ export function deploy(subject: CombinedCase, run: CaseRun): Deployed {
 }
 
 /** With one worker, all operations run in sequence. */
-function settleNanosOf({ requests }: CombinedCase, { library }: WorkflowSettings): Nanos {
-  const nanosOf = (operation: Operation): Nanos =>
-    isWorkflow(operation)
-      ? EXECUTIONS_PER_WORKFLOW * WORKFLOW_NANOS[library]
-      : OPERATION_NANOS + ("nanos" in operation ? operation.nanos : 0);
+function settleNanosOf({ requests }: CombinedCase, { library }: WorkflowSettings, hasCache: boolean): Nanos {
+  const nanosOf = (operation: Operation): Nanos => {
+    if (isWorkflow(operation)) return EXECUTIONS_PER_WORKFLOW * WORKFLOW_NANOS[library];
+    const replays = !hasCache && LIBRARY_OPERATIONS.has(operation.op);
+    return (replays ? REPLAY_NANOS : OPERATION_NANOS) + ("nanos" in operation ? operation.nanos : 0);
+  };
   return (
     RECOVERY_NANOS +
     sum(requests.map(({ count, operations }) => count * sum(flattened(operations).map(nanosOf))))

@@ -12,6 +12,7 @@ import {
   depthOf,
   flattened,
   LIBRARY_LOGBOOK,
+  LIBRARY_OPERATIONS,
   logCaseOf,
   type Operation,
   PLAIN_TAGS,
@@ -54,18 +55,6 @@ function problemIn({ operations, logBook }: ProgramLoad, functions: number): str
   }
   return undefined;
 }
-
-const LIBRARY_OPERATIONS: ReadonlySet<Operation["op"]> = new Set([
-  "workflow",
-  "workflowAsync",
-  "objects",
-  "push",
-  "pop",
-  "vacuum",
-  "pushLeased",
-  "lease",
-  "vacuumLeased",
-]);
 
 const withoutLibraries = ({ op }: Operation): string | undefined =>
   LIBRARY_OPERATIONS.has(op) ? `${op} uses a library, which needs logBook ${LIBRARY_LOGBOOK}` : undefined;
