@@ -154,7 +154,11 @@ function* hasCommitted(read: DecodedRecord, outcomes: Outcomes, options: Objects
 /** Computes and caches the outcome of a commit record that this client has just appended. */
 export function* decide(read: DecodedRecord, begun: Seqnum, options: ObjectsOptions): Steps<boolean> {
   const guesses = options.mutation === "outcomeGuessed";
-  return yield* attachOutcome(read, guesses || !(yield* hasConflict(read, begun, new Map(), options)), options);
+  return yield* attachOutcome(
+    read,
+    guesses || !(yield* hasConflict(read, begun, new Map(), options)),
+    options,
+  );
 }
 
 function* attachOutcome(read: DecodedRecord, committed: boolean, options: ObjectsOptions): Steps<boolean> {
