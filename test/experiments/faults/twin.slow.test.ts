@@ -117,7 +117,8 @@ const HARMLESS: readonly FaultOf[] = [
 ];
 
 const HARMFUL: readonly FaultOf[] = [
-  (of) => ({ crash: of }),
+  // A scenario cannot crash the perfect log or store under a library.
+  (of) => ({ crash: of === "log-1" || of === "store-1" ? "client-users" : of }),
   (of) => ({ pause: of }),
   (of) => ({ partition: of }),
   (of) => ({ loss: { of, share: "30%" } }),

@@ -202,7 +202,12 @@ const bokiScenario = (faults: readonly FaultSpec[], fields: object = {}): AnySce
   );
 
 test.each([
-  ["boki", bokiScenario([{ crash: "primary" }, { crash: "any backup" }]), "replicas of the metalog"],
+  [
+    "boki",
+    // Only without timeouts does an append wait forever, which violates L1.
+    bokiScenario([{ crash: "primary" }, { crash: "any backup" }], { duration: "20s", defects: ["P10"] }),
+    "replicas of the metalog",
+  ],
   ["boki", bokiScenario([{ crash: { of: "storages", disk: "lost" } }]), "replicas of a record"],
   [
     "nightcore-boki",
