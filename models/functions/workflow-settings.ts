@@ -51,7 +51,11 @@ export const WORKFLOW_SETTINGS = {
   ),
 };
 
-export interface WorkflowSettings extends ValuesOf<typeof WORKFLOW_SETTINGS> {
+export interface WorkflowSettings
+  extends Omit<ValuesOf<typeof WORKFLOW_SETTINGS>, "lostWrites" | "calleesCommitLast"> {
+  // Optional, because programs build settings without these two.
+  readonly lostWrites?: boolean;
+  readonly calleesCommitLast?: boolean;
   /** The injected bug, if any. */
   readonly bug?: WorkflowBug;
 }
