@@ -68,7 +68,7 @@ describe("the library", () => {
 
   test.each([
     ["calleeStartsAtZero", /^log /],
-    ["ownVersion", /^workflow /],
+    ["locksOutlive", /^workflow /],
     ["staleResult", /^objects /],
     ["newestFirst", /^queue /],
   ])("finds %s, and shrinks its case", (mutation, invariant) => {
