@@ -141,7 +141,7 @@ variants: [{ name: one }, { name: two servers, set: { cluster.nodes: 2 } }]
     [["functions-on-log", "--no-faults"], "`bokisim run`"],
     [["functions-on-log", "--profile", "published"], "--set profile=..."],
     [["--set", "seed=2"], "--set needs a scenario"],
-    [["--system", "lambda"], "boki, nightcore, corfu"],
+    [["--system", "lambda"], "boki, nightcore, nightcore-boki, corfu"],
     [["--defect", "P99"], "P1, P2"],
     [["--time", "5"], "such as 30s"],
     [["--runs", "0"], "at least 1"],
