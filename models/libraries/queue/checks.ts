@@ -43,7 +43,7 @@ export type WorkOutput =
 
 type ReportViolation = (invariant: keyof typeof QUEUE_INVARIANTS, message: string) => void;
 
-/** What a check of the queues needs. `placeOf` describes where a record is, as in `position 3`. */
+/** The input of the queue checker. `placeOf` formats a seqnum for messages, as in `position 3`. */
 export interface QueueRun {
   readonly appended: readonly Omit<Appended, "kind">[];
   readonly shards: number;

@@ -106,7 +106,7 @@ type Kind = keyof typeof WEIGHTS;
 /** The probability that a case uses a kind besides its main one (swarm testing). */
 const KIND_PROBABILITY = { calls: 0.7, others: 0.25 } as const;
 
-/** What the programs of one case consist of. */
+/** The operation weights and parameters from which one case's programs are generated. */
 interface Mix {
   readonly weights: Readonly<Record<Kind, number>>;
   readonly plain: Swarm;

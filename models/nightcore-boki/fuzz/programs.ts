@@ -49,7 +49,7 @@ export type ProgramObservation =
 
 const report = (observation: ProgramObservation): FunctionSteps<void> => observe(observation);
 
-/** What a nested call receives. */
+/** The input of a nested call: its operations, and the seqnums that its caller has seen. */
 interface CallInput {
   readonly operations: readonly Operation[];
   readonly known: readonly Seqnum[];

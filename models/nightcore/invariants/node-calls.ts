@@ -2,7 +2,7 @@
  * Follows the calls on each node, so that the liveness checks can tell a slow call from a lost one.
  *
  * A call is *active* while a worker runs it, while it waits for an active call, and while it waits for a timer
- * of the runtime, such as a launch timeout or a cold start. Only the time since then counts towards a deadline.
+ * of the runtime, such as a launch timeout or a cold start. A deadline starts when the call stops being active.
  */
 
 import type { Nanos } from "../../../sim/units.ts";

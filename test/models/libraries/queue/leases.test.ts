@@ -117,7 +117,7 @@ function play({ consumers, vacuums, crash }: Play, draws: Iterator<number>, bug?
   const pushed = world.records.flatMap(({ tags }, i) => (tags.includes(TAGS.pushes) ? [FIRST + i] : []));
   const violated = new Set<string>();
   if (pushed.some((message) => !messages.includes(message))) violated.add("L1");
-  // A consumer that got another message than its lease holds has confirmed one that nobody processed.
+  // If a consumer receives the wrong message, it confirms the leased message without processing it.
   if (seen.some(({ take, message }) => (messages[takes.indexOf(take)] ?? message) !== message))
     violated.add("L1");
   if (seen.some(({ take, counts }) => counts !== takes.includes(take))) violated.add("L2");

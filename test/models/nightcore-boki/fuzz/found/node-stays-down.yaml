@@ -1,4 +1,4 @@
-# A node crashes for good while it has a payload file, which does not violate I12.
+# A node crashes and never restarts. Its leftover payload file must not be reported as a leak (I12).
 format: bokisim-case-2
 case:
   system: nightcore-boki
