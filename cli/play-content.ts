@@ -37,7 +37,8 @@ export async function scenarioContent(
 ): Promise<PlayContent | "interrupted"> {
   const written = await readInput(file);
   const given = loadAny(written, file, overrides);
-  let text = flatten(written, file, overrides);
+  // The page shows no measurements, so it needs neither their file nor a CSV parser.
+  let text = flatten(flatten(written, file, overrides), file, { set: ["measuredFile=", "measuredVariant="] });
   let scenario = loadAny(text, file);
   // Checked before the pilot runs too, because those of a large scenario take long.
   expectPlayable({ ...scenario, detectWarmup: false }, file);

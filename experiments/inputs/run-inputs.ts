@@ -1,11 +1,14 @@
 /** The parts of a scenario that affect its runs. A sweep's journal belongs to them. */
 
 import { isHandler } from "../../models/system/run/operation-names.ts";
+import { namedOperations } from "../../models/system/scenario.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 
 /** Fields that do not affect a single run. Users often edit them after seeing the results. */
 const NOT_RUN_INPUTS = new Set<string>([
   ...(["file", "source", "written", "summary", "remarks", "expectations", "measurements"] as const),
+  "measuredValues",
+  "measuredAnywhere",
   "replications",
   "inertSettings",
 ] satisfies (keyof AnyScenario)[]);
@@ -21,8 +24,5 @@ export function runInputs({ variants, ...scenario }: AnyScenario): unknown {
 /** Returns the handlers whose latency is recorded: those named by an expectation or a measurement. */
 export function measuredHandlers({ variants, ...scenario }: AnyScenario): readonly string[] {
   const all = [scenario, ...variants.map((each) => each.scenario)];
-  const conditions = all.flatMap(({ expectations, measurements }) => [...expectations, ...measurements]);
-  return [
-    ...new Set(conditions.flatMap(({ operation = "" }) => (isHandler(operation) ? operation : []))),
-  ].sort();
+  return [...new Set(all.flatMap(namedOperations).filter(isHandler))].sort();
 }

@@ -22,13 +22,15 @@ export function watchPools(
     workers: [] as number[],
     running: [] as number[],
     waiting: [] as number[],
+    ...(pools.sizes()[0]?.target !== undefined && { target: [] as number[] }),
   }));
   const look = (): void => {
-    pools.sizes().forEach(({ workers, running, waiting }, fn) => {
+    pools.sizes().forEach(({ workers, running, waiting, target = 0 }, fn) => {
       const seen = functions[fn]!;
       seen.workers.push(workers);
       seen.running.push(running);
       seen.waiting.push(waiting);
+      seen.target?.push(target);
     });
   };
   look();

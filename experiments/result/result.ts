@@ -5,7 +5,7 @@
 
 import type { OperationsExplanation } from "../../models/system/operations/explanation.ts";
 import type { ByPercentile, ByStoredPercentile, Percentile } from "../../scenarios/format/metrics.ts";
-import type { ScenarioSource } from "../../scenarios/format/scenario.ts";
+import type { MeasuredValue, ScenarioSource } from "../../scenarios/format/scenario.ts";
 import type { Impact, PartialOutage } from "./impact.ts";
 
 /**
@@ -130,6 +130,8 @@ export interface PoolSeries {
     /** The number of running calls. `waiting` counts the calls that were queued for a worker. */
     readonly running: readonly number[];
     readonly waiting: readonly number[];
+    /** The concurrency target: arrival rate times processing time, or 0 while unknown. Absent before 0.25.0. */
+    readonly target?: readonly number[];
   }[];
 }
 
@@ -441,6 +443,12 @@ export interface MeasurementResult {
   readonly clockErrorNanos?: number;
 }
 
+/** A `MeasuredValue` and its simulated counterpart. */
+export interface MeasuredValueResult extends MeasuredValue {
+  /** Null if the run has no such value. For a period, it is the median of the first replication's intervals. */
+  readonly simulated: number | null;
+}
+
 export interface ViolationResult {
   /** The invariant's name, such as `A3`. */
   readonly invariant: string;
@@ -548,6 +556,8 @@ export interface VariantResult extends VariedSettings {
   readonly expectations: readonly ExpectationResult[];
   /** Absent if the scenario lists no measurements of a real system. */
   readonly measurements?: readonly MeasurementResult[];
+  /** The measurements other than percentiles and means of the whole run. Absent if there are none. */
+  readonly measuredValues?: readonly MeasuredValueResult[];
   /** The first violations of each invariant in each replication. */
   readonly violations: readonly ViolationResult[];
   /** The total number of violations, by invariant. */

@@ -30,7 +30,8 @@ export function taskOf(spec: ReplicationSpec): ReplicationSpec {
 }
 
 function simulatedPart(scenario: AnyScenario, name: string): AnyScenario {
-  const { source, remarks, inertSettings, expectations, measurements, variants, ...rest } = scenario;
+  const { source, remarks, inertSettings, expectations, variants, ...others } = scenario;
+  const { measurements, measuredValues, measuredAnywhere, ...rest } = others;
   return {
     ...rest,
     name,

@@ -43,6 +43,7 @@ import { deadlineResults, failureResults, shortfallOf } from "./failures.ts";
 import { blockedWarnings, unfiredFaultWarnings } from "./fault-warnings.ts";
 import { isOverloaded } from "./health.ts";
 import { instancesResult } from "./instances.ts";
+import { measuredValueResults } from "./measured-values.ts";
 import { measurementResults } from "./measurements.ts";
 import { inDeclaredOrder, mainOperation } from "./operation-order.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
@@ -178,7 +179,11 @@ export function variantResult(
   const first = replications[0]!;
   const short = shortfallOf(scenario, operations, replications);
   const failures = failureResults(scenario, operations, replications, faults);
-  const deadlinesNanos = deadlinesOf([...scenario.expectations, ...metrics]);
+  const deadlinesNanos = deadlinesOf([
+    ...scenario.expectations,
+    ...(scenario.measuredValues ?? []),
+    ...metrics,
+  ]);
   const deadlines = deadlineResults(scenario, replications, failures, deadlinesNanos);
   const instances = instancesResult(replications);
   const expectations = evaluateExpectations(
@@ -201,7 +206,7 @@ export function variantResult(
         replications,
         operations.find(({ operation }) => operation === main),
       );
-  return {
+  const result: VariantResult = {
     variant,
     settings,
     replications: replications.length,
@@ -259,4 +264,8 @@ export function variantResult(
       ...warningsOf(scenario, replications),
     ],
   };
+  const { measuredValues } = scenario;
+  return measuredValues
+    ? { ...result, measuredValues: measuredValueResults(measuredValues, result) }
+    : result;
 }

@@ -1,12 +1,19 @@
 /**
  * Chooses the points of a load sweep, which is a sweep without `--over`: from 10% to 100% of the scenario's
- * highest load. If variants differ in load, as in the published experiments, each point takes the other
+ * highest load, or else the loads that have measurements. If variants differ in load, as in the published experiments, each point takes the other
  * settings of the variant with the nearest load.
  */
 
 import { isDeepStrictEqual } from "node:util";
+import { measuredName } from "../../scenarios/format/measured/names.ts";
 import { formatQuantity, parseQuantity, RATE, TIME } from "../../scenarios/format/quantity.ts";
-import type { AnyScenario, Measurement, VariantOf } from "../../scenarios/format/scenario.ts";
+import type {
+  AnyScenario,
+  MeasuredMetric,
+  MeasuredValue,
+  Measurement,
+  VariantOf,
+} from "../../scenarios/format/scenario.ts";
 import { variantsOf, whichVariant } from "../../scenarios/format/variants.ts";
 import { recordingHasNoRate } from "../capacity/load.ts";
 import { separateLines, seriesOf } from "./lines.ts";
@@ -19,6 +26,8 @@ export interface PointLoad {
   readonly variant?: string;
   /** Measurements of the real system at this load. */
   readonly measured: readonly Measurement[];
+  /** The measurements other than percentiles and means. Absent if there are none. */
+  readonly measuredValues?: readonly MeasuredValue[];
 }
 
 export interface LoadPoint {
@@ -57,7 +66,10 @@ export function loadPoints(scenario: AnyScenario): LoadPoints {
   const loaded = byLoad(variants, varied);
   if (typeof loaded === "string") return { ok: false, reason: loaded };
   if (hasEqualLoads(loaded)) return { ok: false, reason: whichVariant(variants) };
-  const loads = loadsAround(loaded.map(({ perSecond }) => perSecond));
+  const loads = loadsFor(
+    loaded,
+    loaded.map(({ perSecond }) => perSecond),
+  );
   return { ok: true, points: loads.map((each) => pointAt(loaded, each, scenario.variants.length > 0)) };
 }
 
@@ -94,9 +106,9 @@ export function loadLines(scenario: AnyScenario): LoadLines {
     if (typeof loaded === "string") return { ok: false, reason: `in "${variants[0]!.name}", ${loaded}` };
     lines.push({ name, loaded });
   }
-  const own = lines.flatMap(({ loaded }) => loaded.map(({ perSecond }) => perSecond));
-  // Loads that differ only by rounding count as one, and each line runs its own.
-  const loads = loadsAround([...new Map(own.map((each) => [loadValue(each), each])).values()]);
+  const all = lines.flatMap(({ loaded }) => loaded);
+  // Each line runs its own value of a load that differs only by rounding.
+  const loads = loadsFor(all, distinctLoads(all.map(({ perSecond }) => perSecond)));
   return {
     ok: true,
     lines: lines.map(({ name, loaded }) => ({
@@ -133,8 +145,21 @@ function byLoad(variants: readonly VariantOf<AnyScenario>[], varied: ReadonlySet
 const hasEqualLoads = (ascending: readonly Loaded[]): boolean =>
   ascending.some(({ perSecond }, i) => perSecond === ascending[i - 1]?.perSecond);
 
-/** Returns the variants' own loads and further ones between them, in ascending order. */
-function loadsAround(own: readonly number[]): number[] {
+/** Loads that differ only by rounding count as one. The last of them is kept. */
+const distinctLoads = (loads: readonly number[]): number[] => [
+  ...new Map(loads.map((each) => [loadValue(each), each])).values(),
+];
+
+/** Returns the variants' own loads and the measured ones, or else further ones between them, in ascending order. */
+function loadsFor(loaded: readonly Loaded[], own: readonly number[]): number[] {
+  const measured = loaded
+    .flatMap(({ variant, perSecond }) =>
+      (variant.scenario.measuredAnywhere?.extraPerSecond ?? []).map((extra) =>
+        Number((perSecond + extra).toPrecision(10)),
+      ),
+    )
+    .filter((perSecond) => perSecond > 0);
+  if (measured.length > 0) return distinctLoads([...measured, ...own]).sort((a, b) => a - b);
   const highest = Math.max(...own);
   const between = SHARES.map((share) => Number((share * highest).toPrecision(2))).filter((perSecond) =>
     own.every((each) => Math.abs(each - perSecond) > NEAR_SHARE * highest),
@@ -152,6 +177,21 @@ function pointAt(loaded: readonly Loaded[], perSecond: number, hasVariants: bool
       measured: isOwn ? variant.scenario.measurements : [],
     },
     settings: isOwn ? [] : fields.map((field) => field.setting((field.perSecond * perSecond) / own)),
+  };
+}
+
+/**
+ * Adds the measurements of the scenario that runs at a point. One that names no load belongs to the variant's own
+ * load. @internal
+ */
+export function withMeasurements({ load, settings }: LoadPoint, scenario: AnyScenario): PointLoad {
+  const applies = (each: MeasuredMetric): boolean =>
+    settings.length === 0 || (scenario.measuredAnywhere?.atLoad ?? []).includes(measuredName(each));
+  const values = (scenario.measuredValues ?? []).filter((each) => each.period === undefined && applies(each));
+  return {
+    ...load,
+    measured: scenario.measurements.filter(applies),
+    ...(values.length > 0 && { measuredValues: values }),
   };
 }
 

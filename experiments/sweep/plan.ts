@@ -8,7 +8,7 @@ import { loadAny } from "../../scenarios/systems/load.ts";
 import type { StudiedScenario } from "../run/study-warnings.ts";
 import { type RunKey, type VariantKey, variantKeyOf } from "./journal-lines.ts";
 import { linesOver } from "./lines.ts";
-import { loadLines, loadValue } from "./load-points.ts";
+import { loadLines, loadValue, withMeasurements } from "./load-points.ts";
 import type { Swept } from "./over.ts";
 import { applicationsHash, overridesAt, type Subject } from "./subject.ts";
 import { SweepError } from "./sweep-error.ts";
@@ -130,15 +130,16 @@ export function loadPlan(subject: Subject, options: Pick<SweepOptions, "variants
         ...(isCompared && { isCompared }),
       };
       const scenario = loadPoint(subject, settings, key);
+      // The loaded scenario can be the file's base, which holds the selected variant.
+      const { scenario: selected } = variantsOf(scenario)[0]!;
       return {
         values: isCompared ? [name, value] : [value],
         label: `${isCompared ? `${name}, ` : ""}load=${value}`,
         ...key,
         settings,
-        load,
+        load: withMeasurements({ load, settings }, selected),
         applications: applicationsHash(scenario),
-        // The loaded scenario can be the file's base, which holds the selected variant.
-        inertSettings: variantsOf(scenario)[0]!.scenario.inertSettings,
+        inertSettings: selected.inertSettings,
       };
     }),
   );

@@ -51,12 +51,15 @@ export function isJournalOf({ text, set }: JournalHead, subject: Subject): boole
  */
 export function applicationsHash(scenario: AnyScenario): string | undefined {
   const ofPrograms = programsHash();
-  const { applications, recordings } = scenario.source ?? {};
-  if (applications === undefined && recordings === undefined)
-    return runsUserCode(scenario) ? ofPrograms : undefined;
+  const { applications = {}, recordings } = scenario.source ?? {};
+  // Measurements do not affect a run, so editing them keeps the journal valid.
+  const measured = [scenario, ...scenario.variants.map((each) => each.scenario)].map(
+    ({ written }) => written.measuredFile,
+  );
+  const texts = Object.entries(applications).flatMap(([name, text]) => (measured.includes(name) ? [] : text));
+  if (texts.length === 0 && recordings === undefined) return runsUserCode(scenario) ? ofPrograms : undefined;
   const hash = createHash("sha256").update(ofPrograms ?? "");
-  for (const text of Object.values(applications ?? {}))
-    hash.update(JSON.stringify(readSource(text, "").source.value));
+  for (const text of texts) hash.update(JSON.stringify(readSource(text, "").source.value));
   for (const { id } of recordings ?? []) hash.update(id);
   return hash.digest("hex").slice(0, 16);
 }

@@ -38,10 +38,19 @@ export interface Scenario {
   readonly faults: ScenarioFaults;
   /** Faults at the requests of function code. Absent if there are none. @internal */
   readonly operationFaults?: readonly OperationFault[];
-  /** A system may measure a costly operation only if one of these two lists names it. */
+  /** A system may measure a costly operation only if one of these three lists names it. */
   readonly expectations: readonly { readonly operation: string | undefined }[];
   readonly measurements: readonly { readonly operation: string }[];
+  readonly measuredValues?: readonly { readonly operation?: string }[];
 }
+
+/** Returns the operations that a scenario's expectations and measurements name. @internal */
+export const namedOperations = ({
+  expectations,
+  measurements,
+  measuredValues = [],
+}: Pick<Scenario, "expectations" | "measurements" | "measuredValues">): string[] =>
+  [...expectations, ...measurements, ...measuredValues].flatMap(({ operation }) => operation ?? []);
 
 export interface SystemNetwork extends HostNetworkConfig {
   readonly coresPerHost: number;

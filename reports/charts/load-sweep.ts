@@ -10,7 +10,7 @@ import {
 } from "../../scenarios/format/metrics.ts";
 import { formatOf } from "../documents/metrics.ts";
 import { findingsAt, loadLatencies, type ShownOperation } from "../documents/studies/load-sweep.ts";
-import { formatNanos, onOneLine } from "../render/format.ts";
+import { onOneLine } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { intervalMark, legibleNotes, markedSeries } from "./common/marked-series.ts";
 import { compact, latencyEncoding, needsLogAxis, perSecondEncoding } from "./common/parts.ts";
@@ -71,7 +71,11 @@ export function loadLatency(result: SweepResult, shown: ShownOperation): Chart |
     { field: "text", type: "nominal", title: what },
   ];
   const only = (what: string) => [{ filter: `datum.what === '${what}'` }];
-  const subject = byVariant ? `${operation} ${shownMetric(metric)}` : operation;
+  const subject = shown.isExtra
+    ? `${operation} ${what}`
+    : byVariant
+      ? `${operation} ${shownMetric(metric)}`
+      : operation;
   return {
     name: `load-${subject.replaceAll(/\W+/g, "-")}`,
     title: `${byVariant ? what : what[0]!.toUpperCase() + what.slice(1)} of ${operation} vs. load${hasMeasured ? ", simulated (lines) and measured (hollow markers)" : ""}`,
@@ -123,7 +127,7 @@ function rowsOf(result: SweepResult, shown: ShownOperation): Row[] {
   const format = formatOf(shown.metrics[0]!);
   const byVariant = hasVariantFactor(result);
   return loadLatencies(result, shown).flatMap(
-    ({ point, metric, offeredPerSecond, simulated, measuredNanos }): Row[] => {
+    ({ point, metric, offeredPerSecond, simulated, measured }): Row[] => {
       const at = {
         ...(byVariant && { variant: point.values[0]! }),
         percentile: shownMetric(metric),
@@ -144,9 +148,9 @@ function rowsOf(result: SweepResult, shown: ShownOperation): Row[] {
             findingsAt(point).some(({ kind }) => kind === "overload") && { note: "overloaded" }),
         });
       }
-      if (measuredNanos !== undefined) {
-        const text = formatNanos(measuredNanos);
-        rows.push({ ...at, what: MEASURED, latency: measuredNanos, low: null, high: null, text });
+      if (measured !== undefined) {
+        const text = format.value(measured);
+        rows.push({ ...at, what: MEASURED, latency: measured, low: null, high: null, text });
       }
       return rows;
     },

@@ -3,6 +3,7 @@
 import type { VariantResult } from "../../experiments/result/result.ts";
 import { SLOWER_SAMPLES_MIN } from "../../experiments/run/latency.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
+import { measuredName } from "../../scenarios/format/measured/names.ts";
 import { isPercentile, type Metric, PER_MILLE } from "../../scenarios/format/metrics.ts";
 import { type BinnedOperation, binsOf } from "../charts/common/bins.ts";
 import { faultsOfVariants } from "../charts/common/fault-lanes.ts";
@@ -50,10 +51,11 @@ export function cdf(cells: readonly Cell[], ys: readonly Variable[], isTail: boo
       .map(
         ({ latencyNanos, share }): FigurePoint => ({ ...own, x: exactly(latencyNanos)!, y: exactly(share)! }),
       );
-    const measured = cell.configuration.measured.flatMap(({ operation, metric, nanos }): FigurePoint[] =>
-      operation === name && isPercentile(metric) && simulated.length > 0
-        ? [{ ...own, x: exactly(nanos)!, y: exactly(PER_MILLE[metric] / 1000)!, isMeasured: true }]
-        : [],
+    const measured = cell.configuration.measured.flatMap(
+      ({ operation, metric, value, period }): FigurePoint[] =>
+        operation === name && period === undefined && isPercentile(metric) && simulated.length > 0
+          ? [{ ...own, x: exactly(value)!, y: exactly(PER_MILLE[metric] / 1000)!, isMeasured: true }]
+          : [],
     );
     return { label: series || (name ?? cell.name), points: [...simulated, ...measured] };
   });
@@ -82,33 +84,57 @@ const OVER_TIME: Readonly<Partial<Record<Metric, Exclude<keyof BinnedOperation, 
   max: "maxNanos",
 };
 
-export const isOverTime = ({ metric }: Variable): boolean => metric !== undefined && metric in OVER_TIME;
+export const isOverTime = ({ metric, pool }: Variable): boolean =>
+  pool !== undefined || (metric !== undefined && metric in OVER_TIME);
+
+/** Returns a variable's value in each bin. A pool's sample holds until the next one. */
+function valuesOverTime({ cell, variant, y }: Line): {
+  edgesNanos: readonly number[];
+  values: readonly (number | null)[];
+} {
+  const { pools } = variant.series;
+  if (y.pool !== undefined) {
+    const { target = [] } = pools?.functions.find(({ name }) => name === y.pool) ?? {};
+    return { edgesNanos: target.map((_, i) => i * pools!.intervalNanos), values: target.slice(0, -1) };
+  }
+  const { edgesNanos, operations } = binsOf(variant.series);
+  const own = operations.find(({ operation }) => operation === y.operationIn(cell));
+  return { edgesNanos, values: own?.[OVER_TIME[y.metric!]!] ?? [] };
+}
 
 export function timeline(cells: readonly Cell[], ys: readonly Variable[]): Figure {
   const other = ys.find((y) => !isOverTime(y));
   if (other !== undefined) {
     throw new InputError(
-      `--y ${JSON.stringify(other.name)}: a run does not record this over time. A time line can show: ${listed(Object.keys(OVER_TIME))}`,
+      `--y ${JSON.stringify(other.name)}: a run does not record this over time. A time line can show: ${listed([...Object.keys(OVER_TIME), "FUNCTION.concurrencyTarget"])}`,
     );
   }
-  const lines = linesOf(cells, ys).map(({ series, cell, variant, y }) => {
-    const { edgesNanos, operations } = binsOf(variant.series);
-    const name = y.operationIn(cell);
-    const values = operations.find(({ operation }) => operation === name)?.[OVER_TIME[y.metric!]!] ?? [];
-    const caveat = cell.configuration.caveat(name);
-    const points = values.map((value, bin): FigurePoint => {
-      const [low, high] = [edgesNanos[bin]!, edgesNanos[bin + 1]!];
-      return {
-        series,
-        group: "",
-        variant: cell.name,
-        metric: y.nameIn(cell),
-        x: { mean: (low + high) / 2, low, high },
+  const lines = linesOf(cells, ys).map((line) => {
+    const { series, cell, y } = line;
+    const { edgesNanos, values } = valuesOverTime(line);
+    const caveat = cell.configuration.caveat(y.operationIn(cell));
+    const own = { series, group: "", variant: cell.name, metric: y.nameIn(cell), ...(caveat && { caveat }) };
+    const between = (low: number, high: number) => ({ mean: (low + high) / 2, low, high });
+    const simulated = values.map(
+      (value, bin): FigurePoint => ({
+        ...own,
+        x: between(edgesNanos[bin]!, edgesNanos[bin + 1]!),
         ...(value !== null && { y: exactly(value)! }),
-        ...(caveat && { caveat }),
-      };
-    });
-    return { label: series || y.name, points };
+      }),
+    );
+    const measured = cell.configuration.measured.flatMap(({ period, ...each }): FigurePoint[] =>
+      period !== undefined && measuredName(each) === own.metric && simulated.length > 0
+        ? [
+            {
+              ...own,
+              x: between(period.fromNanos, period.untilNanos),
+              y: exactly(each.value)!,
+              isMeasured: true,
+            },
+          ]
+        : [],
+    );
+    return { label: series || y.name, points: [...simulated, ...measured] };
   });
   const warmups = new Set(
     cells.map(

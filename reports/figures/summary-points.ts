@@ -20,7 +20,7 @@ function pointsOf(cell: Cell, y: Variable, place: Place): FigurePoint[] {
   ];
   const simulated = { ...own, ...(value && { y: value }), ...(caveat && { caveat }) };
   if (measured === undefined) return [simulated];
-  return [simulated, { ...own, y: { mean: measured.nanos, low: null, high: null }, isMeasured: true }];
+  return [simulated, { ...own, y: { mean: measured.value, low: null, high: null }, isMeasured: true }];
 }
 
 const axisFor = (title: string, variables: readonly Variable[]): FigureAxis => ({

@@ -4,6 +4,7 @@ import type { Estimate } from "../../experiments/result/result.ts";
 import { isWholeRequest, jointName } from "../../experiments/run/operation-order.ts";
 import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
+import { measuredName } from "../../scenarios/format/measured/names.ts";
 import {
   definitionOf,
   isLatencyMetric,
@@ -20,7 +21,7 @@ import { guess } from "../../scenarios/format/problems.ts";
 import { type Dimension, readQuantity } from "../charts/common/setting.ts";
 import { distinctSettingWords } from "../charts/common/setting-words.ts";
 import { type Cell, variedPaths } from "./arrange.ts";
-import { CPU, exactly, type MeasuredLatency } from "./saved/configuration.ts";
+import { CPU, exactly, type Measured } from "./saved/configuration.ts";
 
 /** Something that an axis can show. */
 export interface Variable {
@@ -33,13 +34,15 @@ export interface Variable {
   readonly symbol?: string | undefined;
   /** For a metric. Its operation is that of `operationIn`. */
   readonly metric?: Metric;
+  /** For a concurrency target: its function. */
+  readonly pool?: string;
   /** For a setting. */
   readonly path?: string;
   /** Returns the name with the cell's own operation, which differs between systems. */
   nameIn(cell: Cell): string;
   operationIn(cell: Cell): string | undefined;
   valueIn(cell: Cell): Estimate | undefined;
-  measuredIn(cell: Cell): MeasuredLatency | undefined;
+  measuredIn(cell: Cell): Measured | undefined;
 }
 
 const DIMENSIONS = { nanos: "nanos", perSecond: "rate", count: "number", fraction: "share" } as const;
@@ -57,6 +60,7 @@ const TOTALS: Readonly<Record<string, readonly [Dimension, noun: string, symbol?
   load: ["rate", "offered load"],
   capacity: ["rate", "capacity"],
   internalCalls: ["share", "internal calls"],
+  cpuUse: ["share", "CPU use of the worker nodes"],
   coldStarts: ["share", "cold starts"],
   memory: ["number", "memory (GiB·s)", "GiB·s"],
   busyMemory: ["number", "busy memory (GiB·s)", "GiB·s"],
@@ -137,12 +141,34 @@ export function metricVariable(
       const own = operationIn(cell);
       return own === undefined ? undefined : cell.configuration.metric({ ...wanted, operation: own });
     },
-    measuredIn: (cell) =>
-      cell.configuration.measured.find(
-        (each) => each.operation === operationIn(cell) && each.metric === metric,
-      ),
+    measuredIn: (cell) => measuredAs(`${operationIn(cell)}.${shownWithDeadline(wanted)}`, cell),
   };
 }
+
+const measuredAs = (name: string, { configuration }: Cell): Measured | undefined =>
+  configuration.measured.find((each) => each.period === undefined && measuredName(each) === name);
+
+/** Returns a function's concurrency target, which only a time line can show. */
+const targetVariable = (fn: string): Variable => ({
+  name: `${fn}.concurrencyTarget`,
+  dimension: "number",
+  words: [fn, "", "concurrency target"],
+  pool: fn,
+  nameIn: () => `${fn}.concurrencyTarget`,
+  operationIn: ({ main }) => main,
+  valueIn: () => undefined,
+  measuredIn: () => undefined,
+});
+
+const poolsIn = (cells: readonly Cell[]): string[] => [
+  ...new Set(
+    cells.flatMap(({ configuration }) =>
+      (configuration.run?.variant.series.pools?.functions ?? []).flatMap(({ name, target }) =>
+        target ? name : [],
+      ),
+    ),
+  ),
+];
 
 export function totalVariable(name: string): Variable {
   const isCpu = name.startsWith(`${CPU}.`);
@@ -157,7 +183,7 @@ export function totalVariable(name: string): Variable {
     nameIn: () => name,
     operationIn: ({ main }) => main,
     valueIn: ({ configuration }) => configuration.totals.get(name),
-    measuredIn: () => undefined,
+    measuredIn: (cell) => measuredAs(name, cell),
   };
 }
 
@@ -173,11 +199,14 @@ export function variablesNamed(
 ): Variable[] {
   const totals = totalsIn(cells);
   const operations = operationsIn(cells);
+  const targets = poolsIn(cells).map(targetVariable);
   const isUsedCpu = (name: string): boolean =>
     name.startsWith(`${CPU}.`) && cells.some(({ configuration }) => configuration.totals.get(name)?.mean);
   const named = (name: string): Variable[] | undefined => {
     const own = totals.filter((each) => each === name || (name === CPU && isUsedCpu(each)));
     if (own.length > 0) return own.map(totalVariable);
+    const target = targets.find((each) => each.name === name);
+    if (target !== undefined) return [target];
     const full = parseMetric(name);
     if (full.ok && operations.includes(full.value.operation)) return [metricVariable(full.value, cells)];
     const bare = parseMetric(`${ALL_REQUESTS}.${name}`);
@@ -190,7 +219,11 @@ export function variablesNamed(
   return names.flatMap((name) => {
     const variables = named(name);
     if (variables === undefined)
-      throw unknownName(option, name, operations, [...totalNames(totals), ...others]);
+      throw unknownName(option, name, operations, [
+        ...totalNames(totals),
+        ...(/concurrency|target/i.test(name) ? targets.map((each) => each.name) : []),
+        ...others,
+      ]);
     return variables;
   });
 }
@@ -241,6 +274,10 @@ function unknownName(
 /** Throws if no cell has a value of the variable. */
 export function expectValues(option: string, variable: Variable, cells: readonly Cell[]): void {
   if (cells.some((cell) => variable.valueIn(cell) !== undefined)) return;
+  if (variable.pool !== undefined)
+    throw new InputError(
+      `${option} ${JSON.stringify(variable.name)} changes over time. Use it as --y with --type timeline`,
+    );
   const saved = METRICS.filter((metric) =>
     cells.some((cell) => {
       const operation = variable.operationIn(cell);

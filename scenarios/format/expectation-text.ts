@@ -73,7 +73,8 @@ export function parseExpectation(expression: string, operations?: readonly strin
   return withLimit(metric);
 }
 
-function parseLimit(metric: Metric | InstanceMetric, limit: string): Parsed<number> {
+/** Parses a value in the unit of its metric. */
+export function parseLimit(metric: Metric | InstanceMetric, limit: string): Parsed<number> {
   switch (isMetric(metric) ? definitionOf(metric).unit : metric) {
     case "coldStarts":
       // A bare 1 could mean one cold start, 1% or 100%.

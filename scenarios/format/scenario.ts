@@ -81,7 +81,20 @@ export interface ScenarioFile {
   /** Undefined if all hosts are in one zone. */
   readonly zones?: Zones;
   readonly expectations: readonly Expectation[];
+  /** The measured percentiles and means of whole runs. */
   readonly measurements: readonly Measurement[];
+  /** The other measurements. Absent if there are none. */
+  readonly measuredValues?: readonly MeasuredValue[];
+  /** Describes the measurements of all loads. Absent unless there is a file or a value by load. @internal */
+  readonly measuredAnywhere?: {
+    readonly operations: readonly string[];
+    /** The names in the file's `variant` column. */
+    readonly variants: readonly string[];
+    /** Each measured rate, less the scenario's own. */
+    readonly extraPerSecond: readonly number[];
+    /** The names of the measurements that were given for this load in particular. */
+    readonly atLoad: readonly string[];
+  };
   /** Warnings about fields that are valid but probably unintended. */
   readonly remarks?: readonly Problem[];
   /** Absent if there are none. @internal */
@@ -128,6 +141,29 @@ export interface Measurement {
   /** If the latency was measured between two hosts' clocks: the standard deviation of each clock's error. */
   readonly clockErrorNanos?: Nanos;
 }
+
+/** Metrics of a function runtime, which only `measured` and figures accept. */
+export const RUNTIME_METRICS = ["internalCalls", "cpuUse", "concurrencyTarget"] as const;
+
+/** What was measured. */
+export interface MeasuredMetric {
+  /** An operation, `instances`, `instances.NAME` or, for `concurrencyTarget`, a function. Absent for the whole run. */
+  readonly operation?: string;
+  readonly metric: Metric | InstanceMetric | (typeof RUNTIME_METRICS)[number];
+  /** Only for `success`: the latency within which a request must succeed. */
+  readonly deadlineNanos?: Nanos;
+}
+
+/** A measurement of the real system, such as a throughput, that is not a percentile or mean of a whole run. */
+export interface MeasuredValue extends MeasuredMetric {
+  /** In nanoseconds, per second, GiB·s, or as a count or a fraction, depending on the metric. */
+  readonly value: number;
+  /** The part of the run that was measured, counted from the start of the warm-up. */
+  readonly period?: { readonly fromNanos: Nanos; readonly untilNanos: Nanos };
+}
+
+/** @internal */
+export type MeasuredPart = Pick<ScenarioFile, "measurements" | "measuredValues" | "measuredAnywhere">;
 
 /** A scenario of any system. */
 export type AnyScenario = Loaded<Scenario>;

@@ -2,7 +2,7 @@
 
 import { z } from "zod";
 import { faultFields } from "./faults/schema.ts";
-import { count, onOff, quantity, text, word } from "./fields.ts";
+import { count, onOff, quantity, scalar, text, word, wrong } from "./fields.ts";
 import { TIME } from "./quantity.ts";
 
 const MINUTE_NANOS = 60_000_000_000;
@@ -147,13 +147,44 @@ export const commonFields = {
   measured: z
     .record(
       z.string(),
-      quantity(TIME, { description: "The latency measured on the real system." }, { positive: true }),
+      // The key determines the unit, so measured/entries.ts parses the value.
+      scalar(
+        {
+          description: "The value measured on the real system, or a mapping from each load to its value.",
+          kind: "value",
+          type: ["string", "number", "object"],
+        },
+        "2ms",
+        (found) =>
+          Array.isArray(found)
+            ? wrong("is not a value or a mapping from loads to values, such as { 1k/s: 2ms, 2k/s: 3ms }")
+            : { ok: true, value: found },
+      ),
     )
     .meta({
       description:
-        "Measurements of the real system to compare the results with, such as `request.p50: 2.65ms` or `append.p99: 1.249ms`.",
+        "Measurements of the real system to compare the results with, such as `request.p50: 2.65ms`, `append.throughput: 130k/s` or `request.p99: { 1k/s: 6ms, 2k/s: 13ms }` (docs/reference/measured.md).",
     })
     .prefault({}),
+  measuredFile: text(
+    {
+      description:
+        "A CSV file of measurements, relative to the scenario. It has the columns `metric` and `value`, and optionally `variant`, `load`, `from` and `until`.",
+      otherwise: "none",
+    },
+    /\S/,
+    "measured.csv",
+    "is not the path of a file",
+  ).optional(),
+  measuredVariant: text(
+    {
+      description: "Selects the rows of `measuredFile` by their column `variant`.",
+      otherwise: "the variant's name",
+    },
+    /\S/,
+    "staging",
+    "is not a name",
+  ).optional(),
   clockError: z
     .record(
       z.string(),

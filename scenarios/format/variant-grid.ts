@@ -17,7 +17,7 @@ export interface GridCell {
 }
 
 /** Fields that describe what is expected of a run. They do not change the run. */
-const NOT_SETTINGS = /^(?:measured|expect|summary|clockError)\b/;
+const NOT_SETTINGS = /^(?:measured(?:File|Variant)?|expect|summary|clockError)\b/;
 const LOAD_FIELD = /^workload\.[^.]+\.arrival\b/;
 
 /** A name ends in a position after a comma, as in `Beldi, 50/s`, or in a number, as in `Pulsar 1:4` or `Raft 64 clients`. */

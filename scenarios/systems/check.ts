@@ -37,13 +37,13 @@ export function check(
 function checkWithRecordings(
   form: ScenarioSyntax,
   given: Readonly<Record<string, unknown>>,
-  { file, named, recordings }: ScenarioFiles,
+  { recordings, ...origin }: ScenarioFiles,
 ): Checked {
   const { recorded, findings } = recordedLoads(given, recordings, form.format);
   if (findings.length > 0) return { ok: false, findings };
   const { content, drainNanos, errors, warnings } = fitRun(given, recorded);
   if (errors.length > 0) return { ok: false, findings: errors };
-  const checked = checkStandardized(form, content, { file, named, recorded });
+  const checked = checkStandardized(form, content, { ...origin, recorded });
   if (!checked.ok) return checked;
   const scenario = drainNanos === undefined ? checked.scenario : { ...checked.scenario, drainNanos };
   return { ok: true, scenario, remarks: [...checked.remarks, ...warnings] };

@@ -12,7 +12,8 @@ import { keyOf, problemAt, readSource, type Source, spanAt } from "../format/fil
 import type { Path } from "../format/findings.ts";
 import { type FieldFinding, overlap, unknownAmong, valueAt } from "../format/findings.ts";
 import type { Problem } from "../format/input-error.ts";
-import { unusedClockError } from "../format/measured.ts";
+import { isRowOf } from "../format/measured/entries.ts";
+import { unusedClockError, unusedMeasurements } from "../format/measured/unused.ts";
 import { ScenarioError, shown, suggestion } from "../format/problems.ts";
 import { RecordingFiles } from "../format/replay/recording-files.ts";
 import type { AnyScenario, RecordingSource, VariantOf } from "../format/scenario.ts";
@@ -82,7 +83,7 @@ export function applyOverride(content: Record<string, unknown>, dotted: string, 
   return applied;
 }
 
-/** Returns the paths of the applications and recordings that a scenario uses. `file` is the scenario's path. */
+/** Returns the paths of the applications, recordings and measurements that a scenario uses. `file` is the scenario's path. */
 export const applicationFiles = ({ source }: AnyScenario, file: string): string[] =>
   [...Object.keys(source?.applications ?? {}), ...(source?.recordings ?? []).map(({ path }) => path)].map(
     (name) => fileAccess.pathOf(name, file),
@@ -114,7 +115,7 @@ export function loadAny(text: string, file: string, overrides: Overrides = { set
   if (loader.problems.length > 0 || scenario === undefined) throw new ScenarioError(loader.problems);
   const named = Object.keys(applications.texts).length > 0 && { applications: applications.texts };
   const replayed = recordings.sources.length > 0 && { recordings: recordings.sources };
-  const remarked = loader.withUnusedClockWarnings({ ...scenario, variants }, checked);
+  const remarked = loader.withUnusedWarnings({ ...scenario, variants }, checked, content);
   return { ...remarked, source: { text, ...overrides, ...named, ...replayed } };
 }
 
@@ -155,7 +156,7 @@ class Loader {
     this.empty = [...source.empty];
   }
 
-  private check(content: Readonly<Record<string, unknown>>): Checked {
+  private check(content: Readonly<Record<string, unknown>>, variant?: string): Checked {
     // Validating this file against the default system would only produce misleading errors.
     if (content.application !== undefined && content.system === undefined) {
       const hosts = allSystems()
@@ -169,6 +170,7 @@ class Loader {
       return check(form, content, {
         file: this.source.file,
         named: this.applications,
+        variant,
         recordings: this.recordings,
       });
     const found = content.system;
@@ -260,9 +262,18 @@ class Loader {
     const of = (name: string): readonly VariantWarning[] => this.remarks.get(name) ?? [];
     const isEverywhere = ({ problem }: VariantWarning): boolean =>
       variants.every(({ name }) => of(name).some((other) => other.problem.message === problem.message));
+    // If another variant runs the same application without a warning, the system causes it, and is the point of the comparison.
+    const isOfSystem = ({ problem }: VariantWarning, { settings }: VariantOf<AnyScenario>): boolean =>
+      problem.path === "application" &&
+      variants.some(
+        (other) =>
+          other.settings.application === settings.application &&
+          other.settings.system !== settings.system &&
+          !of(other.name).some((each) => each.problem.path === "application"),
+      );
     return variants.map((variant, i) => {
       const remarks = of(variant.name).filter((each) =>
-        isEverywhere(each) && !each.isOwn ? i === 0 : each.isOwn,
+        isEverywhere(each) && !each.isOwn ? i === 0 : each.isOwn && !isOfSystem(each, variant),
       );
       if (remarks.length === 0) return variant;
       const scenario = { ...variant.scenario, remarks: remarks.map(({ problem }) => problem) };
@@ -271,18 +282,36 @@ class Loader {
   }
 
   /**
-   * Warns about unused `clockError` entries. An entry counts as used if any variant in `all` measures its
-   * operation, even one that is not run.
+   * Warns about unused measurements and `clockError` entries. They count as used if any variant in `all` uses
+   * them, even one that is not run.
    */
-  withUnusedClockWarnings(scenario: AnyScenario, all: readonly VariantOf<AnyScenario>[]): AnyScenario {
+  withUnusedWarnings(
+    scenario: AnyScenario,
+    all: readonly VariantOf<AnyScenario>[],
+    content: Readonly<Record<string, unknown>>,
+  ): AnyScenario {
     const scenarios = all.length === 0 ? [scenario] : all.map((each) => each.scenario);
-    const measurements = scenarios.flatMap((each) => each.measurements);
-    const measured = [...new Set(measurements.map(({ operation }) => operation))];
-    const remarked = <T extends AnyScenario>(one: T, isIts: (clock: Clock) => boolean): T => {
-      const added = this.clocks.filter(isIts).flatMap(({ operation, place }) => {
-        const finding = unusedClockError(operation, measured);
-        return finding === undefined ? [] : [place(finding)];
-      });
+    // Searches and sweeps override the load or the variants, and would repeat the warning for every run.
+    const isAsWritten = !this.commandLine.some(({ dotted }) => /^(workload|variants|sweep)\b/.test(dotted));
+    const names = scenarios
+      .flatMap(({ written }, i) => written.measuredVariant ?? all[i]?.name ?? [])
+      .map(String);
+    const ofValues = isAsWritten ? unusedMeasurements(scenarios, names, content) : [];
+    const unused = [
+      ...this.clocks.flatMap(({ operation, variant, place }) => {
+        const finding = unusedClockError(operation, scenarios);
+        return finding === undefined ? [] : [{ variant, problem: place(finding) }];
+      }),
+      ...ofValues.map((each) => ({
+        variant: undefined,
+        problem: this.place(each, content, this.commandLine),
+      })),
+    ];
+    const remarked = <T extends AnyScenario>(
+      one: T,
+      isIts: (warning: Pick<Clock, "variant">) => boolean,
+    ): T => {
+      const added = unused.filter(isIts).map(({ problem }) => problem);
       return added.length === 0 ? one : { ...one, remarks: [...(one.remarks ?? []), ...added] };
     };
     const variants = scenario.variants.map((each, i) => ({
@@ -351,7 +380,7 @@ class Loader {
         settings.set(given.dotted, given.value);
       }
     }
-    const checked = this.check(content);
+    const checked = this.check(content, plan.name);
     if (checked.ok) {
       const own = overrides.slice(this.commandLine.length);
       const remarks = checked.remarks.map((remark) => ({
@@ -367,6 +396,10 @@ class Loader {
       const { format } = syntaxFor(content)!;
       for (const [dotted, value] of settings)
         settings.set(dotted, unquoteNumbers(format, value, paths.get(dotted)));
+      // Studies run a variant from its settings alone, which must still select its rows of `measuredFile`.
+      const rows = checked.scenario.measuredAnywhere?.variants ?? [];
+      if (content.measuredVariant === undefined && rows.some((row) => isRowOf(row, plan.name)))
+        settings.set("measuredVariant", plan.name);
       return [
         {
           name: plan.name,

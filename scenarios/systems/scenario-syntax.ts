@@ -30,6 +30,8 @@ export interface ScenarioSyntax<Fields = unknown, S extends Scenario = Scenario>
 export interface ScenarioOrigin {
   readonly file: string;
   readonly named: NamedFiles;
+  /** The name of the variant that is being loaded, if any. */
+  readonly variant?: string | undefined;
   /** By workload: its recording, if its arrival is a file. */
   readonly recorded: readonly (RecordedLoad | undefined)[];
 }

@@ -11,7 +11,7 @@ import manifest from "../../package.json" with { type: "json" };
 
 const ROOT = join(import.meta.dirname, "../..");
 /** The folders with data files that the package needs. */
-const FOLDERS = ["scenarios", "reports", "play", "docs", "examples"];
+const FOLDERS = ["scenarios", "reports", "play", "docs", "examples", "data"];
 /** Node would resolve links to these files, and then find the source next to them. */
 const COPIED = ["package.json", "api/entries", "cli/launch.cjs", "cli/start.cjs"];
 

@@ -9,7 +9,7 @@ import type { FuzzedVariant } from "./scenario-variants.ts";
 import { SYSTEM_OPTIONS } from "./system-options.ts";
 
 /** These fields describe a scenario and never affect a run. */
-const DESCRIPTIVE = ["name", "summary", "measured", "clockError"];
+const DESCRIPTIVE = ["name", "summary", "measured", "measuredFile", "measuredVariant", "clockError"];
 /** Every scenario has a load, and every campaign generates its own. */
 const LOAD = ["duration", "warmup", "workload"];
 

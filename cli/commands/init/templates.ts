@@ -40,12 +40,13 @@ export async function scenarioTemplate(
   const { reads = [] } = await services.load(readFileSync(file, "utf8"), file, { set: [] });
   const files = new Map<string, string>();
   for (const source of [file, ...reads]) {
-    const target = relative(dirname(file), source);
+    // Measurements lie outside the scenarios' folder, but their copy must stay inside the user's.
+    const target = relative(dirname(file), source).replace(/^\.\.[\\/]/, "");
     // An editor resolves the schema's path from the YAML file, so the copy needs another path.
     const text = readFileSync(source, "utf8").replace(SCHEMA_PATH, (schema) =>
       relative(dirname(target), join(dirname(source), schema)).replaceAll(sep, "/"),
     );
-    files.set(target, text);
+    files.set(target, text.replace(/^measuredFile: \.\.\//m, "measuredFile: "));
   }
   return {
     files,

@@ -2,6 +2,7 @@
 
 import { type OfferedLoad, stopOf } from "../../system/run/offered-load.ts";
 import { ALL_REQUESTS, isHandler } from "../../system/run/operation-names.ts";
+import { namedOperations } from "../../system/scenario.ts";
 import type { Scaling, System, UntimedFault } from "../../system/system.ts";
 import type { Application } from "../application.ts";
 import { COSTS } from "../costs.ts";
@@ -84,9 +85,10 @@ export function hostsApplications(host: HostingSystem): SharedMembers {
     measuredOperations(scenario) {
       // Functions decide at run time which log operations they use, and programs what they measure.
       if (host.hasLog || runsUserCode(scenario)) return undefined;
-      const { application, measurements, expectations } = scenario;
-      const named = new Set([...measurements, ...expectations].map(({ operation }) => operation));
-      return measurableOperations(application, host).filter((each) => named.has(each) || !isHandler(each));
+      const named = new Set(namedOperations(scenario));
+      return measurableOperations(scenario.application, host).filter(
+        (each) => named.has(each) || !isHandler(each),
+      );
     },
     declaredMeasures: ({ application }) => declaredMeasures(application),
     workloadNames: ({ clients }) => clients.filter(({ own }) => own === undefined).map(({ name }) => name),

@@ -4,17 +4,18 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import type { ApplicationScenario } from "../../applications/hosting/scenario.ts";
 import type { Observer } from "../../system/invariants.ts";
 import { handlerOperation } from "../../system/run/operation-names.ts";
+import { namedOperations } from "../../system/scenario.ts";
 import type { Observation } from "../protocol/observations.ts";
 
 /** Returns undefined unless a measurement or an expectation names a handler. */
 export function measureHandlers(
-  { application, measurements, expectations }: ApplicationScenario,
+  scenario: ApplicationScenario,
   simulationOf: () => Simulation,
 ): Observer | undefined {
-  const measured = application.functions.map(({ name }) => {
+  const named = namedOperations(scenario);
+  const measured = scenario.application.functions.map(({ name }) => {
     const operation = handlerOperation(name);
-    const asked = [...measurements, ...expectations].some((each) => each.operation === operation);
-    return asked ? operation : undefined;
+    return named.includes(operation) ? operation : undefined;
   });
   if (measured.every((each) => each === undefined)) return undefined;
   return (at, observed, nowNanos) => {

@@ -40,6 +40,8 @@ export interface PoolSize {
   readonly running: number;
   /** Calls that wait for a worker. */
   readonly waiting: number;
+  /** The pool size that managed concurrency aims for. Absent if the system has no such target. */
+  readonly target?: number;
 }
 
 /** The instances of one function, summed over all nodes. Totals count from the boot and survive crashes. */

@@ -1,24 +1,11 @@
 /** The fraction of Nightcore's function calls that are internal (docs/reference/reports.md, "Internal calls"). */
 
 import type { VariantResult } from "../../../experiments/result/result.ts";
+import { internalCallShare } from "../../../experiments/run/runtime-metrics.ts";
 import { formatShare } from "../../render/format.ts";
 
 /** A brief comparison shows the fractions if they are at least this far apart, which noise rarely causes. */
 const NOTABLE_SPREAD = 0.05;
-
-/**
- * Returns the fraction of the calls to Nightcore's engines that came from functions, from 0 to 1. It counts the
- * calls that arrive rather than `dispatch` messages, which omit calls that were rejected or are still queued.
- *
- * It is undefined for other systems, and if no call used the fast path. The messages then do not show whether
- * there were no nested calls, or whether they went through the gateway.
- */
-export function internalCallShare({ messages }: VariantResult): number | undefined {
-  const countOf = (name: string): number => messages.find(({ kind }) => kind === name)?.count ?? 0;
-  const internal = countOf("invoke");
-  const external = countOf("externalCall");
-  return internal === 0 || external === 0 ? undefined : internal / (internal + external);
-}
 
 /** Returns the sentence that states the fraction, or an empty list if it is unknown. */
 export function internalCallNotes(variant: VariantResult): string[] {

@@ -17,11 +17,13 @@ import type { SweepMetric, SweepPoint } from "../../../experiments/sweep/sweep-t
 import { hasVariantFactor } from "../../../experiments/sweep/variant-factor.ts";
 import {
   isLatencyMetric,
+  isMetric,
   LATENCY_METRICS,
+  type OperationMetric,
   shownMetric,
   type WithDeadline,
 } from "../../../scenarios/format/metrics.ts";
-import { formatCount, formatDifference, formatNanos, type ShownEstimate } from "../../render/format.ts";
+import { formatCount, type ShownEstimate } from "../../render/format.ts";
 import type { Cell } from "../../render/table-description.ts";
 import {
   type ColumnOf,
@@ -34,11 +36,13 @@ import {
 import { failuresCell } from "../failure-rates.ts";
 import { hasServiceFinding, healthCell } from "../findings.ts";
 import { asLowerBound, formatOf, metricName } from "../metrics.ts";
-import { closeness } from "../run/measurements.ts";
+import { closeness, differenceOf, formatRelative, hasDifference } from "../run/measurements.ts";
 
 /** An operation, and the latency metrics to show for it. */
 export interface ShownOperation extends SweepSubject, WithDeadline {
   readonly metrics: readonly SweepMetric[];
+  /** Set for a measured metric, such as the throughput, that is shown in addition to the latencies. */
+  readonly isExtra?: boolean;
 }
 
 /** A latency at one load. */
@@ -49,7 +53,7 @@ export interface LoadLatency {
   readonly offeredPerSecond: number;
   /** Undefined if the point has not been run or the operation never completed. */
   readonly simulated: Estimate | undefined;
-  readonly measuredNanos: number | undefined;
+  readonly measured: number | undefined;
   /** The relative error of the simulated mean against the measured value. */
   readonly difference: number | undefined;
 }
@@ -66,37 +70,63 @@ export function shownOperations(
   // Lines with different main operations are compared on those, and each is shown with its own measurements.
   const isJoint = isPerPoint === true && hasVariantFactor({ over });
   const measured = points.flatMap((point) =>
-    point.load!.measured.map((each) =>
+    measuredAtLoad(point).map((each) =>
       isJoint && each.operation === operationAt(point, { operation, isPerPoint })
         ? { ...each, operation }
         : each,
     ),
   );
   const names = new Set(measured.map((each) => each.operation));
-  return [...(isJoint || names.size === 0 ? new Set([operation, ...names]) : names)].map((name) => {
-    const own = measured.filter((each) => each.operation === name).map((each) => each.metric);
-    const metrics = LATENCY_METRICS.filter((each) => ["p50", "p99", ...own].includes(each));
-    return { operation: name, metrics, ...(isPerPoint && name === operation && { isPerPoint }) };
+  return [...(isJoint || names.size === 0 ? new Set([operation, ...names]) : names)].flatMap((name) => {
+    const own = measured.filter((each) => each.operation === name);
+    const subject = { operation: name, ...(isPerPoint && name === operation && { isPerPoint }) };
+    const metrics = LATENCY_METRICS.filter((each) =>
+      ["p50", "p99", ...own.map((one) => one.metric)].includes(each),
+    );
+    // Metrics with other units cannot share the latencies' chart.
+    const others = own
+      .filter((each) => !isLatencyMetric(each.metric))
+      .map(({ operation: _, metric, value: __, ...rest }) => ({
+        ...subject,
+        metrics: [metric],
+        ...rest,
+        isExtra: true,
+      }));
+    return [{ ...subject, metrics }, ...new Map(others.map((each) => [JSON.stringify(each), each])).values()];
   });
+}
+
+/** Returns the measurements at a point that a sweep can compare. It keeps only the metrics of operations. */
+export function measuredAtLoad({ load }: SweepPoint): (OperationMetric & { readonly value: number })[] {
+  const { measured = [], measuredValues = [] } = load ?? {};
+  return [
+    ...measured.map(({ operation, metric, nanos }) => ({ operation, metric, value: nanos })),
+    ...measuredValues.flatMap(({ operation, metric, ...rest }) =>
+      operation !== undefined && isMetric(metric) ? [{ operation, metric, ...rest }] : [],
+    ),
+  ];
 }
 
 export function loadLatencies({ points }: SweepResult, shown: ShownOperation): LoadLatency[] {
   return shown.metrics.flatMap((metric) =>
     points.map((point): LoadLatency => {
       const operation = operationAt(point, shown);
-      const { offeredPerSecond, measured } = point.load!;
+      const { offeredPerSecond } = point.load!;
       const simulated = measuredAt(point, { ...shown, metric });
-      const measuredNanos = measured.find(
-        (each) => each.operation === operation && each.metric === metric,
-      )?.nanos;
-      const isCompared = simulated !== undefined && measuredNanos !== undefined;
-      const difference = isCompared ? simulated.mean / measuredNanos - 1 : undefined;
-      return { point, operation, metric, offeredPerSecond, simulated, measuredNanos, difference };
+      const measured = measuredAtLoad(point).find(
+        (each) =>
+          each.operation === operation &&
+          each.metric === metric &&
+          each.deadlineNanos === shown.deadlineNanos,
+      )?.value;
+      const isCompared = simulated !== undefined && measured !== undefined;
+      const difference = isCompared ? differenceOf(simulated.mean, measured) : undefined;
+      return { point, operation, metric, offeredPerSecond, simulated, measured, difference };
     }),
   );
 }
 
-export const isMeasured = ({ measuredNanos }: LoadLatency): boolean => measuredNanos !== undefined;
+export const isMeasured = ({ measured }: LoadLatency): boolean => measured !== undefined;
 
 /** Formats a load as `3,000/s`, which matches the variant names of the published scenarios. */
 const formatLoad = (perSecond: number): string =>
@@ -110,12 +140,13 @@ export function loadTable(result: SweepResult, shown: ShownOperation, line?: str
     const hasMeasured = latencies.some(isMeasured);
     return [
       numberColumn(metricName({ ...shown, metric }), (i) => valueCellAt(points[i]!, { ...shown, metric })),
-      hasMeasured && numberColumn("measured", (i) => optional(latencies[i]!.measuredNanos, formatNanos)),
-      hasMeasured && numberColumn("difference", (i) => optional(latencies[i]!.difference, formatDifference)),
+      hasMeasured &&
+        numberColumn("measured", (i) => optional(latencies[i]!.measured, formatOf(metric).value)),
+      hasMeasured && numberColumn("difference", (i) => optional(latencies[i]!.difference, formatRelative)),
     ];
   });
   return tableOf(
-    `${line === undefined ? "" : `${line}: `}${shown.operation} by load`,
+    `${line === undefined ? "" : `${line}: `}${shown.isExtra ? metricName({ ...shown, metric: shown.metrics[0]! }) : shown.operation} by load`,
     [...points.keys()],
     [
       line !== undefined && textColumn("variant", () => line),
@@ -189,25 +220,27 @@ export function loadSentences(result: SweepResult, question: SweepQuestion): str
 }
 
 export function measuredSentences(latencies: readonly LoadLatency[]): string[] {
-  const compared = latencies.filter(
-    (each): each is LoadLatency & { readonly difference: number } => each.difference !== undefined,
-  );
+  const compared = latencies.filter(hasDifference);
+  const isLatency = latencies.filter(isMeasured).every(({ metric }) => isLatencyMetric(metric));
   const missing = latencies.filter(isMeasured).length - compared.length;
-  const unfinished = missing === 0 ? [] : [`${missing} more measured latencies have not been simulated yet.`];
+  const unfinished =
+    missing === 0
+      ? []
+      : [`${missing} more measured ${isLatency ? "latencies" : "values"} have not been simulated yet.`];
   const kinds = closeness(compared);
   if (kinds.length === 0) return unfinished;
   const furthest = kinds.map(({ of }) => {
     const { operation, metric, offeredPerSecond, difference } = of.reduce((most, each) =>
       Math.abs(each.difference) > Math.abs(most.difference) ? each : most,
     );
-    return `${formatDifference(difference)} (${operation} ${shownMetric(metric)} at ${formatLoad(offeredPerSecond)})`;
+    return `${formatRelative(difference)} (${operation} ${shownMetric(metric)} at ${formatLoad(offeredPerSecond)})`;
   });
   const loads = latencies.filter(isMeasured).map(({ offeredPerSecond }) => offeredPerSecond);
   const lowest = Math.min(...loads);
   const isBelow = latencies.some(({ offeredPerSecond }) => offeredPerSecond < lowest);
   return [
-    `Simulated vs. measured latency: ${kinds.map(({ words }) => words).join(", ")}.`,
-    `Largest differences: ${furthest.join(" and ")}.`,
+    `Simulated vs. measured${isLatency ? " latency" : ""}: ${kinds.map(({ words }) => words).join(", ")}.`,
+    `Largest differences: ${new Intl.ListFormat("en-GB").format(furthest)}.`,
     ...unfinished,
     ...(isBelow ? [`There are no measurements below ${formatLoad(lowest)}.`] : []),
   ];

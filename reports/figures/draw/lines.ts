@@ -44,6 +44,17 @@ function seriesOf(figure: Figure, axes: Pick<Drawing, "x" | "y">, { widthPixels 
   };
 }
 
+const measuredLayers = (rows: readonly Row[], encoding: object): object[] =>
+  hasMeasured(rows)
+    ? [
+        {
+          transform: [MEASURED, INSIDE],
+          mark: { type: "point", filled: false, size: 40, strokeWidth: 1, opacity: 1 },
+          encoding,
+        },
+      ]
+    : [];
+
 export function drawCdf(figure: Figure, layout: Layout): Drawing {
   const { widthPixels, plotPixels } = layout;
   const isTail = layout.y.scale === "log";
@@ -64,15 +75,7 @@ export function drawCdf(figure: Figure, layout: Layout): Drawing {
       mark: { type: "line", clip: true },
       encoding: { x, y, color, strokeDash },
     },
-    ...(hasMeasured(rows)
-      ? [
-          {
-            transform: [MEASURED, INSIDE],
-            mark: { type: "point", filled: false, size: 40, strokeWidth: 1, opacity: 1 },
-            encoding: { x, y, color },
-          },
-        ]
-      : []),
+    ...measuredLayers(rows, { x, y, color }),
   ];
   return {
     ...axes,
@@ -156,21 +159,25 @@ export function drawTimeline(figure: Figure, layout: Layout): Drawing {
   const outageLanes = hasWarmup ? [{ name: warmup.text, colour: PERIOD_COLOUR, bars: [warmup] }] : [];
   const lanes = faultLanes({ ...faults, periods, outageLanes }, { fromNanos, untilNanos }, xAxis.unit);
   const { legend: offset = {} } = lanes.config as { readonly legend?: object };
+  const atMiddle = { x: { ...x, field: "x" }, y };
+  const key = keyLayer(hasMeasured(rows) ? ["measured"] : [], [], atMiddle, widthPixels);
+  const layer = [
+    ...lanes.layers,
+    {
+      // Each bin is level from its start to its end.
+      transform: [SIMULATED, { fold: ["xLow", "xHigh"], as: ["edge", "time"] }],
+      mark: { type: "line", clip: true },
+      encoding: { x, y, color, strokeDash },
+    },
+    ...measuredLayers(rows, { ...atMiddle, color }),
+  ];
   return {
     ...axes,
     rows,
     spec: {
       height: plotPixels,
-      layer: [
-        ...lanes.layers,
-        {
-          // Each bin is level from its start to its end.
-          transform: [{ fold: ["xLow", "xHigh"], as: ["edge", "time"] }],
-          mark: { type: "line", clip: true },
-          encoding: { x, y, color, strokeDash },
-        },
-      ],
-      config: { legend: { ...legendLayout([legendPixels], widthPixels), ...offset } },
+      ...(key.layers.length === 0 ? { layer } : { layer: [{ layer }, ...key.layers], resolve: SEPARATE_KEY }),
+      config: { legend: { ...legendLayout([legendPixels, key.widthPixels], widthPixels), ...offset } },
     },
   };
 }

@@ -3,6 +3,7 @@
 import type { Estimate, VariantResult } from "../../../experiments/result/result.ts";
 import type { CountedRun } from "../../../experiments/run/operation-order.ts";
 import type { OperationMetric } from "../../../scenarios/format/metrics.ts";
+import type { MeasuredValue } from "../../../scenarios/format/scenario.ts";
 
 /** The reasons not to take a point at face value, worst first, with their labels. */
 export const CAVEATS = {
@@ -18,9 +19,8 @@ export type Caveat = keyof typeof CAVEATS;
 /** The prefix of the totals that hold the CPU time per request of each kind of work. */
 export const CPU = "cpu";
 
-/** A latency that was measured on the real system. */
-export interface MeasuredLatency extends OperationMetric {
-  readonly nanos: number;
+/** A value that was measured on the real system. */
+export interface Measured extends MeasuredValue {
   readonly hasClockError: boolean;
 }
 
@@ -44,7 +44,7 @@ export interface Configuration {
   samplesMin?(operation: string): number | undefined;
   /** The values that belong to no operation, such as `capacity`, by the name that users type. */
   readonly totals: ReadonlyMap<string, Estimate>;
-  readonly measured: readonly MeasuredLatency[];
+  readonly measured: readonly Measured[];
   caveat(operation: string | undefined, metric?: string): Caveat | undefined;
   readonly hasWarnings: boolean;
   /** Only `run` saves distributions and time series. */

@@ -11,9 +11,10 @@ import { INSTANCE_FIGURES, measureFaults, measureOperation } from "../../../expe
 import { healthOf } from "../../../experiments/run/health.ts";
 import { latencyOf } from "../../../experiments/run/latency.ts";
 import { successOf } from "../../../experiments/run/metrics.ts";
+import { cpuUse, internalCallShare } from "../../../experiments/run/runtime-metrics.ts";
 import { isFaultMetric, isLatencyMetric, type OperationMetric } from "../../../scenarios/format/metrics.ts";
 import { INSTANCE_METRICS } from "../../../scenarios/format/scenario.ts";
-import { internalCallShare } from "../../documents/run/internal-calls.ts";
+import { comparisonsOf } from "../../documents/run/measurements.ts";
 import { caveatOfRuns } from "./caveats.ts";
 import { type Configuration, CPU, exactly, type SavedResult, totalsOf } from "./configuration.ts";
 import { offeredLoad, settingsReader } from "./settings.ts";
@@ -33,18 +34,14 @@ export function savedRun(result: ScenarioResult, file: string): SavedResult {
       totals: totalsOf([
         ["load", offeredLoad(written.settings)],
         ["internalCalls", exactly(internalCallShare(variant))],
+        ["cpuUse", exactly(cpuUse(variant))],
         ...(variant.cpuTime?.[0]?.kinds ?? []).map(
           ({ kind, nanosPerRequest }) => [`${CPU}.${kind}`, nanosPerRequest] as const,
         ),
         ...instanceTotals("instances", instances?.total),
         ...(instances?.functions ?? []).flatMap((each) => instanceTotals(`instances.${each.name}`, each)),
       ]),
-      measured: (variant.measurements ?? []).map(({ operation, metric, measuredNanos, clockErrorNanos }) => ({
-        operation,
-        metric,
-        nanos: measuredNanos,
-        hasClockError: clockErrorNanos !== undefined,
-      })),
+      measured: comparisonsOf(variant),
       caveat: caveatOfRuns([{ ...healthOf(variant), operations }]),
       hasWarnings: variant.warnings.length > 0,
       run: { variant, warmupNanos: result.warmupNanos },

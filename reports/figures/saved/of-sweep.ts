@@ -54,12 +54,15 @@ export function savedSweep(result: SweepResult, file: string): SavedResult {
           ["load", exactly(point.load?.offeredPerSecond) ?? offeredLoad(settings)],
           ...instanceTotals("instances", instances.length > 0 ? figuresOf(instances) : undefined),
         ]),
-        measured: (point.load?.measured ?? []).map(({ operation, metric, nanos, clockErrorNanos }) => ({
-          operation,
-          metric,
-          nanos,
-          hasClockError: clockErrorNanos !== undefined,
-        })),
+        measured: [
+          ...(point.load?.measured ?? []).map(({ operation, metric, nanos, clockErrorNanos }) => ({
+            operation,
+            metric,
+            value: nanos,
+            hasClockError: clockErrorNanos !== undefined,
+          })),
+          ...(point.load?.measuredValues ?? []).map((each) => ({ ...each, hasClockError: false })),
+        ],
         caveat: caveatOfRuns(runs),
         hasWarnings: runs.some(({ warnings }) => warnings !== undefined),
       };

@@ -1,6 +1,7 @@
 /** The loader's file access in Node. */
 
 import { basename } from "node:path";
+import libraries from "../../recordings/libraries.cjs";
 import { openRecording } from "../replay/open-recording.ts";
 import type { FileAccess } from "./file-access.ts";
 import { announceRead } from "./file-changes.ts";
@@ -13,6 +14,17 @@ export const fileAccess: FileAccess = {
   readText(path) {
     announceRead(path);
     return readTextFileSync(path);
+  },
+  csvRows(text, delimiter) {
+    const { data } = libraries
+      .csv()
+      .parse<string[]>(text.replaceAll(/\r\n?/g, "\n"), { delimiter, newline: "\n" });
+    let next = 1;
+    return data.map((cells) => {
+      const line = next;
+      next += cells.join("").split("\n").length;
+      return { cells, line };
+    });
   },
   readRecording: openRecording,
 };

@@ -17,6 +17,9 @@ export const fileAccess: FileAccess = {
     if (Object.hasOwn(texts, path)) return texts[path]!;
     throw Object.assign(new Error(`there is no file ${path}`), { code: "ENOENT" });
   },
+  csvRows() {
+    throw new InputError("a page cannot read a `measuredFile`; remove the field, or use `bokisim run`");
+  },
   readRecording({ path }) {
     throw new InputError(
       `a page cannot replay the recording ${path}; run this scenario with \`bokisim run\``,

@@ -27,9 +27,10 @@ export class NamedFiles {
     this.kept = kept;
   }
 
-  /** Reads and parses a file once. Errors that `parse` throws pass through. */
-  read<Content>(name: string, parse: (text: string, path: string) => Content): Named<Content> {
-    if (this.parsed.has(name)) return { ok: true, content: this.parsed.get(name) as Content };
+  /** Reads a file, and parses it once for each `use`. Errors that `parse` throws pass through. */
+  read<Content>(name: string, parse: (text: string, path: string) => Content, use = ""): Named<Content> {
+    const key = `${use}:${name}`;
+    if (this.parsed.has(key)) return { ok: true, content: this.parsed.get(key) as Content };
     const path = fileAccess.pathOf(name, this.file);
     let text: string;
     try {
@@ -42,7 +43,7 @@ export class NamedFiles {
     }
     this.texts[name] = text;
     const content = parse(text, path);
-    this.parsed.set(name, content);
+    this.parsed.set(key, content);
     return { ok: true, content };
   }
 }

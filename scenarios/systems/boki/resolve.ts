@@ -14,7 +14,6 @@ import {
 } from "../../format/common-resolve.ts";
 import { resolveFaults } from "../../format/faults/resolve.ts";
 import { resolveZones } from "../../format/faults/zones.ts";
-import { resolveMeasured } from "../../format/measured.ts";
 import type { Loaded } from "../../format/scenario.ts";
 import { operationsOf } from "./measured-operations.ts";
 import type { ScenarioFields } from "./schema.ts";
@@ -55,7 +54,7 @@ export function resolve(
       ...(sequencers === undefined ? {} : { sequencers }),
     })),
     expectations: resolveExpectations(fields.expect, operationsOf(fields.workload)),
-    measurements: resolveMeasured(fields),
+    measurements: [],
     variants: [],
     written,
   };

@@ -4,7 +4,6 @@ import { AUX_BYTES_MAX } from "../../../models/boki/protocol/config.ts";
 import { largest } from "../../../sim/random/distribution.ts";
 import { expectationErrors, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
 import type { FieldFinding, Path } from "../../format/findings.ts";
-import { measurementErrors } from "../../format/measured.ts";
 import { formatQuantity, SIZE, TIME } from "../../format/quantity.ts";
 import { operationsOf } from "./measured-operations.ts";
 import { tagsPerRecordOf } from "./resolve.ts";
@@ -27,7 +26,6 @@ export function bokiErrors(fields: ScenarioFields): FieldFinding[] {
     ...faultErrors(fields),
     ...timesNeedWarmup(fields),
     ...bokiExpectationErrors(fields),
-    ...measurementErrors(fields, operationsOf(fields.workload), "append.p50"),
   ];
 }
 

@@ -64,6 +64,8 @@ export const scenarioFields = z
     sweep: commonFields.sweep,
     expect: commonFields.expect,
     measured: commonFields.measured,
+    measuredFile: commonFields.measuredFile,
+    measuredVariant: commonFields.measuredVariant,
     clockError: commonFields.clockError,
   })
   .meta({

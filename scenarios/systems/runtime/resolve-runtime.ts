@@ -25,7 +25,6 @@ import type { Replay } from "../../../models/system/replay/replay.ts";
 import { resolveExpectations, resolveWarmup } from "../../format/common-resolve.ts";
 import { resolveFaults } from "../../format/faults/resolve.ts";
 import { resolveZones } from "../../format/faults/zones.ts";
-import { resolveMeasured } from "../../format/measured.ts";
 import type { Loaded } from "../../format/scenario.ts";
 import { hostNames } from "./hosts.ts";
 import { withInstances } from "./instances.ts";
@@ -97,7 +96,7 @@ export function resolveRuntime(
     network,
     clients,
     ...(fields.progressWithin !== undefined && { progressNanos: fields.progressWithin }),
-    measurements: resolveMeasured(fields),
+    measurements: [],
     variants: [],
   };
 }

@@ -20,7 +20,7 @@ import { parseSelector } from "../../format/faults/selector-field.ts";
 import { zoneErrors } from "../../format/faults/zone-rules.ts";
 import { zoneNames } from "../../format/faults/zones.ts";
 import type { FieldFinding, Path } from "../../format/findings.ts";
-import { measurementErrors } from "../../format/measured.ts";
+import type { Measurable } from "../../format/measured/names.ts";
 import { suggestion } from "../../format/problems.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
 import { zoneCanCrash } from "../boki/rules-faults.ts";
@@ -37,13 +37,20 @@ const COMMON_ROLES: readonly string[] = ["store", "queue", "consumer", "web", "c
 const NIGHTCORE_ROLES: readonly string[] = ["engine", "launcher", "worker"];
 const LOG_ROLES: readonly string[] = ["sequencer", "storage", "controller"];
 
+export const measurableIn = (fields: RuntimeFields, application: Application): Measurable => ({
+  operations: measurableOn(fields.system, application),
+  isDisturbed: fields.faults.length > 0,
+  functions: application.functions.map(({ name }) => name),
+  scaled: withInstances(application, fields).functions.flatMap(({ name, instances }) =>
+    instances ? name : [],
+  ),
+});
+
 export function runtimeErrors(fields: RuntimeFields, application: Application): FieldFinding[] {
   const disturbed = { faults: fields.faults.length > 0, reconfigurations: false };
   const mixes: Path[] = fields.workload.map((_, i) => ["workload", i, "mix"]);
   const whyMissing = missingFrom(fields, application);
-  const scaled = withInstances(application, fields).functions.flatMap(({ name, instances }) =>
-    instances ? name : [],
-  );
+  const { operations, scaled } = measurableIn(fields, application);
   return [
     ...workloadNamesDiffer(fields),
     ...fields.workload.flatMap((workload, i) => workloadFits(fields, workload, ["workload", i])),
@@ -65,8 +72,7 @@ export function runtimeErrors(fields: RuntimeFields, application: Application): 
     ...faultTimeErrors(fields, true),
     ...operationFaultErrors(fields, application),
     ...timesNeedWarmup(fields),
-    ...measurementErrors(fields, measurableOn(fields.system, application), "request.p50"),
-    ...expectationErrors(fields.expect, measurableOn(fields.system, application), mixes, disturbed, scaled),
+    ...expectationErrors(fields.expect, operations, mixes, disturbed, scaled),
   ];
 }
 

@@ -290,6 +290,8 @@ export const runtimeFields = z
       { min: [SECOND, "1s"], word: ["off", 0], example: "40s" },
     ).optional(),
     measured: commonFields.measured,
+    measuredFile: commonFields.measuredFile,
+    measuredVariant: commonFields.measuredVariant,
     clockError: commonFields.clockError,
   })
   .meta({

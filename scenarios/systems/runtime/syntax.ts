@@ -1,6 +1,7 @@
 /** The syntax of scenarios of applications, whichever system hosts them. */
 
 import type { FieldFinding, Path } from "../../format/findings.ts";
+import { resolveMeasured } from "../../format/measured/resolve.ts";
 import { suggestion } from "../../format/problems.ts";
 import { usesMix } from "../../format/replay/request-names.ts";
 import { weightWarnings } from "../../format/weights.ts";
@@ -12,7 +13,7 @@ import { applicationFormat } from "./applications/schema.ts";
 import { instanceWarnings, withInstances } from "./instances.ts";
 import { bindRequests, timeoutWarnings } from "./replayed-requests.ts";
 import { resolveRuntime } from "./resolve-runtime.ts";
-import { runtimeErrors } from "./rules-runtime.ts";
+import { measurableIn, runtimeErrors } from "./rules-runtime.ts";
 import type { RuntimeScenario } from "./scenario.ts";
 import { type RuntimeFields, runtimeFormat, runtimeReader } from "./schema-runtime.ts";
 import { serviceFaultWarnings } from "./services/faults.ts";
@@ -25,7 +26,8 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
   fields: runtimeReader,
   format: runtimeFormat,
   warningsFor: runtimeWarnings,
-  resolve(given, { file, named, recorded }, written) {
+  resolve(given, from, written) {
+    const { file, named, recorded } = from;
     const fields = given.system === "nightcore-boki" ? withLeaderAsPrimary(given) : given;
     const read =
       fields.application === undefined
@@ -49,12 +51,14 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
       recorded,
       fields.application === undefined,
     );
-    const findings = [...errors, ...runtimeErrors(fields, applications[0]!)];
+    const measured = resolveMeasured(fields, from, measurableIn(fields, applications[0]!));
+    const findings = [...errors, ...runtimeErrors(fields, applications[0]!), ...measured.findings];
     return findings.length > 0
       ? { findings }
       : {
           scenario: {
             ...resolveRuntime(fields, applications, file, written, replays),
+            ...measured.part,
             ...inertMemories(memories),
           },
           warnings: [

@@ -69,6 +69,8 @@ export function standardFields({ name, summary, settings, operations, mutations 
       sweep: commonFields.sweep,
       expect: commonFields.expect,
       measured: commonFields.measured,
+      measuredFile: commonFields.measuredFile,
+      measuredVariant: commonFields.measuredVariant,
       clockError: commonFields.clockError,
     })
     .meta({ title: `bokisim scenario of ${name}`, description: `A scenario of ${name}: ${summary}.` });

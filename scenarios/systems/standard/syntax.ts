@@ -19,7 +19,7 @@ import type { WrittenSelector } from "../../format/faults/selector-field.ts";
 import { zoneErrors } from "../../format/faults/zone-rules.ts";
 import { resolveZones, zoneNames } from "../../format/faults/zones.ts";
 import type { FieldFinding, Path } from "../../format/findings.ts";
-import { measurementErrors, resolveMeasured } from "../../format/measured.ts";
+import { resolveMeasured } from "../../format/measured/resolve.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
 import { bindOperations } from "../../format/replay/request-names.ts";
 import type { Loaded } from "../../format/scenario.ts";
@@ -44,7 +44,8 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
     fields,
     format: formatOf(fields),
     warningsFor: (given) => [...timetableWarnings(given), ...checksNothing(system, given)],
-    resolve(parsed, { file, recorded }, written) {
+    resolve(parsed, from, written) {
+      const { file, recorded } = from;
       const bound = bindOperations(parsed.workload, recorded, Object.keys(system.operations));
       if (bound.findings.length > 0) return { findings: bound.findings };
       const given = { ...parsed, workload: bound.workload };
@@ -75,6 +76,7 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
         if (error !== undefined) crashErrors.push({ path: ["faults", i, "crash"], message: error });
         return { ...fault, crash };
       });
+      const measured = resolveMeasured(given, from, { operations, isDisturbed: disturbed.faults });
       const findings = [
         ...missing,
         ...crashErrors,
@@ -91,7 +93,7 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
           given.workload.map((_, i) => ["workload", i, "mix"]),
           disturbed,
         ),
-        ...measurementErrors(given, operations, `${operations[0]}.p50`),
+        ...measured.findings,
       ];
       if (findings.length > 0) return { findings };
       const { name, summary, seed, duration, replications, check, mutation, settings, disk } = given;
@@ -122,7 +124,7 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
         ...resolveZones(aimed.zones),
         faults: resolveFaults({ ...given, faults, network: { zones: aimed.zones } }),
         expectations: resolveExpectations(given.expect, operations),
-        measurements: resolveMeasured(given),
+        ...measured.part,
         variants: [],
         written,
       };

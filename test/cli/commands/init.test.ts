@@ -54,7 +54,8 @@ test("a scenario comes with the applications of all variants, and with working s
     ["apps/retwis-mongodb.yaml", "application"],
   ]) {
     const [first, ...rest] = readFileSync(join(folder, file), "utf8").split("\n");
-    expect(rest).toEqual(readFileSync(join("scenarios", file), "utf8").split("\n").slice(1));
+    const original = readFileSync(join("scenarios", file), "utf8").replace("../data/talks/", "data/talks/");
+    expect(rest).toEqual(original.split("\n").slice(1));
     expect(resolve(folder, dirname(file), first.split("=")[1])).toBe(
       resolve(`scenarios/${kind}.schema.json`),
     );

@@ -24,7 +24,7 @@ afterAll(() => rmSync(directory, { recursive: true }));
 for (const [name, text] of Object.entries(FILES)) writeFileSync(join(directory, name), text);
 
 /** These fields describe a scenario, and must not cause a warning. */
-const DESCRIPTIVE = ["name", "summary", "measured", "clockError"];
+const DESCRIPTIVE = ["name", "summary", "measured", "measuredFile", "measuredVariant", "clockError"];
 
 /** The fields that a command uses outside its first tasks, with their use. */
 const USED_LATER: Readonly<Record<string, Readonly<Record<string, string>>>> = {
@@ -144,7 +144,9 @@ describe.each(FORMATS.map((systems) => [systems[0]!, systems] as const))(
         if (content instanceof Error) expect(content.message, name).toContain("page");
         else if (content !== "interrupted") {
           const inPage = loadAny(content.data.examples[0]!.text, file);
-          expect(resolvedPart(inPage), name).toEqual(resolved(directory, system, set));
+          // A page shows no measurements, and leaves their file out.
+          const kept = set.filter((each) => !/^measured(File|Variant)=/.test(each));
+          expect(resolvedPart(inPage), name).toEqual(resolved(directory, system, kept));
         }
       }
     });

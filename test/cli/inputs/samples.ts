@@ -31,6 +31,8 @@ const APPLICATION = "application: shop.yaml\nworkflows: { library: beldi }\nexpe
 
 /** A minimal scenario of each system, named after it, and the applications that they use. */
 export const FILES: Readonly<Record<string, string>> = {
+  "appends.csv": "variant,metric,value\n,append.p50,1ms\nother,append.p99,2ms\n",
+  "requests.csv": "variant,metric,value\n,request.p50,1ms\nother,request.p99,2ms\n",
   "shop.yaml": application("shop"),
   "other.yaml": application("other"),
   "boki.yaml": scenario("boki"),
@@ -69,6 +71,8 @@ const VALUES: Readonly<Record<string, readonly unknown[]>> = {
   ].map((values) => ({ path: "system", values })),
   expect: [["append.p50 < 1s"], ["request.p50 < 1s"]],
   measured: [{ "append.p50": "1ms" }, { "request.p50": "1ms" }],
+  measuredFile: ["appends.csv", "requests.csv"],
+  measuredVariant: ["other"],
   application: ["other.yaml"],
   variables: [{ share: 2 }],
   operationFaults: [[{ in: "Shop.Idle", call: 1, operation: 1, crash: "after" }]],
@@ -79,7 +83,11 @@ const VALUES: Readonly<Record<string, readonly unknown[]>> = {
 };
 
 /** The fields that are valid only together with another one. */
-export const NEEDS: Readonly<Record<string, string>> = { heal: "faults", clockError: "measured" };
+export const NEEDS: Readonly<Record<string, string>> = {
+  heal: "faults",
+  clockError: "measured",
+  measuredVariant: "measuredFile",
+};
 
 const QUANTITIES = [
   "70ms",

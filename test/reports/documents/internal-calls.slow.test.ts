@@ -4,7 +4,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ScenarioResult } from "../../../experiments/result/result.ts";
 import { runScenario } from "../../../experiments/run/run.ts";
-import { internalCallShare } from "../../../reports/documents/run/internal-calls.ts";
+import { internalCallShare } from "../../../experiments/run/runtime-metrics.ts";
 import { variantsTable } from "../../../reports/documents/run/operation-tables.ts";
 import { renderTable } from "../../../reports/render/table.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";

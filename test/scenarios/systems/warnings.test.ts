@@ -156,3 +156,16 @@ test("a timetable with many connections and long idle periods causes a warning",
   ]);
   expect(remarksOn(SITE)).toEqual([]);
 });
+
+test("an application's pool sizes cause no warning in a variant that is compared with Nightcore", () => {
+  const variant = (system: string) =>
+    `  - { name: ${system}, set: { system: ${system}, application: apps/socialnetwork.yaml } }\n`;
+  const remarks = (...systems: string[]) => {
+    const text = `name: a\nsystem: nightcore\napplication: apps/socialnetwork.yaml\nduration: 1s
+workload: [{ name: users, arrival: { poisson: { rate: 10/s } }, mix: write }]
+variants:\n${systems.map(variant).join("")}`;
+    return loadAny(text, "scenarios/a.yaml").variants.flatMap(({ scenario }) => scenario.remarks ?? []);
+  };
+  expect(remarks("nightcore", "rpc")).toEqual([]);
+  expect(remarks("rpc", "openfaas")).toHaveLength(2);
+});

@@ -11,8 +11,8 @@ test("a function's pool size sums its workers, running calls and queued calls ov
   const deployment = deploy(busyApplication(), {}, { clients }, 2);
   deployment.simulation.start();
   expect(poolSizes(deployment, 2)).toEqual([
-    { workers: 0, running: 0, waiting: 0 },
-    { workers: 0, running: 0, waiting: 0 },
+    { workers: 0, running: 0, waiting: 0, target: 0 },
+    { workers: 0, running: 0, waiting: 0, target: 0 },
   ]);
   deployment.simulation.run(START_UP_NANOS + 50 * MILLISECOND);
   // There are 8 workers per node and function. Each of the 60 clients has one request, and most are at the

@@ -1,0 +1,109 @@
+/** Selects the measurements of the real system that apply to one variant at its load. */
+
+import { sum } from "../../../sim/metrics/sum.ts";
+import { ownOf } from "../../../sim/structures/own-property.ts";
+import { SECOND } from "../../../sim/units.ts";
+import type { NamedFiles } from "../files/named-files.ts";
+import type { FieldFinding } from "../findings.ts";
+import { isPercentile } from "../metrics.ts";
+import { suggestion } from "../problems.ts";
+import type { MeasuredPart, MeasuredValue, Measurement } from "../scenario.ts";
+import type { CommonFields } from "../schema-common.ts";
+import { type Entry, fileEntries, inlineEntries, type Load } from "./entries.ts";
+import { type Measurable, measuredName } from "./names.ts";
+
+/** The fields that set a workload's load, in any system. */
+interface Arrival
+  extends Partial<Record<"poisson" | "constantRate" | "timetable", { readonly rate: unknown } | undefined>> {
+  readonly closedLoop?: { readonly clients: number } | undefined;
+  readonly paced?: { readonly clients: number; readonly interval: number } | undefined;
+}
+
+interface MeasuredFields
+  extends Pick<CommonFields, "measured" | "measuredFile" | "measuredVariant" | "clockError"> {
+  readonly workload: readonly { readonly arrival: Arrival }[];
+}
+
+/** Rates count as equal within this fraction, because a sweep rounds the rates and intervals that it sets. */
+const RATE_TOLERANCE = 0.001;
+
+export function resolveMeasured(
+  { measured, measuredFile, measuredVariant, clockError, workload }: MeasuredFields,
+  { named, variant }: { readonly named: NamedFiles; readonly variant?: string | undefined },
+  measurable: Measurable,
+): { readonly findings: readonly FieldFinding[]; readonly part: MeasuredPart } {
+  const file =
+    measuredFile === undefined
+      ? undefined
+      : fileEntries(measuredFile, named, measuredVariant ?? variant, measurable);
+  const inline = inlineEntries(measured, measurable);
+  const entries = [...(file?.entries ?? []), ...inline.entries];
+  const arrivals = workload.map(({ arrival }) => arrival);
+  // The last entry of a metric wins, so `measured` overrides the file.
+  const applying = new Map(
+    entries
+      .filter(({ load }) => load === undefined || hasLoad(arrivals, load))
+      .map((entry) => [`${measuredName(entry)} ${JSON.stringify(entry.period)}`, entry]),
+  );
+  const measurements: Measurement[] = [];
+  const measuredValues: MeasuredValue[] = [];
+  for (const { load: _, ...each } of applying.values()) {
+    const { operation = "", metric, value: nanos, period } = each;
+    if (period === undefined && (isPercentile(metric) || metric === "mean")) {
+      const clockErrorNanos = ownOf(clockError, operation);
+      measurements.push({
+        operation,
+        metric,
+        nanos,
+        ...(clockErrorNanos !== undefined && { clockErrorNanos }),
+      });
+    } else measuredValues.push(each);
+  }
+  const isSelective = file !== undefined || entries.some(({ load }) => load !== undefined);
+  return {
+    findings: [...(file?.findings ?? []), ...inline.findings, ...clockErrors(clockError, measurable)],
+    part: {
+      measurements,
+      ...(measuredValues.length > 0 && { measuredValues }),
+      ...(isSelective && {
+        measuredAnywhere: {
+          operations: [...new Set(entries.flatMap(({ operation }) => operation ?? []))],
+          variants: file?.variants ?? [],
+          extraPerSecond: extraRates(entries, rateOf(arrivals)),
+          atLoad: [...applying.values()].filter(({ load }) => load).map(measuredName),
+        },
+      }),
+    },
+  };
+}
+
+/** Returns NaN if a rate changes over time or comes from a recording. */
+const rateOf = (arrivals: readonly Arrival[]): number =>
+  sum(
+    arrivals.map(({ closedLoop, paced, poisson, constantRate, timetable }) => {
+      if (closedLoop !== undefined) return 0;
+      if (paced !== undefined) return (paced.clients * SECOND) / paced.interval;
+      const rate = (poisson ?? constantRate ?? timetable)?.rate;
+      return typeof rate === "number" ? rate : Number.NaN;
+    }),
+  );
+
+const hasLoad = (arrivals: readonly Arrival[], load: Load): boolean =>
+  "clients" in load
+    ? sum(arrivals.map(({ closedLoop }) => closedLoop?.clients ?? 0)) === load.clients
+    : Math.abs(rateOf(arrivals) / load.perSecond - 1) <= RATE_TOLERANCE;
+
+function extraRates(entries: readonly Entry[], ownPerSecond: number): number[] {
+  if (Number.isNaN(ownPerSecond)) return [];
+  const rates = entries.flatMap(({ load }) => (load && "perSecond" in load ? load.perSecond : []));
+  return [...new Set(rates)].map((perSecond) => perSecond - ownPerSecond);
+}
+
+const clockErrors = (clockError: MeasuredFields["clockError"], { operations }: Measurable): FieldFinding[] =>
+  Object.keys(clockError)
+    .filter((operation) => !operations.includes(operation))
+    .map((operation) => ({
+      path: ["clockError", operation],
+      at: "key",
+      message: `there is no operation "${operation}"${suggestion(operation, operations, "there are")}`,
+    }));
