@@ -1,8 +1,9 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Append throughput of one LogBook as storage nodes, engines and clients double together. It follows a
-# microbenchmark of the Boki paper, but the node and client counts are our guesses, and no published figure is
-# attached (docs/results/reproducing.md).
+# Append throughput of one LogBook as storage nodes, engines and writers double together, as on slide 51 of the Boki talk.
+#
+# The slide gives only the numbers of writers. Our guesses: records of 1 KiB, and one engine and one storage node for
+# every 80 writers, which makes 64 nodes at the most.
 #
 # One LogBook lives on one physical log, so a single primary sequencer orders every record. The `scaling`
 # scenario adds physical logs instead.
@@ -10,7 +11,7 @@ name: logbook-append-scaling
 summary: Append throughput of one LogBook, from 4 to 32 storage nodes
 warmup: 50ms
 duration: 100ms
-cluster: { engines: 8, storages: 4, sequencers: 3 }
+cluster: { engines: 4, storages: 4, sequencers: 3, workersPerEngine: 80 }
 boki:
   localCut: 300us
   globalCut: 300us
@@ -18,6 +19,7 @@ boki:
   engineThreads: 4
   storageThreads: 2
   sequencerThreads: 2
+measuredFile: ../data/talks/logbook-append-scaling.csv
 workload:
   - name: appenders
     arrival: { closedLoop: { clients: 320 } }
@@ -26,10 +28,10 @@ workload:
 variants:
   - name: 4 storage nodes
   - name: 8 storage nodes
-    set: { cluster.storages: 8, cluster.engines: 16, workload.appenders.arrival.closedLoop.clients: 640 }
+    set: { cluster.storages: 8, cluster.engines: 8, workload.appenders.arrival.closedLoop.clients: 640 }
   - name: 16 storage nodes
-    set: { cluster.storages: 16, cluster.engines: 32, workload.appenders.arrival.closedLoop.clients: 1280 }
+    set: { cluster.storages: 16, cluster.engines: 16, workload.appenders.arrival.closedLoop.clients: 1280 }
   - name: 32 storage nodes
-    set: { cluster.storages: 32, cluster.engines: 64, workload.appenders.arrival.closedLoop.clients: 2560 }
+    set: { cluster.storages: 32, cluster.engines: 32, workload.appenders.arrival.closedLoop.clients: 2560 }
 expect:
   - append.failed = 0

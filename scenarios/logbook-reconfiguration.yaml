@@ -1,8 +1,8 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
 # Latency through a planned reconfiguration: the operator moves the log to three other sequencers under load.
-# It follows a microbenchmark of the Boki paper, but the workload is our guess, and no published figure is
-# attached (docs/results/reproducing.md).
+# It follows a microbenchmark of the Boki paper, but the workload is our guess, and we have no published values
+# for it (docs/results/reproducing.md).
 #
 # The controller seals the old metalog and publishes a new view. Nothing has crashed, so no failure detector
 # has to time out first; `primary-crash` shows that case.

@@ -6,8 +6,8 @@
 # OpenFaaS sends every nested call through its gateway and a watchdog by HTTP. That adds latency at any load,
 # and CPU time on the worker server.
 #
-# The models of OpenFaaS and RPC servers are not validated with an application. OpenFaaS's gateway delay was
-# fitted to the latency of a no-op call, and the CPU time of its proxies is assumed (docs/models/baselines.md).
+# OpenFaaS's gateway delay was fitted to the latency of a no-op call, and the CPU time of its proxies is assumed
+# (docs/models/baselines.md). nightcore-one-server-hipstershop shows how far the models are from the authors' curves.
 name: nightcore-against-openfaas
 summary: Latency against throughput of HipsterShop on Nightcore, RPC servers and OpenFaaS
 system: nightcore

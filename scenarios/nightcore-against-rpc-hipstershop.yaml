@@ -7,7 +7,7 @@
 #
 #     npx bokisim capacity nightcore-against-rpc-hipstershop --slo "p99<20ms"
 #
-# The model of RPC servers is not validated (docs/results/studies.md).
+# nightcore-one-server-hipstershop compares both systems with the authors' curves.
 name: nightcore-against-rpc-hipstershop
 summary: HipsterShop on Nightcore and on RPC servers in containers, on the same machines
 system: nightcore

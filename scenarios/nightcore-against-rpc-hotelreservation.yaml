@@ -7,7 +7,7 @@
 #
 #     npx bokisim capacity nightcore-against-rpc-hotelreservation --slo "p99<20ms"
 #
-# The model of RPC servers is not validated (docs/results/studies.md).
+# nightcore-one-server-hotelreservation compares both systems with the authors' curves.
 name: nightcore-against-rpc-hotelreservation
 summary: HotelReservation on Nightcore and on RPC servers in containers, on the same machines
 system: nightcore

@@ -7,7 +7,7 @@
 #
 #     npx bokisim capacity nightcore-against-rpc-write --slo "p99<20ms"
 #
-# The model of RPC servers is not validated (docs/results/studies.md).
+# nightcore-one-server-write compares both systems with the authors' curves.
 name: nightcore-against-rpc-write
 summary: SocialNetwork (writes only) on Nightcore and on RPC servers in containers
 system: nightcore

@@ -1,25 +1,28 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What does each of Nightcore's three design features contribute? SocialNetwork runs at 4,000 req/s on one
-# node. The first variant has none of the features, and each later variant adds one.
+# What does each of Nightcore's three design features contribute? SocialNetwork's writes run on one node, as on slide 62
+# of the Nightcore talk. The first variant has none of the features, and each later variant adds one.
+#
+# The talk does not say how it switched the features off. Our guesses:
 #
 # - Without managed concurrency, every call that finds no idle worker starts a new one, up to 64 per function.
 #   All workers run concurrently, and none is ever stopped.
 # - Without the internal fast path, functions call each other through the gateway.
 # - Without low-latency channels, workers use sockets, and each message has the cost of an RPC framework.
+# - The gateway does not limit the running requests, and users' documents have the same length at every load.
 #
-# Compare the p99 latencies. The fast path and the channels lower them, but managed concurrency does not
-# (docs/results/studies.md). This command finds the load that each variant sustains:
+# The authors measured managed concurrency as their largest gain, and the model misses that (docs/results/studies.md).
+# `run` simulates 1,000 req/s. This command simulates every load of the slide, in several CPU minutes:
 #
-#     npx bokisim capacity nightcore-ideas --slo "p99<20ms"
+#     npx bokisim sweep nightcore-ideas --seeds 1
 name: nightcore-ideas
 summary: Managed concurrency, the internal fast path and low-latency channels, enabled one by one
 system: nightcore
 application: apps/socialnetwork.yaml
 duration: 4s
-warmup: auto
-replications: 6
-cluster: { gatewayConnections: 96 }
+warmup: 3s
+replications: 3
+cluster: { gatewayConnections: 96, webServers: 4 }
 nightcore:
   engineThreads: 2
   connectionsPerThread: 16
@@ -29,11 +32,12 @@ nightcore:
   engineFirst: on
   growthThrottle: none
 workers: { min: 4, max: 64 }
-variables: { text: 64, shortPosts: 1, timelineCached: 1000, posts: 172 }
+variables: { posts: 115 }
+measuredFile: ../data/talks/nightcore-ideas.csv
 workload:
   - name: wrk2
-    arrival: { timetable: { rate: 4k/s, connections: 256, threads: 4 } }
-    mix: mixed
+    arrival: { timetable: { rate: 1k/s, connections: 48, threads: 4 } }
+    mix: write
 variants:
   - name: none of them
     set:

@@ -8,7 +8,7 @@
 #
 # The fraction follows from the call graph and the request mix, and does not depend on the load. The call
 # graphs were read from the published ports of the applications, so this checks our transcription of them and
-# not the model of the runtime.
+# not the model of the runtime. The measured fractions are from slide 18 of the Nightcore talk.
 name: nightcore-internal-calls
 summary: The fraction of function calls that are internal, in five workloads
 system: nightcore
@@ -18,6 +18,7 @@ warmup: 500ms
 cluster: { nodes: 1, coresPerNode: 8, webServers: 4, gatewayConnections: 96 }
 nightcore: { engineThreads: 2, gatewayThreads: 4, engineFirst: on }
 workers: { min: 8 }
+measuredFile: ../data/talks/nightcore-internal-calls.csv
 workload:
   - name: users
     arrival: { poisson: { rate: 1k/s } }

@@ -9,8 +9,8 @@
 # With eight servers, the busiest store is 70 to 80% utilised. It becomes the bottleneck with more or larger
 # servers, such as eight of 8 vCPUs.
 #
-# We have no published figure for this set-up. The latencies are those of a saturated system, and are outside
-# the validated range (docs/results/validation.md).
+# The latencies are those of a saturated system, and are outside the validated range. nightcore-weak-scaling has the
+# authors' experiment.
 name: nightcore-scaling
 summary: Peak throughput of two applications on 1, 2, 4 and 8 Nightcore worker servers
 system: nightcore

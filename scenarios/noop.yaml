@@ -13,20 +13,18 @@ system: nightcore
 application: apps/noop.yaml
 duration: 60s
 warmup: 1s
+measuredFile: ../data/talks/noop.csv
 workload:
   - name: caller
     arrival: { closedLoop: { clients: 1, think: 1ms } }
     mix: external
 variants:
   - name: Nightcore, external
-    set: { measured: { request.p50: 285us, request.p99: 536us, request.p999: 855us } }
   - name: Nightcore, internal
-    set:
-      workload.caller.mix: internal
-      measured: { handler Caller.p50: 39us, handler Caller.p99: 107us, handler Caller.p999: 154us }
+    set: { workload.caller.mix: internal }
   - name: OpenFaaS
-    set: { system: openfaas, measured: { request.p50: 1.09ms, request.p99: 3.66ms, request.p999: 5.54ms } }
+    set: { system: openfaas }
   - name: Lambda
-    set: { system: lambda, measured: { request.p50: 10.4ms, request.p99: 25.8ms, request.p999: 59.9ms } }
+    set: { system: lambda }
   - name: RPC servers
     set: { system: rpc }

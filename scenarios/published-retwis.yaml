@@ -14,6 +14,7 @@
 # MongoDB runs for longer, because its p99 depends on pauses that hit about 1% of single reads.
 #
 # The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
+# The throughputs in `measuredFile` are from slide 54 of the Boki talk, which shows other runs of the same points.
 name: published-retwis
 summary: Retwis on BokiStore and on MongoDB, by request and number of clients
 system: nightcore-boki
@@ -40,6 +41,7 @@ boki:
   engineCache: on
   propagateAuxData: on
   storageAuxCacheSize: 4096MiB
+measuredFile: ../data/talks/published-retwis.csv
 workload:
   - { name: before, arrival: { closedLoop: { clients: 32 } }, mix: before, stop: 1us }
   - { name: people, arrival: { closedLoop: { clients: 64, generator: go } }, mix: people }

@@ -1,7 +1,8 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# The Boki paper's comparison of BokiQueue, Pulsar and SQS. Each variant's name gives the ratio of producers
-# to consumers.
+# The Boki paper's comparison of BokiQueue, Pulsar and SQS. A name such as `1:4` gives the ratio of producers
+# to consumers in the artifact's sample runs. `64P/256C` gives their numbers at the larger loads of slide 55 of the Boki
+# talk, whose intervals are those of the artifact's scripts.
 #
 # Producers and consumers are long-running function calls on eight worker servers, and messages are 1 KiB.
 # Pulsar's brokers run on the same servers. Its three bookies and Boki's three storage nodes have their own
@@ -12,9 +13,10 @@
 # measured runs. SQS's producers use longer intervals, because SQS does not accept messages from them any
 # faster.
 #
-# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
+# The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md). It was not
+# tuned on those in `measuredFile`.
 name: queues-compared
-summary: BokiQueue, Pulsar and SQS with producers and consumers in ratios of 1:4, 1:1 and 4:1
+summary: BokiQueue, Pulsar and SQS with producers and consumers in ratios of 1:4, 1:1 and 4:1, at two sizes
 system: nightcore-boki
 application: apps/queues.yaml
 seed: 1
@@ -40,6 +42,7 @@ boki:
   engineCache: on
   propagateAuxData: on
   storageAuxCacheSize: 4096MiB
+measuredFile: ../data/talks/queues-compared.csv
 workload:
   - { name: producers, arrival: { closedLoop: { clients: 32 } }, mix: boki-producers }
   - { name: consumers, arrival: { closedLoop: { clients: 128 } }, mix: boki-consumers }
@@ -102,5 +105,59 @@ variants:
       workload.consumers.arrival.closedLoop.clients: 32
       workload.consumers.mix: sqs-consumers
       variables: { producerInterval: 24160000 }
+  - name: BokiQueue 64P/256C
+    set: &l64p256c
+      replications: 1
+      workload.producers.arrival.closedLoop.clients: 64
+      workload.consumers.arrival.closedLoop.clients: 256
+      variables: { shards: 256, producerInterval: 4160000, consumerInterval: 1160000 }
+  - name: Pulsar 64P/256C
+    set:
+      <<: *l64p256c
+      workload.producers.mix: pulsar-producers
+      workload.consumers.mix: pulsar-consumers
+      variables: { consumers: 256, producerInterval: 4160000 }
+  - name: SQS 64P/256C
+    set:
+      <<: *l64p256c
+      workload.producers.mix: sqs-producers
+      workload.consumers.mix: sqs-consumers
+      variables: { producerInterval: 7160000 }
+  - name: BokiQueue 256P/64C
+    set: &l256p64c
+      replications: 1
+      workload.producers.arrival.closedLoop.clients: 256
+      workload.consumers.arrival.closedLoop.clients: 64
+      variables: { shards: 64, producerInterval: 12160000, consumerInterval: 1160000 }
+  - name: Pulsar 256P/64C
+    set:
+      <<: *l256p64c
+      workload.producers.mix: pulsar-producers
+      workload.consumers.mix: pulsar-consumers
+      variables: { consumers: 64, producerInterval: 12160000 }
+  - name: SQS 256P/64C
+    set:
+      <<: *l256p64c
+      workload.producers.mix: sqs-producers
+      workload.consumers.mix: sqs-consumers
+      variables: { producerInterval: 24160000 }
+  - name: BokiQueue 256P/256C
+    set: &l256p256c
+      replications: 1
+      workload.producers.arrival.closedLoop.clients: 256
+      workload.consumers.arrival.closedLoop.clients: 256
+      variables: { shards: 256, producerInterval: 8160000, consumerInterval: 1160000 }
+  - name: Pulsar 256P/256C
+    set:
+      <<: *l256p256c
+      workload.producers.mix: pulsar-producers
+      workload.consumers.mix: pulsar-consumers
+      variables: { consumers: 256, producerInterval: 8160000 }
+  - name: SQS 256P/256C
+    set:
+      <<: *l256p256c
+      workload.producers.mix: sqs-producers
+      workload.consumers.mix: sqs-consumers
+      variables: { producerInterval: 8160000 }
 expect:
   - push.failed = 0

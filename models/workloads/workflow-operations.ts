@@ -1,7 +1,10 @@
 /** The microbenchmark of the BokiFlow experiments: a workflow that times each of its basic operations. */
 
 import { measured, now } from "../boki/client/log-api.ts";
+import type { CallOf } from "../functions/call.ts";
 import type { FunctionSteps } from "../functions/requests.ts";
+import { createChain } from "../libraries/workflows/daal.ts";
+import { dynamoClient } from "../libraries/workflows/items.ts";
 import { workflow } from "../libraries/workflows/workflow.ts";
 
 function* timed(operation: string, steps: FunctionSteps<unknown>): FunctionSteps<void> {
@@ -9,6 +12,8 @@ function* timed(operation: string, steps: FunctionSteps<unknown>): FunctionSteps
   yield* steps;
   yield* measured(operation, begunNanos);
 }
+
+const SHARED = { table: "items", key: "shared" };
 
 export const WORKFLOW_OPERATIONS = {
   "operations.measure": workflow({
@@ -22,6 +27,26 @@ export const WORKFLOW_OPERATIONS = {
       yield* timed("read", flow.read("items", flow.id));
       yield* timed("write", flow.write("items", flow.id, 1));
       yield* timed("condWrite", flow.write("items", flow.id, 2, { is: "equal", value: 1 }));
+      yield* timed("invoke", flow.call("Callee.Run"));
+    },
+  }),
+  "operations.prepare": {
+    description: "On Beldi, creates the item of `operations.measureShared` as a chain of `rows` rows.",
+    arguments: { rows: 20 },
+    *run({ rows }: { readonly rows: number }, { workflows, store }: CallOf) {
+      if (workflows.library === "beldi") yield* createChain(dynamoClient(store), SHARED, rows, workflows);
+    },
+  },
+  "operations.measureShared": workflow({
+    description:
+      "Times a write, a conditional write and a read of one item that all calls share, and a call of `Callee.Run`.",
+    measures: ["read", "write", "condWrite", "invoke"],
+    *run(flow) {
+      const { table, key } = SHARED;
+      // Every write stores the same value, so the condition holds even if calls overlap.
+      yield* timed("write", flow.write(table, key, 1));
+      yield* timed("condWrite", flow.write(table, key, 1, { is: "equal", value: 1 }));
+      yield* timed("read", flow.read(table, key));
       yield* timed("invoke", flow.call("Callee.Run"));
     },
   }),

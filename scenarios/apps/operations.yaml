@@ -14,7 +14,10 @@ functions:
     methods:
       Run:
         steps:
-          - run: operations.measure
+          - run: operations.measureShared
+      Prepare:
+        steps:
+          - run: { program: operations.prepare, with: { rows: 20 } }
   Callee:
     <<: *pool
     methods:
@@ -23,5 +26,7 @@ functions:
           - run: operations.noop
 requests:
   measure: { call: Caller.Run }
+  prepare: { call: Caller.Prepare }
 mixes:
   all: { measure: 100% }
+  before: { prepare: 100% }

@@ -38,6 +38,21 @@ export interface DaalWrite extends ItemName {
 
 type RowSettings = Pick<WorkflowSettings, "rowCapacity" | "rowsLoseLocks" | "bug">;
 
+/** Creates an item as a chain of `rows` rows, as the authors' benchmark does. All but the last count as full. */
+export function* createChain(
+  ask: DynamoClient,
+  item: ItemName,
+  rows: number,
+  { rowCapacity }: RowSettings,
+): FunctionSteps<void> {
+  // The head comes last, so that a concurrent request never follows a link to a missing row.
+  for (let i = rows - 1; i >= 0; i--) {
+    const sort = i === 0 ? HEAD : `row ${i}`;
+    const link = i + 1 < rows && { NEXTROW: `row ${i + 1}`, LOGSIZE: rowCapacity };
+    yield* ask("update", { ...item, sort, set: { MADE: true, ...(i > 0 && { ROW: sort }), ...link } });
+  }
+}
+
 /** Follows the `NEXTROW` links in a query's result, and returns the sort key of the last row. */
 function lastRowKey(rows: readonly Row[]): string {
   let last = HEAD;

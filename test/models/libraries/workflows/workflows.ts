@@ -63,7 +63,11 @@ function create(
   return { tables, ...createWorld({ ...options, methods, stores: { items } }) };
 }
 
-const MIXES: Readonly<Record<string, string>> = { travel: "travellers", movie: "reviewers" };
+const MIXES: Readonly<Record<string, string>> = {
+  travel: "travellers",
+  movie: "reviewers",
+  operations: "all",
+};
 
 /** Creates a world for a shipped application whose methods each run one program. */
 export function createApplication(name: string, settings: Partial<WorkflowSettings>, options: Options = {}) {
