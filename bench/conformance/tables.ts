@@ -1,8 +1,8 @@
 /** Builds the generated tables of docs/results/real-systems.md. */
 
 import { code, table } from "../../build/docs/markdown.ts";
+import { formatError } from "../../build/published/agreement.ts";
 import type { Estimate } from "../../sim/metrics/statistics.ts";
-import { formatError } from "../validation/points.ts";
 import type { CaseComparison, Differences } from "./cases.ts";
 import { type CutPoint, type KillPoint, type PoolPoint, RESPONSES, type StallPoint } from "./scenarios.ts";
 

@@ -1,8 +1,9 @@
 /** Draws the error of every simulated latency, with separate rows for validation and calibration points. */
 
+import { formatError } from "../../build/published/agreement.ts";
 import type { Chart } from "../../reports/charts/common/chart.ts";
 import { PERIOD_COLOUR, PERIOD_OPACITY } from "../../reports/charts/common/theme.ts";
-import { formatError, GROUPS, METRICS, type Point, SETS } from "./points.ts";
+import { GROUPS, METRICS, type Point, SETS } from "./points.ts";
 
 const TOLERANCES = [0.1, 0.25];
 const SET_LABELS = { validation: "validation (withheld)", calibration: "calibration (used for tuning)" };

@@ -1,28 +1,31 @@
 /**
- * Runs every calibration and validation point, and regenerates the tables of docs/results/validation.md and
- * its chart.
+ * Runs the experiments of the talks and every calibration and validation point. Regenerates the tables of
+ * docs/results/validation.md, its chart, the list of the talks' values and the README's statement of accuracy.
  *
  *     npm run validate                  simulate everything
  *     npm run validate -- --jobs 1      on one core
- *     npm run validate -- --reuse       simulate only the scenarios that have no result in out/validate yet
+ *     npm run validate -- --reuse       simulate only the scenarios that have no result in out/published yet
  *
- * `--reuse` resumes an interrupted run, or redraws the page after a change to this folder.
+ * `--reuse` resumes an interrupted run, or uses the results of `npm run gallery`.
  */
 
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { ROOT, read } from "../../build/docs/markdown.ts";
+import { fillTables, ROOT, read } from "../../build/docs/markdown.ts";
+import { savedJson, simulate, simulationOf } from "../../build/published/results.ts";
+import { compared } from "../../build/published/talk-comparison.ts";
+import { EXPERIMENTS, talkRows } from "../../build/published/talk-rows.ts";
 import { chartSvg } from "../../reports/render/svg.ts";
 import { writeAtomically } from "../../scenarios/format/files/atomic-write.ts";
 import { errorChart } from "./chart.ts";
 import { summaryTable, updatePage } from "./page.ts";
-import { type Point, pointsOf } from "./points.ts";
-import { measuredScenarios, resultOf } from "./runs.ts";
+import { pointsOf } from "./points.ts";
+import { measuredScenarios } from "./runs.ts";
 import { compareWithLinux } from "./scheduler.ts";
+import { accuracyText, TALKS_FILE, talksCsv, talksTable } from "./talks.ts";
 
 const PAGE = "docs/results/validation.md";
-const CHART = "docs/images/validation.svg";
 
 const { values } = parseArgs({
   options: {
@@ -30,15 +33,22 @@ const { values } = parseArgs({
     reuse: { type: "boolean", default: false },
   },
 });
-const options = { directory: join(ROOT, "out/validate"), reuse: values.reuse, jobs: Number(values.jobs) };
 
-const scenarios = measuredScenarios();
-const points: Point[] = [];
-for (const [index, scenario] of scenarios.entries()) {
-  console.error(`[${index + 1}/${scenarios.length}] ${scenario}`);
-  points.push(...pointsOf(await resultOf(scenario, options)));
+for (const scenario of [...Object.keys(EXPERIMENTS), ...measuredScenarios()]) {
+  const { args, directory } = simulationOf(scenario);
+  simulate({ args: [...args, "--jobs", values.jobs], directory }, values.reuse);
 }
+const points = measuredScenarios().flatMap((scenario) => pointsOf(savedJson(scenario)));
+const rows = talkRows();
+const talks = Object.keys(EXPERIMENTS).flatMap((scenario) =>
+  rows.filter((row) => row.scenario === scenario).map((row) => compared(row)),
+);
 
-await writeAtomically(join(ROOT, PAGE), updatePage(read(PAGE), points, compareWithLinux()));
-await writeAtomically(join(ROOT, CHART), await chartSvg(errorChart(points)));
-console.log(`${summaryTable(points)}\n\nWrote ${PAGE} and ${CHART}.`);
+const files = {
+  [PAGE]: updatePage(read(PAGE), points, compareWithLinux(), talks),
+  "docs/images/validation.svg": await chartSvg(errorChart(points)),
+  [TALKS_FILE]: talksCsv([...talks, ...rows.filter(({ reason }) => reason !== "")]),
+  "README.md": fillTables(read("README.md"), { accuracy: () => accuracyText(talks) }),
+};
+for (const [file, text] of Object.entries(files)) await writeAtomically(join(ROOT, file), text);
+console.log(`${talksTable(talks)}\n\n${summaryTable(points)}\n\nWrote ${Object.keys(files).join(", ")}.`);

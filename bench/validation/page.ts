@@ -1,14 +1,22 @@
 /** Builds the generated tables of docs/results/validation.md. The text around them is written by hand. */
 
 import { code, fillTables, table } from "../../build/docs/markdown.ts";
+import { formatError } from "../../build/published/agreement.ts";
 import type { MeasurementResult } from "../../experiments/result/result.ts";
 import { isClose } from "../../reports/documents/run/measurements.ts";
 import { MILLISECOND } from "../../sim/units.ts";
-import { formatError, GROUPS, isAccurate, METRICS, type Point, type PointSet, SETS } from "./points.ts";
+import { GROUPS, isAccurate, METRICS, type Point, type PointSet, SETS } from "./points.ts";
 import { CLOSE_FACTOR, type ComparedClass, factorsOf } from "./scheduler.ts";
+import { talksTable } from "./talks.ts";
 
-export function updatePage(page: string, points: readonly Point[], linux: readonly ComparedClass[]): string {
+export function updatePage(
+  page: string,
+  points: readonly Point[],
+  linux: readonly ComparedClass[],
+  talks: Parameters<typeof talksTable>[0] = [],
+): string {
   const tables: Readonly<Record<string, () => string>> = {
+    talks: () => talksTable(talks),
     summary: () => summaryTable(points),
     validation: () => pointTable(points, "validation"),
     calibration: () => pointTable(points, "calibration"),

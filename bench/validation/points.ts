@@ -1,5 +1,6 @@
 /** A point is one system at one load for which the authors published latencies. */
 
+import { talkRows } from "../../build/published/talk-rows.ts";
 import { bottleneckUtilisation } from "../../experiments/bottlenecks/validated-load.ts";
 import type { MeasurementResult, ScenarioResult } from "../../experiments/result/result.ts";
 import { isClose } from "../../reports/documents/run/measurements.ts";
@@ -35,7 +36,10 @@ function groupOf(variant: string): Group {
 }
 
 export function pointsOf({ scenario, variants }: ScenarioResult): Point[] {
+  // A variant can exist only for the talks, whose values are counted separately.
+  const ofTalks = talkRows().filter((row) => row.scenario === scenario && row.kind === "known");
   return variants
+    .filter(({ variant }) => ofTalks.every((row) => row.variant !== variant))
     .map(({ variant, stations, measurements = [] }) => ({
       set: setOf(scenario),
       group: groupOf(variant),
@@ -49,9 +53,3 @@ export function pointsOf({ scenario, variants }: ScenarioResult): Point[] {
 
 /** A point is accurate if every p50 is within 10% of the measurement and every p99 within 25%. */
 export const isAccurate = ({ latencies }: Point): boolean => latencies.every(isClose);
-
-/** Formats a relative error: 0.031 is `+3%`. */
-export function formatError(error: number): string {
-  const percent = Math.round(100 * error);
-  return `${percent > 0 ? "+" : ""}${percent}%`;
-}

@@ -1,14 +1,145 @@
-/** The tables that set the results of the gallery beside the claims of the papers' abstracts. */
+/** The tables that set the results of the gallery beside the claims of the abstracts and the talks. */
 
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import type { CapacityResult, CapacityVariant } from "../../experiments/capacity/result.ts";
-import type { ScenarioResult } from "../../experiments/result/result.ts";
-import { latencyOf } from "../../experiments/run/latency.ts";
 import { formatCount } from "../../reports/render/format.ts";
+import { MILLISECOND } from "../../sim/units.ts";
 import { code, table } from "../docs/markdown.ts";
+import { formatError, percent } from "../published/agreement.ts";
+import { type CurvePoint, highestLoad, P99_BOUND_NANOS, p99At, peakRatios } from "../published/curves.ts";
+import { savedJson } from "../published/results.ts";
+import { type ComparedRow, compared, configurationsOf, curveOf } from "../published/talk-comparison.ts";
+import { talkRows } from "../published/talk-rows.ts";
+import { GALLERY_PAGE } from "./commands.ts";
 
-const APPLICATIONS = {
+const ONE_SERVER = {
+  "nightcore-one-server-write": "SocialNetwork (write)",
+  "nightcore-one-server-hotelreservation": "HotelReservation",
+  "nightcore-one-server-hipstershop": "HipsterShop",
+};
+const EIGHT_SERVERS = "nightcore-eight-servers";
+const WORKFLOWS = ["workflows-compared", "workflows-compared-travel"];
+
+const range = (values: readonly number[], format: (value: number) => string): string =>
+  [...new Set([Math.min(...values), Math.max(...values)].map(format))].join(" to ");
+const times = (ratio: number): string => ratio.toFixed(2);
+const rounded = (perSecond: number): string => formatCount(Number(perSecond.toPrecision(3)));
+
+const ratiosOf = (scenarios: readonly string[], metric: string): ComparedRow[] =>
+  talkRows()
+    .filter(
+      (row) => scenarios.includes(row.scenario) && row.metric === metric && row.statistic.endsWith("ratio"),
+    )
+    .map((row) => compared(row));
+
+const talkCurve = (scenario: string, system: string): CurvePoint[] =>
+  talkRows()
+    .filter((row) => row.scenario === scenario && row.variant === system && row.metric === "request.p99")
+    .map(({ load, value }) => ({
+      perSecond: Number.parseFloat(load),
+      p99Nanos: Number.parseFloat(value) * MILLISECOND,
+    }));
+
+const ourCurve = (scenario: string, system: string): CurvePoint[] =>
+  curveOf(configurationsOf(scenario), system);
+
+function claimsTable(): string {
+  const simulated = (rows: readonly ComparedRow[]): number[] => rows.map((row) => row.simulated);
+  const onEight = (metric: string): number[] =>
+    simulated(ratiosOf([EIGHT_SERVERS], metric).filter(({ variant }) => variant.endsWith("Nightcore")));
+  const onOne = (curve: typeof ourCurve, metric: "throughput" | "p99"): number[] =>
+    Object.keys(ONE_SERVER).map(
+      (each) => peakRatios(curve(each, "Nightcore"), curve(each, "RPC servers"))[metric],
+    );
+  const lower = (ratios: readonly number[]): string => `up to ${percent(1 - Math.min(...ratios))} lower`;
+  const oneServer = (format: (curve: typeof ourCurve) => string): string[] => [
+    format(ourCurve),
+    `three of the talk's workloads, whose published curves give ${format(talkCurve)}`,
+  ];
+  return table(
+    ["claim", "source", "bokisim gives", "measured on"],
+    [
+      [
+        "Boki speeds up workflows by up to 4.7 times.",
+        "abstract (4.2 times in TOCS '24)",
+        `${range(simulated(ratiosOf(WORKFLOWS, "request.p50")), (ratio) => ratio.toFixed(1))} times`,
+        "the medians of Beldi and BokiFlow, for movie reviews at 200/s and travel reservation at 500/s",
+      ],
+      [
+        "On **eight** servers, Nightcore has 1.36 to 2.93 times the throughput of RPC servers.",
+        "abstract",
+        `${range(onEight("request.throughput"), times)} times`,
+        "the talk's four applications",
+      ],
+      [
+        "On **eight** servers, its tail latency is up to 69% lower.",
+        "abstract",
+        lower(onEight("request.p99")),
+        "the same",
+      ],
+      [
+        "On **one** server, it has 1.27 to 1.59 times the throughput.",
+        "talk",
+        ...oneServer((curve) => `${range(onOne(curve, "throughput"), times)} times`),
+      ],
+      [
+        "On **one** server, its tail latency is up to 34% lower.",
+        "talk",
+        ...oneServer((curve) => lower(onOne(curve, "p99"))),
+      ],
+    ],
+  );
+}
+
+function eightServersTable(): string {
+  const tails = ratiosOf([EIGHT_SERVERS], "request.p99");
+  const cells = ({ value, simulated, isClose }: ComparedRow): string[] => [
+    value,
+    isClose ? times(simulated) : `**${times(simulated)}**`,
+  ];
+  return table(
+    [
+      "application and system",
+      "published throughput",
+      "simulated throughput",
+      "published p99",
+      "simulated p99",
+    ],
+    ratiosOf([EIGHT_SERVERS], "request.throughput").map((row) => [
+      row.variant,
+      ...cells(row),
+      ...cells(tails.find(({ variant }) => variant === row.variant)!),
+    ]),
+  );
+}
+
+const BOUNDS_NANOS = [20 * MILLISECOND, P99_BOUND_NANOS];
+
+function kneesTable(): string {
+  const rows = Object.entries(ONE_SERVER).flatMap(([scenario, application]) =>
+    ["Nightcore", "RPC servers", "OpenFaaS"]
+      .filter((system) => talkCurve(scenario, system).length > 0)
+      .map((system) => [
+        application,
+        system,
+        ...BOUNDS_NANOS.flatMap((bound) => {
+          const curve = ourCurve(scenario, system);
+          const [theirs, ours] = [highestLoad(talkCurve(scenario, system), bound), highestLoad(curve, bound)];
+          if (ours === undefined) return [theirs === undefined ? "none" : formatCount(theirs), "none"];
+          const shown = `${ours === curve.at(-1)!.perSecond ? "at least " : ""}${formatCount(ours)}`;
+          return theirs === undefined
+            ? ["none", shown]
+            : [formatCount(theirs), `${shown} (${formatError(ours / theirs - 1)})`];
+        }),
+      ]),
+  );
+  const heads = BOUNDS_NANOS.flatMap((bound) => [
+    `published, ${bound / MILLISECOND} ms`,
+    `simulated, ${bound / MILLISECOND} ms`,
+  ]);
+  return table(["application", "system", ...heads], rows);
+}
+
+const SEARCHED = {
   "nightcore-against-rpc-write": "SocialNetwork, writes",
   "nightcore-against-rpc": "SocialNetwork, mixed",
   "nightcore-against-rpc-moviereview": "MovieReview",
@@ -19,103 +150,46 @@ const APPLICATIONS = {
 /** Tail latencies are compared at this fraction of the RPC servers' capacity, where both systems keep up. */
 const LOAD_SHARE = 0.8;
 
-const read = <Result>(directory: string, scenario: string, file: string): Result =>
-  JSON.parse(readFileSync(join(directory, "out", scenario, file), "utf8"));
-
-/** Returns Beldi's median divided by BokiFlow's, at each load that both ran. */
-function speedups({ variants }: ScenarioResult): number[] {
-  const medianOf = (name: string): number | undefined => {
-    const own = variants.find(({ variant }) => variant === name);
-    const requests = own?.operations.find(({ operation }) => operation === "request");
-    return requests && latencyOf(requests, "p50")?.mean;
-  };
-  return variants
-    .filter(({ variant }) => variant.startsWith("Beldi, "))
-    .map(({ variant }) => medianOf(variant)! / medianOf(variant.replace("Beldi", "BokiFlow"))!);
-}
-
-/** Interpolates a variant's p99 linearly between the two loads around `perSecond`. */
-function p99At({ curve }: CapacityVariant, perSecond: number): number {
-  const after = curve.findIndex(({ offeredPerSecond }) => offeredPerSecond >= perSecond);
-  const [low, high] = [curve[after - 1]!, curve[after]!].map(({ offeredPerSecond, operations }) => ({
-    load: offeredPerSecond,
-    nanos: operations.find(({ operation }) => operation === "request")!.p99Nanos,
+const searchedCurve = ({ curve }: CapacityVariant): CurvePoint[] =>
+  curve.map(({ offeredPerSecond, operations }) => ({
+    perSecond: offeredPerSecond,
+    p99Nanos: operations.find(({ operation }) => operation === "request")!.p99Nanos,
   }));
-  return low!.nanos + ((high!.nanos - low!.nanos) * (perSecond - low!.load)) / (high!.load - low!.load);
-}
 
-const range = (values: readonly number[], format: (value: number) => string): string =>
-  `${format(Math.min(...values))} to ${format(Math.max(...values))}`;
-const times = (ratio: number): string => ratio.toFixed(1);
-const percent = (fraction: number): string => `${Math.round(100 * fraction)}%`;
-const rounded = (perSecond: number): string => formatCount(Number(perSecond.toPrecision(3)));
-
-/** `directory` is where the gallery's commands ran. */
-export function claimTables(directory: string): Record<string, () => string> {
-  const boki = ["published-movie", "published-travel"].flatMap((scenario) =>
-    speedups(read(directory, scenario, "result.json")),
-  );
-  const rpc = Object.entries(APPLICATIONS).map(([scenario, application]) => {
-    const [nightcore, servers] = read<CapacityResult>(directory, scenario, "capacity.json").variants;
+/** Reads the searches of the figure nightcore-against-rpc. */
+function rpcTable(): string {
+  const rows = Object.entries(SEARCHED).map(([scenario, application]) => {
+    const [nightcore, servers] = savedJson<CapacityResult>(scenario, "capacity.json").variants;
     const [ours, theirs] = [nightcore!.perSecond!.mean, servers!.perSecond!.mean];
-    const lower = 1 - p99At(nightcore!, LOAD_SHARE * theirs) / p99At(servers!, LOAD_SHARE * theirs);
-    return {
-      scenario,
+    const tail = (variant: CapacityVariant): number => p99At(searchedCurve(variant), LOAD_SHARE * theirs);
+    const isSteady = (nightcore!.unsettled ?? servers!.unsettled) === undefined;
+    return [
       application,
-      ours,
-      theirs,
-      ratio: ours / theirs,
-      lower,
-      isSteady: (nightcore!.unsettled ?? servers!.unsettled) === undefined,
-    };
+      code(scenario),
+      rounded(ours),
+      rounded(theirs),
+      `${(ours / theirs).toFixed(1)}${isSteady ? "" : " (not steady state)"}`,
+      `${percent(1 - tail(nightcore!) / tail(servers!))} lower`,
+    ];
   });
-  const steady = rpc.filter(({ isSteady }) => isSteady);
-  const unsteady = rpc
-    .filter(({ isSteady }) => !isSteady)
-    .map(
-      ({ application, ratio }) =>
-        `, and ${times(ratio)} times for ${application}, which was not in a steady state`,
-    );
   const tail = `p99 at ${percent(LOAD_SHARE)} of the RPC servers' capacity`;
-  return {
-    claims: () =>
-      table(
-        ["the abstract claims", "bokisim gives", "measured as"],
-        [
-          [
-            "Boki speeds up workloads by up to 4.7 times (SOSP '21), or up to 4.2 times (TOCS '24).",
-            `${range(boki, times)} times`,
-            "Beldi's median latency divided by BokiFlow's, for movie reviews and travel reservation",
-          ],
-          [
-            "Nightcore has 1.36 to 2.93 times the throughput of RPC servers.",
-            `${range(
-              steady.map(({ ratio }) => ratio),
-              times,
-            )} times${unsteady.join("")}`,
-            "capacity with a p99 below 20 ms, for five workloads on one worker server",
-          ],
-          [
-            "Nightcore has up to 69% lower tail latency.",
-            `${range(
-              rpc.map(({ lower }) => lower),
-              percent,
-            )} lower`,
-            `${tail}, for the same workloads`,
-          ],
-        ],
-      ),
-    rpc: () =>
-      table(
-        ["application", "scenario", "Nightcore", "RPC servers", "ratio", tail],
-        rpc.map(({ application, scenario, ours, theirs, ratio, lower, isSteady }) => [
-          application,
-          code(scenario),
-          rounded(ours),
-          rounded(theirs),
-          `${times(ratio)}${isSteady ? "" : " (not steady state)"}`,
-          `${percent(lower)} lower`,
-        ]),
-      ),
-  };
+  return table(["application", "scenario", "Nightcore", "RPC servers", "ratio", tail], rows);
 }
+
+interface GeneratedTable {
+  readonly page: string;
+  /** The scenarios whose `run` it reads. */
+  readonly runs: readonly string[];
+  build(): string;
+}
+
+export const TABLES: Readonly<Record<string, GeneratedTable>> = {
+  claims: {
+    page: GALLERY_PAGE,
+    runs: [...WORKFLOWS, EIGHT_SERVERS, ...Object.keys(ONE_SERVER)],
+    build: claimsTable,
+  },
+  knees: { page: GALLERY_PAGE, runs: Object.keys(ONE_SERVER), build: kneesTable },
+  eight: { page: GALLERY_PAGE, runs: [EIGHT_SERVERS], build: eightServersTable },
+  rpc: { page: "docs/results/studies.md", runs: [], build: rpcTable },
+};

@@ -1,12 +1,13 @@
 /** Reads the commands of the gallery from its page, so that the page shows exactly what made each figure. */
 
+import type { Simulation } from "../published/results.ts";
+
 export const GALLERY_PAGE = "docs/results/reproducing.md";
 
 export interface Experiment {
   /** The name of the figure, without an extension. */
   readonly figure: string;
-  /** The arguments of each command that simulates, and the directory that it writes. */
-  readonly simulations: readonly { readonly args: readonly string[]; readonly directory: string }[];
+  readonly simulations: readonly Simulation[];
   /** The arguments of `plot`. */
   readonly plot: readonly string[];
 }

@@ -1,52 +1,46 @@
 /**
- * Runs the commands of docs/results/reproducing.md in out/gallery, and rewrites the figures and tables that come
- * from their results.
+ * Runs the commands of docs/results/reproducing.md in out/published, and rewrites the figures, sentences and tables
+ * that come from their results.
  *
  *     npm run gallery                everything
- *     npm run gallery -- --reuse     simulates only what out/gallery does not have yet
- *     npm run gallery -- queues      only the figures whose names contain one of the arguments, and no table
+ *     npm run gallery -- --reuse     simulates only what out/published does not have yet
+ *     npm run gallery -- queues      only the figures and tables whose names contain one of the arguments
  */
 
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
-import { RESULT_FILES } from "../../reports/figures/saved/read.ts";
 import { fillTables, ROOT, read } from "../docs/markdown.ts";
-import { claimTables } from "./claims.ts";
+import { bokisim, PLACE, savedJson, simulate, simulationOf } from "../published/results.ts";
+import { pointsIn, withAgreement } from "./agreement.ts";
+import { TABLES } from "./claims.ts";
 import { experimentsIn, GALLERY_PAGE } from "./commands.ts";
 
 const { values, positionals } = parseArgs({
-  options: { reuse: { type: "boolean" } },
+  options: { reuse: { type: "boolean", default: false } },
   allowPositionals: true,
 });
-const place = join(ROOT, "out/gallery");
-mkdirSync(place, { recursive: true });
+const isWanted = (name: string): boolean =>
+  positionals.length === 0 || positionals.some((each) => name.includes(each));
+const rewrite = (page: string, edit: (text: string) => string): void =>
+  writeFileSync(join(ROOT, page), edit(read(page)));
 
-function bokisim(args: readonly string[]): string {
-  console.log(`bokisim ${args.join(" ")}`);
-  return execFileSync(process.execPath, [join(ROOT, "cli/bokisim.ts"), ...args], {
-    cwd: place,
-    encoding: "utf8",
-  });
-}
-
-const experiments = experimentsIn(read(GALLERY_PAGE)).filter(
-  ({ figure }) => positionals.length === 0 || positionals.some((each) => figure.includes(each)),
-);
-if (experiments.length === 0) {
-  console.error(`No figure has ${positionals.join(" or ")} in its name.`);
+const experiments = experimentsIn(read(GALLERY_PAGE)).filter(({ figure }) => isWanted(figure));
+const tables = Object.entries(TABLES).filter(([name]) => isWanted(name));
+if (experiments.length + tables.length === 0) {
+  console.error(`No figure or table has ${positionals.join(" or ")} in its name.`);
   process.exitCode = 2;
 }
 for (const { figure, simulations, plot } of experiments) {
-  for (const { args, directory } of simulations) {
-    const isSaved = RESULT_FILES.some((file) => existsSync(join(place, directory, file)));
-    if (!(values.reuse && isSaved)) bokisim([...args, "--quiet"]);
-  }
-  console.log(bokisim([...plot, "--out", join(ROOT, "docs/images/gallery", `${figure}.svg`)]));
+  for (const simulation of simulations) simulate(simulation, values.reuse);
+  const outputs = [join(ROOT, "docs/images/gallery", `${figure}.svg`), `${figure}.csv`, `${figure}.png`];
+  console.log(bokisim([...plot, ...outputs.flatMap((file) => ["--out", file])]));
+  const csv = readFileSync(join(PLACE, `${figure}.csv`), "utf8");
+  const points = pointsIn(csv, () => savedJson(basename(simulations[0]!.directory)));
+  rewrite(GALLERY_PAGE, (page) => withAgreement(page, figure, points));
 }
-if (positionals.length === 0) {
-  const tables = claimTables(place);
-  for (const page of [GALLERY_PAGE, "docs/results/studies.md"])
-    writeFileSync(join(ROOT, page), fillTables(read(page), tables));
+for (const [name, { page, runs, build }] of tables) {
+  for (const scenario of runs) simulate(simulationOf(scenario), values.reuse);
+  const block = new RegExp(`<!-- generated: ${name} -->[^]*?<!-- end -->`);
+  rewrite(page, (text) => text.replace(block, (old) => fillTables(old, { [name]: build })));
 }

@@ -7,11 +7,17 @@ import { experimentsIn, GALLERY_PAGE } from "../../build/gallery/commands.ts";
 const page = readFileSync(GALLERY_PAGE, "utf8");
 const experiments = experimentsIn(page);
 
-test("each experiment has one figure, and says whether it is validated", () => {
+test("each experiment has one figure, and says how well it agrees with a published curve", () => {
   const files = experiments.map(({ figure }) => `${figure}.svg`);
   expect([...page.matchAll(/\(\.\.\/images\/gallery\/(.+)\)/g)].map(([, file]) => file)).toEqual(files);
   expect(readdirSync("docs/images/gallery").sort()).toEqual(files.toSorted());
-  expect(page.match(/^\*\*(Calibrated|Not validated):\*\* \w/gm)).toHaveLength(files.length);
+  expect(page.match(/^\*\*(Agreement:\*\* \d+ of \d+|No published curve:\*\* \w)/gm)).toHaveLength(
+    files.length,
+  );
+  const drawn = files.filter((file) =>
+    readFileSync(`docs/images/gallery/${file}`, "utf8").includes(">measured<"),
+  );
+  expect(page.match(/^\*\*Agreement:/gm)).toHaveLength(drawn.length);
 });
 
 test.each(experiments)(

@@ -6,7 +6,8 @@
 
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { formatError, pointsOf } from "../../bench/validation/points.ts";
+import { pointsOf } from "../../bench/validation/points.ts";
+import { formatError } from "../../build/published/agreement.ts";
 import { runScenario } from "../../experiments/run/run.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
