@@ -1,7 +1,7 @@
 /**
  * Chooses the points of a load sweep, which is a sweep without `--over`: from 10% to 100% of the scenario's
- * highest load, or else the loads that have measurements. If variants differ in load, as in the published experiments, each point takes the other
- * settings of the variant with the nearest load.
+ * highest load, unless measurements name their own loads. If variants differ in load, as in the published
+ * experiments, each point takes the other settings of the variant with the nearest load.
  */
 
 import { isDeepStrictEqual } from "node:util";

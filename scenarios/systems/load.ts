@@ -262,7 +262,7 @@ class Loader {
     const of = (name: string): readonly VariantWarning[] => this.remarks.get(name) ?? [];
     const isEverywhere = ({ problem }: VariantWarning): boolean =>
       variants.every(({ name }) => of(name).some((other) => other.problem.message === problem.message));
-    // If another variant runs the same application without a warning, the system causes it, and is the point of the comparison.
+    // Comparing systems on one application is intended, so a warning that only some systems cause is dropped.
     const isOfSystem = ({ problem }: VariantWarning, { settings }: VariantOf<AnyScenario>): boolean =>
       problem.path === "application" &&
       variants.some(
