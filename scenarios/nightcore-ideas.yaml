@@ -1,7 +1,7 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# What does each of Nightcore's three design features contribute? SocialNetwork's writes run on one node, as on slide 62
-# of the Nightcore talk. The first variant has none of the features, and each later variant adds one.
+# An ablation of Nightcore's three design features, as on slide 62 of the Nightcore talk. The workload is SocialNetwork
+# (write) on one node. The first variant disables all three features, and each later variant enables one more.
 #
 # The talk does not say how it switched the features off. Our guesses:
 #

@@ -14,7 +14,14 @@ export const measuredValueResults = (
 
 function simulatedValue(measured: MeasuredValue, variant: VariantResult): number | null | undefined {
   const { operation, metric, period } = measured;
-  if (period !== undefined) return medianIn(period, samplesOf(measured, variant.series));
+  if (period !== undefined) {
+    const samples = samplesOf(measured, variant.series);
+    const [lastNanos = 0] = samples.at(-1) ?? [];
+    // The start of a period does not represent all of it, so a run that ends earlier has no value.
+    return period.untilNanos > lastNanos + variant.series.intervalNanos
+      ? undefined
+      : medianIn(period, samples);
+  }
   if (metric === "internalCalls") return internalCallShare(variant);
   if (metric === "cpuUse") return cpuUse(variant);
   if (metric === "concurrencyTarget") return undefined;

@@ -145,7 +145,7 @@ export interface Measurement {
 /** Metrics of a function runtime, which only `measured` and figures accept. */
 export const RUNTIME_METRICS = ["internalCalls", "cpuUse", "concurrencyTarget"] as const;
 
-/** What was measured. */
+/** Identifies the metric of a measurement, such as `append.p99`. */
 export interface MeasuredMetric {
   /** An operation, `instances`, `instances.NAME` or, for `concurrencyTarget`, a function. Absent for the whole run. */
   readonly operation?: string;

@@ -1,8 +1,8 @@
 /**
  * Follows the calls on each node, so that the liveness checks can tell a slow call from a lost one.
  *
- * A call is *active* while a worker runs it, while it waits for an active call, and while it waits for a timer
- * of the runtime, such as a launch timeout or a cold start. A deadline starts when the call stops being active.
+ * A call is *active* if a worker is running it, or if it is blocked on an active call or on a runtime timer, such as
+ * a launch timeout or a cold start. The liveness timeout is measured from the moment that the call becomes inactive.
  */
 
 import type { Nanos } from "../../../sim/units.ts";

@@ -85,7 +85,7 @@ const FORMATS = {
 export const formatMeasuredValue = (metric: MeasuredValue["metric"], value: number): string =>
   FORMATS[unitOfMeasured(metric)](value);
 
-/** A difference from a measured 0 has no percentage. */
+/** Formats a relative error. It is infinite if the measured value is 0, and is then shown as "higher". */
 export const formatRelative = (difference: number): string =>
   Number.isFinite(difference) ? formatDifference(difference) : "higher";
 

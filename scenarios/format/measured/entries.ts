@@ -119,7 +119,7 @@ export function fileEntries(
   };
 }
 
-/** Finds the separator next to the title `metric`. A guess from the first rows would be misled by titles and comments. */
+/** Matches the delimiter next to the `metric` column header. Auto-detection can be misled by lines above the header. */
 const SEPARATOR = /^(?!#).*?(?:\bmetric"? *([,;\t])|([,;\t]) *"?metric"? *$)/im;
 /** A spreadsheet's error, such as `#N/A`, is not a comment. */
 const COMMENT = /^#(?![A-Z/0]+[!?]?$)/;

@@ -19,7 +19,7 @@ import { guess, suggestion } from "../problems.ts";
 import { type Parsed, parseNumber } from "../quantity.ts";
 import { type MeasuredMetric, RUNTIME_METRICS } from "../scenario.ts";
 
-/** What a scenario has that a measurement can name. */
+/** The scenario's operations, functions and faults, against which the names in `measured` are validated. */
 export interface Measurable {
   readonly operations: readonly string[];
   /** Whether the scenario has faults or reconfigurations. */

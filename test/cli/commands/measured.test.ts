@@ -79,18 +79,19 @@ request.throughput,1100/s,0.2s,0.8s
 request.throughput,2900/s,2s,3.5s
 Work.concurrencyTarget,5,3.5s,4s
 request.p99,1ms,9s,10s
+request.p50,1ms,3s,10s
 `,
   );
   scenario("steps", "[{ from: 0s, rate: 1k/s }, { from: 1s, rate: 3k/s }]", "measuredFile: steps.csv");
   await bokisim("run", "steps.yaml", "--jobs", "1", "--set", "duration=4s");
   const { measuredValues } = JSON.parse(read("out/steps/result.json")).variants[0];
-  const [low, high, target, beyond] = measuredValues.map((each) => each.simulated);
+  const [low, high, target, beyond, partlyBeyond] = measuredValues.map((each) => each.simulated);
   expect(low).toBeCloseTo(1000, -2);
   expect(high).toBeCloseTo(3000, -2);
   // Little's law gives 6 calls of 2 ms, and a busy hyperthread stretches them.
   expect(target).toBeGreaterThanOrEqual(6);
   expect(target).toBeLessThanOrEqual(8);
-  expect(beyond).toBeNull();
+  expect([beyond, partlyBeyond]).toEqual([null, null]);
   const timeline = ["out/steps", "--type", "timeline", "--y"];
   expect(await measuredPoints(...timeline, "Work.concurrencyTarget")).toEqual([[3.75, 5]]);
   expect(await measuredPoints(...timeline, "throughput")).toHaveLength(2);
