@@ -2,16 +2,19 @@
  * DynamoDB as its clients see it: tables of items with strongly consistent reads and atomic conditional
  * updates.
  *
- * The service never saturates. Each request takes an independent random time, and takes effect at the end of
- * that time.
+ * Each request takes an independent random time, and takes effect at the end of that time. Tables never saturate, but a
+ * hot key is throttled (hot-keys.ts). The SDK's retries are invisible to function code, so the request waits for them here.
  */
 
 import type { Effects, Machine } from "../../sim/machine.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
+import type { Nanos } from "../../sim/units.ts";
+import { admit, backoffNanos, createKeyLoad, type KeyLoad } from "./hot-keys.ts";
 import {
   type Command,
   type CommandArguments,
   executeOnTables,
+  type ItemKey,
   itemsOf,
   type Tables,
   tablesWith,
@@ -39,17 +42,31 @@ interface DynamodbConfig {
 
 type StoreRequestMessage = Extract<StoreMessage, { kind: "storeRequest" }>;
 
+interface Waiting {
+  readonly from: number;
+  readonly message: StoreRequestMessage;
+  /** How often the request has been throttled. Absent if it never has. */
+  readonly throttles?: number;
+}
+
 export interface DynamodbState {
   readonly tables: Tables;
   /** The names of the tables that have been read. */
   readonly read: Set<string>;
-  /** The requests whose service time has not elapsed, keyed by timer. */
-  readonly waiting: Map<number, { readonly from: number; readonly message: StoreRequestMessage }>;
+  /** The requests whose service time or backoff has not elapsed, keyed by timer. */
+  readonly waiting: Map<number, Waiting>;
+  readonly load: KeyLoad;
   next: number;
 }
 
 export const dynamodb: Machine<DynamodbConfig, DynamodbState, StoreMessage, number> = {
-  start: ({ items = {} }) => ({ tables: tablesWith(items), read: new Set(), waiting: new Map(), next: 0 }),
+  start: ({ items = {} }) => ({
+    tables: tablesWith(items),
+    read: new Set(),
+    waiting: new Map(),
+    load: createKeyLoad(),
+    next: 0,
+  }),
 
   receive(state, from, message, out) {
     if (message.kind !== "storeRequest") throw new Error(`DynamoDB cannot handle a ${message.kind} message`);
@@ -67,9 +84,15 @@ export const dynamodb: Machine<DynamodbConfig, DynamodbState, StoreMessage, numb
   },
 
   timeout(state, number, out) {
-    const { from, message } = state.waiting.get(number)!;
-    state.waiting.delete(number);
+    const { from, message, throttles = 0 } = state.waiting.get(number)!;
     const { command, question } = message;
+    if (isThrottled(state, message, out.now)) {
+      out.count("dynamodb.throttled");
+      state.waiting.set(number, { from, message, throttles: throttles + 1 });
+      out.setTimer(number, backoffNanos(throttles) + Math.round(out.sample(TIMES[command as Command])));
+      return;
+    }
+    state.waiting.delete(number);
     // A plain `store` step has no arguments and only takes time.
     reply(
       from,
@@ -79,6 +102,13 @@ export const dynamodb: Machine<DynamodbConfig, DynamodbState, StoreMessage, numb
     );
   },
 };
+
+/** A scan and a plain `store` step have no key, so they are never throttled. */
+function isThrottled(state: DynamodbState, { command, question }: StoreRequestMessage, now: Nanos): boolean {
+  if (question === undefined || command === "scan") return false;
+  const { table, key } = question as ItemKey;
+  return !admit(state.load, READS.has(command as Command) ? "reads" : "writes", table, key, now);
+}
 
 /** Executes a command, and reports a successful update to the observers, who check the versions of workflows. */
 function execute(tables: Tables, command: Command, question: unknown, out: Effects<StoreMessage>): unknown {

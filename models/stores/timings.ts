@@ -36,6 +36,21 @@ export const STORE_CONSTANTS = {
     "DynamoDB: each item that a scan examines.",
     fitted("Differences between the published workflow latencies."),
   ),
+  dynamodbKeyReads: count(
+    3_000,
+    "DynamoDB: the most gets and queries of one partition key in a second.",
+    fromSource("The limit of a partition in the DynamoDB Developer Guide, for items of up to 4 KB."),
+  ),
+  dynamodbKeyWrites: count(
+    1_000,
+    "DynamoDB: the most updates and deletes of one partition key in a second.",
+    fromSource("The same, for items of up to 1 KB."),
+  ),
+  dynamodbBackoff: time(
+    50 * MILLISECOND,
+    "DynamoDB: the wait before the first retry of a throttled request. It doubles with each retry.",
+    fromSource("The DynamoDB client of the AWS SDK for Go, version 1."),
+  ),
 
   secondaryWrite: times(
     { kind: "lognormal", median: 700 * MICROSECOND, sigma: 0.3 },

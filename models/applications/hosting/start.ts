@@ -13,6 +13,7 @@ import { describeCalls } from "./call-messages.ts";
 import { hostGroups } from "./host-groups.ts";
 import { type ExecutionsOf, loopingSince, runningPrograms } from "./running-programs.ts";
 import type { ApplicationScenario } from "./scenario.ts";
+import { throttledKeys } from "./throttled-keys.ts";
 import { tablesNeverWritten } from "./unwritten-tables.ts";
 
 export function deploymentOf(scenario: ApplicationScenario, options: RunOptions): DeploymentConfig {
@@ -82,7 +83,10 @@ export function runningApplication(
       checkProgress(scenario, { simulation, programs, resourcePools }, healedNanos, twinAt),
     loopingSince: (nanos) => loopingSince(simulation, programs(), nanos),
     stopLoad: () => stopLoad(simulation),
-    userCodeWarnings: () => tablesNeverWritten(simulation, application),
+    userCodeWarnings: () => [
+      ...tablesNeverWritten(simulation, application),
+      ...throttledKeys(simulation, application),
+    ],
   };
 }
 
