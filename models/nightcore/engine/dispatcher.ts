@@ -234,8 +234,9 @@ function grow(state: EngineState, dispatcher: Dispatcher, out: EngineEffects): v
 
 /** Stops the longest-idle worker if the pool is more than twice the concurrency hint. */
 function shrink(state: EngineState, dispatcher: Dispatcher, out: EngineEffects): void {
+  const { settings } = state.config;
   // A pool that grows regardless of the hint would launch the stopped workers again at the next burst.
-  if (state.config.settings.alwaysGrow) return;
+  if (settings.alwaysGrow && !settings.workerChurn) return;
   const { fn, min, workers, idle } = dispatcher;
   if (workers <= min || idle.length === 0 || state.launchers[fn] === undefined) return;
   const expected = concurrencyHint(state, dispatcher);

@@ -92,6 +92,14 @@ export const NIGHTCORE_SETTINGS = {
       source: flag("always_request_worker_if_possible"),
     },
   ),
+  workerChurn: onOff(
+    false,
+    "Let `shrinking` stop idle workers even with `alwaysGrow`. The next burst then has to launch them again.",
+    {
+      source:
+        "a hypothesis about the baseline of the paper's ablation; the released code never stops a worker",
+    },
+  ),
   queueingLimit: number(
     0,
     "Drop internal calls that have been queued for longer than this multiple of the mean handler time; 0 never drops.",
@@ -133,7 +141,7 @@ export const NIGHTCORE_SETTINGS = {
   limitAtLeastOne: onOff(true, "Keep the concurrency limit at 1 or more."),
   shrinking: onOff(
     true,
-    "Stop idle workers while a pool is more than twice its concurrency hint. Has no effect with `alwaysGrow`.",
+    "Stop idle workers while a pool is more than twice its concurrency hint. With `alwaysGrow`, only if `workerChurn` is on.",
   ),
   failureHandling: onOff(
     true,
@@ -206,8 +214,10 @@ export const CALLS_PER_CONNECTION: Readonly<Record<NightcoreConfig["front"], num
 export const LAUNCH_DELAYS = {
   launchDelayCpp: times(
     { kind: "lognormal", median: 21 * MILLISECOND, sigma: 0.68 },
-    "Time from requesting a C++ worker to its handshake. `nightcore.launchDelay.cpp` sets it.",
-    measured("887 launches in the authors' logs."),
+    "Time from requesting a C++ worker until it starts and uses `costs.launchCpp`. `nightcore.launchDelay.cpp` sets it.",
+    measured(
+      "887 launches in the authors' logs. They include the CPU time, which the model therefore counts twice.",
+    ),
   ),
   launchDelayShared: times(
     { kind: "lognormal", median: 2_400 * MICROSECOND, sigma: 1.3 },

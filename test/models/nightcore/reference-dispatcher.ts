@@ -113,8 +113,9 @@ export class ReferenceDispatcher {
       else this.dispatch(id, next, now);
     }
     const expected = this.expected();
-    const { shrinking, alwaysGrow } = this.settings;
-    if (!shrinking || alwaysGrow || this.connected.size <= this.min || expected === 0) return;
+    const { shrinking, alwaysGrow, workerChurn } = this.settings;
+    const mayStop = shrinking && (workerChurn || !alwaysGrow);
+    if (!mayStop || this.connected.size <= this.min || expected === 0) return;
     if (this.connected.size <= 2 * expected) return;
     const coldest = this.idle.find((each) => this.isIdle(each));
     if (coldest === undefined) return;

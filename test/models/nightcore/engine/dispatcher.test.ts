@@ -59,6 +59,7 @@ const settingsArbitrary: fc.Arbitrary<Partial<NightcoreConfig>> = fc.record({
   averageWeight: fc.constantFrom(0.001, 0.3),
   concurrencyLimiter: fc.boolean(),
   alwaysGrow: fc.boolean(),
+  workerChurn: fc.boolean(),
   growthIntervalNanos: fc.constantFrom(0, 200 * MILLISECOND),
   growthThrottle: fc.constantFrom("intended", "shipped", "none"),
   limitTime: fc.constantFrom("processing", "running"),
