@@ -19,8 +19,9 @@ name: nightcore-ideas
 summary: Managed concurrency, the internal fast path and low-latency channels, enabled one by one
 system: nightcore
 application: apps/socialnetwork.yaml
-duration: 4s
-warmup: 3s
+duration: 3s
+# The launches at the start cause a backlog, which takes seconds to drain at a high load.
+warmup: 7s
 replications: 3
 cluster: { gatewayConnections: 96, webServers: 4 }
 nightcore:

@@ -7,6 +7,8 @@
 #
 # - Nightcore's pools have the sizes that the authors' logs show at the highest load of that scenario.
 # - The other systems have the same machines and the same wrk2 connections, and no limit from those pools.
+#
+# The measured values are calibration points: the model was tuned on them (docs/results/calibration.md).
 name: nightcore-one-server-write
 summary: SocialNetwork's writes on one server from light load to saturation, beside the Nightcore talk
 system: nightcore

@@ -4,7 +4,7 @@
 # and from another function, and is compared with OpenFaaS, Lambda and RPC servers.
 #
 # These are calibration points, so their agreement is a fit and not a prediction. Nightcore's network delay,
-# wake-up latency and ingress delay were fitted to them, and so was one delay each of OpenFaaS and Lambda.
+# wake-up latency and ingress delay were fitted to them, and so were the delays of OpenFaaS and Lambda.
 #
 # An internal call is measured as the time of `Caller`'s handler, which does nothing else.
 name: noop

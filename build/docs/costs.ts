@@ -24,7 +24,7 @@ import {
   PROCESSORS,
 } from "../../models/system/constants/hardware.ts";
 import type { Provenance } from "../../models/system/constants/provenance.ts";
-import { POLL_DELAY } from "../../models/system/load/timetable.ts";
+import { POLL_DELAY, THREAD_STAGGER } from "../../models/system/load/timetable.ts";
 import type { Setting, Settings } from "../../models/system/settings.ts";
 import { nameInFile, writtenAs } from "../../scenarios/format/setting-fields.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
@@ -53,7 +53,10 @@ const SECTIONS: Readonly<Record<string, Tables>> = {
   ],
   "Applications and load generators": [
     ["costs.", APPLICATION_COSTS],
-    ["", { ...GARBAGE_CONSTANTS, ...GENERATOR_CONSTANTS, pollDelay: POLL_DELAY }],
+    [
+      "",
+      { ...GARBAGE_CONSTANTS, ...GENERATOR_CONSTANTS, pollDelay: POLL_DELAY, threadStagger: THREAD_STAGGER },
+    ],
   ],
   "Stores and queues": [["", STORE_CONSTANTS]],
   "RPC servers, OpenFaaS and Lambda": [

@@ -6,7 +6,7 @@ import type { StationResult } from "../result/result.ts";
  * The highest bottleneck utilisation among the accurate validation points, rounded up to a whole percent
  * (docs/results/validation.md, "The rough-estimate warning"). A test compares it with the table on that page.
  */
-export const VALIDATED_UTILISATION_MAX = 0.72;
+export const VALIDATED_UTILISATION_MAX = 0.75;
 
 /** Returns the mean utilisation of the busiest station, from 0 to 1. */
 export const bottleneckUtilisation = (stations: readonly StationResult[]): number =>

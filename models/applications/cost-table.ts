@@ -30,9 +30,9 @@ export const COST_SETTINGS = {
   regexScanNode: cost(5, "Each character that V8 scans.", assumed("It compiles patterns to machine code.")),
   regexScanPython: cost(25, "Each character that Python's `re` scans.", assumed("An interpreter in C.")),
   regexCompile: cost(
-    12_000,
+    38_000,
     "Compile a pattern, in any language.",
-    assumed("`std::regex` builds an automaton and a table for each character class."),
+    measured("`std::regex` takes 63 us for a pattern with one character class; scaled by 0.61."),
   ),
   jsonCpp: cost(
     33,

@@ -1,13 +1,13 @@
 /** The settings of the baselines that Nightcore is compared with (docs/models/baselines.md). */
 
-import { MEBIBYTE, MILLISECOND, type Nanos } from "../../sim/units.ts";
+import { MEBIBYTE, MICROSECOND, MILLISECOND, type Nanos } from "../../sim/units.ts";
 import type { Application } from "../applications/application.ts";
 import type { DeploymentConfig } from "../applications/deployment.ts";
 import type { FrontEndConfig } from "../applications/front-end/state.ts";
 import { CALLS_PER_COLLECTION } from "../applications/garbage.ts";
 import type { HealthCheckConfig } from "../applications/health-checks.ts";
 import { fitted, fromSource } from "../system/constants/provenance.ts";
-import { count, size, times, type ValuesOf } from "../system/settings.ts";
+import { count, number, size, time, times, type ValuesOf } from "../system/settings.ts";
 
 const SETTINGS_FILE = "The settings file of the ported Thrift services.";
 
@@ -34,9 +34,19 @@ export type RpcConfig = ValuesOf<typeof RPC_SETTINGS>;
 
 export const OPENFAAS_SETTINGS = {
   gatewayDelay: times(
-    { kind: "lognormal", median: 0.48 * MILLISECOND, sigma: 0.75 },
+    { kind: "lognormal", median: 110 * MICROSECOND, sigma: 1.25 },
     "Delay of each call at the gateway, in addition to its CPU time.",
-    fitted("The published no-op call on OpenFaaS."),
+    fitted("The medians of SocialNetwork and HipsterShop at a low load, and the tail of the no-op call."),
+  ),
+  clientDelayNanos: time(
+    350 * MICROSECOND,
+    "Extra delay of a call from a load generator to the gateway.",
+    fitted("The median of the no-op call, which takes longer than a call within an application."),
+  ),
+  gatewayLimit: number(
+    0.2,
+    "CPU limit of the gateway, in cores for each core of the worker nodes. It stands for whatever limits the real call rate. 0 disables it.",
+    { ...fitted("The loads at which SocialNetwork and HipsterShop saturate one server."), min: 0 },
   ),
 };
 export type OpenFaasConfig = ValuesOf<typeof OPENFAAS_SETTINGS>;

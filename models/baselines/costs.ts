@@ -40,6 +40,11 @@ export const COST_SETTINGS = {
     "gRPC in Go, each message at each end.",
     measured("An echo server with 350 bytes each way, less bare TCP; scaled by 0.61."),
   ),
+  rpcGoWake: cost(
+    13_000,
+    "gRPC in Go: each message readies another goroutine, so the scheduler wakes a second thread, which usually finds no work.",
+    fitted("HotelReservation and HipsterShop on RPC servers."),
+  ),
   rpcNode: cost(48_000, "gRPC in Node.js, each message at each end.", measured("As `rpcGo`.")),
   rpcPython: cost(60_000, "gRPC in Python, each message at each end.", measured("As `rpcGo`.")),
   httpCpp: cost(
@@ -133,9 +138,7 @@ export function rpcCosts(
   application: ApplicationCosts,
   language: Language,
 ): CostModel<ApplicationMessage> {
-  // In Go each message readies another goroutine, so the scheduler wakes a second thread, which usually finds
-  // no work.
-  const others = language === "go" ? application.wakeRuntime + application.leaveRuntime : 0;
+  const others = language === "go" ? costs.rpcGoWake : 0;
   const callNanos: CallNanos = (split) =>
     charge(split, TCP, costs.overlay) + costs[RPC[language]] + charge(split, WAKE_UPS, others);
   return {

@@ -27,7 +27,13 @@ const BUILDERS: Readonly<Record<Baseline, (config: BaselineConfig) => BuiltRunti
     const { simulation, servers } = createRpc({ ...config, rpc });
     return { simulation, entries: servers.map(([first]) => first!) };
   },
-  openfaas: (config) => atGateway(createOpenFaas({ ...config, openfaas: { gatewayDelay: IMMEDIATE } })),
+  openfaas: (config) =>
+    atGateway(
+      createOpenFaas({
+        ...config,
+        openfaas: { gatewayDelay: IMMEDIATE, clientDelayNanos: 0, gatewayLimit: 0 },
+      }),
+    ),
   lambda: (config) =>
     atGateway(createLambda({ ...config, lambda: { delay: IMMEDIATE, concurrency: POOL_SIZE } })),
 };

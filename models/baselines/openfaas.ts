@@ -6,10 +6,11 @@
  */
 
 import type { Address } from "../../sim/machine.ts";
+import { shifted } from "../../sim/random/distribution.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { createBuilder } from "../applications/builder.ts";
 import { frontEnd } from "../applications/front-end/front-end.ts";
-import { createTcpRouting } from "../applications/network.ts";
+import { createTcpRouting, type NetworkConfig, type Routing } from "../applications/network.ts";
 import { numberReplicas, placeReplicas } from "../applications/resources.ts";
 import {
   addClients,
@@ -55,7 +56,7 @@ export function createOpenFaas(
 ): OpenFaasDeployment {
   const { application, cluster, network, free = false, callTimeoutNanos, healthCheck, openfaas } = config;
   const { functions, methods } = application;
-  const builder = createBuilder(config, network, createTcpRouting(network), free);
+  const builder = createBuilder(config, network, routing(network, openfaas), free);
   const plan: ServicesPlan = { ...builder, config, applicationCosts: applicationCostsOf(config) };
   const { applicationCosts } = plan;
   const costs = costsOf(config);
@@ -78,6 +79,8 @@ export function createOpenFaas(
 
   const specs = functions.map(({ instances }) => instances && forCluster(instances, nodes));
   const hasInstances = specs.some((spec) => spec !== undefined);
+  const quotaCores = openfaas.gatewayLimit * nodes * coresPerNode;
+  const isLimited = quotaCores > 0 && quotaCores < gatewayCores;
   const front = plan.machine("gateway", gatewayCores, cluster);
   plan.add(
     "gateway",
@@ -97,7 +100,7 @@ export function createOpenFaas(
         healthCheck,
         reconnectWaitNanos: cluster.reconnectWaitNanos,
       },
-      costs: proxyCosts(costs, applicationCosts),
+      costs: { ...proxyCosts(costs, applicationCosts), ...(isLimited && { quotaCores }) },
       pools: threadsOf("go", 0, gatewayCores),
     },
     links,
@@ -146,6 +149,15 @@ export function createOpenFaas(
   const { simulation } = plan;
   const sections = instanceSections(simulation, functions, [gatewayAddress], ({ pool }: ProxyState) => pool);
   return { simulation, gateway: gatewayAddress, watchdogs, workers, webServers, clients, sections };
+}
+
+function routing(network: NetworkConfig, { clientDelayNanos }: OpenFaasConfig): Routing {
+  const route = createTcpRouting(network);
+  return (from, to) => {
+    const link = route(from, to);
+    const isEntry = from.role === "client" && to.role === "gateway";
+    return isEntry ? { ...link, latency: shifted(link.latency, clientDelayNanos) } : link;
+  };
 }
 
 /** Converts the limits of one node to those of a pool that spans all nodes. */

@@ -13,8 +13,8 @@ import { selfNanos } from "./steps.ts";
  */
 export const CALL_NANOS = {
   cpp: 110_000,
-  go: 220_000,
-  java: 220_000,
+  go: 172_000,
+  java: 172_000,
   node: 285_000,
   python: 335_000,
 } as const;

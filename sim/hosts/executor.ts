@@ -27,8 +27,8 @@ import type { InputId } from "../trace/records.ts";
 import type { Tracer } from "../trace/tracer.ts";
 import { FOREVER, type Nanos, toNanos } from "../units.ts";
 import { Computations, type Threads } from "./computing/computations.ts";
-import { cacheRefillNanos } from "./cpu-caches.ts";
-import { hyperthreadFactor } from "./hyperthreads.ts";
+import { cacheRefillNanos, preemptionNanos } from "./cpu-caches.ts";
+import { hyperthreadFactor, idleHyperthread } from "./hyperthreads.ts";
 import {
   JOB_HAND_OFF,
   JOB_IO,
@@ -292,7 +292,9 @@ export class Executor implements Threads {
     if (own >= 0) return own;
     const { cores } = process;
     if (!cores.queueEach) return cores.freeServer(now);
-    return cores.unclaimedServer(station.lastCore(server), now);
+    const lastCore = station.lastCore(server);
+    if (process.host.siblingSlowdown === undefined) return cores.unclaimedServer(lastCore, now);
+    return idleHyperthread(cores, lastCore, now);
   }
 
   /** Queues a job for a core. The job keeps its thread meanwhile. */
@@ -477,6 +479,7 @@ export class Executor implements Threads {
     const reads = kind === JOB_IO && payload !== undefined;
     if (host.coldCachesNanos > 0 && spinning < 0 && !reads)
       resumeNanos += cacheRefillNanos(host, core, station.lastCore(server), idleNanos, now);
+    if (given !== ANY_CORE && !reads) resumeNanos += preemptionNanos(host);
     const account = host.cpuAccount;
     if (account !== undefined) {
       account.factor = factor;

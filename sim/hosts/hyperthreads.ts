@@ -24,6 +24,20 @@ export function hyperthreadFactor(
   return cores.freeAtNanos(siblingOf(core, cores.servers)) > now ? siblingSlowdown : 1;
 }
 
+/**
+ * Returns an idle core for a thread that last ran on `lastCore`, or -1. The order is that of Linux's
+ * `select_idle_sibling`: the last core, then a core whose sibling is idle too, then any.
+ */
+export function idleHyperthread(cores: Station, lastCore: number, now: Nanos): number {
+  const first = cores.unclaimedServer(lastCore, now);
+  if (first < 0 || first === lastCore) return first;
+  const { servers } = cores;
+  for (let core = first; core !== lastCore; core = core + 1 < servers ? core + 1 : 0) {
+    if (cores.isUnclaimed(core, now) && cores.freeAtNanos(siblingOf(core, servers)) <= now) return core;
+  }
+  return first;
+}
+
 /** Core i shares with core i + n/2, as Linux numbers them. The last of an odd number is its own sibling. */
 function siblingOf(core: number, cores: number): number {
   const half = cores >> 1;

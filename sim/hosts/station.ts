@@ -141,12 +141,17 @@ export class Station {
 
   /** With a queue per server: returns an idle server with an empty queue, preferably `wanted`, or -1. */
   unclaimedServer(wanted: number, nowNanos: Nanos): number {
-    const { words, at, servers } = this;
+    const { servers } = this;
     for (let i = 0; i < servers; i++) {
       const server = wanted + i < servers ? wanted + i : wanted + i - servers;
-      if (words[at + FREE_AT + server]! <= nowNanos && !this.isAwaited(server)) return server;
+      if (this.isUnclaimed(server, nowNanos)) return server;
     }
     return -1;
+  }
+
+  /** With a queue per server: whether this one is idle and has an empty queue. */
+  isUnclaimed(server: number, nowNanos: Nanos): boolean {
+    return this.words[this.at + FREE_AT + server]! <= nowNanos && !this.isAwaited(server);
   }
 
   /** Returns a server that can start a job from the given queue, or -1. */

@@ -60,7 +60,8 @@ test("Nightcore measures handlers if the scenario has a measurement of them", ()
   const [handler, request] = ["handler Caller", "request"].map(
     (name) => internal!.operations.find(({ operation }) => operation === name)!,
   );
-  expect(handler!.count).toBe(request!.count);
+  // The run can end between the end of the last handler and its response.
+  expect(handler!.count - request!.count).toBeOneOf([0, 1]);
   expect(handler!.p50Nanos).toBeLessThan(request!.p50Nanos / 4);
 });
 

@@ -50,9 +50,11 @@ export const COST_SETTINGS = {
     assumed("One or two map operations under a mutex."),
   ),
   storeAux: cost(
-    2_500,
+    1_000,
     "Storage: store auxiliary data.",
-    assumed("An LRU insertion under a mutex, with a copy."),
+    fitted(
+      "BokiQueue's largest load, which nearly saturates the storage nodes. The work is an LRU insertion.",
+    ),
   ),
   readRecord: LOG_WORK_SETTINGS.readRecord,
   flushRecord: cost(

@@ -64,14 +64,18 @@ export const COST_SETTINGS = {
   ),
   gatewayReply: cost(2_000, "Gateway: process a reply.", assumed("Bookkeeping and formatting the headers.")),
   fileCreate: cost(
-    12_000,
+    25_000,
     "Create and map the tmpfs file of a payload above 960 bytes.",
-    measured("In a loop on a virtual machine, with files of 1,700 and 4,700 bytes."),
+    measured("As cold code, with a file of 1,700 bytes; scaled by 0.61."),
   ),
-  filePerByteWritten: cost(2, "Each byte written to that file.", measured("As `fileCreate`.")),
-  fileRead: cost(12_000, "Open and map that file for reading.", measured("As `fileCreate`.")),
-  filePerByteRead: cost(0.4, "Each byte read from that file.", measured("As `fileCreate`.")),
-  fileRemove: cost(7_000, "Remove that file.", measured("As `fileCreate`.")),
+  filePerByteWritten: cost(
+    2,
+    "Each byte written to that file.",
+    measured("In a loop, with files of 1,700 and 4,700 bytes."),
+  ),
+  fileRead: cost(22_000, "Open and map that file for reading.", measured("As `fileCreate`.")),
+  filePerByteRead: cost(0.4, "Each byte read from that file.", measured("As `filePerByteWritten`.")),
+  fileRemove: cost(19_000, "Remove that file.", measured("As `fileCreate`.")),
   channelCreate: cost(
     20_000,
     "Create and open the two pipes of a worker.",
@@ -105,9 +109,9 @@ export const COST_SETTINGS = {
     assumed("A turn of asyncio, and building objects."),
   ),
   launchCpp: cost(
-    2_000_000,
-    "Start a C++ worker. Its elapsed time is `launchDelay`.",
-    assumed("A fork and dynamic linking."),
+    7_000_000,
+    "Start a C++ worker, after `launchDelay`.",
+    measured("The tenth percentile of 144 launches on an idle server, in the authors' logs."),
   ),
   launchShared: cost(
     100_000,

@@ -88,25 +88,25 @@ export const PROCESSORS = {
   ),
   coldCachesNanos: time(
     20 * MICROSECOND,
-    "Extra CPU time of a thread that resumes on another core. On the same core it pays an eighth of the time that other threads ran there, up to this value.",
+    "Extra CPU time of a thread that resumes on another core. On the same core it pays an eighth of the time that other threads ran there, up to this value. A thread that has waited for a CPU pays a further 15% of this value, for preemption.",
     fitted(
-      "Nightcore's applications and BokiStore; the eighth is fitted too. Moving a thread was measured at 7 to 19 us.",
+      "Nightcore's applications and BokiStore; the eighth is fitted too, and the 15% to the loads at which they saturate. Moving a thread was measured at 7 to 19 us.",
     ),
   ),
   neighbourNoise: factor(
-    0.12,
+    0.08,
     "Interference from other virtual machines: the sigma of a log-normal factor on all CPU time of a host, redrawn every 20 ms on average. 0 disables it.",
     {
       min: 0,
       max: 2,
       ...fitted(
-        "The spread of published latencies. A virtual machine with shared cores was measured at 0.14 to 0.25.",
+        "The tails of Nightcore's applications near saturation. A virtual machine with shared cores was measured at 0.14 to 0.25.",
       ),
     },
   ),
   runQueues: onOff(
     true,
-    "Each CPU has its own run queue, as in Linux. A thread that finds no idle CPU waits for the one it last ran on, or for any after 3 ms.",
+    "Each CPU has its own run queue, as in Linux. A thread whose last CPU is busy prefers one with an idle sibling. One that finds no idle CPU waits for the one it last ran on, or for any after 3 ms.",
     fitted("How medians rise with load. With one shared queue they rise too little."),
   ),
 };

@@ -8,7 +8,7 @@ import type { Effects } from "../../../sim/machine.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import { fitted } from "../constants/provenance.ts";
-import { times } from "../settings.ts";
+import { time, times } from "../settings.ts";
 
 /** A connection that is behind its timetable sends at this multiple of its rate until it has caught up. */
 const CATCH_UP = 1.2;
@@ -22,6 +22,11 @@ export const POLL_DELAY = times(
   fitted("Requests then leave 0.78 ms late on average; the authors' logs show 0.67 to 0.88 ms."),
 );
 const POLL: Distribution = POLL_DELAY.byDefault;
+export const THREAD_STAGGER = time(
+  MILLISECOND,
+  "wrk2: the time between the starts of two threads. It loads the Lua script for each before it starts the next.",
+  fitted("Nightcore's applications, at the rates at which the connections' timetables coincide."),
+);
 
 /** A connection's position in its timetable. */
 export interface Progress {
@@ -41,10 +46,12 @@ export function newProgress(): Progress {
 
 /**
  * Returns when a connection's first request is due. Connections are assigned to threads in blocks. The
- * threads start together, so connection i of every thread has the same phase.
+ * threads start in quick succession, so connection i of every thread has nearly the same phase.
  */
 export function firstDueNanos(startNanos: Nanos, index: number, connections: number, threads: number): Nanos {
-  return startNanos + (index % Math.ceil(connections / threads)) * CONNECTION_STAGGER_NANOS;
+  const perThread = Math.ceil(connections / threads);
+  const threadNanos = Math.floor(index / perThread) * THREAD_STAGGER.byDefault;
+  return startNanos + threadNanos + (index % perThread) * CONNECTION_STAGGER_NANOS;
 }
 
 /** Returns how many requests are due between two times, which count from the start of the load. */

@@ -9,14 +9,15 @@ const THROTTLED_SHARE_MIN = 0.01;
 export function throttlingSentences({ variants }: ScenarioResult): string[] {
   const [worst] = variants
     .flatMap(({ variant, stations }) =>
-      stations.flatMap(({ station, throttledShare: { mean } = { mean: 0 } }) =>
-        mean >= THROTTLED_SHARE_MIN ? [{ variant, station, share: mean }] : [],
+      stations.flatMap(({ station, role, throttledShare: { mean } = { mean: 0 } }) =>
+        mean >= THROTTLED_SHARE_MIN ? [{ variant, station, role, share: mean }] : [],
       ),
     )
     .sort((a, b) => b.share - a.share);
   if (worst === undefined) return [];
   const where = variants.length === 1 ? "" : ` in "${worst.variant}"`;
+  const setting = worst.role === "gateway" ? "openfaas.gatewayLimit" : "cores";
   return [
-    `${worst.station} was throttled by its CPU limit (\`cores\`) for ${(100 * worst.share).toFixed(0)}% of the time${where}.`,
+    `${worst.station} was throttled by its CPU limit (\`${setting}\`) for ${(100 * worst.share).toFixed(0)}% of the time${where}.`,
   ];
 }

@@ -130,6 +130,6 @@ test("the slowdown of one fault is reported apart from the outage of another", a
   const { sentences } = summaryOf(await run({ boki: {}, workload: writers("300/s"), faults }));
   expect(sentences[0]).toMatch(/was unavailable for 10\d\.\d ms after pause primary \(/);
   expect(sentences[1]).toMatch(
-    /was slower after delay sequencers \/ engines: its median rose from 1\.\d+ ms to (3\.[89]|4\.[0-2])/,
+    /was slower after delay sequencers \/ engines: its median rose from (1\.[89]|2\.[0-2])\d+ ms to (3\.[89]|4\.[0-2])/,
   );
 });

@@ -46,7 +46,8 @@ test("finds faults that violate an expectation, and shrinks away the others", ()
   // The first run has no faults.
   expect(failed.every(({ run, broken }) => run > 0 && kindOf(broken[0]!) === "expect1")).toBe(true);
 
-  const { trial } = shrinkTrial(space, generateTrial(space, 1, failed[0]!.run), "expect1", 40);
+  // A lower load changes the timing, so only some trials still fail at one. The last is such a trial.
+  const { trial } = shrinkTrial(space, generateTrial(space, 1, failed.at(-1)!.run), "expect1", 40);
   expect(trial.faults).toHaveLength(1);
   expect(trial.load).toBeLessThan(1);
 

@@ -278,9 +278,9 @@ describe("the authors' wrk2 client", () => {
     simulation.run(20 * SECOND);
     const late: number[] = [];
     for (let connection = 0; connection < 8; connection++) {
-      // The same event loop opens the connection, up to 1 ms late.
+      // Threads start 1 ms apart, and their connections 5 ms apart. The event loop opens each up to 1 ms late.
       const { firstNanos } = state().schedule.timetable[connection]!;
-      const openedLate = firstNanos - (connection % 2) * 5 * MILLISECOND;
+      const openedLate = firstNanos - ((connection >> 1) + (connection % 2) * 5) * MILLISECOND;
       expect(openedLate).toBeGreaterThanOrEqual(0);
       expect(openedLate).toBeLessThan(MILLISECOND);
       const own = sent().filter(({ message }) => message.connection === connection);

@@ -64,9 +64,9 @@ describe("application work", () => {
 
   test("on a pattern is dominated by compiling it, unless the text is long", () => {
     const cpp = applicationNanos(COSTS, "cpp");
-    expect(cpp("regexCompile", 1)).toBe(12_000);
+    expect(cpp("regexCompile", 1)).toBe(38_000);
     expect(cpp("regexScan", 64)).toBeLessThan(cpp("regexCompile", 1));
-    expect(cpp("regexScan", 1_000)).toBeGreaterThan(cpp("regexCompile", 1));
+    expect(cpp("regexScan", 3_000)).toBeGreaterThan(cpp("regexCompile", 1));
   });
 
   test("on a table costs less for a hash lookup than for a scanned entry", () => {

@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import type { Load } from "../../../models/applications/client/load.ts";
 import { CLUSTER_DEFAULTS, type DeploymentConfig } from "../../../models/applications/deployment.ts";
 import type { FrontEndState } from "../../../models/applications/front-end/state.ts";
-import { RPC_SETTINGS } from "../../../models/baselines/config.ts";
+import { OPENFAAS_SETTINGS, RPC_SETTINGS } from "../../../models/baselines/config.ts";
 import { BASELINE_ROLES, BASELINES, baselineProcesses } from "../../../models/baselines/role-selectors.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
@@ -145,7 +145,10 @@ describe("an internal call", () => {
 
   test("pays the gateway's delay again on OpenFaaS and Lambda", () => {
     const mean = ({ sumNanos, count }: { sumNanos: number; count: number }) => sumNanos / count;
-    expect(mean(calls("openfaas", 1)) / mean(calls("openfaas", 0))).toBeGreaterThan(1.7);
+    // Only the external call pays `clientDelay`.
+    const inside = (nested: number) =>
+      mean(calls("openfaas", nested)) - OPENFAAS_SETTINGS.clientDelayNanos.byDefault;
+    expect(inside(1) / inside(0)).toBeGreaterThan(1.7);
     expect(mean(calls("lambda", 1)) / mean(calls("lambda", 0))).toBeGreaterThan(1.9);
   });
 

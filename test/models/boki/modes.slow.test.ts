@@ -148,7 +148,7 @@ describe("a run's digest is stable", () => {
   const GOLDEN = [
     ["random operations, with pauses", "8819a627f82478da"],
     ["messages overtake each other", "9c88bcc962559d4a"],
-    ["a workload of closed loops, on hosts with costs", "4739afaccae662a2"],
+    ["a workload of closed loops, on hosts with costs", "8ea00cec5b3457c6"],
   ] as const;
   test.each(GOLDEN)("%s", (name, digest) => {
     expect(run(scenario(name)).deployment.simulation.digest.toString()).toBe(digest);

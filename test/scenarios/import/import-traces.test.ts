@@ -19,7 +19,7 @@ const skippedCount = ({ skippedTraces }) => skippedTraces.reduce((sum, { count }
 
 test("infers stages, branches, loops, stores, self times and the mix", () => {
   const { functions, stores, mixes, requests } = expected.app;
-  const transport = { sleep: ["780us", "transport"] };
+  const transport = { sleep: ["828us", "transport"] };
   expect(functions.desk.methods).toEqual({
     GetSearch: {
       steps: [
@@ -268,7 +268,7 @@ test("gives an untimed server half the times of its client", async () => {
     each.shared ? { ...each, timestamp: undefined, duration: undefined } : each,
   );
   expect((await importFiles({ "a.json": untimed })).app.functions.a.methods.A.steps).toEqual([
-    { cpu: "5.78ms" },
+    { cpu: "5.83ms" },
   ]);
 });
 

@@ -156,10 +156,30 @@ describe("cold caches", () => {
     expect(run(jobs, onEither).ends).toEqual([1_010, expect.any(Number), 1_030 + 40 + 10]);
   });
 
-  test("cost the limit after a wait for a core too", () => {
+  test("cost the limit after a wait for a core, and 15% more for a preemption", () => {
     const jobs = [job(1_000, 500, 1), job(1_000, 700, 2), job(1_200, 10)];
     // Thread 1 frees a core at 1500.
-    expect(run(jobs, host).ends[2]).toBe(1_500 + 40 + 10);
+    expect(run(jobs, host).ends[2]).toBe(1_500 + 40 + 6 + 10);
+  });
+});
+
+describe("a thread whose last core is busy", () => {
+  const host = { cores: 6, runQueues: true, siblingSlowdown: 2 };
+
+  test("avoids a core with a busy sibling while it can", () => {
+    // All threads start at core 0, and core i shares with core i + 3.
+    const jobs = [0, 1, 2, 3].map((thread) => job(1_000 + thread, 100, thread));
+    expect(run(jobs, host).ends).toEqual([1_100, 1_101, 1_102, 1_203]);
+  });
+
+  test("skips an idle core whose sibling is busy", () => {
+    // Threads 0 to 4 go to cores 0 to 4. At 2000 only cores 0 and 4 are busy, so core 1 is the first idle one.
+    const first = [0, 1, 2, 3, 4].map((thread) =>
+      job(1_000 + thread, thread % 4 === 0 ? 5_000 : 100, thread),
+    );
+    expect(run([...first, job(2_000, 100, 5)], host).ends[5]).toBe(2_100);
+    // A thread whose last core is idle returns to it, even beside a busy sibling.
+    expect(run([...first, job(2_000, 100, 1)], host).ends[5]).toBe(2_200);
   });
 });
 
@@ -201,7 +221,7 @@ test("the busy time of cores never exceeds their capacity or their threads' cost
         simulation.run(1e6);
         const work = jobs.reduce((sum, { lengthNanos }) => sum + lengthNanos, 0);
         const { busyNanos } = cores().counts;
-        const most = work + jobs.length * (leaveNanos + wakeNanos + host.coldCachesNanos);
+        const most = work + jobs.length * (leaveNanos + wakeNanos + Math.ceil(1.15 * host.coldCachesNanos));
         expect(busyNanos).toBeGreaterThanOrEqual(work);
         expect(busyNanos).toBeLessThanOrEqual(most);
       },

@@ -165,7 +165,9 @@ test.each([
 ])("the injected bug %s turns a %s red", (mutation, kind) => {
   const [deployment] = fc.sample(deployments, { numRuns: 1, seed: 1 });
   const noise = { delay: { of: "storage-2", by: "3ms" } };
-  const { pictures } = observe({ ...deployment, engines: 3, userlogReplicas: 3, noise, mutation });
+  // With three storage nodes, the delayed one holds a replica of every shard.
+  const nodes = { engines: 3, storages: 3, userlogReplicas: 3 };
+  const { pictures } = observe({ ...deployment, ...nodes, noise, mutation });
   const alerts = pictures.flatMap(({ rows }) =>
     rows.flatMap(({ cells }) => cells.filter((cell) => cell?.style === "alert")),
   );

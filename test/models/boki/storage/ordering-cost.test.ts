@@ -14,7 +14,7 @@ duration: 100ms
 cluster: { engines: 12, storages: ${storages}, sequencers: 3, siblingSlowdown: 1, neighbourNoise: 0 }
 boki: { userlogReplicas: 3 }
 costs: { orderRecord: ${orderRecord} }
-workload: [{ name: writers, arrival: { paced: { clients: 12, interval: 5ms } }, mix: { append: 100% } }]`;
+workload: [{ name: writers, arrival: { poisson: { rate: 2400/s } }, mix: { append: 100% } }]`;
   const [{ stations, operations }] = (await simulate({ text, file: "ordering-cost.yaml" }, { jobs: 1 }))
     .variants;
   const busy = stations

@@ -49,12 +49,12 @@ describe("a payload above 960 bytes", () => {
   const worker = workerCosts(COSTS, PIPES, "cpp", nothing);
   const costOf = (bytes: number) => worker.sendNanos(invoke(bytes)) + worker.receiveNanos(dispatch(bytes));
 
-  test("goes through a file, which costs both sides together about 31 us plus 2.5 us per KiB", () => {
+  test("goes through a file, which costs both sides together about 66 us plus 2.5 us per KiB", () => {
     const inline = costOf(INLINE_BYTES_MAX);
     expect(costOf(0)).toBe(inline);
     const beyond = costOf(INLINE_BYTES_MAX + 1) + worker.workNanos("removeFile", 1) - inline;
-    expect(beyond).toBeGreaterThan(31_000);
-    expect(beyond).toBeLessThan(31_000 + 2_500);
+    expect(beyond).toBeGreaterThan(66_000);
+    expect(beyond).toBeLessThan(66_000 + 2_500);
     expect(costOf(11_240) - costOf(1_000)).toBeCloseTo(10 * 2_457.6, 3);
   });
 });

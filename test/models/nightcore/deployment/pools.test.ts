@@ -39,8 +39,9 @@ test("a C++ function with parallel branches is rejected", () => {
 });
 
 test.each([
-  ["cpp", 1, 3],
-  ["cpp", 8, 1],
+  ["cpp", 1, 8],
+  ["cpp", 8, 2],
+  ["cpp", 16, 1],
   ["go", 8, 2],
 ] as const)(
   "the initial %s workers have all connected when the load begins, on %i cores",

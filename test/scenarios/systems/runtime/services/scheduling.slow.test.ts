@@ -165,6 +165,8 @@ describe.each(["rpc", "openfaas", "nightcore"])("on %s, a short request beside l
         warmup: "3s",
         duration: "30s",
         cluster: { coresPerNode: 1 },
+        // The test is about the scheduler, so launching a worker should not take the core for long.
+        ...(system === "nightcore" && { costs: { ...EXACT.costs, launchCpp: "100us" } }),
         workload: [poisson(50, { mix: "short" }), poisson(2, { name: "reports", mix: "long" })],
       },
     );
