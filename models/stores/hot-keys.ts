@@ -1,6 +1,6 @@
 /**
- * DynamoDB's limit on the requests for one partition key, and the SDK's backoff (docs/models/libraries.md). All items
- * of a key are in one partition, so no capacity setting lifts this limit.
+ * DynamoDB's limit on the requests for one partition key, and the SDK's backoff (docs/models/libraries.md). The limit
+ * is that of a partition, so it applies even if the table has more capacity.
  */
 
 import { type Nanos, SECOND } from "../../sim/units.ts";
