@@ -4,6 +4,7 @@
  * connections, where calls queue without using a CPU.
  */
 
+import type { ThrottlingLimit } from "../../models/system/system.ts";
 import { RATE, readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import type { StationResult } from "../result/result.ts";
 import type { BottleneckEvidence } from "./evidence.ts";
@@ -16,6 +17,7 @@ import {
 } from "./saturated-periods.ts";
 import {
   busiestBounded,
+  downstreamLimit,
   downstreamPool,
   downstreamStation,
   partOf,
@@ -80,6 +82,7 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
   const [shedding] = (limits.calls ?? []).toSorted((a, b) => b.rejected - a.rejected);
   if (shedding !== undefined && shedding.rejected > 0)
     return `Workers of ${shedding.target} were the bottleneck: some calls were rejected because its queue was full.`;
+  if (limits.throttlingLimit !== undefined) return throttlingSentence(limits.throttlingLimit);
   const busiest = maxBy(stations, ({ utilisation }) => utilisation.mean);
   const bounded = busiestBounded(limits);
   if (bounded !== undefined && bounded.share >= Math.max(NEAR_SATURATION, busiest?.utilisation.mean ?? 0)) {
@@ -92,6 +95,9 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
     ? `No bottleneck. Close to saturation: ${busiest.station} at ${percentOf(busiest)} utilisation${peersOf(busiest, stations)}.`
     : `No bottleneck. Highest utilisation: ${busiest.station} at ${percentOf(busiest)}.`;
 }
+
+const throttlingSentence = ({ name }: ThrottlingLimit): string =>
+  `${name} was the bottleneck: throttled calls kept their workers while they waited to retry.`;
 
 // ---- Stations ---------------------------------------------------------------------------------------------
 
@@ -163,12 +169,15 @@ function maxBy(
 // ---- Pools ------------------------------------------------------------------------------------------------
 
 /**
- * Describes a saturated pool. If its members were waiting for a saturated pool or station, names that as the
- * cause.
+ * Describes a saturated pool. If its members were waiting for a saturated pool or station, or were
+ * throttled, names that as the cause.
  */
 function causeSentences(held: SaturatedPool, limits: BottleneckEvidence): string {
   const pool = downstreamPool(held, limits);
   const station = downstreamStation(pool ?? held, limits);
+  const limit = station === undefined ? downstreamLimit(pool ?? held, limits) : undefined;
+  if (limit !== undefined)
+    return `${throttlingSentence(limit)} Meanwhile, ${queueOf(held)} waited for ${held.pool.name}.`;
   const cause = station === undefined ? poolSentence(pool ?? held, limits) : stationSentence(station);
   if (pool === undefined && station === undefined) return cause;
   return `${cause} As a result, ${queueOf(held)} waited for ${held.pool.name}.`;

@@ -1,14 +1,17 @@
 /** The measurements from which a bottleneck is identified. */
 
+import type { ThrottlingLimit } from "../../models/system/system.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Service } from "../inputs/demand.ts";
 import type { OccupancySeries, ReplicationResult } from "../replication/replication-result.ts";
 import type { BacklogResult, CallResult, InstancesResult, StationResult } from "../result/result.ts";
 
 export interface BottleneckEvidence {
-  /** Aggregated over the measured time and all replications. */
   /** See `System.rejectingLimit`. */
   readonly rejectingLimit?: string | undefined;
+  /** See `System.throttlingLimit`. It covers the measured time of the first replication. */
+  readonly throttlingLimit?: ThrottlingLimit | undefined;
+  /** Aggregated over the measured time and all replications. */
   readonly calls?: readonly CallResult[];
   readonly stations: readonly StationResult[];
   /** Time series of the first replication, including the warm-up. */

@@ -6,6 +6,7 @@
  * caller, while only a few calls wait at the real bottleneck.
  */
 
+import type { ThrottlingLimit } from "../../models/system/system.ts";
 import { meanOrZero } from "../../sim/metrics/sum.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import type { OccupancySeries } from "../replication/replication-result.ts";
@@ -24,6 +25,11 @@ import {
  * this fraction of the pool's members queue at them.
  */
 const AWAITED_SHARE = 0.5;
+/**
+ * A throttling limit is the cause if its backoff amounts to this fraction of the pool's busy time. It is below
+ * `AWAITED_SHARE`, because the waits double and only a lower bound on them is known.
+ */
+const BACKOFF_SHARE = 0.1;
 const ABOUT_AS_BUSY = 0.95;
 /**
  * A shorter queue is ignored, unless it persists for `LASTING_NANOS` or for `LASTING_SHARE` of the measured
@@ -127,6 +133,16 @@ export function downstreamStation(
     return undefined;
   const station = stations.find((each) => each.station === first.name);
   return station && { station, full: withQueue(full, first.queue) };
+}
+
+/** Returns the throttling limit, if calls backed off for long enough to have filled the pool. */
+export function downstreamLimit(
+  { pool, full }: SaturatedPool,
+  { throttlingLimit: limit, occupancy }: BottleneckEvidence,
+): ThrottlingLimit | undefined {
+  const busyNanos = meanOrZero(samplesWithin(pool.busy, occupancy.intervalNanos, full)) * lengthOf(full);
+  if (limit === undefined || busyNanos === 0) return undefined;
+  return limit.backoffNanos >= BACKOFF_SHARE * busyNanos ? limit : undefined;
 }
 
 /**

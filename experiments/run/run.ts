@@ -228,6 +228,7 @@ export function variantResult(
       instances,
       calls,
       rejectingLimit: systemOf(scenario).rejectingLimit?.(counterSums(replications)),
+      throttlingLimit: systemOf(scenario).throttlingLimit?.(first.counters),
       isRecorded: replaysRecording(scenario),
       short,
       backlog,

@@ -7,6 +7,7 @@ import {
   programMethods,
   storeFaults,
 } from "../applications/hosting/system.ts";
+import { hotKeyLimit } from "../applications/hosting/throttled-keys.ts";
 import { callTimeoutWarnings } from "../applications/hosting/warnings.ts";
 import type { FuzzTarget, Scaling, UntimedFault } from "../system/system.ts";
 import { COSTS } from "./deployment/costs.ts";
@@ -74,6 +75,7 @@ export const nightcore: FuzzTarget<RuntimeCase, NightcoreScenario> = {
   start: startNightcore,
   scaling: NIGHTCORE_SCALING,
   warnings: (counters) => [...engineAborts(counters), ...callTimeoutWarnings(counters)],
+  throttlingLimit: hotKeyLimit,
   fuzz: NIGHTCORE_FUZZING,
   explored: nightcoreCore,
   presentation: { ...hosting.presentation, picture: RUNTIME_PICTURE },

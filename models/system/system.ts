@@ -78,6 +78,8 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
   warnings?(counters: ReadonlyMap<string, number>): readonly string[];
   /** Names a limit that rejected calls, given the same counters. Rejected calls saturate no station or pool. */
   rejectingLimit?(counters: ReadonlyMap<string, number>): string | undefined;
+  /** Names a store's limit that made calls back off, given the counters of one replication. */
+  throttlingLimit?(counters: Readonly<Record<string, number>>): ThrottlingLimit | undefined;
   /**
    * Returns a warning if the measurements behind the scenario do not cover this many requests per second. The
    * text continues the words "The load".
@@ -184,4 +186,12 @@ export type UntimedFault = Readonly<Record<string, unknown>>;
 export interface HistoryObservation {
   readonly observed: Observed;
   readonly eventsBefore: number;
+}
+
+/** A limit at which calls back off and retry. They keep their workers meanwhile, and queue at no station. */
+export interface ThrottlingLimit {
+  /** The subject of a sentence. */
+  readonly name: string;
+  /** A lower bound on the sum of all calls' backoff times. */
+  readonly backoffNanos: Nanos;
 }

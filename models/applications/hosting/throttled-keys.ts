@@ -1,8 +1,9 @@
-/** Warns about the hot keys that DynamoDB throttled, because the SDK's retries show only as latency. */
+/** Reports the hot keys that DynamoDB throttled, because the SDK's retries show only as latency. */
 
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { DynamodbState } from "../../stores/dynamodb.ts";
-import { KEY_LIMITS } from "../../stores/hot-keys.ts";
+import { backoffNanos, KEY_LIMITS } from "../../stores/hot-keys.ts";
+import type { ThrottlingLimit } from "../../system/system.ts";
 import type { Application } from "../application.ts";
 
 /** Returns a warning for each throttled key. Call it at the end of a run. */
@@ -25,4 +26,11 @@ export function throttledKeys(
       );
     });
   });
+}
+
+/** Implements `System.throttlingLimit`. Each retry waits at least as long as the first. */
+export function hotKeyLimit(counters: Readonly<Record<string, number>>): ThrottlingLimit | undefined {
+  const retries = counters["dynamodb.throttled"] ?? 0;
+  if (retries === 0) return undefined;
+  return { name: "A hot key in DynamoDB", backoffNanos: retries * backoffNanos(0) };
 }

@@ -94,6 +94,21 @@ describe("temporary saturation", () => {
     ],
   });
 
+  test("is attributed to a throttling limit only if the backoff can have filled the pool", () => {
+    const sentenceOf = (backoffMillis: number, waiting: number): string =>
+      describeBottleneck(
+        seen({
+          occupancy: workers(300, 900, waiting),
+          throttlingLimit: { name: "A hot key", backoffNanos: backoffMillis * MILLISECOND },
+        }),
+      );
+    expect(sentenceOf(1_500, 40)).toMatch(
+      /^A hot key was the bottleneck.* 40 calls waited for function workers/,
+    );
+    expect(sentenceOf(50, 40)).toMatch(/^Function workers were the bottleneck/);
+    expect(sentenceOf(1_500, 0)).toMatch(/^A hot key was the bottleneck[^.]*\.$/);
+  });
+
   test("is reported with its period and its queue length", () => {
     expect(describeBottleneck(seen(drowned(700, 900, 2_000)))).toBe(
       "storage-2/io was saturated for 200 ms, starting at 700 ms, with up to 2,000 jobs waiting. Over the whole run it was busy 30% of the time.",
@@ -184,6 +199,20 @@ describe("a run reports", () => {
     expect(await bottleneckOf(scenario("{ poisson: { rate: 3k/s } }", few))).toMatch(
       /^Served only 1\.5\d* k\/s of the 3 k\/s offered\. Function workers are the bottleneck: all 3 are busy, and up to \d{3} calls wait/,
     );
+  });
+
+  test("a hot key in DynamoDB, and not the workers that wait for it", async () => {
+    const text = `
+      name: x
+      system: nightcore-boki
+      application: scenarios/apps/operations.yaml
+      warmup: 0s
+      duration: 1s
+      replications: 1
+      cluster: { nodes: 4 }
+      workflows: { library: unsafe }
+      workload: [{ name: a, arrival: { poisson: { rate: 1k/s } }, mix: all }]`;
+    expect(await bottleneckOf(text)).toMatch(/A hot key in DynamoDB was the bottleneck.*workers of Caller/);
   });
 
   test("too few connections", async () => {
