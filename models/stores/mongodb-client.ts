@@ -66,17 +66,27 @@ export function* mongodbTransaction<Value>(
 /** The request and reply sizes of a command on one document. */
 const DOCUMENT: StoreRequest = { requestBytes: 150, replyBytes: 500 };
 
-function session(store: string, within: { readonly transaction?: string }): MongodbSession {
+function session(
+  store: string,
+  within: { readonly transaction?: string; hasBegun?: boolean },
+): MongodbSession {
+  function* send<Command extends MongodbCommand>(
+    name: Command,
+    question: MongodbArguments[Command],
+    sizes: StoreRequest,
+  ): FunctionSteps<unknown> {
+    const value = yield* command(store, name, question, sizes);
+    if (within.transaction !== undefined) within.hasBegun = true;
+    return value;
+  }
   return {
     *find(collection, where) {
       expectWhere(collection, where);
-      return (yield* command(store, "find", { ...within, collection, where }, DOCUMENT)) as
-        | Document
-        | undefined;
+      return (yield* send("find", { ...within, collection, where }, DOCUMENT)) as Document | undefined;
     },
     *newest(collection, count) {
       const sizes = { ...DOCUMENT, units: count, replyBytes: 200 * count };
-      return (yield* command(store, "find", { ...within, collection, newest: count }, sizes)) as Document[];
+      return (yield* send("find", { ...within, collection, newest: count }, sizes)) as Document[];
     },
     *insert(collection, documents, unique = []) {
       for (const document of documents) {
@@ -84,13 +94,13 @@ function session(store: string, within: { readonly transaction?: string }): Mong
         expectStored(document, `${collection} of ${store}`, true);
       }
       const sizes = { units: documents.length, requestBytes: 250 * documents.length };
-      yield* command(store, "insert", { ...within, collection, documents, unique }, sizes);
+      yield* send("insert", { ...within, collection, documents, unique }, sizes);
     },
     *update(collection, where, ...changes) {
       expectWhere(collection, where);
       for (const change of changes) expectChange(`a document of ${collection}`, change);
       const question = { ...within, collection, where, changes };
-      return (yield* command(store, "findAndModify", question, DOCUMENT)) as Document | undefined;
+      return (yield* send("findAndModify", question, DOCUMENT)) as Document | undefined;
     },
   };
 }

@@ -35,6 +35,8 @@ export interface MongodbArguments {
 interface InTransaction {
   readonly collection: string;
   readonly transaction?: string;
+  /** An earlier command has begun the transaction, so this one must not begin it again if it has been aborted. */
+  readonly hasBegun?: boolean;
 }
 export type MongodbCommand = keyof MongodbArguments;
 
@@ -90,11 +92,14 @@ export function executeCommand(
   question: unknown,
   until: number,
 ): MongodbAnswer | undefined {
-  const asked = question as { readonly transaction?: string };
+  const asked = question as InTransaction;
   if (command === "commit" || command === "abort") return endTransaction(data, command, asked.transaction!);
   const name = asked.transaction;
-  if (name !== undefined && !data.transactions.has(name))
+  if (name !== undefined && !data.transactions.has(name)) {
+    // The drivers retry after this error, as after a conflict.
+    if (asked.hasBegun) return { refused: "conflict" };
     data.transactions.set(name, { begun: data.time, writes: new Map() });
+  }
   const reader: Reader = {
     transaction: name === undefined ? undefined : data.transactions.get(name)!,
     until: name === undefined ? until : data.transactions.get(name)!.begun,
