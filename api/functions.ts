@@ -15,7 +15,7 @@ import * as mongodb from "../models/stores/mongodb-client.ts";
 import { withYieldCheck } from "../models/system/user-code/missing-yield.ts";
 
 export type { AsyncObjects, AsyncSnapshot, AsyncTransaction, Context } from "../models/async/context.ts";
-export type { Flow } from "../models/async/flow.ts";
+export type { Flow, FlowWithStep } from "../models/async/flow.ts";
 export type { AsyncWorkflow, Handler, WorkflowHandler } from "../models/async/handlers.ts";
 export type { Duration } from "../models/async/timers.ts";
 export { LogError, RequestError } from "../models/boki/client/log-api.ts";

@@ -4,7 +4,7 @@
  */
 
 export type { AsyncObjects, AsyncSnapshot, AsyncTransaction, Context } from "../models/async/context.ts";
-export type { Flow } from "../models/async/flow.ts";
+export type { Flow, FlowWithStep } from "../models/async/flow.ts";
 export type { AsyncWorkflow, Handler, WorkflowHandler } from "../models/async/handlers.ts";
 export type { Duration } from "../models/async/timers.ts";
 export { LogError, RequestError } from "../models/boki/client/log-api.ts";
@@ -14,6 +14,7 @@ export { shardTags } from "../models/libraries/queue/shards.ts";
 export { TransactionAborted } from "../models/libraries/workflows/invocation.ts";
 export { workflow } from "../models/public/define-functions.ts";
 export { checkEveryFault, runOnce } from "./testing/check.ts";
+export { external } from "./testing/external.ts";
 export type {
   CallRecord,
   CheckOptions,

@@ -21,12 +21,15 @@ export function callerOf(
   cluster: SimulatedCluster,
   scope: Scope,
 ): (name: string, input: unknown, request: object, done: Done) => void {
-  const { monitor, history, running } = cluster;
+  const { monitor, history, running, faults, callErrors } = cluster;
   const clock = (): Nanos => running.simulation.nowNanos - running.startUpNanos;
   let calls = 0;
 
   function send(name: string, input: unknown, done: Done): void {
     const index = history.length;
+    const isTested = monitor.suspensions === 0;
+    // Code that checks the data must not race with a late request, or read from an index that lags.
+    const waitNanos = isTested ? 0 : Math.max(0, faults.consistentNanos - scope.nowNanos);
     history.push({
       process: index,
       operation: name,
@@ -36,21 +39,27 @@ export function callerOf(
     });
     const onReply = (reply: Reply): void => {
       scope.timers.remove(timeout);
+      if (!reply.failed && monitor.nowNanos < faults.repliesHeldNanos) {
+        scope.timers.add(faults.repliesHeldNanos, () => onReply(reply));
+        return;
+      }
       let output: unknown;
       try {
         output = outputOf(reply, `the call of ${name}`);
       } catch (error) {
+        if (isTested && !callErrors.has(name)) callErrors.set(name, error as Error);
         done({ error });
         return;
       }
+      if (isTested) callErrors.set(name, undefined);
       history[index] = { ...history[index]!, outcome: "ok", output: output ?? null, returnedNanos: clock() };
       done({ value: serializedCopy(output) });
     };
     const cancel = cluster.send(
       { method: methodOf(name), value: input, onReply },
-      PAUSE_NANOS + monitor.delay(),
+      PAUSE_NANOS + waitNanos + monitor.delay(),
     );
-    const timeout = scope.timers.add(scope.nowNanos + TIMEOUT_NANOS, () => {
+    const timeout = scope.timers.add(scope.nowNanos + waitNanos + TIMEOUT_NANOS, () => {
       cancel();
       onReply(failure("timeout"));
     });

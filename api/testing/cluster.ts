@@ -94,7 +94,7 @@ export function clusterOf(simulated: SimulatedCluster, scope: Scope): Cluster {
       poll();
     }),
 
-    inject: member("inject", (_, fault) => simulated.inject(deployment.resolve(fault))),
+    inject: member("inject", (_, fault) => simulated.faults.inject(deployment.resolve(fault))),
 
     async withoutFaults(code) {
       monitor.suspensions++;

@@ -26,6 +26,8 @@ export interface TestDeployment {
   readonly functions: Functions;
   readonly options: TestOptions;
   readonly scenario: NightcoreBokiScenario;
+  /** The methods of fakes that are not declared `async`, but have returned a promise. A run that adds one is repeated. */
+  readonly asyncNames: Set<string>;
   /** Returns the name by which the test knows a method. */
   nameOf(method: string): string;
   /** Translates a fault of `cluster.inject`. Its time counts from now. */
@@ -40,6 +42,7 @@ export function deploymentOf(given: TestFunctions, options: TestOptions): TestDe
     functions,
     options,
     scenario: load([], "the options of the test are invalid"),
+    asyncNames: new Set(),
     nameOf: (method) => names.get(method) ?? method,
     resolve(fault) {
       if (fault?.every !== undefined)

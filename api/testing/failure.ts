@@ -2,8 +2,10 @@
 
 import { OperationError } from "../../models/boki/client/log-api.ts";
 import { contentOf, explainOperations, textOf } from "../../models/system/operations/explanation.ts";
+import { isSamePoint } from "../../models/system/operations/faults.ts";
 import { showValue } from "../../models/system/operations/show-value.ts";
 import type { TraceEntry } from "../../models/system/operations/trace.ts";
+import { isError } from "../../models/system/user-code/error-details.ts";
 import { framesOfUser, sourceLineOf } from "../../models/system/user-code/source-line.ts";
 import { USER_CODE_ERROR } from "../../models/system/user-code/user-code-error.ts";
 import type { TestDeployment } from "./deployment.ts";
@@ -11,7 +13,13 @@ import type { Run } from "./run.ts";
 import { formatSchedule } from "./schedule.ts";
 
 const STATE_SURVIVES =
-  "Variables outside the functions and the body keep their values between runs, and also survive a simulated crash. Keep state in the log or a store, and reset the test's own variables at the start of the body.";
+  "Variables outside the functions and the body keep their values between runs, and also survive a simulated crash. Keep state in the log or a store, and reset the test's own variables at the start of the body. Create a fake with external(...). If a library keeps state in its module, such as a counter or a pool of random numbers, create its instance inside the function, or use crypto.randomUUID().";
+
+const LONG_FAULT =
+  'A real process can pause for longer than any deadline or lease. If you assume a limit, set it with the option stall, such as { stall: "5s" }.';
+
+const STALE_READ =
+  "A read of the log, an object or a queue can miss the recent writes of other calls. To see them, a function must append a record before it reads. If stale reads are acceptable, call cluster.settle() between the calls.";
 
 const CALL_FAILED =
   "A fault can make any call fail, as on a real cluster. If that is acceptable here, let the test catch the error or retry the call, and then check the data.";
@@ -19,7 +27,11 @@ const CALL_FAILED =
 const errorOf = ({ outcome }: Run): unknown => ("error" in outcome ? outcome.error : undefined);
 
 /** Returns a description of the first difference between two runs of one schedule, if there is one. */
-export function differenceOf(first: Run, second: Run): string | undefined {
+export function differenceOf(
+  first: Run,
+  second: Run,
+  isAlike: (one: string, other: string) => boolean = Object.is,
+): string | undefined {
   const [one, other] = [first, second].map(({ monitor }) => monitor.trace!.entries) as [
     TraceEntry[],
     TraceEntry[],
@@ -27,7 +39,7 @@ export function differenceOf(first: Run, second: Run): string | undefined {
   const shown = (entry: TraceEntry | undefined): string =>
     entry === undefined ? "(nothing)" : textOf(entry.event);
   for (let i = 0; i < Math.max(one.length, other.length); i++) {
-    if (one[i] !== undefined && other[i] !== undefined && contentOf(one[i]!) === contentOf(other[i]!))
+    if (one[i] !== undefined && other[i] !== undefined && isAlike(contentOf(one[i]!), contentOf(other[i]!)))
       continue;
     return `  first:  ${shown(one[i])}\n  second: ${shown(other[i])}\n${STATE_SURVIVES}`;
   }
@@ -45,6 +57,14 @@ export interface FailureContext {
   readonly difference?: string | undefined;
 }
 
+/** Returns the option that repeats a run, without the faults that the run never reached. */
+export function replayOf({ schedule, monitor, wasPeriodic }: Run, deployment: TestDeployment): string {
+  const faults = schedule.faults.filter((each) =>
+    monitor.injected.some(({ fault }) => isSamePoint(fault, each)),
+  );
+  return `{ replay: ${JSON.stringify(formatSchedule({ ...schedule, faults, isPeriodic: wasPeriodic }, deployment))} }`;
+}
+
 export function failureOf(run: Run, deployment: TestDeployment, context: FailureContext): Error {
   const { schedule, monitor, startNanos } = run;
   const { faults, lines, hints } = explainOperations(monitor.trace!, {
@@ -57,7 +77,6 @@ export function failureOf(run: Run, deployment: TestDeployment, context: Failure
   const placed = ["no fault", "one fault", "two faults"][faults.length] ?? `${faults.length} faults`;
   const count = injects ? `${placed} besides those that the test injects` : placed;
   const delays = schedule.hasDelays ? ", and with some requests delayed by a few milliseconds" : "";
-  const replay = formatSchedule(schedule, deployment);
   const sections = [
     [
       `${context.subject} with ${count}${delays}${faults.length === 0 ? "." : ":"}`,
@@ -65,16 +84,19 @@ export function failureOf(run: Run, deployment: TestDeployment, context: Failure
     ].join("\n"),
     lines.map((line) => `  ${line}`).join("\n"),
     ...hints,
+    run.omission,
+    schedule.faults.some(({ kind }) => kind === "lag") && STALE_READ,
+    run.omission === undefined && schedule.faults.some(({ isLong }) => isLong) && LONG_FAULT,
     faults.length > 0 && errorOf(run) instanceof OperationError && CALL_FAILED,
     context.difference &&
       `The same run behaved differently when it was repeated, so a replay may too:\n${context.difference}`,
-    context.hasReplay && `To run only this case, add the option { replay: ${JSON.stringify(replay)} }.`,
+    context.hasReplay && `To run only this case, add the option ${replayOf(run, deployment)}.`,
   ];
   return withExplanation(errorOf(run), sections.filter(Boolean).join("\n\n"));
 }
 
 function withExplanation(thrown: unknown, explanation: string): Error {
-  const original = thrown instanceof Error ? thrown : new Error(`the test threw ${showValue(thrown)}`);
+  const original = isError(thrown) ? thrown : new Error(`the test threw ${showValue(thrown)}`);
   const line = sourceLineOf(original);
   const own = original.message.startsWith(USER_CODE_ERROR)
     ? original.message.slice(USER_CODE_ERROR.length)
@@ -84,8 +106,17 @@ function withExplanation(thrown: unknown, explanation: string): Error {
     framesOfUser(original).length > 0 ? framesOfUser(original) : String(original.stack).split("\n");
   const stack = [`${original.name}: ${message}`, ...frames.filter((each) => /^ +at /.test(each))].join("\n");
   // A copy, because the test may throw the same object in every run.
-  const copy: Error = Object.setPrototypeOf(new Error(), Object.getPrototypeOf(original));
   const field = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true });
-  const fields = { ...Object.getOwnPropertyDescriptors(original), name: field(original.name) };
-  return Object.defineProperties(copy, { ...fields, message: field(message), stack: field(stack) });
+  const fields: PropertyDescriptorMap = Object.getOwnPropertyDescriptors(original) as never;
+  // The getters of a class, such as `code` of a DOMException, work only on the original.
+  for (let type = Object.getPrototypeOf(original); type instanceof Error; type = Object.getPrototypeOf(type))
+    for (const [name, { get }] of Object.entries(Object.getOwnPropertyDescriptors(type)))
+      if (get !== undefined) fields[name] ??= { get: get.bind(original), configurable: true };
+  const copy = Object.defineProperties(new Error(), {
+    ...fields,
+    name: field(original.name),
+    message: field(message),
+    stack: field(stack),
+  });
+  return Object.setPrototypeOf(copy, Object.getPrototypeOf(original));
 }

@@ -6,7 +6,7 @@ import type { OptionNames } from "../../models/system/user-code/option-names.ts"
 import { suggestion } from "../../models/system/user-code/suggestion.ts";
 import type { CheckOptions } from "./types.ts";
 
-const isRecord = (value: unknown): value is object =>
+export const isRecord = (value: unknown): value is object =>
   typeof value === "object" &&
   value !== null &&
   [Object.prototype, null].includes(Object.getPrototypeOf(value));
@@ -40,7 +40,8 @@ const RULES: Readonly<Record<keyof OptionNames<CheckOptions>, Rule>> = {
   seed: integerFrom(0),
   stall: ['a time such as "5s"', (value) => nanosIn(value as never, "the option stall") >= 0],
   replay: TEXT,
-  faults: listOf(oneOf("crash", "timeout", "stall", "duplicate", "node")),
+  faults: listOf(oneOf("crash", "timeout", "stall", "duplicate", "node", "late", "lag", "overlap", "long")),
+  strict: ["true or false", (value) => typeof value === "boolean"],
   runs: integerFrom(1),
 };
 

@@ -3,15 +3,17 @@
 import { Scope } from "../../models/async/scope.ts";
 import { COMBINED_INVARIANTS } from "../../models/nightcore-boki/invariants.ts";
 import type { OperationMonitor } from "../../models/system/operations/monitor.ts";
-import type { Outcome } from "../../models/system/operations/trace.ts";
+import type { Outcome, TracedCall } from "../../models/system/operations/trace.ts";
 import { inSandbox } from "../../scenarios/sandbox/sandbox.ts";
 import { streamFor } from "../../sim/random/streams.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
+import { withServices } from "./external.ts";
+import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
 import type { Schedule } from "./schedule.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
-import type { CallRecord, Cluster } from "./types.ts";
+import type { Cluster } from "./types.ts";
 
 export type Body = (cluster: Cluster) => unknown;
 
@@ -21,44 +23,118 @@ export interface Run {
   readonly monitor: OperationMonitor;
   /** The time at which the body began. */
   readonly startNanos: Nanos;
-  readonly history: readonly CallRecord[];
+  readonly callErrors: SimulatedCluster["callErrors"];
   readonly doubts: readonly string[];
+  /** See `SimulatedCluster.wasPeriodic`. */
+  readonly wasPeriodic: boolean;
+  /** Whether the body, a function or a fake has used random numbers or waited for two things at once. */
+  readonly mayVary: boolean;
+  /** Its events, and the times that its body has waited. */
+  readonly work: number;
+  /** Why an error during a long fault proves nothing: the body did not wait for the fault's end, or the run never idled. */
+  readonly inconclusive: "early" | "busy" | undefined;
+  /** Describes a re-execution of a workflow that has ended without all the steps of another execution. */
+  readonly omission: string | undefined;
 }
 
 /** These stop a test that never ends, after a few seconds of real time. */
 const EVENTS_MAX = 2_000_000;
 const TURNS_MAX = 100_000;
-/** The limits are checked at least this often. */
-const SLICE_NANOS: Nanos = SECOND;
+/** A turn of the body takes about as long as this many events. */
+const EVENTS_PER_TURN = 10;
+const REPEATS_MAX = 50;
 
-/** Never rejects because of the test: its error is the run's outcome. */
-export const runBody = (deployment: TestDeployment, body: Body, schedule: Schedule): Promise<Run> =>
-  inSandbox(() => {
-    const cluster = new SimulatedCluster(deployment, schedule);
-    let outcome: Outcome;
-    try {
-      outcome = execute(cluster, body, schedule.seed);
-    } catch (error) {
-      outcome = { error };
-    }
-    const [violation] = cluster.running.invariants?.violations ?? [];
-    if (violation !== undefined) {
-      const { invariant, message } = violation;
-      outcome = {
-        error: new Error(
-          `the cluster violated its invariant ${invariant} (${COMBINED_INVARIANTS[invariant]}): ${message}`,
-        ),
-      };
-    }
-    const { monitor, running, history, doubts } = cluster;
-    if (cluster.hasMissedTarget())
-      doubts.add("A fault of cluster.inject(...) had no target when it began, so it had no effect.");
-    return { schedule, outcome, monitor, startNanos: running.startUpNanos, history, doubts: [...doubts] };
-  });
+/**
+ * An error of the test is the run's outcome. The run is abandoned if its work exceeds `workMax`
+ * during a long fault.
+ */
+export async function runBody(
+  deployment: TestDeployment,
+  body: Body,
+  schedule: Schedule,
+  workMax = Infinity,
+): Promise<Run> {
+  let mayRelease = hasAbandoned();
+  for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
+    const known = deployment.asyncNames.size;
+    const { run, isStuck } = await inSandbox(() => attempt(deployment, body, schedule, workMax));
+    if (isStuck) await releaseAbandoned();
+    if (isStuck && mayRelease) mayRelease = false;
+    else if (deployment.asyncNames.size === known) return run;
+  }
+  throw new Error("the methods of an external service have other names in every run; give it a fixed name");
+}
 
-function execute(cluster: SimulatedCluster, body: Body, seed: number): Outcome {
+function attempt(
+  deployment: TestDeployment,
+  body: Body,
+  schedule: Schedule,
+  workMax: number,
+): { run: Run; isStuck: boolean } {
+  const cluster = new SimulatedCluster(deployment, schedule);
+  const { monitor, running, callErrors, doubts, services, faults } = cluster;
+  const scope = new Scope("the test", () => streamFor(schedule.seed, "test"));
+  let end: Ending;
+  let omission: string | undefined;
+  try {
+    end = withServices(services, () => execute(cluster, scope, body, workMax));
+    omission = omissionIn(monitor.trace!.executions, deployment);
+    if (omission !== undefined && !("error" in end.outcome))
+      end = failedWith(new Error("a workflow is not deterministic"));
+  } catch (error) {
+    end = failedWith(error);
+  }
+  const [violation] = running.invariants?.violations ?? [];
+  if (violation !== undefined) {
+    const { invariant, message } = violation;
+    end = failedWith(
+      new Error(
+        `the cluster violated its invariant ${invariant} (${COMBINED_INVARIANTS[invariant]}): ${message}`,
+      ),
+    );
+  }
+  // For example, the target is a running worker, and none was running.
+  if (faults.live.attempts.some(({ hadTarget }) => !hadTarget))
+    doubts.add("A fault of cluster.inject(...) had no target when it began, so it had no effect.");
+  const scopes = monitor.trace!.executions.flatMap((each) => (each.scope as Scope | undefined) ?? []);
+  noteAbandoned(scopes);
+  const mayVary = [scope, services.scope, ...scopes].some((each) => each.mayVary);
+  const { wasPeriodic } = cluster;
+  return {
+    run: {
+      ...end,
+      schedule,
+      monitor,
+      startNanos: running.startUpNanos,
+      callErrors,
+      doubts: [...doubts],
+      wasPeriodic,
+      mayVary,
+      omission,
+    },
+    isStuck: scopes.some((each) => each.isStuck),
+  };
+}
+
+type Ending = Pick<Run, "outcome" | "work" | "inconclusive">;
+
+const failedWith = (error: unknown): Ending => ({ outcome: { error }, work: 0, inconclusive: undefined });
+
+function omissionIn(executions: readonly TracedCall[], { nameOf }: TestDeployment): string | undefined {
+  const workflows = executions.filter(({ steps }) => steps !== undefined);
+  const longest = new Map(
+    workflows.toSorted((a, b) => a.steps! - b.steps!).map((each) => [each.instance, each]),
+  );
+  const short = workflows.find(
+    ({ status, steps, instance }) => status === "completed" && steps! < longest.get(instance)!.steps!,
+  );
+  if (short === undefined) return undefined;
+  const { method, number, steps } = longest.get(short.instance)!;
+  return `${nameOf(method)}#${short.number} ended without step ${short.steps! + 1}, but ${nameOf(method)}#${number} of the same workflow had reached step ${steps}. A workflow may depend only on its input, flow.id and the results of its steps. Read the time or a random number in flow.step(...).`;
+}
+
+function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: number): Ending {
   const { simulation, startUpNanos, invariants } = cluster.running;
-  const scope = new Scope("the test", () => streamFor(seed, "test"));
   let end: Outcome | undefined;
   scope.start(
     () => body(clusterOf(cluster, scope)),
@@ -71,7 +147,13 @@ function execute(cluster: SimulatedCluster, body: Body, seed: number): Outcome {
   for (let turns = 0; ; turns++) {
     scope.nowNanos = simulation.nowNanos;
     scope.run();
-    if (end !== undefined) break;
+    const work = simulation.events + EVENTS_PER_TURN * turns;
+    const isInLongFault = simulation.nowNanos < cluster.faults.longEndNanos;
+    if (end !== undefined) {
+      invariants?.finish(simulation.nowNanos);
+      return { outcome: end, work, inconclusive: isInLongFault && "error" in end ? "early" : undefined };
+    }
+    if (isInLongFault && work > workMax) return { outcome: { value: undefined }, work, inconclusive: "busy" };
     const { nextNanos } = scope.timers;
     if (nextNanos === undefined) scope.failAsStuck();
     else if (simulation.events > EVENTS_MAX || turns > TURNS_MAX) {
@@ -80,8 +162,6 @@ function execute(cluster: SimulatedCluster, body: Body, seed: number): Outcome {
         `was still running after ${seconds} simulated seconds and ${simulation.events} events; look for a loop that never ends`,
         scope.latest,
       );
-    } else simulation.run(Math.min(nextNanos, simulation.nowNanos + SLICE_NANOS));
+    } else cluster.advance(nextNanos);
   }
-  invariants?.finish(simulation.nowNanos);
-  return end;
 }

@@ -1,25 +1,45 @@
 /** Everything that distinguishes one run of a test from another, and its text for the option `replay`. */
 
-import { FUNCTION_FAULTS, NODE_FAULTS, type OperationFault } from "../../models/system/operations/faults.ts";
+import { type Duration, nanosIn } from "../../models/async/timers.ts";
+import { longTime } from "../../models/system/operations/explanation.ts";
+import {
+  FUNCTION_FAULTS,
+  NODE_FAULTS,
+  type OperationFault,
+  TEST_FAULTS,
+} from "../../models/system/operations/faults.ts";
 import { methodOf, type TestDeployment } from "./deployment.ts";
 
 export interface Schedule {
   readonly seed: number;
   /** Whether requests are held back at random, which varies the interleaving of concurrent calls. */
   readonly hasDelays: boolean;
+  /** Whether the gateway sends each call to a random node. */
+  readonly isSpread?: boolean;
+  /**
+   * Whether heartbeats never pause and the restarter re-executes every unfinished workflow in each round. Versions before
+   * 0.27 made only such runs, so a replay string means one unless it has the word `v2`.
+   */
+  readonly isPeriodic?: boolean;
   readonly faults: readonly OperationFault[];
 }
 
 /** For example `seed 1, crash after order#1.6`: a crash after request 6 of the first execution of `order`. */
-export function formatSchedule({ seed, hasDelays, faults }: Schedule, { nameOf }: TestDeployment): string {
+export function formatSchedule(
+  { seed, hasDelays, isSpread, isPeriodic, faults }: Schedule,
+  { nameOf }: TestDeployment,
+): string {
   const placed = faults.map(
-    ({ kind, when, method, call, operation }) => `${kind} ${when} ${nameOf(method)}#${call}.${operation}`,
+    ({ kind, when, method, call, operation, isLong, forNanos }) =>
+      `${kind} ${when} ${nameOf(method)}#${call}.${operation}${isLong ? ` for ${longTime(forNanos!)}` : ""}`,
   );
-  return [`seed ${seed}`, ...(hasDelays ? ["delays"] : []), ...placed].join(", ");
+  return [`seed ${seed}`, !isPeriodic && "v2", hasDelays && "delays", isSpread && "spread", ...placed]
+    .filter(Boolean)
+    .join(", ");
 }
 
-const KINDS = [...FUNCTION_FAULTS, ...NODE_FAULTS, "duplicate"].join("|");
-const FAULT = new RegExp(`^(${KINDS}) (before|after) (\\S+)#(\\d+)\\.(\\d+)$`);
+const KINDS = [...FUNCTION_FAULTS, ...NODE_FAULTS, ...TEST_FAULTS].join("|");
+const FAULT = new RegExp(`^(${KINDS}) (before|after) (\\S+)#(\\d+)\\.(\\d+)(?: for (\\d+ ?(?:s|min)))?$`);
 
 export function parseSchedule(text: string, { functions }: TestDeployment): Schedule {
   const invalid = (): TypeError =>
@@ -29,13 +49,27 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
   const [first = "", ...parts] = String(text).split(", ");
   if (!/^seed \d+$/.test(first)) throw invalid();
   const faults = parts
-    .filter((part) => part !== "delays")
+    .filter((part) => !["v2", "delays", "spread"].includes(part))
     .map((part) => {
-      const [, kind, when, name = "", call, operation] = FAULT.exec(part) ?? [];
+      const [, kind, when, name = "", call, operation, length] = FAULT.exec(part) ?? [];
       // Call 0 is the test's client, whose calls can only be duplicated.
       if (call === "0" ? kind !== "duplicate" : !Object.hasOwn(functions, name)) throw invalid();
       const method = call === "0" ? name : methodOf(name);
-      return { kind, when, method, call: Number(call), operation: Number(operation) } as OperationFault;
+      const long = length && { isLong: true, forNanos: nanosIn(length as Duration, "the option replay") };
+      return {
+        kind,
+        when,
+        method,
+        call: Number(call),
+        operation: Number(operation),
+        ...long,
+      } as OperationFault;
     });
-  return { seed: Number(first.slice("seed ".length)), hasDelays: parts.includes("delays"), faults };
+  return {
+    seed: Number(first.slice("seed ".length)),
+    hasDelays: parts.includes("delays"),
+    isSpread: parts.includes("spread"),
+    isPeriodic: !parts.includes("v2"),
+    faults,
+  };
 }

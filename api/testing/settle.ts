@@ -4,8 +4,10 @@ import { RESTART_OPERATION, RESTARTER } from "../../models/applications/hosting/
 import { successesOf } from "../../models/applications/progress/stopped-run.ts";
 import type { DynamodbState } from "../../models/stores/dynamodb.ts";
 import type { Running } from "../../models/system/run/running.ts";
-import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
+import type { ClusterFaults } from "./cluster-faults.ts";
 import type { TestDeployment } from "./deployment.ts";
+import type { Restarts } from "./restarts.ts";
 
 /** Long enough for the requests of a crashed call to take effect, and for every index to catch up. */
 const QUIET_NANOS: Nanos = 20 * MILLISECOND;
@@ -18,8 +20,8 @@ export interface Activity {
   /** False if there has been no fault, failed call or re-execution. Every workflow then ends by itself. */
   mayHaveLostCalls(): boolean;
   openCalls(): number;
-  /** The end of the last injected fault that has a duration. */
-  faultsEndNanos(): Nanos;
+  readonly faults: ClusterFaults;
+  readonly restarts: Restarts;
   store(): DynamodbState | undefined;
 }
 
@@ -35,12 +37,22 @@ export function* settling(
     resourcePools!().some(
       ({ fn, busy, waiting }) => (fn === RESTARTER) === ofRestarter && busy + waiting > 0,
     );
-  const fromNanos = Math.max(simulation.nowNanos, activity.faultsEndNanos());
+  let fromNanos = Math.max(simulation.nowNanos, activity.faults.endNanos);
   let busyNanos = fromNanos;
   let executions = activity.executions();
   let roundsNeeded: number | undefined;
   for (;;) {
     const { nowNanos } = simulation;
+    // A fault at an operation can begin while the test waits.
+    if (activity.faults.endNanos > fromNanos) {
+      fromNanos = activity.faults.endNanos;
+      busyNanos = Math.max(busyNanos, fromNanos);
+      roundsNeeded = undefined;
+    }
+    if (fromNanos - nowNanos > SECOND) {
+      yield fromNanos - nowNanos;
+      continue;
+    }
     // Only a round of the restarter that begins when every lost workflow is old enough shows that none is left.
     const needsRound = hasRestarter && activity.mayHaveLostCalls();
     const idleNanos = Math.max(QUIET_NANOS, needsRound ? scenario.workflows.restartAfterNanos : 0);
@@ -54,12 +66,16 @@ export function* settling(
       roundsNeeded = undefined;
     } else if (nowNanos >= busyNanos + idleNanos) {
       if (!needsRound) return undefined;
+      activity.restarts.wake();
       const rounds = successesOf(simulation, RESTART_OPERATION);
       roundsNeeded ??= rounds + (isOccupied(true) ? 2 : 1);
       if (rounds >= roundsNeeded) return undefined;
     }
     const restartNanos = needsRound && !isBusy ? idleNanos + 2 * scenario.workflows.restartEveryNanos : 0;
-    if (nowNanos > fromNanos + withinNanos + restartNanos + QUIET_NANOS) {
+    if (
+      nowNanos >
+      Math.max(fromNanos, activity.faults.graceEndNanos) + withinNanos + restartNanos + QUIET_NANOS
+    ) {
       const running = new Set(programs!().map(({ method }) => nameOf(method)));
       running.delete(`${RESTARTER}.Run`);
       if (running.size > 0)
@@ -71,6 +87,7 @@ export function* settling(
     }
     // A call that begins while the cluster seems idle shows in `executions`, so that time needs no polls.
     const idleLeftNanos = isBusy ? 0 : busyNanos + idleNanos - nowNanos;
-    yield Math.max(POLL_NANOS_MIN, idleLeftNanos, Math.floor((nowNanos - fromNanos) / 20));
+    const pauseNanos = Math.min(isBusy ? Infinity : SECOND, Math.floor((nowNanos - fromNanos) / 20));
+    yield Math.max(POLL_NANOS_MIN, idleLeftNanos, pauseNanos);
   }
 }

@@ -3,21 +3,25 @@
 import { withFunctions } from "../../models/applications/program-registry.ts";
 import { RESTARTS_COUNTER } from "../../models/applications/program-requests.ts";
 import { nanosIn } from "../../models/async/timers.ts";
-import { serializedCopy } from "../../models/functions/by-value.ts";
+import type { FunctionRequest } from "../../models/functions/requests.ts";
 import { startNightcoreBoki } from "../../models/nightcore-boki/start.ts";
 import type { DynamodbState } from "../../models/stores/dynamodb.ts";
+import type { ItemKey } from "../../models/stores/items.ts";
 import type { OperationFault } from "../../models/system/operations/faults.ts";
 import { OperationMonitor } from "../../models/system/operations/monitor.ts";
 import type { Running } from "../../models/system/run/running.ts";
 import { timerKey } from "../../sim/events/timer-key.ts";
-import type { Selector, TimedFault } from "../../sim/faults/fault.ts";
-import { installLiveFaults, type LiveFaults } from "../../sim/faults/injector.ts";
 import type { Address } from "../../sim/machine.ts";
 import { streamFor } from "../../sim/random/streams.ts";
-import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { type OutgoingCall, testClient } from "./client.ts";
+import { ClusterFaults } from "./cluster-faults.ts";
 import { TABLES, type TestDeployment } from "./deployment.ts";
+import { suspendHeartbeats } from "./heartbeats.ts";
+import { fillTables, resolveKeys } from "./initial-tables.ts";
+import { Restarts } from "./restarts.ts";
 import type { Schedule } from "./schedule.ts";
+import { Services } from "./services.ts";
 import type { Activity } from "./settle.ts";
 import { OrderedLog } from "./stored-data.ts";
 import type { CallRecord } from "./types.ts";
@@ -25,8 +29,9 @@ import type { CallRecord } from "./types.ts";
 /** The name of the test's client, in place of a method. */
 export const CLIENT = "test";
 
-/** How long a node stays down after a fault at an operation. */
-const DOWN_NANOS: Nanos = 100 * MILLISECOND;
+const LAG_NANOS: Nanos = 100 * MILLISECOND;
+/** A run of up to this length keeps its periodic traffic, which costs little. */
+const PERIODIC_NANOS: Nanos = 2 * SECOND;
 /** Delays vary by orders of magnitude up to this, so that one call can overtake several operations of another. */
 const DELAY_NANOS_MAX: Nanos = 32 * MILLISECOND;
 
@@ -38,14 +43,20 @@ export class SimulatedCluster implements Activity {
   readonly history: CallRecord[] = [];
   /** The signs that the test may check less than its author thinks. */
   readonly doubts: Set<string> = new Set();
-  private readonly faults: LiveFaults;
+  /** For each function that the body has called outside `withoutFaults`: its first error, or undefined if a call succeeded. */
+  readonly callErrors: Map<string, Error | undefined> = new Map();
+  readonly faults: ClusterFaults;
+  readonly restarts: Restarts;
+  readonly services: Services;
   private readonly calls = new Map<number, OutgoingCall>();
-  /** The end of each injected fault that has a duration. */
-  private readonly faultEnds = new Map<number, Nanos>();
+  private heartbeatsUntilNanos: Nanos;
+  /** In the order of the suspensions. A message in flight can set a timer again, so there can be several. */
+  private readonly resumers: (() => void)[] = [];
+  private hasSuspended = false;
   private nextNumber = 1;
 
   /** Builds the cluster and runs its start-up. */
-  constructor(deployment: TestDeployment, { seed, hasDelays, faults }: Schedule) {
+  constructor(deployment: TestDeployment, { seed, hasDelays, isSpread, isPeriodic, faults }: Schedule) {
     const { scenario, functions, options } = deployment;
     this.deployment = deployment;
     const clients = scenario.clients.with(0, { ...scenario.clients[0]!, machine: testClient(this.calls) });
@@ -58,28 +69,78 @@ export class SimulatedCluster implements Activity {
       seriesIntervalNanos: 0,
       healedFromNanos: Infinity,
     } as const;
-    this.running = withFunctions(functions, () => startNightcoreBoki({ ...scenario, clients }, runOptions));
-    const { simulation, startUpNanos, holdersOf } = this.running;
+    const workflows = { ...scenario.workflows, knowsDeaths: !isPeriodic };
+    this.running = withFunctions(functions, () =>
+      startNightcoreBoki({ ...scenario, clients, workflows }, runOptions),
+    );
+    const { simulation, startUpNanos } = this.running;
     const delays = streamFor(seed, "test delays");
-    const forNanos = nanosIn(options.stall ?? "1s", "the option stall");
+    const delay = (): Nanos =>
+      !hasDelays || delays.below(2) === 0
+        ? 0
+        : Math.ceil((delays.uniform() * DELAY_NANOS_MAX) / 4 ** delays.below(4));
+    const nodes = streamFor(seed, "test nodes");
+    const stall = nanosIn(options.stall ?? "1s", "the option stall");
+    // A longer delay of an append would fail all other appends of its node.
+    const lengths: Partial<Record<OperationFault["kind"], Nanos>> = {
+      stall,
+      overlap: stall,
+      late: Math.min(stall, SECOND),
+      lag: LAG_NANOS,
+    };
     this.monitor = new OperationMonitor(simulation, {
-      faults: faults.map((fault) => ({ ...fault, forNanos })),
+      faults: faults.map((fault) => ({ forNanos: lengths[fault.kind] ?? 0, ...fault })),
       records: true,
-      delayOf: hasDelays
-        ? () =>
-            delays.below(2) === 0 ? 0 : Math.ceil((delays.uniform() * DELAY_NANOS_MAX) / 4 ** delays.below(4))
-        : undefined,
-      onFault: (fault, process) => this.crashNode(fault, process),
+      delayOf: (point) => delay() + (point === undefined ? 0 : this.faults.latenessOf(point)),
+      onFault: (fault, process, request) => this.place(fault, process, request as FunctionRequest),
+      test: {
+        isLost: (instance, request) => this.restarts.isLost(instance, request),
+        onDeath: () => this.restarts.wake(),
+        pickEngine: (engines) =>
+          isSpread && this.monitor.suspensions === 0
+            ? nodes.below(engines.length)
+            : this.faults.laggingAmong(engines),
+        onAsk: (store, command, question) => {
+          const tables = store === TABLES ? this.store()?.tables : undefined;
+          if (tables !== undefined) resolveKeys(tables, command, question as ItemKey);
+        },
+      },
     });
-    this.faults = installLiveFaults(simulation, { timed: [] }, { resolve: holdersOf });
+    this.faults = new ClusterFaults(this.running, {
+      nextNumber: () => this.nextNumber++,
+      onChange: (atNanos) => this.expectChange(atNanos),
+    });
+    this.restarts = new Restarts(simulation, this.monitor.trace!, workflows, () => this.faults.isDisturbed);
+    this.services = new Services(simulation, deployment.asyncNames);
+    this.heartbeatsUntilNanos = isPeriodic ? Infinity : startUpNanos + PERIODIC_NANOS;
     simulation.addObserver((_, observed) => this.log.observe(observed));
     simulation.recorder.deferHistograms();
     simulation.start();
     simulation.run(startUpNanos);
-    for (const [table, items] of Object.entries(serializedCopy(options.tables ?? {}))) {
-      const partitions = Object.entries(items).map(([key, V]) => [key, new Map([["", { V }]])] as const);
-      this.store()!.tables.set(table, new Map(partitions));
+    this.restarts.wake(PERIODIC_NANOS);
+    fillTables(this.store()!.tables, deployment);
+  }
+
+  /** Whether the run so far equals that of the same schedule with `isPeriodic`. */
+  get wasPeriodic(): boolean {
+    return !this.hasSuspended && !this.restarts.hasInterfered;
+  }
+
+  /** Simulates until the test gets a reply, until `untilNanos`, or for about a second of events. */
+  advance(untilNanos: Nanos): void {
+    const { simulation } = this.running;
+    let nextNanos = simulation.nowNanos;
+    if (nextNanos >= this.heartbeatsUntilNanos && !this.faults.isDisturbed) {
+      const resume = suspendHeartbeats(simulation);
+      if (resume !== undefined) this.resumers.push(resume);
+      this.hasSuspended = true;
+      nextNanos = untilNanos;
+      simulation.queue.forEachInOrder(
+        (slot) => (nextNanos = Math.min(nextNanos, simulation.queue.times[slot]!)),
+      );
+      for (const { neighbours } of simulation.hosts) neighbours?.skipTo(nextNanos);
     }
+    simulation.run(Math.min(untilNanos, nextNanos + SECOND));
   }
 
   /** Sends a call, and returns a function that stops waiting for its reply. */
@@ -102,32 +163,28 @@ export class SimulatedCluster implements Activity {
     return () => void this.calls.delete(exchange);
   }
 
-  /** Injects a fault whose time counts from now, and returns a function that ends it. */
-  inject(fault: TimedFault): () => void {
-    const number = this.nextNumber++;
-    const atNanos = this.running.simulation.nowNanos + fault.atNanos;
-    this.faultEnds.set(number, atNanos + (fault.forNanos ?? 0));
-    const end = this.faults.add({ ...fault, number, atNanos });
-    return () => {
-      this.faultEnds.delete(number);
-      end();
-    };
+  /** Keeps the periodic traffic going until the cluster has recovered from a fault that begins or ends at this time. */
+  private expectChange(atNanos: Nanos): void {
+    const { log, network } = this.deployment.scenario;
+    const recoveryNanos = 4 * log.boki.zookeeperSessionTimeoutNanos + network.keepAliveNanos;
+    this.heartbeatsUntilNanos = Math.max(this.heartbeatsUntilNanos, atNanos + recoveryNanos);
+    for (const resume of this.resumers.splice(0)) resume();
+    this.restarts.wakeAt(atNanos);
+    this.restarts.wakeAt(atNanos + recoveryNanos);
   }
 
-  /** Whether a fault has begun without a target, such as a running worker when none was running. */
-  hasMissedTarget(): boolean {
-    return this.faults.attempts.some(({ hadTarget }) => !hadTarget);
-  }
-
-  private crashNode({ kind }: OperationFault, process: Address): void {
-    const targets: Partial<Record<typeof kind, Selector>> = {
-      engine: { names: [this.running.simulation.processes[process]!.name] },
-      storage: { role: "storage", count: 1 },
-      primary: { part: "primary" },
-    };
-    const of = targets[kind];
-    if (of !== undefined)
-      this.inject({ atNanos: 0, forNanos: DOWN_NANOS, fault: { kind: "crash", of, wholeHost: true } });
+  private place(fault: OperationFault, process: Address, request: FunctionRequest): void {
+    const { restarts, monitor } = this;
+    this.faults.place(fault, process, request);
+    const cause = monitor.trace!.callOf(fault)!.request;
+    const endNanos = monitor.nowNanos + fault.forNanos!;
+    if (fault.kind === "overlap") {
+      restarts.overlapping.set(cause, endNanos);
+      restarts.wake();
+    } else if (fault.kind === "crash" && fault.isLong) {
+      restarts.withheld.set(cause, endNanos);
+      restarts.wakeAt(endNanos);
+    }
   }
 
   executions(): number {
@@ -138,15 +195,11 @@ export class SimulatedCluster implements Activity {
     const { failures, injected } = this.monitor;
     // A late duplicate execution can log the intent of a callee that has already ended.
     const hasRestarted = this.running.simulation.recorder.counts().has(RESTARTS_COUNTER);
-    return failures + injected.length + this.faults.attempts.length > 0 || hasRestarted;
+    return failures + injected.length + this.faults.live.attempts.length > 0 || hasRestarted;
   }
 
   openCalls(): number {
-    return this.calls.size;
-  }
-
-  faultsEndNanos(): Nanos {
-    return Math.max(0, ...this.faultEnds.values());
+    return this.calls.size + Number(this.services.isBusy);
   }
 
   store(): DynamodbState | undefined {

@@ -100,7 +100,7 @@ export class OrderedLog {
 export function valuesOf(tables: Tables, name: string): Record<string, unknown> {
   const entries = [...(tables.get(name) ?? [])].flatMap(([key, rows]): (readonly [string, unknown])[] => {
     if (![...rows.values()].every(isOfLibrary))
-      return [...rows].map(([sort, item]) => [sort === "" ? key : `${key}/${sort}`, item]);
+      return [...rows].map(([sort, item]) => [sort === "" ? key : `${key}/${sort}`, { ...item }]);
     let row = rows.get("");
     while (row?.NEXTROW !== undefined) row = rows.get(row.NEXTROW as string);
     return row?.V === undefined ? [] : [[key, row.V]];
@@ -108,8 +108,18 @@ export function valuesOf(tables: Tables, name: string): Record<string, unknown> 
   return Object.fromEntries(entries);
 }
 
-const ATTRIBUTES = ["V", "VERSION", "CHANGES", "MADE", "LOGS", "LOGSIZE", "HOLDER", "ROW", "NEXTROW"];
+export const LIBRARY_ATTRIBUTES: readonly string[] = [
+  "V",
+  "VERSION",
+  "CHANGES",
+  "MADE",
+  "LOGS",
+  "LOGSIZE",
+  "HOLDER",
+  "ROW",
+  "NEXTROW",
+];
 
 const isOfLibrary = (item: Item): boolean =>
-  ("V" in item || "MADE" in item || "CHANGES" in item) &&
-  Object.keys(item).every((name) => ATTRIBUTES.includes(name));
+  (Object.hasOwn(item, "V") || "MADE" in item || "CHANGES" in item) &&
+  Object.keys(item).every((name) => LIBRARY_ATTRIBUTES.includes(name));

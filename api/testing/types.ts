@@ -94,20 +94,34 @@ export interface TestOptions {
   readonly set?: readonly string[];
   /** Determines all latencies and random numbers. Default: 1. */
   readonly seed?: number;
-  /** The length of a stall. Default: `"1s"`. */
+  /** The length of a stall. Default: `"1s"`. With this option, the default `faults` omit `long`. */
   readonly stall?: Duration;
   /** Runs only the run that a failure has printed. */
   readonly replay?: string;
+  /** Turns every warning that the test may check too little into an error. Default: false. */
+  readonly strict?: boolean;
 }
 
 /** The options of `checkEveryFault`. */
 export interface CheckOptions extends TestOptions {
   /**
    * The kinds of fault. `node` crashes an engine, a storage node or the primary sequencer, and `duplicate` delivers a
-   * call twice. Default: all but `duplicate`.
+   * call twice. `late` lets a request take effect after its timeout, and `lag` delays the indexes of other nodes.
+   * `overlap` runs a stalled workflow a second time; `stall` includes it. `long` stalls a function, or delays a
+   * restart, for over an hour. Default: all but `duplicate`.
    */
-  readonly faults?: readonly ("crash" | "timeout" | "stall" | "duplicate" | "node")[];
-  /** The maximum number of runs. Default: one for each of up to 2,000 single faults and 20 more, but at least 80. */
+  readonly faults?: readonly (
+    | "crash"
+    | "timeout"
+    | "stall"
+    | "duplicate"
+    | "node"
+    | "late"
+    | "lag"
+    | "overlap"
+    | "long"
+  )[];
+  /** The maximum number of runs. Default: one for each of up to 2,000 single faults and up to 80 more. */
   readonly runs?: number;
 }
 

@@ -5,17 +5,19 @@
  */
 
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
-import type { LogResult, Reply, RequestResult } from "../boki/client/log-api.ts";
+import { type LogResult, OperationError, type Reply, type RequestResult } from "../boki/client/log-api.ts";
 import type { RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
+import type { TestRequest } from "../functions/test-requests.ts";
 import { invocationIn, type WorkflowReply } from "../libraries/workflows/invocation.ts";
 import { isMadeUp } from "../libraries/workflows/items.ts";
 import { type OperationFault, STALL_NANOS } from "../system/operations/faults.ts";
 import type { MonitoredCall, OperationMonitor } from "../system/operations/monitor.ts";
 import { showValue } from "../system/operations/show-value.ts";
 import { type Outcome, showOutcome, type TracedCall, whileTracing } from "../system/operations/trace.ts";
+import { NO_TASK } from "./execution-host.ts";
 import { issueRequest, type ProgramSite } from "./program-requests.ts";
-import type { PendingFault } from "./tasks.ts";
+import type { CodeEffects, PendingFault } from "./tasks.ts";
 
 /** The time after which an injected timeout fails its request. A stall covers the effects of a long wait. */
 const TIMEOUT_NANOS: Nanos = 10 * MILLISECOND;
@@ -31,7 +33,8 @@ const TIMED_OUT: LogResult & Reply = {
 };
 
 /** The requests that leave the process, and whether they can change anything that matters. */
-const REMOTE: Partial<Record<FunctionRequest["op"], boolean>> = {
+const REMOTE: Partial<Record<FunctionRequest["op"] | "external", boolean>> = {
+  external: true,
   append: true,
   trim: true,
   invoke: true,
@@ -47,7 +50,8 @@ const STORE_READS: ReadonlySet<string> = new Set(["get", "query", "scan", "find"
 
 export const isRemote = (request: FunctionRequest): boolean => REMOTE[request?.op] !== undefined;
 
-function describe(request: FunctionRequest): string {
+function describe(request: FunctionRequest | TestRequest): string {
+  if (request.op === "external") return request.name;
   if (request.op === "invoke") return `call of ${request.input.program}`;
   return request.op === "store" ? `store ${request.command}` : request.op;
 }
@@ -76,15 +80,15 @@ export function beginMonitored<Context>(
   const method = step.method || step.program;
   const call = monitorOf(place).nextCall(method);
   execution.tasks[task]!.program!.monitored = { method, call, operation: 0 };
-  monitorOf(place)
-    .trace?.begin(method, call, request)
-    .note(() => {
-      const { input = undefined, part = undefined } = invocationIn(value) ?? { input: value };
-      if (part !== undefined && part.task !== "run")
-        return `starts, to ${part.task} its part of a transaction`;
-      const shown = input === undefined && Object.keys(given).length > 0 ? given : input;
-      return shown === undefined ? "starts" : `starts with ${showValue(shown)}`;
-    });
+  const traced = monitorOf(place).trace?.begin(method, call, request);
+  if (traced === undefined) return;
+  traced.process = place.out.self;
+  traced.note(() => {
+    const { input = undefined, part = undefined } = invocationIn(value) ?? { input: value };
+    if (part !== undefined && part.task !== "run") return `starts, to ${part.task} its part of a transaction`;
+    const shown = input === undefined && Object.keys(given).length > 0 ? given : input;
+    return shown === undefined ? "starts" : `starts with ${showValue(shown)}`;
+  });
 }
 
 /** Runs the program's code up to its next request. */
@@ -93,7 +97,12 @@ export const stepMonitored = <Context, Value>(place: ProgramSite<Context>, step:
 
 export function endMonitored<Context>(place: ProgramSite<Context>, outcome: Outcome): void {
   if ("error" in outcome) monitorOf(place).failures++;
-  tracedOf(place)?.note(() => {
+  const traced = tracedOf(place);
+  if (traced === undefined) return;
+  traced.status = "error" in outcome && outcome.error instanceof OperationError ? "died" : "completed";
+  traced.hasReturned = "value" in outcome;
+  if (traced.status === "died") monitorOf(place).test?.onDeath();
+  traced.note(() => {
     if ("error" in outcome) return showOutcome(outcome);
     const isReply = invocationIn(place.execution.value)?.caller !== undefined;
     const { value, error, aborted } = (isReply ? outcome.value : outcome) as Partial<WorkflowReply>;
@@ -136,11 +145,14 @@ export function issueMonitored<Context>(
     isBookkeeping: isBookkeeping(request, monitorOf(place)),
     isContinuation,
     isCall: request.op === "invoke",
+    within: monitorOf(place).trace?.owners.get(request)?.name,
     atNanos: monitorOf(place).nowNanos,
   });
+  const lag = monitorOf(place).lagAt(call);
+  if (lag !== undefined) monitorOf(place).inject(lag, describe(request), request, place.out.self);
   const issue: PendingFault = { next: "issue", request };
   if (fault === undefined) {
-    const nanos = monitorOf(place).delay();
+    const nanos = monitorOf(place).delay(call);
     return nanos === 0 ? issueRequest(place, task, request) : hold(place, task, nanos, issue);
   }
   if (fault.when === "before" && fault.kind !== "duplicate")
@@ -153,10 +165,17 @@ export function issueMonitored<Context>(
 export function resultMonitored<Context>(
   place: ProgramSite<Context>,
   task: number,
-  result: RequestResult,
+  arrived: RequestResult,
 ): RequestResult | undefined {
   if (callOf(place)!.hasCrashed) return undefined;
   const waiting = place.execution.tasks[task]!;
+  const reply = waiting.pendingReply?.();
+  if (typeof reply === "number") {
+    place.host.sleep(place.context, place.execution, task, reply, place.out);
+    return undefined;
+  }
+  if (reply !== undefined) waiting.pendingReply = undefined;
+  const result = reply ?? arrived;
   const pending = waiting.pendingFault;
   if (pending === undefined) return result;
   waiting.pendingFault = undefined;
@@ -185,15 +204,48 @@ function inject<Context>(
       callOf(place)!.hasCrashed = true;
       if (fault.kind === "crash") place.out.crash(0);
       return undefined;
+    case "late":
     case "timeout":
+      if (fault.kind === "late") sendLate(place, task, request, fault.forNanos!);
       return hold(place, task, TIMEOUT_NANOS, { next: "deliver", result: TIMED_OUT });
+    case "overlap":
     case "stall":
       return hold(place, task, fault.forNanos ?? STALL_NANOS, normally);
     case "duplicate":
       return issueRequest(place, task, request);
+    case "lag":
     case "storage":
     case "primary":
       return proceed(place, task, normally);
+  }
+}
+
+/** Sends the late request that the monitor has under `index`. */
+export interface LateTimer {
+  readonly kind: "late";
+  readonly index: number;
+}
+
+export const takeLateTimer = ({ index }: LateTimer, out: CodeEffects): void =>
+  (out.interceptor as OperationMonitor).lateRequests[index]!(out);
+
+/** Makes a request take effect after `nanos`, even if its call has ended by then. No task gets its reply. */
+function sendLate<Context>(
+  place: ProgramSite<Context>,
+  task: number,
+  request: FunctionRequest | TestRequest,
+  nanos: Nanos,
+): void {
+  if (request.op === "external") request.send(nanos);
+  else if (request.op === "store" || request.op === "publish") {
+    const send = (out: object): unknown =>
+      issueRequest({ ...place, out: out as CodeEffects }, NO_TASK, request);
+    const timer: LateTimer = { kind: "late", index: monitorOf(place).lateRequests.push(send) - 1 };
+    place.out.setTimer(timer, nanos);
+  } else {
+    // The channel to the engine keeps its order, so `onFault` delays the record's replication or the callee instead.
+    issueRequest(place, task, request);
+    place.host.abandon(place.context, task, place.out);
   }
 }
 

@@ -5,6 +5,10 @@ import type { Reply, RequestResult } from "../boki/client/log-api.ts";
 import { handleLocally } from "../boki/client/log-client.ts";
 import type { ObserveRequest } from "../functions/observe.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
+import type { TestRequest } from "../functions/test-requests.ts";
+import type { Command, Update } from "../stores/items.ts";
+import { expectCommand } from "../stores/validate-command.ts";
+import { testHooksOf } from "../system/operations/monitor.ts";
 import { guess } from "../system/user-code/suggestion.ts";
 import { expectNumbers, userCodeError } from "../system/user-code/user-code-error.ts";
 import { compute, isLong, type WorkSource, workOf } from "./computing.ts";
@@ -42,7 +46,7 @@ export interface ProgramSite<Context> {
 export function issueRequest<Context>(
   place: ProgramSite<Context>,
   task: number,
-  request: FunctionRequest | ObserveRequest,
+  request: FunctionRequest | ObserveRequest | TestRequest,
 ): RequestResult | undefined {
   const { execution, step, host, context, out } = place;
   const { names, program } = step;
@@ -79,6 +83,10 @@ export function issueRequest<Context>(
         throw userCodeError(
           `${program} sends the command ${command} to ${request.store}, but a ${kind} store has no such command`,
         );
+      if (kind === "dynamodb" && measured === undefined && question !== undefined && !request.isOfLibrary) {
+        expectCommand(command as Command, question as Update);
+        testHooksOf(out)?.onAsk(request.store, command, question);
+      }
       const sizes = { units, requestBytes, replyBytes };
       const asked =
         question === undefined ? { store: number, command } : { store: number, command, question };
@@ -106,6 +114,12 @@ export function issueRequest<Context>(
     case "observe":
       out.observe?.(request.observation);
       return DONE;
+    case "isLost":
+      return { output: testHooksOf(out)!.isLost(request.instance, request.request) };
+    case "external":
+      execution.tasks[task]!.pendingReply = request.send(0);
+      host.sleep(context, execution, task, 0, out);
+      return undefined;
     case "measured":
     case "place":
     case "choose":

@@ -10,6 +10,7 @@ import type { Nanos } from "../../sim/units.ts";
 import { type CallFailure, RequestError, type RequestResult } from "../boki/client/log-api.ts";
 import { Again, type RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
+import { detailsMember } from "../system/user-code/error-details.ts";
 import { neverWaits, REQUESTS_PER_STEP_MAX, USER_CODE_ERROR } from "../system/user-code/user-code-error.ts";
 import { NO_TASK } from "./execution-host.ts";
 import { abandonAll, answerAny, startAny } from "./open-requests.ts";
@@ -121,7 +122,7 @@ function runUntilBlocked<Context>(
       if (!(error instanceof RequestError)) throw error;
       abandonAll(place);
       out.programs.delete(run.id);
-      execution.output = { failure: error.message } satisfies CallFailure;
+      execution.output = { failure: error.message, ...detailsMember(error) } satisfies CallFailure;
       at.program = undefined;
       return "failed";
     }

@@ -6,6 +6,7 @@ import type { Nanos } from "../../sim/units.ts";
 import type { RequestResult } from "../boki/client/log-api.ts";
 import type { RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
+import type { PendingReply } from "../functions/test-requests.ts";
 import type { OperationFault } from "../system/operations/faults.ts";
 import type { MonitoredCall } from "../system/operations/monitor.ts";
 import type { Instruction } from "./application.ts";
@@ -70,6 +71,8 @@ export interface Task {
   /** Whether the task waits for the work before `pc`, so that it has not executed that instruction yet. */
   isComputing?: boolean;
   pendingFault?: PendingFault | undefined;
+  /** Only in a test, while the task waits for an external service. */
+  pendingReply?: PendingReply | undefined;
 }
 
 /** The `pc` of a branch that has ended. */

@@ -9,7 +9,7 @@ import { streamFor } from "../../sim/random/streams.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Reply, RequestResult } from "../boki/client/log-api.ts";
 import type { AnyOutput, AnyRequest, FunctionRequest, FunctionSteps } from "../functions/requests.ts";
-import type { Outcome } from "../system/operations/trace.ts";
+import { type Outcome, tracedCall } from "../system/operations/trace.ts";
 import { Scope } from "./scope.ts";
 
 interface AwaitRequest {
@@ -34,6 +34,8 @@ export function* activate(
   const scope = new Scope(who, () => streamFor(seed, `async function ${process} ${run} ${nowNanos}`));
   scope.nowNanos = nowNanos;
   const activation = new Activation(scope);
+  const traced = tracedCall();
+  if (traced !== undefined) traced.scope = scope;
   let end: Outcome | undefined;
   activation.drive(root(activation), (outcome) => {
     end = outcome;
@@ -56,6 +58,11 @@ function* any(request: AnyRequest): FunctionSteps<AnyOutput> {
   return ((yield request) as Reply).output as AnyOutput;
 }
 
+const activations = new WeakMap<Scope, Activation>();
+
+/** Returns undefined for async code that is not a function, such as the body of a test. */
+export const activationOf = (scope: Scope): Activation | undefined => activations.get(scope);
+
 export class Activation {
   readonly scope: Scope;
   /** The continuation of each open request. */
@@ -67,6 +74,7 @@ export class Activation {
 
   constructor(scope: Scope) {
     this.scope = scope;
+    activations.set(scope, this);
   }
 
   /** Runs a generator to its end. Only its end, and async code that it waits for, go through the event loop. */

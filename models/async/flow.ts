@@ -5,7 +5,9 @@
 
 import type { FunctionSteps } from "../functions/requests.ts";
 import type { Key, Workflow } from "../libraries/workflows/api.ts";
+import { NESTED_STEP } from "../libraries/workflows/code-step.ts";
 import { TransactionAborted } from "../libraries/workflows/invocation.ts";
+import { isBug } from "../system/user-code/error-details.ts";
 import { userCodeError } from "../system/user-code/user-code-error.ts";
 import { type Activation, awaiting } from "./activation.ts";
 import type { Data, Promised } from "./context.ts";
@@ -24,7 +26,21 @@ export interface Flow extends Promised<Pick<Workflow, "id" | "write" | "change" 
   callAll(calls: readonly (readonly [name: string, input?: unknown])[]): Promise<Data[]>;
   /** Runs `body` atomically, including the workflows that it calls. Returns undefined if the transaction aborted. */
   transaction<Value>(body: () => Promise<Value>): Promise<Value | undefined>;
+  /** Always exists at run time. It is optional so that a hand-built `Flow` compiles; `FlowWithStep` has its exact type. */
+  readonly step?: Data;
 }
+
+/** The type that `workflow` infers for `flow`. */
+export interface FlowWithStep extends Flow {
+  /**
+   * Runs `code` and records its result, which must be plain data. A re-execution gets the recorded result. The code runs
+   * at least once, so a call of an outside service needs an idempotency key.
+   */
+  readonly step: <Value>(code: () => Value) => Promise<Awaited<Value>>;
+}
+
+/** Marks the code of a `flow.step`, where another step would wait for it forever. */
+const IN_CODE = Symbol("in the code of a step");
 
 /** The steps of a workflow's body, or of a transaction's body, that have not ended. */
 class StepQueue {
@@ -68,19 +84,22 @@ function* tooLate(): FunctionSteps<never> {
 export function* runFlow(
   activation: Activation,
   workflow: Workflow,
-  body: (flow: Flow) => FunctionSteps<unknown>,
+  body: (flow: FlowWithStep) => FunctionSteps<unknown>,
 ): FunctionSteps<unknown> {
   const { scope } = activation;
   const outermost = new StepQueue(scope);
   // A step belongs to the transaction whose body has asked for it, even if another branch runs concurrently.
-  const queueOf = (): StepQueue => (scope.local() as StepQueue | undefined) ?? outermost;
+  const queueOf = (): StepQueue => {
+    if (scope.local() === IN_CODE) throw userCodeError(NESTED_STEP);
+    return (scope.local() as StepQueue | undefined) ?? outermost;
+  };
   const steps = Object.entries(workflow).map(([name, step]) => [
     name,
     typeof step === "function"
       ? (...given: unknown[]) => (queueOf().isClosed ? tooLate() : step(...given))
       : step,
   ]);
-  const flow = promised<Flow>(activation, Object.fromEntries(steps), "flow.", (start) =>
+  const flow = promised<FlowWithStep>(activation, Object.fromEntries(steps), "flow.", (start) =>
     queueOf().add(start),
   );
   const transaction: Flow["transaction"] = (inner) =>
@@ -93,8 +112,19 @@ export function* runFlow(
         await queue.close();
       }
     });
+  async function runCode<Value>(code: () => Value): Promise<Awaited<Value>> {
+    try {
+      return await scope.withLocal(IN_CODE, code);
+    } catch (error) {
+      if (isBug(error)) scope.fail(error);
+      throw error;
+    }
+  }
+  // A promise gets the message that a step needs a function, and not the advice to await it.
+  const step: FlowWithStep["step"] = (code) =>
+    flow.step(typeof code === "function" ? () => runCode(code) : (String(code) as never));
   try {
-    return yield* body({ ...flow, transaction });
+    return yield* body({ ...flow, transaction, step });
   } finally {
     yield* awaiting(() => outermost.close());
   }

@@ -8,20 +8,21 @@ import type { Workflow } from "../libraries/workflows/api.ts";
 import { invocationIn, TransactionAborted } from "../libraries/workflows/invocation.ts";
 import { workflow } from "../libraries/workflows/workflow.ts";
 import { showValue } from "../system/operations/show-value.ts";
+import { detailsMember, isBug, isError, withDetails } from "../system/user-code/error-details.ts";
 import { isSteps } from "../system/user-code/missing-yield.ts";
 import { atSite, sourceLineOf } from "../system/user-code/source-line.ts";
 import { isMisuse, userCodeError } from "../system/user-code/user-code-error.ts";
 import { activate, awaiting } from "./activation.ts";
 import { type Context, contextOf, type Data } from "./context.ts";
-import { type Flow, runFlow } from "./flow.ts";
+import { type Flow, type FlowWithStep, runFlow } from "./flow.ts";
 import type { Scope } from "./scope.ts";
 
 /** An async function. It takes and returns plain data. */
 export type Handler<Input = Data, Output = unknown> = (context: Context, input: Input) => Promise<Output>;
 
 /** The body of an async workflow. Operations on `context` are repeated when the workflow is re-executed. */
-export type WorkflowHandler<Input = Data, Output = unknown> = (
-  flow: Flow,
+export type WorkflowHandler<Input = Data, Output = unknown, Steps = Flow> = (
+  flow: Steps,
   input: Input,
   context: Context,
 ) => Promise<Output>;
@@ -51,7 +52,7 @@ export const asyncProgram = (handler: Handler): FunctionProgram => ({
   },
 });
 
-export function asyncWorkflow(handler: WorkflowHandler): FunctionProgram {
+export function asyncWorkflow(handler: WorkflowHandler<Data, unknown, FlowWithStep>): FunctionProgram {
   const description = "An async workflow.";
   function* run(given: Arguments, call: CallOf): FunctionSteps<unknown> {
     let scope: Scope | undefined;
@@ -89,17 +90,13 @@ function* runHandler(scope: Scope, code: () => Promise<unknown>): FunctionSteps<
     value = yield* awaiting(code);
   } catch (error) {
     if (error instanceof RequestError || error instanceof TransactionAborted || isBug(error)) throw error;
-    if (!(error instanceof Error)) throw new RequestError(showValue(error));
-    throw atSite(new RequestError(error.message), error);
+    const failure = isError(error)
+      ? atSite(new RequestError(error.message), error)
+      : new RequestError(showValue(error));
+    throw withDetails(failure, detailsMember(error).details);
   }
   if (isSteps(value))
     throw userCodeError(`${scope.who} returned a generator; use the methods of its context`);
   scope.expectAwaited();
   return value;
 }
-
-/** These errors end the run. If they only failed the call, a test that tolerates failed calls would hide them. */
-const isBug = (error: unknown): boolean =>
-  [TypeError, ReferenceError, RangeError, SyntaxError].some((kind) => error instanceof kind) ||
-  (error instanceof Error && error.name === "AssertionError") ||
-  isMisuse(error);

@@ -42,12 +42,12 @@ interface Promised {
 }
 
 /** A promise that notices whether anything waits for it. `await` calls `then`, because this is a subclass. */
-class WatchedPromise<Value> extends Promise<Value> {
-  static override readonly [Symbol.species] = Promise;
-  #promised: Promised | undefined;
+export class WatchedPromise<Value> extends Promise<Value> {
+  static override readonly [Symbol.species]: PromiseConstructor = Promise;
+  #promised: Pick<Promised, "isAwaited"> | undefined;
 
   static of<Value>(
-    promised: Promised,
+    promised: Pick<Promised, "isAwaited">,
     executor: ConstructorParameters<typeof Promise<Value>>[0],
   ): Promise<Value> {
     const promise = new WatchedPromise<Value>(executor);
@@ -76,6 +76,15 @@ export class Scope {
   mayAbandon = false;
   /** The latest operation, which locates a mistake that has no line of its own. */
   latest: Site = {};
+  /** The number of operations that have ended. */
+  settled = 0;
+  /** Set by `failAsStuck`. */
+  isStuck = false;
+  /** Rejects the promise of each open operation. */
+  private readonly rejections = new Set<(error: Error) => void>();
+  /** Set by `unwind`. */
+  private refusalsLeft: number | undefined;
+  private wasConcurrent = false;
   private failure: { readonly error: unknown } | undefined;
   private readonly inbox: (() => void)[] = [];
   private readonly unfinished = new Set<Promised>();
@@ -89,6 +98,11 @@ export class Scope {
 
   get random(): RandomStream {
     return (this.stream ??= this.createStream());
+  }
+
+  /** Whether another seed or other latencies could change what the code does. */
+  get mayVary(): boolean {
+    return this.stream !== undefined || this.wasConcurrent || this.mayAbandon;
   }
 
   post(callback: () => void): void {
@@ -108,6 +122,26 @@ export class Scope {
   noteWakeUp(): void {
     this.mayAbandon ||=
       this.timers.nextNanos !== undefined || [...this.unfinished].some(({ isSettled }) => !isSettled);
+  }
+
+  get isWaiting(): boolean {
+    return this.rejections.size > 0;
+  }
+
+  /**
+   * Fails the open operations of code whose run is over, and those that it then starts. Its `finally` blocks run at
+   * last, and release what it holds in a module variable.
+   */
+  unwind(): void {
+    this.refusalsLeft = REFUSALS_MAX;
+    running = this;
+    try {
+      sandbox!.run(this, () => {
+        for (const reject of this.rejections) reject(new Error(RUN_IS_OVER));
+      });
+    } finally {
+      running = undefined;
+    }
   }
 
   /** Calls async code, and later `done` with its outcome. */
@@ -155,6 +189,10 @@ export class Scope {
    * through a promise that both share.
    */
   admits(name: string): boolean {
+    if (running?.refusalsLeft !== undefined) {
+      if (running.refusalsLeft-- > 0) throw new Error(RUN_IS_OVER);
+      return false;
+    }
     if (running !== this)
       running?.misuse(`resumed ${name}(...) of another call. ${NOTHING_SHARED}`, captureSite());
     return running === this && !this.isOver;
@@ -171,9 +209,13 @@ export class Scope {
     this.latest = site;
     let settle!: (outcome: Outcome) => void;
     const promise = WatchedPromise.of<Value>(promised, (resolve, reject) => {
+      this.wasConcurrent ||= this.isWaiting || this.timers.nextNanos !== undefined;
+      this.rejections.add(reject);
       settle = (outcome) =>
         this.post(() => {
           promised.isSettled = true;
+          this.rejections.delete(reject);
+          this.settled++;
           if (promised.isAwaited) this.unfinished.delete(promised);
           if (name === "sleep") this.noteWakeUp();
           if (!("error" in outcome)) return resolve(outcome.value as Value);
@@ -203,6 +245,7 @@ export class Scope {
 
   /** Fails because the code waits although it has no operation and no timer. */
   failAsStuck(): void {
+    this.isStuck = true;
     this.misuse(
       `awaits a promise that no simulated operation or timer can settle. ${NOTHING_SHARED}`,
       this.latest,
@@ -210,5 +253,9 @@ export class Scope {
   }
 }
 
+const RUN_IS_OVER = "the run of this call is over";
+/** Stops unwinding code that retries forever. */
+const REFUSALS_MAX = 100;
+
 const NOTHING_SHARED =
-  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool, which crypto.subtle and zlib use";
+  "Calls run in separate processes, so they cannot share a promise or a lock through a module variable, and they cannot wait for real I/O, import() or Node's thread pool, which crypto.subtle and zlib use. A limiter or a mutex in a module variable is shared by all simulated processes, and a crashed call never releases it; create it inside the function";

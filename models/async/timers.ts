@@ -17,6 +17,10 @@ export class Timers {
     return this.pending[0]?.dueNanos;
   }
 
+  get lastNanos(): Nanos {
+    return this.pending.at(-1)?.dueNanos ?? 0;
+  }
+
   add(dueNanos: Nanos, callback: () => void): Timer {
     const timer = { dueNanos, callback };
     this.pending.splice(this.pending.findLastIndex((each) => each.dueNanos <= dueNanos) + 1, 0, timer);

@@ -9,6 +9,7 @@ import { typeOf } from "../../sim/structures/plain-data.ts";
 import { detachedCopy } from "../system/isolation/detached-copy.ts";
 import { isInterface, isSteps } from "../system/user-code/missing-yield.ts";
 import { warnOnce } from "../system/user-code/warn-once.ts";
+import { InitialItem } from "./initial-item.ts";
 
 type Operation = (...given: unknown[]) => unknown;
 
@@ -78,6 +79,9 @@ function treeOf(value: unknown, depth: number): unknown {
       return new Map(Array.from(value as Map<unknown, unknown>, ([key, each]) => [child(key), child(each)]));
     case Set.prototype:
       return new Set(Array.from(value as Set<unknown>, child));
+    case InitialItem.prototype:
+      // A function may read a workflow's table with `ask`, and then expects `V`.
+      return Object.defineProperty(child({ ...value }), "V", { value: child({ ...value }), writable: true });
     default:
       return detachedCopy(value, warnOfShared);
   }

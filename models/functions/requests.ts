@@ -43,6 +43,8 @@ export type FunctionRequest =
       readonly replyBytes: Bytes;
       /** The payload of the command, for a store whose data is simulated. */
       readonly question?: unknown;
+      /** A library has built the question, so it needs no validation. @internal */
+      readonly isOfLibrary?: true;
     }
   | { readonly op: "publish"; readonly queue: string; readonly bytes: Bytes }
   | { readonly op: "cpu"; readonly nanos: Nanos }

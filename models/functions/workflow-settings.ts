@@ -56,6 +56,8 @@ export interface WorkflowSettings
   // Optional, because programs build settings without these two.
   readonly lostWrites?: boolean;
   readonly calleesCommitLast?: boolean;
+  /** In a test, the restarter can tell a slow execution from one that has died. @internal */
+  readonly knowsDeaths?: boolean;
   /** The injected bug, if any. */
   readonly bug?: WorkflowBug;
 }

@@ -1,6 +1,7 @@
 /** The exported `defineFunctions` and `workflow`. Both accept async functions as well as generators. */
 
 import type { Data } from "../async/context.ts";
+import type { FlowWithStep } from "../async/flow.ts";
 import {
   type AsyncWorkflow,
   asyncProgram,
@@ -44,13 +45,15 @@ export const defineFunctions = <Given extends Readonly<Record<string, unknown>>>
 
 /** Turns an async function, or an object with a generator, into a workflow whose effects happen exactly once. */
 export function workflow<Input = Data, Output = void>(
-  handler: WorkflowHandler<Input, Output>,
+  handler: WorkflowHandler<Input, Output, FlowWithStep>,
 ): AsyncWorkflow<Input, Output>;
 /** Takes the workflow as an object with a generator. */
 export function workflow<const Given extends Arguments>(
   program: workflows.WorkflowProgram<Given>,
 ): FunctionProgram<Given>;
-export function workflow(program: WorkflowHandler | workflows.WorkflowProgram<Arguments>): FunctionProgram {
+export function workflow(
+  program: WorkflowHandler<Data, unknown, FlowWithStep> | workflows.WorkflowProgram<Arguments>,
+): FunctionProgram {
   if (isHandler(program)) return asyncWorkflow(program as WorkflowHandler);
   const given = program as workflows.WorkflowProgram<Arguments>;
   return workflows.workflow(conform(WORKFLOW, given, { owner: "a workflow", path: "" }));

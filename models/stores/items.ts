@@ -1,5 +1,7 @@
 /** DynamoDB's data model: tables of items with atomic conditional updates. */
 
+import { InitialItem } from "../functions/initial-item.ts";
+
 /** An item's attributes by name. Items are immutable, so an update replaces the item. */
 export type Item = Readonly<Record<string, unknown>>;
 
@@ -95,7 +97,8 @@ function find(tables: Tables, { table, key, sort = "" }: ItemKey): Item | undefi
 function update(tables: Tables, asked: Update): boolean {
   const { table, key, sort = "", when = [], set = {}, setFields = {} } = asked;
   const { add = {}, addFields = {}, remove = [] } = asked;
-  const old = find(tables, asked) ?? {};
+  const found = find(tables, asked) ?? {};
+  const old = found instanceof InitialItem && usesValue(asked) ? { V: found.V } : found;
   if (!when.every((condition) => holds(condition, old))) return false;
   const item: Record<string, unknown> = { ...old, ...set };
   for (const [name, fields] of Object.entries(setFields)) item[name] = { ...(item[name] as Item), ...fields };
@@ -106,6 +109,10 @@ function update(tables: Tables, asked: Update): boolean {
   partitionOf(tables, table, key).set(sort, item);
   return true;
 }
+
+/** Whether an update treats its item as the workflow libraries do. */
+const usesValue = ({ set = {}, setFields = {}, addFields = {} }: Update): boolean =>
+  "V" in set || "V" in addFields || ["V", "CHANGES", "LOGS"].some((name) => name in setFields);
 
 function increased(item: Item, amounts: Readonly<Record<string, number>>): Item {
   const sums = Object.entries(amounts).map(([name, amount]) => [

@@ -21,17 +21,23 @@ const reportIo = (scope: Scope, what: string): void =>
     captureSite(FRAMES),
   );
 
+function reportTimer(scope: Scope): void {
+  const site = captureSite(FRAMES);
+  scope.misuse(
+    /node_modules[/\\]@?vitest[/\\]/.test(String(site.stack))
+      ? "polls with a real timer of Vitest, as expect.poll, vi.waitFor and vi.waitUntil do; use cluster.settle(), or a loop with cluster.sleep(...)"
+      : "starts a real timer, through a timer function that was saved before the run or is not simulated; call the global setTimeout",
+    site,
+  );
+}
+
 const hook = createHook({
   init(_id, type) {
     const scope = type === "PROMISE" ? undefined : runningScope();
     if (scope === undefined) return;
     if (REAL_IO.test(type)) reportIo(scope, type);
     else if (THREAD_POOL.test(type)) scope.latest = captureSite(FRAMES);
-    else if (REAL_TIMER.test(type))
-      scope.misuse(
-        "starts a real timer, through a timer function that was saved before the run or is not simulated; call the global setTimeout",
-        captureSite(FRAMES),
-      );
+    else if (REAL_TIMER.test(type)) reportTimer(scope);
   },
   // Saves time on the versions of Node.js that have this option.
   ...({ trackPromises: false } as object),

@@ -7,6 +7,7 @@ import { promisify } from "node:util";
 import type { Scope } from "../../models/async/scope.ts";
 import type { Timer } from "../../models/async/timers.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import { immediateNanos } from "./immediates.ts";
 import type { AnyFunction, Patches } from "./patches.ts";
 
 /** The pending timers that code has converted to a number, as it may before it clears them. */
@@ -104,7 +105,7 @@ export function simulateTimers(patches: Patches): void {
     sleep(scope, nanosOf(millis), value, options),
   );
   patches.simulate(timerPromises, "setImmediate", (scope, [value, options]) =>
-    sleep(scope, 0, value, options),
+    sleep(scope, immediateNanos(scope), value, options),
   );
   for (const owner of [globalThis, timers]) {
     for (const name of ["setTimeout", "setInterval"])
@@ -117,7 +118,8 @@ export function simulateTimers(patches: Patches): void {
     patches.simulate(
       owner,
       "setImmediate",
-      (scope, [callback, ...given]) => new SimulatedTimeout(scope, 0, false, callback, given),
+      (scope, [callback, ...given]) =>
+        new SimulatedTimeout(scope, immediateNanos(scope), false, callback, given),
     );
     for (const name of ["setTimeout", "setImmediate"] as const)
       Object.defineProperty(owner[name], promisify.custom, { value: timerPromises[name] });

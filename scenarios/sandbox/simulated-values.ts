@@ -42,6 +42,7 @@ export function simulateClocks(patches: Patches): void {
     apply: (): string => String(new date()),
   }) as DateConstructor;
   patches.set(globalThis, "Date", date);
+  patches.set(Object.getPrototypeOf(new date(0)), "constructor", date);
   patches.simulate(performance, "now", (scope) => nanosOf(scope) / MILLISECOND);
   patches.simulate(process.hrtime, "bigint", (scope) => BigInt(nanosOf(scope)));
   patches.simulate(process, "hrtime", (scope, [[seconds, nanos] = [0, 0]]) => {

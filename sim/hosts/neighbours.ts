@@ -46,6 +46,11 @@ export class Neighbours {
     return 1 + (this.factorAt(nowNanos) - 1) / Math.sqrt(1 + nanos / (2 * SPELL_NANOS));
   }
 
+  /** Omits the samples of an idle period that ends at this time, which would take time in proportion to its length. */
+  skipTo(nanos: Nanos): void {
+    this.untilNanos = Math.max(this.untilNanos, nanos);
+  }
+
   /** Samples idle periods too, so that the variants of a comparison see the same noise at the same times. */
   private drawUpTo(nowNanos: Nanos): void {
     const { sigma, stream } = this;

@@ -1,13 +1,30 @@
 // The package's tests compile this file. Each expected error shows that a type is inferred, and is not `any`.
 import { defineFunctions, append as generatorAppend } from "bokisim/functions";
 import { historyOf, MODELS } from "bokisim/histories";
-import { type Context, checkEveryFault, NOTHING_LEASED, runOnce, workflow } from "bokisim/testing";
+import {
+  type Context,
+  checkEveryFault,
+  external,
+  type Flow,
+  NOTHING_LEASED,
+  runOnce,
+  workflow,
+} from "bokisim/testing";
 
 const order = workflow(async (flow, { id, cents }: { id: string; cents: number }) => {
   const [stock = 0, other = 0] = await Promise.all([flow.read("stock", id), flow.read<number>("stock", 2)]);
   await flow.write("orders", id, cents + stock + other);
   return (await flow.transaction(async () => cents > 0)) ?? false;
 });
+const payments = external("payments", () => ({ charge: async (cents: number) => ({ cents }) }));
+export const pay = workflow(async (flow) => {
+  // @ts-expect-error: the amount is a number.
+  await payments.charge("1");
+  // @ts-expect-error: the result has a number.
+  const receipt: { cents: string } = await flow.step(() => payments.charge(1));
+  return receipt;
+});
+export const annotated = workflow((flow: Flow) => flow.step(() => Date.now()));
 const sweep = workflow(async (flow) => (await flow.scan<string>("orders")).length);
 
 async function take(

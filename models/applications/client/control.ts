@@ -51,6 +51,6 @@ export function sendProbe(simulation: Simulation, kind: string): void {
   }
 }
 
-function fire(simulation: Simulation, address: Address, timer: ClientTimer): void {
+export function fire(simulation: Simulation, address: Address, timer: ClientTimer): void {
   simulation.timers.arm(simulation.processes[address]!, timerKey(timer), simulation.nowNanos);
 }

@@ -13,6 +13,7 @@
 
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
+import { type ErrorDetails, withDetails } from "../../system/user-code/error-details.ts";
 import { SEQNUM_MAX, type Seqnum, type Tag } from "../protocol/identifiers.ts";
 import type { AuxData, CallInput, LogRecord, OperationOutcome } from "../protocol/messages.ts";
 
@@ -64,6 +65,7 @@ export interface Reply {
 /** The output of a call whose program has thrown a `RequestError`, with its message. */
 export interface CallFailure {
   readonly failure: string;
+  readonly details?: ErrorDetails;
 }
 
 /**
@@ -186,8 +188,9 @@ export function* invoke(input: CallInput): Steps<unknown> {
 
 export function outputOf({ output, failed = false }: Reply, what: string): unknown {
   if (!failed) return output;
-  const { failure } = (output ?? {}) as Partial<CallFailure>;
-  throw new OperationError(typeof failure === "string" ? `${what} failed: ${failure}` : `${what} failed`);
+  const { failure, details } = (output ?? {}) as Partial<CallFailure>;
+  if (typeof failure !== "string") throw new OperationError(`${what} failed`);
+  throw withDetails(new OperationError(`${what} failed: ${failure}`), details);
 }
 
 /** Sleeps for `nanos` of simulated time. */

@@ -71,7 +71,8 @@ export interface ZooKeeperState {
 
 type ZooKeeperEffects = Effects<BokiMessage>;
 
-const CHECK = "checkSessions";
+/** The name of the timer that expires sessions. */
+export const CHECK = "checkSessions";
 /** ZooKeeper's `tickTime`. Sessions expire only on a tick. */
 const TICK_NANOS: Nanos = 2 * SECOND;
 /** A session timeout is at least two ticks, so the model shortens the tick for shorter timeouts. */

@@ -60,6 +60,17 @@ export interface Workflow {
    * order.
    */
   transaction<Value>(body: () => FunctionSteps<Value>): FunctionSteps<Value | undefined>;
+  /**
+   * `step(code)` runs a function or a generator function at least once, and records its result for re-executions. It
+   * always exists at run time, and is optional so that a hand-built `Workflow` compiles without it.
+   */
+  // biome-ignore lint/suspicious/noExplicitAny: only `any` lets a program call an optional member.
+  readonly step?: any;
+}
+
+/** The operations as a library implements them. */
+export interface LibraryWorkflow extends Workflow {
+  readonly step: (code: () => unknown) => FunctionSteps<unknown>;
 }
 
 export type Body = (workflow: Workflow, input: unknown) => FunctionSteps<unknown>;

@@ -16,10 +16,12 @@ import { now } from "../../boki/client/log-api.ts";
 import type { CallOf } from "../../functions/call.ts";
 import { all, type Cause, call, callAsync, type FunctionSteps } from "../../functions/requests.ts";
 import type { Condition, Item, Update } from "../../stores/items.ts";
-import type { Library, Workflow } from "./api.ts";
+import type { Library, LibraryWorkflow } from "./api.ts";
+import { type CodeOutcome, resultOfCode, runCode } from "./code-step.ts";
 import { lastRows, readRow, writeRow } from "./daal.ts";
 import {
   causeOf,
+  expectSame,
   type Id,
   type Invocation,
   type ItemName,
@@ -233,7 +235,7 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
       for (const item of distinct(all)) if (isShared(item)) yield* write(item, free, [isHeld(id)]);
   }
 
-  const workflow: Workflow = {
+  const workflow: LibraryWorkflow = {
     id: instance,
     *read(table, key) {
       const item = { table, key: String(key) };
@@ -251,6 +253,14 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
     change: (table, key, change) => writeOrDefer({ table, key: String(key), change }),
     *discard(table, key) {
       yield* ask("delete", { table, key: String(key) });
+    },
+    *step(code) {
+      const number = steps++;
+      const logged = yield* ask("get", { table: LOG_TABLE, key: String(instance), sort: String(number) });
+      const { CODE } =
+        (logged as Item | undefined) ?? (yield* logStep(number, { CODE: yield* runCode(code) }));
+      expectSame({ did: "step" }, { did: CODE === undefined ? "read or call" : "step" }, number);
+      return resultOfCode(CODE as CodeOutcome);
     },
     *call(callee, input) {
       const reply = yield* makeCall(yield* proposeCall(callee, input, currentContext()));

@@ -17,7 +17,8 @@
 import { choose, now, readNext } from "../../boki/client/log-api.ts";
 import type { CallOf } from "../../functions/call.ts";
 import { all, call, callAsync, type FunctionSteps } from "../../functions/requests.ts";
-import type { Library, Workflow } from "./api.ts";
+import type { Library, LibraryWorkflow } from "./api.ts";
+import { type CodeOutcome, resultOfCode, runCode } from "./code-step.ts";
 import {
   causeOf,
   type Id,
@@ -275,7 +276,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     }
   }
 
-  const workflow: Workflow = {
+  const workflow: LibraryWorkflow = {
     id: instance,
     *read(table, key) {
       const name = String(key);
@@ -296,6 +297,11 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     write: (table, key, value, onlyIf) => writeOrDefer({ table, key: String(key), value, onlyIf }),
     change: (table, key, change) => writeOrDefer({ table, key: String(key), change }),
     *discard() {},
+    *step(code) {
+      const value = nextLogged(steps) === undefined ? yield* runCode(code) : undefined;
+      const { step } = yield* proposeOrAbort({ did: "step", value });
+      return resultOfCode((step as { readonly value: CodeOutcome }).value);
+    },
     *call(callee, input) {
       const proposed = yield* proposeCall(callee, input, currentContext());
       return valueFrom(callee, yield* replyOrAbort(proposed, yield* makeCall(proposed)));

@@ -10,7 +10,10 @@
 
 import { now, type RequestResult } from "../../boki/client/log-api.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
-import type { Body, Workflow } from "./api.ts";
+import { tracedCall } from "../../system/operations/trace.ts";
+import { userCodeError } from "../../system/user-code/user-code-error.ts";
+import type { Body, LibraryWorkflow, Workflow } from "./api.ts";
+import { NESTED_STEP } from "./code-step.ts";
 import { CalleeError, isOutcome, TransactionAborted } from "./invocation.ts";
 
 /** Returns a body that can catch only the errors that every execution of its instance gets. */
@@ -22,17 +25,23 @@ export const guarded =
 function* runGuarded(body: Body, flow: Workflow, input: unknown): FunctionSteps<unknown> {
   let fatal: { readonly error: unknown } | undefined;
   let isAborted = false;
+  const traced = tracedCall();
+  let depth = 0;
+  let isInCode = false;
 
   /** Runs one operation. `isCatchable` selects the errors, other than an abort, that the body gets. */
   function* guard<Value>(
     steps: FunctionSteps<Value>,
     isCatchable: (error: unknown) => boolean = (error) => error instanceof CalleeError,
   ): FunctionSteps<Value> {
+    if (isInCode) throw userCodeError(NESTED_STEP);
     if (isAborted) {
       // The request lets the worker stop a body that retries forever.
       yield* now();
       throw new TransactionAborted();
     }
+    // A transaction counts as one step, because two executions may abort it at different points.
+    if (depth++ === 0 && traced?.steps !== undefined) traced.steps++;
     try {
       return yield* steps;
     } catch (error) {
@@ -43,6 +52,17 @@ function* runGuarded(body: Body, flow: Workflow, input: unknown): FunctionSteps<
         yield* now();
       }
       throw error;
+    } finally {
+      depth--;
+    }
+  }
+
+  function* alone(step: FunctionSteps<unknown>): FunctionSteps<unknown> {
+    isInCode = true;
+    try {
+      return yield* step;
+    } finally {
+      isInCode = false;
     }
   }
 
@@ -73,7 +93,7 @@ function* runGuarded(body: Body, flow: Workflow, input: unknown): FunctionSteps<
     return value;
   }
 
-  const guardedFlow: Workflow = {
+  const guardedFlow: LibraryWorkflow = {
     id: flow.id,
     read: (table, key) => guard(flow.read(table, key)),
     scan: (table) => guard(flow.scan(table)),
@@ -83,6 +103,7 @@ function* runGuarded(body: Body, flow: Workflow, input: unknown): FunctionSteps<
     call: (method, given) => guard(flow.call(method, given)),
     callAsync: (method, given) => guard(flow.callAsync(method, given)),
     callAll: (calls) => guard(flow.callAll(calls)),
+    step: (code) => guard(alone(flow.step(code))),
     transaction,
   };
   const steps = unlessAborted(body(guardedFlow, input));

@@ -6,7 +6,10 @@
 import { choose, OperationError, RequestError } from "../../boki/client/log-api.ts";
 import type { CallOf } from "../../functions/call.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
+import { detailsMember, type ErrorDetails, withDetails } from "../../system/user-code/error-details.ts";
+import { isStorable } from "../../system/user-code/stored.ts";
 import { isMisuse, userCodeError } from "../../system/user-code/user-code-error.ts";
+import { warnOnce } from "../../system/user-code/warn-once.ts";
 
 /** The ID of a workflow instance or a transaction. It is stable across re-executions, and below 2^49. */
 export type Id = number;
@@ -59,6 +62,7 @@ export interface WorkflowReply {
   readonly value: unknown;
   /** The message of the `RequestError` that the callee's own code threw, if it did. */
   readonly error?: string;
+  readonly details?: ErrorDetails;
   /** The callee aborted the enclosing transaction. */
   readonly aborted: boolean;
   /** Beldi only: the items that the callee and its own callees have locked. */
@@ -73,7 +77,7 @@ export class TransactionAborted extends Error {
   override readonly name = "TransactionAborted";
 }
 
-/** The error that a caller gets if its callee's own code has thrown a `RequestError`. */
+/** The error that a caller gets if its callee's own code has thrown a `RequestError`, or that of a `flow.step` any error. */
 export class CalleeError extends RequestError {}
 
 /**
@@ -85,26 +89,46 @@ export const isOutcome = (error: unknown): boolean => !(error instanceof Operati
 /** Runs a body, and returns how it ended. Throws if the execution has failed without ending the instance. */
 export function* outcomeOf(
   steps: FunctionSteps<unknown>,
-  { part }: Invocation,
+  { part, caller, isAsync }: Invocation,
 ): FunctionSteps<Omit<WorkflowReply, "locked">> {
   try {
-    return { value: yield* steps, aborted: false };
+    const value = yield* steps;
+    return { value: caller === undefined || isAsync ? value : asRecorded(value, caller), aborted: false };
   } catch (error) {
     if (error instanceof TransactionAborted && part !== undefined) return { value: undefined, aborted: true };
     if (!(error instanceof RequestError && isOutcome(error))) throw error;
-    return { value: undefined, aborted: false, error: error.message };
+    return { value: undefined, aborted: false, error: error.message, ...detailsMember(error) };
+  }
+}
+
+/** A callee's result is recorded as JSON. */
+function asRecorded(value: unknown, { method }: Caller): unknown {
+  if (isStorable(value)) return value;
+  const problem = `a workflow that ${method} calls returns a value that is not plain data`;
+  try {
+    const [recorded] = JSON.parse(JSON.stringify([value]));
+    warnOnce(
+      problem,
+      () =>
+        `A${problem.slice(1)}. The result is recorded as JSON, so a Date arrives as a string, and a Map or a Set as {}.`,
+    );
+    return recorded;
+  } catch {
+    throw userCodeError(`${problem}, and that cannot be recorded as JSON`);
   }
 }
 
 /** Returns the output of an execution that has ended. Only a workflow that waits for it gets the whole reply. */
 export function outputFor({ caller, isAsync }: Invocation, reply: WorkflowReply): unknown {
-  if (reply.error !== undefined && (caller === undefined || isAsync)) throw new RequestError(reply.error);
+  if (reply.error !== undefined && (caller === undefined || isAsync))
+    throw withDetails(new RequestError(reply.error), reply.details);
   return caller === undefined ? reply.value : reply;
 }
 
 /** Returns a callee's value, or throws its error in the caller. */
-export function valueFrom(callee: string, { value, error }: WorkflowReply): unknown {
-  if (error !== undefined) throw new CalleeError(`the call of ${callee} failed: ${error}`);
+export function valueFrom(callee: string, { value, error, details }: WorkflowReply): unknown {
+  if (error !== undefined)
+    throw withDetails(new CalleeError(`the call of ${callee} failed: ${error}`), details);
   return value;
 }
 

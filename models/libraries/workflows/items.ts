@@ -3,7 +3,8 @@
  * attributes belong to the library.
  */
 
-import { ask, type FunctionSteps } from "../../functions/requests.ts";
+import { outputOf, type Reply } from "../../boki/client/log-api.ts";
+import type { FunctionSteps } from "../../functions/requests.ts";
 import type { CommandArguments, Condition, Item } from "../../stores/items.ts";
 import { userCodeError } from "../../system/user-code/user-code-error.ts";
 import type { ItemChange, OnlyIf } from "./api.ts";
@@ -21,7 +22,17 @@ export const dynamoClient = (store: string | undefined): DynamoClient =>
       throw userCodeError(
         "workflows keep their data in DynamoDB, but the application has no such store; add a store of kind dynamodb",
       );
-    return yield* ask(store, command, question);
+    const reply = yield {
+      op: "store",
+      store,
+      command,
+      units: 1,
+      requestBytes: 64,
+      replyBytes: 64,
+      question,
+      isOfLibrary: true,
+    };
+    return outputOf(reply as Reply, `${command} of ${store}`);
   };
 
 const BELDI = "beldi.";

@@ -10,6 +10,7 @@
 import { now, trim } from "../../boki/client/log-api.ts";
 import type { FunctionProgram } from "../../functions/functions.ts";
 import { all, callAgain, type FunctionSteps } from "../../functions/requests.ts";
+import { askTest } from "../../functions/test-requests.ts";
 import { INTENT_TABLE } from "./beldi.ts";
 import { type Id, inEnvelope } from "./invocation.ts";
 import { dynamoClient } from "./items.ts";
@@ -24,13 +25,19 @@ export const restart: FunctionProgram = {
     const { library, restartAfterNanos } = workflows;
     const open = library === "bokiflow" ? yield* unfinishedInLog() : yield* unfinishedInTable(store);
     const before = (yield* now()) - restartAfterNanos;
-    const lost = open.filter(({ atNanos }) => atNanos <= before);
+    const lost: Unfinished[] = [];
+    for (const each of open)
+      if (each.atNanos <= before && (!workflows.knowsDeaths || (yield* isLost(each)))) lost.push(each);
     for (const { method, invocation, cause } of lost)
       yield* callAgain(method, inEnvelope({ ...invocation, isRestart: true }), cause);
     if (library === "bokiflow" && lost.length > 0) yield* all(lost.map(logAgain));
     return lost.length;
   },
 };
+
+function* isLost({ invocation: { instance }, cause: { request } }: Unfinished): FunctionSteps<boolean> {
+  return (yield* askTest({ op: "isLost", instance, request })).output === true;
+}
 
 /** Returns the unfinished intents in the log, and trims the stream up to the oldest of them. */
 function* unfinishedInLog(): FunctionSteps<readonly Unfinished[]> {

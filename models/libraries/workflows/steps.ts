@@ -29,6 +29,7 @@ export const ROOTS = tagOf("intents", 1);
 export type WorkflowStep =
   | { readonly did: "read" | "scan"; readonly table: string; readonly key?: string; readonly value: unknown }
   | { readonly did: "write"; readonly table: string; readonly key: string }
+  | { readonly did: "step"; readonly value: unknown }
   | { readonly did: "call"; readonly method: string }
   /** The body of a transaction threw an error. This step decides against a concurrent execution's abort. */
   | { readonly did: "throw" }
@@ -211,5 +212,7 @@ export function* logResult(
   moreTags: readonly Tag[] = [],
 ): FunctionSteps<void> {
   const record: StepRecord = { kind: "result", instance, step, result };
-  yield* appendRecord([tagOf("steps", instance), ...moreTags], record, result);
+  // The details of an error do not count toward the size, because large ones must not make the append fail.
+  const content = typeof result === "object" ? { ...result, details: undefined } : result;
+  yield* appendRecord([tagOf("steps", instance), ...moreTags], record, content);
 }

@@ -4,7 +4,8 @@
  */
 
 import { all, call, callAsync, type FunctionSteps } from "../../functions/requests.ts";
-import type { Library, Workflow } from "./api.ts";
+import type { Library, LibraryWorkflow } from "./api.ts";
+import { resultOfCode, runCode } from "./code-step.ts";
 import { idOf, inEnvelope, TransactionAborted, type WorkflowReply } from "./invocation.ts";
 import { changeOf, conditionsOf, dynamoClient, valueIn, valuesIn } from "./items.ts";
 
@@ -27,7 +28,7 @@ export const runUnsafe: Library = function* (body, { instance, input, part }, { 
     return value;
   }
 
-  const workflow: Workflow = {
+  const workflow: LibraryWorkflow = {
     id: instance,
     *read(table, key) {
       return valueIn(yield* ask("get", { table, key: String(key) }));
@@ -43,6 +44,9 @@ export const runUnsafe: Library = function* (body, { instance, input, part }, { 
     },
     *discard(table, key) {
       yield* ask("delete", { table, key: String(key) });
+    },
+    *step(code) {
+      return resultOfCode(yield* runCode(code));
     },
     call: callOne,
     callAsync: (method, given) => callAsync(method, envelope(given)),

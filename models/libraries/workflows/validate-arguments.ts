@@ -1,6 +1,7 @@
 /** Validates the arguments of workflow operations at the call, so that an error points to the user's line. */
 
 import type { FunctionSteps } from "../../functions/requests.ts";
+import { expectComparison } from "../../stores/validate-command.ts";
 import { describeValue, expectKey, expectStored } from "../../system/user-code/stored.ts";
 import { expectSteps, oneLine, userCodeError } from "../../system/user-code/user-code-error.ts";
 import type { ItemChange, Key, Workflow } from "./api.ts";
@@ -16,6 +17,7 @@ export function withValidation(flow: Workflow): Workflow {
     write(table, key, value, onlyIf) {
       const callSite = expectItem("write", table, key);
       expectStored(value, callSite);
+      if (onlyIf !== undefined) expectComparison(onlyIf?.is, callSite);
       return flow.write(table, key, value, onlyIf);
     },
     change(table, key, change) {
@@ -38,6 +40,13 @@ export function withValidation(flow: Workflow): Workflow {
     callAll(calls) {
       for (const [method, input] of calls) expectStored(input, `flow.callAll([["${method}", ...]])`);
       return flow.callAll(calls);
+    },
+    step(code: unknown) {
+      if (typeof code !== "function")
+        throw userCodeError(
+          `flow.step(...) needs a function, as in flow.step(() => charge()), but got ${describeValue(code)}`,
+        );
+      return flow.step(code);
     },
     transaction: <Value>(body: () => FunctionSteps<Value>) =>
       flow.transaction(() => expectSteps(body(), "the body of flow.transaction(...)")),

@@ -52,6 +52,7 @@ export function workflow<const Given extends Arguments>(
       const invocation = yield* openEnvelope(call.value);
       const traced = tracedCall();
       if (traced !== undefined) traced.instance = invocation.instance;
+      if (traced !== undefined && invocation.part === undefined) traced.steps = 0;
       const library = LIBRARIES[call.workflows.library];
       try {
         const body: Body = (flow, input) => {

@@ -7,6 +7,7 @@
  */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
+import { testHooksOf } from "../../system/operations/monitor.ts";
 import type { NightcoreConfig } from "../protocol/config.ts";
 import type { NightcoreMessage } from "../protocol/messages.ts";
 
@@ -106,7 +107,8 @@ export function pickNode(
     case "roundRobin": {
       const turn = turns[fn] ?? 0;
       turns[fn] = turn + 1;
-      return listed[turn % listed.length]!;
+      const picked = testHooksOf(out)?.pickEngine(listed.map((each) => known[each]!.engine));
+      return listed[picked ?? turn % listed.length]!;
     }
     case "leastLoad": {
       let least = listed[0]!;

@@ -12,6 +12,7 @@ import type { Connections } from "../../applications/connections.ts";
 import type { Exchanges } from "../../applications/exchanges.ts";
 import type { HostTimer } from "../../applications/execution-host.ts";
 import type { ServiceAddresses } from "../../applications/messages.ts";
+import type { LateTimer } from "../../applications/operation-faults.ts";
 import type { CodeEffects, Execution } from "../../applications/tasks.ts";
 import type { LogOperation } from "../../boki/client/log-client.ts";
 import type { ObservedOperation } from "../../boki/client/worker-observations.ts";
@@ -177,7 +178,7 @@ export interface InvokeTimer {
 }
 
 /** Timer n >= 0 reconnects to peer n. Timer n < 0 is the `nestedPipes` timeout of worker -n. */
-export type WorkerTimer = number | SleepTimer | LogTimer | HostTimer | InvokeTimer;
+export type WorkerTimer = number | SleepTimer | LogTimer | HostTimer | InvokeTimer | LateTimer;
 
 /** The runtime's messages, plus those of log operations. */
 export type WorkerMessage = NightcoreMessage | LogMessage;

@@ -24,6 +24,7 @@ import { expireExchange, takeExpired } from "../../applications/exchanges.ts";
 import { advance, amountOf, fail, hasFailed, resume, startExecution } from "../../applications/execution.ts";
 import { type HostTimer, NO_TASK } from "../../applications/execution-host.ts";
 import { CALLS_PER_COLLECTION, collectGarbage } from "../../applications/garbage.ts";
+import { type LateTimer, takeLateTimer } from "../../applications/operation-faults.ts";
 import { resultOf } from "../../applications/program-requests.ts";
 import type { RequestResult } from "../../boki/client/log-api.ts";
 import { firstNumber } from "../../system/first-number.ts";
@@ -168,7 +169,11 @@ export const worker: Machine<WorkerConfig, WorkerState, WorkerMessage, WorkerTim
 const isSleep = (timer: WorkerTimer): timer is SleepTimer =>
   typeof timer === "string" && timer.startsWith(SLEEP);
 
-function takeCodeTimer(state: WorkerState, timer: HostTimer | InvokeTimer, out: WorkerEffects): void {
+function takeCodeTimer(
+  state: WorkerState,
+  timer: HostTimer | InvokeTimer | LateTimer,
+  out: WorkerEffects,
+): void {
   switch (timer.kind) {
     case "timeout": {
       const { run, task } = expireExchange(state, timer.exchange, (peer) => state.peers[peer]!, out);
@@ -185,6 +190,9 @@ function takeCodeTimer(state: WorkerState, timer: HostTimer | InvokeTimer, out: 
       advance(run.execution, timer.task, codeOf(state, run.method), HOST, state, out);
       return;
     }
+    case "late":
+      takeLateTimer(timer, out);
+      return;
     case "publish":
       HOST.publish(state, timer, NO_TASK, timer.queue, timer.bytes, out);
   }

@@ -140,8 +140,12 @@ function lineOf(operation: TracedOperation | undefined): string {
   return line === undefined ? "" : `  (${line})`;
 }
 
+export const longTime = (nanos: Nanos): string =>
+  nanos % 60e9 === 0 ? `${nanos / 60e9} min` : `${nanos / 1e9} s`;
+
 function faultText({ fault, description, within }: Extract<TraceEvent, { kind: "fault" }>): string {
-  const { kind, when, forNanos = STALL_NANOS } = fault;
+  const { kind, when, forNanos = STALL_NANOS, isLong } = fault;
+  const length = isLong ? longTime(forNanos) : `${Number((forNanos / 1e6).toFixed(3))} ms`;
   let request = `the library's ${description}`;
   if (within !== undefined)
     request = description.startsWith(within.name)
@@ -149,11 +153,17 @@ function faultText({ fault, description, within }: Extract<TraceEvent, { kind: "
       : `the ${description} in ${callText(within)}`;
   switch (kind) {
     case "crash":
-      return `crash ${when} ${request}`;
+      return `crash ${when} ${request}${isLong ? `, and a restart only after ${length}` : ""}`;
     case "timeout":
       return `timeout of ${request}, which ${when === "after" ? "took effect" : "had no effect"}`;
     case "stall":
-      return `stall of ${Number((forNanos / 1e6).toFixed(3))} ms ${when} ${request}`;
+      return `stall of ${length} ${when} ${request}`;
+    case "overlap":
+      return `overlap with a second execution of the workflow, during a stall of ${length} ${when} ${request}`;
+    case "late":
+      return `late effect of ${request}, which times out and takes effect ${length} after it was sent`;
+    case "lag":
+      return `lag of the other nodes' indexes for ${length}, so that they lack ${request}`;
     case "duplicate":
       return `duplicate of ${request}, sent ${when === "after" ? "after its reply" : "at the same time"}`;
     case "engine":

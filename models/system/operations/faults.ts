@@ -27,6 +27,8 @@ export interface IssuedRequest extends OperationPoint {
   readonly isContinuation: boolean;
   /** Whether it calls a function. Only calls can be duplicated. */
   readonly isCall: boolean;
+  /** The user's operation that made it, such as `flow.write`, if the run records them. */
+  readonly within?: string | undefined;
   readonly atNanos: Nanos;
 }
 
@@ -34,17 +36,21 @@ export interface IssuedRequest extends OperationPoint {
 export const FUNCTION_FAULTS = ["crash", "timeout", "stall"] as const;
 /** Crashes of the function's engine, of a storage node and of the primary sequencer. */
 export const NODE_FAULTS = ["engine", "storage", "primary"] as const;
+/** Only a test has these. An `overlap` is a stall during which the restarter re-executes the stalled workflow. */
+export const TEST_FAULTS = ["duplicate", "late", "lag", "overlap"] as const;
 export type OperationFaultKind =
   | (typeof FUNCTION_FAULTS)[number]
   | (typeof NODE_FAULTS)[number]
-  | "duplicate";
+  | (typeof TEST_FAULTS)[number];
 
 export interface OperationFault extends OperationPoint {
   readonly kind: OperationFaultKind;
   /** Whether the fault comes before the request is sent, or after it has taken effect. */
   readonly when: "before" | "after";
-  /** The length of a stall. */
+  /** The length of a stall or a lag, the delay of a late request, or that of the restart after a long crash. */
   readonly forNanos?: Nanos;
+  /** Whether the fault is meant to outlast a deadline or a lease. */
+  readonly isLong?: boolean;
 }
 
 export const STALL_NANOS: Nanos = SECOND;

@@ -10,16 +10,29 @@ import type { Nanos } from "../../../sim/units.ts";
 import { type IssuedRequest, isSamePoint, type OperationFault, type OperationPoint } from "./faults.ts";
 import { OperationTrace } from "./trace.ts";
 
+/** Lets `bokisim/testing` take part in the steps of its run, which always uses fast mode. */
+export interface TestHooks {
+  /** Whether the restarter may re-execute an unfinished workflow instance, which serves this client request. */
+  isLost(instance: number, request: number): boolean;
+  /** Called when a failed operation ends an execution. */
+  onDeath(): void;
+  /** Returns the index of the engine that gets the gateway's next call, or undefined for the usual one. */
+  pickEngine(engines: readonly Address[]): number | undefined;
+  /** Called with each question that user code sends to a store. */
+  onAsk(store: string, command: string, question: unknown): void;
+}
+
 export interface MonitorOptions {
+  readonly test?: TestHooks;
   readonly faults: readonly OperationFault[];
   /** Whether to keep the list of requests and the trace. Both grow with the run. Needs fast mode. */
   readonly records: boolean;
   /** Returns how long to hold back a request that has no fault, to vary the interleaving. Default: 0. */
-  readonly delayOf?: (() => number) | undefined;
+  readonly delayOf?: ((point: OperationPoint | undefined) => number) | undefined;
   /** The simulation time after which no fault is injected, and at which stalls end. Default: never. */
   readonly healNanos?: Nanos;
   /** Called when a fault is injected, with the process that runs the function. It must crash the nodes. */
-  readonly onFault?: (fault: OperationFault, process: Address) => void;
+  readonly onFault?: (fault: OperationFault, process: Address, request: object) => void;
 }
 
 export class OperationMonitor {
@@ -32,6 +45,8 @@ export class OperationMonitor {
   suspensions = 0;
   /** The executions that have ended with an error. */
   failures = 0;
+  /** The functions that send late requests, each in the step of a timer that has its index. */
+  readonly lateRequests: ((out: object) => void)[] = [];
   private readonly simulation: Simulation;
   private readonly options: MonitorOptions;
   private calls: Record<string, number> = {};
@@ -53,6 +68,10 @@ export class OperationMonitor {
     return this.calls;
   }
 
+  get test(): TestHooks | undefined {
+    return this.options.test;
+  }
+
   get nowNanos(): Nanos {
     return this.simulation.nowNanos;
   }
@@ -71,12 +90,18 @@ export class OperationMonitor {
   faultAt(request: IssuedRequest): OperationFault | undefined {
     if (this.suspensions > 0) return undefined;
     if (this.options.records) this.requests.push(request);
-    return this.options.faults.find((each) => isSamePoint(each, request));
+    return this.options.faults.find((each) => each.kind !== "lag" && isSamePoint(each, request));
+  }
+
+  /** A lag leaves its request alone, so the request can have another fault too. */
+  lagAt(point: OperationPoint): OperationFault | undefined {
+    if (this.suspensions > 0) return undefined;
+    return this.options.faults.find((each) => each.kind === "lag" && isSamePoint(each, point));
   }
 
   /** Returns how long a request without a fault waits before it is sent. */
-  delay(): number {
-    return this.suspensions > 0 ? 0 : (this.options.delayOf?.() ?? 0);
+  delay(point?: OperationPoint): number {
+    return this.suspensions > 0 ? 0 : (this.options.delayOf?.(point) ?? 0);
   }
 
   /** Notes that a fault is injected now. `request` is the object that the program has yielded. */
@@ -84,9 +109,15 @@ export class OperationMonitor {
     // In checked mode, `fault` can be a draft that is revoked after the step.
     this.injected.push({ fault: { ...fault }, requestsBefore: this.requests.length });
     this.trace?.callOf(fault)?.fault(fault, description, request);
-    this.options.onFault?.(fault, process);
+    this.options.onFault?.(fault, process, request);
   }
 }
+
+export const testHooksOf = ({
+  interceptor,
+}: {
+  readonly interceptor?: object | undefined;
+}): TestHooks | undefined => (interceptor as OperationMonitor | undefined)?.test;
 
 /** The state of a monitored program: `operation` is the number of its latest request. */
 export interface MonitoredCall extends OperationPoint {

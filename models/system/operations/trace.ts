@@ -66,6 +66,11 @@ export class OperationTrace {
     return call;
   }
 
+  /** All executions so far, in the order of their starts. */
+  get executions(): TracedCall[] {
+    return [...this.calls.values()];
+  }
+
   callOf({ method, call }: Omit<OperationPoint, "operation">): TracedCall | undefined {
     return this.calls.get(`${call} ${method}`);
   }
@@ -100,6 +105,16 @@ export class TracedCall {
   instance: number | undefined;
   /** The operation that made the latest request, unless the clock has been read since. */
   lastOwner: TracedOperation | undefined;
+  /** The steps that a workflow has begun. Undefined in a callee that is part of a transaction. */
+  steps: number | undefined;
+  /** The address of the process that runs it. */
+  process: number | undefined;
+  /** An execution has `died` if a crash or a failed operation has ended it. Only a test notes the crashes. */
+  status: "running" | "completed" | "died" = "running";
+  /** Whether it has completed without an error. */
+  hasReturned = false;
+  /** The `Scope` of an async function. */
+  scope: object | undefined;
   private readonly trace: OperationTrace;
 
   constructor(trace: OperationTrace, method: string, number: number, request: number) {

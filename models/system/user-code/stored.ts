@@ -43,6 +43,15 @@ export function expectStored(value: unknown, who: string, isAny = false, path = 
     expectStored((value as Record<string, unknown>)[name], who, isAny, `${path}.${name}`, depth + 1);
 }
 
+export function isStorable(value: unknown): boolean {
+  try {
+    expectStored(value, "");
+    return true;
+  } catch {
+    return false;
+  }
+}
+
 const isPlain = (value: object): boolean =>
   Array.isArray(value) || [Object.prototype, null].includes(Object.getPrototypeOf(value) as null);
 

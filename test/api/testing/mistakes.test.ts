@@ -87,6 +87,13 @@ describe("a mistake in a function ends the test and points at its line", () => {
     expect((await reportOf(runOnce({ f }, tolerant))).source).toContain("until");
   });
 
+  test("an endless loop of immediates", async () => {
+    async function f() {
+      for (;;) await new Promise((resolve) => setImmediate(resolve));
+    }
+    expect((await reportOf(runOnce({ f }, tolerant))).source).toContain("setImmediate");
+  });
+
   test("real I/O on a path that only a fault reaches", async () => {
     const f = ({ append }) => append([1], 8).catch(() => stat("."));
     const { faults, message } = await failureOf(checkEveryFault({ f }, tolerant));

@@ -30,6 +30,53 @@ describe("values", () => {
     });
   });
 
+  test.each(["bokiflow", "beldi", "unsafe"])(
+    "an error keeps its details through several calls on %s",
+    (library) => {
+      const cause = new Error("bank");
+      const functions = {
+        inner: workflow(() =>
+          Promise.reject(
+            Object.assign(new Error("no", { cause }), { name: "Declined", code: 7, retry() {} }),
+          ),
+        ),
+        middle: workflow((flow) => flow.call("inner")),
+        outer: ({ call }) => call("middle"),
+      };
+      return runOnce(
+        functions,
+        async (cluster) => {
+          const error = await cluster.call("outer").catch((thrown) => thrown);
+          expect([error.name, error.code, error.retry]).toEqual(["RequestError", 7, undefined]);
+          expect(error.cause).toMatchObject({
+            name: "Declined",
+            message: "no",
+            code: 7,
+            cause: { message: "bank" },
+          });
+        },
+        { library },
+      );
+    },
+  );
+
+  test("a callee's recorded result is JSON", async () => {
+    const functions = {
+      due: workflow(async () => ({ at: new Date(0) })),
+      f: workflow((flow) => flow.call("due")),
+    };
+    expect(await runOnce(functions, (cluster) => cluster.call("f"))).toEqual({
+      at: "1970-01-01T00:00:00.000Z",
+    });
+  });
+
+  test("a DOMException of the body keeps its name and code", async () => {
+    const { error } = await failureOf(
+      runOnce({ f: async () => {} }, () => Promise.reject(new DOMException("late", "TimeoutError"))),
+    );
+    expect([error.name, error.code, error instanceof DOMException]).toEqual(["TimeoutError", 23, true]);
+  });
+
   test("a workflow's own error is its result, so it is not re-executed", async () => {
     let executions = 0;
     const f = workflow(async () => Promise.reject(new Error(`declined ${++executions}`)));
@@ -161,6 +208,20 @@ describe("simulated globals", () => {
     class Deadline extends Date {}
     const f = async () => [new Date() instanceof Date, new Deadline(7) instanceof Deadline, new Date(7)];
     expect(await resultOf(f)).toStrictEqual([true, true, new Date(7)]);
+    expect(await resultOf(async () => new Date(0).constructor === Date)).toBe(true);
+  });
+
+  test.each([
+    ["an operation", ({ append }) => append([1], 8)],
+    ["a timer", () => sleep(2_000)],
+  ])("a loop of immediates can wait for %s", async (_, start) => {
+    async function f(context) {
+      let isDone = false;
+      start(context).then(() => (isDone = true));
+      while (!isDone) await new Promise(setImmediate);
+      return "done";
+    }
+    expect(await resultOf(f)).toBe("done");
   });
 });
 
@@ -260,9 +321,12 @@ describe("checkEveryFault", () => {
       balanced(5),
       { library },
     );
-    // Each request has six faults, some of which equal those of the previous request.
+    const long = await checkEveryFault({ pay }, balanced(5), { library, faults: ["long"] });
+    // Each request has six other faults, some of which equal those of the previous request.
     expect(singleFaults.tried).toBe(singleFaults.total);
-    expect(singleFaults.total / operations).toSatisfy((each) => each > 3 && each < 6);
+    expect((singleFaults.total - long.singleFaults.total) / operations).toSatisfy(
+      (each) => each > 3 && each < 6,
+    );
     expect(Math.min(pairs, interleavings, nodeFailures)).toBeGreaterThanOrEqual(3);
   });
 

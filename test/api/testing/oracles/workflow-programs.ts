@@ -17,6 +17,7 @@ const operation = fc.oneof(
   kind("read increment increment", { key }),
   kind("write", { key, value, onlyIf }),
   kind("change", { by: fc.nat(5) }),
+  kind("step", { value, throws: fc.boolean() }),
 );
 
 const listOf = (step, maxLength = 3) => fc.array(step, { minLength: 1, maxLength });
@@ -117,6 +118,13 @@ const STEPS = {
   change: (flow, lane, { by }) =>
     flow.change(`sums${lane}`, "total", { add: { sum: by }, set: { last: by } }),
   scan: async (flow, lane) => (await flow.scan(`values${lane}`)).map((each) => JSON.stringify(each)).sort(),
+  step: (flow, _, { value, throws }) =>
+    flow
+      .step(async () => (throws ? Promise.reject(Object.assign(new Error("no"), { value })) : value))
+      .catch((error) => {
+        if (error.message !== "no") throw error;
+        return [error.value];
+      }),
   throw() {
     throw new Error("boom 1");
   },
@@ -181,6 +189,7 @@ export async function expectedOf({ steps, lanes }, library, times = 1) {
           items[key] = { ...set, sum: (items[key]?.sum ?? 0) + add.sum };
         }),
       ),
+      step: step((code) => code()),
       call: step(call),
       callAll: step((calls) => Promise.all(calls.map((each) => call(...each)))),
       callAsync: step((...given) => void detached.push(call(...given).catch(() => {}))),

@@ -1,0 +1,129 @@
+/** Lists the faults that a search can place at the requests of a run (docs/reference/testing.md, "Faults"). */
+
+import {
+  FUNCTION_FAULTS,
+  type IssuedRequest,
+  isUsersEffect,
+  NODE_FAULTS,
+  type OperationFault,
+  type OperationPoint,
+  singleFaults,
+} from "../../models/system/operations/faults.ts";
+import { type Nanos, SECOND } from "../../sim/units.ts";
+import type { TestDeployment } from "./deployment.ts";
+import type { Run } from "./run.ts";
+import type { CheckOptions } from "./types.ts";
+
+/** Outlasts a deadline or a lease of an hour. */
+const LONG_NANOS: Nanos = 70 * 60 * SECOND;
+/** Ends before the gateway's timeout, so the test still gets the call's reply. */
+const MEDIUM_NANOS: Nanos = 25 * SECOND;
+
+export interface FaultSpace {
+  /** The requests of the run without faults. */
+  readonly requests: readonly IssuedRequest[];
+  /** Each of these gets a run. */
+  readonly singles: readonly OperationFault[];
+  /** The search only samples the failures of nodes, and the long faults of other lengths and at reads. */
+  readonly nodeFaults: readonly OperationFault[];
+  readonly otherLengths: readonly OperationFault[];
+  /** Returns the faults of ordinary length at these requests. */
+  faultsAt(requests: readonly IssuedRequest[]): OperationFault[];
+}
+
+/** Whether the user's code sees a failure of the request. That of a workflow's step ends the execution, as a crash does. */
+export const isCatchable = ({ within }: IssuedRequest): boolean =>
+  within !== undefined && !within.startsWith("flow.");
+
+/** MongoDB rejects a late request of a transaction that has ended, and a late trim changes nothing that is still needed. */
+const mayBeLate = (request: IssuedRequest): boolean =>
+  isUsersEffect(request) &&
+  isCatchable(request) &&
+  request.within !== "mongodbTransaction" &&
+  request.description !== "trim";
+
+const faultAt = (
+  { method, call, operation }: OperationPoint,
+  kind: OperationFault["kind"],
+  forNanos?: Nanos,
+): OperationFault => ({
+  method,
+  call,
+  operation,
+  kind,
+  when: kind === "crash" ? "after" : "before",
+  ...(forNanos !== undefined && { forNanos, isLong: true }),
+});
+
+export function faultSpaceOf(
+  { monitor }: Run,
+  { scenario }: TestDeployment,
+  { faults, stall }: CheckOptions,
+): FaultSpace {
+  const has = (kind: NonNullable<typeof faults>[number]): boolean =>
+    faults?.includes(kind) ?? (kind === "long" ? stall === undefined : kind !== "duplicate");
+  const { requests } = monitor;
+  const { executions } = monitor.trace!;
+  const hasRestarter = scenario.clients.some(({ own }) => own !== undefined);
+  const restartable = new Set(
+    executions.flatMap(({ instance, request }) => (hasRestarter && instance !== undefined ? request : [])),
+  );
+  const inWorkflows = new Set(
+    executions.flatMap(({ method, request }) => (restartable.has(request) ? method : [])),
+  );
+
+  function faultsAt(at: readonly IssuedRequest[]): OperationFault[] {
+    const usual = singleFaults(at, [...FUNCTION_FAULTS, "duplicate"]).flatMap(
+      (fault): OperationFault | [] => {
+        const { kind, when, call, method } = fault;
+        // The test's own calls are only duplicated. A function's worker cannot send two copies of a call at once.
+        if (call === 0 ? kind !== "duplicate" : kind === "duplicate" && when === "before") return [];
+        if (kind === "stall" && inWorkflows.has(method) && (has("stall") || has("overlap")))
+          return { ...fault, kind: "overlap" };
+        return has(kind as "crash") ? fault : [];
+      },
+    );
+    const effects = at.filter(mayBeLate);
+    const appends = effects.filter(({ description }) => description === "append");
+    return [
+      ...usual,
+      ...(has("late") ? effects : []).map((each) => faultAt(each, "late")),
+      ...(has("lag") ? appends : []).map((each) => faultAt(each, "lag")),
+    ];
+  }
+
+  const longAt = (request: IssuedRequest, nanos: Nanos): OperationFault[] => [
+    faultAt(request, "stall", nanos),
+    ...(inWorkflows.has(request.method) ? [faultAt(request, "crash", nanos)] : []),
+  ];
+  const ofFunctions = requests.filter(({ call }) => call > 0);
+  const ofTest = requests.filter(({ call }) => call === 0);
+  const points = has("long")
+    ? ofFunctions.filter((each) => isUsersEffect(each) || (each.within !== undefined && !each.isContinuation))
+    : [];
+  const effects = points.filter(isUsersEffect);
+  /** Lets the execution continue just after the test's next call, which may have taken over its lease. */
+  function untilNextCall({ atNanos }: IssuedRequest): Nanos[] {
+    const next = ofTest.find(
+      (each) => each.atNanos > atNanos + SECOND / 2 && each.atNanos < atNanos + LONG_NANOS,
+    );
+    return next === undefined ? [] : [Math.ceil((next.atNanos - atNanos) / SECOND + 0.25) * SECOND];
+  }
+  // A later call of the test can overtake such a request. No append overtakes another of the same node.
+  const overtaken = has("late")
+    ? effects.filter((each) => mayBeLate(each) && each.description !== "append")
+    : [];
+  return {
+    requests,
+    singles: [
+      ...faultsAt(requests),
+      ...effects.flatMap((each) =>
+        [LONG_NANOS, ...untilNextCall(each)].flatMap((nanos) => longAt(each, nanos)),
+      ),
+      ...overtaken.map((each) => faultAt(each, "late", MEDIUM_NANOS)),
+    ],
+    nodeFaults: has("node") ? singleFaults(ofFunctions, NODE_FAULTS) : [],
+    otherLengths: points.flatMap((each) => longAt(each, isUsersEffect(each) ? MEDIUM_NANOS : LONG_NANOS)),
+    faultsAt,
+  };
+}

@@ -1,0 +1,61 @@
+/** The parts of an error that survive its way to another process, or into a log record. */
+
+import { isStorable } from "./stored.ts";
+import { isMisuse } from "./user-code-error.ts";
+
+export interface ErrorDetails {
+  readonly name: string;
+  readonly message: string;
+  /** The error's own fields that are plain data, such as `code`. */
+  readonly fields: Readonly<Record<string, unknown>>;
+  readonly cause: ErrorDetails | undefined;
+}
+
+/** A chain of causes can be cyclic. */
+const CAUSES_MAX = 5;
+
+/** Jest runs tests in another realm, where Node's own errors are no instances of `Error`. */
+export const isError = (value: unknown): value is Error =>
+  value instanceof Error || Object.prototype.toString.call(value) === "[object Error]";
+
+/** These errors end the run. If they only failed the call, a test that tolerates failed calls would hide them. */
+export const isBug = (error: unknown): boolean =>
+  [TypeError, ReferenceError, RangeError, SyntaxError].some((kind) => error instanceof kind) ||
+  (isError(error) && (error.name === "AssertionError" || error.constructor.name === "JestAssertionError")) ||
+  isMisuse(error);
+
+/** Returns undefined if the error has nothing but a message. */
+function detailsOf(thrown: unknown, depth = 0): ErrorDetails | undefined {
+  if (typeof thrown !== "object" || thrown === null || depth > CAUSES_MAX) return undefined;
+  const { name = "Error", message = "", stack: _, ...own } = thrown as Error;
+  const { cause: given } = thrown as Error;
+  const fields = Object.entries({ ...own, cause: given }).filter(
+    ([, value]) => value !== undefined && isStorable(value),
+  );
+  const cause = isError(given) ? detailsOf(given, depth + 1) : undefined;
+  const isBare = fields.length === 0 && cause === undefined && /^(Request)?Error$/.test(name);
+  if (isBare && depth === 0) return undefined;
+  return { name: String(name), message: String(message), fields: copyOf(Object.fromEntries(fields)), cause };
+}
+
+const copyOf = <Data>(data: Data): Data => JSON.parse(JSON.stringify(data));
+
+/** Gives a receiver's error the fields of the original error, and a copy of the original as its `cause`. */
+export function withDetails<Thrown extends Error>(error: Thrown, details: ErrorDetails | undefined): Thrown {
+  if (details === undefined) return error;
+  received.set(error, details);
+  return Object.assign(error, copyOf(details.fields), { cause: errorFrom(details) });
+}
+
+function errorFrom({ name, message, fields, cause }: ErrorDetails): Error {
+  const error = new Error(message, cause && { cause: errorFrom(cause) });
+  return Object.assign(error, copyOf(fields), { name, stack: `${name}: ${message}` });
+}
+
+const received = new WeakMap<object, ErrorDetails>();
+
+/** Returns the member that carries an error's details in a reply. An error that was passed on keeps the original's. */
+export function detailsMember(thrown: unknown): { readonly details?: ErrorDetails } {
+  const details = received.get(thrown as object) ?? detailsOf(thrown);
+  return details === undefined ? {} : { details };
+}

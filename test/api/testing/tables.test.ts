@@ -1,0 +1,97 @@
+import { runOnce, workflow } from "bokisim/testing";
+import fc from "fast-check";
+import { expect, test } from "vitest";
+
+const send = ({ ask }, [command, question]) => ask("tables", command, { table: "t", ...question });
+
+test("a table that is passed to another run as an option behaves as it did in its own run", async () => {
+  const place = fc.constantFrom(
+    { key: "a" },
+    { key: 7 },
+    { key: "x/y" },
+    { key: "b", sort: "1" },
+    { key: "b", sort: "2" },
+  );
+  const attribute = fc.constantFrom("n", "VERSION", "m");
+  const update = fc
+    .tuple(place, fc.constantFrom("set", "add"), attribute, fc.nat(3), fc.boolean())
+    .map(([at, how, name, value, isConditional]) => [
+      "update",
+      {
+        ...at,
+        [how]: { [name]: value },
+        when: isConditional ? [{ attribute: name, is: "below", value: 2 }] : [],
+      },
+    ]);
+  const command = fc.oneof(
+    update,
+    fc.tuple(fc.constantFrom("get", "delete"), place),
+    place.map(({ key }) => ["query", { key }]),
+  );
+  const run = (commands, t) =>
+    runOnce(
+      { send },
+      async (cluster) => {
+        const results = [];
+        for (const each of commands) results.push(await cluster.call("send", each));
+        return {
+          results: results.map((each) => (Array.isArray(each) ? new Set(each) : each)),
+          table: cluster.table("t"),
+        };
+      },
+      { tables: { t } },
+    );
+  await fc.assert(
+    fc.asyncProperty(
+      fc.array(update, { minLength: 3 }),
+      fc.array(command, { minLength: 3 }),
+      async (before, after) => {
+        const whole = await run([...before, ...after], {});
+        expect(await run(after, (await run(before, {})).table)).toEqual({
+          ...whole,
+          results: whole.results.slice(before.length),
+        });
+      },
+    ),
+    { numRuns: 30 },
+  );
+});
+
+test.each(["bokiflow", "beldi", "unsafe"])(
+  "a workflow on %s and ask can use the same initial table",
+  (library) => {
+    const bump = workflow(async (flow) => flow.change("t", "a", { add: await flow.read("t", "b") }));
+    const peek = async (context) => (await send(context, ["get", { key: "a" }])).V;
+    return runOnce(
+      { send, bump, peek },
+      async (cluster) => {
+        expect(await cluster.call("peek")).toEqual({ n: 1 });
+        await cluster.call("bump");
+        await cluster.call("send", ["update", { key: "b", add: { n: 5 } }]);
+        expect(cluster.table("t")).toStrictEqual({ a: { n: 3 }, b: { n: 7 }, c: { n: 0 } });
+      },
+      { library, tables: { t: { a: { n: 1 }, b: { n: 2 }, c: { n: 0 } } } },
+    );
+  },
+);
+
+test.each([
+  ['no field "condition"', "update", { key: "a", condition: [] }],
+  ['no field "when"', "delete", { key: "a", when: [] }],
+  ['no comparison "above"', "update", { key: "a", when: [{ attribute: "n", is: "above" }] }],
+  ['no field "equals"', "update", { key: "a", when: [{ attribute: "n", is: "equal", equals: 1 }] }],
+  ['needs the field "attribute"', "update", { key: "a", when: [{ field: "n", is: "absent" }] }],
+  ['a list as "when"', "update", { key: "a", when: { attribute: "n", is: "absent" } }],
+  ['needs the field "key"', "get", {}],
+])("an invalid command is an error: %s", (problem, ...input) =>
+  expect(runOnce({ send }, (cluster) => cluster.call("send", input).catch(() => {}))).rejects.toThrow(
+    problem,
+  ),
+);
+
+test("an unknown comparison of a workflow's write is an error", () =>
+  expect(
+    runOnce({ f: workflow((flow) => flow.write("t", 1, 1, { is: "missing" })) }, (cluster) =>
+      cluster.call("f"),
+    ),
+  ).rejects.toThrow('no comparison "missing"'));
