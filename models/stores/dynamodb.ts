@@ -73,8 +73,8 @@ export const dynamodb: Machine<DynamodbConfig, DynamodbState, StoreMessage, numb
     const command = message.command as Command;
     const number = state.next++;
     state.waiting.set(number, { from, message });
-    if (message.question !== undefined && READS.has(command))
-      state.read.add((message.question as CommandArguments["scan"]).table);
+    const question = message.question as CommandArguments["query"] | undefined;
+    if (question !== undefined && READS.has(command) && !question.beginsWrite) state.read.add(question.table);
     const items =
       command === "scan" && message.question !== undefined
         ? itemsOf(state.tables, message.question as CommandArguments["scan"]).length *

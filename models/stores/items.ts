@@ -41,8 +41,8 @@ export interface Update extends ItemKey {
  */
 export interface CommandArguments {
   readonly get: ItemKey;
-  /** Returns all items of a partition. */
-  readonly query: Omit<ItemKey, "sort">;
+  /** Returns all items of a partition. Beldi begins each write with a query, which does not count as a read of the table. */
+  readonly query: Omit<ItemKey, "sort"> & { readonly beginsWrite?: boolean };
   /** Returns all items of a table. */
   readonly scan: Pick<ItemKey, "table">;
   readonly update: Update;

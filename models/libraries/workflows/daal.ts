@@ -76,8 +76,12 @@ export function lastRows(rows: readonly Row[], { bug }: RowSettings): Row[] {
   });
 }
 
-function* queryRows(ask: DynamoClient, { table, key }: ItemName): FunctionSteps<readonly Row[]> {
-  return (yield* ask("query", { table, key })) as readonly Row[];
+function* queryRows(
+  ask: DynamoClient,
+  { table, key }: ItemName,
+  beginsWrite = false,
+): FunctionSteps<readonly Row[]> {
+  return (yield* ask("query", { table, key, beginsWrite })) as readonly Row[];
 }
 
 /** Reads an item's last row, which holds its current value. */
@@ -98,7 +102,7 @@ export function* writeRow(
   settings: RowSettings,
 ): FunctionSteps<boolean> {
   const { table, key, name, change, when } = write;
-  const rows = yield* queryRows(ask, write);
+  const rows = yield* queryRows(ask, write, true);
   const searched = settings.bug === "looksAtLastRow" ? rows.slice(-1) : rows;
   const before = searched.find(({ LOGS }) => LOGS?.[name] !== undefined);
   if (before !== undefined) return before.LOGS![name]!;

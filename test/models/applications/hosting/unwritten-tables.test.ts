@@ -1,9 +1,11 @@
 /** A misspelt table name is detected at the end of a run, because nothing was ever written to the table. */
 
 import { expect, test } from "vitest";
+import { runScenario } from "../../../../experiments/run/run.ts";
 import { tablesNeverWritten } from "../../../../models/applications/hosting/unwritten-tables.ts";
 import { executeOnTables, tablesWith, type Update } from "../../../../models/stores/items.ts";
 import { executeCommand, noData } from "../../../../models/stores/mongodb-data.ts";
+import { loadAny } from "../../../../scenarios/systems/load.ts";
 
 type Simulated = Parameters<typeof tablesNeverWritten>[0];
 
@@ -57,4 +59,20 @@ test("MongoDB collections are reported too", () => {
 
 test("a store that is down at the end of the run gives no warning", () => {
   for (const kind of ["dynamodb", "mongodb"] as const) expect(said(kind, undefined)).toEqual([]);
+});
+
+test("a run that ends during Beldi's first write to a table gives no warning", async () => {
+  for (let millis = 4; millis <= 28; millis += 4) {
+    const text = `
+      name: x
+      system: nightcore-boki
+      application: scenarios/apps/operations.yaml
+      warmup: 0s
+      duration: ${millis}ms
+      replications: 1
+      workflows: { library: beldi }
+      workload: [{ name: a, arrival: { closedLoop: { clients: 1 } }, mix: all }]`;
+    const { variants } = await runScenario(loadAny(text, "x.yaml"), { jobs: 1, checked: false });
+    expect(variants[0]!.warnings.join("\n")).not.toContain("nothing was ever written");
+  }
 });
