@@ -76,13 +76,9 @@ export class Restarts {
     this.simulation.at(nanos, WAKE, undefined);
   }
 
-  /** Keeps the rounds going until one has seen every workflow that is lost now, or will be within `nanos`. */
-  wake(nanos: Nanos = 0): void {
-    const { nowNanos } = this.simulation;
-    this.neededUntilNanos = Math.max(
-      this.neededUntilNanos,
-      nowNanos + nanos + this.settings.restartAfterNanos,
-    );
+  /** Keeps the rounds going until one has seen every workflow that is lost now. */
+  wake(): void {
+    this.neededUntilNanos = this.simulation.nowNanos + this.settings.restartAfterNanos;
     this.roundsNeeded = undefined;
     if (!this.isTicking && this.client !== undefined) this.tickLater();
   }

@@ -30,7 +30,7 @@ import type { CallRecord } from "./types.ts";
 export const CLIENT = "test";
 
 const LAG_NANOS: Nanos = 100 * MILLISECOND;
-/** A run of up to this length keeps its periodic traffic, which costs little. */
+/** A run of up to this length keeps its heartbeats, which cost little. */
 const PERIODIC_NANOS: Nanos = 2 * SECOND;
 /** Delays vary by orders of magnitude up to this, so that one call can overtake several operations of another. */
 const DELAY_NANOS_MAX: Nanos = 32 * MILLISECOND;
@@ -117,7 +117,7 @@ export class SimulatedCluster implements Activity {
     simulation.recorder.deferHistograms();
     simulation.start();
     simulation.run(startUpNanos);
-    this.restarts.wake(PERIODIC_NANOS);
+    this.restarts.wake();
     fillTables(this.store()!.tables, deployment);
   }
 
