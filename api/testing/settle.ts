@@ -3,6 +3,7 @@
 import { RESTART_OPERATION, RESTARTER } from "../../models/applications/hosting/restarter.ts";
 import { successesOf } from "../../models/applications/progress/stopped-run.ts";
 import type { DynamodbState } from "../../models/stores/dynamodb.ts";
+import type { ResourcePool } from "../../models/system/resource-pools.ts";
 import type { Running } from "../../models/system/run/running.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import type { ClusterFaults } from "./cluster-faults.ts";
@@ -33,14 +34,16 @@ export function* settling(
   withinNanos: Nanos,
 ): Generator<Nanos, string | undefined> {
   const hasRestarter = scenario.clients.some(({ own }) => own !== undefined);
+  // A run with a real restarter counts its connection as other work, which keeps the timing of earlier replay strings.
+  const isOfRestarter = ({ fn, name }: ResourcePool): boolean =>
+    fn === RESTARTER || (name === "connections of restarter" && activity.restarts.hasInterfered);
   const isOccupied = (ofRestarter: boolean): boolean =>
-    resourcePools!().some(
-      ({ fn, busy, waiting }) => (fn === RESTARTER) === ofRestarter && busy + waiting > 0,
-    );
+    resourcePools!().some((pool) => isOfRestarter(pool) === ofRestarter && pool.busy + pool.waiting > 0);
   let fromNanos = Math.max(simulation.nowNanos, activity.faults.endNanos);
   let busyNanos = fromNanos;
   let executions = activity.executions();
   let roundsNeeded: number | undefined;
+  let idleSinceNanos: Nanos | undefined;
   for (;;) {
     const { nowNanos } = simulation;
     // A fault at an operation can begin while the test waits.
@@ -72,10 +75,10 @@ export function* settling(
       if (rounds >= roundsNeeded) return undefined;
     }
     const restartNanos = needsRound && !isBusy ? idleNanos + 2 * scenario.workflows.restartEveryNanos : 0;
-    if (
-      nowNanos >
-      Math.max(fromNanos, activity.faults.graceEndNanos) + withinNanos + restartNanos + QUIET_NANOS
-    ) {
+    const limitNanos = Math.max(fromNanos, activity.faults.graceEndNanos) + withinNanos;
+    // A long pause between two polls must not use up the time that the restarter needs.
+    idleSinceNanos = isBusy ? undefined : (idleSinceNanos ?? nowNanos);
+    if (nowNanos > Math.max(limitNanos, idleSinceNanos ?? 0) + restartNanos + QUIET_NANOS) {
       const running = new Set(programs!().map(({ method }) => nameOf(method)));
       running.delete(`${RESTARTER}.Run`);
       if (running.size > 0)
@@ -87,7 +90,10 @@ export function* settling(
     }
     // A call that begins while the cluster seems idle shows in `executions`, so that time needs no polls.
     const idleLeftNanos = isBusy ? 0 : busyNanos + idleNanos - nowNanos;
-    const pauseNanos = Math.min(isBusy ? Infinity : SECOND, Math.floor((nowNanos - fromNanos) / 20));
+    const pauseNanos = Math.min(
+      isBusy ? Infinity : Math.min(SECOND, limitNanos - nowNanos),
+      Math.floor((nowNanos - fromNanos) / 20),
+    );
     yield Math.max(POLL_NANOS_MIN, idleLeftNanos, pauseNanos);
   }
 }
