@@ -53,11 +53,13 @@ export function external<Fake extends object>(name: string, create: () => Fake):
   } catch {
     // `create` may use a variable that has no value until the test runs. A real mistake is thrown again then.
   }
-  return standIn({ name, current, owner: () => undefined }, isCallable) as Fake;
+  return standIn({ service: name, name, current, owner: () => undefined }, isCallable) as Fake;
 }
 
 /** A fake, or one of its methods or groups of methods. Code may keep its stand-in from one run to the next. */
 interface Part {
+  /** The name that was given to `external`. */
+  readonly service: string;
   /** For example `stripe.charges.create`. */
   readonly name: string;
   current(): object;
@@ -127,12 +129,15 @@ function callMethod(part: Part, given: unknown[]): unknown {
       `${name}(...) belongs to external(...), which works only in runOnce and checkEveryFault`,
     );
   if (activation !== undefined && (isAsync(current()) || services!.asyncNames.has(name))) {
+    services!.hasOperations.set(part.service, true);
     const inputs = copyOf(given);
     return operate(activation, name, given, async () => {
       const value = await call(inputs);
       return offers(value, isAsync) ? handleOf(() => value) : copyOf(value);
     });
   }
+  if (activation !== undefined && !services!.hasOperations.has(part.service))
+    services!.hasOperations.set(part.service, false);
   const result = call(given);
   if (isThenable(result)) {
     if (activation !== undefined) services!.asyncNames.add(name);

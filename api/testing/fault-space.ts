@@ -109,7 +109,7 @@ export function faultSpaceOf(
     );
     return next === undefined ? [] : [Math.ceil((next.atNanos - atNanos) / SECOND + 0.25) * SECOND];
   }
-  // A later call of the test can overtake such a request. No append overtakes another of the same node.
+  // The test's next call can overtake a very late request. Appends are left out, because a node keeps them in order.
   const overtaken = has("late")
     ? effects.filter((each) => mayBeLate(each) && each.description !== "append")
     : [];

@@ -93,7 +93,12 @@ function attempt(
       ),
     );
   }
-  // For example, the target is a running worker, and none was running.
+  for (const [name, hasOperations] of services.hasOperations)
+    if (!hasOperations)
+      doubts.add(
+        `The functions called only synchronous methods of external("${name}", ...), which get no faults. Declare the fake's remote methods async.`,
+      );
+  // A fault has no target if, for example, it selects a running worker while none is running.
   if (faults.live.attempts.some(({ hadTarget }) => !hadTarget))
     doubts.add("A fault of cluster.inject(...) had no target when it began, so it had no effect.");
   const scopes = monitor.trace!.executions.flatMap((each) => (each.scope as Scope | undefined) ?? []);

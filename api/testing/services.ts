@@ -15,6 +15,8 @@ export class Services {
   readonly scope: Scope;
   /** See `TestDeployment.asyncNames`. */
   readonly asyncNames: Set<string>;
+  /** For each service that functions have called: whether they have called an async method. */
+  readonly hasOperations: Map<string, boolean> = new Map();
   private readonly simulation: Simulation;
   private readonly wakeUps = new Set<Nanos>();
   private open = 0;

@@ -36,7 +36,7 @@ export interface IssuedRequest extends OperationPoint {
 export const FUNCTION_FAULTS = ["crash", "timeout", "stall"] as const;
 /** Crashes of the function's engine, of a storage node and of the primary sequencer. */
 export const NODE_FAULTS = ["engine", "storage", "primary"] as const;
-/** Only a test has these. An `overlap` is a stall during which the restarter re-executes the stalled workflow. */
+/** The faults that only `bokisim/testing` injects. An `overlap` is a stall during which the restarter re-executes the stalled workflow. */
 export const TEST_FAULTS = ["duplicate", "late", "lag", "overlap"] as const;
 export type OperationFaultKind =
   | (typeof FUNCTION_FAULTS)[number]

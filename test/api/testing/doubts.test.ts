@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { checkEveryFault, runOnce, workflow } from "bokisim/testing";
+import { checkEveryFault, external, runOnce, workflow } from "bokisim/testing";
 import pLimit from "p-limit";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { failureOf } from "./failures.ts";
@@ -12,7 +12,10 @@ const save = ({ append }) => append([1], 8);
 const tolerant = (cluster) => cluster.call("f").catch(() => {});
 const twoWrites = workflow((flow) => flow.write("a", 1, 1).then(() => flow.write("b", 1, 1)));
 
+const sms = external("sms", () => ({ send() {} }));
+
 test.each([
+  ["only synchronous methods", (context) => save(context).then(sms.send), tolerant, {}],
   ["no operation at which", async () => {}, tolerant, {}],
   [
     "every call failed",
