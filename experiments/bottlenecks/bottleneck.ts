@@ -6,6 +6,7 @@
 
 import type { ThrottlingLimit } from "../../models/system/system.ts";
 import { RATE, readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
+import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import type { StationResult } from "../result/result.ts";
 import type { BottleneckEvidence } from "./evidence.ts";
 import {
@@ -29,6 +30,12 @@ import {
 const NEAR_SATURATION = 0.7;
 /** A shorter queue per server is normal operation, not overload. */
 const WAITING_PER_SERVER_MIN = 10;
+/** A station with a shorter mean queue per server has none. */
+const QUEUE_MIN = 0.05;
+/** A station that is saturated for this long is reported even if its queue is short. */
+const LASTING_NANOS: Nanos = 250 * MILLISECOND;
+/** A window's utilisation is reported instead of the run's if it is this much higher. */
+const PEAK_ABOVE_MEAN_MIN = 0.1;
 /** A pool that is saturated for this fraction of the measured time counts as permanently saturated. */
 const THROUGHOUT = 0.9;
 
@@ -54,17 +61,19 @@ export function saturatedStation(stations: readonly StationResult[]): StationRes
 }
 
 function bottleneckSentence(limits: BottleneckEvidence): string {
-  const { stations, backlog } = limits;
+  const { stations, awaited = stations, backlog } = limits;
   const behind = stations.find(({ station }) => station === backlog?.place);
   // Work that waits in a cache or in a batch is in no station's queue.
   if (behind !== undefined && backlog?.sustainableShare !== undefined)
     return `${behind.station} is the bottleneck: the load needs ${(100 / backlog.sustainableShare).toFixed(0)}% of its capacity${peersOf(behind, stations)}.`;
-  const constant = saturatedStation(stations);
+  const constant = saturatedStation(awaited);
+  if (constant?.kind === "disk" && constant.queueLength.mean < QUEUE_MIN)
+    return `${constant.station} is busy ${percentOf(constant)} of the time, but has no queue${peersOf(constant, stations)}. It is the bottleneck only if requests wait for its writes.`;
   if (constant !== undefined) {
     const queue = constant.queueLength.mean.toFixed(constant.queueLength.mean < 10 ? 1 : 0);
     return `${constant.station} is the bottleneck: it is busy ${percentOf(constant)} of the time, with ${queue} jobs waiting on average${peersOf(constant, stations)}.`;
   }
-  const station = worstStation(limits);
+  const station = worstStation(limits, WAITING_PER_SERVER_MIN, 0);
   const pool = worstPool(limits);
   // Calls keep their worker while they wait for a station, so a saturated station also saturates the pool.
   // Blame the pool only if it was saturated for much longer.
@@ -83,6 +92,23 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
   if (shedding !== undefined && shedding.rejected > 0)
     return `Workers of ${shedding.target} were the bottleneck: some calls were rejected because its queue was full.`;
   if (limits.throttlingLimit !== undefined) return throttlingSentence(limits.throttlingLimit);
+  return briefSaturationSentence(limits) ?? noBottleneckSentence(limits);
+}
+
+/** Describes a station that was saturated for a part of the run. Few clients cannot form a long queue. */
+function briefSaturationSentence(limits: BottleneckEvidence): string | undefined {
+  const peak = busiestWindow(limits);
+  if (peak !== undefined && peak.utilisation >= SATURATION) {
+    // A disk that commits in groups is always busy, and can still take more load.
+    const state = peak.station.kind === "disk" ? "was almost never idle" : "was saturated";
+    return `${peak.station.station} ${state} ${peak.when} (${percent(peak.utilisation)} busy). ${wholeRunSentence(peak.station)}`;
+  }
+  const station = worstStation(limits, QUEUE_MIN, LASTING_NANOS);
+  return station && stationSentence(station);
+}
+
+function noBottleneckSentence(limits: BottleneckEvidence): string {
+  const { stations, awaited = stations } = limits;
   const busiest = maxBy(stations, ({ utilisation }) => utilisation.mean);
   const bounded = busiestBounded(limits);
   if (bounded !== undefined && bounded.share >= Math.max(NEAR_SATURATION, busiest?.utilisation.mean ?? 0)) {
@@ -91,6 +117,14 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
   }
   if (busiest === undefined) return "No station did any work.";
   if (limits.isRecorded) return peakSentence(limits);
+  if (busiest.utilisation.mean >= NEAR_SATURATION && !awaited.includes(busiest))
+    return `No bottleneck. ${busiest.station} is busy ${percentOf(busiest)} of the time, but operations complete without waiting for it.`;
+  const peak = busiestWindow(limits);
+  if (peak !== undefined && peak.utilisation >= busiest.utilisation.mean + PEAK_ABOVE_MEAN_MIN) {
+    const state =
+      peak.utilisation >= NEAR_SATURATION ? "Close to saturation" : "No bottleneck. Highest utilisation";
+    return `${state}: ${peak.station.station} at ${percent(peak.utilisation)} ${peak.when}. ${wholeRunSentence(peak.station)}`;
+  }
   return busiest.utilisation.mean >= NEAR_SATURATION
     ? `No bottleneck. Close to saturation: ${busiest.station} at ${percentOf(busiest)} utilisation${peersOf(busiest, stations)}.`
     : `No bottleneck. Highest utilisation: ${busiest.station} at ${percentOf(busiest)}.`;
@@ -101,8 +135,33 @@ const throttlingSentence = ({ name }: ThrottlingLimit): string =>
 
 // ---- Stations ---------------------------------------------------------------------------------------------
 
-function worstStation({ stations, series, warmupNanos }: BottleneckEvidence) {
-  let worst: { readonly station: StationResult; readonly full: SaturatedPeriod } | undefined;
+/** Returns the highest utilisation in the table of windows, with a phrase such as `during pause primary`. */
+function busiestWindow({
+  stations,
+  awaited = stations,
+  windows = [],
+}: BottleneckEvidence):
+  | { readonly station: StationResult; readonly utilisation: number; readonly when: string }
+  | undefined {
+  const peaks = windows.flatMap(({ kind, causes, busiest }) => {
+    const station = awaited.find((each) => each.station === busiest?.station);
+    const when = `${kind === "during" ? "during" : "after"} ${causes.join(" + ")}`;
+    return station === undefined ? [] : { station, utilisation: busiest!.utilisation, when };
+  });
+  return peaks.sort((a, b) => b.utilisation - a.utilisation)[0];
+}
+
+interface SaturatedStation {
+  readonly station: StationResult;
+  readonly full: SaturatedPeriod;
+}
+
+function worstStation(
+  { stations, series, warmupNanos }: BottleneckEvidence,
+  waitingPerServerMin: number,
+  nanosMin: Nanos,
+): SaturatedStation | undefined {
+  let worst: SaturatedStation | undefined;
   for (const { station: name, utilisation, queueLength } of series.stations) {
     const full = worstPeriod(
       series.intervalNanos,
@@ -110,12 +169,12 @@ function worstStation({ stations, series, warmupNanos }: BottleneckEvidence) {
       queueLength,
       (i) => utilisation[i]! >= SATURATION,
     );
-    if (full === undefined) continue;
+    if (full === undefined || lengthOf(full) < nanosMin) continue;
     // This search is linear, so it is done only for the few stations that were saturated.
     const station = stations.find((each) => each.station === name);
     if (station === undefined) continue;
     const mean = (full.waiting * series.intervalNanos) / lengthOf(full);
-    if (mean < WAITING_PER_SERVER_MIN * station.servers) continue;
+    if (mean < waitingPerServerMin * station.servers) continue;
     if (worst === undefined || full.waiting > worst.full.waiting) worst = { station, full };
   }
   return worst;
@@ -130,16 +189,20 @@ function peakSentence({ series: { stations, intervalNanos }, warmupNanos }: Bott
   }
   if (peak.share === 0) return "No bottleneck.";
   const verdict = peak.share >= SATURATION ? "No lasting bottleneck" : "No bottleneck";
-  const percent = peak.share < 0.01 ? "under 1%" : `${(peak.share * 100).toFixed(0)}%`;
-  return `${verdict}. Highest utilisation in any ${readable(TIME, intervalNanos)}: ${peak.station} at ${percent}. Shorter bursts may be higher.`;
+  const shown = peak.share < 0.01 ? "under 1%" : percent(peak.share);
+  return `${verdict}. Highest utilisation in any ${readable(TIME, intervalNanos)}: ${peak.station} at ${shown}. Shorter bursts may be higher.`;
 }
 
-function stationSentence({ station, full }: NonNullable<ReturnType<typeof worstStation>>): string {
+function stationSentence({ station, full }: SaturatedStation): string {
   const most = readableCount(Math.max(station.queueLengthMax, full.waitingMax));
-  return `${station.station} was saturated for ${readable(TIME, lengthOf(full))}, starting at ${readable(TIME, full.fromNanos)}, with up to ${most} jobs waiting. Over the whole run it was busy ${percentOf(station)} of the time.`;
+  return `${station.station} was saturated for ${readable(TIME, lengthOf(full))}, starting at ${readable(TIME, full.fromNanos)}, with up to ${most} jobs waiting. ${wholeRunSentence(station)}`;
 }
 
-const percentOf = ({ utilisation }: StationResult): string => `${(utilisation.mean * 100).toFixed(0)}%`;
+const wholeRunSentence = (station: StationResult): string =>
+  `Over the whole run it was busy ${percentOf(station)} of the time.`;
+
+const percent = (share: number): string => `${(share * 100).toFixed(0)}%`;
+const percentOf = ({ utilisation }: StationResult): string => percent(utilisation.mean);
 
 /**
  * Returns a clause that counts the stations of the same kind that are about as busy, or "" if there are none.

@@ -5,6 +5,7 @@ import type { Nanos } from "../../sim/units.ts";
 import type { Service } from "../inputs/demand.ts";
 import type { OccupancySeries, ReplicationResult } from "../replication/replication-result.ts";
 import type { BacklogResult, CallResult, InstancesResult, StationResult } from "../result/result.ts";
+import type { Window } from "../windows/combine.ts";
 
 export interface BottleneckEvidence {
   /** See `System.rejectingLimit`. */
@@ -14,6 +15,9 @@ export interface BottleneckEvidence {
   /** Aggregated over the measured time and all replications. */
   readonly calls?: readonly CallResult[];
   readonly stations: readonly StationResult[];
+  /** The stations that requests may wait for. By default, all of them. */
+  readonly awaited?: readonly StationResult[];
+  readonly windows?: readonly Window[];
   /** Time series of the first replication, including the warm-up. */
   readonly series: Pick<ReplicationResult["series"], "intervalNanos" | "stations">;
   readonly occupancy: OccupancySeries;

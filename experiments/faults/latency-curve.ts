@@ -6,7 +6,7 @@ import type { Nanos } from "../../sim/units.ts";
 import { CHANGE_MIN, type Latencies, type Slowness, TAIL_CHANGE_MIN } from "../result/impact.ts";
 import type { Baseline } from "./baseline.ts";
 import type { Observation, Symptom } from "./observation.ts";
-import { differs, EVIDENCE_BITS, evidenceBeyond, risesOf } from "./scan.ts";
+import { differs, EVIDENCE_BITS, evidenceBeyond, type Rise, risesOf } from "./scan.ts";
 import {
   type Attempt,
   begunWithin,
@@ -37,22 +37,23 @@ export function latencyCurve(baseline: Baseline, stallNanos: Nanos): (seen: Obse
   return (seen) => {
     const { attempts, split, censoredFrom, faultUntilNanos, fromNanos, untilNanos } = seen;
     const scores = scoresOf(attempts, baseline, stallNanos);
-    const last = risesOf(scores, evidenceMin, { split }).findLast(
-      (rise) => !isStall(attempts.slice(rise.first, rise.last + 1), seen),
-    )?.last;
+    const slowIn = ({ first, last }: Rise): Attempt[] => attempts.slice(first, last + 1);
+    const rises = risesOf(scores, evidenceMin, { split }).filter((rise) => !isStall(slowIn(rise), seen));
     const filledNanos = baseline.attempts[firstBegun(baseline.attempts, fromNanos) + SECTIONS]?.startNanos;
     const activeNanos = Math.min(untilNanos, Math.max(faultUntilNanos ?? Infinity, filledNanos ?? Infinity));
     const whole = shiftIn({ fromNanos, untilNanos: activeNanos }, seen, CHANGE_MIN);
-    if (last === undefined && !whole.isSlower) return { slow: undefined, isUnchanged: whole.isUnchanged };
+    if (rises.length === 0 && !whole.isSlower) return { slow: undefined, isUnchanged: whole.isUnchanged };
 
-    const end = (last ?? -1) + 1;
+    const end = (rises.at(-1)?.last ?? -1) + 1;
     // After a failover, latency may settle slightly higher. That still counts as a recovery.
     const rest = { fromNanos: attempts[end]?.startNanos ?? activeNanos, untilNanos: activeNanos };
-    const isSingle = scores.slice(0, end).filter((each) => each > 0).length === 1;
+    // The quiet time between bursts belongs to the effect only if they recur. A failover's burst does not.
+    const recurs = rises.filter((rise) => !isAtEvent(slowIn(rise)[0]!, seen)).length > 1;
+    const effect = scores.slice(recurs ? 0 : rises.at(-1)?.first, end);
     const lasts =
       whole.isSlower ||
       shiftIn(rest, seen, TAIL_CHANGE_MIN).isSlower ||
-      (!isSingle && !differs(scores.slice(0, end), scores.slice(end, Math.min(split, censoredFrom))));
+      (effect.length > 1 && !differs(effect, scores.slice(end, Math.min(split, censoredFrom))));
     const slowUntilNanos = attempts
       .slice(0, lasts ? Math.max(end, split) : end)
       .reduce((latest, each) => (isMiss(each) ? latest : Math.max(latest, each.endNanos)), fromNanos);
@@ -94,17 +95,15 @@ function scoresOf(
 }
 
 /** Whether some slow operations may be the work of a background stall, which any run can have. */
-function isStall(slow: readonly Attempt[], { events, baseline }: Observation): boolean {
-  const { stallNanos, faultStartsNanos, faultEndsNanos, viewChangesNanos } = events;
-  const [{ startNanos, endNanos }, last] = [slow[0]!, slow.at(-1)!];
-  return (
-    last.startNanos - startNanos < STALL_LENGTHS * stallNanos &&
-    slow.every((each) => latencyOf(each) <= baseline.maxNanos + stallNanos) &&
-    [faultStartsNanos, faultEndsNanos, viewChangesNanos].every(
-      (times) => lastWithin(times, startNanos - stallNanos, endNanos) === undefined,
-    )
+const isStall = (slow: readonly Attempt[], seen: Observation): boolean =>
+  slow.at(-1)!.startNanos - slow[0]!.startNanos < STALL_LENGTHS * seen.events.stallNanos &&
+  slow.every((each) => latencyOf(each) <= seen.baseline.maxNanos + seen.events.stallNanos) &&
+  !isAtEvent(slow[0]!, seen);
+
+const isAtEvent = ({ startNanos, endNanos }: Attempt, { events }: Observation): boolean =>
+  [events.faultStartsNanos, events.faultEndsNanos, events.viewChangesNanos].some(
+    (times) => lastWithin(times, startNanos - events.stallNanos, endNanos) !== undefined,
   );
-}
 
 /**
  * Compares the operations that began in a period with the baseline's, section by section. The twin has the same

@@ -23,25 +23,13 @@ export function pooled(
     for (const group of groupBy(unclear, ({ period }) => period.fault).values()) {
       if (group.length === 1) continue;
       const faults = group.map(({ period }) => period);
-      const readings = [
-        group.map(({ impact }) => impact.during),
-        // Operations that begin between the occurrences can run into them too.
-        [{ fromNanos: faults[0]!.fromNanos, untilNanos: group.at(-1)!.impact.during.untilNanos }],
-      ].map((times) => {
-        const within = (all: readonly Attempt[]): Attempt[] =>
-          times.flatMap((each) => begunWithin(all, each));
-        const usual = { ...baseline, attempts: within(baseline.attempts) };
-        const seen = observe(within(attempts), usual, events, faults, events.measured.untilNanos);
-        const { slow, isUnchanged } = latencyIn(seen);
-        return {
-          isUnchanged,
-          slowness:
-            slow && slownessOf(seen, 0, { ...slow, goesOn: false }, latenciesOfSuccesses(usual.attempts)),
-        };
-      });
+      const within = (all: readonly Attempt[]): Attempt[] =>
+        group.flatMap(({ impact }) => begunWithin(all, impact.during));
+      const usual = { ...baseline, attempts: within(baseline.attempts) };
+      const seen = observe(within(attempts), usual, events, faults, events.measured.untilNanos);
+      const { slow, isUnchanged } = latencyIn(seen);
       const slowness =
-        readings[0]!.slowness ?? (group.length === periods.length ? readings[1]!.slowness : undefined);
-      const isUnchanged = readings.every((each) => each.isUnchanged);
+        slow && slownessOf(seen, 0, { ...slow, goesOn: false }, latenciesOfSuccesses(usual.attempts));
       for (const { impact } of group) {
         const { unchanged: _, ...rest } = impact;
         replaced.set(

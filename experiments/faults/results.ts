@@ -66,12 +66,7 @@ export function faultsOf(
   ].sort((a, b) => a.fromNanos - b.fromNanos);
   const effective = spans.filter(({ untouched }) => !untouched);
   const wakes = simulation.processes.flatMap(({ options }) => (options.costs && options.wakeLatency) ?? []);
-  const {
-    periods,
-    service,
-    outages,
-    overdue = [],
-  } = measureFaults({
+  const { periods, service, ...rest } = measureFaults({
     scenario,
     replication,
     periods: spans,
@@ -89,8 +84,7 @@ export function faultsOf(
     periods: periods.map((period, i) => (i < IMPACTS_MAX ? period : withoutImpact(period))),
     service: service.map((each) => (each.notRecovered && reason !== undefined ? { ...each, reason } : each)),
     viewChanges,
-    outages,
-    overdue,
+    ...rest,
     closeUps: replication === 0 ? closeUpsOf(periods, viewChanges, timelines, seen, endNanos) : [],
     occurrences: occurrencesOf(scenario, seen, endNanos),
   };

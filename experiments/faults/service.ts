@@ -75,10 +75,10 @@ export function summariseService(periods: readonly FaultPeriodResult[]): Service
 }
 
 /** A reset of connections has no end because it is instantaneous. */
-const lastsToEnd = ({ kind, untilNanos }: FaultPeriodResult): boolean =>
+export const lastsToEnd = ({ kind, untilNanos }: FaultPeriodResult): boolean =>
   untilNanos === null && kind !== "reset";
 
-function finalStateOf({
+export function finalStateOf({
   stopped,
   unserved,
   slow,

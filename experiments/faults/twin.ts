@@ -4,6 +4,7 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { numbered } from "../../sim/faults/injector.ts";
 import { sum } from "../../sim/metrics/sum.ts";
 import type { Nanos } from "../../sim/units.ts";
+import type { Utilisation } from "../windows/utilisation.ts";
 import type { Timeline } from "./timeline.ts";
 
 /** The result of a twin run. @internal */
@@ -11,6 +12,7 @@ export interface TwinRun {
   /** The simulation time at which the run ended. */
   readonly untilNanos: Nanos;
   readonly timelines: readonly Timeline[];
+  readonly utilisations: readonly Utilisation[];
 }
 
 /** A twin with more completions is not shared, because it would fill the cache. Each takes about 12 bytes. */

@@ -98,7 +98,7 @@ export interface Service {
  * A shortfall is significant only if it exceeds both this many standard deviations and this fraction of the
  * load.
  */
-const DEVIATIONS_MIN = 4;
+export const DEVIATIONS_MIN = 4;
 const SHORTFALL_MIN = 0.02;
 
 /**

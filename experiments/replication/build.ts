@@ -11,6 +11,7 @@ import { installLiveFaults, type LiveFaults } from "../../sim/faults/injector.ts
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { monitorOperations, operationFaultsEnd } from "../faults/operation-faults.ts";
 import { hasFaults } from "../inputs/system-queries.ts";
+import { lateWorkloadSpans } from "../windows/segments.ts";
 import type { ReplicationSpec } from "./spec.ts";
 
 /**
@@ -51,7 +52,8 @@ export function buildReplication(spec: ReplicationSpec, withFaults = hasFaults(s
   const deployed = system.start(scenario, {
     seed,
     mode,
-    completions: withFaults || scenario.operationFaults !== undefined,
+    completions:
+      withFaults || scenario.operationFaults !== undefined || lateWorkloadSpans(scenario).length > 0,
     history,
     seriesIntervalNanos: Math.min(intervalNanos, STEP_NANOS_MAX),
     healedFromNanos: healedFrom(scenario),

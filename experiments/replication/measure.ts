@@ -24,6 +24,7 @@ import {
 } from "../faults/pending-operations.ts";
 import { faultsOf, onlySlows, type ReplicationFaults } from "../faults/results.ts";
 import type { Timeline } from "../faults/timeline.ts";
+import type { TwinRun } from "../faults/twin.ts";
 import { hasFaults, replaysRecording } from "../inputs/system-queries.ts";
 import type { PoolSeries } from "../result/result.ts";
 import { faultBoundaries, type UnsuccessfulStarts } from "../result/time-bins.ts";
@@ -40,6 +41,7 @@ import type { watchCpuTime } from "./watch-cpu-time.ts";
 import type { watchInstances } from "./watch-instances.ts";
 import type { Sampler } from "./watch-pools.ts";
 import type { watchWorkloads } from "./watch-workloads.ts";
+import { windowsOf } from "./windows.ts";
 
 /** A started replication, with everything that observes it. */
 export interface WatchedReplication extends Replication {
@@ -75,7 +77,11 @@ export function measure(run: WatchedReplication, stoppedAfterNanos: Nanos | unde
   const stuckNanos = mayBeSlow || isSlowed ? longWaitOf(simulation) : STUCK_NANOS;
   const unanswered = unansweredIn(running, killed, stuckNanos);
   const unsuccessfulStarts = unsuccessfulStartsOf(running, unanswered);
-  const faults = faultsWith(run, killed, unsuccessfulStarts);
+  let twin: TwinRun | undefined;
+  const faults = faultsWith(run, killed, unsuccessfulStarts, () => {
+    twin = run.twin.finish(simulation.nowNanos);
+    return twin.timelines;
+  });
   const waiting = waitingIn(running, killed);
   const boundariesNanos = [warmupNanos, ...faultBoundaries(faults?.periods ?? [])];
   const counted = new Set(unanswered.map(({ operation }) => operation));
@@ -96,7 +102,7 @@ export function measure(run: WatchedReplication, stoppedAfterNanos: Nanos | unde
     }),
   );
   const windowNanos = stoppedAfterNanos ?? durationNanos + drainedNanos;
-  return {
+  const measured: Measured = {
     seed,
     digest: simulation.digest.toString(),
     events: simulation.events,
@@ -129,22 +135,25 @@ export function measure(run: WatchedReplication, stoppedAfterNanos: Nanos | unde
     history: collector?.lines(startUpNanos),
     ...(callLines && { callHistory: callLines(startUpNanos) }),
   };
+  const ended = { running, killed, unanswered: [...unanswered, ...overdue], twin };
+  return { ...measured, ...windowsOf(run.spec, { ...measured, background: background.series(0) }, ended) };
 }
 
 export function faultsSoFar(run: WatchedReplication): ReplicationFaults | undefined {
   const { running, periods } = run;
   const killed = killedIn(running, periods);
-  return faultsWith(run, killed, unsuccessfulStartsOf(running, unansweredIn(running, killed, STUCK_NANOS)));
+  const starts = unsuccessfulStartsOf(running, unansweredIn(running, killed, STUCK_NANOS));
+  return faultsWith(run, killed, starts, () => run.twin.timelinesUntil(running.simulation.nowNanos));
 }
 
 function faultsWith(
-  { spec, running, faultLog, twin }: WatchedReplication,
+  { spec, running, faultLog }: WatchedReplication,
   killed: ReadonlySet<OperationId>,
   unsuccessfulStarts: UnsuccessfulStarts,
+  runTwin: () => readonly Timeline[],
 ): ReplicationFaults | undefined {
   const { scenario, replication } = spec;
   if (!hasFaults(scenario)) return undefined;
-  const runTwin = (): readonly Timeline[] => twin.timelinesUntil(running.simulation.nowNanos);
   return faultsOf(scenario, replication, { running, faultLog, runTwin, killed, unsuccessfulStarts });
 }
 

@@ -9,7 +9,14 @@ import type { Nanos } from "../../sim/units.ts";
 import type { BlockedOperations } from "../faults/blocked-operations.ts";
 import type { ReplicationFaults } from "../faults/results.ts";
 import type { TwinRun } from "../faults/twin.ts";
-import type { InstanceSeries, PoolSeries, TimeBins, ViolationResult } from "../result/result.ts";
+import type {
+  InstanceSeries,
+  OperationFailures,
+  PoolSeries,
+  TimeBins,
+  ViolationResult,
+} from "../result/result.ts";
+import type { WindowResult } from "../result/windows.ts";
 import type { StationRow } from "./station-rows.ts";
 import type { BackgroundSeries } from "./watch-background.ts";
 import type { GroupCpuTime } from "./watch-cpu-time.ts";
@@ -94,6 +101,13 @@ export interface ReplicationResult {
   readonly violationCounts: Readonly<Record<string, number>>;
   /** Undefined if the scenario has no faults and no reconfigurations. */
   readonly faults: ReplicationFaults | undefined;
+  /** Absent without faults and late workloads. */
+  readonly windows?: readonly WindowResult[];
+  /** The failures that the baseline of the windows has in the measured time. */
+  readonly usualFailures?: readonly Pick<
+    OperationFailures,
+    "operation" | "failed" | "unknown" | "unanswered"
+  >[];
   /** Only with `sharedTwin`, and only if the twin had to be simulated. */
   readonly newTwin?: TwinRun;
   /** Operations that were still pending at the end, more than a second after they began. */

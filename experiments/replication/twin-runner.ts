@@ -5,13 +5,18 @@ import { killedIn } from "../faults/pending-operations.ts";
 import { type Timeline, timelinesOf } from "../faults/timeline.ts";
 import { isWorthSharing, type TwinRun, twinOf } from "../faults/twin.ts";
 import { buildReplication, type Replication } from "./build.ts";
+import { seriesOf } from "./series.ts";
 import type { ReplicationSpec } from "./spec.ts";
+import { stationRows } from "./station-rows.ts";
+import { utilisationsOf } from "./utilisations.ts";
 
 export interface TwinRunner {
   /** Runs the twin until a simulation time. The first call builds it, and later calls continue that run. */
   runUntil(untilNanos: Nanos): Replication;
-  /** Returns the twin's timelines up to a simulation time, from the cache if it has them. */
+  /** Returns the twin's timelines up to a simulation time, for a run that is still in progress. */
   timelinesUntil(untilNanos: Nanos): readonly Timeline[];
+  /** Returns the whole twin of a run that ended at a simulation time, from the cache if it has it. */
+  finish(untilNanos: Nanos): TwinRun;
   /** Returns the twin that the cache should store, if there is one. */
   toShare(): TwinRun | undefined;
 }
@@ -29,10 +34,16 @@ export function twinRunner({ scenario, seed, replication, sharedTwin }: Replicat
     return twin;
   }
 
-  function timelinesUntil(untilNanos: Nanos): readonly Timeline[] {
-    if (latest?.untilNanos !== untilNanos)
-      latest = { untilNanos, timelines: timelinesSoFar(runUntil(untilNanos)) };
-    return latest.timelines;
+  const timelinesUntil = (untilNanos: Nanos): Timeline[] => timelinesSoFar(runUntil(untilNanos));
+
+  function finish(untilNanos: Nanos): TwinRun {
+    if (latest?.untilNanos === untilNanos) return latest;
+    const ended = runUntil(untilNanos);
+    const { running, intervalNanos } = ended;
+    const rows = stationRows(running, untilNanos - running.startUpNanos - scenario.warmupNanos);
+    const utilisations = utilisationsOf(rows, seriesOf(running, intervalNanos, [], new Map()));
+    latest = { untilNanos, timelines: timelinesSoFar(ended), utilisations };
+    return latest;
   }
 
   function toShare(): TwinRun | undefined {
@@ -40,7 +51,7 @@ export function twinRunner({ scenario, seed, replication, sharedTwin }: Replicat
     return simulated && isWorthSharing(simulated) ? simulated : undefined;
   }
 
-  return { runUntil, timelinesUntil, toShare };
+  return { runUntil, timelinesUntil, finish, toShare };
 }
 
 function timelinesSoFar({ running, periods }: Replication): Timeline[] {

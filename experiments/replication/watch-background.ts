@@ -37,10 +37,10 @@ export function watchBackground(
   { warmupNanos, durationNanos }: { readonly warmupNanos: Nanos; readonly durationNanos: Nanos },
   sliceNanos: Nanos,
   withFaults: boolean,
-): { look(nanos: Nanos): void; series(): BackgroundSeries } {
+): { look(nanos: Nanos): void; series(demandNanosMin?: Nanos): BackgroundSeries } {
   // A late fault leaves little time to observe, so a run with faults samples every slice.
   const stride = withFaults ? 1 : Math.max(1, Math.floor(durationNanos / sliceNanos / SAMPLES));
-  const demandNanosMin = (withFaults ? LOAD_WITH_FAULTS_MIN : LOAD_MIN) * durationNanos;
+  const backlogNanosMin = (withFaults ? LOAD_WITH_FAULTS_MIN : LOAD_MIN) * durationNanos;
   let watched: { readonly work: BackgroundWork; readonly values: number[]; readonly started: number[] }[] =
     [];
   const paused = new Set<Process>();
@@ -82,7 +82,8 @@ export function watchBackground(
     }
   }
 
-  function series(): BackgroundSeries {
+  /** Omits the servers that had less work than this. By default, those are the ones that cannot have a backlog. */
+  function series(demandNanosMin: Nanos = backlogNanosMin): BackgroundSeries {
     const queues = watched.flatMap(({ work, values, started }) => {
       if (work.kind !== "queue") return [];
       const { name, unit, onlyAfterFault = false } = work;

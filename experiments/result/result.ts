@@ -7,6 +7,7 @@ import type { OperationsExplanation } from "../../models/system/operations/expla
 import type { ByPercentile, ByStoredPercentile, Percentile } from "../../scenarios/format/metrics.ts";
 import type { MeasuredValue, ScenarioSource } from "../../scenarios/format/scenario.ts";
 import type { Impact, PartialOutage } from "./impact.ts";
+import type { WindowResult } from "./windows.ts";
 
 /**
  * A mean over replications with its 95% confidence interval (Student's t). The bounds are null for a single
@@ -389,6 +390,10 @@ export interface OperationFailures {
   readonly unanswered: number;
   /** Other offered requests that had not ended, estimated from the offered load. */
   readonly backlog: number;
+  /** The part of `backlog` that a crashed client never sent. Absent if zero, and in results before 0.28.0. */
+  readonly unsent?: number;
+  /** How many of these operations also fail without the `faults`. Absent if zero, and in results before 0.28.0. */
+  readonly usual?: number;
   /** The HTTP statuses of failed requests. */
   readonly httpStatuses: readonly number[];
   /** The faults that raised the failure rate, lowered the throughput or were not recovered from. */
@@ -549,6 +554,8 @@ export interface VariantResult extends VariedSettings {
   readonly anatomy: readonly AnatomyResult[];
   /** Absent if the scenario has no faults and no reconfigurations. */
   readonly faults?: FaultsResult;
+  /** The windows of each replication. Absent without faults and late workloads, and in results before 0.28.0. */
+  readonly windows?: readonly WindowResult[];
   /** The operations of function code in the first replication. Only with `operationFaults`, and not in checked mode. */
   readonly operationTrace?: OperationsExplanation;
   /** One entry for each operation and each deadline of a `success` expectation. Absent if there is none. */

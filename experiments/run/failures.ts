@@ -5,7 +5,14 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { sum } from "../../sim/metrics/sum.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { episodesOf } from "../faults/episodes.ts";
-import { demandFor, requestsWithin, type Service, shortfall } from "../inputs/demand.ts";
+import {
+  DEVIATIONS_MIN,
+  demandFor,
+  demandOf,
+  requestsWithin,
+  type Service,
+  shortfall,
+} from "../inputs/demand.ts";
 import type { ReplicationResult } from "../replication/replication-result.ts";
 import { hasNotRecovered } from "../result/impact.ts";
 import type { DeadlineResult, FaultsResult, OperationFailures, OperationResult } from "../result/result.ts";
@@ -108,10 +115,62 @@ export function failureResults(
       operation === "request" && name.startsWith("client.http") ? [Number(name.slice(-3))] : [],
     );
     const total = row.total + backlog;
+    const causes = causesOf(operation, faults);
+    const unsent = unsentOf(scenario, faults, { operation, total, backlog });
+    const usual = causes.length === 0 ? 0 : usualOf(row, replications);
     return [
-      { ...row, total, aborted, backlog, httpStatuses: statuses.sort(), faults: causesOf(operation, faults) },
+      {
+        ...row,
+        total,
+        aborted,
+        backlog,
+        ...(unsent > 0 && { unsent }),
+        ...(usual > 0 && { usual }),
+        httpStatuses: statuses.sort(),
+        faults: causes,
+      },
     ];
   });
+}
+
+/** Counts the failures that the baseline has too, for each outcome separately. */
+function usualOf(
+  own: Pick<OperationFailures, "operation" | "failed" | "unknown" | "unanswered">,
+  replications: readonly ReplicationResult[],
+): number {
+  const usual = replications
+    .flatMap((each) => each.usualFailures ?? [])
+    .filter((each) => each.operation === own.operation);
+  const counts = (["failed", "unknown", "unanswered"] as const).map((outcome) =>
+    Math.min(own[outcome], sum(usual.map((each) => each[outcome]))),
+  );
+  return Math.round(sum(counts));
+}
+
+/** Estimates the part of a backlog that was due while its client was down. */
+function unsentOf(
+  scenario: AnyScenario,
+  faults: FaultsResult | undefined,
+  { operation, total, backlog }: Pick<OperationFailures, "operation" | "total" | "backlog">,
+): number {
+  const crashes = (faults?.periods ?? []).filter(({ kind }) => kind === "crash");
+  const due = systemOf(scenario)
+    .offeredLoad(scenario, operation)
+    .flatMap((load) =>
+      crashes
+        .filter(({ struck }) => struck.includes(`client-${load.name}`))
+        .map(
+          ({ fromNanos, untilNanos }) =>
+            requestsWithin(
+              demandOf(scenario, [load]),
+              Math.max(scenario.warmupNanos, fromNanos),
+              untilNanos ?? Infinity,
+            ) ?? 0,
+        ),
+    );
+  if (sum(due) === 0) return 0;
+  // Both numbers follow from the mean rate, so a remainder within the noise of the arrivals is no queue.
+  return backlog - sum(due) <= DEVIATIONS_MIN * Math.sqrt(total) ? backlog : Math.round(sum(due));
 }
 
 /**
@@ -220,7 +279,7 @@ export function combinedFailures(
       }
     );
   });
-  const of = (field: "total" | "failed" | "aborted" | "unknown" | "unanswered" | "backlog"): number =>
+  const of = (field: Exclude<keyof OperationFailures, "operation" | "httpStatuses" | "faults">): number =>
     sum(rows.map((row) => row[field] ?? 0));
   const combined = {
     operation,
@@ -230,6 +289,8 @@ export function combinedFailures(
     unknown: of("unknown"),
     unanswered: of("unanswered"),
     backlog: of("backlog"),
+    ...(of("unsent") > 0 && { unsent: of("unsent") }),
+    ...(of("usual") > 0 && { usual: of("usual") }),
     httpStatuses: [...new Set(rows.flatMap((row) => row.httpStatuses ?? []))],
     faults: [...new Set(rows.flatMap((row) => row.faults ?? []))],
   };

@@ -13,6 +13,9 @@ import type {
   ServiceResult,
   VariantResult,
 } from "../result/result.ts";
+import type { WindowChange } from "../result/windows.ts";
+import { largestChange, largestOf, sizeOf } from "../windows/changes.ts";
+import { windowsIn } from "../windows/combine.ts";
 import { mainOperation } from "./operation-order.ts";
 import { type Violated, violatedIn } from "./violated.ts";
 
@@ -33,6 +36,8 @@ export interface RunHealth extends Violated {
   readonly asyncCalls?: readonly AsyncCallResult[];
   /** The effect of faults on each operation. Empty without faults, and absent in runs before 0.12.0. */
   readonly service?: readonly ServiceResult[];
+  /** The largest change of each operation that a fault has affected. Absent without faults, and before 0.28.0. */
+  readonly changes?: readonly WindowChange[];
   /** Why the scenario's recordings do not support this load. It continues the words "The load". */
   readonly extrapolation?: string;
 }
@@ -46,14 +51,33 @@ export const healthOf = (variant: VariantResult): RunHealth => ({
   ...(variant.backlog && { backlog: variant.backlog }),
   ...(variant.asyncCalls && { asyncCalls: variant.asyncCalls }),
   service: serviceIn(variant.faults),
+  ...(variant.faults && { changes: changesIn(variant) }),
   ...(variant.extrapolation !== undefined && { extrapolation: variant.extrapolation }),
 });
+
+function changesIn(variant: VariantResult): WindowChange[] {
+  const windows = windowsIn(variant);
+  const affected = serviceIn(variant.faults).filter(({ faults }) => faults.length > 0);
+  return [...groupBy(affected, ({ operation }) => operation)].flatMap(([operation, own]) => {
+    const faults = own.flatMap((each) => each.slowdown?.faults ?? each.faults);
+    // The figures of an earlier outage would not show how much slower an operation has stayed.
+    const staysSlow = own.some((each) => each.notRecovered === "slow" && lostNanosIn(each) > 0);
+    return (
+      (staysSlow ? largestChange(windows.slice(-1), operation) : largestChange(windows, operation, faults)) ??
+      []
+    );
+  });
+}
 
 /** A finding about the operation that was affected most. */
 export interface ServiceFinding {
   readonly kind: "notRecovered" | "outage" | "slowdown";
   /** The operation in its worst replication. */
   readonly worst: ServiceResult;
+  /** The operation's largest change in the table of windows. Null if it has none, and absent before 0.28.0. */
+  readonly change?: WindowChange | null;
+  /** The change of another operation that was only slower, if it is much larger than `change`. */
+  readonly largerChange?: WindowChange;
   /** The operation's mean availability over all replications. Absent in results before 0.12.0. */
   readonly availability?: number;
   /** The number of replications with this finding, out of `replications`. */
@@ -82,7 +106,6 @@ export type Finding =
 /** Returns everything that went wrong in the runs of one configuration, worst first. Healthy runs have nothing. */
 export function assess(runs: readonly RunHealth[]): Finding[] {
   const invariants = [...new Set(runs.flatMap(({ violated = [] }) => violated))].sort();
-  const service = runs.flatMap((run) => run.service ?? []);
   const overloaded = runs.find(isOverloaded)?.shortfall;
   const backlog = runs.find((run) => run.backlog !== undefined)?.backlog;
   const failing = [
@@ -92,13 +115,13 @@ export function assess(runs: readonly RunHealth[]): Finding[] {
   const mains = runs.flatMap(({ main }) => main ?? []);
   const findings: (Finding | false | undefined)[] = [
     invariants.length > 0 && { kind: "violation", invariants },
-    serviceFinding("notRecovered", service, mains, (each) => finalBadnessOf(each, mains)),
-    serviceFinding("outage", service, mains, (each) => (isStillDown(each) ? 0 : lostNanosIn(each))),
+    serviceFinding("notRecovered", runs, mains, (each) => finalBadnessOf(each, mains)),
+    serviceFinding("outage", runs, mains, (each) => (isStillDown(each) ? 0 : lostNanosIn(each))),
     overloaded && { kind: "overload", ...overloaded },
     !overloaded && backlog && { kind: "backlog", ...backlog },
     failing.length > 0 && { kind: "failures", operations: failing },
     asyncFailuresIn(runs),
-    serviceFinding("slowdown", service, mains, slowdownFactorOf),
+    serviceFinding("slowdown", runs, mains, slowdownFactorOf),
     reason !== undefined && { kind: "extrapolation", reason },
   ];
   return findings.filter((each) => each !== false && each !== undefined);
@@ -164,12 +187,29 @@ function finalBadnessOf(
 export const MAIN_LOSS_MIN = 0.5;
 const ALIKE = { notRecovered: 1, outage: MAIN_LOSS_MIN, slowdown: 0 } as const;
 
+/** The main operation also stands for another one whose change is up to this many times as large. */
+const ALIKE_CHANGES = 2;
+
+function changesFor(
+  { operation }: ServiceResult,
+  runs: readonly RunHealth[],
+): Pick<ServiceFinding, "change" | "largerChange"> {
+  if (runs.every(({ changes }) => changes === undefined)) return {};
+  const all = runs.flatMap(({ changes = [] }) => changes);
+  const down = runs.flatMap(({ service = [] }) => service).filter((each) => lostNanosIn(each) > 0);
+  const change = largestOf(all.filter((each) => each.operation === operation)) ?? null;
+  const largest = largestOf(all.filter((each) => down.every((one) => one.operation !== each.operation)));
+  const isLarger = largest !== undefined && sizeOf(largest) > ALIKE_CHANGES * (change ? sizeOf(change) : 0);
+  return { change, ...(isLarger && { largerChange: largest }) };
+}
+
 function serviceFinding(
   kind: ServiceFinding["kind"],
-  service: readonly ServiceResult[],
+  runs: readonly RunHealth[],
   mains: readonly string[],
   badness: (each: ServiceResult) => number,
 ): ServiceFinding | undefined {
+  const service = runs.flatMap((run) => run.service ?? []);
   const bad = service
     .filter((each) => badness(each) > 0)
     .sort((a, b) => badness(b) - badness(a) || lostNanosIn(b) - lostNanosIn(a));
@@ -182,6 +222,7 @@ function serviceFinding(
   return {
     kind,
     worst,
+    ...changesFor(worst, runs),
     ...(known.length > 0 && { availability: known.reduce((sum, each) => sum + each, 0) / known.length }),
     affected: byOperation.get(worst.operation)!.length,
     replications: own.length,

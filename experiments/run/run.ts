@@ -7,6 +7,7 @@ import { variantsOf } from "../../scenarios/format/variants.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
 import type { Trace, TraceRequest } from "../../scenarios/tracing/trace.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
+import { awaitedStations } from "../bottlenecks/awaited-stations.ts";
 import { backlogResult } from "../bottlenecks/backlog.ts";
 import { describeBottleneck } from "../bottlenecks/bottleneck.ts";
 import { dropsMessages } from "../faults/blocked-operations.ts";
@@ -22,6 +23,7 @@ import {
 import type { ReplicationResult } from "../replication/replication-result.ts";
 import type { ScenarioResult, SettledSeries, VariantResult } from "../result/result.ts";
 import { builtVersion } from "../runner/code-version.ts";
+import { windowsIn } from "../windows/combine.ts";
 import {
   anatomyResults,
   asyncCallResults,
@@ -206,6 +208,7 @@ export function variantResult(
         replications,
         operations.find(({ operation }) => operation === main),
       );
+  const windows = replications.flatMap((each) => each.windows ?? []);
   const result: VariantResult = {
     variant,
     settings,
@@ -221,6 +224,8 @@ export function variantResult(
     ...(cpuTime.length > 0 && { cpuTime }),
     bottleneck: describeBottleneck({
       stations,
+      awaited: awaitedStations({ stations, operations, failures, ...(backlog && { backlog }) }),
+      windows: windowsIn({ windows }),
       warmupNanos: scenario.warmupNanos,
       series: first.series,
       occupancy: first.occupancy,
@@ -245,6 +250,7 @@ export function variantResult(
     series: { ...seriesResult(first), ...(offered.length > 1 && { offered }) },
     anatomy: anatomyResults(replications),
     ...(faults === undefined ? {} : { faults }),
+    ...((faults !== undefined || windows.length > 0) && { windows }),
     ...(first.operationTrace && { operationTrace: first.operationTrace }),
     ...(scenario.measurements.length > 0 && {
       measurements: measurementResults(scenario.measurements, operations, replications),

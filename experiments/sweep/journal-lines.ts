@@ -90,6 +90,8 @@ const run = z.object({
         unknown: count,
         unanswered: count,
         backlog: count,
+        unsent: count.exactOptional(),
+        usual: count.exactOptional(),
         httpStatuses: z.array(count).readonly(),
         faults: texts,
       }),
@@ -109,6 +111,26 @@ const run = z.object({
     )
     .readonly()
     .exactOptional(),
+  changes: z
+    .array(
+      z.object({
+        kind: z.enum(["during", "after", "resumed"]),
+        causes: texts,
+        operation: z.string(),
+        figures: z
+          .array(
+            z.object({
+              metric: z.enum(["throughput", "p50", "p99", "max"]),
+              baseline: z.number(),
+              value: z.number(),
+            }),
+          )
+          .readonly(),
+        slow: z.object({ share: z.number(), p50Nanos: z.number() }).exactOptional(),
+      }),
+    )
+    .readonly()
+    .exactOptional(),
   extrapolation: z.string().exactOptional(),
   shortfall: z.object({ offeredPerSecond: z.number(), servedPerSecond: z.number() }).exactOptional(),
   backlog: z
@@ -116,6 +138,7 @@ const run = z.object({
       place: z.string(),
       growthPerSecond: z.number(),
       unit: z.literal("bytes").exactOptional(),
+      afterFault: z.literal(true).exactOptional(),
       sustainableShare: z.number().exactOptional(),
       sustainable: z.object({ operation: z.string(), perSecond: z.number() }).exactOptional(),
     })

@@ -5,11 +5,11 @@ import { backlogResult } from "../../experiments/bottlenecks/backlog.ts";
 import type { ReplicationFaults } from "../../experiments/faults/results.ts";
 import { runsApplication } from "../../experiments/inputs/system-queries.ts";
 import { type StartedReplication, startReplication } from "../../experiments/replication/replication.ts";
-import type { BacklogResult } from "../../experiments/result/result.ts";
 import { faultsResult } from "../../experiments/run/aggregate.ts";
 import { mainOperation } from "../../experiments/run/operation-order.ts";
+import { windowsIn } from "../../experiments/windows/combine.ts";
 import { systemOf } from "../../models/registry.ts";
-import { allFaultSentences } from "../../reports/documents/faults/fault-summary.ts";
+import { allFaultSentences, type RunFacts } from "../../reports/documents/faults/fault-summary.ts";
 import { formatCount } from "../../reports/render/format.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { Abridger } from "../../scenarios/tracing/abridger.ts";
@@ -156,7 +156,8 @@ export class LiveRun {
     const frame = this.frame({ withMessages: false, isPaused: false, stateOf: undefined }, false);
     const { measured, check } = this.replication.finish();
     const backlog = backlogResult(this.scenario, [measured], undefined);
-    const costs = { sentences: this.sentencesOf(measured.faults, "ended", backlog), atNanos: this.nowNanos };
+    const facts = { windows: windowsIn({ windows: measured.windows ?? [] }), ...(backlog && { backlog }) };
+    const costs = { sentences: this.sentencesOf(measured.faults, "ended", facts), atNanos: this.nowNanos };
     this.lastFrame = { ...frame, costs };
     const [violation] = check().violations;
     this.ending =
@@ -254,14 +255,14 @@ export class LiveRun {
   private sentencesOf(
     faults: ReplicationFaults | undefined,
     run: "ended" | "running",
-    backlog?: BacklogResult,
+    facts: Omit<RunFacts, "main"> = {},
   ): string[] {
     const result = faultsResult([{ faults }]);
     if (result === undefined) return [];
     const { recorder } = this.replication.running.simulation;
     const operations = recorder.results().map(({ name, count }) => ({ operation: name, count }));
     const main = mainOperation({ operations }, runsApplication(this.scenario));
-    return allFaultSentences(result, this.scenario.warmupNanos, run, { main, ...(backlog && { backlog }) });
+    return allFaultSentences(result, this.scenario.warmupNanos, run, { main, ...facts });
   }
 
   private statuses(): NodeStatus[] {

@@ -1,30 +1,21 @@
 /** Small multiples of each operation's throughput and latency before, during and after a fault. */
 
-import type { Impact, Latencies } from "../../experiments/result/impact.ts";
 import type { VariantResult } from "../../experiments/result/result.ts";
-import { mean } from "../../sim/metrics/sum.ts";
-import {
-  episodeGroups,
-  latenciesIn,
-  PERIOD_NAMES,
-  type PeriodName,
-  throughputIn,
-} from "../documents/faults/faults.ts";
+import { figuresIn, type Window, windowsIn } from "../../experiments/windows/combine.ts";
+import { keyOf } from "../../experiments/windows/segments.ts";
 import { formatNanos, formatPerSecond } from "../render/format.ts";
 import { type Chart, HOVER_LAYER, type Row } from "./common/chart.ts";
 import { compact } from "./common/parts.ts";
 
-const latency = (field: keyof Latencies) => (impact: Impact, periodName: PeriodName) =>
-  latenciesIn(impact, periodName)?.[field] ?? null;
+const PERIOD_NAMES = ["before", "during", "after"] as const;
 
 const MEASURES = [
-  { name: "throughput", of: throughputIn, text: formatPerSecond },
-  { name: "p50", of: latency("p50Nanos"), text: formatNanos },
-  { name: "p99", of: latency("p99Nanos"), text: formatNanos },
+  { name: "throughput", field: "throughputPerSecond", text: formatPerSecond },
+  { name: "p50", field: "p50Nanos", text: formatNanos },
+  { name: "p99", field: "p99Nanos", text: formatNanos },
   // The operations that waited out an outage can be too few to move any percentile.
-  { name: "max", of: latency("maxNanos"), text: formatNanos },
+  { name: "max", field: "maxNanos", text: formatNanos },
 ] as const;
-type Measure = (typeof MEASURES)[number];
 
 /** More panels would leave no room for their labels. */
 const OPERATIONS_MAX = 6;
@@ -45,57 +36,52 @@ const BY_COMPLETION =
 
 /** Returns one chart for each of the first few faults. Repeated occurrences of a fault share a chart. */
 export function beforeAfter(variant: VariantResult): readonly Chart[] {
-  const charts = episodeGroups(variant.faults?.periods ?? []).flatMap(({ fault, episodes }) => {
-    const impacts = episodes.flatMap(({ operations }) => operations);
-    const rows = rowsOf(impacts);
-    const counted = impacts.some(({ latencies }) => latencies) ? BY_TIME_IN_FLIGHT : BY_COMPLETION;
-    return rows.length === 0 ? [] : [{ fault, rows, counted }];
-  });
-  return charts
+  const impacts = (variant.faults?.periods ?? []).flatMap(({ operations }) => operations);
+  if (impacts.length === 0) return [];
+  const counted = impacts.some(({ latencies }) => latencies) ? BY_TIME_IN_FLIGHT : BY_COMPLETION;
+  const windows = windowsIn(variant);
+  return windows
+    .filter(({ kind }) => kind === "during")
+    .map((during) => {
+      const after = windows.find(
+        (each) => each !== during && keyOf({ ...each, kind: "during" }) === keyOf(during),
+      );
+      return { fault: during.causes.join(" + "), rows: rowsOf(during, after) };
+    })
+    .filter(({ rows }) => rows.length > 0)
     .slice(0, CHARTS_MAX)
-    .map(({ fault, rows, counted }, i) => chartOf(i + 1, fault, rows, counted));
+    .map(({ fault, rows }, i) => chartOf(i + 1, fault, rows, counted));
 }
 
-/**
- * Returns one row per operation, measure and period that has data, relative to the level before the fault.
- */
-function rowsOf(impacts: readonly Impact[]): Row[] {
-  const operations = [...new Set(impacts.map(({ operation }) => operation))].slice(0, OPERATIONS_MAX);
-  return operations.flatMap((operation) =>
-    MEASURES.flatMap((measure) =>
+/** Returns one row per operation, measure and period that has data, relative to the window's baseline. */
+function rowsOf(during: Window, after: Window | undefined): Row[] {
+  return during.operations.slice(0, OPERATIONS_MAX).flatMap(({ operation }) =>
+    MEASURES.flatMap(({ name, field, text }) =>
       PERIOD_NAMES.flatMap((periodName): Row[] => {
-        const own = impacts.filter((each) => each.operation === operation);
-        const compared = own.flatMap((each) => comparedTo(each, periodName, measure));
-        if (compared.length === 0) return [];
-        const ratios = compared.map(({ ratio }) => ratio);
-        return [
-          {
-            operation,
-            measure: measure.name,
-            periodName,
-            ratio: Math.max(RATIO_MIN, compact(mean(ratios))),
-            low: Math.max(RATIO_MIN, compact(Math.min(...ratios))),
-            high: Math.max(RATIO_MIN, compact(Math.max(...ratios))),
-            times: `${compact(Number(mean(ratios).toPrecision(3)))}x`,
-            text: measure.text(mean(compared.map(({ value }) => value))),
-            count: compared.length,
-          },
-        ];
+        const compare = (
+          window: Pick<Window, "operations" | "baseline">,
+        ): { value: number; ratio: number }[] => {
+          const usual = figuresIn(window.baseline, operation)?.[field];
+          const value = periodName === "before" ? usual : figuresIn(window, operation)?.[field];
+          return usual && typeof value === "number" ? [{ value, ratio: value / usual }] : [];
+        };
+        const window = periodName === "after" ? after : during;
+        if (window === undefined) return [];
+        const ratios = window.replications.flatMap(compare).map(({ ratio }) => ratio);
+        return compare(window).map(({ value, ratio }) => ({
+          operation,
+          measure: name,
+          periodName,
+          ratio: Math.max(RATIO_MIN, compact(ratio)),
+          low: Math.max(RATIO_MIN, compact(Math.min(ratio, ...ratios))),
+          high: Math.max(RATIO_MIN, compact(Math.max(ratio, ...ratios))),
+          times: `${compact(Number(ratio.toPrecision(3)))}x`,
+          text: text(value),
+          count: ratios.length,
+        }));
       }),
     ),
   );
-}
-
-/** Returns the value and its ratio to the baseline, or an empty list if either is unknown. */
-function comparedTo(
-  impact: Impact,
-  periodName: PeriodName,
-  { of }: Measure,
-): { readonly ratio: number; readonly value: number }[] {
-  const before = of(impact, "before");
-  if (before === null || before === 0) return [];
-  const value = of(impact, periodName);
-  return value === null ? [] : [{ ratio: value / before, value }];
 }
 
 function chartOf(number: number, fault: string, rows: readonly Row[], counted: string): Chart {
@@ -151,14 +137,14 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
   return {
     name: `before-after-${number}`,
     title: `Before, during and after ${fault}`,
-    description: `Throughput and latency of each operation during the fault and afterwards. Latencies during the fault include its recovery, but the throughput excludes the catch-up. "Before" is the baseline: the same operation without the fault. ${counted}${isRepeated ? " Points are means over all occurrences, and lines span the minimum to the maximum." : ""} Ratios below 0.01 are drawn at 0.01. A latency is missing if no operation completed.`,
+    description: `Throughput and latency of each operation during the fault and afterwards, as in the table of windows. "Before" is the baseline: the same operation without the fault. ${counted}${isRepeated ? " Lines span the replications, from the lowest to the highest." : ""} Ratios below 0.01 are drawn at 0.01. A latency is missing if no operation completed.`,
     columns: [
       { field: "operation", title: "operation" },
       { field: "measure", title: "measure" },
       { field: "periodName", title: "period" },
-      { field: "text", title: "mean" },
+      { field: "text", title: "value" },
       { field: "times", title: "vs. baseline" },
-      { field: "count", title: "occurrences" },
+      { field: "count", title: "replications" },
     ],
     rows,
     isWide: operations.length > NARROW_OPERATIONS_MAX,
@@ -210,7 +196,7 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
               { field: "operation", type: "nominal" },
               { field: "measure", type: "nominal" },
               { field: "periodName", type: "nominal", title: "period" },
-              { field: "text", type: "nominal", title: "mean" },
+              { field: "text", type: "nominal", title: "value" },
               { field: "times", type: "nominal", title: "vs. baseline" },
             ],
           },

@@ -43,6 +43,7 @@ export function failuresOf(variant: VariantResult): OperationFailures[] {
 
 function failureSentence(failures: OperationFailures, where: string): string {
   const { operation, total, failed, aborted, unknown, unanswered, backlog, httpStatuses, faults } = failures;
+  const { unsent = 0 } = failures;
   const statuses = httpStatuses.map((status) => (status === 429 ? "429, rejected by a rate limit" : status));
   const parts = (
     [
@@ -50,12 +51,26 @@ function failureSentence(failures: OperationFailures, where: string): string {
       [aborted, "aborted or rejected in a regular response"],
       [unknown, "timed out or lost the connection"],
       [unanswered, "got no response"],
-      [backlog, `still waiting at the end (estimated${faults.length === 0 ? "; overload" : ""})`],
+      [unsent, "not sent, because their client had crashed (estimated)"],
+      [backlog - unsent, `still waiting at the end (estimated${faults.length === 0 ? "; overload" : ""})`],
     ] as const
   ).flatMap(([count, what]) => (count > 0 ? [`${formatCount(count)} ${what}`] : []));
-  const cause = faults.length === 0 ? "" : ` Likely cause: ${faults.slice(0, SENTENCES_MAX).join(", ")}.`;
   const what = operation === "request" ? "requests" : `${operation} operations`;
-  return `${rateOf(failures)} of ${formatCount(total)} ${what} did not succeed${where}: ${parts.join(", ")}.${cause}`;
+  return `${rateOf(failures)} of ${formatCount(total)} ${what} did not succeed${where}: ${parts.join(", ")}.${causeSentences(failures)}`;
+}
+
+/** Blames the faults only for the failures beyond those of the baseline. */
+function causeSentences(failures: OperationFailures): string {
+  const { failed, unknown, unanswered, backlog, usual = 0, faults } = failures;
+  if (faults.length === 0) return "";
+  const names = faults.slice(0, SENTENCES_MAX).join(", ");
+  if (usual === 0) return ` Likely cause: ${names}.`;
+  const others = failed + unknown + unanswered + backlog - usual;
+  const also = ` About ${formatCount(usual)} of these also occur without faults.`;
+  // The difference of two counts of about n varies by √(2n).
+  return others <= 2 * Math.sqrt(2 * usual)
+    ? also
+    : `${also} Likely cause of the other ${formatCount(others)}: ${names}.`;
 }
 
 /** Describes the highest failure rates. `where` is empty or a phrase such as ` in "small"`. */

@@ -1,5 +1,6 @@
 /** Presents the assessment of runs (experiments/run/health.ts). Every command starts with these sentences. */
 
+import { CHANGE_MIN } from "../../experiments/result/impact.ts";
 import type { BacklogResult, ServiceResult } from "../../experiments/result/result.ts";
 import {
   type AsyncFailuresFinding,
@@ -17,7 +18,7 @@ import {
   formatShare,
 } from "../render/format.ts";
 import type { Cell } from "../render/table-description.ts";
-import { hasMedianRisen, outageClauses, slowdownClause } from "./faults/effect-text.ts";
+import { changeClause, changeSuffix, outageClauses } from "./faults/effect-text.ts";
 
 /** The findings of one variant or point. `where` is empty or a phrase such as ` in "small"`. */
 export interface Assessed {
@@ -67,8 +68,9 @@ function isImplied(finding: Finding, findings: readonly Finding[]): boolean {
   const { outageNanos, outages, partial, slowdown } = finding.worst;
   if (slowdown!.faults !== undefined) return false;
   const downNanos = (outages?.totalNanos ?? outageNanos) + (partial?.totalNanos ?? 0);
-  const { totalNanos = 0, degradedMaxNanos = 0 } = slowdown!;
-  return (hasMedianRisen(slowdown!) ? totalNanos : degradedMaxNanos) < 3 * downNanos;
+  const { totalNanos = 0, degradedMaxNanos = 0, baselineP50Nanos = 0, degradedP50Nanos = 0 } = slowdown!;
+  const hasMedianRisen = degradedP50Nanos > (1 + CHANGE_MIN) * baselineP50Nanos;
+  return (hasMedianRisen ? totalNanos : degradedMaxNanos) < 3 * downNanos;
 }
 
 function badnessOf(finding: Finding): number {
@@ -105,9 +107,9 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
       return asyncFailuresSentence(finding, where);
     case "slowdown": {
       const { operation, slowdown, notRecovered } = finding.worst;
-      const { count = 1 } = slowdown!;
-      const state = notRecovered === "slow" ? STATES.slow : `was slower${count > 1 ? ` ${count} times` : ""}`;
-      return `${operation} ${state}${where}${causeOf(finding, slowdown!.faults)}: ${slowdownClause(slowdown!)}.`;
+      const state = notRecovered === "slow" ? STATES.slow : "was slower";
+      const cause = causeOf(finding, faultsNamedBy(finding));
+      return `${operation} ${state}${where}${cause}${changeSuffix(finding.change, slowdown)}.${largerChangeOf(finding)}`;
     }
   }
 }
@@ -159,15 +161,28 @@ function notRecoveredSentence(finding: ServiceFinding, where: string): string {
     stopped: isOneOutage ? [`${clauses[0]}, until the run ended${availabilityOf(finding)}`] : lost,
     failing: lost.length > 0 ? lost : ["operations were still failing when the run ended"],
     reduced: lost,
-    slow: slowdown === undefined ? [] : [slowdownClause(slowdown)],
+    slow: [],
   }[notRecovered!];
-  const detail = details.length === 0 ? "" : `: ${details[0]}`;
+  const detail = details.length === 0 ? changeSuffix(finding.change, slowdown) : `: ${details[0]}`;
   const others =
     finding.others.length === 0
       ? ""
       : ` Also ${isLastingCost(finding) ? "slower" : "not recovered"}: ${namesOf(finding.others)}.`;
-  return `${operation} ${STATES[notRecovered!]}${where}${causeOf(finding)}${detail}.${reason === undefined ? "" : ` ${reason}`}${others}`;
+  return `${operation} ${STATES[notRecovered!]}${where}${causeOf(finding)}${detail}.${reason === undefined ? "" : ` ${reason}`}${others}${notRecovered === "slow" ? largerChangeOf(finding) : ""}`;
 }
+
+const largerChangeOf = ({ largerChange: change }: ServiceFinding): string =>
+  change === undefined
+    ? ""
+    : ` ${change.operation} changed most, after ${namesOf(change.causes)}: ${changeClause(change)}.`;
+
+/** A slowdown names the faults of the window whose figures it quotes. */
+const faultsNamedBy = ({ kind, worst, change }: ServiceFinding): readonly string[] =>
+  kind === "slowdown" ? (change?.causes ?? worst.slowdown?.faults ?? worst.faults) : worst.faults;
+
+/** Returns the faults whose impact the sentences of some findings state. */
+export const describedFaults = (findings: readonly Finding[]): string[] =>
+  findings.flatMap((each) => ("worst" in each && !isImplied(each, findings) ? faultsNamedBy(each) : []));
 
 function causeOf({ worst, affected, replications }: ServiceFinding, faults = worst.faults): string {
   const runs = affected < replications ? `, in ${affected} of ${replications} runs` : "";

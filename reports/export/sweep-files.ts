@@ -56,7 +56,7 @@ function chartsOf(result: SweepResult, question: SweepQuestion): Chart[] {
 
 export function renderSweepPage(result: SweepResult, question: SweepQuestion): string {
   const { seeds, points, file, bokisimVersion, stopped, notContinued } = result;
-  const { title, failures, sentences, tables } = sweepSummaryOf(result, question);
+  const { title, failures, sentences, caveats, tables } = sweepSummaryOf(result, question);
   const charts: Chart[] = [];
   const facts = [
     `${points.length} points`,
@@ -65,7 +65,7 @@ export function renderSweepPage(result: SweepResult, question: SweepQuestion): s
   ].join(" · ");
   const body = `<header>
 <h1>${escaped(title)}</h1>
-${[...failures, ...sentences].map((sentence) => `<p class="lead">${escaped(sentence)}</p>`).join("\n")}
+${[...failures, ...sentences, ...caveats].map((sentence) => `<p class="lead">${escaped(sentence)}</p>`).join("\n")}
 <p class="quiet facts">${escaped(facts)}</p>
 ${versionSentences(result)
   .map((sentence) => `<p class="quiet facts">${escaped(sentence)}</p>`)

@@ -211,3 +211,7 @@ export const onOneLine = (shown: ShownEstimate): string =>
 /** Formats a setting's value in scenario syntax. */
 export const formatSetting = (value: unknown): string =>
   typeof value === "string" ? value : JSON.stringify(value);
+
+/** Joins phrases as in `a, b and c`. */
+export const listed = (parts: readonly string[]): string =>
+  parts.length < 2 ? parts.join("") : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}`;

@@ -25,6 +25,7 @@ import {
   stationsTable,
   violationsTable,
 } from "../documents/run/variant-tables.ts";
+import { windowTables } from "../documents/run/window-tables.ts";
 import { htmlTable, tableCard } from "./html-table.ts";
 import { card, escaped } from "./html-text.ts";
 import { figures, renderPage } from "./page.ts";
@@ -114,6 +115,7 @@ function variantBody(result: ScenarioResult, variant: VariantResult, charts: Cha
   const isOnly = result.variants.length === 1;
   return [
     isOnly ? tableCard(costsTable(variant.faults, factsOf(variant))) : "",
+    ...windowTables(variant).map((table) => tableCard(table)),
     tableCard(operationsTable(variant)),
     ...workloadTables(variant, { narrow: false }).map((table) => tableCard(table)),
     tableCard(callsTable([variant])),

@@ -29,6 +29,7 @@ import {
   messagesTable,
   stationsTable,
 } from "../documents/run/variant-tables.ts";
+import { briefWindowTables, windowTables } from "../documents/run/window-tables.ts";
 import { formatCount, formatNanos } from "./format.ts";
 import { firstRows, type Table } from "./table-description.ts";
 import { type Colours, paragraph, textTable } from "./text-table.ts";
@@ -44,6 +45,7 @@ export interface TableOptions {
 const ROWS_SHOWN_MAX = 16;
 /** The most functions in a brief table of instances. */
 const FUNCTIONS_SHOWN_MAX = 5;
+const WINDOW_TABLES_MAX = 4;
 const VIOLATIONS_SHOWN_MAX = 3;
 const FAILURES_SHOWN_MAX = 8;
 
@@ -66,6 +68,7 @@ export function renderTable(result: ScenarioResult, options: TableOptions): stri
   const hint = colours.dim("  --details shows all measurements.");
   if (isExplained) return `${[...sections, hint].join("\n\n")}\n`;
   const show = (...tables: Table[]) => sections.push(...tables.map((table) => textTable(table, colours)));
+  if (!details) show(...briefWindows(result));
   if (others.length > 0) show(capped(comparedCostsTable(result)), variantsTable(result, { brief: !details }));
   else if (only !== undefined && !details)
     show(capped(costsTable(only.faults, factsOf(only))), briefOperationsTable(only));
@@ -134,9 +137,23 @@ function variantTitle(variant: VariantResult, colours: Colours): string {
 
 const capped = (table: Table): Table => firstRows(table, ROWS_SHOWN_MAX, "result.json");
 
+/** Returns the windows of the affected operations, or of each variant's most affected one, with one set of notes. */
+function briefWindows({ variants }: ScenarioResult): Table[] {
+  const all =
+    variants.length === 1
+      ? briefWindowTables(variants[0]!)
+      : variants.flatMap((each) => briefWindowTables(each, ` in "${each.variant}"`).slice(0, 1));
+  const shown = all.slice(0, WINDOW_TABLES_MAX);
+  const more =
+    all.length > shown.length ? [`--details shows ${all.length - shown.length} more of these tables.`] : [];
+  const notes = [...new Set(shown.flatMap((table) => table.notes ?? [])), ...more];
+  return shown.map((table) => capped({ ...table, notes: table === shown.at(-1) ? notes : [] }));
+}
+
 /** The tables that `--details` shows for one variant. */
 const detailTables = (result: ScenarioResult, variant: VariantResult): Table[] => [
   capped(costsTable(variant.faults, factsOf(variant))),
+  ...windowTables(variant).map(capped),
   ...narrowOperationsTables(variant),
   ...workloadTables(variant, { narrow: true }).map(capped),
   ...faultTables(variant.faults).map(capped),

@@ -51,7 +51,9 @@ function aligned(
 ): string {
   const none = { top: "", bottom: "", left: "", right: "", mid: "" };
   const table = new Grid({
-    head: columns.map(({ title }) => colours.bold(title)),
+    head: columns.map(({ title, wrapAt }) =>
+      colours.bold(wrapAt === undefined ? title : wrapped(title, wrapAt)),
+    ),
     colAligns: columns.map(({ kind }) => (kind === "number" ? "right" : "left")),
     chars: {
       ...none,
@@ -106,7 +108,8 @@ export function shortened(name: string, lengthMax: number): string {
 function wrapped(name: string, lengthMax: number): string {
   const lines: string[] = [];
   let line = "";
-  for (const word of name.split(" ")) {
+  // A short quantity in parentheses, such as `(1 s to 2 s)`, stays on one line.
+  for (const word of name.split(/(?<!\([~\d][^)]{0,20}) /)) {
     const joined = line === "" ? word : `${line} ${word}`;
     if (joined.length <= lengthMax) {
       line = joined;

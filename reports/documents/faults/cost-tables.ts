@@ -5,19 +5,16 @@ import type { FaultsResult, ScenarioResult } from "../../../experiments/result/r
 import { formatCount, formatNanos } from "../../render/format.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
 import { percentOf } from "./effect-text.ts";
-import { type Cost, comparableOf, costsOf, unaffectedOf, unservedCount } from "./fault-impact.ts";
+import { type Cost, comparableOf, costsOf, unaffectedOf } from "./fault-impact.ts";
 import { changesAfter, factsOf, type RunFacts } from "./fault-summary.ts";
 import { CHANGE_PHASES, type ChangePhase, episodeGroups, FAULT_NAME } from "./faults.ts";
 
 const NONE = "–";
 
 const shown = (nanos: number | null | undefined): string => (nanos ? formatNanos(nanos) : NONE);
+const OPEN_RECOVERIES = { never: "not recovered", unknown: "unknown", lasting: "fault continues" } as const;
 const recovered = ({ recoveredNanos }: Cost): string =>
-  recoveredNanos === "never"
-    ? "not recovered"
-    : recoveredNanos === "unknown"
-      ? "unknown"
-      : shown(recoveredNanos);
+  typeof recoveredNanos === "number" ? shown(recoveredNanos) : OPEN_RECOVERIES[recoveredNanos];
 
 /** Returns the "affected" cell for a fault that had no visible effect on any operation. */
 function unaffectedCell(episodes: readonly Episode[], { backlog }: RunFacts): string {
@@ -32,16 +29,7 @@ const partialCell = (cost: Cost | undefined): string =>
     ? NONE
     : `${percentOf(cost.partial.share)} for ${formatNanos(cost.partial.totalNanos / cost.partial.count)}`;
 
-/** Returns the medians of a slowdown without an outage, whose own waits they would only repeat. */
-const mediansOf = (cost: Cost | undefined): string | undefined => {
-  const { baselineP50Nanos, degradedP50Nanos } = cost?.slowdown ?? {};
-  return baselineP50Nanos === undefined || cost!.outageNanos > 0 || cost!.partial !== undefined
-    ? undefined
-    : `${formatNanos(baselineP50Nanos)} to ${formatNanos(degradedP50Nanos!)}`;
-};
-
-const unservedCell = (cost: Cost): string =>
-  unservedCount(cost) === 0 ? NONE : formatCount(unservedCount(cost));
+const unservedCell = ({ unserved }: Cost): string => (unserved === 0 ? NONE : formatCount(unserved));
 
 /** One row for each fault and affected operation. Empty if the impact of no fault is known. */
 export function costsTable(faults: FaultsResult | undefined, facts: RunFacts = { main: undefined }): Table {
@@ -58,13 +46,9 @@ export function costsTable(faults: FaultsResult | undefined, facts: RunFacts = {
       ({ cost, episodes }) => cost?.operation ?? unaffectedCell(episodes, facts),
       FAULT_NAME,
     ),
-    rows.some(({ cost }) => cost !== undefined && unservedCount(cost) > 0) &&
-      numberColumn("not served", ({ cost }) => (cost === undefined ? NONE : unservedCell(cost))),
     numberColumn("outage", ({ cost }) => shown(cost?.outageNanos)),
     rows.some(({ cost }) => cost?.partial) && numberColumn("partial outage", ({ cost }) => partialCell(cost)),
     numberColumn("recovery time", ({ cost }) => (cost === undefined ? NONE : recovered(cost))),
-    numberColumn("baseline p99", ({ cost }) => shown(cost?.baselineP99Nanos)),
-    numberColumn("degraded p99", ({ cost }) => shown(cost?.degradedP99Nanos)),
   ]);
 }
 
@@ -81,10 +65,10 @@ export function comparedCostsTable({ variants }: ScenarioResult): Table {
       // One request type would understate the losses, and would not be comparable between variants.
       const worst =
         costs.slice(0, 1).find(({ operation }) => operation === facts.main) ??
-        costs.find((each) => each.operation === "request" && unservedCount(each) > 0) ??
+        costs.find((each) => each.operation === "request" && each.unserved > 0) ??
         costs.find(
           (each) =>
-            unservedCount(each) > 0 &&
+            each.unserved > 0 &&
             each.affectedNanos >= costs[0]!.affectedNanos / 2 &&
             each.outageNanos >= costs[0]!.outageNanos / 2,
         ) ??
@@ -120,7 +104,7 @@ export function comparedCostsTable({ variants }: ScenarioResult): Table {
       once(({ worst, episodes, facts }) => worst?.operation ?? unaffectedCell(episodes, facts)),
       FAULT_NAME,
     ),
-    rows.some(({ worst }) => worst !== undefined && unservedCount(worst) > 0) &&
+    rows.some(({ worst }) => worst !== undefined && worst.unserved > 0) &&
       numberColumn(
         "not served",
         once(({ worst }) => (worst === undefined ? NONE : unservedCell(worst))),
@@ -133,11 +117,6 @@ export function comparedCostsTable({ variants }: ScenarioResult): Table {
       numberColumn(
         "partial outage",
         once(({ worst }) => partialCell(worst)),
-      ),
-    rows.some(({ worst }) => mediansOf(worst)) &&
-      numberColumn(
-        "median",
-        once(({ worst }) => mediansOf(worst) ?? NONE),
       ),
     rows.some(({ number }) => number > 1) &&
       numberColumn("change", ({ change, number }) => (change === undefined ? NONE : String(number))),

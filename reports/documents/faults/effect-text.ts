@@ -1,9 +1,11 @@
 /** The words for outages and slowdowns. The summary, each fault's sentence and `bokisim play` share them. */
 
-import { CHANGE_MIN, TAIL_CHANGE_MIN } from "../../../experiments/result/impact.ts";
+import { CHANGE_MIN } from "../../../experiments/result/impact.ts";
 import type { ServiceResult } from "../../../experiments/result/result.ts";
+import type { WindowChange } from "../../../experiments/result/windows.ts";
 import { nounOf } from "../../../experiments/run/warnings.ts";
-import { formatCount, formatNanos } from "../../render/format.ts";
+import { worseFigures } from "../../../experiments/windows/changes.ts";
+import { formatCount, formatNanos, formatPerSecond, listed } from "../../render/format.ts";
 
 export type Unavailability = Pick<ServiceResult, "operation" | "outageNanos" | "outages" | "partial">;
 
@@ -38,24 +40,41 @@ export function outageClauses({ operation, outageNanos, outages, partial }: Unav
   return partial.share * partial.totalNanos > totalNanos ? [clause, ...total] : [...total, clause];
 }
 
-type Slowdown = NonNullable<ServiceResult["slowdown"]>;
+export const FIGURE_NAMES = { throughput: "throughput", p50: "median", p99: "p99", max: "maximum" } as const;
 
-const hasRisen = (from = 0, to = 0): boolean => to > 0 && to >= (1 + CHANGE_MIN) * from;
-export const hasMedianRisen = ({ baselineP50Nanos, degradedP50Nanos }: Slowdown): boolean =>
-  hasRisen(baselineP50Nanos, degradedP50Nanos);
+/** Returns a clause such as `its median rose from 1.600 ms to 6.440 ms`, with the figures of the table of windows. */
+export function changeClause({
+  kind,
+  figures,
+  slow,
+}: Pick<WindowChange, "kind" | "figures" | "slow">): string {
+  const parts = figures.map(({ metric, baseline, value }) => {
+    const [verb, format] = metric === "throughput" ? ["fell", formatPerSecond] : ["rose", formatNanos];
+    return `its ${FIGURE_NAMES[metric]} ${verb} from ${format(baseline)} to ${format(value)}`;
+  });
+  // The percentiles do not show whether 2% or 49% of the operations were slow.
+  const share =
+    slow !== undefined && slow.share >= 0.02 && slow.share < 0.5
+      ? ` (${percentOf(slow.share)} of the operations were slow, with a median of ${formatNanos(slow.p50Nanos)})`
+      : "";
+  const when = { during: "", after: "once the fault had ended, ", resumed: "after the outage, " }[kind];
+  return `${when}${listed(parts)}${share}`;
+}
 
-/** Returns a clause such as `its median rose from 1.600 ms to 6.440 ms`, with the p99 if that rose too. */
-export function slowdownClause(slowdown: Slowdown): string {
-  const { baselineP50Nanos, degradedP50Nanos, baselineP99Nanos, degradedP99Nanos } = slowdown;
-  const range = (from: number, to: number): string => `from ${formatNanos(from)} to ${formatNanos(to)}`;
-  const tail = range(baselineP99Nanos, degradedP99Nanos);
-  if (!hasMedianRisen(slowdown)) {
-    // A few operations that waited very long move no percentile.
-    const { degradedMaxNanos: maxNanos } = slowdown;
-    return maxNanos === undefined || degradedP99Nanos >= (1 + TAIL_CHANGE_MIN) * baselineP99Nanos
-      ? `its p99 rose ${tail}`
-      : `a few operations took up to ${formatNanos(maxNanos)}, against a usual p99 of ${formatNanos(baselineP99Nanos)}`;
-  }
-  const also = hasRisen(baselineP99Nanos, degradedP99Nanos) ? `, and its p99 ${tail}` : "";
-  return `its median rose ${range(baselineP50Nanos!, degradedP50Nanos!)}${also}`;
+/**
+ * Returns a colon and the clause for a change, or nothing if there was none. Runs in progress and stored studies of
+ * earlier versions have no windows, so their `change` is undefined, and the figures of the slowdown replace it.
+ */
+export function changeSuffix(
+  change: WindowChange | null | undefined,
+  slowdown: ServiceResult["slowdown"],
+): string {
+  if (change) return `: ${changeClause(change)}`;
+  if (change === null || slowdown === undefined) return "";
+  const figures = worseFigures(
+    { p50Nanos: slowdown.baselineP50Nanos ?? null, p99Nanos: slowdown.baselineP99Nanos },
+    { p50Nanos: slowdown.degradedP50Nanos ?? null, p99Nanos: slowdown.degradedP99Nanos },
+  );
+  if (figures.length > 0) return `: ${changeClause({ kind: "during", figures })}`;
+  return slowdown.degradedMaxNanos ? `: its maximum was ${formatNanos(slowdown.degradedMaxNanos)}` : "";
 }

@@ -4,18 +4,16 @@
  */
 
 import type { Episode } from "../../../experiments/faults/episodes.ts";
-import { slowdownIn } from "../../../experiments/faults/service.ts";
+import { finalStateOf, lastsToEnd, slowdownIn } from "../../../experiments/faults/service.ts";
 import {
   affectedNanos,
   baselineOf,
-  degradedP99Of,
   hasNotRecovered,
   type Impact,
   isAffected,
   lostNanosOf,
   outagesIn,
   partialOutageIn,
-  type Unserved,
 } from "../../../experiments/result/impact.ts";
 import type { ServiceResult } from "../../../experiments/result/result.ts";
 import { MAIN_LOSS_MIN } from "../../../experiments/run/health.ts";
@@ -32,16 +30,14 @@ export interface Cost extends Unavailability {
   /**
    * The time until the operation was back to normal. "never" means that it had not recovered by the end of
    * the run. "unknown" means that the run ended while a temporary fault was still having its usual effect.
+   * "lasting" means that the operation was only slower, under a fault that lasted to the end.
    */
-  readonly recoveredNanos: number | "never" | "unknown";
+  readonly recoveredNanos: number | "never" | "unknown" | "lasting";
   /** How long the operation was affected, for ranking. */
   readonly affectedNanos: number;
-  /** The p99 without the fault, and while the operation was affected. */
-  readonly baselineP99Nanos: number | null;
-  readonly degradedP99Nanos: number | null;
   readonly slowdown: ServiceResult["slowdown"];
-  /** Totals over all occurrences. */
-  readonly unserved: Required<Pick<Unserved, "failed" | "unknown" | "unanswered" | "killed" | "usual">>;
+  /** The unsuccessful operations beyond those of the baseline, summed over all occurrences. */
+  readonly unserved: number;
 }
 
 /** Returns the impacts that have a baseline. Only results before 0.12.0 have others. */
@@ -50,27 +46,27 @@ export const comparableOf = (episodes: readonly Episode[]): Impact[] =>
     .flatMap(({ operations }) => operations)
     .filter(({ baseline, before, loadChanged }) => baseline ?? (before?.completed && !loadChanged));
 
-function recoveredNanosOf(impacts: readonly Impact[]): Cost["recoveredNanos"] {
-  if (impacts.some(hasNotRecovered)) return "never";
+/** Whether operations were only slower at the end, under faults that were still active. */
+export const isLastingSlowdown = (unrecovered: readonly Impact[], periods: Episode["periods"]): boolean =>
+  periods.every(lastsToEnd) && unrecovered.every((each) => finalStateOf(each) === "slow");
+
+function recoveredNanosOf(impacts: readonly Impact[], episodes: readonly Episode[]): Cost["recoveredNanos"] {
+  const unrecovered = impacts.filter(hasNotRecovered);
+  const periods = episodes.flatMap((each) => each.periods);
+  if (unrecovered.length > 0) return isLastingSlowdown(unrecovered, periods) ? "lasting" : "never";
   const seen = impacts.filter(({ recovery }) => recovery.kind === "recovered");
   return seen.length === 0 ? "unknown" : Math.max(...seen.map(affectedNanos));
 }
 
-export const unservedCount = ({ unserved }: Cost): number =>
-  unserved.failed + unserved.unknown + unserved.unanswered;
-
-/** Returns an operation's p99 without a fault: the median over all occurrences of the fault. */
-export const baselineP99Of = (impacts: readonly Impact[]): number | null =>
-  medianOf(impacts.map((each) => each.slow?.usualP99Nanos ?? baselineOf(each)?.p99Nanos));
+const unservedIn = ({ unserved }: Impact): number =>
+  unserved === undefined
+    ? 0
+    : Math.max(0, unserved.failed + unserved.unknown + unserved.unanswered - unserved.usual);
 
 /** Returns the operations that a fault affected. The main one or else the worst one comes first. */
 export function costsOf(episodes: readonly Episode[], main?: string): Cost[] {
-  const all = episodes.flatMap(({ operations }) => operations);
   const byOperation = groupBy(comparableOf(episodes).filter(isAffected), ({ operation }) => operation);
   const costs = [...byOperation].map(([operation, impacts]): Cost => {
-    const totalOf = (what: keyof Cost["unserved"]): number =>
-      sum(impacts.map(({ unserved }) => unserved?.[what] ?? 0));
-    const degraded = impacts.flatMap((each) => degradedP99Of(each) ?? []);
     // Counts and totals describe one replication: the one that lost most.
     const [worst] = [...groupBy(episodes, ({ periods }) => periods[0]!.replication).values()]
       .map((own) => comparableOf(own).filter((each) => each.operation === operation))
@@ -83,18 +79,10 @@ export function costsOf(episodes: readonly Episode[], main?: string): Cost[] {
       lostNanos: lostNanosIn(worst!),
       baselinePerSecond: meanOf(impacts.map((each) => baselineOf(each)?.throughputPerSecond)) ?? 0,
       outageNanos: Math.max(...impacts.map(({ outageNanos = 0 }) => outageNanos)),
-      recoveredNanos: recoveredNanosOf(impacts),
+      recoveredNanos: recoveredNanosOf(impacts, episodes),
       affectedNanos: Math.max(...impacts.map(affectedNanos)),
-      baselineP99Nanos: baselineP99Of(all.filter((each) => each.operation === operation)),
-      degradedP99Nanos: degraded.length === 0 ? null : Math.max(...degraded),
       slowdown: slowdownIn(impacts),
-      unserved: {
-        failed: totalOf("failed"),
-        unknown: totalOf("unknown"),
-        unanswered: totalOf("unanswered"),
-        killed: totalOf("killed"),
-        usual: totalOf("usual"),
-      },
+      unserved: sum(impacts.map(unservedIn)),
     };
   });
   const sorted = worstFirst(costs);
@@ -158,9 +146,4 @@ type Values = readonly (number | null | undefined)[];
 export function meanOf(values: Values): number | null {
   const known = values.filter((each) => typeof each === "number");
   return known.length === 0 ? null : mean(known);
-}
-
-function medianOf(values: Values): number | null {
-  const known = values.filter((each) => typeof each === "number").sort((a, b) => a - b);
-  return meanOf([known[(known.length - 1) >> 1], known[known.length >> 1]]);
 }

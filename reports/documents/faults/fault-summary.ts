@@ -1,13 +1,16 @@
 /** The impact of faults on clients, as sentences. */
 
 import type { Episode } from "../../../experiments/faults/episodes.ts";
-import { CHANGE_MIN, type Impact, TAIL_CHANGE_MIN } from "../../../experiments/result/impact.ts";
+import { CHANGE_MIN, TAIL_CHANGE_MIN } from "../../../experiments/result/impact.ts";
 import type { FaultsResult, VariantResult } from "../../../experiments/result/result.ts";
+import type { WindowChange } from "../../../experiments/result/windows.ts";
 import { mainOperation } from "../../../experiments/run/operation-order.ts";
+import { largestChange } from "../../../experiments/windows/changes.ts";
+import { type Window, windowsIn } from "../../../experiments/windows/combine.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
-import { formatCount, formatDuration, formatNanos, formatPerSecond } from "../../render/format.ts";
-import { outageClauses, percentOf, slowdownClause } from "./effect-text.ts";
-import { type Cost, comparableOf, costsOf, meanOf, unaffectedOf, unservedCount } from "./fault-impact.ts";
+import { formatCount, formatDuration, formatNanos } from "../../render/format.ts";
+import { changeSuffix, outageClauses, percentOf } from "./effect-text.ts";
+import { type Cost, comparableOf, costsOf, meanOf, unaffectedOf } from "./fault-impact.ts";
 import { type ChangePhase, causeOf, episodeGroups, faultGroups, phaseNamesOf, phasesOf } from "./faults.ts";
 
 const SENTENCES_MAX = 3;
@@ -66,24 +69,33 @@ const OPEN_ENDS = {
     fault: "to the end",
     phase: "never finished",
     outage: "had not recovered by the end",
-    recovery: "The run ended before the recovery.",
+    recovery: "The run ended before the recovery",
     noEffect: "no effect",
   },
   running: {
     fault: "on",
     phase: "in progress",
     outage: "has not recovered yet",
-    recovery: "It is too early to see a recovery.",
+    recovery: "It is too early to see a recovery",
     noEffect: "so far no effect",
   },
 } as const;
 
 type OpenEnds = (typeof OPEN_ENDS)[keyof typeof OPEN_ENDS];
 
-/** The main operation and the backlog of a run. A run in progress does not know its backlog yet. */
-export type RunFacts = Pick<VariantResult, "backlog"> & { readonly main: string | undefined };
+/** A run in progress does not know its backlog and its windows yet. */
+export interface RunFacts extends Pick<VariantResult, "backlog"> {
+  readonly main: string | undefined;
+  readonly windows?: readonly Window[];
+  /** The faults whose impact an earlier sentence has stated. */
+  readonly described?: readonly string[];
+}
 
-export const factsOf = (variant: VariantResult): RunFacts => ({ ...variant, main: mainOperation(variant) });
+export const factsOf = (variant: VariantResult): RunFacts => ({
+  ...variant,
+  main: mainOperation(variant),
+  windows: windowsIn(variant),
+});
 
 /** Describes the impact of each fault: the operations affected, how badly, and for how long. */
 export function allFaultSentences(
@@ -93,9 +105,11 @@ export function allFaultSentences(
   facts: RunFacts,
 ): string[] {
   const open = OPEN_ENDS[run];
-  return episodeGroups(faults.periods).map(({ fault, episodes }) => {
+  return episodeGroups(faults.periods).flatMap(({ fault, episodes }) => {
     const change = changesText(changesAfter(faults, episodes), fault, open);
-    return `${fault} (${whenOf(episodes, open)}): ${impactText(episodes, warmupNanos, open, facts)}${overlapOf(episodes)}${change}`;
+    const text =
+      `${impactText(episodes, warmupNanos, open, facts)}${overlapOf(episodes)}${change}`.trimStart();
+    return text === "" ? [] : `${fault} (${whenOf(episodes, open)}): ${text}`;
   });
 }
 
@@ -157,28 +171,22 @@ function impactText(
   const costs = costsOf(episodes, facts.main);
   const [worst] = costs;
   if (worst === undefined) return `${nothingSeenText(episodes, open, facts)}${rest}`;
-  const [failing] = costs.toSorted((a, b) => unservedCount(b) - unservedCount(a));
-  const also =
-    unservedCount(worst) === 0 && unservedCount(failing!) > 0
-      ? ` Also, ${failing!.operation} ${listed(unservedParts(failing!, episodes))}.`
-      : "";
   const { spared } = unaffectedOf(episodes);
   const others = spared.length === 0 ? "" : ` Not affected: ${spared.join(", ")}.`;
-  return `${costText(worst, episodes, open)}${also}${others}${rest}`;
+  const faults = episodes[0]!.periods.map(({ fault }) => fault);
+  if (faults.some((each) => facts.described?.includes(each))) return `${others}${rest}`;
+  const change = facts.windows && (largestChange(facts.windows, worst.operation, faults) ?? null);
+  return `${costText(worst, change, open)}${others}${rest}`;
 }
 
-function nothingSeenText(episodes: readonly Episode[], open: OpenEnds, { main, backlog }: RunFacts): string {
+function nothingSeenText(episodes: readonly Episode[], open: OpenEnds, { backlog }: RunFacts): string {
   const { spared, unclear, inconclusive } = unaffectedOf(episodes);
   if (spared.length + unclear.length === 0)
     return "impact unknown, because no operation was requested during or after it.";
   if (backlog !== undefined) return "clients have noticed nothing yet, but a backlog is still growing.";
   const unknown = inconclusive.length === 0 ? "" : ` The effect on ${inconclusive.join(", ")} is unknown.`;
   const impacts = comparableOf(episodes);
-  if (unclear.length > 0) {
-    const operation = unclear.find((each) => each === main) ?? unclear[0]!;
-    const own = impacts.filter((each) => each.operation === operation);
-    return `no clear effect, but the samples do not exclude one.${figuresText(operation, own)}${unknown}`;
-  }
+  if (unclear.length > 0) return `no clear effect, but the samples do not exclude one.${unknown}`;
   const which = inconclusive.length > 0 || spared.length === 1 ? spared.join(", ") : "any operation";
   // Results before 0.17.0 did not test this.
   const size = impacts.some(({ unchanged }) => unchanged)
@@ -187,76 +195,21 @@ function nothingSeenText(episodes: readonly Episode[], open: OpenEnds, { main, b
   return `${open.noEffect} on ${which}${size}.${unknown}`;
 }
 
-/** Compares an operation during a fault with its baseline, as means over the fault's occurrences. */
-function figuresText(operation: string, impacts: readonly Impact[]): string {
-  const parts = (
-    [
-      ["median", "p50Nanos", formatNanos],
-      ["p99", "p99Nanos", formatNanos],
-      ["throughput", "throughputPerSecond", formatPerSecond],
-    ] as const
-  ).flatMap(([name, field, format]) => {
-    const [own, usual] = (["during", "baseline"] as const).map((period) =>
-      meanOf(impacts.map((each) => each[period]?.[field])),
+function costText(cost: Cost, change: WindowChange | null | undefined, open: OpenEnds): string {
+  const { operation, recoveredNanos, slowdown, unserved } = cost;
+  const clauses = outageClauses(cost);
+  if (clauses.length === 0 && (slowdown !== undefined || unserved === 0))
+    clauses.push(`${operation} was slower${changeSuffix(change, slowdown)}`);
+  if (unserved > 0)
+    clauses.push(
+      `${operation} did not succeed ${unserved === 1 ? "once" : `${formatCount(unserved)} times`}`,
     );
-    return own && usual && format(own) !== format(usual)
-      ? `a ${name} of ${format(own)} instead of ${format(usual)}`
-      : [];
-  });
-  return parts.length === 0 ? "" : ` During the fault, ${operation} had ${listed(parts)}.`;
+  if (recoveredNanos === "never") clauses.push(`${operation} ${open.outage}`);
+  else if (recoveredNanos === "unknown") clauses.push(open.recovery);
+  else if (typeof recoveredNanos === "number" && recoveredNanos > 0)
+    clauses.push(`${operation} recovered after ${formatNanos(recoveredNanos)}`);
+  return `${clauses.join(". ")}.`;
 }
-
-function costText(cost: Cost, episodes: readonly Episode[], open: OpenEnds): string {
-  const {
-    operation,
-    recoveredNanos,
-    slowdown,
-    baselineP99Nanos: usualNanos,
-    degradedP99Nanos: slowNanos,
-  } = cost;
-  const [isOwn, clauses] = [(clause: string) => clause.startsWith(`${operation} `), outageClauses(cost)];
-  const parts = [
-    ...clauses.filter(isOwn).map((clause) => clause.slice(operation.length + 1)),
-    ...unservedParts(cost, episodes),
-  ];
-  const isOnlySlow = slowdown !== undefined && clauses.length === 0;
-  if (isOnlySlow && parts.length === 0) parts.push("was slower");
-  if (recoveredNanos === "never") parts.push(open.outage);
-  else if (recoveredNanos !== "unknown" && recoveredNanos > 0)
-    parts.push(`recovered after ${formatNanos(recoveredNanos)}`);
-  if (parts.length === 0) parts.push("was slower");
-  // The p99 of a few hundred operations varies by 10% through noise alone.
-  const isSlower =
-    usualNanos !== null && slowNanos !== null && slowNanos > (slowdown ? 1.1 : 1.5) * usualNanos;
-  const tail = isOnlySlow
-    ? `: ${slowdownClause(slowdown)}`
-    : isSlower
-      ? `, with a p99 of ${formatNanos(slowNanos)} instead of ${formatNanos(usualNanos)}`
-      : "";
-  const sentences = [...clauses.filter((clause) => !isOwn(clause)), `${operation} ${listed(parts)}${tail}`];
-  if (isOwn(clauses[0] ?? "")) sentences.reverse();
-  return `${sentences.join(". ")}.${recoveredNanos === "unknown" ? ` ${open.recovery}` : ""}`;
-}
-
-function unservedParts({ unserved }: Cost, episodes: readonly Episode[]): string[] {
-  const parts = (
-    [
-      ["failed", unserved.failed],
-      ["had an unknown outcome", unserved.unknown],
-      ["got no response", unserved.unanswered - unserved.killed],
-      ["was killed with its function", unserved.killed],
-    ] as const
-  ).flatMap(([what, count]) =>
-    count === 0 ? [] : `${what} ${count === 1 ? "once" : `${formatCount(count)} times`}`,
-  );
-  if (parts.length === 0) return [];
-  const inAll = episodes.length > 1 ? " in total" : "";
-  const usual = unserved.usual > 0 ? ` (baseline: ${formatCount(unserved.usual)})` : "";
-  return [...parts.slice(0, -1), `${parts.at(-1)}${inAll}${usual}`];
-}
-
-const listed = (parts: readonly string[]): string =>
-  parts.length < 2 ? parts.join("") : `${parts.slice(0, -1).join(", ")} and ${parts.at(-1)}`;
 
 const UNTOUCHED: Readonly<Record<string, string>> = {
   link: "it delayed or lost no message. Messages within one node do not pass through the network",

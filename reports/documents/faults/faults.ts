@@ -1,13 +1,7 @@
 /** The tables of a run's faults, outages and view changes. */
 
 import { type Episode, episodesOf } from "../../../experiments/faults/episodes.ts";
-import {
-  affectedNanos,
-  baselineOf,
-  hasNotRecovered,
-  type Impact,
-  type Latencies,
-} from "../../../experiments/result/impact.ts";
+import { affectedNanos, hasNotRecovered } from "../../../experiments/result/impact.ts";
 import type {
   FaultPeriodResult,
   FaultsResult,
@@ -16,14 +10,7 @@ import type {
 import { type Estimate, estimate, sectioningInterval } from "../../../sim/metrics/statistics.ts";
 import { mean } from "../../../sim/metrics/sum.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
-import { SECOND } from "../../../sim/units.ts";
-import {
-  estimateNanos,
-  formatDuration,
-  formatNanos,
-  formatPerSecond,
-  onOneLine,
-} from "../../render/format.ts";
+import { estimateNanos, formatDuration, formatNanos, onOneLine } from "../../render/format.ts";
 import {
   type Cell,
   estimateCell,
@@ -32,7 +19,7 @@ import {
   tableOf,
   textColumn,
 } from "../../render/table-description.ts";
-import { baselineP99Of, meanOf } from "./fault-impact.ts";
+import { isLastingSlowdown } from "./fault-impact.ts";
 
 /** The cell for a value that is missing or unknown. */
 const NONE = "–";
@@ -108,8 +95,11 @@ function recoveryOf(group: readonly FaultPeriodResult[]): string {
   const alone = group.filter(({ togetherFromNanos }) => togetherFromNanos === undefined);
   if (alone.length === 0) return "overlaps";
   const all = alone.flatMap(({ operations }) => operations).filter(({ loadChanged }) => !loadChanged);
-  const never = all.find(hasNotRecovered);
-  if (never !== undefined) return `not recovered (${never.operation})`;
+  const unrecovered = all.filter(hasNotRecovered);
+  if (unrecovered.length > 0)
+    return isLastingSlowdown(unrecovered, alone)
+      ? "fault continues"
+      : `not recovered (${unrecovered[0]!.operation})`;
   let longest: { readonly operation: string; readonly nanos: number } | undefined;
   for (const impact of all.filter(({ recovery }) => recovery.kind === "recovered")) {
     const nanos = affectedNanos(impact);
@@ -119,59 +109,6 @@ function recoveryOf(group: readonly FaultPeriodResult[]): string {
   if (longest.nanos > 0) return `${formatNanos(longest.nanos)} (${longest.operation})`;
   return all.some(({ unserved }) => unserved !== undefined) ? NONE : "not affected";
 }
-
-/** Throughput and tail latency before, during and after each fault, over all its occurrences. */
-export function impactTable({ periods }: FaultsResult): Table {
-  const rows = episodeGroups(periods).flatMap(({ fault, episodes }) => {
-    const byOperation = groupBy(
-      episodes.flatMap(({ operations }) => operations),
-      ({ operation }) => operation,
-    );
-    return [...byOperation].map(([operation, impacts]) => ({ fault, operation, impacts }));
-  });
-  return tableOf("Throughput and p99 without, during and after each fault", rows, [
-    textColumn("fault", ({ fault }) => fault, { ...FAULT_NAME, groups: true }),
-    textColumn("operation", ({ operation }) => operation, FAULT_NAME),
-    numberColumn("usual", ({ impacts }) => rateOf(impacts, "before")),
-    numberColumn("during", ({ impacts }) => rateOf(impacts, "during")),
-    rows.some(({ impacts }) => impacts.some(({ catchUp }) => catchUp)) &&
-      numberColumn("catch-up", ({ impacts }) => {
-        const rate = meanOf(impacts.map(({ catchUp }) => catchUp?.throughputPerSecond));
-        return rate === null ? NONE : formatPerSecond(rate);
-      }),
-    numberColumn("after", ({ impacts }) => rateOf(impacts, "after")),
-    numberColumn("usual p99", ({ impacts }) => nanosCell(baselineP99Of(impacts))),
-    numberColumn("during", ({ impacts }) => tailOf(impacts, "during")),
-    numberColumn("after", ({ impacts }) => tailOf(impacts, "after")),
-  ]);
-}
-
-export const PERIOD_NAMES = ["before", "during", "after"] as const;
-export type PeriodName = (typeof PERIOD_NAMES)[number];
-
-/** Returns the latencies of a period. Results from earlier versions group them only by completion time. */
-export const latenciesIn = (impact: Impact, periodName: PeriodName): Latencies | null =>
-  periodName === "before" ? baselineOf(impact) : (impact.latencies ?? impact)[periodName];
-
-/** The throughput during a fault excludes the catch-up, whose burst would hide the loss. */
-export function throughputIn(impact: Impact, periodName: PeriodName): number | null {
-  const { during, catchUp } = impact;
-  if (periodName === "during" && catchUp !== undefined && catchUp.fromNanos > during.fromNanos)
-    return ((during.completed - catchUp.completed) * SECOND) / (catchUp.fromNanos - during.fromNanos);
-  const period = periodName === "before" ? baselineOf(impact) : impact[periodName];
-  return period === null || period.untilNanos === period.fromNanos ? null : period.throughputPerSecond;
-}
-
-function rateOf(impacts: readonly Impact[], periodName: PeriodName): string {
-  const rates = impacts.flatMap((impact) => throughputIn(impact, periodName) ?? []);
-  return rates.length === 0 ? NONE : formatPerSecond(mean(rates));
-}
-
-function tailOf(impacts: readonly Impact[], periodName: PeriodName): string {
-  return nanosCell(meanOf(impacts.map((each) => latenciesIn(each, periodName)?.p99Nanos)));
-}
-
-const nanosCell = (nanos: number | null): string => (nanos === null ? NONE : formatNanos(nanos));
 
 /** The phases between a fault and the time when the next view is ready. */
 export const CHANGE_PHASES = ["detection", "seal", "next view"] as const;
@@ -268,4 +205,4 @@ function durationCell(values: readonly (number | undefined)[]): Cell {
 }
 
 export const faultTables = (faults: FaultsResult | undefined): readonly Table[] =>
-  faults === undefined ? [] : [periodsTable(faults), impactTable(faults), viewChangesTable(faults)];
+  faults === undefined ? [] : [periodsTable(faults), viewChangesTable(faults)];

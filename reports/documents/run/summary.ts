@@ -1,5 +1,6 @@
 /** The summary at the top of a run's report: the verdict, the impact of faults, and the bottleneck. */
 
+import { awaitedStations } from "../../../experiments/bottlenecks/awaited-stations.ts";
 import {
   exceedsValidatedLoad,
   VALIDATED_UTILISATION_MAX,
@@ -9,16 +10,17 @@ import { unfiredFaultIn } from "../../../experiments/run/fault-warnings.ts";
 import { assess, healthOf } from "../../../experiments/run/health.ts";
 import { expectationCaveats, failureSentences, failuresOf, MISSING_SHARE_MAX } from "../failure-rates.ts";
 import { factsOf, faultSentences, untouchedFaults } from "../faults/fault-summary.ts";
-import { findingSentences } from "../findings.ts";
+import { describedFaults, findingSentences } from "../findings.ts";
 import { retrySentences } from "./calls.ts";
 import { failureText } from "./failure-text.ts";
 import { coldStartSentences } from "./instances.ts";
 import { lostMessages } from "./lost-messages.ts";
+import { resultSentences } from "./result-sentence.ts";
 import { throttlingSentences } from "./throttling.ts";
 
 export interface RunSummary {
   readonly verdict: SummaryVerdict;
-  /** The summary's paragraphs, in order. The worst findings come first, then the verdict unless it is "untested". */
+  /** The paragraphs. The worst findings or else the result come first, then the verdict unless it is "untested". */
   readonly sentences: readonly string[];
 }
 
@@ -68,14 +70,6 @@ export function summaryOf(result: ScenarioResult): RunSummary {
   const verdicts = result.variants.map((variant) => verdictOf(result, variant));
   const verdict = verdicts.includes("failed") ? "failed" : verdicts.includes("held") ? "held" : "untested";
   const [only, ...others] = result.variants;
-  const found =
-    only === undefined
-      ? []
-      : others.length === 0
-        ? [...faultSentences(only.faults, result.warmupNanos, factsOf(only)), only.bottleneck]
-        : shortfalls(result);
-  found.unshift(...coldStartSentences(result));
-  found.push(...throttlingSentences(result), ...accuracyCaveat(result));
   const text = verdictText(result, verdict);
   const where = ({ variant }: VariantResult): string => (others.length === 0 ? "" : ` in "${variant}"`);
   const failures = failureSentences(
@@ -101,13 +95,24 @@ export function summaryOf(result: ScenarioResult): RunSummary {
     ...findingSentences(assessed, ["slowdown", "extrapolation"]),
     ...untouchedFaults(result.variants),
   ];
+  const described = describedFaults(assessed[0]?.findings ?? []);
+  const found = [
+    ...coldStartSentences(result),
+    ...(only !== undefined && others.length === 0
+      ? [...faultSentences(only.faults, result.warmupNanos, { ...factsOf(only), described }), only.bottleneck]
+      : shortfalls(result)),
+    ...throttlingSentences(result),
+    ...accuracyCaveat(result),
+  ];
   const rest = verdict === "untested" ? [...found, text] : [text, ...caveats, ...found];
-  // A violated invariant matters more than any other finding.
+  // A violated invariant matters more than any finding, and a failed expectation more than the result.
   const isViolated = result.variants.some(({ violations }) => violations.length > 0);
+  const isVerdictFirst = isViolated || (verdict === "failed" && worst.length === 0);
+  const lead = worst.length > 0 ? worst : resultSentences(result);
   const isQualified = worst.length + qualificationsOf(result.variants).length > 0;
   return {
     verdict: verdict !== "failed" && isQualified ? "warning" : verdict,
-    sentences: isViolated ? [text, ...worst, ...rest.slice(1)] : [...worst, ...rest],
+    sentences: isVerdictFirst ? [text, ...lead, ...rest.slice(1)] : [...lead, ...rest],
   };
 }
 
@@ -150,7 +155,7 @@ function shortfalls({ variants }: ScenarioResult): string[] {
 
 /** Warns that the latencies of heavily loaded variants are outside the validated range. */
 function accuracyCaveat({ variants }: ScenarioResult): string[] {
-  const loaded = variants.filter(({ stations }) => exceedsValidatedLoad(stations));
+  const loaded = variants.filter((variant) => exceedsValidatedLoad(awaitedStations(variant)));
   if (loaded.length === 0) return [];
   const where = variants.length === 1 ? "" : ` in ${namesOf(loaded)}`;
   const limit = `${Math.round(100 * VALIDATED_UTILISATION_MAX)}%`;

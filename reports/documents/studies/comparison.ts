@@ -19,13 +19,14 @@ import {
   textColumn,
 } from "../../render/table-description.ts";
 import { paragraph, textTable } from "../../render/text-table.ts";
-import { failureSentences, failuresCell, isMisleading } from "../failure-rates.ts";
-import { findingSentences, hasServiceFinding, healthCell } from "../findings.ts";
+import { failuresCell, isMisleading } from "../failure-rates.ts";
+import { hasServiceFinding, healthCell } from "../findings.ts";
 import { asLowerBound, formatOf, meanLabel, metricName } from "../metrics.ts";
 import { comparedInstancesTable } from "../run/instances.ts";
 import { warmupText } from "../run/variant.ts";
 import { changeInWords, changeOf, intervalOf, isUnclear, size } from "./changes.ts";
 import { warningSentences } from "./run-warnings.ts";
+import { studyFindings } from "./study-findings.ts";
 
 export function renderComparison(result: ComparisonResult, colour: boolean): string {
   const colours = pc.createColors(colour);
@@ -112,8 +113,8 @@ export function shownValue({ metric, value, isLowerBound }: ComparedValue): Show
 const UNCLEAR = "No significant difference";
 
 /**
- * Returns the worst findings, then one sentence for each variant after the first, such as `Append p99 is 52%
- * lower with "published" than with "released"`, then caveats about failed operations and short runs.
+ * Returns one sentence for each variant after the first, such as `Append p99 is 52% lower with "published" than
+ * with "released"`, then findings and caveats. Findings that make the metric misleading come first.
  */
 export function verdicts(result: ComparisonResult): string[] {
   const assessed = result.variants.map((each) => ({
@@ -122,16 +123,15 @@ export function verdicts(result: ComparisonResult): string[] {
     warnings: each.warnings ?? [],
     where: ` with "${each.variant}"`,
   }));
+  const { before, after } = studyFindings(assessed, result.metric.metric);
   return [
-    ...findingSentences(assessed, ["violation", "notRecovered", "outage", "overload", "backlog"]),
+    ...before,
     ...earlierOverloadOf(result),
-    ...failureSentences(assessed),
-    ...findingSentences(assessed, ["asyncFailures"]),
     ...differencesOf(result).sort((a, b) => Number(a.startsWith(UNCLEAR)) - Number(b.startsWith(UNCLEAR))),
     ...mainOperationsOf(result),
+    ...after,
     ...(result.warnings ?? []),
     ...warningSentences(assessed, result.metric.operation),
-    ...findingSentences(assessed, ["slowdown", "extrapolation"]),
     ...unsuccessfulOf(result),
     ...shortRunWarnings(
       primaryMetric(result),

@@ -5,7 +5,7 @@ import { distinctWarnings, intervalWarnings } from "../../../experiments/compare
 import { isLowerBound, measureRun } from "../../../experiments/run/metrics.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { effectsOf } from "../../../experiments/sweep/effects.ts";
-import { operationAt, runsAt, type SweepQuestion } from "../../../experiments/sweep/question.ts";
+import { measuredAt, operationAt, runsAt, type SweepQuestion } from "../../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepPoint, SweepRun } from "../../../experiments/sweep/sweep-types.ts";
 import { hasVariantFactor, VARIANT_FACTOR } from "../../../experiments/sweep/variant-factor.ts";
@@ -22,9 +22,8 @@ import type { Blocks, Column } from "../../render/columns.ts";
 import { formatTimes, isLargeChange } from "../../render/format.ts";
 import { firstRows, numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
 import { paragraph, shortened, textTable } from "../../render/text-table.ts";
-import { failureSentences } from "../failure-rates.ts";
-import { findingSentences, hasServiceFinding, healthCell } from "../findings.ts";
-import { formatOf, meanLabel } from "../metrics.ts";
+import { hasServiceFinding, healthCell } from "../findings.ts";
+import { formatOf, meanLabel, metricName } from "../metrics.ts";
 import { faultColumnName, successColumns } from "../run/operations.ts";
 import {
   caveatAt,
@@ -33,11 +32,13 @@ import {
   findingsAt,
   loadSentences,
   loadTable,
+  shownAt,
   shownOperations,
   valueCellAt,
 } from "./load-sweep.ts";
 import { warningSentences } from "./run-warnings.ts";
 import { sensitivitySentences, sensitivityTable } from "./sensitivity.ts";
+import { studyFindings } from "./study-findings.ts";
 import { lineSentences, lineTables, operationSentences } from "./sweep-lines.ts";
 
 /** The terminal shows this many points. The files have all of them. */
@@ -46,9 +47,12 @@ const POINTS_SHOWN_MAX = 40;
 /** The content of a sweep's report, for any kind of sweep. */
 export interface SweepSummary {
   readonly title: string;
-  /** The worst findings. They come before everything else. */
+  /** The findings that make the metric misleading. They come before everything else. */
   readonly failures: readonly string[];
+  /** The answer to the sweep's question. */
   readonly sentences: readonly string[];
+  /** The other findings and warnings. */
+  readonly caveats: readonly string[];
   readonly tables: readonly Table[];
 }
 
@@ -66,19 +70,14 @@ function whereOf({ constants, over }: SweepResult, point: SweepPoint): string {
 export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): SweepSummary {
   const { scenario, constants, points } = result;
   const assessed = points.map((point) => ({
-    point,
+    failures: failuresAt(point, question),
     findings: findingsAt(point),
     warnings: distinctWarnings(runsAt(point)),
     where: whereOf(result, point),
   }));
-  const failures = [
-    ...findingSentences(assessed, ["violation", "notRecovered", "outage", "overload", "backlog"]),
-    ...failureSentences(
-      assessed.map(({ point, where }) => ({ failures: failuresAt(point, question), where })),
-    ),
-    ...findingSentences(assessed, ["asyncFailures"]),
-    ...findingSentences(assessed, ["slowdown"]).slice(0, 1),
-    ...findingSentences(assessed, ["extrapolation"]),
+  const { before: failures, after } = studyFindings(assessed, question.metric);
+  const caveats = [
+    ...after,
     ...(result.warnings ?? []),
     ...(question.isChosen ? intervalWarnings(points.map(runsAt), question) : []),
     ...operationSentences(result, question),
@@ -91,6 +90,7 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
     return {
       title: `${scenario}: ${kind} vs. load${byVariant}`,
       failures,
+      caveats,
       sentences: [
         ...(byVariant ? lineSentences(result, question) : [loadSentences(result, question).join(" ")]),
         ...shownOperations(result, question).flatMap((shown) =>
@@ -106,6 +106,7 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
     return {
       title: `${scenario}: sensitivity of ${question.operation} ${kind}`,
       failures,
+      caveats,
       sentences: [...sensitivitySentences(result, question), ...shortRuns(result, question)],
       tables: [sensitivityTable(result, question)],
     };
@@ -113,9 +114,31 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
   return {
     title: `${scenario}: ${what}${byVariant}`,
     failures,
-    sentences: [...effectSentences(result, question), ...shortRuns(result, question)],
+    caveats,
+    sentences: [
+      ...rangeSentences(result, question),
+      ...effectSentences(result, question),
+      ...shortRuns(result, question),
+    ],
     tables: [pointsTable(result, question)],
   };
+}
+
+/** States the lowest and the highest value of the metric. */
+function rangeSentences(result: SweepResult, question: SweepQuestion): string[] {
+  const sorted = result.points
+    .flatMap((point) => {
+      const found = measuredAt(point, question);
+      return found === undefined ? [] : { point, value: found.mean };
+    })
+    .sort((a, b) => a.value - b.value);
+  if (sorted.length === 0) return [];
+  const [lowest, highest] = [sorted[0]!.point, sorted.at(-1)!.point];
+  const shown = (point: SweepPoint): string => shownAt(point, question)!.mean;
+  const at = (point: SweepPoint): string => `${shown(point)}${whereOf(result, point)}`;
+  const name = metricName(question);
+  if (shown(lowest) !== shown(highest)) return [`${name} ranges from ${at(lowest)} to ${at(highest)}.`];
+  return [`${name} is ${lowest === highest ? at(lowest) : `${shown(lowest)} at ${sorted.length} points`}.`];
 }
 
 function shortRuns({ points }: SweepResult, shown: SweepQuestion): string[] {
@@ -130,18 +153,21 @@ export const isOverLoad = ({ points }: SweepResult): boolean => points.some(({ l
 
 export function renderSweep(result: SweepResult, question: SweepQuestion, colour: boolean): string {
   const colours = pc.createColors(colour);
-  const { title, failures, sentences, tables } = sweepSummaryOf(result, question);
+  const { title, failures, sentences, caveats, tables } = sweepSummaryOf(result, question);
   const shown = tables
     .filter(({ rows }) => rows.length > 0)
     .flatMap((table) => [textTable(firstRows(table, POINTS_SHOWN_MAX, "the files"), colours), ""]);
-  const paragraphs = sentences.length === 0 ? [] : [...sentences.map((sentence) => paragraph(sentence)), ""];
-  // For a grid sweep the table is the main result, so it comes before the ranking.
-  const isGrid = !isOverLoad(result) && result.constants === undefined;
+  const warning = (text: string): string => colours.yellow(paragraph(text));
+  const paragraphs = [
+    ...failures.map(warning),
+    ...sentences.map((each) => paragraph(each)),
+    ...caveats.map(warning),
+  ];
   return [
     colours.bold(title),
     "",
-    ...(failures.length === 0 ? [] : [...failures.map((each) => colours.yellow(paragraph(each))), ""]),
-    ...(isGrid ? [...shown, ...paragraphs] : [...paragraphs, ...shown]),
+    ...(paragraphs.length === 0 ? [] : [...paragraphs, ""]),
+    ...shown,
     paragraph(factsOf(result)),
     "",
   ].join("\n");

@@ -5,7 +5,7 @@ import { simulate } from "../../../api/index.ts";
 import { load } from "../../../experiments/library.ts";
 import { LiveRun } from "../../../play/worker/live-run.ts";
 import { comparisonCharts } from "../../../reports/charts/all.ts";
-import { phasesOf, throughputIn } from "../../../reports/documents/faults/faults.ts";
+import { phasesOf } from "../../../reports/documents/faults/faults.ts";
 import { summaryOf } from "../../../reports/documents/run/summary.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 
@@ -105,7 +105,7 @@ test("the throughput of a fault excludes its catch-up", async () => {
     faults: [{ at: "300ms", for: "300ms", pause: "primary" }],
   });
   const [impact] = result.variants[0].faults.periods[0].operations;
-  expect(throughputIn(impact, "during")).toBeLessThan(25);
+  expect(result.variants[0].windows[0].operations[0].throughputPerSecond).toBeLessThan(25);
   expect(impact.catchUp.throughputPerSecond).toBeGreaterThan(1_000);
 });
 

@@ -1,0 +1,122 @@
+/** States the result of a run: the main operation's figures, or the largest difference between the variants. */
+
+import { CHANGE_MIN } from "../../../experiments/result/impact.ts";
+import type { Estimate, ScenarioResult, VariantResult } from "../../../experiments/result/result.ts";
+import { latencyOf } from "../../../experiments/run/latency.ts";
+import { jointName, mainOperation } from "../../../experiments/run/operation-order.ts";
+import { largestChange, largestOf, sizeOf } from "../../../experiments/windows/changes.ts";
+import { windowsIn } from "../../../experiments/windows/combine.ts";
+import { formatTimes, listed } from "../../render/format.ts";
+import { changeClause, FIGURE_NAMES } from "../faults/effect-text.ts";
+import { formatOf } from "../metrics.ts";
+import { mainOperationsOf } from "./variant.ts";
+
+const METRICS = ["throughput", "p50", "p99"] as const;
+type Metric = (typeof METRICS)[number];
+
+/** Returns nothing if no operation succeeded. */
+export function resultSentences(result: ScenarioResult): string[] {
+  const [only, ...others] = result.variants;
+  if (only === undefined) return [];
+  if (others.length > 0) return differenceSentence(result);
+  const late = lateWorkloadSentence(only);
+  return [...late, ...figuresSentence(only, late.length > 0 ? " over the whole run" : "")];
+}
+
+/** Returns a figure as the tables show it, or undefined if it has too few samples. */
+function estimateOf(variant: VariantResult, name: string | undefined, metric: Metric): Estimate | undefined {
+  const found = variant.operations.find(({ operation, count }) => operation === name && count > 0);
+  return found && (metric === "throughput" ? found.throughputPerSecond : latencyOf(found, metric));
+}
+
+function figuresSentence(variant: VariantResult, where: string): string[] {
+  const main = mainOperation(variant);
+  const parts = METRICS.flatMap((metric) => {
+    const found = estimateOf(variant, main, metric);
+    return found === undefined ? [] : `a ${FIGURE_NAMES[metric]} of ${formatOf(metric).value(found.mean)}`;
+  });
+  if (parts.length === 0) return [];
+  const missing = METRICS[parts.length];
+  const few = missing === undefined ? "" : ` It has too few samples for a ${FIGURE_NAMES[missing]}.`;
+  return [`${main} had ${listed(parts)}${where}.${few}`];
+}
+
+/** The figures of the whole run hide what happened while a late workload ran. A smaller change may be noise. */
+function lateWorkloadSentence(variant: VariantResult): string[] {
+  if (variant.faults !== undefined) return [];
+  const windows = windowsIn(variant).filter(({ kind }) => kind === "during");
+  const changes = variant.operations
+    .flatMap(({ operation }) => largestChange(windows, operation) ?? [])
+    .filter((each) => sizeOf(each) >= 1);
+  const change = changes.find(({ operation }) => operation === mainOperation(variant)) ?? largestOf(changes);
+  return change
+    ? [`${change.operation} changed while ${listed(change.causes)} ran: ${changeClause(change)}.`]
+    : [];
+}
+
+interface Extreme {
+  readonly variant: VariantResult;
+  readonly operation: string | undefined;
+  readonly value: Estimate;
+}
+
+interface Range {
+  readonly metric: Metric;
+  readonly lowest: Extreme;
+  readonly highest: Extreme;
+  readonly factor: number;
+  /** Whether the confidence intervals of the two extremes overlap. */
+  readonly isUnclear: boolean;
+}
+
+/** Returns the range of each figure over the variants. `operations` names an operation for each variant. */
+function rangesOf(variants: readonly VariantResult[], operations: readonly (string | undefined)[]): Range[] {
+  return METRICS.flatMap((metric): Range[] => {
+    const sorted = variants
+      .flatMap((variant, i): Extreme[] => {
+        const value = estimateOf(variant, operations[i], metric);
+        return value?.mean ? [{ variant, operation: operations[i], value }] : [];
+      })
+      .sort((a, b) => a.value.mean - b.value.mean);
+    if (sorted.length < 2) return [];
+    const [lowest, highest] = [sorted[0]!, sorted.at(-1)!];
+    const isUnclear = (lowest.value.high ?? -Infinity) >= (highest.value.low ?? Infinity);
+    return [{ metric, lowest, highest, factor: highest.value.mean / lowest.value.mean, isUnclear }];
+  });
+}
+
+const isClear = ({ factor, isUnclear }: Range): boolean => !isUnclear && factor >= 1 + CHANGE_MIN;
+
+function differenceSentence(result: ScenarioResult): string[] {
+  const { variants } = result;
+  const widestFirst = (ranges: Range[]): Range[] => ranges.sort((a, b) => b.factor - a.factor);
+  const names = new Set(variants.flatMap(({ operations }) => operations.map(({ operation }) => operation)));
+  const ofMain = widestFirst(rangesOf(variants, mainOperationsOf(result)));
+  // Other operations may be rare, so that their counts and tails are mostly noise.
+  const medians = [...names]
+    .flatMap((name) => rangesOf(variants, Array(variants.length).fill(name)))
+    .filter(({ metric }) => metric === "p50");
+  const range = ofMain.find(isClear) ?? widestFirst(medians).find(isClear) ?? ofMain[0];
+  if (range === undefined) return variants.flatMap((each) => figuresSentence(each, ` in "${each.variant}"`));
+  if (range.factor === 1)
+    return figuresSentence(range.lowest.variant, " in every variant that has those figures");
+  return [rangeSentence(range)];
+}
+
+function rangeSentence({ metric, lowest, highest, factor, isUnclear }: Range): string {
+  const at = ({ value, variant }: Extreme): string =>
+    `${formatOf(metric).value(value.mean)} in "${variant.variant}"`;
+  const size =
+    factor >= 2 ? `${formatTimes(factor)} times` : `+${(100 * (factor - 1)).toFixed(factor < 1.1 ? 1 : 0)}%`;
+  const others = METRICS.filter((each) => each !== metric).flatMap((each) => {
+    const values = [lowest, highest].flatMap(
+      ({ variant, operation }) => estimateOf(variant, operation, each) ?? [],
+    );
+    const shown = values.map(({ mean }) => formatOf(each).value(mean));
+    return shown.length < 2 ? [] : `its ${FIGURE_NAMES[each]} is ${shown.join(" and ")}`;
+  });
+  const subject = `The ${FIGURE_NAMES[metric]} of ${jointName([lowest.operation, highest.operation])}`;
+  const doubt = isUnclear ? ", but the confidence intervals overlap" : "";
+  const rest = others.length === 0 ? "" : ` In those two variants, ${others.join(", and ")}.`;
+  return `${subject} ranges from ${at(lowest)} to ${at(highest)} (${size}${doubt}).${rest}`;
+}
