@@ -68,7 +68,12 @@ export function deficitIn(
       // The onset of a delay also postpones completions, but its backlog soon stops growing.
       if (sent.length >= normal * usual.length) return lengthOf(period) > 0.75 * activeNanos;
       // Clients that spend as much time in operations as in the baseline are slower, not gone.
-      return sent.length > 0 && sum(sent.map(latencyOf)) < normal * sum(usual.map(latencyOf));
+      const busy = seen.faults.every((each) => each.onlySlows)
+        ? seen.attempts.filter(
+            (each) => each.startNanos < period.untilNanos && period.fromNanos < each.endNanos,
+          )
+        : sent;
+      return sent.length > 0 && sum(busy.map(latencyOf)) < normal * sum(usual.map(latencyOf));
     });
   return { deficit: { untilNanos: times[last]!, goesOn }, reduced };
 }

@@ -59,6 +59,7 @@ export function asReplication(result: ReplicationResult, replication: number): R
   return {
     ...rest,
     violations: numbered(violations),
+    ...(result.windows && { windows: numbered(result.windows) }),
     faults: faults && {
       ...faults,
       periods: numbered(faults.periods),

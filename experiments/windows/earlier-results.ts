@@ -14,7 +14,7 @@ export function earlierWindows(all: readonly FaultPeriodResult[]): WindowResult[
         const stretch = kind === "during" ? withoutCatchUp(impact) : impact.after;
         return stretch && { ...stretch, ...impact.latencies?.[kind] };
       });
-      if (own.operations.length === 0) return [];
+      if (kind === "after" && own.operations.length === 0) return [];
       const causes = [...new Set(periods.map(({ fault }) => fault))];
       const source = operations[0]!.baseline ? "twin" : "before";
       const baseline = { source, ...measurementsOf(operations, baselineOf) } as const;

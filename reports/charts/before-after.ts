@@ -1,6 +1,7 @@
 /** Small multiples of each operation's throughput and latency before, during and after a fault. */
 
 import type { VariantResult } from "../../experiments/result/result.ts";
+import { inOrderOf } from "../../experiments/run/operation-order.ts";
 import { figuresIn, type Window, windowsIn } from "../../experiments/windows/combine.ts";
 import { keyOf } from "../../experiments/windows/segments.ts";
 import { formatNanos, formatPerSecond } from "../render/format.ts";
@@ -55,33 +56,35 @@ export function beforeAfter(variant: VariantResult): readonly Chart[] {
 
 /** Returns one row per operation, measure and period that has data, relative to the window's baseline. */
 function rowsOf(during: Window, after: Window | undefined): Row[] {
-  return during.operations.slice(0, OPERATIONS_MAX).flatMap(({ operation }) =>
-    MEASURES.flatMap(({ name, field, text }) =>
-      PERIOD_NAMES.flatMap((periodName): Row[] => {
-        const compare = (
-          window: Pick<Window, "operations" | "baseline">,
-        ): { value: number; ratio: number }[] => {
-          const usual = figuresIn(window.baseline, operation)?.[field];
-          const value = periodName === "before" ? usual : figuresIn(window, operation)?.[field];
-          return usual && typeof value === "number" ? [{ value, ratio: value / usual }] : [];
-        };
-        const window = periodName === "after" ? after : during;
-        if (window === undefined) return [];
-        const ratios = window.replications.flatMap(compare).map(({ ratio }) => ratio);
-        return compare(window).map(({ value, ratio }) => ({
-          operation,
-          measure: name,
-          periodName,
-          ratio: Math.max(RATIO_MIN, compact(ratio)),
-          low: Math.max(RATIO_MIN, compact(Math.min(ratio, ...ratios))),
-          high: Math.max(RATIO_MIN, compact(Math.max(ratio, ...ratios))),
-          times: `${compact(Number(ratio.toPrecision(3)))}x`,
-          text: text(value),
-          count: ratios.length,
-        }));
-      }),
-    ),
-  );
+  return inOrderOf(during.baseline.operations)
+    .slice(0, OPERATIONS_MAX)
+    .flatMap(({ operation }) =>
+      MEASURES.flatMap(({ name, field, text }) =>
+        PERIOD_NAMES.flatMap((periodName): Row[] => {
+          const compare = (
+            window: Pick<Window, "operations" | "baseline">,
+          ): { value: number; ratio: number }[] => {
+            const usual = figuresIn(window.baseline, operation)?.[field];
+            const value = periodName === "before" ? usual : figuresIn(window, operation)?.[field];
+            return usual && typeof value === "number" ? [{ value, ratio: value / usual }] : [];
+          };
+          const window = periodName === "after" ? after : during;
+          if (window === undefined) return [];
+          const ratios = window.replications.flatMap(compare).map(({ ratio }) => ratio);
+          return compare(window).map(({ value, ratio }) => ({
+            operation,
+            measure: name,
+            periodName,
+            ratio: Math.max(RATIO_MIN, compact(ratio)),
+            low: Math.max(RATIO_MIN, compact(Math.min(ratio, ...ratios))),
+            high: Math.max(RATIO_MIN, compact(Math.max(ratio, ...ratios))),
+            times: `${compact(Number(ratio.toPrecision(3)))}x`,
+            text: text(value),
+            count: ratios.length,
+          }));
+        }),
+      ),
+    );
 }
 
 function chartOf(number: number, fault: string, rows: readonly Row[], counted: string): Chart {

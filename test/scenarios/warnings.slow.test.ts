@@ -122,5 +122,5 @@ test("an operation whose step was running at a crash counts as lost, not as unan
   expect(warnings.filter((each) => /append.* (unanswered|killed)/.test(each))).toEqual([
     "2 appends were in flight when a fault killed their functions.",
   ]);
-  expect(faultSentences(faults, 50e6).join()).toContain("killed with its function 2 times");
+  expect(faultSentences(faults, 50e6).join()).toContain("did not succeed 2 times");
 });

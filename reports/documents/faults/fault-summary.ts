@@ -198,7 +198,7 @@ function nothingSeenText(episodes: readonly Episode[], open: OpenEnds, { backlog
 function costText(cost: Cost, change: WindowChange | null | undefined, open: OpenEnds): string {
   const { operation, recoveredNanos, slowdown, unserved } = cost;
   const clauses = outageClauses(cost);
-  if (clauses.length === 0 && (slowdown !== undefined || unserved === 0))
+  if (clauses.length === 0 && slowdown !== undefined)
     clauses.push(`${operation} was slower${changeSuffix(change, slowdown)}`);
   if (unserved > 0)
     clauses.push(
@@ -208,7 +208,7 @@ function costText(cost: Cost, change: WindowChange | null | undefined, open: Ope
   else if (recoveredNanos === "unknown") clauses.push(open.recovery);
   else if (typeof recoveredNanos === "number" && recoveredNanos > 0)
     clauses.push(`${operation} recovered after ${formatNanos(recoveredNanos)}`);
-  return `${clauses.join(". ")}.`;
+  return `${clauses.join(". ") || `${operation} was affected`}.`;
 }
 
 const UNTOUCHED: Readonly<Record<string, string>> = {

@@ -3,9 +3,10 @@
 import { CHANGE_MIN } from "../../../experiments/result/impact.ts";
 import type { Estimate, ScenarioResult, VariantResult } from "../../../experiments/result/result.ts";
 import { latencyOf } from "../../../experiments/run/latency.ts";
-import { jointName, mainOperation } from "../../../experiments/run/operation-order.ts";
+import { isStep, jointName, mainOperation } from "../../../experiments/run/operation-order.ts";
 import { largestChange, largestOf, sizeOf } from "../../../experiments/windows/changes.ts";
 import { windowsIn } from "../../../experiments/windows/combine.ts";
+import { groupBy } from "../../../sim/structures/group-by.ts";
 import { formatTimes, listed } from "../../render/format.ts";
 import { changeClause, FIGURE_NAMES } from "../faults/effect-text.ts";
 import { formatOf } from "../metrics.ts";
@@ -87,20 +88,54 @@ function rangesOf(variants: readonly VariantResult[], operations: readonly (stri
 
 const isClear = ({ factor, isUnclear }: Range): boolean => !isUnclear && factor >= 1 + CHANGE_MIN;
 
-function differenceSentence(result: ScenarioResult): string[] {
-  const { variants } = result;
-  const widestFirst = (ranges: Range[]): Range[] => ranges.sort((a, b) => b.factor - a.factor);
-  const names = new Set(variants.flatMap(({ operations }) => operations.map(({ operation }) => operation)));
-  const ofMain = widestFirst(rangesOf(variants, mainOperationsOf(result)));
-  // Other operations may be rare, so that their counts and tails are mostly noise.
-  const medians = [...names]
-    .flatMap((name) => rangesOf(variants, Array(variants.length).fill(name)))
-    .filter(({ metric }) => metric === "p50");
-  const range = ofMain.find(isClear) ?? widestFirst(medians).find(isClear) ?? ofMain[0];
-  if (range === undefined) return variants.flatMap((each) => figuresSentence(each, ` in "${each.variant}"`));
-  if (range.factor === 1)
-    return figuresSentence(range.lowest.variant, " in every variant that has those figures");
-  return [rangeSentence(range)];
+/**
+ * Returns the sets of variants that can be compared fairly. In a grid with names such as `Nightcore, clients=4`,
+ * these differ only in their first part, so that one system's lowest load is not compared with another's highest.
+ */
+function comparableSets(variants: readonly VariantResult[]): (readonly VariantResult[])[] {
+  const sets = [...groupBy(variants, sharedPartOf).values()].filter(
+    (set) => set.length > 1 && sharedPartOf(set[0]!) !== "",
+  );
+  return 2 * sets.flat().length > variants.length ? sets : [variants];
+}
+
+const sharedPartOf = ({ variant }: VariantResult): string => variant.split(", ").slice(1).join(", ");
+
+const countOf = ({ variant, operation }: Extreme): number =>
+  variant.operations.find((each) => each.operation === operation)!.count;
+
+function differenceSentence({ variants }: ScenarioResult): string[] {
+  const widestFirst = (rangesIn: (set: readonly VariantResult[]) => Range[]): Range[] =>
+    comparableSets(variants)
+      .flatMap(rangesIn)
+      .sort((a, b) => b.factor - a.factor);
+  // If the variants set the rate, the throughput is their input and not their result.
+  const setsRate = variants.some(({ settings }) => /\brate"/.test(JSON.stringify(settings)));
+  const ofMain = widestFirst((set) => rangesOf(set, mainOperationsOf({ variants: set }))).filter(
+    ({ metric }) => !setsRate || metric !== "throughput",
+  );
+  const main = ofMain.find(isClear);
+  const names = [
+    ...new Set(variants.flatMap(({ operations }) => operations.map(({ operation }) => operation))),
+  ];
+  // Another operation leads if the main one hardly differs, or if that only accompanies it, as appends do reads.
+  const other = widestFirst((set) => names.flatMap((name) => rangesOf(set, Array(set.length).fill(name))))
+    .filter((each) => each.metric === "p50" && isClear(each))
+    .find(
+      ({ factor, lowest }) =>
+        main === undefined ||
+        (factor > main.factor &&
+          isStep(main.lowest.operation!) &&
+          countOf(lowest) > 2 * countOf(main.lowest)),
+    );
+  const range = other ?? main ?? ofMain[0];
+  if (range === undefined)
+    return variants.flatMap((each) => figuresSentence(each, ` in "${each.variant}"`)).slice(0, 2);
+  if (range.factor > 1) return [rangeSentence(range)];
+  return figuresSentence(
+    range.lowest.variant,
+    ` in both "${range.lowest.variant.variant}" and "${range.highest.variant.variant}"`,
+  );
 }
 
 function rangeSentence({ metric, lowest, highest, factor, isUnclear }: Range): string {
@@ -115,7 +150,9 @@ function rangeSentence({ metric, lowest, highest, factor, isUnclear }: Range): s
     const shown = values.map(({ mean }) => formatOf(each).value(mean));
     return shown.length < 2 ? [] : `its ${FIGURE_NAMES[each]} is ${shown.join(" and ")}`;
   });
-  const subject = `The ${FIGURE_NAMES[metric]} of ${jointName([lowest.operation, highest.operation])}`;
+  const shared = sharedPartOf(lowest.variant);
+  const opening = shared !== "" && shared === sharedPartOf(highest.variant) ? `With ${shared}, the` : "The";
+  const subject = `${opening} ${FIGURE_NAMES[metric]} of ${jointName([lowest.operation, highest.operation])}`;
   const doubt = isUnclear ? ", but the confidence intervals overlap" : "";
   const rest = others.length === 0 ? "" : ` In those two variants, ${others.join(", and ")}.`;
   return `${subject} ranges from ${at(lowest)} to ${at(highest)} (${size}${doubt}).${rest}`;

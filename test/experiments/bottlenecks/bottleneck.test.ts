@@ -115,6 +115,10 @@ describe("temporary saturation", () => {
     );
   });
 
+  test("is reported with a short queue if it lasts", () => {
+    expect(describeBottleneck(seen(drowned(400, 900, 3)))).toMatch(/^storage-2\/io was saturated for 500 ms/);
+  });
+
   test.each([
     ["in the warm-up", drowned(0, 200, 2_000)],
     ["if it lasts one interval", drowned(700, 710, 2_000)],

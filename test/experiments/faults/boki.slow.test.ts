@@ -110,16 +110,16 @@ test("the throughput of a fault excludes its catch-up", async () => {
 });
 
 test.each([
-  [{ delay: { of: "sequencers", to: "engines", by: "700us" } }, /its median rose from/],
-  [{ for: "200ms", partition: "storage-1" }, /was unavailable for/],
+  [{ delay: { of: "sequencers", to: "engines", by: "700us" } }, /its median rose from .+? ms to .+? ms/],
+  [{ for: "200ms", partition: "storage-1" }, /was unavailable for .+? ms/],
   [{ disk: { of: "storage-1", full: "on" } }, /a backlog is still growing/],
-])("play describes %j in the same sentence as run", async (fault, expected) => {
+])("play describes %j with the same figures as run", async (fault, expected) => {
   const fields = { boki: {}, workload: writers("300/s"), faults: [{ at: "400ms", ...fault }] };
   const live = new LiveRun(load(sourceOf(fields)));
   live.advance(live.endNanos, () => false);
   const [sentence] = live.frame({ withMessages: false, isPaused: false }, true).costs.sentences;
   expect(sentence).toMatch(expected);
-  expect(summaryOf(await run(fields)).sentences).toContain(sentence);
+  expect(summaryOf(await run(fields)).sentences.join()).toContain(expected.exec(sentence)[0]);
 });
 
 test("the slowdown of one fault is reported apart from the outage of another", async () => {

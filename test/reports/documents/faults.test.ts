@@ -4,9 +4,10 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { comparisonCharts, variantCharts } from "../../../reports/charts/all.ts";
 import { faultsOfVariants, merged } from "../../../reports/charts/common/fault-lanes.ts";
-import { comparedCostsTable, costsTable } from "../../../reports/documents/faults/cost-tables.ts";
+import { comparedCostsTable } from "../../../reports/documents/faults/cost-tables.ts";
 import { faultSentences } from "../../../reports/documents/faults/fault-summary.ts";
-import { faultTables, impactTable } from "../../../reports/documents/faults/faults.ts";
+import { faultTables } from "../../../reports/documents/faults/faults.ts";
+import { windowTables } from "../../../reports/documents/run/window-tables.ts";
 import { renderHtml } from "../../../reports/render/html.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 import { renderTable } from "../../../reports/render/table.ts";
@@ -99,7 +100,7 @@ describe("the terminal", () => {
     expect(cells(/^fault .* affected/, "reconfiguration")[3]).toBe("not recovered");
   });
 
-  test("reports both outages and slowdowns", () => {
+  test("reports an outage once, with its recovery time and the operations that it spared", () => {
     const [period] = faults.periods;
     const [impact] = period!.operations;
     const slow = { nanos: 5e8, share: 0.3, p50Nanos: 1e6, p99Nanos: 95e6, maxNanos: 1e8 };
@@ -116,10 +117,9 @@ describe("the terminal", () => {
     const table = tableOf(faultsResult({ periods: [slowed], viewChanges: [] }))
       .join(" ")
       .replaceAll(/ +/g, " ");
-    expect(table).toContain(
-      "slow CPU storage-2 (at 3 s, for 500 ms): append was unavailable for 58.00 ms and recovered after 500.0 ms, " +
-        "with a p99 of 95.00 ms instead of 2.400 ms. Not affected: readPrev, readNext.",
-    );
+    expect(table.match(/append was unavailable for 58.00 ms/g)).toHaveLength(1);
+    expect(table).toContain("slow CPU storage-2 (at 3 s, for 500 ms): Not affected: readPrev, readNext.");
+    expect(table).toContain("slow CPU storage-2 append 58.00 ms 500.0 ms");
   });
 
   test("includes operations that completed after the fault in its p99", () => {
@@ -128,28 +128,20 @@ describe("the terminal", () => {
     const latencies = { during: { p50Nanos: 1e6, p99Nanos: 61e6, maxNanos: 61e6 }, after: null };
     const held = { ...impact!, outageNanos: 60e6, slow: null, latencies };
     const table = tableOf(faultsResult({ periods: [{ ...period!, operations: [held] }], viewChanges: [] }));
-    expect(table.join(" ").replaceAll(/ +/g, " ")).toContain("with a p99 of 61.00 ms instead of 2.400 ms");
+    expect(table.join(" ").replaceAll(/ +/g, " ")).toContain(
+      "crash primary 0 /s – 1.000 ms 61.00 ms 61.00 ms",
+    );
   });
 
   test("shows throughput and tail latency before, during and after", () => {
-    expect(
-      lines
-        .find((line) => /usual p99 .*during/.test(line))
-        ?.trim()
-        .split(/ {2,}/),
-    ).toEqual(["fault", "operation", "usual", "during", "after", "usual p99", "during", "after"]);
-    const rows = lines.slice(lines.findIndex((line) => /usual p99 .*during/.test(line)) + 1);
-    const crash = rows.find((line) => line.trim().startsWith("crash primary"));
-    expect(crash?.trim().split(/ {2,}/)).toEqual([
-      "crash primary",
-      "append",
-      "46.00 k/s",
-      "0 /s",
-      "45.00 k/s",
-      "2.400 ms",
-      "–",
-      "2.400 ms",
+    const result = faultsResult({ periods: faults.periods.slice(0, 1) });
+    const [{ rows }] = windowTables(result.variants[0]!);
+    expect(rows.map(([window, throughput, , , p99]) => [window, throughput, p99])).toEqual([
+      ["baseline", "46.00 k/s", "2.400 ms"],
+      ["crash primary", "0 /s", "–"],
+      ["after", "45.00 k/s", "2.400 ms"],
     ]);
+    expect(tableOf(result).join()).toMatch(/append +throughput +failures +p50 +p99 +max +busiest/);
   });
 
   test("shows the phases of a view change, including one that never finished", () => {
@@ -177,11 +169,7 @@ describe("the terminal", () => {
 
 test("the page has the same tables", () => {
   const html = renderHtml(faultsResult());
-  for (const title of [
-    "Faults",
-    "Throughput and p99 without, during and after each fault",
-    "Reconfigurations",
-  ]) {
+  for (const title of ["Faults", "Windows of append", "Reconfigurations"]) {
     expect(html).toContain(`<h3>${title}</h3>`);
   }
   expect(html).toContain("2.030 s (append)");
@@ -255,7 +243,9 @@ describe("charts", () => {
     expect(tails.map(({ times }) => times)).toEqual(["1x", "100x", "0.5x"]);
     expect(chart.description).toContain("in flight");
     expect((await chartSvg(chart)).match(/>\d+x</g)?.at(-1)).toBe(">100x<");
-    expect(impactTable({ ...faults, periods }).rows[0]!.slice(-3)).toEqual(tails.map(({ text }) => text));
+    expect(windowTables(result.variants[0]!)[0]!.rows.map((row) => row[4])).toEqual(
+      tails.map(({ text }) => text),
+    );
   });
 
   test("note that an earlier version's result groups latencies by completion time", () => {
@@ -376,16 +366,13 @@ describe("view changes", () => {
   });
 });
 
-test("both tables show the same p99 before a fault", () => {
+test("the table of windows has the mean p99 and the highest maximum of the replications", () => {
   const [period] = faults.periods;
-  const periods = [1e6, 1.1e6, 4e6].map((p99Nanos, replication) => {
+  const periods = [1e6, 1.1e6, 3.9e6].map((nanos, replication) => {
     const impact = period!.operations[0]!;
-    return {
-      ...period!,
-      replication,
-      operations: [{ ...impact, slow: null, before: { ...impact.before!, p99Nanos } }],
-    };
+    const before = { ...impact.before!, p99Nanos: nanos, maxNanos: nanos };
+    return { ...period!, replication, operations: [{ ...impact, before }] };
   });
-  for (const table of [costsTable, impactTable])
-    expect(table({ ...faults, periods }).rows[0]).toContain("1.100 ms");
+  const [{ rows }] = windowTables(faultsResult({ periods }).variants[0]!);
+  expect(rows[0]!.slice(4, 6)).toEqual(["2.000 ms", "3.900 ms"]);
 });

@@ -118,7 +118,7 @@ describe("the report on the terminal", () => {
     const easy = { ...result, invariantsChecked: false, variants: [{ ...variants[0]!, expectations: [] }] };
     const table = renderTable(easy, PLAIN);
     expect(table).toMatch(
-      /• The I\/O threads .*\n(.*\n)+ +No expectations defined\. Invariant checks are off/,
+      /• append had .*\n +The I\/O threads .*\n(.*\n)+ +No expectations defined\. Invariant checks are off/,
     );
     expect(renderTable({ ...easy, withoutInvariants: true }, PLAIN)).toContain(
       "The system has no invariants to check.",
