@@ -67,13 +67,10 @@ export function deficitIn(
       const [sent, usual] = [begunWithin(seen.attempts, period), begunWithin(baseline.attempts, period)];
       // The onset of a delay also postpones completions, but its backlog soon stops growing.
       if (sent.length >= normal * usual.length) return lengthOf(period) > 0.75 * activeNanos;
+      // A slowdown removes no looping client, although each sends fewer of all its operations.
+      if (events.hasLoops && seen.faults.every(({ onlySlows }) => onlySlows)) return false;
       // Clients that spend as much time in operations as in the baseline are slower, not gone.
-      const busy = seen.faults.every((each) => each.onlySlows)
-        ? seen.attempts.filter(
-            (each) => each.startNanos < period.untilNanos && period.fromNanos < each.endNanos,
-          )
-        : sent;
-      return sent.length > 0 && sum(busy.map(latencyOf)) < normal * sum(usual.map(latencyOf));
+      return sent.length > 0 && sum(sent.map(latencyOf)) < normal * sum(usual.map(latencyOf));
     });
   return { deficit: { untilNanos: times[last]!, goesOn }, reduced };
 }

@@ -12,6 +12,7 @@ export interface RunEvents {
   readonly viewChangesNanos: readonly Nanos[];
   /** The longest stall that hosts have occasionally even without faults. */
   readonly stallNanos: Nanos;
+  readonly hasLoops: boolean;
 }
 
 export interface ActiveFault {

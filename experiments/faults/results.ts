@@ -12,6 +12,7 @@ import { exp } from "../../sim/random/deterministic-math.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
 import { largest } from "../../sim/random/distribution.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import { isSentByLoops } from "../inputs/demand.ts";
 import { reconfigurationsOf } from "../inputs/system-queries.ts";
 import type { CloseUpResult, FaultPeriodResult, ViewChangeResult } from "../result/result.ts";
 import type { UnsuccessfulStarts } from "../result/time-bins.ts";
@@ -76,6 +77,7 @@ export function faultsOf(
     faultStartsNanos: effective.map(({ fromNanos }) => fromNanos),
     faultEndsNanos: effective.flatMap(({ untilNanos }) => untilNanos ?? []).sort((a, b) => a - b),
     viewChangesNanos: changes.map(({ frozenNanos }) => frozenNanos - startUpNanos),
+    hasLoops: timelines.some(({ operation }) => isSentByLoops(scenario, operation)),
     stallNanos: Math.max(0, ...Array.from(new Set(wakes), delayBound)),
   });
   const reason = service.some(({ notRecovered }) => notRecovered) ? running.diagnose?.() : undefined;

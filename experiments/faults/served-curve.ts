@@ -18,6 +18,7 @@ import {
   type Interval,
   isMiss,
   latencyOf,
+  lengthOf,
   merged,
   overlaps,
   type Timeline,
@@ -82,7 +83,7 @@ export function servedCurve(
     )
     .flatMap((period): Loss[] => {
       const { count, demand, missed } = measure(period, seen);
-      const isBlocked = blocked.some((each) => overlaps(each, period));
+      const isBlocked = 2 * sum(without(period, merged(blocked)).map(lengthOf)) < lengthOf(period);
       const kind = 2 * missed >= count ? "failed" : isBlocked ? "blocked" : "reduced";
       return count > 0 ? [{ ...period, kind, share: count / demand, count: Math.round(count) }] : [];
     });

@@ -78,17 +78,12 @@ export function summariseService(periods: readonly FaultPeriodResult[]): Service
 export const lastsToEnd = ({ kind, untilNanos }: FaultPeriodResult): boolean =>
   untilNanos === null && kind !== "reset";
 
-export function finalStateOf({
-  stopped,
-  unserved,
-  slow,
-  recovery,
-  losses,
-}: Impact): NonNullable<ServiceResult["notRecovered"]> {
+export function finalStateOf(impact: Impact): NonNullable<ServiceResult["notRecovered"]> {
+  const { stopped, unserved, slow, recovery, losses, baseline } = impact;
   if (stopped) return "stopped";
   if (unserved?.goesOn) return "failing";
-  // Slower closed-loop clients also complete fewer operations.
-  const isOnlySlow = slow?.goesOn && losses?.at(-1)?.kind !== "reduced";
+  // Slower closed-loop clients also complete fewer operations. Results without a baseline list no losses.
+  const isOnlySlow = (slow?.goesOn || (baseline && !losses)) && losses?.at(-1)?.kind !== "reduced";
   return recovery.kind === "notRecovered" && !isOnlySlow ? "reduced" : "slow";
 }
 

@@ -65,7 +65,10 @@ export function isSlowdown(silence: Silence, seen: Observation): boolean {
   if (lastWithin(seen.events.viewChangesNanos, silence.fromNanos, silence.untilNanos) !== undefined)
     return false;
   const onlySlows = causesOf(silence, seen).every((each) => each.onlySlows);
-  if (onlySlows && !silence.isBusy && !silence.isOpen) return true;
+  // Looping clients also leave a gap while they all wait for another operation.
+  const isIdle =
+    seen.events.hasLoops && seen.attempts.every((each) => 2 * latencyOf(each) < silence.waitedNanos);
+  if (onlySlows && !silence.isOpen && (isIdle || !silence.isBusy)) return true;
   return (onlySlows || !silence.isBusy) && recurs(silence, silence.waitedNanos, seen);
 }
 

@@ -4,6 +4,7 @@ import { systemOf } from "../../models/registry.ts";
 import type { OfferedLoad } from "../../models/system/run/offered-load.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
+import { replaysRecording } from "./system-queries.ts";
 
 /** A period of constant load. Times count from the start of the warm-up. */
 export interface Demand {
@@ -16,6 +17,11 @@ export interface Demand {
 /** Returns the load that all workloads offer to an operation during the run. */
 export const demandFor = (scenario: AnyScenario, operation: string): Demand[] =>
   demandOf(scenario, systemOf(scenario).offeredLoad(scenario, operation));
+
+/** Whether some of an operation's clients wait for each response before they send again. */
+export const isSentByLoops = (scenario: AnyScenario, operation: string): boolean =>
+  !replaysRecording(scenario) &&
+  demandFor(scenario, operation).some(({ perSecond }) => perSecond === undefined);
 
 export function demandOf(scenario: AnyScenario, loads: readonly OfferedLoad[]): Demand[] {
   const endNanos = scenario.warmupNanos + scenario.durationNanos;

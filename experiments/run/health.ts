@@ -14,8 +14,8 @@ import type {
   VariantResult,
 } from "../result/result.ts";
 import type { WindowChange } from "../result/windows.ts";
-import { largestChange, largestOf, sizeOf } from "../windows/changes.ts";
-import { windowsIn } from "../windows/combine.ts";
+import { largestOf, sizeOf } from "../windows/changes.ts";
+import { slowdownsIn } from "../windows/slowdowns.ts";
 import { mainOperation } from "./operation-order.ts";
 import { type Violated, violatedIn } from "./violated.ts";
 
@@ -51,23 +51,9 @@ export const healthOf = (variant: VariantResult): RunHealth => ({
   ...(variant.backlog && { backlog: variant.backlog }),
   ...(variant.asyncCalls && { asyncCalls: variant.asyncCalls }),
   service: serviceIn(variant.faults),
-  ...(variant.faults && { changes: changesIn(variant) }),
+  ...(variant.faults && { changes: slowdownsIn(variant) }),
   ...(variant.extrapolation !== undefined && { extrapolation: variant.extrapolation }),
 });
-
-function changesIn(variant: VariantResult): WindowChange[] {
-  const windows = windowsIn(variant);
-  const affected = serviceIn(variant.faults).filter(({ faults }) => faults.length > 0);
-  return [...groupBy(affected, ({ operation }) => operation)].flatMap(([operation, own]) => {
-    const faults = own.flatMap((each) => each.slowdown?.faults ?? each.faults);
-    // The figures of an earlier outage would not show how much slower an operation has stayed.
-    const staysSlow = own.some((each) => each.notRecovered === "slow" && lostNanosIn(each) > 0);
-    return (
-      (staysSlow ? largestChange(windows.slice(-1), operation) : largestChange(windows, operation, faults)) ??
-      []
-    );
-  });
-}
 
 /** A finding about the operation that was affected most. */
 export interface ServiceFinding {

@@ -9,8 +9,12 @@ type Figure = WindowChange["figures"][number];
 const factorOf = ({ metric, baseline, value }: Figure): number =>
   metric === "throughput" ? baseline / value : value / baseline;
 
-/** Returns the size of a change, for ranking. The maximum is a single sample, so its rise counts a tenth. */
-export const sizeOf = ({ figures }: Pick<WindowChange, "figures">): number =>
+/**
+ * Returns the size of a change, for ranking. The maximum is a single sample, so its rise counts 10%. The time after
+ * a fault counts 50%, so that an effect that merely outlasts its fault does not seem to have begun afterwards.
+ */
+export const sizeOf = ({ kind, figures }: WindowChange): number =>
+  (kind === "during" ? 1 : 0.5) *
   Math.max(0, ...figures.map((each) => (factorOf(each) - 1) / (each.metric === "max" ? 10 : 1)));
 
 export const largestOf = (changes: readonly WindowChange[]): WindowChange | undefined =>

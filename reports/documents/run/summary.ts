@@ -105,11 +105,12 @@ export function summaryOf(result: ScenarioResult): RunSummary {
     ...accuracyCaveat(result),
   ];
   const rest = verdict === "untested" ? [...found, text] : [text, ...caveats, ...found];
-  // A violated invariant matters more than any finding, and a failed expectation more than the result.
-  const isViolated = result.variants.some(({ violations }) => violations.length > 0);
-  const isVerdictFirst = isViolated || (verdict === "failed" && worst.length === 0);
-  const lead = worst.length > 0 ? worst : resultSentences(result);
   const isQualified = worst.length + qualificationsOf(result.variants).length > 0;
+  // A violated invariant matters more than any finding, and a failed or qualified verdict more than the result.
+  const isViolated = result.variants.some(({ violations }) => violations.length > 0);
+  const isDoubtful = verdict === "failed" || (verdict === "held" && isQualified);
+  const isVerdictFirst = isViolated || (isDoubtful && worst.length === 0);
+  const lead = worst.length > 0 ? worst : resultSentences(result);
   return {
     verdict: verdict !== "failed" && isQualified ? "warning" : verdict,
     sentences: isVerdictFirst ? [text, ...lead, ...rest.slice(1)] : [...lead, ...rest],

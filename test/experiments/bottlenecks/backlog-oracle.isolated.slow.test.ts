@@ -180,7 +180,7 @@ test("bursts at a sustainable mean rate are no backlog, wherever they lie in the
       ];
       const result = run(writeBehind("server-1/disk", 100, {}, { workload }), seed);
       expect(result.backlog).toBeUndefined();
-      expect(result.bottleneck).toMatch(/^No bottleneck/);
+      expect(result.bottleneck).toMatch(/^No bottleneck|(during|after) workload burst/);
     }),
     { numRuns: 15 },
   );

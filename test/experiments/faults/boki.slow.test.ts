@@ -133,3 +133,19 @@ test("the slowdown of one fault is reported apart from the outage of another", a
     /was slower after delay sequencers \/ engines: its median rose from (1\.[89]|2\.[0-2])\d+ ms to (3\.[89]|4\.[0-2])/,
   );
 });
+
+test("short pauses during a long slowdown do not stand for it", async () => {
+  const result = await run({
+    boki: { journal: "on" },
+    workload: [{ name: "users", arrival: { closedLoop: { clients: 3 } }, mix: { append: 50, readPrev: 50 } }],
+    faults: [
+      { every: "400ms", for: "30ms", pause: "any storage" },
+      { at: "300ms", for: "600ms", disk: { of: "storage-1", slow: "30x" } },
+    ],
+  });
+  const text = summaryOf(result).sentences.join();
+  expect(text).toMatch(/readPrev lost [67]\d% of its throughput/);
+  expect(text).toMatch(
+    /append was slower after slow disk storage-1: .* its median rose from \S+ ms to [5-8]\./,
+  );
+});

@@ -8,10 +8,12 @@ import fc from "fast-check";
 import { beforeAll, expect, test } from "vitest";
 import { compare, loadSystems, simulate, sweep } from "../../../api/index.ts";
 import { runReplication } from "../../../experiments/replication/replication.ts";
+import { assess, healthOf } from "../../../experiments/run/health.ts";
 import { questionOf } from "../../../experiments/sweep/question.ts";
 import { summaryOf } from "../../../reports/documents/run/summary.ts";
 import { verdicts } from "../../../reports/documents/studies/comparison.ts";
 import { renderSweep } from "../../../reports/documents/studies/sweep.ts";
+import { worstCaveat } from "../../../reports/figures/saved/caveats.ts";
 
 const HERE = { jobs: 1, workers: { perform: async (_, spec) => runReplication(spec) } };
 const between = (min, max) => fc.integer({ min, max });
@@ -200,5 +202,27 @@ property(
     const { service, viewChanges } = variant.faults;
     expect(service[0].notRecovered).toBeUndefined();
     expect(200e6 + service[0].recoveryNanos).toBeLessThan(viewChanges[0].readyNanos + 100e6);
+  },
+);
+
+property(
+  "a lasting slowdown of one of a loop's operations is no outage of the others",
+  { clients: between(2, 5), reads: between(20, 80), millis: between(3, 10) },
+  async ({ clients, reads, millis, seed }) => {
+    const { variant, first } = await run({
+      seed,
+      cluster: { engines: 2 },
+      workload: [
+        {
+          name: "users",
+          arrival: { closedLoop: { clients } },
+          mix: { append: 100 - reads, readPrev: reads },
+        },
+      ],
+      faults: [{ at: "300ms", delay: { of: "sequencers", to: "engines", by: `${millis}ms` } }],
+    });
+    expect(first).toMatch(/^append stayed slower .* throughput fell .* median rose/);
+    expect(variant.faults.service.filter(({ availability }) => availability < 1)).toEqual([]);
+    expect(worstCaveat(assess([healthOf(variant)]), false)).toBeUndefined();
   },
 );
