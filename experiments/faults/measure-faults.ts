@@ -96,16 +96,21 @@ function hasConstantLoad(scenario: AnyScenario, timelines: readonly Timeline[], 
   );
 }
 
+/** An outage explains a recovery of up to this multiple of its length. */
+const RECOVERY_OUTAGES_MAX = 1.25;
+
 /**
  * Whether the conclusions hold without the twin. Anything but a total outage or the clear absence of an effect
  * could come from a system that drifts, or from rare events that one second does not contain.
  */
 function isCertain({ service, periods }: MeasuredFaults, baselines: readonly Baseline[]): boolean {
-  if (service.every(({ outageNanos }) => outageNanos === 0))
+  const longestNanos = Math.max(0, ...service.map(({ outageNanos }) => outageNanos));
+  if (longestNanos === 0)
     return periods.every(({ operations }) => operations.every(({ unchanged }) => unchanged));
   return service.every(
-    ({ faults, outageNanos, partial, notRecovered = "stopped" }, i) =>
+    ({ faults, outageNanos, recoveryNanos, partial, notRecovered = "stopped" }, i) =>
       notRecovered === "stopped" &&
+      recoveryNanos <= RECOVERY_OUTAGES_MAX * longestNanos &&
       CHANGE_MIN * outageNanos >= (partial?.totalNanos ?? 0) &&
       (faults.length === 0 || outageNanos > 0 || baselines[i]!.samples >= RARE_COMPLETIONS),
   );

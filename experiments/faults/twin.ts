@@ -2,25 +2,6 @@
 
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { numbered } from "../../sim/faults/injector.ts";
-import { sum } from "../../sim/metrics/sum.ts";
-import type { Nanos } from "../../sim/units.ts";
-import type { Utilisation } from "../windows/utilisation.ts";
-import type { Timeline } from "./timeline.ts";
-
-/** The result of a twin run. @internal */
-export interface TwinRun {
-  /** The simulation time at which the run ended. */
-  readonly untilNanos: Nanos;
-  readonly timelines: readonly Timeline[];
-  readonly utilisations: readonly Utilisation[];
-}
-
-/** A twin with more completions is not shared, because it would fill the cache. Each takes about 12 bytes. */
-const SHARED_COMPLETIONS_MAX = 2e6;
-
-/** @internal */
-export const isWorthSharing = ({ timelines }: TwinRun): boolean =>
-  sum(timelines.map(({ atNanos }) => atNanos.length)) <= SHARED_COMPLETIONS_MAX;
 
 /**
  * Removes the faults and reconfigurations. A permanent fault that starts in the warm-up stays if other faults

@@ -24,7 +24,6 @@ import {
 } from "../faults/pending-operations.ts";
 import { faultsOf, onlySlows, type ReplicationFaults } from "../faults/results.ts";
 import type { Timeline } from "../faults/timeline.ts";
-import type { TwinRun } from "../faults/twin.ts";
 import { hasFaults, replaysRecording } from "../inputs/system-queries.ts";
 import type { PoolSeries } from "../result/result.ts";
 import { faultBoundaries, type UnsuccessfulStarts } from "../result/time-bins.ts";
@@ -35,6 +34,7 @@ import type { Measured, OccupancySeries, ReplicationResult } from "./replication
 import { seriesOf } from "./series.ts";
 import type { ReplicationSpec } from "./spec.ts";
 import { stationRows } from "./station-rows.ts";
+import type { TwinRun } from "./twin-run.ts";
 import type { TwinRunner } from "./twin-runner.ts";
 import type { watchBackground } from "./watch-background.ts";
 import type { watchCpuTime } from "./watch-cpu-time.ts";

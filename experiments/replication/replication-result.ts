@@ -8,7 +8,6 @@ import type { Trace } from "../../scenarios/tracing/trace.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { BlockedOperations } from "../faults/blocked-operations.ts";
 import type { ReplicationFaults } from "../faults/results.ts";
-import type { TwinRun } from "../faults/twin.ts";
 import type {
   InstanceSeries,
   OperationFailures,
@@ -18,6 +17,7 @@ import type {
 } from "../result/result.ts";
 import type { WindowResult } from "../result/windows.ts";
 import type { StationRow } from "./station-rows.ts";
+import type { TwinRun } from "./twin-run.ts";
 import type { BackgroundSeries } from "./watch-background.ts";
 import type { GroupCpuTime } from "./watch-cpu-time.ts";
 import type { InstanceTotals } from "./watch-instances.ts";

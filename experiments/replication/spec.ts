@@ -3,8 +3,8 @@
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import type { TraceRequest } from "../../scenarios/tracing/trace.ts";
 import type { Nanos } from "../../sim/units.ts";
-import type { TwinRun } from "../faults/twin.ts";
 import type { LatencyBound } from "./early-stop.ts";
+import type { TwinRun } from "./twin-run.ts";
 
 /** @internal */
 export interface ReplicationSpec {

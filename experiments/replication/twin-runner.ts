@@ -3,11 +3,12 @@
 import type { Nanos } from "../../sim/units.ts";
 import { killedIn } from "../faults/pending-operations.ts";
 import { type Timeline, timelinesOf } from "../faults/timeline.ts";
-import { isWorthSharing, type TwinRun, twinOf } from "../faults/twin.ts";
+import { twinOf } from "../faults/twin.ts";
 import { buildReplication, type Replication } from "./build.ts";
 import { seriesOf } from "./series.ts";
 import type { ReplicationSpec } from "./spec.ts";
 import { stationRows } from "./station-rows.ts";
+import { isWorthSharing, type TwinRun } from "./twin-run.ts";
 import { utilisationsOf } from "./utilisations.ts";
 
 export interface TwinRunner {

@@ -1,9 +1,10 @@
 /** Reuse between runs whose tasks differ: runs that have the same twin, and runs that may stop early. */
 
-import { type TwinRun, twinOf } from "../faults/twin.ts";
+import { twinOf } from "../faults/twin.ts";
 import { isNeverMissed } from "../replication/early-stop.ts";
 import type { ReplicationResult } from "../replication/replication-result.ts";
 import type { ReplicationSpec } from "../replication/spec.ts";
+import type { TwinRun } from "../replication/twin-run.ts";
 import type { CacheEntries, WorkName } from "../runner/workers.ts";
 import { taskOf } from "./run-task.ts";
 

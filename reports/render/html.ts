@@ -110,12 +110,16 @@ ${variantBody(result, variant, charted ? charts : undefined)}</details>`;
   return result.variants.length === 0 ? "" : `<h2>Results by variant</h2>\n${note}${sections.join("\n")}`;
 }
 
+/** An application can have dozens of operations, so the windows of the others follow the charts. */
+const LEADING_WINDOW_TABLES = 3;
+
 /** Renders one variant and appends its charts to `charts`. Without that list, it renders no charts. */
 function variantBody(result: ScenarioResult, variant: VariantResult, charts: Chart[] | undefined): string {
   const isOnly = result.variants.length === 1;
+  const windows = windowTables(variant).map((table) => tableCard(table));
   return [
     isOnly ? tableCard(costsTable(variant.faults, factsOf(variant))) : "",
-    ...windowTables(variant).map((table) => tableCard(table)),
+    ...windows.slice(0, LEADING_WINDOW_TABLES),
     tableCard(operationsTable(variant)),
     ...workloadTables(variant, { narrow: false }).map((table) => tableCard(table)),
     tableCard(callsTable([variant])),
@@ -127,6 +131,7 @@ function variantBody(result: ScenarioResult, variant: VariantResult, charts: Cha
     tableCard(expectationsTable(variant)),
     ...faultTables(variant.faults).map(tableCard),
     charts === undefined ? "" : figures(variantCharts(result, variant), charts),
+    ...windows.slice(LEADING_WINDOW_TABLES),
     stationsCard(variant),
     ...(isOnly ? cpuTimeTables([variant]).map((table) => tableCard(table)) : []),
     tableCard(poolsTable(result, variant)),
