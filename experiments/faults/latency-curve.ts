@@ -95,10 +95,14 @@ function scoresOf(
 }
 
 /** Whether some slow operations may be the work of a background stall, which any run can have. */
-const isStall = (slow: readonly Attempt[], seen: Observation): boolean =>
-  slow.at(-1)!.startNanos - slow[0]!.startNanos < STALL_LENGTHS * seen.events.stallNanos &&
-  slow.every((each) => latencyOf(each) <= seen.baseline.maxNanos + seen.events.stallNanos) &&
-  !isAtEvent(slow[0]!, seen);
+function isStall(slow: readonly Attempt[], seen: Observation): boolean {
+  const [{ stallNanos }, { maxNanos }] = [seen.events, seen.baseline];
+  const fits = (stalls: number, latencyNanosMax: Nanos): boolean =>
+    slow.at(-1)!.startNanos - slow[0]!.startNanos < stalls * STALL_LENGTHS * stallNanos &&
+    slow.every((each) => latencyOf(each) <= latencyNanosMax);
+  // In a busy run, a few stalls that are no worse than the baseline's can follow each other closely.
+  return (fits(1, maxNanos + stallNanos) || fits(3, maxNanos)) && !isAtEvent(slow[0]!, seen);
+}
 
 const isAtEvent = ({ startNanos, endNanos }: Attempt, { events }: Observation): boolean =>
   [events.faultStartsNanos, events.faultEndsNanos, events.viewChangesNanos].some(
