@@ -5,6 +5,7 @@ import { basename, join } from "node:path";
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { systemOf } from "../../models/registry.ts";
 import { catalogue } from "../../scenarios/format/catalogue.ts";
 import { applicationJsonSchema, scenarioJsonSchema } from "../../scenarios/systems/formats.ts";
@@ -211,3 +212,10 @@ test.each(["boki", "raft", "lambda"])(
     expect(scenarios.map((each) => accepts(each))).toEqual([true, true, false]);
   },
 );
+
+test("exactly one of the writes in the warm-up of paxos succeeds", () => {
+  const file = join(SCENARIOS, "paxos.yaml");
+  const scenario = loadAny(readFileSync(file, "utf8"), file, { set: ["warmup=0s"] });
+  const { operations } = runReplication({ scenario, seed: 1, replication: 0, mode: "fast" });
+  expect(operations.find(({ operation }) => operation === "write")).toMatchObject({ count: 1 });
+});
