@@ -9,8 +9,8 @@ name: append-clients
 summary: Append throughput and latency from 1 to 512 closed-loop clients
 seed: 1
 warmup: 300ms
-duration: 1s
-replications: 2
+duration: 500ms
+replications: 1
 cluster: { engines: 8, storages: 3, sequencers: 3, workersPerEngine: 64 }
 boki:
   localCut: 300us

@@ -10,7 +10,7 @@ summary: A backup sequencer crashes under load; appends continue
 seed: 1
 duration: 9s
 warmup: 500ms
-replications: 4
+replications: 1
 
 cluster: { engines: 8, storages: 3, sequencers: 3, spareSequencers: 1, workersPerEngine: 64 }
 boki:

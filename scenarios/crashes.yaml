@@ -11,7 +11,7 @@ summary: The outage after a crash of the primary, a backup, a storage node or an
 seed: 1
 duration: 9s
 warmup: 500ms
-replications: 2
+replications: 1
 
 cluster:
   engines: 8

@@ -10,7 +10,7 @@ summary: An engine crashes with its functions; their load is missing until the n
 seed: 1
 duration: 9s
 warmup: 500ms
-replications: 4
+replications: 1
 
 cluster: { engines: 8, storages: 3, sequencers: 3, spareEngines: 1, workersPerEngine: 64 }
 boki:

@@ -1,6 +1,6 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# For two seconds, the network drops 1% of the messages to and from the storage nodes.
+# For half a second, the network drops 1% of the messages to and from the storage nodes.
 #
 # - as designed: overdue messages are retransmitted. Tail latency rises and throughput falls while the loss
 #   lasts, but every append completes.
@@ -10,9 +10,9 @@
 name: lossy-network
 summary: 1% message loss at the storage nodes, with and without retransmission
 seed: 1
-duration: 4500ms
-warmup: 500ms
-replications: 2
+duration: 1700ms
+warmup: 300ms
+replications: 1
 
 cluster: { engines: 8, storages: 3, sequencers: 3, workersPerEngine: 64 }
 boki:
@@ -38,7 +38,7 @@ workload:
     read: { recent: 1000 }
 
 faults:
-  - { at: 1s, for: 2s, loss: { of: storages, share: 1%, bothWays: on } }
+  - { at: 800ms, for: 500ms, loss: { of: storages, share: 1%, bothWays: on } }
 
 variants:
   - name: as designed

@@ -22,7 +22,7 @@ application: apps/socialnetwork.yaml
 duration: 3s
 # The launches at the start cause a backlog, which takes seconds to drain at a high load.
 warmup: 7s
-replications: 3
+replications: 1
 cluster: { gatewayConnections: 96, webServers: 4 }
 nightcore:
   engineThreads: 2

@@ -10,7 +10,7 @@ summary: A healthy storage node is partitioned from ZooKeeper and gets replaced
 seed: 1
 duration: 9500ms
 warmup: 500ms
-replications: 2
+replications: 1
 
 cluster: { engines: 8, storages: 3, sequencers: 3, spareStorages: 1, workersPerEngine: 64 }
 boki:

@@ -12,9 +12,9 @@
 name: primary-crash
 summary: "The primary sequencer crashes under load: how long appends stop, and why"
 seed: 1
-duration: 9s
+duration: 7500ms
 warmup: 500ms
-replications: 4
+replications: 1
 
 cluster: { engines: 8, storages: 3, sequencers: 3, spareSequencers: 1, workersPerEngine: 64 }
 boki:

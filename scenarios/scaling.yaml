@@ -10,8 +10,8 @@ name: scaling
 summary: Append throughput from 3 storage nodes with 1 physical log to 24 with 8
 seed: 1
 warmup: 200ms
-duration: 500ms
-replications: 2
+duration: 250ms
+replications: 1
 cluster: { engines: 8, storages: 3, sequencers: 3, workersPerEngine: 64 }
 boki:
   localCut: 300us

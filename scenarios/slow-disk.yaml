@@ -9,7 +9,7 @@ summary: A slow disk on one storage node, with and without a journal
 seed: 1
 duration: 3s
 warmup: 500ms
-replications: 2
+replications: 1
 
 cluster: { engines: 8, storages: 3, sequencers: 3, workersPerEngine: 64 }
 boki:

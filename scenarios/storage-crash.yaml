@@ -12,7 +12,7 @@ summary: "A storage node crashes under load: every record has a replica there, s
 seed: 1
 duration: 9s
 warmup: 500ms
-replications: 4
+replications: 1
 
 cluster: { engines: 8, storages: 3, sequencers: 3, spareStorages: 1, workersPerEngine: 64 }
 boki:
