@@ -2,10 +2,14 @@
 
 import type { Command } from "@commander-js/extra-typings";
 import type { CatalogueEntry } from "../../scenarios/format/catalogue.ts";
+import { approximateTime } from "../../scenarios/format/catalogue-record.ts";
 import { print, printJson, printToStderr } from "../output.ts";
 import type { Services } from "../services.ts";
 
 const HELP = `
+The second column is the approximate CPU time of "bokisim run". Variants and replications run in parallel,
+so several cores can shorten the wait.
+
 Examples:
   bokisim list
   bokisim list --json`;
@@ -17,7 +21,10 @@ export function addList(program: Command, services: Services): void {
     .description(
       "List the built-in scenarios, starting with the ten to try first. Run one by its name: bokisim run quickstart",
     )
-    .option("--json", "print each scenario's name, summary and file as JSON, sorted by file name")
+    .option(
+      "--json",
+      "print each scenario's name, summary, file and CPU seconds as JSON, sorted by file name",
+    )
     .addHelpText("after", HELP)
     .action(async ({ json }) => {
       const entries = await services.catalogue();
@@ -27,12 +34,17 @@ export function addList(program: Command, services: Services): void {
       await print(linesOf(first) + linesOf(entries.filter((entry) => !first.includes(entry))));
       // Standard output has only one line per scenario, because scripts read it.
       printToStderr(
-        `\nStart with the first ${first.length}. \`bokisim run NAME\` runs a scenario, and \`bokisim init NAME\` copies it.\n`,
+        `\nTimes are approximate CPU times.\nStart with the first ${first.length}. \`bokisim run NAME\` runs a scenario, and \`bokisim init NAME\` copies it.\n`,
       );
     });
 }
 
 function linesOf(entries: readonly CatalogueEntry[]): string {
   const width = Math.max(0, ...entries.map(({ name }) => name.length));
-  return entries.map(({ name, summary }) => `${name.padEnd(width)}  ${summary}\n`).join("");
+  return entries
+    .map(
+      ({ name, summary, cpuSeconds }) =>
+        `${name.padEnd(width)}  ${approximateTime(cpuSeconds).padStart(6)}  ${summary}\n`,
+    )
+    .join("");
 }

@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
+import { CATALOGUE_RECORD } from "./catalogue-record.ts";
 
 export interface CatalogueEntry {
   readonly name: string;
@@ -11,6 +12,8 @@ export interface CatalogueEntry {
   readonly summary: string;
   /** The path of the scenario file. */
   readonly file: string;
+  /** The recorded CPU time of `bokisim run`. Absent until `npm run catalogue` has run a new scenario. */
+  readonly cpuSeconds?: number | undefined;
 }
 
 /** The scenarios that a newcomer should try, in that order: the log, its faults, functions, then other systems. */
@@ -49,6 +52,7 @@ export function catalogue(directory: string = DIRECTORY): CatalogueEntry[] {
           return (parse(head) as Pick<CatalogueEntry, "summary">).summary;
         },
         file,
+        cpuSeconds: CATALOGUE_RECORD[basename(name, ".yaml")]?.cpuSeconds,
       };
     });
 }

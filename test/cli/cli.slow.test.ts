@@ -195,7 +195,7 @@ describe("the other commands", () => {
   test("list prints one line per scenario, or JSON", async () => {
     const { out } = await ended(["list"]);
     expect(out).toBe(
-      "quickstart    Appends and reads on the published deployment\ncut-interval  Append latency against the cut interval\n",
+      "quickstart            Appends and reads on the published deployment\ncut-interval   2 min  Append latency against the cut interval\n",
     );
     expect(JSON.parse((await ended(["list", "--json"])).out)).toHaveLength(2);
   });

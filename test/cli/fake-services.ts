@@ -31,7 +31,7 @@ export const services: Services = {
         summary: "Appends and reads on the published deployment",
         file: process.env.FAKE_QUICKSTART ?? "",
       },
-      { name: "cut-interval", summary: "Append latency against the cut interval", file: "" },
+      { name: "cut-interval", summary: "Append latency against the cut interval", file: "", cpuSeconds: 130 },
     ];
   },
   async schema(kind) {

@@ -10,5 +10,6 @@ test("list starts with the ten scenarios for a newcomer, and has one line for ev
     .map((line) => line.split(" ")[0]);
   const entries = JSON.parse((await command(".", ["list", "--json"])).out);
   expect(names.slice(0, 10)).toEqual(FIRST_SCENARIOS);
+  expect(out).toMatch(/^quickstart +\d+ s {2}The /);
   expect(names.toSorted()).toEqual(entries.map(({ name }) => name).sort());
 });
