@@ -14,8 +14,10 @@ const RESULT_FILE = "report/result.json";
 
 type ProcessFacts = Pick<RecordedRun, "status" | "cpuSeconds">;
 
-/** `power-loss` shows that Boki without a journal loses acknowledged records, which violates an invariant. */
-export const expectedStatus = (name: string): number => (name === "power-loss" ? 1 : 0);
+/** Each of these has a variant that fails on purpose, as the comment in its file explains. */
+const FAILING_SCENARIOS: readonly string[] = ["lost-engine", "power-loss"];
+
+export const expectedStatus = (name: string): number => (FAILING_SCENARIOS.includes(name) ? 1 : 0);
 
 /** Replaces the saved run in `directory`. A command that crashes or is interrupted leaves none. */
 export function runAndSave(name: string, directory: string): void {
