@@ -143,9 +143,13 @@ function busiestWindow({
 }: BottleneckEvidence):
   | { readonly station: StationResult; readonly utilisation: number; readonly when: string }
   | undefined {
-  const peaks = windows.flatMap(({ kind, causes, busiest }) => {
+  const peaks = windows.flatMap(({ kind, causes, busiest, baseline: { busiest: usual } }) => {
     const station = awaited.find((each) => each.station === busiest?.station);
-    const when = `${kind === "during" ? "during" : "after"} ${causes.join(" + ")}`;
+    const isUsual =
+      usual &&
+      usual.station === busiest?.station &&
+      busiest.utilisation - usual.utilisation < PEAK_ABOVE_MEAN_MIN;
+    const when = `${kind === "during" ? "during" : "after"} ${causes.join(" + ")}${isUsual ? ", much as in the baseline" : ""}`;
     return station === undefined ? [] : { station, utilisation: busiest!.utilisation, when };
   });
   return peaks.sort((a, b) => b.utilisation - a.utilisation)[0];

@@ -9,6 +9,7 @@ import {
   hasNotRecovered,
   type Impact,
   isAffected,
+  lostNanosOf,
   outagesIn,
   partialLossesOf,
   partialOutageIn,
@@ -53,16 +54,15 @@ export function summariseService(periods: readonly FaultPeriodResult[]): Service
           faults: [...new Set(others.flatMap(({ faults }) => faults))],
         }
       : slowdownIn(own);
+    // A fault that adds under 1% to the outages would read as a cause of the longest one.
+    const lostNanos = (impact: Impact): number => lostNanosOf(impact.losses ?? []);
+    const leastNanos = most(lostNanos) / 100;
+    const costly = losing.filter(({ impact }) => lostNanos(impact) >= leastNanos);
+    const named = unrecovered ? [unrecovered] : costly.length > 0 ? costly : affected;
     return {
       replication: all[0]!.replication,
       operation: own[0]!.operation,
-      faults: [
-        ...new Set(
-          (unrecovered ? [unrecovered] : losing.length > 0 ? losing : affected).flatMap(
-            ({ faults }) => faults,
-          ),
-        ),
-      ],
+      faults: [...new Set(named.flatMap(({ faults }) => faults))],
       outageNanos: most(({ outageNanos = 0 }) => outageNanos),
       ...(outages.count > 0 && { outages }),
       ...(partial && { partial }),

@@ -32,6 +32,8 @@ export interface WindowLabel {
   readonly kind: "during" | "after" | "resumed";
   /** The faults, or in a run without faults the workloads that started late, as in `workload readers`. */
   readonly causes: readonly string[];
+  /** The other faults that had just ended, if all of the `causes` last to the end of the run. */
+  readonly following?: readonly string[];
 }
 
 /** One window of one replication. */

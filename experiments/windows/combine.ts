@@ -5,7 +5,7 @@ import { groupBy } from "../../sim/structures/group-by.ts";
 import type { VariantResult } from "../result/result.ts";
 import type { WindowFigures, WindowLabel, WindowMeasurements, WindowResult } from "../result/windows.ts";
 import { earlierWindows } from "./earlier-results.ts";
-import { keyOf } from "./segments.ts";
+import { keyOf, labelOf } from "./segments.ts";
 
 /** Counts are sums over the replications, the maximum is the largest, and other figures are means. */
 export interface Window extends WindowLabel, Omit<WindowMeasurements, "periods"> {
@@ -17,8 +17,7 @@ export interface Window extends WindowLabel, Omit<WindowMeasurements, "periods">
 export function windowsIn({ windows, faults }: Pick<VariantResult, "windows" | "faults">): Window[] {
   const all = windows ?? earlierWindows(faults?.periods ?? []);
   return [...groupBy(all, keyOf).values()].map((replications) => ({
-    kind: replications[0]!.kind,
-    causes: replications[0]!.causes,
+    ...labelOf(replications[0]!),
     ...combined(replications),
     baseline: combined(replications.map(({ baseline }) => baseline)),
     replications,

@@ -6,7 +6,7 @@ import { groupBy } from "../../sim/structures/group-by.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { completedWithin, type Interval, latenciesOf, lengthOf, type Timeline } from "../faults/timeline.ts";
 import type { WindowFigures, WindowMeasurements, WindowResult } from "../result/windows.ts";
-import { keyOf, type Segment } from "./segments.ts";
+import { keyOf, labelOf, type Segment } from "./segments.ts";
 import { busiestIn, type Utilisation } from "./utilisation.ts";
 
 /** The facts about a run. Its timelines have only those pending operations that count as unanswered. */
@@ -27,10 +27,8 @@ export function measureWindows(
   const measureTwin = isTwin ? measurerOf(baseline, segments) : undefined;
   return [...groupBy(segments, keyOf).values()].map((own) => {
     const usual = measureTwin?.(own) ?? measure(before);
-    const { kind, causes } = own[0]!;
     return {
-      kind,
-      causes,
+      ...labelOf(own[0]!),
       ...measure(own, usual),
       baseline: { source: isTwin ? "twin" : "before", ...usual },
     };

@@ -21,7 +21,14 @@ export interface Span extends Interval {
 export type Segment = Interval & WindowLabel;
 
 /** Segments with the same key form one window. */
-export const keyOf = ({ kind, causes }: WindowLabel): string => JSON.stringify([kind, causes.toSorted()]);
+export const keyOf = ({ kind, causes, following }: WindowLabel): string =>
+  JSON.stringify([kind, causes.toSorted(), following?.toSorted()]);
+
+export const labelOf = ({ kind, causes, following }: WindowLabel): WindowLabel => ({
+  kind,
+  causes,
+  ...(following && { following }),
+});
 
 /** Leaves out the faults that touched nothing, and those that the twin has too. `periods` must be in time order. */
 export function faultSpans(scenario: AnyScenario, periods: readonly FaultPeriodResult[]): Span[] {
@@ -87,10 +94,17 @@ export function segmentsOf(spans: readonly Span[], measured: Interval): Segment[
     const fromNanos = Math.max(edgeNanos, measured.fromNanos);
     const untilNanos = Math.min(edges[i + 1] ?? Infinity, measured.untilNanos);
     if (fromNanos >= untilNanos || active.length + ended.length === 0) continue;
-    const causes = [...new Set((active.length > 0 ? active : ended).map(({ cause }) => cause))];
-    const label: WindowLabel = { kind: active.length > 0 ? "during" : ended[0]!.next, causes };
+    const label = labelAt(active, ended);
     const continued = segments.length > 0 && keyOf(segments.at(-1)!) === keyOf(label) && segments.pop();
     segments.push({ ...label, fromNanos: continued ? continued.fromNanos : fromNanos, untilNanos });
   }
   return segments;
+}
+
+function labelAt(active: readonly Span[], ended: readonly Span[]): WindowLabel {
+  const causesOf = (spans: readonly Span[]): string[] => [...new Set(spans.map(({ cause }) => cause))];
+  if (active.length === 0) return { kind: ended[0]!.next, causes: causesOf(ended) };
+  // Under a permanent fault, the times before and after another fault would otherwise share a window.
+  const isFollowing = ended.length > 0 && active.every(({ untilNanos }) => untilNanos === Infinity);
+  return { kind: "during", causes: causesOf(active), ...(isFollowing && { following: causesOf(ended) }) };
 }

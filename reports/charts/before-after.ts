@@ -42,7 +42,7 @@ export function beforeAfter(variant: VariantResult): readonly Chart[] {
   const counted = impacts.some(({ latencies }) => latencies) ? BY_TIME_IN_FLIGHT : BY_COMPLETION;
   const windows = windowsIn(variant);
   return windows
-    .filter(({ kind }) => kind === "during")
+    .filter(({ kind, following }) => kind === "during" && following === undefined)
     .map((during) => {
       const after = windows.find(
         (each) => each !== during && keyOf({ ...each, kind: "during" }) === keyOf(during),

@@ -3,7 +3,7 @@
 import { CHANGE_MIN } from "../../../experiments/result/impact.ts";
 import type { Estimate, ScenarioResult, VariantResult } from "../../../experiments/result/result.ts";
 import { latencyOf } from "../../../experiments/run/latency.ts";
-import { isStep, jointName, mainOperation } from "../../../experiments/run/operation-order.ts";
+import { isCustom, isStep, jointName, mainOperation } from "../../../experiments/run/operation-order.ts";
 import { largestChange, largestOf, sizeOf } from "../../../experiments/windows/changes.ts";
 import { windowsIn } from "../../../experiments/windows/combine.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
@@ -104,6 +104,11 @@ const sharedPartOf = ({ variant }: VariantResult): string => variant.split(", ")
 const countOf = ({ variant, operation }: Extreme): number =>
   variant.operations.find((each) => each.operation === operation)!.count;
 
+/** Whether an operation matters as much as the main one: the application measures both, or it is far more frequent. */
+const isPeer = (other: Extreme, main: Extreme): boolean =>
+  (isCustom(main.operation!) && isCustom(other.operation!)) ||
+  (isStep(main.operation!) && countOf(other) > 2 * countOf(main));
+
 function differenceSentence({ variants }: ScenarioResult): string[] {
   const widestFirst = (rangesIn: (set: readonly VariantResult[]) => Range[]): Range[] =>
     comparableSets(variants)
@@ -118,16 +123,9 @@ function differenceSentence({ variants }: ScenarioResult): string[] {
   const names = [
     ...new Set(variants.flatMap(({ operations }) => operations.map(({ operation }) => operation))),
   ];
-  // Another operation leads if the main one hardly differs, or if that only accompanies it, as appends do reads.
   const other = widestFirst((set) => names.flatMap((name) => rangesOf(set, Array(set.length).fill(name))))
     .filter((each) => each.metric === "p50" && isClear(each))
-    .find(
-      ({ factor, lowest }) =>
-        main === undefined ||
-        (factor > main.factor &&
-          isStep(main.lowest.operation!) &&
-          countOf(lowest) > 2 * countOf(main.lowest)),
-    );
+    .find((each) => main === undefined || (each.factor > main.factor && isPeer(each.lowest, main.lowest)));
   const range = other ?? main ?? ofMain[0];
   if (range === undefined)
     return variants.flatMap((each) => figuresSentence(each, ` in "${each.variant}"`)).slice(0, 2);

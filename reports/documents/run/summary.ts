@@ -7,7 +7,7 @@ import {
 } from "../../../experiments/bottlenecks/validated-load.ts";
 import type { ScenarioResult, VariantResult } from "../../../experiments/result/result.ts";
 import { unfiredFaultIn } from "../../../experiments/run/fault-warnings.ts";
-import { assess, healthOf } from "../../../experiments/run/health.ts";
+import { assess, healthOf, isOverloaded } from "../../../experiments/run/health.ts";
 import { expectationCaveats, failureSentences, failuresOf, MISSING_SHARE_MAX } from "../failure-rates.ts";
 import { factsOf, faultSentences, untouchedFaults } from "../faults/fault-summary.ts";
 import { describedFaults, findingSentences } from "../findings.ts";
@@ -86,12 +86,19 @@ export function summaryOf(result: ScenarioResult): RunSummary {
     findings: assess([healthOf(each)]),
     where: where(each),
   }));
+  const retriesIn = (variants: readonly VariantResult[]): string[] =>
+    variants.flatMap((each) => retrySentences(each, where(each))).slice(0, VARIANTS_SHOWN_MAX);
+  // Retries can be the cause of an overload, so they share its paragraph.
+  const [overload, ...moreOverloads] = findingSentences(assessed, ["overload"]);
+  const overloaded = result.variants.find((each) => isOverloaded(each));
   const worst = [
     ...result.variants.flatMap((each) => lostMessages(each, where(each))).slice(0, VARIANTS_SHOWN_MAX),
-    ...findingSentences(assessed, ["notRecovered", "outage", "overload", "backlog"]),
+    ...findingSentences(assessed, ["notRecovered", "outage"]),
+    ...(overload === undefined ? [] : [[overload, ...retriesIn([overloaded!])].join(" "), ...moreOverloads]),
+    ...findingSentences(assessed, ["backlog"]),
     ...failures,
     ...findingSentences(assessed, ["asyncFailures"]),
-    ...result.variants.flatMap((each) => retrySentences(each, where(each))).slice(0, VARIANTS_SHOWN_MAX),
+    ...retriesIn(result.variants.filter((each) => each !== overloaded)),
     ...findingSentences(assessed, ["slowdown", "extrapolation"]),
     ...untouchedFaults(result.variants),
   ];

@@ -124,8 +124,9 @@ function rowsOf(windows: readonly Window[], operation: string, changes: readonly
   });
 }
 
-function nameOf({ kind, causes }: WindowLabel, above: WindowLabel | undefined): string {
+function nameOf({ kind, causes, following }: WindowLabel, above: WindowLabel | undefined): string {
   const names = causes.join(" + ");
+  if (following !== undefined) return `${names}, after ${following.join(" + ")}`;
   const isKnown = above?.causes.join(" + ") === names;
   if (kind === "resumed") return isKnown ? "after the outage" : `after the outage of ${names}`;
   return kind === "during" ? names : isKnown ? "after" : `after ${names}`;

@@ -75,10 +75,12 @@ async function run({ arrival, mix, late, seed }, faults) {
 function stretchesOf(causes) {
   const names = (some) => [...new Set(some.map(({ name }) => name))].sort().join();
   const stretches = [];
-  for (let [ms, label] = [0, "before"]; ms < END; ms++) {
+  for (let [ms, label, following] = [0, "before", ""]; ms < END; ms++) {
     const active = causes.filter(({ from, until }) => from <= ms && ms < until);
     const ended = causes.filter(({ until }) => until === ms);
-    if (active.length > 0) label = `during ${names(active)}`;
+    if (ended.length > 0 || causes.some(({ from }) => from === ms))
+      following = active.every(({ until }) => until === Infinity) ? names(ended) : "";
+    if (active.length > 0) label = `during ${names(active)}${following}`;
     else if (ended.length > 0) label = `after ${names(ended)}`;
     if (ms < WARMUP) continue;
     if (stretches.at(-1)?.label !== label) stretches.push({ label, from: ms * MS });
@@ -139,6 +141,8 @@ test("the windows have the figures of the history, and the summary quotes them",
   const property = fc.asyncProperty(plans, async (plan) => {
     const { result, appends } = await run(plan, plan.faults);
     const [{ windows, faults }] = result.variants;
+    // A failover ends the window of a lasting fault at a time that the plan does not have.
+    fc.pre(!faults?.viewChanges.length || faults.periods.every(({ untilNanos }) => untilNanos !== null));
     const stretches = stretchesOf(
       faults?.periods
         .filter(({ untouched }) => !untouched)
@@ -148,7 +152,9 @@ test("the windows have the figures of the history, and the summary quotes them",
           until: (each.untilNanos ?? Infinity) / MS,
         })) ?? [{ name: "workload late", from: plan.late.from, until: plan.late.from + plan.late.length }],
     );
-    const labels = windows.map(({ kind, causes }) => `${kind} ${causes.toSorted().join()}`);
+    const labels = windows.map(
+      ({ kind, causes, following = [] }) => `${kind} ${causes.toSorted()}${following.toSorted()}`,
+    );
     expect(labels).toEqual(
       [...new Set(stretches.map(({ label }) => label))].filter((each) => each !== "before"),
     );

@@ -201,6 +201,9 @@ property(
     });
     const { service, viewChanges } = variant.faults;
     expect(service[0].notRecovered).toBeUndefined();
+    const [during, resumed] = variant.windows;
+    expect([during.kind, resumed.kind]).toEqual(["during", "resumed"]);
+    expect(Math.abs(resumed.periods[0].fromNanos - viewChanges[0].readyNanos)).toBeLessThan(50e6);
     expect(200e6 + service[0].recoveryNanos).toBeLessThan(viewChanges[0].readyNanos + 100e6);
   },
 );
