@@ -3,7 +3,7 @@
 import { CHANGE_MIN } from "../../../experiments/result/impact.ts";
 import type { Estimate, ScenarioResult, VariantResult } from "../../../experiments/result/result.ts";
 import { latencyOf } from "../../../experiments/run/latency.ts";
-import { isCustom, isStep, jointName, mainOperation } from "../../../experiments/run/operation-order.ts";
+import { isCustom, isStep, mainOperation } from "../../../experiments/run/operation-order.ts";
 import { largestChange, largestOf, sizeOf } from "../../../experiments/windows/changes.ts";
 import { windowsIn } from "../../../experiments/windows/combine.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
@@ -137,8 +137,9 @@ function differenceSentence({ variants }: ScenarioResult): string[] {
 }
 
 function rangeSentence({ metric, lowest, highest, factor, isUnclear }: Range): string {
-  const at = ({ value, variant }: Extreme): string =>
-    `${formatOf(metric).value(value.mean)} in "${variant.variant}"`;
+  const isSame = lowest.operation === highest.operation;
+  const at = ({ value, variant, operation }: Extreme): string =>
+    `${formatOf(metric).value(value.mean)}${isSame ? "" : ` for ${operation}`} in "${variant.variant}"`;
   const size =
     factor >= 2 ? `${formatTimes(factor)} times` : `+${(100 * (factor - 1)).toFixed(factor < 1.1 ? 1 : 0)}%`;
   const others = METRICS.filter((each) => each !== metric).flatMap((each) => {
@@ -150,7 +151,7 @@ function rangeSentence({ metric, lowest, highest, factor, isUnclear }: Range): s
   });
   const shared = sharedPartOf(lowest.variant);
   const opening = shared !== "" && shared === sharedPartOf(highest.variant) ? `With ${shared}, the` : "The";
-  const subject = `${opening} ${FIGURE_NAMES[metric]} of ${jointName([lowest.operation, highest.operation])}`;
+  const subject = `${opening} ${FIGURE_NAMES[metric]} of ${isSame ? lowest.operation : "the main operation"}`;
   const doubt = isUnclear ? ", but the confidence intervals overlap" : "";
   const rest = others.length === 0 ? "" : ` In those two variants, ${others.join(", and ")}.`;
   return `${subject} ranges from ${at(lowest)} to ${at(highest)} (${size}${doubt}).${rest}`;
