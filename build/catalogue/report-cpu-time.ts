@@ -1,6 +1,6 @@
 /**
- * Preloaded into a command, whose CPU seconds it writes to file descriptor 3. Node has no API for the CPU time
- * of a child process.
+ * Writes the CPU seconds of this process to file descriptor 3 when it exits. The catalogue script preloads this
+ * module into each command, because Node does not report a child process's CPU time to its parent.
  */
 
 import { writeSync } from "node:fs";

@@ -65,7 +65,7 @@ export function isSlowdown(silence: Silence, seen: Observation): boolean {
   if (lastWithin(seen.events.viewChangesNanos, silence.fromNanos, silence.untilNanos) !== undefined)
     return false;
   const onlySlows = causesOf(silence, seen).every((each) => each.onlySlows);
-  // Looping clients also leave a gap while they all wait for another operation.
+  // Closed-loop clients do not send this operation while they all wait for another one. That gap is no outage.
   const isIdle =
     seen.events.hasLoops && seen.attempts.every((each) => 2 * latencyOf(each) < silence.waitedNanos);
   if (onlySlows && !silence.isOpen && (isIdle || !silence.isBusy)) return true;

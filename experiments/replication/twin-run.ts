@@ -1,4 +1,4 @@
-/** What a replication keeps of its twin, and shares with others through the cache. */
+/** The measurements of a fault-free twin run. Replications with the same twin reuse them through the cache. */
 
 import { sum } from "../../sim/metrics/sum.ts";
 import type { Nanos } from "../../sim/units.ts";

@@ -169,7 +169,7 @@ function unsentOf(
         ),
     );
   if (sum(due) === 0) return 0;
-  // Both numbers follow from the mean rate, so a remainder within the noise of the arrivals is no queue.
+  // The backlog and the unsent requests are both estimated from the mean rate, so a small difference is noise.
   return backlog - sum(due) <= DEVIATIONS_MIN * Math.sqrt(total) ? backlog : Math.round(sum(due));
 }
 

@@ -42,7 +42,7 @@ function figuresSentence(variant: VariantResult, where: string): string[] {
   return [`${main} had ${listed(parts)}${where}.${few}`];
 }
 
-/** The figures of the whole run hide what happened while a late workload ran. A smaller change may be noise. */
+/** Describes a change by a factor of two or more while a late workload ran. The whole run's figures hide it. */
 function lateWorkloadSentence(variant: VariantResult): string[] {
   if (variant.faults !== undefined) return [];
   const windows = windowsIn(variant).filter(({ kind }) => kind === "during");
