@@ -46,7 +46,9 @@ describe.skipIf(isMissing(BROWSER_PATH, "chromium"))("the play page", { timeout:
   }
 
   const click = (page, name) => page.getByRole("button", { name, exact: true }).click();
-  const nodeOf = (page, name) => page.locator(".cluster").getByRole("button", { name });
+  const inCluster = (page, name) => page.locator(".cluster").getByRole("button", { name });
+  // A message in flight is a button too, and its name contains those of two nodes.
+  const nodeOf = (page, name) => inCluster(page, name).and(page.locator(".node"));
   const seconds = async (page) => Number.parseFloat(await page.textContent("#clock"));
   const until = (condition) => expect.poll(condition, { timeout: 100_000 }).toBe(true);
 
@@ -149,7 +151,7 @@ describe.skipIf(isMissing(BROWSER_PATH, "chromium"))("the play page", { timeout:
     await cell("1, 1, 0").press("Enter");
     await expect.poll(highlighted).toEqual(["A0", "B0", "1, 1, 0", "#0", "0", "1"]);
     await page.locator(".transit text", { hasText: "indexData" }).first().waitFor();
-    await nodeOf(page, /^indexData from/)
+    await inCluster(page, /^indexData from/)
       .last()
       .click();
     await page.locator("#message", { hasText: /indexData.*positions: \[6, 7\]/ }).waitFor();
