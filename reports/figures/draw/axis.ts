@@ -117,11 +117,13 @@ export function axisOf(
     isSetting &&
     own.length <= SETTING_TICKS_MAX &&
     (isLog || dimension === "bytes" || own.every(Number.isInteger));
+  const tickCount = Math.max(2, Math.round(data.lengthPixels / TICK_PIXELS[name]));
+  const linear = dimension === "bytes" ? { values: binaryTicks(low, high, tickCount) } : { tickCount };
   const positions = isFew
     ? { values: own.toSorted((a, b) => a - b) }
     : isLog
       ? { values: roomyLogTicks(low, high, data) }
-      : { tickCount: Math.max(2, Math.round(data.lengthPixels / TICK_PIXELS[name])) };
+      : linear;
   // The default title already includes the unit of plain numbers.
   const written = label === undefined ? unit.symbol : (symbol ?? unit.symbol);
   const labelExpr = tickLabel(dimension, isAmbiguous ? written : undefined);
@@ -137,6 +139,13 @@ export function axisOf(
     domain: [low, high],
     ticks: { ...positions, labelExpr, labelOverlap: "greedy" },
   };
+}
+
+/** Returns about `count` multiples of a power of two, which are round numbers of KiB or MiB. */
+function binaryTicks(low: number, high: number, count: number): number[] {
+  const step = 2 ** Math.max(0, Math.round(Math.log2((high - low) / count)));
+  const first = Math.ceil(low / step);
+  return Array.from({ length: Math.floor(high / step) - first + 1 }, (_, i) => (first + i) * step);
 }
 
 /** Keeps only the powers of ten if the usual ticks would be too close for all of their labels. */
