@@ -125,6 +125,12 @@ export class SharedLists {
     }
     return { length: 0, store };
   }
+
+  /** Stops sharing a list's store with new lists, so that it can be freed. */
+  release(first: number, second: number, { store }: IntList): void {
+    const inner = this.stores.get(first);
+    if (inner?.get(second) === store) inner.delete(second);
+  }
 }
 
 /** Appends a value. Throws `RangeError` unless it is an integer from 0 to 2^32 - 1. */

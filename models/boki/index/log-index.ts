@@ -12,9 +12,9 @@
  */
 
 import type { Effects } from "../../../sim/machine.ts";
-import { get, growMap, set } from "../../../sim/structures/grow-map.ts";
+import { entries, get, growMap, remove as removeKey, set } from "../../../sim/structures/grow-map.ts";
 import { add, has, remove } from "../../../sim/structures/in-flight.ts";
-import { append } from "../../../sim/structures/int-list.ts";
+import { append, last } from "../../../sim/structures/int-list.ts";
 import { type FinalizeStatus, finish, provide } from "../metalog/applier.ts";
 import type { MetalogEntry } from "../metalog/entry.ts";
 import { highOf, join, type LogBookId, TAG_ALL } from "../protocol/identifiers.ts";
@@ -29,7 +29,7 @@ import {
   releaseWaiting,
 } from "./reads.ts";
 import type { BookIndex, IndexState } from "./state.ts";
-import { applyTrim } from "./trims.ts";
+import { applyTrim, boundOf } from "./trims.ts";
 
 /**
  * Adds index data from a storage node, ignoring duplicates from the other replicas. Returns the reads that
@@ -151,7 +151,26 @@ function indexCut(state: IndexState, endSeqnum: number): void {
   state.indexedMetalog = cut.position + 1;
   if (end !== endOf(cut)) return;
   if (cut.trim !== undefined) applyTrim(state.trims, cut.trim, join(state.applier.logspace, end));
+  if (cut.trim?.tag === TAG_ALL) dropTrimmedTags(state, cut.trim.logBook);
   state.cuts.shift();
+}
+
+const TAGS_KEPT_MIN = 8;
+
+/**
+ * Frees the lists of the tags whose records are all trimmed, since each transaction and workflow has tags of its own.
+ * It waits until the number of tags has doubled, so the cost per tag is constant.
+ */
+function dropTrimmedTags(state: IndexState, logBook: LogBookId): void {
+  const book = get(state.books, logBook);
+  if (book === undefined || book.byTag.size < 2 * (book.tagsKept ?? TAGS_KEPT_MIN)) return;
+  const bound = boundOf(state.trims, logBook, TAG_ALL);
+  for (const [tag, positions] of [...entries(book.byTag)]) {
+    if (join(state.applier.logspace, last(positions)!) >= bound) continue;
+    removeKey(book.byTag, tag);
+    state.shared.release(listName(state, logBook), tag, positions);
+  }
+  book.tagsKept = Math.max(book.byTag.size, TAGS_KEPT_MIN);
 }
 
 function indexRecord(state: IndexState, position: number, record: LogRecord): void {
@@ -180,7 +199,7 @@ function bookOf(state: IndexState, logBook: LogBookId): BookIndex {
   let book = get(state.books, logBook);
   if (book === undefined) {
     const all = state.shared.handle(listName(state, logBook), TAG_ALL);
-    set(state.books, logBook, { all, byTag: growMap() });
+    set(state.books, logBook, { all, byTag: growMap() } as BookIndex);
     book = get(state.books, logBook)!;
   }
   return book;

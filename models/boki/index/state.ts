@@ -15,6 +15,8 @@ import type { Trims } from "./trims.ts";
 export interface BookIndex {
   readonly all: IntList;
   readonly byTag: GrowMap<Tag, IntList>;
+  /** The number of tags that were left when the trimmed ones were last dropped. */
+  tagsKept?: number;
 }
 
 interface BlockedRead {

@@ -16,8 +16,10 @@ import { at, type IntList, type IntStore, lowerBound } from "../../../sim/struct
 import type { Nanos } from "../../../sim/units.ts";
 import type { EngineState } from "../engine/state.ts";
 import type { IndexState } from "../index/state.ts";
+import { boundOf } from "../index/trims.ts";
 import {
   highOf,
+  join,
   type LogBookId,
   type LogspaceId,
   type NodeId,
@@ -117,10 +119,12 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
     const { logBook, tags } = record;
     const expected = log.books.get(logBook)!;
     const found = get(index.books, logBook);
-    checkOffset(found?.all, expected.all, position, who, logBook, TAG_ALL, nowNanos);
+    checkOffset(found?.all, lowerBound(expected.all, position), position, who, logBook, TAG_ALL, nowNanos);
     for (const tag of tags) {
       const vector = found && get(found.byTag, tag);
-      checkOffset(vector, expected.byTag.get(tag)!, position, who, logBook, tag, nowNanos);
+      const positions = expected.byTag.get(tag)!;
+      const place = lowerBound(positions, position) - droppedCount(index, logBook, vector, positions);
+      if (place >= 0) checkOffset(vector, place, position, who, logBook, tag, nowNanos);
     }
     const engine = highOf(record.localid);
     const foundEngine = position < index.engineOf.length ? at(index.engineOf, position) : undefined;
@@ -133,17 +137,16 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
     }
   }
 
-  /** Checks that a record has the same offset in an index vector as in the reference's vector. */
+  /** Checks that a record is at the offset of an index vector that the reference gives. */
   function checkOffset(
     vector: IntList | undefined,
-    expected: IntList,
+    place: number,
     position: number,
     who: string,
     logBook: LogBookId,
     tag: Tag,
     nowNanos: Nanos,
   ): void {
-    const place = lowerBound(expected, position);
     const found = vector !== undefined && place < vector.length ? at(vector, place) : undefined;
     if (found === position) return;
     const name = vectorName(logBook, tag);
@@ -198,8 +201,13 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
     if (index === undefined) return;
     const who = describeIndex(checked);
     const end = endBefore(log, index.indexedMetalog);
-    const compare = (vector: IntList | undefined, expected: IntList | undefined, name: () => string) => {
-      const length = expected === undefined ? 0 : lowerBound(expected, end);
+    const compare = (
+      vector: IntList | undefined,
+      expected: IntList | undefined,
+      name: () => string,
+      dropped = 0,
+    ) => {
+      const length = expected === undefined ? 0 : lowerBound(expected, end) - dropped;
       const store = vector?.store;
       const already = store === undefined ? 0 : (compared.get(store) ?? 0);
       if ((vector?.length ?? 0) !== length) {
@@ -219,11 +227,11 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
             `${who} has ${found} after ${at(vector, place - 1)} in ${name()}`,
           );
         }
-        if (place < length && found !== at(expected!, place)) {
+        if (place < length && found !== at(expected!, dropped + place)) {
           violations.report(
             "I1",
             nowNanos,
-            `${who} has ${found} at offset ${place} of ${name()}; expected ${at(expected!, place)}`,
+            `${who} has ${found} at offset ${place} of ${name()}; expected ${at(expected!, dropped + place)}`,
           );
         }
       }
@@ -232,8 +240,15 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
     for (const [logBook, book] of log.books) {
       const found = get(index.books, logBook);
       compare(found?.all, book.all, () => vectorName(logBook, TAG_ALL));
-      for (const [tag, positions] of book.byTag)
-        compare(found && get(found.byTag, tag), positions, () => vectorName(logBook, tag));
+      for (const [tag, positions] of book.byTag) {
+        const vector = found && get(found.byTag, tag);
+        compare(
+          vector,
+          positions,
+          () => vectorName(logBook, tag),
+          droppedCount(index, logBook, vector, positions),
+        );
+      }
     }
     for (const [logBook, book] of entries(index.books)) {
       const expected = log.books.get(logBook);
@@ -243,6 +258,18 @@ export function createIndexChecks({ reference, violations, inspected }: CheckCon
       }
     }
   }
+}
+
+/** Counts the trimmed records at the start of `expected` that a tag's vector lacks, which an index may free. */
+function droppedCount(
+  index: IndexState,
+  logBook: LogBookId,
+  vector: IntList | undefined,
+  expected: IntList,
+): number {
+  if (get(index.books, logBook)?.tagsKept === undefined) return 0;
+  const trimmed = boundOf(index.trims, logBook, TAG_ALL) - join(index.applier.logspace, 0);
+  return lowerBound(expected, Math.min(trimmed, vector === undefined ? Infinity : at(vector, 0)));
 }
 
 function describeIndex({ engine, logspace }: Checked): string {
