@@ -7,12 +7,13 @@
 #
 # - shared: engines cache aux data and send it to the storage nodes, where other engines find it.
 # - of each engine: engines only cache it, so each engine replays every object itself.
-# - none: engines have no cache, so every call replays the objects that it reads, and also fetches each of
-#   their records from a storage node.
+# - records only: engines cache records but no aux data, so every call replays the objects that it reads. The
+#   difference from the first two variants is the effect of aux data alone.
+# - none: engines have no cache, so every call also fetches each of those records from a storage node.
 #
 # The workload `before` loads the initial users and posts during the warm-up.
 name: objects-aux-data
-summary: Retwis on BokiStore with shared aux data, per-engine aux data and no cache
+summary: Retwis on BokiStore with shared, per-engine and no aux data, and with no cache
 system: nightcore-boki
 application: apps/retwis.yaml
 warmup: 700ms
@@ -33,6 +34,7 @@ workload:
 variants:
   - { name: shared, set: { boki.engineCache: on, boki.propagateAuxData: on } }
   - { name: of each engine, set: { boki.engineCache: on, boki.propagateAuxData: off } }
+  - { name: records only, set: { boki.engineCache: on, boki.auxData: off } }
   - { name: none, set: { boki.engineCache: off } }
 expect:
   - request.failed = 0

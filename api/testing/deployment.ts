@@ -9,6 +9,7 @@ import { standardFunctions } from "../../models/public/standardize.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import type { TimedFault } from "../../sim/faults/fault.ts";
+import { TEST_COLLECTION } from "./collection-rounds.ts";
 import type { InjectedFault, TestFunctions, TestOptions } from "./types.ts";
 
 /** The DynamoDB store that workflows and `cluster.table` use. */
@@ -89,7 +90,7 @@ const LOADED_MAX = 100;
 
 function loadScenario(
   functions: Functions,
-  { library, profile = "intended", stores, set = [] }: TestOptions,
+  { library, profile = "intended", stores, collect, set = [] }: TestOptions,
   faults: readonly object[],
   who: string,
 ): NightcoreBokiScenario {
@@ -126,6 +127,7 @@ function loadScenario(
     },
     boki: { engineCache: "on" },
     ...(hasWorkflows && { workflows: { library, ...restarts } }),
+    ...(collect && { collection: TEST_COLLECTION }),
     workload: [{ name: "test", arrival: { closedLoop: { clients: CONNECTIONS } } }],
     ...(faults.length > 0 && { faults }),
   });

@@ -1,5 +1,6 @@
 /** Lists the faults that a search can place at the requests of a run (docs/reference/testing.md, "Faults"). */
 
+import { hasRestarter } from "../../models/applications/hosting/restarter.ts";
 import {
   FUNCTION_FAULTS,
   type IssuedRequest,
@@ -64,9 +65,10 @@ export function faultSpaceOf(
     faults?.includes(kind) ?? (kind === "long" ? stall === undefined : kind !== "duplicate");
   const { requests } = monitor;
   const { executions } = monitor.trace!;
-  const hasRestarter = scenario.clients.some(({ own }) => own !== undefined);
   const restartable = new Set(
-    executions.flatMap(({ instance, request }) => (hasRestarter && instance !== undefined ? request : [])),
+    executions.flatMap(({ instance, request }) =>
+      hasRestarter(scenario) && instance !== undefined ? request : [],
+    ),
   );
   const inWorkflows = new Set(
     executions.flatMap(({ method, request }) => (restartable.has(request) ? method : [])),

@@ -26,6 +26,7 @@ const integerFrom = (min: number): Rule => [
   (value) => Number.isSafeInteger(value) && (value as number) >= min,
 ];
 const TEXT: Rule = ["a string", (value) => typeof value === "string"];
+const BOOLEAN: Rule = ["true or false", (value) => typeof value === "boolean"];
 const NESTED: Rule = [
   "an object of objects",
   (value) => isRecord(value) && Object.values(value).every(isRecord),
@@ -41,7 +42,8 @@ const RULES: Readonly<Record<keyof OptionNames<CheckOptions>, Rule>> = {
   stall: ['a time such as "5s"', (value) => nanosIn(value as never, "the option stall") >= 0],
   replay: TEXT,
   faults: listOf(oneOf("crash", "timeout", "stall", "duplicate", "node", "late", "lag", "overlap", "long")),
-  strict: ["true or false", (value) => typeof value === "boolean"],
+  strict: BOOLEAN,
+  collect: BOOLEAN,
   runs: integerFrom(1),
 };
 

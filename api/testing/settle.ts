@@ -1,6 +1,7 @@
 /** Decides when a cluster is quiet. */
 
-import { RESTART_OPERATION, RESTARTER } from "../../models/applications/hosting/restarter.ts";
+import { COLLECTOR } from "../../models/applications/hosting/collectors.ts";
+import { hasRestarter, RESTART_OPERATION, RESTARTER } from "../../models/applications/hosting/restarter.ts";
 import { successesOf } from "../../models/applications/progress/stopped-run.ts";
 import type { DynamodbState } from "../../models/stores/dynamodb.ts";
 import type { ResourcePool } from "../../models/system/resource-pools.ts";
@@ -33,12 +34,14 @@ export function* settling(
   activity: Activity,
   withinNanos: Nanos,
 ): Generator<Nanos, string | undefined> {
-  const hasRestarter = scenario.clients.some(({ own }) => own !== undefined);
   // A run with a real restarter counts its connection as other work, which keeps the timing of earlier replay strings.
   const isOfRestarter = ({ fn, name }: ResourcePool): boolean =>
     fn === RESTARTER || (name === "connections of restarter" && activity.restarts.hasInterfered);
+  const isCollector = (fn?: string): boolean => fn === COLLECTOR && scenario.collection !== undefined;
   const isOccupied = (ofRestarter: boolean): boolean =>
-    resourcePools!().some((pool) => isOfRestarter(pool) === ofRestarter && pool.busy + pool.waiting > 0);
+    resourcePools!().some(
+      (pool) => !isCollector(pool.fn) && isOfRestarter(pool) === ofRestarter && pool.busy + pool.waiting > 0,
+    );
   let fromNanos = Math.max(simulation.nowNanos, activity.faults.endNanos);
   let busyNanos = fromNanos;
   let executions = activity.executions();
@@ -57,7 +60,7 @@ export function* settling(
       continue;
     }
     // Only a round of the restarter that begins when every lost workflow is old enough shows that none is left.
-    const needsRound = hasRestarter && activity.mayHaveLostCalls();
+    const needsRound = hasRestarter(scenario) && activity.mayHaveLostCalls();
     const idleNanos = Math.max(QUIET_NANOS, needsRound ? scenario.workflows.restartAfterNanos : 0);
     const isBusy =
       isOccupied(false) ||
@@ -81,6 +84,7 @@ export function* settling(
     if (nowNanos > Math.max(limitNanos, idleSinceNanos ?? 0) + restartNanos + QUIET_NANOS) {
       const running = new Set(programs!().map(({ method }) => nameOf(method)));
       running.delete(`${RESTARTER}.Run`);
+      running.delete(`${COLLECTOR}.Run`);
       if (running.size > 0)
         return `${[...running].join(", ")} ${running.size === 1 ? "was" : "were"} still running`;
       if (isBusy) return "a call was still waiting for a worker or a reply";

@@ -16,6 +16,7 @@ import { streamFor } from "../../sim/random/streams.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../sim/units.ts";
 import { type OutgoingCall, testClient } from "./client.ts";
 import { ClusterFaults } from "./cluster-faults.ts";
+import { collectOnDemand } from "./collection-rounds.ts";
 import { TABLES, type TestDeployment } from "./deployment.ts";
 import { suspendHeartbeats } from "./heartbeats.ts";
 import { fillTables, resolveKeys } from "./initial-tables.ts";
@@ -49,6 +50,7 @@ export class SimulatedCluster implements Activity {
   readonly restarts: Restarts;
   readonly services: Services;
   private readonly calls = new Map<number, OutgoingCall>();
+  private readonly collectBeyond: ((nanos: Nanos) => void) | undefined;
   private heartbeatsUntilNanos: Nanos;
   /** In the order of the suspensions. A message in flight can set a timer again, so there can be several. */
   private readonly resumers: (() => void)[] = [];
@@ -118,6 +120,7 @@ export class SimulatedCluster implements Activity {
     simulation.start();
     simulation.run(startUpNanos);
     this.restarts.wake();
+    this.collectBeyond = scenario.collection && collectOnDemand(simulation, scenario.collection);
     fillTables(this.store()!.tables, deployment);
   }
 
@@ -169,6 +172,7 @@ export class SimulatedCluster implements Activity {
     const recoveryNanos = 4 * log.boki.zookeeperSessionTimeoutNanos + network.keepAliveNanos;
     this.heartbeatsUntilNanos = Math.max(this.heartbeatsUntilNanos, atNanos + recoveryNanos);
     for (const resume of this.resumers.splice(0)) resume();
+    this.collectBeyond?.(atNanos);
     this.restarts.wakeAt(atNanos);
     this.restarts.wakeAt(atNanos + recoveryNanos);
   }

@@ -90,6 +90,8 @@ export interface TestOptions {
   readonly tables?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
   /** Further stores, as an application declares them. The DynamoDB store `tables` always exists. */
   readonly stores?: Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+  /** Garbage-collects the records of BokiStore and BokiFlow, with lifetimes of 200 ms. Default: false. */
+  readonly collect?: boolean;
   /** Overrides fields of the cluster's scenario, like `--set`: `["cluster.nodes=3"]`. */
   readonly set?: readonly string[];
   /** Determines all latencies and random numbers. Default: 1. */

@@ -25,7 +25,7 @@ import {
 import { faultsOf, onlySlows, type ReplicationFaults } from "../faults/results.ts";
 import type { Timeline } from "../faults/timeline.ts";
 import { hasFaults, replaysRecording } from "../inputs/system-queries.ts";
-import type { PoolSeries } from "../result/result.ts";
+import type { LogSizeSeries, PoolSeries } from "../result/result.ts";
 import { faultBoundaries, type UnsuccessfulStarts } from "../result/time-bins.ts";
 import type { Replication } from "./build.ts";
 import { controlRunner } from "./control-run.ts";
@@ -53,6 +53,7 @@ export interface WatchedReplication extends Replication {
     readonly workloadRecords: ReturnType<typeof watchWorkloads>;
     readonly cpuTime: ReturnType<typeof watchCpuTime>;
     readonly pools: Sampler<PoolSeries> | undefined;
+    readonly logSize: Sampler<LogSizeSeries> | undefined;
     readonly occupancy: Sampler<OccupancySeries>;
     readonly background: ReturnType<typeof watchBackground>;
     readonly instances: ReturnType<typeof watchInstances>;
@@ -62,7 +63,7 @@ export interface WatchedReplication extends Replication {
 /** Measures a replication that has ended. Unless it stopped early, it first drains if the scenario says so. */
 export function measure(run: WatchedReplication, stoppedAfterNanos: Nanos | undefined): Measured {
   const { running, periods, monitor, intervalNanos } = run;
-  const { collector, callLines, workloadRecords, cpuTime, pools, occupancy, background, instances } =
+  const { collector, callLines, workloadRecords, cpuTime, pools, occupancy, background, instances, logSize } =
     run.watchers;
   const { scenario, seed } = run.spec;
   const { warmupNanos, durationNanos } = scenario;
@@ -120,6 +121,7 @@ export function measure(run: WatchedReplication, stoppedAfterNanos: Nanos | unde
     series: {
       ...seriesOf(running, intervalNanos, boundariesNanos, unsuccessfulStarts),
       pools: pools?.series,
+      ...(logSize && { logSize: logSize.series }),
       ...(instances && { instances: instances.series }),
     },
     ...(instances && { instances: instances.totals() }),

@@ -10,6 +10,7 @@ import type { BlockedOperations } from "../faults/blocked-operations.ts";
 import type { ReplicationFaults } from "../faults/results.ts";
 import type {
   InstanceSeries,
+  LogSizeSeries,
   OperationFailures,
   PoolSeries,
   TimeBins,
@@ -85,6 +86,7 @@ export interface ReplicationResult {
     readonly bins?: TimeBins | undefined;
     readonly pools: PoolSeries | undefined;
     readonly instances?: InstanceSeries;
+    readonly logSize?: LogSizeSeries;
   };
   /** Absent if no function has instance settings. */
   readonly instances?: readonly InstanceTotals[];

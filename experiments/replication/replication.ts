@@ -17,6 +17,7 @@ import { twinRunner } from "./twin-runner.ts";
 import { watchBackground } from "./watch-background.ts";
 import { watchCpuTime } from "./watch-cpu-time.ts";
 import { watchInstances } from "./watch-instances.ts";
+import { watchLogSize } from "./watch-log-size.ts";
 import { watchOccupancy, watchPools } from "./watch-pools.ts";
 import { watchWorkloads } from "./watch-workloads.ts";
 
@@ -86,11 +87,22 @@ export function startReplication(
   const occupancy = watchOccupancy(running, Math.floor(totalNanos / SLICES));
   const background = watchBackground(running, scenario, totalNanos / SLICES, withFaults);
   const instances = watchInstances(running, warmupNanos, Math.floor(totalNanos / SLICES));
+  const logSize = watchLogSize(running, Math.floor(totalNanos / SLICES));
   const watched: WatchedReplication = {
     ...built,
     spec,
     twin: twinRunner(spec),
-    watchers: { collector, callLines, workloadRecords, cpuTime, pools, occupancy, background, instances },
+    watchers: {
+      collector,
+      callLines,
+      workloadRecords,
+      cpuTime,
+      pools,
+      occupancy,
+      background,
+      instances,
+      logSize,
+    },
   };
   const runner = instances ?? simulation;
   let stoppedAfterNanos: Nanos | undefined;
@@ -112,6 +124,7 @@ export function startReplication(
   function endSlice(): void {
     pools?.look();
     instances?.look();
+    logSize?.look();
     background.look(simulation.nowNanos - startUpNanos);
     report({ simulatedNanos: simulation.nowNanos - startUpNanos, events: simulation.events });
     const measuredNanos = simulation.nowNanos - startUpNanos - warmupNanos;

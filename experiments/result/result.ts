@@ -229,6 +229,15 @@ export interface SeriesResult {
   readonly pools?: PoolSeries;
   /** Absent if no function has instance settings. */
   readonly instances?: InstanceSeries;
+  /** Absent if the system does not measure the size of its log. */
+  readonly logSize?: LogSizeSeries;
+}
+
+/** The size of the live log: the stored records that are not trimmed, without their replicas. */
+export interface LogSizeSeries {
+  readonly intervalNanos: number;
+  /** The size at the end of each interval. It is null, because unknown, once a storage node has crashed. */
+  readonly bytes: readonly (number | null)[];
 }
 
 /** The latency breakdown of an operation: the time spent in each phase, in the order of the phases. */

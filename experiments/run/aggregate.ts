@@ -218,7 +218,7 @@ export function faultsResult(
 }
 
 export function seriesResult({ series }: ReplicationResult): SeriesResult {
-  const { intervalNanos, operations, bins, stations, pools, instances } = series;
+  const { intervalNanos, operations, bins, stations, pools, instances, logSize } = series;
   const perSecond = 1e9 / intervalNanos;
   return {
     intervalNanos,
@@ -231,6 +231,7 @@ export function seriesResult({ series }: ReplicationResult): SeriesResult {
     ...(bins && { bins: { ...bins, operations: inOrderOf(bins.operations) } }),
     stations,
     ...(pools === undefined ? {} : { pools }),
+    ...(logSize && { logSize }),
     ...(instances && { instances }),
   };
 }

@@ -3,7 +3,7 @@
  * operation a run saw first.
  */
 
-import { ALL_REQUESTS, isHandler } from "../../models/system/run/operation-names.ts";
+import { ALL_REQUESTS, COLLECT_OPERATION, isHandler } from "../../models/system/run/operation-names.ts";
 
 /** The standard operations: an application's requests, then queue operations, then log operations. */
 const FIRST = [
@@ -48,7 +48,7 @@ export const isWholeRequest = (operation: string): boolean =>
 
 /** Whether an operation is a subset of the requests, or an event that accompanies the workload. */
 const isSecondary = (operation: string): boolean =>
-  ["conflict", "comeBack", "restart"].includes(operation) ||
+  ["conflict", "comeBack", "restart", COLLECT_OPERATION].includes(operation) ||
   operation.startsWith(`${ALL_REQUESTS} `) ||
   isHandler(operation);
 

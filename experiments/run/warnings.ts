@@ -3,6 +3,7 @@
  */
 
 import { systemOf } from "../../models/registry.ts";
+import { COLLECT_OPERATION } from "../../models/system/run/operation-names.ts";
 import { readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { mean, sum } from "../../sim/metrics/sum.ts";
@@ -50,6 +51,8 @@ function driftOf(
     DRIFT_ERRORS_MIN ** 2 + 2 * Math.log(Math.max(1, operations.length / DRIFT_TESTS)),
   );
   const drifting = operations.flatMap(({ operation, p50Nanos, completed }) => {
+    // A round takes longer whenever checkpoints are due, and no client waits for it.
+    if (operation === COLLECT_OPERATION) return [];
     const medians = p50Nanos.slice(from).filter((value) => value !== null);
     // Too few samples to detect drift.
     if (medians.length < 8 || sum(completed.slice(from)) < DRIFT_COMPLETIONS_MIN) return [];

@@ -226,6 +226,8 @@ export interface FunctionSpec extends ServiceResources {
    * workers has a dedicated thread.
    */
   readonly jvm?: true;
+  /** Its log operations are not measured, except for the appends and trims that a history needs. @internal */
+  readonly hidesReads?: boolean;
   /** Set if `cores` counts the CPUs on which a replica can run, so that it also limits the threads of Go and Java. */
   readonly pinned?: true;
   /**

@@ -56,6 +56,8 @@ export interface ClientsConfig {
   readonly mix?: readonly number[];
   /** Replaces the application's requests with this one, which is measured only under its own name. */
   readonly own?: RequestSpec;
+  /** See `ClientConfig.initialMemory`. */
+  readonly initialMemory?: object;
   /** When the load stops, counted from the end of start-up. Default: never. */
   readonly stopNanos?: Nanos;
   /** The load stops after this many requests, not counting retries. Default: unlimited. */

@@ -9,6 +9,7 @@ import { type LogResult, OperationError, type Reply, type RequestResult } from "
 import type { RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
 import type { TestRequest } from "../functions/test-requests.ts";
+import { COLLECT_PROGRAM } from "../libraries/collection/round.ts";
 import { invocationIn, type WorkflowReply } from "../libraries/workflows/invocation.ts";
 import { isMadeUp } from "../libraries/workflows/items.ts";
 import { type OperationFault, STALL_NANOS } from "../system/operations/faults.ts";
@@ -75,8 +76,8 @@ export function beginMonitored<Context>(
   { given, value, request }: RunArguments,
 ): void {
   const { execution, task, step } = place;
-  // A fault in the restarter would only postpone its work to its next round.
-  if (step.program === "workflow.restart") return;
+  // A fault in the restarter or a collector would only postpone its work to its next round.
+  if (step.program === "workflow.restart" || step.program === COLLECT_PROGRAM) return;
   const method = step.method || step.program;
   const call = monitorOf(place).nextCall(method);
   execution.tasks[task]!.program!.monitored = { method, call, operation: 0 };

@@ -5,6 +5,7 @@
 
 import type { Programs } from "../../sim/machine.ts";
 import { serializedCopy } from "../functions/by-value.ts";
+import type { CollectionSettings } from "../functions/collection-settings.ts";
 import type { FunctionProgram, Functions, ProgramEnvironment } from "../functions/functions.ts";
 import { programsOf } from "../functions/functions.ts";
 import { checkYields } from "../system/user-code/missing-yield.ts";
@@ -16,8 +17,10 @@ let known: Functions = LIBRARY;
 export const knownFunctions = (): Functions => known;
 
 /** Returns all registered programs as the table that the kernel's processes take. */
-export const functionPrograms = (surroundings: ProgramEnvironment): Programs =>
-  programsOf(known, surroundings);
+export const functionPrograms = (
+  surroundings: ProgramEnvironment,
+  collection?: CollectionSettings,
+): Programs => programsOf(known, surroundings, collection);
 
 const runsAny = ({ methods }: Application, kind: "isWorkflow" | "isAsync"): boolean =>
   methods.some(({ code }) => code.some((step) => step.op === "program" && known[step.program]?.[kind]));

@@ -207,49 +207,52 @@ export function addClients(
     ({ entry, method }, number): Entry =>
       entry === "web" ? { targets: webServers, number } : entryOf(method),
   );
-  return clients.map(({ name, load, mix, own, stopNanos, requestsMax, policy, machine = client }, index) => {
-    const connections = connectionCount(load);
-    const config: ClientConfig = {
-      ...(own === undefined
-        ? { application: mix === undefined ? application : { ...application, mix }, entries }
-        : {
-            application: { ...application, requests: [own], mix: [1] },
-            entries: [entryOf(own.method)],
-            operation: own.name,
-          }),
-      load,
-      startNanos,
-      stopNanos: stopNanos === undefined ? undefined : startNanos + stopNanos,
-      requestsMax,
-      index,
-      clients: clients.length,
-      policy,
-      healthCheck,
-      reconnectWaitNanos: plan.config.cluster.reconnectWaitNanos,
-    };
-    const fewest = Math.min(
-      ...entries.map(({ targets, callsPerConnection = 1 }) => targets.length * callsPerConnection),
-    );
-    const isGo = load.kind === "closedLoop" && load.generator === "go";
-    return plan.add(
-      "client",
-      isGo
-        ? plan.machine(`client-${name}`, GO_CLIENT_CORES, plan.config.cluster)
-        : plan.machine(`client-${name}`, CLIENT_CORES),
-      {
-        name: `client-${name}`,
-        machine,
-        config,
-        ...(isGo
-          ? {
-              costs: goClientCosts(plan.applicationCosts),
-              pools: [{ name: "threads", threads: GO_CLIENT_CORES, shared: true }],
-            }
-          : { costs: clientCosts() }),
-      },
-      { connections: Math.ceil(connections / fewest), index },
-    );
-  });
+  return clients.map(
+    ({ name, load, mix, own, initialMemory, stopNanos, requestsMax, policy, machine = client }, index) => {
+      const connections = connectionCount(load);
+      const config: ClientConfig = {
+        ...(own === undefined
+          ? { application: mix === undefined ? application : { ...application, mix }, entries }
+          : {
+              application: { ...application, requests: [own], mix: [1] },
+              entries: [entryOf(own.method)],
+              operation: own.name,
+              ...(initialMemory && { initialMemory }),
+            }),
+        load,
+        startNanos,
+        stopNanos: stopNanos === undefined ? undefined : startNanos + stopNanos,
+        requestsMax,
+        index,
+        clients: clients.length,
+        policy,
+        healthCheck,
+        reconnectWaitNanos: plan.config.cluster.reconnectWaitNanos,
+      };
+      const fewest = Math.min(
+        ...entries.map(({ targets, callsPerConnection = 1 }) => targets.length * callsPerConnection),
+      );
+      const isGo = load.kind === "closedLoop" && load.generator === "go";
+      return plan.add(
+        "client",
+        isGo
+          ? plan.machine(`client-${name}`, GO_CLIENT_CORES, plan.config.cluster)
+          : plan.machine(`client-${name}`, CLIENT_CORES),
+        {
+          name: `client-${name}`,
+          machine,
+          config,
+          ...(isGo
+            ? {
+                costs: goClientCosts(plan.applicationCosts),
+                pools: [{ name: "threads", threads: GO_CLIENT_CORES, shared: true }],
+              }
+            : { costs: clientCosts() }),
+        },
+        { connections: Math.ceil(connections / fewest), index },
+      );
+    },
+  );
 }
 
 /** Returns 1 to `count`. Nodes and web servers are numbered from 1. */

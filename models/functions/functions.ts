@@ -7,6 +7,7 @@ import type { Programs } from "../../sim/machine.ts";
 import type { Says } from "../system/user-code/says.ts";
 import { expectSteps } from "../system/user-code/user-code-error.ts";
 import type { CallOf } from "./call.ts";
+import { type CollectionSettings, withCollection } from "./collection-settings.ts";
 import type { FunctionSteps } from "./requests.ts";
 import { WORKFLOW_DEFAULTS } from "./workflow-settings.ts";
 
@@ -71,10 +72,15 @@ export type ProgramEnvironment = Pick<CallOf, "workflows" | "store" | "seed">;
 const ALONE: ProgramEnvironment = { workflows: WORKFLOW_DEFAULTS, store: undefined };
 
 /** Converts function code to the `Programs` table that the kernel's processes take. */
-export const programsOf = (functions: Functions, surroundings = ALONE): Programs =>
+export const programsOf = (
+  functions: Functions,
+  surroundings = ALONE,
+  collection?: CollectionSettings,
+): Programs =>
   Object.fromEntries(
     Object.entries(functions).map(([name, each]) => [
       name,
-      ({ given, ...call }: RunArguments) => expectSteps(each.run(given, { ...call, ...surroundings }), name),
+      ({ given, ...call }: RunArguments) =>
+        withCollection(collection, expectSteps(each.run(given, { ...call, ...surroundings }), name)),
     ]),
   );

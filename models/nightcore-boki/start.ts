@@ -3,6 +3,7 @@
 import { deploymentOf, runningApplication } from "../applications/hosting/start.ts";
 import { flushWork } from "../boki/deployment/background-work.ts";
 import { diagnoseLog } from "../boki/deployment/diagnosis.ts";
+import { logSizeOf } from "../boki/deployment/log-size.ts";
 import { createViewChanges } from "../boki/deployment/view-changes.ts";
 import { livenessLimitsOf } from "../boki/invariants/liveness-limits.ts";
 import type { BokiConfig, NetworkConfig } from "../boki/protocol/config.ts";
@@ -91,6 +92,7 @@ export function startNightcoreBoki(scenario: NightcoreBokiScenario, options: Run
     invariants,
     sections: {
       viewChanges: viewChanges?.changes ?? [],
+      logSize: logSizeOf(deployment.simulation, log.boki.userlogReplicas),
       pools: { functions, sizes: () => poolSizes(runtimePart(deployment), functions.length) },
       ...instanceSections(
         deployment.simulation,

@@ -4,12 +4,14 @@
  */
 
 import { MILLISECOND, SECOND } from "../../sim/units.ts";
+import { COLLECT_PROGRAM, collectionRound } from "../libraries/collection/round.ts";
 import { type ObjectsOptions, RELEASED_DEFECTS } from "../libraries/objects/replay.ts";
 import { vacuumLeased } from "../libraries/queue/leases.ts";
 import { popMessage, pushMessage, vacuumedTags } from "../libraries/queue/measured.ts";
 import { popWaiting, UNSEEN } from "../libraries/queue/queue.ts";
 import { restart } from "../libraries/workflows/restart.ts";
 import { defineFunctions } from "../public/define-functions.ts";
+import { transfer } from "./accounts.ts";
 import { consumeFromLog, produceToLog } from "./log-consumers.ts";
 import { MOVIE } from "./movie.ts";
 import { consumeFromPulsar, consumeFromSqs, produceToPulsar, produceToSqs } from "./queue-clients.ts";
@@ -94,6 +96,11 @@ export const { functions: LIBRARY } = defineFunctions({
     measures: ["delivery"],
     run: (given, { value }) => consumeFromSqs(given, value),
   },
+  "accounts.transfer": {
+    description: "Reads two random accounts in a BokiStore transaction, and moves 1 from one to the other.",
+    arguments: { accounts: 200 },
+    run: ({ accounts }) => transfer(Math.ceil(accounts)),
+  },
   "retwis.login": {
     description: "Looks up a user by name in BokiStore and checks the password.",
     arguments: { user: 0, released: 0 },
@@ -151,6 +158,7 @@ export const { functions: LIBRARY } = defineFunctions({
     run: (population) => retwisMongodb.fill(population),
   },
   "workflow.restart": restart,
+  [COLLECT_PROGRAM]: collectionRound,
   ...MOVIE,
   ...TRAVEL,
   ...WORKFLOW_OPERATIONS,

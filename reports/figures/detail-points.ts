@@ -84,18 +84,17 @@ const OVER_TIME: Readonly<Partial<Record<Metric, Exclude<keyof BinnedOperation, 
   max: "maxNanos",
 };
 
-export const isOverTime = ({ metric, pool }: Variable): boolean =>
-  pool !== undefined || (metric !== undefined && metric in OVER_TIME);
+export const isOverTime = ({ metric, samplesIn }: Variable): boolean =>
+  samplesIn !== undefined || (metric !== undefined && metric in OVER_TIME);
 
-/** Returns a variable's value in each bin. A pool's sample holds until the next one. */
+/** Returns a variable's value in each bin. */
 function valuesOverTime({ cell, variant, y }: Line): {
   edgesNanos: readonly number[];
   values: readonly (number | null)[];
 } {
-  const { pools } = variant.series;
-  if (y.pool !== undefined) {
-    const { target = [] } = pools?.functions.find(({ name }) => name === y.pool) ?? {};
-    return { edgesNanos: target.map((_, i) => i * pools!.intervalNanos), values: target.slice(0, -1) };
+  if (y.samplesIn !== undefined) {
+    const { intervalNanos, values } = y.samplesIn(variant.series);
+    return { edgesNanos: [0, ...values.map((_, i) => (i + 1) * intervalNanos)], values };
   }
   const { edgesNanos, operations } = binsOf(variant.series);
   const own = operations.find(({ operation }) => operation === y.operationIn(cell));
@@ -106,7 +105,7 @@ export function timeline(cells: readonly Cell[], ys: readonly Variable[]): Figur
   const other = ys.find((y) => !isOverTime(y));
   if (other !== undefined) {
     throw new InputError(
-      `--y ${JSON.stringify(other.name)}: a run does not record this over time. A time line can show: ${listed([...Object.keys(OVER_TIME), "FUNCTION.concurrencyTarget"])}`,
+      `--y ${JSON.stringify(other.name)}: a run does not record this over time. A time line can show: ${listed([...Object.keys(OVER_TIME), "FUNCTION.concurrencyTarget", "logSize"])}`,
     );
   }
   const lines = linesOf(cells, ys).map((line) => {

@@ -1,6 +1,6 @@
 /** Resolves the names of `--x` and `--y` to variables: metrics, totals such as `capacity`, and settings. */
 
-import type { Estimate } from "../../experiments/result/result.ts";
+import type { Estimate, SeriesResult } from "../../experiments/result/result.ts";
 import { isWholeRequest, jointName } from "../../experiments/run/operation-order.ts";
 import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
@@ -34,8 +34,11 @@ export interface Variable {
   readonly symbol?: string | undefined;
   /** For a metric. Its operation is that of `operationIn`. */
   readonly metric?: Metric;
-  /** For a concurrency target: its function. */
-  readonly pool?: string;
+  /** For a variable that only a time line can show: returns its value in each interval of a run. */
+  samplesIn?(series: SeriesResult): {
+    readonly intervalNanos: number;
+    readonly values: readonly (number | null)[];
+  };
   /** For a setting. */
   readonly path?: string;
   /** Returns the name with the cell's own operation, which differs between systems. */
@@ -148,16 +151,33 @@ export function metricVariable(
 const measuredAs = (name: string, { configuration }: Cell): Measured | undefined =>
   configuration.measured.find((each) => each.period === undefined && measuredName(each) === name);
 
-/** Returns a function's concurrency target, which only a time line can show. */
-const targetVariable = (fn: string): Variable => ({
-  name: `${fn}.concurrencyTarget`,
-  dimension: "number",
-  words: [fn, "", "concurrency target"],
-  pool: fn,
-  nameIn: () => `${fn}.concurrencyTarget`,
+const sampledVariable = (
+  own: Required<Pick<Variable, "name" | "dimension" | "words" | "samplesIn">>,
+): Variable => ({
+  ...own,
+  nameIn: () => own.name,
   operationIn: ({ main }) => main,
   valueIn: () => undefined,
   measuredIn: () => undefined,
+});
+
+/** Returns a function's concurrency target. Each sample holds until the next one. */
+const targetVariable = (fn: string): Variable =>
+  sampledVariable({
+    name: `${fn}.concurrencyTarget`,
+    dimension: "number",
+    words: [fn, "", "concurrency target"],
+    samplesIn: ({ pools }) => ({
+      intervalNanos: pools?.intervalNanos ?? 0,
+      values: pools?.functions.find(({ name }) => name === fn)?.target?.slice(0, -1) ?? [],
+    }),
+  });
+
+const LOG_SIZE: Variable = sampledVariable({
+  name: "logSize",
+  dimension: "bytes",
+  words: ["", "", "live log"],
+  samplesIn: ({ logSize }) => ({ intervalNanos: logSize?.intervalNanos ?? 0, values: logSize?.bytes ?? [] }),
 });
 
 const poolsIn = (cells: readonly Cell[]): string[] => [
@@ -200,13 +220,16 @@ export function variablesNamed(
   const totals = totalsIn(cells);
   const operations = operationsIn(cells);
   const targets = poolsIn(cells).map(targetVariable);
+  const sizes = cells.some(({ configuration }) => configuration.run?.variant.series.logSize)
+    ? [LOG_SIZE]
+    : [];
   const isUsedCpu = (name: string): boolean =>
     name.startsWith(`${CPU}.`) && cells.some(({ configuration }) => configuration.totals.get(name)?.mean);
   const named = (name: string): Variable[] | undefined => {
     const own = totals.filter((each) => each === name || (name === CPU && isUsedCpu(each)));
     if (own.length > 0) return own.map(totalVariable);
-    const target = targets.find((each) => each.name === name);
-    if (target !== undefined) return [target];
+    const sampled = [...targets, ...sizes].find((each) => each.name === name);
+    if (sampled !== undefined) return [sampled];
     const full = parseMetric(name);
     if (full.ok && operations.includes(full.value.operation)) return [metricVariable(full.value, cells)];
     const bare = parseMetric(`${ALL_REQUESTS}.${name}`);
@@ -222,6 +245,7 @@ export function variablesNamed(
       throw unknownName(option, name, operations, [
         ...totalNames(totals),
         ...(/concurrency|target/i.test(name) ? targets.map((each) => each.name) : []),
+        ...sizes.map((each) => each.name),
         ...others,
       ]);
     return variables;
@@ -274,7 +298,7 @@ function unknownName(
 /** Throws if no cell has a value of the variable. */
 export function expectValues(option: string, variable: Variable, cells: readonly Cell[]): void {
   if (cells.some((cell) => variable.valueIn(cell) !== undefined)) return;
-  if (variable.pool !== undefined)
+  if (variable.samplesIn !== undefined)
     throw new InputError(
       `${option} ${JSON.stringify(variable.name)} changes over time. Use it as --y with --type timeline`,
     );

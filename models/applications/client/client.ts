@@ -282,7 +282,9 @@ function requestOf(
   for (const { variable, value } of application.requests[kind]!.draws) {
     variables[variable] = value.kind === "client" ? number % value.count : variableOf(out.sample(value));
   }
-  return { kind, input: { request: nextNumber(state), variables }, dueNanos: due };
+  const input = { request: nextNumber(state), variables };
+  const value = state.memory ?? state.config.initialMemory;
+  return { kind, input: value === undefined ? input : { ...input, value }, dueNanos: due };
 }
 
 const nextNumber = (state: ClientState): number =>
@@ -384,6 +386,7 @@ function takeResponse(
   if (status === 200 && output !== exchange) out.count("client.strangeOutput");
   if (status === 200 && isWorkload(state.config))
     out.observe?.({ kind: "attemptSucceeded", request: exchange, value } satisfies ClientObservation);
+  if (state.config.initialMemory !== undefined) state.memory = value;
   endAttempt(state, index, outcomeOf(status), status, out);
 }
 
@@ -424,6 +427,7 @@ function endAttempt(
     }
   }
   connection.request = NOTHING;
+  if (outcome !== "ok" && state.memory !== undefined) state.memory = undefined;
   out.complete(connection.operation, outcome, status);
   if (outcome === "failed" && status !== undefined) out.count(`client.http${status}`);
   if (connection.named !== 0) out.complete(connection.named, outcome, status);

@@ -3,7 +3,7 @@
 import { timerKey } from "../../../sim/events/timer-key.ts";
 import type { Address, OperationId } from "../../../sim/machine.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
-import { ALL_REQUESTS } from "../../system/run/operation-names.ts";
+import { ALL_REQUESTS, COLLECT_OPERATION } from "../../system/run/operation-names.ts";
 import { type ClientState, type ClientTimer, isWorkload, NOTHING, STOP } from "./state.ts";
 
 /** A request whose client waits for the response. */
@@ -17,7 +17,7 @@ export interface AwaitedRequest {
 }
 
 /** Returns the clients that are up. */
-const clientsOf = (simulation: Simulation): (readonly [Address, ClientState])[] =>
+export const clientsOf = (simulation: Simulation): (readonly [Address, ClientState])[] =>
   simulation.processes.flatMap(({ role, address }) => {
     const state = role === "client" ? (simulation.stateOf(address) as ClientState | undefined) : undefined;
     return state === undefined ? [] : [[address, state] as const];
@@ -36,10 +36,10 @@ export function awaitedRequests(simulation: Simulation): AwaitedRequest[] {
   );
 }
 
-/** Ends the scenario's workloads. The workflow restarter, which has an operation of its own, continues. */
+/** Ends the scenario's workloads and its garbage collection. The workflow restarter continues. */
 export function stopLoad(simulation: Simulation): void {
   for (const [address, { config }] of clientsOf(simulation))
-    if (isWorkload(config)) fire(simulation, address, STOP);
+    if (isWorkload(config) || config.operation === COLLECT_OPERATION) fire(simulation, address, STOP);
 }
 
 /** Makes each client that sends this kind of request send one now, if it has an idle connection. */

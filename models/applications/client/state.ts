@@ -24,6 +24,8 @@ export interface ClientConfig {
   readonly load: Load;
   /** The name under which all requests are measured. Default: `request`. */
   readonly operation?: string;
+  /** Passes each result to the next request. This is the input of the first request, and of one after a failure. */
+  readonly initialMemory?: object;
   /** Indexed by kind of request. Two entries have the same servers in the same order, or none in common. */
   readonly entries: readonly Entry[];
   /** Requests start from `startNanos` until `stopNanos`, if that is given. */
@@ -42,7 +44,7 @@ export interface ClientConfig {
   readonly healthCheck?: HealthCheckConfig | undefined;
 }
 
-/** Whether the client runs a workload of the scenario, rather than the workflow restarter. */
+/** Whether the client runs a workload of the scenario, rather than the workflow restarter or a collector. */
 export const isWorkload = ({ operation }: ClientConfig): boolean => operation === undefined;
 
 /** A request that has been generated. */
@@ -96,6 +98,8 @@ export interface ClientState extends RetryingCaller {
   /** The operation name and the cumulative share of each kind of request. */
   readonly names: readonly string[];
   readonly shares: readonly number[];
+  /** Only with `initialMemory`: the result of the latest request, if it succeeded. */
+  memory?: unknown;
   /** Set by `STOP`. The client then sends only probes. */
   isStopped?: true;
 }

@@ -5,9 +5,10 @@
 
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import type { WorkflowSettings } from "../../functions/workflow-settings.ts";
-import type { Application, MethodSpec } from "../application.ts";
+import type { Application } from "../application.ts";
 import type { ClientsConfig } from "../deployment.ts";
 import { hasWorkflows } from "../program-registry.ts";
+import { addBackgroundFunction, type CalledApplication } from "./background-function.ts";
 
 /** The name of the restarter function. */
 export const RESTARTER = "Restarter";
@@ -15,14 +16,16 @@ export const RESTARTER = "Restarter";
 export const RESTART_OPERATION = "restart";
 /** The program that it runs. */
 export const RESTART_PROGRAM = "workflow.restart";
-const NO_BYTES = { factor: 0, variables: [] };
+
+export const hasRestarter = ({ clients }: CalledApplication): boolean =>
+  clients.some(({ own }) => own?.name === RESTART_OPERATION);
 
 /** Returns the application and its clients, extended by the restarter function and its client if needed. */
 export function withRestarter(
   application: Application,
   clients: readonly ClientsConfig[],
   { library, restartEveryNanos }: WorkflowSettings,
-): { readonly application: Application; readonly clients: readonly ClientsConfig[] } {
+): CalledApplication {
   if (library === "unsafe" || restartEveryNanos === 0 || !hasWorkflows(application))
     return { application, clients };
   return addRestarter(application, clients, restartEveryNanos);
@@ -33,51 +36,15 @@ export function addRestarter(
   application: Application,
   clients: readonly ClientsConfig[],
   restartEveryNanos: Nanos,
-): { readonly application: Application; readonly clients: readonly ClientsConfig[] } {
-  const { functions, methods } = application;
-  const method: MethodSpec = {
-    name: `${RESTARTER}.Run`,
-    fn: functions.length,
-    code: [
-      {
-        op: "program",
-        program: RESTART_PROGRAM,
-        method: `${RESTARTER}.Run`,
-        given: [],
-        names: namesOf(application),
-      },
-      { op: "end" },
-    ],
-    outputBytes: NO_BYTES,
-  };
-  const request = {
-    name: RESTART_OPERATION,
-    entry: "direct",
-    draws: [],
-    code: [],
-    inputBytes: NO_BYTES,
-  } as const;
-  return {
-    application: {
-      ...application,
-      functions: [...functions, { name: RESTARTER, language: "go", minWorkers: 1, maxWorkers: 1 }],
-      methods: [...methods, method],
+): CalledApplication {
+  const load = { kind: "constantRate", rate: SECOND / restartEveryNanos, connections: 1 } as const;
+  return addBackgroundFunction(
+    { application, clients },
+    {
+      name: RESTARTER,
+      program: RESTART_PROGRAM,
+      operation: RESTART_OPERATION,
+      callers: [{ name: "restarter", load }],
     },
-    clients: [
-      ...clients,
-      {
-        name: "restarter",
-        load: { kind: "constantRate", rate: SECOND / restartEveryNanos, connections: 1 },
-        own: { ...request, method: methods.length },
-      },
-    ],
-  };
-}
-
-/** Returns the name table, which all program steps share. */
-function namesOf({ methods }: Application) {
-  const steps = methods.flatMap(({ code }) =>
-    code.flatMap((step) => (step.op === "program" ? [step.names] : [])),
   );
-  return steps[0]!;
 }

@@ -10,6 +10,7 @@ import { checkProgress } from "../progress/check.ts";
 import { applicationResourcePools } from "../resource-pools.ts";
 import { placeReplicas } from "../resources.ts";
 import { describeCalls } from "./call-messages.ts";
+import { blockedTrims } from "./collectors.ts";
 import { hostGroups } from "./host-groups.ts";
 import { type ExecutionsOf, loopingSince, runningPrograms } from "./running-programs.ts";
 import type { ApplicationScenario } from "./scenario.ts";
@@ -31,11 +32,14 @@ export function deploymentOf(scenario: ApplicationScenario, options: RunOptions)
     completions,
     history,
     seriesIntervalNanos,
-    programs: functionPrograms({
-      seed,
-      workflows: scenario.workflows,
-      store: application.stores.find(({ kind }) => kind === "dynamodb")?.name,
-    }),
+    programs: functionPrograms(
+      {
+        seed,
+        workflows: scenario.workflows,
+        store: application.stores.find(({ kind }) => kind === "dynamodb")?.name,
+      },
+      scenario.collection,
+    ),
   };
 }
 
@@ -86,6 +90,7 @@ export function runningApplication(
     userCodeWarnings: () => [
       ...tablesNeverWritten(simulation, application),
       ...throttledKeys(simulation, application),
+      ...blockedTrims(simulation),
     ],
   };
 }

@@ -10,7 +10,7 @@ import { describeWait } from "../../system/fuzz/settling.ts";
 import type { ProgressReport, RequestKindStatus, Stall } from "../../system/run/progress.ts";
 import { awaitedRequests, sendProbe } from "../client/control.ts";
 import { declaredMeasures, requestKinds } from "../hosting/measured-operations.ts";
-import { RESTART_OPERATION } from "../hosting/restarter.ts";
+import { hasRestarter, RESTART_OPERATION } from "../hosting/restarter.ts";
 import { loopingSince } from "../hosting/running-programs.ts";
 import type { ApplicationScenario } from "../hosting/scenario.ts";
 import { RESTARTS_COUNTER } from "../program-requests.ts";
@@ -90,8 +90,8 @@ function findStall(
   const hung = waitForCalls(run);
   const stall = hung && describeHung(run, hung, getTwin);
   if (stall !== undefined) return stall;
-  const hasRestarter = scenario.clients.some(({ own }) => own !== undefined);
-  const unfinished = hasRestarter && hung === undefined ? finishWorkflows(run, scenario, getTwin) : undefined;
+  const unfinished =
+    hasRestarter(scenario) && hung === undefined ? finishWorkflows(run, scenario, getTwin) : undefined;
   return unfinished ?? (getTwin && probeRequests(run, requestKinds(scenario.application), getTwin));
 }
 

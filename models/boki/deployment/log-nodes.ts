@@ -186,6 +186,7 @@ export function engineConfig(
     cache: boki.engineCache,
     cacheBytes: boki.engineCacheBytes,
     cacheEntriesMax: boki.cacheEntriesMax,
+    dropsAuxData: boki.auxData === false,
     propagateAuxData: boki.propagateAuxData,
     blockingReadLimitNanos: boki.blockingReadLimitNanos,
     remoteIndexShare: boki.remoteIndexShare,

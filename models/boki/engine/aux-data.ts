@@ -25,7 +25,8 @@ export function setAux(
 ): void {
   const { call, client, seqnum, aux } = message;
   if (contextOf(state, worker, call, client, out) === undefined) return;
-  const { cache, config } = state;
+  const { config } = state;
+  const cache = config.dropsAuxData ? undefined : state.cache;
   out.observe?.({ kind: "auxSet", seqnum, aux } satisfies Observation);
   let filedUnder = seqnum;
   if (config.mutation === Mutation.auxOffByOne) filedUnder++;

@@ -43,6 +43,7 @@ export interface EngineConfig extends NodeConfig {
   readonly cache: boolean;
   readonly cacheBytes: Bytes;
   readonly cacheEntriesMax: number;
+  readonly dropsAuxData?: boolean;
   readonly propagateAuxData: boolean;
   readonly blockingReadLimitNanos: Nanos;
   /** The fraction of reads (0 to 1) that use a remote index even if there is a local one. */

@@ -170,6 +170,11 @@ export const BOKI_SETTINGS = {
     "Maximum number of entries in the cache of an engine or storage node, regardless of their size. A record and its auxiliary data count separately.",
     { source: "default of the cache library that the released code uses", min: 1 },
   ),
+  auxData: onOff(
+    true,
+    "Keep auxiliary data in the engine's cache. When off, `setAuxData` succeeds without storing anything, and records are still cached.",
+    { source: "our choice, to isolate the effect of auxiliary data" },
+  ),
   propagateAuxData: onOff(false, "Also send auxiliary data to the storage nodes that hold its record.", {
     source: "engine flag",
   }),

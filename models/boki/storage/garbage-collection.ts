@@ -90,6 +90,7 @@ function collectRecord(
   if (!out.put(tableOf(logspace, state.mutation), position, tombstone, KEY_BYTES)) return false;
   if (state.journal !== undefined) out.put(journalTable(logspace), record.localid, undefined, KEY_BYTES);
   remove(state.live, position);
+  state.reclaimedBytes = (state.reclaimedBytes ?? 0) + recordBytes(record);
   total.records++;
   total.bytes += recordBytes(record);
   return true;

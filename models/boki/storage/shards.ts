@@ -107,6 +107,8 @@ export interface LogStorageState {
   persistedPosition: number;
   /** The total bytes flushed, used to estimate which records are still cached. */
   flushedBytes: Bytes;
+  /** The part of `flushedBytes` that trims have freed. */
+  reclaimedBytes?: Bytes;
   parked: Map<number, ParkedRead[]>;
   /** The record positions of each LogBook. Built when a trim first has records to collect. */
   books: GrowMap<LogBookId, BookPositions> | undefined;

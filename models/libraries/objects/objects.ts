@@ -16,6 +16,7 @@
 
 import { append, checkTail, LogError, OperationError, work } from "../../boki/client/log-api.ts";
 import { SEQNUM_MAX, type Seqnum, TAG_ALL } from "../../boki/protocol/identifiers.ts";
+import { currentCollection } from "../../functions/collection-settings.ts";
 import type { FunctionSteps as Steps } from "../../functions/requests.ts";
 import {
   applyChange,
@@ -28,6 +29,7 @@ import {
 import { warnOfUnknownOptions } from "../../system/user-code/option-names.ts";
 import { expectKey } from "../../system/user-code/stored.ts";
 import { oneLine, userCodeError } from "../../system/user-code/user-code-error.ts";
+import { warnOnce } from "../../system/user-code/warn-once.ts";
 import {
   type EncodedRecord,
   encoded,
@@ -84,6 +86,12 @@ export interface Transaction extends Snapshot {
  */
 export function openObjects(options: ObjectsOptions = {}): Objects {
   warnOfUnknownOptions("openObjects", options, { defects: true, mutation: true });
+  if (options.defects !== undefined && currentCollection()?.objects)
+    warnOnce(
+      "collected defects",
+      () =>
+        "BokiStore's collectors replay objects without the defects of the released library, so a checkpoint can undo their effects. Use either the defects or collection.objects.",
+    );
   const views: Views = new Map();
   return {
     get: getter(views, SEQNUM_MAX, options),

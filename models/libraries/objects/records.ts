@@ -3,7 +3,9 @@
 import type { LogEntry } from "../../boki/client/log-api.ts";
 import type { Seqnum, Tag } from "../../boki/protocol/identifiers.ts";
 import type { AuxData } from "../../boki/protocol/messages.ts";
+import { currentCollection } from "../../functions/collection-settings.ts";
 import type { Change, Document } from "../../stores/documents.ts";
+import { collectable, collectorTags } from "../collected-log.ts";
 
 /** One change to one object. */
 export interface ObjectWrite {
@@ -16,12 +18,24 @@ export type ObjectsRecord =
   | { readonly store: "write"; readonly writes: readonly ObjectWrite[] }
   | { readonly store: "begin" }
   | { readonly store: "commit"; readonly begun: Seqnum; readonly writes: readonly ObjectWrite[] }
-  | { readonly store: "abort"; readonly begun: Seqnum };
+  | { readonly store: "abort"; readonly begun: Seqnum }
+  | ObjectCheckpoint;
 export type WritingRecord = Extract<ObjectsRecord, { store: "write" | "commit" }>;
 
+/** An object's document after all records below `reflects`. Further writes can precede the checkpoint's record. */
+export interface ObjectCheckpoint {
+  readonly store: "checkpoint";
+  readonly object: string;
+  readonly document: Document;
+  readonly reflects: Seqnum;
+  /** The last effective write that the document includes, or -1. It decides the conflicts of older transactions. */
+  readonly written: Seqnum;
+}
+
 /** Returns a record's write set: the distinct objects that it changes. */
-export function objectsOf({ writes }: WritingRecord): readonly string[] {
-  const objects = writes.map(({ object }) => object);
+export function objectsOf(record: WritingRecord | ObjectCheckpoint): readonly string[] {
+  if (record.store === "checkpoint") return [record.object];
+  const objects = record.writes.map(({ object }) => object);
   if (objects.length > LINEAR_SEARCH_MAX) return [...new Set(objects)];
   return objects.filter((object, i) => objects.indexOf(object) === i);
 }
@@ -63,10 +77,10 @@ export function withView({ committed, views }: CachedState, view: CachedView): C
   return { committed, views: place === -1 ? [...views, view] : views.with(place, view) };
 }
 
-/** A decoded write or commit record, with its aux data. */
+/** A decoded write, commit or checkpoint, with its aux data. */
 export interface DecodedRecord {
   readonly seqnum: Seqnum;
-  readonly record: WritingRecord;
+  readonly record: WritingRecord | ObjectCheckpoint;
   /** The write set. */
   readonly objects: readonly string[];
   readonly recordBytes: number;
@@ -74,12 +88,13 @@ export interface DecodedRecord {
 }
 
 /**
- * Decodes a log entry. Returns undefined if it is not a BokiStore write or commit, as happens when another
- * application uses the same tag.
+ * Decodes a log entry. Returns undefined if it is not a BokiStore write, commit or checkpoint, as happens
+ * when another application uses the same tag.
  */
 export function decodedOf({ seqnum, record, aux }: LogEntry): DecodedRecord | undefined {
   const written = record.value as ObjectsRecord | undefined;
-  if (written?.store !== "write" && written?.store !== "commit") return undefined;
+  if (written?.store !== "write" && written?.store !== "commit" && written?.store !== "checkpoint")
+    return undefined;
   const recordBytes = record.dataBytes + TAG_BYTES * record.tags.length;
   return {
     seqnum,
@@ -97,11 +112,15 @@ export interface EncodedRecord<Kind extends ObjectsRecord = ObjectsRecord> {
   readonly dataBytes: number;
 }
 
-export const encoded = <Kind extends ObjectsRecord>(record: Kind): EncodedRecord<Kind> => ({
-  record,
-  tags: tagsOf(record),
-  dataBytes: storedBytes(record),
-});
+export function encoded<Kind extends ObjectsRecord>(
+  record: Kind,
+  dataBytes: number = storedBytes(record),
+): EncodedRecord<Kind> {
+  const tags = tagsOf(record);
+  if (!currentCollection()?.objects) return { record, tags, dataBytes };
+  const objects = record.store === "begin" || record.store === "abort" ? [] : objectsOf(record);
+  return { record: collectable(record), tags: [...tags, ...collectorTags(objects)], dataBytes };
+}
 
 /** Builds the decoded form of a record that this client has just appended, without reading it back. */
 export const justAppended = (
@@ -130,6 +149,7 @@ function tagsOf(record: ObjectsRecord): readonly Tag[] {
   const ofTransaction = "begun" in record ? [TRANSACTIONS, transactionTag(record.begun)] : [TRANSACTIONS];
   switch (record.store) {
     case "write":
+    case "checkpoint":
       return objectsOf(record).map(objectTag);
     case "commit":
       return [...ofTransaction, ...objectsOf(record).map(objectTag)];
@@ -195,6 +215,7 @@ function attachedLength({ committed, views }: CachedState): number {
  * names.
  */
 function storedBytes(record: ObjectsRecord): number {
+  if (record.store === "checkpoint") return compressed(jsonLength(Object.values(record)));
   if (!("writes" in record)) return compressed(jsonLength(record));
   return compressed(
     jsonLength(record.writes.map(({ object, change }) => [object, ...Object.values(change)])),
@@ -260,6 +281,6 @@ export function packed(documents: Readonly<Record<string, Document>>): readonly 
   }
   return groups.map(({ writes, views, length }) => {
     const record: WritingRecord = { store: "write", writes };
-    return { record, tags: tagsOf(record), dataBytes: compressed(length), views };
+    return { ...encoded(record, compressed(length)), views };
   });
 }

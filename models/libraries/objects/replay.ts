@@ -3,15 +3,19 @@
  * depend only on the records. Aux data is a cache that shortens the replay.
  */
 
-import { type LogEntry, readPrev, setAuxData, work } from "../../boki/client/log-api.ts";
+import { append, type LogEntry, readPrev, setAuxData, work } from "../../boki/client/log-api.ts";
 import { SEQNUM_MAX, type Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { FunctionSteps as Steps } from "../../functions/requests.ts";
 import { applyChange, type Document, type DocumentDefects, EMPTY } from "../../stores/documents.ts";
+import { expectComplete, Overtaken, readLive, scanFromTail, type TrimMarker } from "../collected-log.ts";
+import { injected } from "../collection-mutations.ts";
 import {
   auxOf,
   cachedView,
   type DecodedRecord,
   decodedOf,
+  encoded,
+  type ObjectCheckpoint,
   objectTag,
   textBytes,
   viewOf,
@@ -87,13 +91,25 @@ function* decodeEntry(entry: LogEntry): Steps<DecodedRecord | undefined> {
 }
 
 /**
- * Advances the view `known` to just before seqnum `end`. Scans backwards to a record with a cached view, then
- * replays forwards and caches each new view.
+ * Advances the view `known` to just before seqnum `end`. Scans backwards to a record with a cached view or to the
+ * position of a checkpoint, then replays forwards and caches each new view.
  */
-export function* catchUp(
+export const catchUp = (
   object: string,
   known: ObjectView,
   end: Seqnum,
+  options: ObjectsOptions,
+): Steps<ObjectView> =>
+  end === SEQNUM_MAX
+    ? scanFromTail((reached) => replay(object, known, end, reached, options))
+    : replay(object, known, end, end, options);
+
+/** The scan starts at `reached` or later. */
+function* replay(
+  object: string,
+  known: ObjectView,
+  end: Seqnum,
+  reached: Seqnum,
   options: ObjectsOptions,
 ): Steps<ObjectView> {
   const { defects = {}, mutation } = options;
@@ -101,9 +117,11 @@ export function* catchUp(
   const missing: DecodedRecord[] = [];
   const outcomes: Outcomes = new Map();
   let { document, next } = known;
-  for (let at = end; at > known.next; ) {
-    const entry = yield* readPrev(tag, at === SEQNUM_MAX ? at : at - 1);
-    if (entry === undefined || entry.seqnum < known.next) break;
+  let floor = known.next;
+  for (let at = end; at > floor; ) {
+    const entry = yield* readLive(readPrev, tag, at === SEQNUM_MAX ? at : at - 1);
+    if (entry === undefined && at !== SEQNUM_MAX) yield* expectComplete(floor, Math.max(reached, next));
+    if (entry === undefined || entry.seqnum < floor) break;
     at = entry.seqnum;
     next = Math.max(next, at + 1);
     const read = yield* decodeEntry(entry);
@@ -118,10 +136,13 @@ export function* catchUp(
       break;
     }
     missing.push(read);
+    if (read.record.store !== "checkpoint" || read.record.reflects <= floor) continue;
+    ({ document, reflects: floor } = read.record);
+    if (injected("skipsBeforeCheckpoint")) break;
   }
   const newest = missing[0];
   for (const read of missing.reverse()) {
-    for (const { object: changed, change } of read.record.writes)
+    for (const { object: changed, change } of "writes" in read.record ? read.record.writes : [])
       if (changed === object) ({ document } = applyChange(document, change, defects));
     const target = mutation === "viewOfNewest" ? newest! : read;
     target.attached = withView(target.attached, cachedView(object, document));
@@ -143,7 +164,7 @@ type Outcomes = Map<Seqnum, boolean>;
  */
 function* hasCommitted(read: DecodedRecord, outcomes: Outcomes, options: ObjectsOptions): Steps<boolean> {
   const { record, attached } = read;
-  if (record.store === "write") return true;
+  if (record.store !== "commit") return true;
   if (attached.committed !== undefined) return attached.committed;
   if (options.mutation === "missingOutcomeCommits") return true;
   const committed = outcomes.get(read.seqnum) ?? !(yield* hasConflict(read, record.begun, outcomes, options));
@@ -173,20 +194,77 @@ function* hasConflict(
   outcomes: Outcomes,
   options: ObjectsOptions,
 ): Steps<boolean> {
-  const { mutation } = options;
-  const checked = mutation === "firstObjectOnly" ? objects.slice(0, 1) : objects;
-  for (const object of checked) {
-    for (let at = seqnum; ; ) {
-      const entry = yield* readPrev(objectTag(object), at - 1);
-      if (entry === undefined || entry.seqnum <= begun) break;
-      at = entry.seqnum;
-      const other = yield* decodeEntry(entry);
-      if (other === undefined || !other.objects.some((each) => checked.includes(each))) continue;
-      if (mutation === "writesIgnored" && other.record.store === "write") continue;
-      if (mutation === "abortedConflicts" || (yield* hasCommitted(other, outcomes, options))) return true;
-    }
+  const checked = options.mutation === "firstObjectOnly" ? objects.slice(0, 1) : objects;
+  try {
+    for (const object of checked)
+      if ((yield* lastWrite(object, begun, seqnum, outcomes, options)) > begun) return true;
+    return false;
+  } catch (error) {
+    if (!(error instanceof Overtaken && crosses({ begun, seqnum }, error.trim))) throw error;
+    return error.trim.aborted.includes(seqnum);
   }
-  return false;
+}
+
+/** The seqnums of a transaction's begin record and commit record. */
+export interface TransactionSpan {
+  readonly begun: Seqnum;
+  readonly seqnum: Seqnum;
+}
+
+/** Whether a commit record survives a trim, while neither the remaining records nor the checkpoints decide it. */
+export const crosses = (
+  { begun, seqnum }: TransactionSpan,
+  { bound, horizon }: Omit<TrimMarker, "aborted">,
+): boolean => begun < bound && bound <= seqnum && seqnum < horizon;
+
+/** Returns the seqnum of an object's last effective write between `after` and `end`, or `after` if there is none. */
+function* lastWrite(
+  object: string,
+  after: Seqnum,
+  end: Seqnum,
+  outcomes: Outcomes,
+  options: ObjectsOptions,
+): Steps<Seqnum> {
+  const { mutation } = options;
+  let floor = after + 1;
+  let written = after;
+  for (let at = end; ; ) {
+    const entry = yield* readLive(readPrev, objectTag(object), at - 1);
+    if (entry === undefined) yield* expectComplete(floor, end);
+    if (entry === undefined || entry.seqnum < floor) return written;
+    at = entry.seqnum;
+    const other = yield* decodeEntry(entry);
+    if (other === undefined || !other.objects.includes(object)) continue;
+    if (mutation === "writesIgnored" && other.record.store === "write") continue;
+    if (other.record.store === "checkpoint") {
+      floor = Math.max(floor, other.record.reflects);
+      if (injected("checkpointHidesWrite")) continue;
+      written = Math.max(written, other.record.written);
+    } else if (mutation === "abortedConflicts" || (yield* hasCommitted(other, outcomes, options))) return at;
+  }
+}
+
+/** Returns the seqnums of those commit records whose transactions aborted. */
+export function* abortedAmong(commits: readonly LogEntry[]): Steps<Seqnum[]> {
+  const outcomes: Outcomes = new Map();
+  const aborted: Seqnum[] = [];
+  for (const entry of commits)
+    if (!(yield* hasCommitted(decodedOf(entry)!, outcomes, {}))) aborted.push(entry.seqnum);
+  return aborted;
+}
+
+export function* checkpointObject(object: string, reflects: Seqnum): Steps<void> {
+  const { document } = yield* catchUp(object, UNREAD, reflects, {});
+  const written = yield* lastWrite(object, -1, reflects, new Map(), {});
+  const { record, tags, dataBytes } = encoded<ObjectCheckpoint>({
+    store: "checkpoint",
+    object,
+    document,
+    reflects,
+    written,
+  });
+  yield* work("json", textBytes(dataBytes));
+  yield* append(tags, dataBytes, record);
 }
 
 /** Writes a record's aux data: its commit outcome and, if `object` is given, that object's view. */

@@ -5,12 +5,19 @@
  */
 
 import { MILLISECOND } from "../../../sim/units.ts";
-import { LogError, type LogRequest, RequestError, type RequestResult } from "../../boki/client/log-api.ts";
-import type { FunctionSteps } from "../../functions/requests.ts";
+import { OperationError, RequestError } from "../../boki/client/log-api.ts";
+import { withCollection } from "../../functions/collection-settings.ts";
 import type { Bug } from "../../system/bugs.ts";
 import { defineSystem } from "../../system/definition.ts";
 import { choose, failed, type OperationResult, ok, type Step, unknown } from "../../system/requests.ts";
 import { time } from "../../system/settings.ts";
+import {
+  addCollectors,
+  type CollectedLog,
+  FUZZED_COLLECTION,
+  fuzzedCollection,
+} from "../collection/fuzzing.ts";
+import { OBJECT_COLLECTION_BUGS } from "../collection-mutations.ts";
 import { type Appended, addLog, onLog } from "../queue/log.ts";
 import {
   OBJECT_INVARIANTS,
@@ -21,9 +28,7 @@ import {
 import { type Action, act, look, OBJECTS } from "./clients.ts";
 import type { ObjectsMutation, ObjectsOptions } from "./replay.ts";
 
-interface Topology {
-  readonly log: number;
-  readonly requestTimeoutNanos: number;
+interface Topology extends CollectedLog {
   readonly options: ObjectsOptions;
 }
 
@@ -42,7 +47,8 @@ export const OBJECT_MUTATIONS = {
   secondUnchecked: { description: "a reader checks a transaction's outcome only if it is reading the transaction's first object", breaks: ["S8", "S3"] },
   staleResult: { description: "a write's result is computed from the writer's cached object", breaks: ["S9"] },
   snapshotPerObject: { description: "a new snapshot is taken for each object", breaks: ["S10", "S8"] },
-} as const satisfies Readonly<Record<ObjectsMutation, Bug<ObjectInvariant>>>;
+  ...OBJECT_COLLECTION_BUGS,
+} as const satisfies Readonly<Record<ObjectsMutation | keyof typeof OBJECT_COLLECTION_BUGS, Bug<ObjectInvariant>>>;
 
 export const bokiStore = defineSystem({
   name: "boki-store",
@@ -51,12 +57,18 @@ export const bokiStore = defineSystem({
     requestTimeout: time(100 * MILLISECOND, "How long a client waits for a reply from the log.", {
       formerName: "patience",
     }),
+    ...FUZZED_COLLECTION,
   },
-  build: ({ settings, mutation, add, lowLevel }): Topology => ({
-    log: addLog({ add, lowLevel }),
-    requestTimeoutNanos: settings.requestTimeout,
-    options: mutation === undefined ? {} : { mutation: mutation as ObjectsMutation },
-  }),
+  build({ settings, mutation, add, lowLevel }): Topology {
+    const topology = {
+      log: addLog({ add, lowLevel }),
+      requestTimeoutNanos: settings.requestTimeout,
+      options: mutation === undefined ? {} : { mutation: mutation as ObjectsMutation },
+      collection: fuzzedCollection(settings, mutation),
+    };
+    addCollectors(add, topology);
+    return topology;
+  },
   operations: {
     change: {
       description: "Run a transaction that reads one or two objects and writes one or two.",
@@ -100,6 +112,7 @@ export const bokiStore = defineSystem({
       },
     };
   },
+  mayCrash: ({ collectors }) => ({ collector: collectors && collectors + 1 }),
   mutations: OBJECT_MUTATIONS,
   explore: { defaults: { mix: ["change", "push", "look"], timeouts: 0, choices: 2 } },
 });
@@ -117,28 +130,19 @@ const always = (action: Action) =>
   };
 
 /**
- * Runs one action as an operation whose output is its observations. The outcome is unknown after a log error,
- * and failed after any other request error.
+ * Runs one action as an operation whose output is its observations. The outcome is unknown after a failed
+ * operation, and failed after any other request error.
  */
 function* runAction(topology: Topology, id: number, actionOf: () => Step<Action>): Step<OperationResult> {
   const witness = { next: id * IDS_PER_OPERATION, seen: [] as ObjectObservation[] };
   try {
     const action = yield* actionOf();
-    yield* onLog(topology, logRequestsOf(act([action], topology.options, witness)));
-    if (action.does === "keep") yield* onLog(topology, logRequestsOf(look(topology.options, witness)));
+    yield* onLog(topology, withCollection(topology.collection, act([action], topology.options, witness)));
+    if (action.does === "keep")
+      yield* onLog(topology, withCollection(topology.collection, look(topology.options, witness)));
     return ok(witness.seen);
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
-    return error instanceof LogError ? unknown() : failed();
+    return error instanceof OperationError ? unknown() : failed();
   }
-}
-
-/** Runs function code, skipping its CPU work and passing on only its log requests. */
-function* logRequestsOf<Result>(steps: FunctionSteps<Result>): Generator<LogRequest, Result, RequestResult> {
-  let step = steps.next();
-  while (step.done !== true) {
-    const { value: request } = step;
-    step = steps.next(request.op === "work" ? { output: undefined } : yield request as LogRequest);
-  }
-  return step.value;
 }

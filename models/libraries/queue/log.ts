@@ -12,9 +12,9 @@ import type { Nanos } from "../../../sim/units.ts";
 import { LogError, type LogRequest, type LogResult, type RequestResult } from "../../boki/client/log-api.ts";
 import { join, logspaceId, type Seqnum, TAG_ALL, type Tag } from "../../boki/protocol/identifiers.ts";
 import type { AuxData, LogRecord } from "../../boki/protocol/messages.ts";
+import type { FunctionRequest, FunctionSteps } from "../../functions/requests.ts";
 import type { Deployment } from "../../system/definition.ts";
 import { type AnyMessage, ask, now, replyTo, type Step } from "../../system/requests.ts";
-import type { Steps } from "./replay.ts";
 
 type Message =
   | { readonly kind: "operate"; readonly operation: LogRequest; readonly request?: number }
@@ -84,7 +84,7 @@ function operate(
     case "readPrev": {
       const { op, tag, seqnum } = request;
       const positions = tagged.get(tag) ?? intList();
-      const from = (trimmed.get(tag) ?? 0) - FIRST;
+      const from = Math.max(trimmed.get(tag) ?? 0, trimmed.get(TAG_ALL) ?? 0) - FIRST;
       const place =
         op === "readNext"
           ? lowerBound(positions, Math.max(from, seqnum - FIRST))
@@ -112,24 +112,38 @@ export interface Appended {
  * each append.
  */
 export function* onLog<Result>(
-  { log: to, requestTimeoutNanos }: { readonly log: Address; readonly requestTimeoutNanos: Nanos },
-  steps: Steps<Result>,
+  connection: Connection,
+  steps: FunctionSteps<Result>,
   note: (seqnum: Seqnum) => void = () => {},
 ): Step<Result> {
   let step = steps.next();
   while (step.done !== true) {
-    const { value: operation } = step;
-    let result: RequestResult;
-    if (operation.op === "now") result = yield* now();
-    else if (operation.op === "work") result = 0;
-    else {
-      const message: AnyMessage = { kind: "operate", operation };
-      const reply = yield* ask<Message & { kind: "result" }>(to, message, requestTimeoutNanos);
-      if (reply === undefined) throw new LogError(operation.op, "timedOut");
-      ({ result } = reply);
-      if (operation.op === "append") note((result as LogResult).seqnum);
-    }
+    const result = yield* perform(connection, step.value);
+    if (step.value.op === "append") note((result as LogResult).seqnum);
     step = steps.next(result);
   }
   return step.value;
+}
+
+interface Connection {
+  readonly log: Address;
+  readonly requestTimeoutNanos: Nanos;
+}
+
+function* perform(connection: Connection, operation: FunctionRequest): Step<RequestResult> {
+  if (operation.op === "now") return yield* now();
+  if (operation.op === "work") return 0;
+  if (operation.op === "all") {
+    const results: RequestResult[] = [];
+    for (const each of operation.requests) results.push(yield* perform(connection, each));
+    return results;
+  }
+  const message: AnyMessage = { kind: "operate", operation };
+  const reply = yield* ask<Message & { kind: "result" }>(
+    connection.log,
+    message,
+    connection.requestTimeoutNanos,
+  );
+  if (reply === undefined) throw new LogError(operation.op, "timedOut");
+  return reply.result;
 }

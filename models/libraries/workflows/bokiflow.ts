@@ -16,7 +16,9 @@
 
 import { choose, now, readNext } from "../../boki/client/log-api.ts";
 import type { CallOf } from "../../functions/call.ts";
+import { currentCollection } from "../../functions/collection-settings.ts";
 import { all, call, callAsync, type FunctionSteps } from "../../functions/requests.ts";
+import { readLive } from "../collected-log.ts";
 import type { Library, LibraryWorkflow } from "./api.ts";
 import { type CodeOutcome, resultOfCode, runCode } from "./code-step.ts";
 import {
@@ -35,13 +37,15 @@ import {
   type WorkflowReply,
 } from "./invocation.ts";
 import { dynamoClient, emptyTable, valueIn, valuesIn } from "./items.ts";
-import { type KnownLocks, lock, nameOf, unlock } from "./locks.ts";
+import { type KnownLocks, type LockHolder, lock, nameOf, unlock } from "./locks.ts";
 import {
   appendRecord,
   CALLED,
   type ChosenStep,
   catchUp,
   createStepLog,
+  expectUnexpired,
+  hasExpired,
   type Intent,
   type IntentStart,
   logResult,
@@ -64,6 +68,7 @@ import { writeOnce } from "./write-once.ts";
 export const runOnBokiFlow: Library = function* (body, invocation, context) {
   const { instance, caller, part, input, isAsync } = invocation;
   const flow = bokiflow(invocation, context);
+  flow.steps.origin = invocation.origin;
   yield* catchUp(flow.steps);
   // A caller fails with its synchronous callee (guard.ts), and repeats the call when it is re-executed. Only
   // external and asynchronous calls need an intent that the restarter can re-execute.
@@ -73,7 +78,9 @@ export const runOnBokiFlow: Library = function* (body, invocation, context) {
     isRoot && invocation.isRestart !== true
       ? { instance, begun: yield* beginning(context.method, invocation), cause: causeOf(context) }
       : { instance };
-  if (context.workflows.bug !== "beginsLate") yield* appendRecord([stream], { intent }, input);
+  const first =
+    context.workflows.bug === "beginsLate" ? undefined : yield* appendRecord([stream], { intent }, input);
+  if (currentCollection()?.workflows) flow.steps.origin ??= first;
   let returned: WorkflowReply = { value: undefined, aborted: false, locked: [] };
   if (part === undefined || part.task === "run")
     returned = { ...returned, ...(yield* outcomeOf(body(flow.workflow, input), invocation)) };
@@ -120,8 +127,15 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
   /** Since the last step, the transaction has passed a lock or a callee at which another execution may abort. */
   let mayDiverge = false;
 
-  function* isOver(transaction: Id): FunctionSteps<boolean> {
-    return !workflows.locksOutlive && (yield* readNext(tagOf("end", transaction), 0)) !== undefined;
+  /** The member by which callees and locks inherit the workflow's origin. */
+  const inherited = (): Pick<Invocation, "origin"> =>
+    steps.origin === undefined ? {} : { origin: steps.origin };
+
+  function* isOver({ transaction, origin }: LockHolder): FunctionSteps<boolean> {
+    if (workflows.locksOutlive) return false;
+    return (
+      (yield* readLive(readNext, tagOf("end", transaction), 0)) !== undefined || (yield* hasExpired(origin))
+    );
   }
 
   /**
@@ -139,7 +153,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
     const isMine = yield* lock(
       locks,
       { table, key },
-      { transaction: current, instance },
+      { transaction: current, instance, ...inherited() },
       writes,
       isOver,
       bug,
@@ -210,6 +224,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
       isAsync,
       part: calleeContext,
       input,
+      ...inherited(),
     };
     const begun =
       isAsync && nextLogged(steps) === undefined ? yield* beginning(callee, invocation) : undefined;
@@ -262,6 +277,7 @@ function bokiflow({ instance, part }: Invocation, context: CallOf) {
    */
   function* finishTransaction({ id, task, of = instance }: TransactionContext): FunctionSteps<void> {
     const parts = inCommitOrder(yield* readDeferred(idOf(id, of), workflows.repeatedCommits), workflows);
+    yield* expectUnexpired(steps);
     const writes = parts.filter(isWrite);
     const holder = { transaction: id, instance: of };
     for (const { lock, ...item } of writes) if (lock !== undefined) locks.set(nameOf(item), lock);

@@ -4,6 +4,7 @@
  */
 
 import { choose, OperationError, RequestError } from "../../boki/client/log-api.ts";
+import type { Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { CallOf } from "../../functions/call.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
 import { detailsMember, type ErrorDetails, withDetails } from "../../system/user-code/error-details.ts";
@@ -55,6 +56,8 @@ export interface Invocation {
   readonly input: unknown;
   /** Set by the restarter. The instance may have finished since, so this execution must not list it again. */
   readonly isRestart?: true;
+  /** Only with garbage collection: the first record of the external call from which this instance descends. */
+  readonly origin?: Seqnum | undefined;
 }
 
 /** The reply of a workflow to the workflow that called it. */

@@ -11,9 +11,12 @@
  */
 
 import { type LogEntry, readPrev } from "../../boki/client/log-api.ts";
-import { SEQNUM_MAX, type Seqnum } from "../../boki/protocol/identifiers.ts";
+import { SEQNUM_MAX, type Seqnum, type Tag } from "../../boki/protocol/identifiers.ts";
+import { currentCollection } from "../../functions/collection-settings.ts";
 import type { FunctionSteps } from "../../functions/requests.ts";
 import type { WorkflowBug } from "../../functions/workflow-mutations.ts";
+import { collectorTags, expectComplete, readLive, scanFromTail } from "../collected-log.ts";
+import { injected } from "../collection-mutations.ts";
 import { type Id, type ItemName, idOf } from "./invocation.ts";
 import { appendRecord, tagOf } from "./steps.ts";
 
@@ -24,6 +27,8 @@ import { appendRecord, tagOf } from "./steps.ts";
 export interface LockHolder {
   readonly transaction: Id;
   readonly instance: Id;
+  /** See `Invocation.origin`. It shows that the transaction has ended, once the record of its end is trimmed. */
+  readonly origin?: Seqnum | undefined;
 }
 
 /** A shared lock is held until the transaction ends, because the other instances may not have written yet. */
@@ -48,6 +53,13 @@ export interface Lock {
   readonly next: Seqnum;
 }
 
+/** A lock's state after at least the records below `reflects`. It preserves the generation across a trim. */
+export interface LockCheckpoint {
+  readonly item: string;
+  readonly state: Lock;
+  readonly reflects: Seqnum;
+}
+
 const FREE: Lock = { seqnum: -1, number: 0, holder: undefined, next: 0 };
 
 const isSame = (one: LockHolder | undefined, other: LockHolder): boolean =>
@@ -69,13 +81,13 @@ export function* lock(
   item: ItemName,
   holder: LockHolder,
   writes: boolean,
-  isOver: (transaction: Id) => FunctionSteps<boolean>,
+  isOver: (holder: LockHolder) => FunctionSteps<boolean>,
   bug?: WorkflowBug,
 ): FunctionSteps<boolean> {
   const { transaction } = holder;
   let state = yield* readLock(locks, item);
   if (state.holder?.transaction !== transaction) {
-    if (state.holder !== undefined && !(yield* isOver(state.holder.transaction))) return false;
+    if (state.holder !== undefined && !(yield* isOver(state.holder))) return false;
     yield* appendLock(item, state, holder);
     if (bug === "takesLockUnseen") return true;
     state = yield* readLock(locks, item);
@@ -83,7 +95,7 @@ export function* lock(
   }
   // Another instance of the transaction may hold the lock, also a concurrent callee whose record has just won.
   if (!writes || isSame(state.holder, holder) || state.holder.instance === SHARED) return true;
-  yield* appendLock(item, state, { transaction, instance: SHARED });
+  yield* appendLock(item, state, { ...holder, instance: SHARED });
   return (yield* readLock(locks, item)).holder?.transaction === transaction;
 }
 
@@ -105,12 +117,27 @@ function* appendLock(
 ): FunctionSteps<void> {
   const name = nameOf(item);
   const record: LockRecord = { item: name, number: number + 1, holder, after: seqnum };
-  yield* appendRecord([tagOf("lock", idOf(name))], record);
+  yield* appendRecord(tagsOf(name), record);
 }
 
-/** Replays a lock's new records, and returns its current state. */
-function* readLock(locks: KnownLocks, item: ItemName): FunctionSteps<Lock> {
-  const name = nameOf(item);
+const tagsOf = (name: string): Tag[] => [
+  tagOf("lock", idOf(name)),
+  ...(currentCollection()?.workflows ? collectorTags([name]) : []),
+];
+
+/** The caller must have read the log up to `reflects`. */
+export function* checkpointLock(item: string, reflects: Seqnum): FunctionSteps<void> {
+  const lock = yield* scanFromTail((reached) => replayLock(new Map(), item, Math.max(reached, reflects)));
+  const state = { ...lock, next: Math.max(lock.next, reflects) };
+  if (injected("checkpointFreesLock")) state.holder = undefined;
+  yield* appendRecord(tagsOf(item), { item, state, reflects } satisfies LockCheckpoint);
+}
+
+const readLock = (locks: KnownLocks, item: ItemName): FunctionSteps<Lock> =>
+  scanFromTail((reached) => replayLock(locks, nameOf(item), reached));
+
+/** Replays a lock's new records, and returns its current state. The log's tail is at `reached` or later. */
+function* replayLock(locks: KnownLocks, name: string, reached: Seqnum): FunctionSteps<Lock> {
   const tag = tagOf("lock", idOf(name));
   let lock = locks.get(name) ?? FREE;
   let { next } = lock;
@@ -118,13 +145,19 @@ function* readLock(locks: KnownLocks, item: ItemName): FunctionSteps<Lock> {
   let lastEffective = lock.seqnum;
   const missing: LogEntry[] = [];
   for (let at = SEQNUM_MAX; ; ) {
-    const entry = yield* readPrev(tag, at);
+    const entry = yield* readLive(readPrev, tag, at);
+    if (entry === undefined && at !== SEQNUM_MAX) yield* expectComplete(lock.next, Math.max(reached, next));
     if (entry === undefined || entry.seqnum < lock.next) break;
     const { seqnum, record } = entry;
     next = Math.max(next, seqnum + 1);
     at = seqnum - 1;
-    const { item, number, holder, after } = record.value as LockRecord;
-    if (item !== name) continue;
+    const value = record.value as LockRecord | LockCheckpoint;
+    if (value.item !== name) continue;
+    if ("state" in value) {
+      if (value.state.next > lock.next) lock = value.state;
+      continue;
+    }
+    const { number, holder, after } = value;
     if (seqnum === lastEffective) {
       lock = { seqnum, number, holder, next };
       break;

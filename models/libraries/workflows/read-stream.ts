@@ -18,10 +18,10 @@ interface Range {
   readonly to: Seqnum;
 }
 
-/** Returns a prefix of the stream in log order. It has at least the records that were visible at the call. */
-export function* readStream(tag: Tag): FunctionSteps<readonly LogEntry[]> {
+/** Returns the records from `start` on, in log order: at least those that were visible at the call. */
+export function* readStream(tag: Tag, start: Seqnum = 0): FunctionSteps<readonly LogEntry[]> {
   const entries: LogEntry[] = [];
-  let from = 0;
+  let from = start;
   while (entries.length < SEQUENTIAL_RECORDS_MAX) {
     const entry = yield* readNext(tag, from);
     if (entry === undefined) return entries;

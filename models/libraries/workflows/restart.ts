@@ -8,9 +8,12 @@
  */
 
 import { now, trim } from "../../boki/client/log-api.ts";
+import type { Seqnum } from "../../boki/protocol/identifiers.ts";
+import { currentCollection } from "../../functions/collection-settings.ts";
 import type { FunctionProgram } from "../../functions/functions.ts";
 import { all, callAgain, type FunctionSteps } from "../../functions/requests.ts";
 import { askTest } from "../../functions/test-requests.ts";
+import { currentTrim } from "../collected-log.ts";
 import { INTENT_TABLE } from "./beldi.ts";
 import { type Id, inEnvelope } from "./invocation.ts";
 import { dynamoClient } from "./items.ts";
@@ -51,13 +54,25 @@ function* unfinishedInLog(): FunctionSteps<readonly Unfinished[]> {
       ended.add(instance);
     } else if (begun !== undefined && !ended.has(instance))
       // Only the last record of an intent is needed.
-      open.set(instance, { ...(open.get(instance) ?? { ...begun, cause: cause! }), seqnum });
+      open.set(instance, {
+        ...(open.get(instance) ?? { ...withOrigin(begun, seqnum), cause: cause! }),
+        seqnum,
+      });
+  }
+  if (currentCollection()?.workflows) {
+    // A late execution can list an instance again after the record of its end has been trimmed.
+    const { bound } = yield* currentTrim();
+    for (const [instance, { invocation }] of open) if (invocation.origin! < bound) open.delete(instance);
   }
   const next = (entries.at(-1)?.seqnum ?? -1) + 1;
   const first = [...open.values()].reduce((least, { seqnum }) => Math.min(least, seqnum), next);
   if (first > 0) yield* trim(ROOTS, first);
   return [...open.values()];
 }
+
+/** An external call's first intent cannot contain its own seqnum. */
+const withOrigin = (begun: IntentStart, seqnum: Seqnum): IntentStart =>
+  currentCollection()?.workflows ? { ...begun, invocation: { origin: seqnum, ...begun.invocation } } : begun;
 
 /** Lets the next trim pass a workflow that keeps failing, which would otherwise make every round longer. */
 function logAgain({ method, invocation, atNanos, cause }: Unfinished): FunctionSteps<unknown> {

@@ -7,11 +7,14 @@
  * stream, and skips the steps that are already done.
  */
 
-import { append, LogError, readNext } from "../../boki/client/log-api.ts";
+import { append, LogError, OperationError, readNext } from "../../boki/client/log-api.ts";
 import type { Seqnum, Tag } from "../../boki/protocol/identifiers.ts";
+import { currentCollection } from "../../functions/collection-settings.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
 import type { WorkflowBug } from "../../functions/workflow-mutations.ts";
 import { userCodeError } from "../../system/user-code/user-code-error.ts";
+import { collectable, currentTrim } from "../collected-log.ts";
+import { injected } from "../collection-mutations.ts";
 import { expectSame, type Id, type Invocation, type WorkflowReply } from "./invocation.ts";
 
 /** The kinds of log stream. The kind is the low 3 bits of a tag. */
@@ -83,6 +86,8 @@ export interface StepLog {
   /** The step of a call whose callee aborted, until the abort itself is logged as a step. */
   abortedCall: number | undefined;
   readonly bug: WorkflowBug | undefined;
+  /** See `Invocation.origin`. */
+  origin?: Seqnum | undefined;
 }
 
 export const createStepLog = (instance: Id, bug: WorkflowBug | undefined): StepLog => ({
@@ -109,7 +114,7 @@ export function* appendRecord(
   const bytes =
     RECORD_BYTES + (content === undefined ? 0 : Math.ceil(JSON.stringify(content).length * COMPRESSION));
   try {
-    return yield* append(tags, bytes, record);
+    return yield* append(tags, bytes, currentCollection()?.workflows ? collectable(record) : record);
   } catch (error) {
     if (!(error instanceof LogError) || error.outcome !== "badArguments") throw error;
     throw userCodeError(
@@ -118,12 +123,26 @@ export function* appendRecord(
   }
 }
 
+/** Whether a trim has passed a workflow's first record. That happens only after the workflow has finished. */
+export function* hasExpired(origin: Seqnum | undefined): FunctionSteps<boolean> {
+  return origin !== undefined && origin < (yield* currentTrim()).bound;
+}
+
+/** Ends an execution that may have missed trimmed records, before it can mistake a finished step for a new one. */
+export function* expectUnexpired({ origin }: StepLog): FunctionSteps<void> {
+  if (injected("ignoresExpiry")) return;
+  if (yield* hasExpired(origin))
+    throw new OperationError(
+      "another execution has finished this workflow more than collection.executionLifetime ago, and its records are trimmed",
+    );
+}
+
 /** Reads and applies the instance's new records. */
 export function* catchUp(steps: StepLog): FunctionSteps<void> {
   const tag = tagOf("steps", steps.instance);
   for (;;) {
     const entry = yield* readNext(tag, steps.tail + 1);
-    if (entry === undefined) return;
+    if (entry === undefined) return yield* expectUnexpired(steps);
     steps.tail = entry.seqnum;
     const record = entry.record.value as StepRecord;
     if (record.instance !== steps.instance) continue;

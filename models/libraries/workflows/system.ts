@@ -5,6 +5,8 @@
  */
 
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
+import { LogError } from "../../boki/client/log-api.ts";
+import { type CollectionSettings, withCollection } from "../../functions/collection-settings.ts";
 import { type Functions, programsOf } from "../../functions/functions.ts";
 import {
   BELDI_BUGS,
@@ -17,23 +19,38 @@ import { WORKFLOW_DEFAULTS, type WorkflowSettings } from "../../functions/workfl
 import type { Bug } from "../../system/bugs.ts";
 import { sequentialRole } from "../../system/coroutines.ts";
 import { defineSystem, type Operation } from "../../system/definition.ts";
-import { ask, choose, type OperationResult, ok, type Step, sleep, unknown } from "../../system/requests.ts";
+import {
+  ask,
+  choose,
+  now,
+  type OperationResult,
+  ok,
+  type Step,
+  sleep,
+  unknown,
+} from "../../system/requests.ts";
 import { count, time, type ValuesOf } from "../../system/settings.ts";
-import { type FuzzLogState, log } from "../queue/log.ts";
+import {
+  addCollectors,
+  type CollectedLog,
+  FUZZED_COLLECTION,
+  fuzzedCollection,
+} from "../collection/fuzzing.ts";
+import { WORKFLOW_COLLECTION_BUGS } from "../collection-mutations.ts";
+import { type FuzzLogState, log, onLog } from "../queue/log.ts";
 import { WORKFLOW_OPERATIONS, type WorkflowOperation } from "./fuzz-operations.ts";
 import { FUZZ_WORKFLOWS } from "./fuzz-workflows.ts";
-import { type Id, idOf, inEnvelope } from "./invocation.ts";
+import { type Id, type Invocation, idOf, inEnvelope } from "./invocation.ts";
 import { restart } from "./restart.ts";
+import { appendRecord, type Intent, ROOTS } from "./steps.ts";
 import { type FuzzStoreState, store } from "./store.ts";
 import { isQuiescent, type SimulationView, workflowChecks } from "./system-checks.ts";
 import { createWorker, type FuzzWorkerMessage, type FuzzWorkerState } from "./worker.ts";
 import { workflow } from "./workflow.ts";
 
-interface Topology {
-  readonly log: number;
+interface Topology extends CollectedLog {
   readonly store: number;
   readonly workers: readonly number[];
-  readonly requestTimeoutNanos: Nanos;
   readonly retryAfterNanos: Nanos;
   readonly attempts: number;
   readonly workflows: WorkflowSettings;
@@ -113,7 +130,8 @@ function workflowsOn(
 ) {
   return defineSystem({
     ...about,
-    settings: library === "beldi" ? { ...SETTINGS, ...BELDI_SETTINGS } : SETTINGS,
+    settings:
+      library === "beldi" ? { ...SETTINGS, ...BELDI_SETTINGS } : { ...SETTINGS, ...FUZZED_COLLECTION },
     build({ settings, mutation, add, lowLevel }): Topology {
       const { requestTimeout: requestTimeoutNanos, retryAfter: retryAfterNanos, restartAfter } = settings;
       const { rowCapacity = WORKFLOW_DEFAULTS.rowCapacity } = settings as Partial<
@@ -125,7 +143,8 @@ function workflowsOn(
         rowCapacity,
         ...settingsWith(library, mutation),
       };
-      const machine = createWorker(methodsOn(workflows));
+      const collection = "collectors" in settings ? fuzzedCollection(settings, mutation) : undefined;
+      const machine = createWorker(methodsOn(workflows, collection));
       // The workers share this array, so each one sees the complete list.
       const workers: number[] = [];
       const topology = {
@@ -136,6 +155,7 @@ function workflowsOn(
         retryAfterNanos,
         attempts: settings.attempts,
         workflows,
+        collection,
       };
       lowLevel.markNeverFailing(topology.store);
       // Beldi does not use the log.
@@ -143,6 +163,7 @@ function workflowsOn(
       for (let i = 0; i < settings.workers; i++) workers.push(add("worker", { machine, config: topology }));
       const restarter = { topology, everyNanos: settings.restartEvery };
       add("restarter", { machine: sequentialRole(restartUnfinished), config: restarter });
+      addCollectors(add, topology);
       return topology;
     },
     operations: OPERATIONS,
@@ -150,7 +171,11 @@ function workflowsOn(
     check: ({ topology, stateOf, reportViolation }) =>
       workflowChecks(viewOf(topology, stateOf), reportViolation),
     hasSettled: ({ topology, stateOf }) => isQuiescent(viewOf(topology, stateOf)),
-    mayCrash: ({ workers }) => ({ worker: workers, restarter: 1 }),
+    mayCrash: (settings) => ({
+      worker: settings.workers,
+      restarter: 1,
+      ...("collectors" in settings && { collector: settings.collectors && settings.collectors + 1 }),
+    }),
     explore: {
       defaults: {
         clients: 1,
@@ -187,24 +212,53 @@ const viewOf = (
 const RESTART = "Restarter.Run";
 
 /** Returns the program of each method. */
-function methodsOn(workflows: WorkflowSettings) {
+function methodsOn(workflows: WorkflowSettings, collection: CollectionSettings | undefined) {
   const functions = Object.fromEntries(
     Object.entries(FUZZ_WORKFLOWS).map(([method, body]) => [
       method,
       workflow({ description: "", run: (flow, _, input) => body(flow, input) }),
     ]),
   );
-  return programsOf({ ...functions, [RESTART]: restart } as Functions, { workflows, store: "items" });
+  return programsOf(
+    { ...functions, [RESTART]: restart } as Functions,
+    { workflows, store: "items" },
+    collection,
+  );
 }
 
 /** After a timeout or failure, a client retries the same instance on a random worker. */
 function* call(topology: Topology, method: string, instance: Id, input?: unknown): Step<OperationResult> {
-  const value = inEnvelope({ instance, caller: undefined, isAsync: false, part: undefined, input });
+  const invocation = yield* register(topology, method, {
+    instance,
+    caller: undefined,
+    isAsync: false,
+    part: undefined,
+    input,
+  });
+  if (invocation === undefined) return unknown();
+  const value = inEnvelope(invocation);
   for (let attempt = 0; attempt < topology.attempts; attempt++) {
     const reply = yield* askWorker(topology, topology.retryAfterNanos, method, value);
     if (reply !== undefined && reply.failed !== true) return ok(reply.output);
   }
   return unknown();
+}
+
+/** With collection, a retry needs the origin of its instance, or it would look like a new workflow after a trim. */
+function* register(topology: Topology, method: string, invocation: Invocation): Step<Invocation | undefined> {
+  if (topology.collection === undefined || topology.workflows.library === "unsafe") return invocation;
+  const begun = { method, invocation, atNanos: yield* now() };
+  const intent: Intent = { instance: invocation.instance, begun, cause: { request: 0, variables: [] } };
+  try {
+    const origin = yield* onLog(
+      topology,
+      withCollection(topology.collection, appendRecord([ROOTS], { intent })),
+    );
+    return { ...invocation, origin };
+  } catch (error) {
+    if (!(error instanceof LogError)) throw error;
+    return undefined;
+  }
 }
 
 function* askWorker({ workers }: Topology, withinNanos: Nanos, method: string, value?: unknown) {
@@ -249,6 +303,7 @@ export const bokiFlow = workflowsOn("bokiflow", {
     lostWrites,
     calleesCommitLast,
     forgetsRefusal,
+    ...WORKFLOW_COLLECTION_BUGS,
   },
 });
 

@@ -16,6 +16,7 @@ import {
 } from "../../boki/fuzz/case.ts";
 import type { BokiConfig, NetworkConfig as LogNetworkConfig } from "../../boki/protocol/config.ts";
 import { WORKFLOW_DEFAULTS, type WorkflowSettings } from "../../functions/workflow-settings.ts";
+import { FUZZED_COLLECTION } from "../../libraries/collection/fuzzing.ts";
 import type { Action } from "../../libraries/objects/clients.ts";
 import {
   type CaseFunction,
@@ -25,6 +26,7 @@ import {
 } from "../../nightcore/fuzz/case.ts";
 import { DESIGNED_WITH_BOKI, type NightcoreConfig } from "../../nightcore/protocol/config.ts";
 import { type Case, EMPTY } from "../../system/fuzz/case.ts";
+import { defaultsOf, type ValuesOf } from "../../system/settings.ts";
 
 /** A call of the next function in the case's list. */
 export interface NestedCall {
@@ -82,8 +84,11 @@ export const LIBRARY_LOGBOOK = 0;
 /** In that LogBook, plain operations use the tags above this one. The queues have lower and higher ones. */
 export const PLAIN_TAGS = { above: 100, most: 1_000 } as const;
 
-/** The settings of the log, the runtime and the workflows, whose names do not conflict. */
-export type CombinedSettings = BokiConfig & NightcoreConfig & Omit<WorkflowSettings, "bug">;
+/** The settings of the log, the runtime and the libraries, whose names do not conflict. */
+export type CombinedSettings = BokiConfig &
+  NightcoreConfig &
+  Omit<WorkflowSettings, "bug"> &
+  ValuesOf<typeof FUZZED_COLLECTION>;
 export type CombinedNetwork = NetworkConfig & Pick<LogNetworkConfig, "zookeeperDelay">;
 /** Each worker node has one engine. */
 export type CombinedCluster = Omit<CaseCluster, "spareEngines">;
@@ -126,6 +131,7 @@ export const CASE_SETTINGS: CombinedSettings = {
   launchTimeoutNanos: 100 * MILLISECOND,
   gatewayRetryWaitNanos: 5 * MILLISECOND,
   gatewayRetryWaitMaxNanos: 40 * MILLISECOND,
+  ...defaultsOf(FUZZED_COLLECTION),
   ...WORKFLOW_DEFAULTS,
   restartEveryNanos: 100 * MILLISECOND,
   restartAfterNanos: 50 * MILLISECOND,

@@ -5,10 +5,12 @@ import { fifoLength } from "../../../sim/structures/fifo.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { ClientState } from "../../applications/client/state.ts";
 import { CLUSTER_DEFAULTS } from "../../applications/deployment.ts";
+import { withCollectors } from "../../applications/hosting/collectors.ts";
 import { createReference } from "../../boki/invariants/reference.ts";
 import { CLUSTER_DEFAULTS as LOG_CLUSTER_DEFAULTS } from "../../boki/protocol/config.ts";
 import type { Observation as LogObservation } from "../../boki/protocol/observations.ts";
 import type { WorkflowSettings } from "../../functions/workflow-settings.ts";
+import { fuzzedCollection } from "../../libraries/collection/fuzzing.ts";
 import { SWITCHED } from "../../nightcore/protocol/mutations.ts";
 import type { Observation as RuntimeObservation } from "../../nightcore/protocol/observations.ts";
 import type { DynamodbState } from "../../stores/dynamodb.ts";
@@ -32,6 +34,7 @@ import {
   type Operation,
   WORKFLOW_NANOS,
 } from "./case.ts";
+import { lengthOf } from "./generate.ts";
 import { createLibraryChecker, type LibraryChecker } from "./library-checks.ts";
 import { LIBRARY_INVARIANTS } from "./library-invariants.ts";
 import { createCombinedMarks } from "./marks.ts";
@@ -50,6 +53,8 @@ const OPERATION_NANOS: Nanos = 100 * MILLISECOND;
 const REPLAY_NANOS: Nanos = SECOND;
 /** Allows for the duplicates that the restarter starts. */
 const EXECUTIONS_PER_WORKFLOW = 10;
+/** Garbage collection outlasts the load by this many of its pauses. A case settles only when no call is running. */
+const COLLECTION_PAUSES = 200;
 const RECONNECT_NANOS: Nanos = 5 * MILLISECOND;
 
 export function deploy(subject: CombinedCase, run: CaseRun): Deployed {
@@ -60,7 +65,10 @@ export function deploy(subject: CombinedCase, run: CaseRun): Deployed {
   const { zookeeperDelay, ...network } = { ...CASE_NETWORK, ...subject.network };
   const bug = injectedBug(subject.mutation, settings.library);
   const workflows: WorkflowSettings = { ...settings, ...bug.workflows };
-  const { application, clients } = applicationOf(subject, workflows);
+  const collection = fuzzedCollection(settings, subject.mutation);
+  const loadEndNanos = Math.max(...subject.requests.map((load) => load.atNanos + lengthOf(load)));
+  const stopNanos = loadEndNanos + COLLECTION_PAUSES * settings.collectEvery;
+  const { application, clients } = withCollectors(applicationOf(subject, workflows), collection, stopNanos);
   const functions = application.functions.map(({ name }) => name);
   const settleNanos = settleNanosOf(subject, workflows, settings.engineCache);
   const reference = createReference();
@@ -112,7 +120,7 @@ export function deploy(subject: CombinedCase, run: CaseRun): Deployed {
     startUpNanos,
     application,
     clients,
-    programs: programsFor(subject, bug, workflows),
+    programs: programsFor(subject, bug, workflows, collection),
     cluster: { ...CLUSTER_DEFAULTS, nodes: engines, webServers: 0, reconnectWaitNanos: RECONNECT_NANOS },
     nightcore: { ...settings, ...SWITCHED[bug.engine] },
     mutation: bug.engine,

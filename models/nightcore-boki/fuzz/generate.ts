@@ -57,7 +57,12 @@ export function drawParts(drawing: Drawing): Partial<CombinedCase> {
   return {
     defects: log.defects!,
     population,
-    settings: { ...log.settings, ...drawRuntime(streamOf("runtime"), isFaulty), ...given.settings },
+    settings: {
+      ...log.settings,
+      ...drawRuntime(streamOf("runtime"), isFaulty),
+      ...(log.defects!.length === 0 && drawCollection(streamOf("collection"), requests)),
+      ...given.settings,
+    },
     network: log.network!,
     functions: tabulate(Math.max(...requests.map(({ operations }) => depthOf(operations))), (i) => ({
       name: `f${i + 1}`,
@@ -88,6 +93,16 @@ function drawRuntime(draw: Draw, isFaulty: boolean): Partial<CombinedSettings> {
     ...(library === "beldi" && { library, rowCapacity: draw.pick([1, 2, 1_000]) }),
     restartEveryNanos: draw.pick([0.5, 2, 5]) * workflowNanos,
     restartAfterNanos: draw.pick([0.1, 1, 3]) * workflowNanos,
+  };
+}
+
+function drawCollection(draw: Draw, requests: readonly ProgramLoad[]): Partial<CombinedSettings> {
+  const operations = requests.flatMap((load) => flattened(load.operations));
+  const hasWorkflows = operations.some(isWorkflow);
+  if (!(hasWorkflows || operations.some(({ op }) => op === "objects")) || !draw.chance(0.3)) return {};
+  return {
+    collectors: draw.between(1, 2),
+    collectEvery: draw.pick(hasWorkflows ? [5, 20] : [1, 5]) * MILLISECOND,
   };
 }
 

@@ -2,16 +2,19 @@
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import { RESTARTS_COUNTER } from "../../applications/program-requests.ts";
+import { statsOf } from "../../applications/progress/stopped-run.ts";
 import { createMarks, MARKS } from "../../boki/fuzz/marks.ts";
 import { viewOfJoined } from "../../boki/protocol/identifiers.ts";
 import type { CallId } from "../../boki/protocol/messages.ts";
 import type { Observation as LogObservation } from "../../boki/protocol/observations.ts";
+import { MARKERS } from "../../libraries/collected-log.ts";
 import { type Id, invocationIn, type WorkflowReply } from "../../libraries/workflows/invocation.ts";
 import type { WorkerObserved } from "../../libraries/workflows/worker.ts";
 import { createRuntimeMarks, RUNTIME_MARKS } from "../../nightcore/fuzz/marks.ts";
 import type { Observation as RuntimeObservation } from "../../nightcore/protocol/observations.ts";
 import type { OutcomeCounts } from "../../system/fuzz/verdict.ts";
 import type { Observer } from "../../system/invariants.ts";
+import { COLLECT_OPERATION } from "../../system/run/operation-names.ts";
 import type { NightcoreBokiDeployment } from "../cluster.ts";
 import { byModel } from "../inspect.ts";
 import { CASE_CLUSTER, type CombinedCase } from "./case.ts";
@@ -31,6 +34,8 @@ const OWN_MARKS = {
   poppedAcrossViews: "a pop returned a message that was pushed in an earlier view",
   leaseExpired: "a confirmation failed because its message had been returned to the queue",
   queueVacuumed: "a vacuum trimmed a queue",
+  logCollected: "garbage collection announced a trim of the libraries' records",
+  collectorFailed: "a round of garbage collection failed, so its role lost its memory",
 } as const;
 
 export const COMBINED_MARKS: Readonly<Record<string, string>> = { ...OWN_MARKS, ...RUNTIME_MARKS, ...MARKS };
@@ -99,6 +104,7 @@ export function createCombinedMarks(
         break;
       case "appendDone":
         if (observation.outcome !== "ok") break;
+        mark("logCollected", observation.record.tags.includes(MARKERS));
         if (!views.has(observation.call)) views.set(observation.call, viewOfJoined(observation.seqnum));
         mark("callAcrossViews", views.get(observation.call) !== viewOfJoined(observation.seqnum));
         break;
@@ -117,6 +123,7 @@ export function createCombinedMarks(
       ofLog.finish(counters, periods);
       ofRuntime.finish(counters, periods, failed);
       mark("workflowRestarted", (counters.get(RESTARTS_COUNTER) ?? 0) > 0);
+      mark("collectorFailed", (statsOf(deployment().simulation, COLLECT_OPERATION)?.failed ?? 0) > 0);
       return { ...counts, ...ofRuntime.counts, ...ofLog.counts };
     },
   };

@@ -1,7 +1,7 @@
 /** The bugs that a case can inject: those of Nightcore, of the sessions between the two systems, and of the libraries. */
 
 import type { WorkflowSettings } from "../../functions/workflow-settings.ts";
-import type { ObjectsOptions } from "../../libraries/objects/replay.ts";
+import type { ObjectsMutation, ObjectsOptions } from "../../libraries/objects/replay.ts";
 import { OBJECT_MUTATIONS } from "../../libraries/objects/system.ts";
 import { QUEUE_MUTATIONS } from "../../libraries/queue/checks.ts";
 import { beldi, bokiFlow, settingsWith } from "../../libraries/workflows/system.ts";
@@ -59,7 +59,7 @@ export function injectedBug(mutation: string, library: WorkflowSettings["library
   return {
     engine: ENGINE_BUGS[mutation]?.number ?? 0,
     workflows: settingsWith(library, within(BOKIFLOW) ?? within(BELDI)),
-    objects: ofObjects === undefined ? {} : { mutation: ofObjects },
+    objects: ofObjects === undefined ? {} : { mutation: ofObjects as ObjectsMutation },
     queue: within(QUEUE_MUTATIONS),
   };
 }

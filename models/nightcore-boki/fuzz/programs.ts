@@ -8,10 +8,12 @@ import { RESTART_PROGRAM } from "../../applications/hosting/restarter.ts";
 import { choose, RequestError, sleep } from "../../boki/client/log-api.ts";
 import { execute, remember } from "../../boki/fuzz/program.ts";
 import type { Seqnum } from "../../boki/protocol/identifiers.ts";
+import type { CollectionSettings } from "../../functions/collection-settings.ts";
 import { type FunctionProgram, type Functions, programsOf } from "../../functions/functions.ts";
 import { appending, observe } from "../../functions/observe.ts";
 import { all, call, callAsync, cpu, type FunctionSteps } from "../../functions/requests.ts";
 import type { WorkflowSettings } from "../../functions/workflow-settings.ts";
+import { COLLECT_PROGRAM, collectionRound } from "../../libraries/collection/round.ts";
 import type { ObjectObservation } from "../../libraries/objects/checks.ts";
 import { type Action, act, look } from "../../libraries/objects/clients.ts";
 import { LEASED, type PopOutput, TAG, type WorkOutput } from "../../libraries/queue/checks.ts";
@@ -68,7 +70,12 @@ interface Running {
 
 const MESSAGE_BYTES = 100;
 
-export function programsFor(subject: CombinedCase, bug: InjectedBug, workflows: WorkflowSettings): Programs {
+export function programsFor(
+  subject: CombinedCase,
+  bug: InjectedBug,
+  workflows: WorkflowSettings,
+  collection: CollectionSettings | undefined,
+): Programs {
   const names = subject.functions.map(({ name }) => name);
   const interpreter: FunctionProgram = {
     *run(_, { value, variables, method }) {
@@ -80,8 +87,13 @@ export function programsFor(subject: CombinedCase, bug: InjectedBug, workflows: 
       return running.known;
     },
   };
-  const functions: Functions = { ...WORKFLOWS, [INTERPRETER]: interpreter, [RESTART_PROGRAM]: restart };
-  return programsOf(functions, { workflows, store: STORE });
+  const functions: Functions = {
+    ...WORKFLOWS,
+    [INTERPRETER]: interpreter,
+    [RESTART_PROGRAM]: restart,
+    [COLLECT_PROGRAM]: collectionRound,
+  };
+  return programsOf(functions, { workflows, store: STORE }, collection);
 }
 
 /** A failed operation does not stop the call, so that later operations meet the state that it has left. */

@@ -98,6 +98,8 @@ function sessionOf(state: WorkerState, asked: string): SessionRun {
   );
 }
 
+const UNMEASURED = -1;
+
 function operate(
   state: WorkerState,
   task: number,
@@ -110,10 +112,14 @@ function operate(
   const client = state.current;
   const log = state.config.log!;
   const { session } = run;
-  const measured = out.begin(
-    request.op,
-    describeOperation(request, session.call, session.logBook, request.op === "append" ? data : 0),
-  );
+  const { hidesReads } = state.config.application.functions[state.config.fn]!;
+  const isHidden = hidesReads === true && request.op !== "append" && request.op !== "trim";
+  const measured = isHidden
+    ? UNMEASURED
+    : out.begin(
+        request.op,
+        describeOperation(request, session.call, session.logBook, request.op === "append" ? data : 0),
+      );
   const operation: OpenLogOperation = {
     call: session.call,
     logBook: session.logBook,
@@ -261,7 +267,8 @@ function end(
   const ok = outcome === "ok" || outcome === "empty";
   const client = clientOf(id);
   remove(state.operations, id);
-  out.complete(measured, outcomeOf(outcome), { outcome, seqnum, record, aux, progress });
+  if (measured !== UNMEASURED)
+    out.complete(measured, outcomeOf(outcome), { outcome, seqnum, record, aux, progress });
   if (!refused) observeReturned(operation, result, out);
   // The slot still exists, because only idle workers are stopped.
   const run = state.slots.get(client)!.run!.log!;

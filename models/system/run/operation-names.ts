@@ -35,3 +35,6 @@ export function operationsOfClients(
   // `delivery` measures a popped message from the start of its push.
   return [...asked, ...(asked.includes("pop") ? ["delivery"] : []), ...(haveCalls ? [`call ${name}`] : [])];
 }
+
+/** The operation that measures the rounds of the log's garbage collection. */
+export const COLLECT_OPERATION = "collection round";

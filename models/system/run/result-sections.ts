@@ -10,6 +10,8 @@ export interface ResultSections {
   readonly viewChanges?: readonly ViewChange[];
   /** The duration of each phase, in nanoseconds, of a sample of appends. */
   readonly anatomy?: { readonly phases: readonly string[]; readonly appends: readonly (readonly number[])[] };
+  /** Returns the bytes of the stored records that are not trimmed, without replicas, or null if that is unknown. */
+  logSize?(): number | null;
   /** Worker pools. `sizes` returns their current sizes, in the order of `functions`. */
   readonly pools?: { readonly functions: readonly string[]; sizes(): readonly PoolSize[] };
   /**

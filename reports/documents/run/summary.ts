@@ -14,6 +14,7 @@ import { describedFaults, findingSentences } from "../findings.ts";
 import { retrySentences } from "./calls.ts";
 import { failureText } from "./failure-text.ts";
 import { coldStartSentences } from "./instances.ts";
+import { logSizeSentences } from "./log-size.ts";
 import { lostMessages } from "./lost-messages.ts";
 import { resultSentences } from "./result-sentence.ts";
 import { throttlingSentences } from "./throttling.ts";
@@ -105,6 +106,7 @@ export function summaryOf(result: ScenarioResult): RunSummary {
   const described = describedFaults(assessed[0]?.findings ?? []);
   const found = [
     ...coldStartSentences(result),
+    ...logSizeSentences(result),
     ...(only !== undefined && others.length === 0
       ? [...faultSentences(only.faults, result.warmupNanos, { ...factsOf(only), described }), only.bottleneck]
       : shortfalls(result)),

@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { LANGUAGES } from "../../../models/applications/application.ts";
 import { WORKFLOW_SETTINGS } from "../../../models/functions/workflow-settings.ts";
+import { FUZZED_COLLECTION } from "../../../models/libraries/collection/fuzzing.ts";
 import { OBJECTS } from "../../../models/libraries/objects/clients.ts";
 import { CASE_CLUSTER, LIBRARY_LOGBOOK, QUEUE_SHARDS } from "../../../models/nightcore-boki/fuzz/case.ts";
 import {
@@ -71,6 +72,7 @@ export const COMBINED_CASE_SYNTAX: CaseSyntax = {
       ...shapeOf(ofLog.settings),
       ...shapeOf(ofRuntime.settings),
       ...settingsOf(WORKFLOW_SETTINGS),
+      ...settingsOf(FUZZED_COLLECTION),
     }),
     network: z.strictObject({ ...shapeOf(ofRuntime.network), zookeeperDelay: distribution.optional() }),
     functions: z.array(z.strictObject(FUNCTION_FIELDS)).min(1),

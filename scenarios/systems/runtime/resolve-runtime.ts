@@ -3,6 +3,7 @@
 import type { Application } from "../../../models/applications/application.ts";
 import type { Load } from "../../../models/applications/client/load.ts";
 import type { ClientsConfig } from "../../../models/applications/deployment.ts";
+import { withCollectors } from "../../../models/applications/hosting/collectors.ts";
 import { withRestarter } from "../../../models/applications/hosting/restarter.ts";
 import { PUBLISHED_DEFECTS } from "../../../models/boki/protocol/defects.ts";
 import {
@@ -26,6 +27,7 @@ import { resolveExpectations, resolveWarmup } from "../../format/common-resolve.
 import { resolveFaults } from "../../format/faults/resolve.ts";
 import { resolveZones } from "../../format/faults/zones.ts";
 import type { Loaded } from "../../format/scenario.ts";
+import { collectionOf } from "./collection.ts";
 import { hostNames } from "./hosts.ts";
 import { withInstances } from "./instances.ts";
 import { resolveOperationFaults } from "./operation-faults.ts";
@@ -50,7 +52,7 @@ export function resolveRuntime(
     ...(profile === "published" && WORKFLOWS_RELEASED),
     ...fields.workflows,
   };
-  const { application, clients } = withRestarter(
+  const restarted = withRestarter(
     withInstances(applications[0]!, fields),
     fields.workload.map(
       (workload, i): ClientsConfig => ({
@@ -64,6 +66,8 @@ export function resolveRuntime(
     ),
     workflows,
   );
+  const collection = collectionOf(fields, applications[0]!);
+  const { application, clients } = withCollectors(restarted, collection);
   const operationFaults = resolveOperationFaults(fields);
   return {
     system,
@@ -87,6 +91,7 @@ export function resolveRuntime(
     cluster,
     nightcore: resolveNightcore(fields),
     workflows,
+    ...(collection && { collection }),
     log: resolveLog(fields),
     ...(fields.healthCheck.detectionTime > 0 && { detectionNanos: fields.healthCheck.detectionTime }),
     ...(fields.healthCheck.timeout > 0 && { probeTimeoutNanos: fields.healthCheck.timeout }),

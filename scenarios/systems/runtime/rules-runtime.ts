@@ -2,6 +2,7 @@
 
 import type { Application, FunctionSpec } from "../../../models/applications/application.ts";
 import { COSTS as APPLICATION_COSTS } from "../../../models/applications/costs.ts";
+import { withCollectors } from "../../../models/applications/hosting/collectors.ts";
 import { RESTARTER } from "../../../models/applications/hosting/restarter.ts";
 import { serviceNamedBy } from "../../../models/applications/hosting/service-selector.ts";
 import { hasWorkflows } from "../../../models/applications/program-registry.ts";
@@ -24,6 +25,7 @@ import type { Measurable } from "../../format/measured/names.ts";
 import { suggestion } from "../../format/problems.ts";
 import { formatQuantity, TIME } from "../../format/quantity.ts";
 import { zoneCanCrash } from "../boki/rules-faults.ts";
+import { collectionErrors, collectionOf } from "./collection.ts";
 import { hostNames } from "./hosts.ts";
 import { instanceErrors, withInstances } from "./instances.ts";
 import { operationFaultErrors } from "./operation-faults.ts";
@@ -49,7 +51,8 @@ export const measurableIn = (fields: RuntimeFields, application: Application): M
 export function runtimeErrors(fields: RuntimeFields, application: Application): FieldFinding[] {
   const disturbed = { faults: fields.faults.length > 0, reconfigurations: false };
   const mixes: Path[] = fields.workload.map((_, i) => ["workload", i, "mix"]);
-  const whyMissing = missingFrom(fields, application);
+  const collected = withCollectors({ application, clients: [] }, collectionOf(fields, application));
+  const whyMissing = missingFrom(fields, collected.application);
   const { operations, scaled } = measurableIn(fields, application);
   return [
     ...workloadNamesDiffer(fields),
@@ -66,6 +69,7 @@ export function runtimeErrors(fields: RuntimeFields, application: Application): 
     ...checkable(fields),
     ...logFits(fields, application),
     ...workflowsFit(fields, application),
+    ...collectionErrors(fields, application),
     ...targetsExist(fields, hostNames(fields, application), whyMissing),
     ...zoneErrors(fields.network.zones, whyMissing),
     // `fuzz` injects faults of its own into a scenario that lists none.

@@ -7,6 +7,7 @@ import {
   CLUSTER_SETTINGS as LOG_CLUSTER_SETTINGS,
   NETWORK_SETTINGS as LOG_NETWORK_SETTINGS,
 } from "../../../models/boki/protocol/config.ts";
+import { COLLECTION_SETTINGS } from "../../../models/functions/collection-settings.ts";
 import { bugNumber } from "../../../models/nightcore/protocol/mutations.ts";
 import { SECOND } from "../../../sim/units.ts";
 import { timetableThreads } from "../../format/arrival-fields.ts";
@@ -244,6 +245,10 @@ export const runtimeFields = z
     ).prefault({}),
     nightcore: nightcoreFields.prefault({}),
     workflows: workflowFields.prefault({}),
+    collection: sectionOf(
+      COLLECTION_SETTINGS,
+      "Garbage collection of the records of BokiStore and BokiFlow (docs/guides/objects.md).",
+    ).prefault({}),
     log: logFields.prefault({}),
     boki: bokiFields("Settings of the shared log of `nightcore-boki`.").prefault({}),
     disk: diskFields.prefault({}),

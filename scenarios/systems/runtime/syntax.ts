@@ -10,6 +10,7 @@ import type { ScenarioOrigin, ScenarioSyntax } from "../scenario-syntax.ts";
 import { compileRead, type ReadApplication, readApplication, withOverrides } from "./applications/load.ts";
 import { recordedApplication } from "./applications/recorded.ts";
 import { applicationFormat } from "./applications/schema.ts";
+import { collectionWarnings } from "./collection.ts";
 import { instanceWarnings, withInstances } from "./instances.ts";
 import { bindRequests, timeoutWarnings } from "./replayed-requests.ts";
 import { resolveRuntime } from "./resolve-runtime.ts";
@@ -64,6 +65,7 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
           warnings: [
             ...applicationWarnings(read.content),
             ...workflowWarnings(fields, applications[0]!),
+            ...collectionWarnings(fields, applications[0]!),
             ...instanceWarnings(fields, applications[0]!),
             ...serviceWarnings(fields, compiled[0]!, applications[0]!),
             ...memoryWarnings(memories, withInstances(applications[0]!, fields)),

@@ -73,6 +73,7 @@ const zooKeeperCrashes = ({ faults }: RuntimeFields): FieldFinding[] =>
 const SECTIONS: readonly (readonly [string, readonly Runtime[]])[] = [
   ["log", ["nightcore-boki"]],
   ["boki", ["nightcore-boki"]],
+  ["collection", ["nightcore-boki"]],
   ["disk", ["nightcore-boki"]],
   ["instances", ["nightcore", "nightcore-boki", "openfaas", "lambda"]],
   ["workers", ["nightcore", "nightcore-boki", "rpc", "openfaas"]],

@@ -14,6 +14,7 @@ import { type LogResult, RequestError, type RequestResult } from "../../../model
 import { join, logspaceId, type Seqnum, type Tag } from "../../../models/boki/protocol/identifiers.ts";
 import type { AuxData, LogRecord } from "../../../models/boki/protocol/messages.ts";
 import type { FunctionRequest, FunctionSteps } from "../../../models/functions/requests.ts";
+import { MARKERS } from "../../../models/libraries/collected-log.ts";
 import { type Command, executeOnTables, type Tables } from "../../../models/stores/items.ts";
 
 export interface WorldOptions {
@@ -98,6 +99,8 @@ export function createWorld(options: WorldOptions = {}) {
   const counts: Record<string, number> = {};
   const runs: Run[] = [];
   const isLate = () => (typeof isIndexLate === "function" ? isIndexLate() : isIndexLate);
+  /** An index that shows a trim of the garbage collector has every record before that trim. */
+  let collectedAt = START;
   let boundaries = 0;
   let requests = 0;
   let steps = 0;
@@ -210,6 +213,7 @@ export function createWorld(options: WorldOptions = {}) {
         return { ...NOTHING, outcome: "ok" };
       case "trim":
         count("trim");
+        if (request.tag === MARKERS) collectedAt = START + records.length;
         trimmed.set(request.tag, Math.max(trimmed.get(request.tag) ?? 0, request.seqnum));
         return { ...NOTHING, outcome: "ok" };
       case "invoke": {
@@ -282,6 +286,7 @@ export function createWorld(options: WorldOptions = {}) {
 
   /** Returns how far the index that serves a read has progressed: at least as far as the call has seen. */
   function indexOf(run: RunningRun): Seqnum {
+    run.seen = Math.max(run.seen, collectedAt);
     const behind = START + records.length - run.seen;
     run.seen += isLate() && behind > 0 ? pick(behind + 1) : behind;
     return run.seen;
@@ -318,6 +323,8 @@ export function createWorld(options: WorldOptions = {}) {
     /** All calls so far, in start order. */
     runs,
     records,
+    /** The records that no trim of the whole LogBook has removed. */
+    live: () => records.slice((trimmed.get(0) ?? START) - START),
     boundaries: () => boundaries,
     /** Makes an external call to a method. */
     call(method: string, value?: unknown): Run {

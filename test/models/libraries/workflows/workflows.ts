@@ -1,6 +1,7 @@
 /** Helpers that run workflows on the in-memory driver (driver.ts). */
 
 import { readFileSync } from "node:fs";
+import type { CollectionSettings } from "../../../../models/functions/collection-settings.ts";
 import { type Functions, programsOf, type RunArguments } from "../../../../models/functions/functions.ts";
 import type { FunctionSteps } from "../../../../models/functions/requests.ts";
 import { WORKFLOW_DEFAULTS, type WorkflowSettings } from "../../../../models/functions/workflow-settings.ts";
@@ -14,6 +15,7 @@ import { createWorld, itemStore, type WorldOptions } from "../driver.ts";
 export type Body = (flow: Workflow, input: unknown) => FunctionSteps<unknown>;
 
 interface Options extends Omit<WorldOptions, "methods" | "stores"> {
+  readonly collection?: CollectionSettings;
   /** Called for every successful update, with the previous item. */
   readonly onUpdate?: (update: Update, before: Item | undefined) => void;
 }
@@ -44,7 +46,7 @@ function create(
 ) {
   const { tables, answer } = itemStore(initial);
   const workflows = { ...WORKFLOW_DEFAULTS, ...settings };
-  const known = programsOf(functions, { workflows, store: "items" });
+  const known = programsOf(functions, { workflows, store: "items" }, options.collection);
   const restarter = ["Restarter.Run", "workflow.restart"] as const;
   const methods = Object.fromEntries(
     [...programs, restarter].map(([method, program]) => [
