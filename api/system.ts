@@ -1,5 +1,6 @@
 /**
- * `bokisim/system`: defines a custom system, together with `bokisim/kernel` (docs/guides/custom-protocol.md).
+ * `bokisim/system`: defines a custom system, together with `bokisim/kernel` (docs/guides/custom-protocol.md), or
+ * a change to a built-in one (docs/guides/designs.md).
  */
 
 import { defineStateMachine as stateMachine } from "../models/public/define-state-machine.ts";
@@ -11,6 +12,7 @@ import { withYieldCheck } from "../models/system/user-code/missing-yield.ts";
 import { recordingSourceFile } from "../models/system/user-code/source-file.ts";
 import type { Tagged } from "../sim/machine.ts";
 
+export { defineDesign } from "../models/public/define-design.ts";
 export type {
   ClientArgs,
   Deployment,
@@ -40,6 +42,15 @@ export type {
   FaultDeclaration,
   InputContext,
 } from "../models/system/definition.ts";
+export type {
+  Decisions,
+  Design,
+  FunctionLoad,
+  NodeChoice,
+  PendingBatch,
+  ReplicaChoice,
+  ShardReports,
+} from "../models/system/design/decisions.ts";
 export type { ExploreDeclaration } from "../models/system/explore/declaration.ts";
 export {
   always,

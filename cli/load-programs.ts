@@ -34,7 +34,7 @@ export function addLoadOption(program: Command): void {
   for (const command of program.commands) {
     const isOfModels = command.name() === MODELS_COMMAND;
     if (!isOfModels && !COMMANDS.includes(command.name())) continue;
-    const what = isOfModels ? "models" : "systems or functions";
+    const what = isOfModels ? "models" : "systems, functions or designs";
     command.option("--load <file>", `module that defines custom ${what}; can be repeated`, collect);
   }
   program.hook("preAction", async (_, command) => {

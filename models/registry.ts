@@ -7,6 +7,7 @@ import { BUILT_IN, TEACHING } from "./built-in.ts";
 import { invariantErrorIn } from "./system/defined/invariant-errors.ts";
 import { fromDefinition } from "./system/defined/system.ts";
 import type { AnyDefinition } from "./system/definition.ts";
+import { forgetDesigns } from "./system/design/designs.ts";
 import type { FuzzTarget, System } from "./system/system.ts";
 import { checkYields } from "./system/user-code/missing-yield.ts";
 
@@ -48,6 +49,7 @@ export function useSystem(definition: AnyDefinition, programHash?: () => string 
 
 /** @internal Leaves only the built-in systems. Test files share a process, and must not see each other's systems. */
 export function forgetUserSystems(): void {
+  forgetDesigns();
   systems.clear();
   for (const system of BUILT_IN) systems.set(system.name, system);
 }

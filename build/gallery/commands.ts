@@ -7,6 +7,8 @@ export const GALLERY_PAGE = "docs/results/reproducing.md";
 export interface Experiment {
   /** The name of the figure, without an extension. */
   readonly figure: string;
+  /** The example that `init` copies first. */
+  readonly example: string | undefined;
   readonly simulations: readonly Simulation[];
   /** The arguments of `plot`. */
   readonly plot: readonly string[];
@@ -19,10 +21,11 @@ export function experimentsIn(page: string): Experiment[] {
     const [, figure] = /^(.+)\.pdf$/.exec(outOf(plot) ?? "") ?? [];
     if (plot[0] !== "plot" || figure === undefined)
       throw new Error(`a block must end with plot --out NAME.pdf:\n${block}`);
+    const example = commands[0]![0] === "init" ? commands.shift()![1] : undefined;
     const simulations = commands
       .slice(0, -1)
       .map((args) => ({ args, directory: outOf(args) ?? `out/${args[1]}` }));
-    return { figure, simulations, plot };
+    return { figure, example, simulations, plot };
   });
 }
 

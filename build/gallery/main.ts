@@ -7,7 +7,7 @@
  *     npm run gallery -- queues      only the figures and tables whose names contain one of the arguments
  */
 
-import { readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { parseArgs } from "node:util";
 import { fillTables, ROOT, read } from "../docs/markdown.ts";
@@ -31,7 +31,9 @@ if (experiments.length + tables.length === 0) {
   console.error(`No figure or table has ${positionals.join(" or ")} in its name.`);
   process.exitCode = 2;
 }
-for (const { figure, simulations, plot } of experiments) {
+for (const { figure, example, simulations, plot } of experiments) {
+  // `init` would keep the files of an earlier version.
+  if (example !== undefined) cpSync(join(ROOT, "examples", example), PLACE, { recursive: true });
   for (const simulation of simulations) simulate(simulation, values.reuse);
   const outputs = [join(ROOT, "docs/images/gallery", `${figure}.svg`), `${figure}.csv`, `${figure}.png`];
   console.log(bokisim([...plot, ...outputs.flatMap((file) => ["--out", file])]));

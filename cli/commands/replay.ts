@@ -110,6 +110,7 @@ async function replay(services: Services, name: string, options: Options): Promi
   const request = { fromNanos: at, untilNanos: until, variant, replication, withPictures: out !== undefined };
   const found = await rerun(name, opened, options, async (run) => {
     const chosen = chooseVariant(opened.scenario, variant);
+    for (const caveat of chosen.scenario.designCaveats ?? []) printToStderr(`${caveat}\n`);
     await preparePage(pageNameOf(stepsTitle(chosen.scenario.name, chosen.name)));
     return runStepLog(opened.scenario, request, run);
   });
@@ -143,9 +144,9 @@ async function stepsOfCase(file: string, text: string, options: Options): Promis
       `${timeOption} does not apply to ${file}. A case saved by "bokisim explore" has steps but no times.`,
     );
   }
-  const { system, expected, record } = await openForSteps(file, text, options);
-  const { warnOfChangedProgram } = await import("./run-case.ts");
-  warnOfChangedProgram(system, expected, file);
+  const { system, subject, expected, record } = await openForSteps(file, text, options);
+  const { printCaseCaveats } = await import("./run-case.ts");
+  printCaseCaveats(system, subject, expected, file);
   const log = record();
   for (const name of expected?.failures ?? []) {
     if (log.violations.some(({ invariant }) => invariant === name)) continue;
@@ -167,7 +168,12 @@ async function openForSteps(file: string, text: string, { at, until, out }: Opti
       import("../../scenarios/cases/explored-case.ts"),
     ]);
     const { system, case: explored, expected } = openExploredCase(text, file);
-    return { system, expected, record: () => exploredCaseSteps(system, explored, { file, withPictures }) };
+    return {
+      system,
+      subject: explored.subject,
+      expected,
+      record: () => exploredCaseSteps(system, explored, { file, withPictures }),
+    };
   }
   const [{ openCase }, { caseSteps }] = await Promise.all([
     import("../../scenarios/systems/open-case.ts"),
@@ -176,6 +182,7 @@ async function openForSteps(file: string, text: string, { at, until, out }: Opti
   const { system, case: subject, expected } = openCase(text, file);
   return {
     system,
+    subject,
     expected,
     record: () => caseSteps(system, subject, { file, fromNanos: at, untilNanos: until, withPictures }),
   };

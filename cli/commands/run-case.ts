@@ -3,6 +3,8 @@
  */
 
 import { parse } from "node:path";
+import { type Designed, programHashOf } from "../../models/system/design/designs.ts";
+import { designCaveats } from "../../models/system/design/waivers.ts";
 import { type CaseVerdict, describeFailure, rulesOf } from "../../models/system/fuzz/verdict.ts";
 import type { System } from "../../models/system/system.ts";
 import { formatDuration } from "../../reports/render/format.ts";
@@ -53,7 +55,7 @@ export async function replay(text: string, file: string, options: ReplayOptions)
     const traces = options.trace === undefined ? [] : [traceName(options.trace.format)];
     await expectReplaceable(directory, [debuggerPageName(nameOf(file)), ...traces]);
   }
-  warnOfChangedProgram(system, expected, file);
+  printCaseCaveats(system, subject, expected, file);
   const wasNondeterministic = expected?.failures.includes(determinism.NONDETERMINISM) === true;
   const repeats = wasNondeterministic ? determinism.REPEATS_TO_REPRODUCE : 1;
   // The check runs first, because module-level state may affect only the first execution in a process.
@@ -108,9 +110,18 @@ export async function replay(text: string, file: string, options: ReplayOptions)
   return hasFailed ? EXIT_FAILED : EXIT_OK;
 }
 
-export function warnOfChangedProgram(system: System, expected: Expected | undefined, file: string): void {
-  if (expected?.program !== undefined && expected.program !== system.programHash?.())
-    printToStderr(`The module that defines ${system.name} has changed since ${file} was written.\n`);
+/** Says if the case's program has changed, and which invariants its design waives. */
+export function printCaseCaveats(
+  system: System,
+  subject: Designed,
+  expected: Expected | undefined,
+  file: string,
+): void {
+  if (expected?.program !== undefined && expected.program !== programHashOf(system, subject))
+    printToStderr(
+      `The module that defines ${subject.design ?? system.name} has changed since ${file} was written.\n`,
+    );
+  for (const caveat of designCaveats(subject, system)) printToStderr(`${caveat}\n`);
 }
 
 export const isReproduced = ({ digest, counts }: CaseVerdict, expected: Expected): boolean =>

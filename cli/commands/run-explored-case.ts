@@ -11,10 +11,10 @@ import { EXIT_FAILED, EXIT_OK } from "../exit-codes.ts";
 import { expectReplaceable, print, printJson, printReport } from "../output.ts";
 import {
   isReproduced,
+  printCaseCaveats,
   type ReplayOptions,
   replayHint,
   reproductionLines,
-  warnOfChangedProgram,
 } from "./run-case.ts";
 
 /** Replays the case in `text`; returns the exit status. */
@@ -30,7 +30,7 @@ export async function runExplored(
   }
   const { system, case: explored, expected } = openExploredCase(text, file);
   if (out !== undefined) await expectReplaceable(out, [debuggerPageName(parse(file).name)]);
-  warnOfChangedProgram(system, expected, file);
+  printCaseCaveats(system, explored.subject, expected, file);
   const verdict = runExploredCase(system, explored);
   const { digest, failures, counts, requests, events, mismatch } = verdict;
   const reproduced = expected && mismatch === undefined && isReproduced(verdict, expected);

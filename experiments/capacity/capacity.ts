@@ -5,6 +5,7 @@
 
 import { settingsAlone, variantsOf } from "../../scenarios/format/variants.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
+import { designCaveatsOf } from "../inputs/system-queries.ts";
 import { expectSeeds } from "../run/seeds.ts";
 import { studyWarnings } from "../run/study-warnings.ts";
 import { variedSettingsOf } from "../run/varied-settings.ts";
@@ -83,7 +84,7 @@ export async function findCapacity(
   }));
   const ratios = [undefined, ...others.map((each) => capacityRatio(each, reference!, options.precision))];
   const varied = variedSettingsOf(planned);
-  const warnings = studyWarnings(planned.map(({ scenario }) => scenario));
+  const warnings = [...studyWarnings(planned.map(({ scenario }) => scenario)), ...designCaveatsOf(planned)];
   return {
     format: "bokisim-capacity-1",
     bokisimVersion: version,

@@ -99,7 +99,7 @@ export interface CapacityResult {
   readonly variants: readonly CapacityVariant[];
   /** With `warmup: auto`, the warm-up detected at the scenario's own load. A variant may need more. */
   readonly warmup?: FoundWarmup;
-  /** Warnings about the settings that the study varies. Absent if there are none. */
+  /** Warnings about the settings that the study varies, and about its designs. Absent if there are none. */
   readonly warnings?: readonly string[];
   /** The number of runs and simulated events, without pilot runs. Absent in results of earlier versions. */
   readonly effort?: { readonly runs: number; readonly events: number };

@@ -86,6 +86,7 @@ export function explain(
     completed,
     followed: paths.length,
     completeShare: both.filter(({ complete }) => complete).length / both.length,
+    ...(scenario.designCaveats?.length ? { designCaveats: scenario.designCaveats } : {}),
     slow: summary(paths, slow, percentile),
     usual: summary(paths, usual, usualPercentile),
     pieces,

@@ -1,5 +1,7 @@
 /** States what an exploration assumed, and where it covered less than its options suggest. */
 
+import { exploredPart } from "../../models/system/design/designs.ts";
+import { designCaveats } from "../../models/system/design/waivers.ts";
 import type { Workload } from "../../models/system/explore/declaration.ts";
 import { predicatesOf } from "../../models/system/invariant-forms.ts";
 import { oneLine } from "../../models/system/user-code/user-code-error.ts";
@@ -107,7 +109,10 @@ const isEmpty = ({ clients, operations }: Partial<Workload>): boolean => clients
 
 const statesText = (count: number): string => `${readableCount(count)} state${count === 1 ? "" : "s"}`;
 
-export function assumptionsOf({ definition, bounds }: ExplorePlan, coverage: Coverage): string[] {
+export function assumptionsOf(
+  { system, subject, definition, bounds }: ExplorePlan,
+  coverage: Coverage,
+): string[] {
   const { readClock, sampled, ordersHistories, forgetsDeadlines } = coverage;
   const hasHistory = predicatesOf(definition.invariants).some(([, { form }]) => form === "history");
   const { timers = {}, assumptions = [] } = definition.explore ?? {};
@@ -119,6 +124,7 @@ export function assumptionsOf({ definition, bounds }: ExplorePlan, coverage: Cov
   };
   const [prompt, never] = [timersOf("prompt"), timersOf("never")];
   return [
+    ...designCaveats(subject, exploredPart(system)),
     "There is no time: a message can take arbitrarily long, and a timer can fire at any moment.",
     ...(bounds.crashes > 0 && !bounds.lateMessages
       ? ["A crash drops the messages in flight to its process, so none arrives after the restart."]

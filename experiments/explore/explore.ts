@@ -1,5 +1,6 @@
 /** Runs an exploration on the calling thread, and confirms its counterexample on the simulation kernel. */
 
+import { waivedIn } from "../../models/system/design/waivers.ts";
 import type { CaseVerdict } from "../../models/system/fuzz/verdict.ts";
 import { predicatesOf } from "../../models/system/invariant-forms.ts";
 import { type ExploredCase, exploredRules, runExploredCase } from "../../scenarios/cases/explored-case.ts";
@@ -74,13 +75,15 @@ export function runExploration(
 }
 
 /** An invariant that is only a description is not checked unless the system has a `check` to report it. */
-function checkedInvariants({ system, definition }: ExplorePlan): Record<string, string> {
+function checkedInvariants({ system, subject, definition }: ExplorePlan): Record<string, string> {
   const rules = exploredRules(system);
   const own =
     definition.check === undefined
       ? predicatesOf(definition.invariants).map(([name]) => name)
       : Object.keys(definition.invariants ?? {});
-  return Object.fromEntries([...own, STUCK, EXCEPTION].map((name) => [name, rules[name]!]));
+  const waived = waivedIn(subject, definition.invariants);
+  const checked = own.filter((name) => !waived.includes(name));
+  return Object.fromEntries([...checked, STUCK, EXCEPTION].map((name) => [name, rules[name]!]));
 }
 
 function confirm(

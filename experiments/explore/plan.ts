@@ -5,6 +5,14 @@ import { bugNamed } from "../../models/system/bugs.ts";
 import { roleChecker } from "../../models/system/defined/fuzz-declaration.ts";
 import { rolesOf } from "../../models/system/defined/invariant-errors.ts";
 import type { AnyDefinition } from "../../models/system/definition.ts";
+import {
+  type Designed,
+  designMember,
+  designOf,
+  designProblem,
+  exploredPart,
+} from "../../models/system/design/designs.ts";
+import { decisionsIn } from "../../models/system/design/guard.ts";
 import type { Subject, Workload } from "../../models/system/explore/declaration.ts";
 import { defaultsOf } from "../../models/system/settings.ts";
 import type { System } from "../../models/system/system.ts";
@@ -20,7 +28,7 @@ import {
 } from "./choices.ts";
 import { checkDeclaration } from "./declaration.ts";
 
-export interface ExploreRequest extends Choices {
+export interface ExploreRequest extends Choices, Designed {
   /** A name or a number. */
   readonly mutation?: string | undefined;
   readonly crashRoles?: readonly string[] | undefined;
@@ -59,11 +67,17 @@ export function planExploration(system: System, request: ExploreRequest, spell: 
     throw new ExploreOptionError(
       `${spell("clients")}: the explored part of ${system.name} has no client operations. Its settings determine its work.`,
     );
+  const unusable = designProblem(request, exploredPart(system));
+  if (unusable !== undefined) throw new ExploreOptionError(`${spell("design")}: ${unusable}`);
   const defaults: Choices = definition.explore?.defaults ?? {};
 
+  const ofDesign = decisionsIn(designOf(request)).flatMap((each) =>
+    Object.entries(system.exploredDecisions?.[each] ?? {}),
+  );
   const settings = {
     ...defaultsOf(definition.settings),
     ...settingsIn(definition, defaults),
+    ...Object.fromEntries(ofDesign),
     ...settingsIn(definition, request),
   };
   const [conflict] = definition.conflicts?.(settings) ?? [];
@@ -75,6 +89,7 @@ export function planExploration(system: System, request: ExploreRequest, spell: 
     subject: {
       settings,
       mutation: mutationOf(system, request.mutation, spell),
+      ...designMember(request),
       workload: workloadOf(definition, request, defaults),
       ...(request.crashRoles !== undefined && { crashRoles: request.crashRoles }),
     },

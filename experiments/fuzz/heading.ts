@@ -1,6 +1,7 @@
 /** The comment at the top of a case file. */
 
 import { fuzzTargetOf } from "../../models/registry.ts";
+import { designCaveats } from "../../models/system/design/waivers.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { describeFailure, rulesOf } from "../../models/system/fuzz/verdict.ts";
 import { NONDETERMINISM } from "../../scenarios/cases/determinism.ts";
@@ -25,6 +26,7 @@ export function caseHeading(
     "",
     ...shown.map(describeFailure),
     ...(others.length === 0 ? [] : [`It also violates ${others.join(", ")}.`]),
+    ...designCaveats(campaign, system),
     "",
     `Found by \`${command}\`, run ${run}${where}: ${sizeIn(original)}; ${finding.attempts === 0 ? unshrunk : `shrunk to ${sizeIn(finding.case)}`}.`,
     "Replay it by passing this file to `bokisim run`. Times are in nanoseconds since the deployment came up.",

@@ -29,6 +29,7 @@ export const hasInvariants = (scenario: AnyScenario): boolean => systemOf(scenar
 
 /** Whether the scenario, or any of its variants, can depend on programs loaded with `--load`. */
 export const runsUserCode = (scenario: AnyScenario): boolean =>
+  scenario.design !== undefined ||
   systemOf(scenario).runsUserCode?.(scenario) === true ||
   scenario.variants.some((variant) => runsUserCode(variant.scenario));
 
@@ -66,3 +67,8 @@ export function scalingStepsFor(
   const own = candidates.flatMap((each) => systemOf(scenario).scalingSteps?.(scenario, each) ?? []);
   return [...new Map([...own, ...general].map((step) => [step.path, step])).values()];
 }
+
+/** Returns the distinct sentences about the designs of some variants. */
+export const designCaveatsOf = (variants: readonly { readonly scenario: AnyScenario }[]): string[] => [
+  ...new Set(variants.flatMap(({ scenario }) => scenario.designCaveats ?? [])),
+];

@@ -1,6 +1,7 @@
 /** Builds a replication: deploys the scenario's system and installs its faults. */
 
 import { systemOf } from "../../models/registry.ts";
+import { withDesign } from "../../models/system/design/designs.ts";
 import type { OperationMonitor } from "../../models/system/operations/monitor.ts";
 import type { Running } from "../../models/system/run/running.ts";
 import type { System } from "../../models/system/system.ts";
@@ -49,15 +50,17 @@ export function buildReplication(spec: ReplicationSpec, withFaults = hasFaults(s
   const { points = withFaults ? POINTS_WANTED_WITH_FAULTS : POINTS_WANTED } = spec;
   const intervalNanos = intervalFor(scenario.warmupNanos + scenario.durationNanos, points);
   const system = systemOf(scenario);
-  const deployed = system.start(scenario, {
-    seed,
-    mode,
-    completions:
-      withFaults || scenario.operationFaults !== undefined || lateWorkloadSpans(scenario).length > 0,
-    history,
-    seriesIntervalNanos: Math.min(intervalNanos, STEP_NANOS_MAX),
-    healedFromNanos: healedFrom(scenario),
-  });
+  const deployed = withDesign(scenario, () =>
+    system.start(scenario, {
+      seed,
+      mode,
+      completions:
+        withFaults || scenario.operationFaults !== undefined || lateWorkloadSpans(scenario).length > 0,
+      history,
+      seriesIntervalNanos: Math.min(intervalNanos, STEP_NANOS_MAX),
+      healedFromNanos: healedFrom(scenario),
+    }),
+  );
   const running = { ...deployed, phases: system.phases };
   running.simulation.seriesSteps = Math.max(1, intervalNanos / STEP_NANOS_MAX);
   const plan = installZones(running.simulation, scenario.zones, scenario.faults.plan);

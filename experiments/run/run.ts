@@ -261,6 +261,7 @@ export function variantResult(
     violationCounts: violationCounts(replications),
     warnings: [
       ...(scenario.remarks ?? []).map(({ path, message }) => `${path} ${message}`),
+      ...(scenario.designCaveats ?? []),
       ...ignored.map((given) => `${given} has no effect here: the variant sets this field itself.`),
       ...sampleWarnings(scenario.expectations, operations, expectations),
       ...undecidedWarnings(scenario.expectations, failures, deadlines),

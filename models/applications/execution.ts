@@ -56,6 +56,12 @@ export function amountOf({ factor, variables: indices }: Amount, variables: read
   return value;
 }
 
+/** Returns the LogBook of an external call, given the application's `logBook`. */
+export const logBookOf = (
+  amount: Amount | undefined,
+  input: { readonly variables: readonly number[] },
+): number => (amount === undefined ? 0 : Math.floor(amountOf(amount, input.variables)));
+
 function nanosOf({ nanos, times }: Duration, variables: readonly number[], out: CodeEffects): Nanos {
   return Math.min(FOREVER, Math.round(amountOf(times, variables) * Math.max(0, out.sample(nanos))));
 }

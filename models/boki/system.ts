@@ -50,6 +50,8 @@ export const boki: FuzzTarget<LogCase, BokiScenario> = {
   settings: BOKI_SETTINGS,
   operations: OPERATIONS,
   phases: LOG_PHASES,
+  decisions: ["orderedCount", "reportDelay", "cutDelay", "readReplica", "pickNode"],
+  exploredDecisions: { orderedCount: { storages: 3 } },
   invariants: INVARIANTS,
   mutations: MUTATIONS,
   defects: DEFECTS,

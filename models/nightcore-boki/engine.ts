@@ -14,7 +14,7 @@
 
 import type { Effects, Machine } from "../../sim/machine.ts";
 import type { Amount } from "../applications/application.ts";
-import { amountOf } from "../applications/execution.ts";
+import { logBookOf } from "../applications/execution.ts";
 import { closeCall, openExternalCall, openNestedCall } from "../boki/engine/dispatch.ts";
 import { engine as logEngine } from "../boki/engine/engine.ts";
 import type { EngineConfig as LogEngineConfig, EngineState as LogEngineState } from "../boki/engine/state.ts";
@@ -104,8 +104,7 @@ function openSession(
   const effects = new LogEffects(out);
   if (message.kind === "externalCall") {
     const call = join(out.self, state.nextCall++);
-    const { logBook: amount } = config;
-    const logBook = amount === undefined ? 0 : Math.floor(amountOf(amount, message.input.variables));
+    const logBook = logBookOf(config.logBook, message.input);
     openExternalCall(log, call, logBook, effects);
     runtime.arriving = { call, logBook };
     return;

@@ -13,6 +13,7 @@ import { COSTS as LOG_COSTS } from "../boki/deployment/costs.ts";
 import { COSTS as RUNTIME_COSTS } from "../nightcore/deployment/costs.ts";
 import { NIGHTCORE_SETTINGS } from "../nightcore/protocol/config.ts";
 import { engineAborts, methodsCrashedBy, NIGHTCORE_SCALING, TRANSIENT_FAULTS } from "../nightcore/system.ts";
+import { DECISION_NAMES } from "../system/design/guard.ts";
 import type { FuzzTarget } from "../system/system.ts";
 import { brokenAssumptions } from "./broken-assumptions.ts";
 import type { CombinedCase } from "./fuzz/case.ts";
@@ -32,6 +33,7 @@ export const nightcoreBoki: FuzzTarget<CombinedCase, NightcoreBokiScenario> = {
   summary: "Nightcore with Boki's shared log",
   settings: NIGHTCORE_SETTINGS,
   phases: COMBINED_PHASES,
+  decisions: DECISION_NAMES,
   invariants: COMBINED_INVARIANTS,
   mutations: COMBINED_MUTATIONS,
 

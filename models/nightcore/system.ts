@@ -69,6 +69,8 @@ export const nightcore: FuzzTarget<RuntimeCase, NightcoreScenario> = {
   summary: "Nightcore, a serverless runtime with microsecond overheads",
   settings: NIGHTCORE_SETTINGS,
   phases: RUNTIME_PHASES,
+  decisions: ["pickNode", "concurrencyLimit"],
+  exploredDecisions: { pickNode: { nodes: 2 }, concurrencyLimit: { workers: 2 } },
   invariants: RUNTIME_INVARIANTS,
   mutations: BUGS,
 

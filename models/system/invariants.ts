@@ -9,6 +9,8 @@
 import type { Address, Observed } from "../../sim/machine.ts";
 import { createViolations, type Violation } from "../../sim/metrics/violations.ts";
 import type { Nanos } from "../../sim/units.ts";
+import { deployedDesign } from "./design/designs.ts";
+import { waivedIn } from "./design/waivers.ts";
 import { suggestion } from "./user-code/suggestion.ts";
 import { oneLine, userCodeError } from "./user-code/user-code-error.ts";
 
@@ -38,10 +40,11 @@ export function monitorInvariants<Name extends string>(
   createChecker: (violations: Reporter<Name>) => Checker,
 ): InvariantMonitor<Name> {
   const { list, counts, report } = createViolations<Name>();
+  const waived = waivedIn(deployedDesign(), rules);
   const { observe, finish } = createChecker({
     report(invariant, atNanos, message) {
       expectDeclared(rules, invariant);
-      report(invariant, atNanos, oneLine(message));
+      if (!waived.includes(invariant)) report(invariant, atNanos, oneLine(message));
     },
   });
   return { observe, finish, violations: list, counts };

@@ -23,6 +23,8 @@ export interface ScenarioFaults {
 /** The fields that scenarios of all systems have. Each system extends this type. */
 export interface Scenario {
   readonly system: string;
+  /** The name of a loaded design. Default: the built-in rules. */
+  readonly design?: string | undefined;
   /** The measured period, which follows the warm-up. */
   readonly durationNanos: Nanos;
   readonly warmupNanos: Nanos;

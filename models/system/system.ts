@@ -14,6 +14,7 @@ import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { Bug } from "./bugs.ts";
 import type { AnyDefinition, Conflict } from "./definition.ts";
+import type { DecisionName } from "./design/decisions.ts";
 import type { Case } from "./fuzz/case.ts";
 import type { Fuzzing } from "./fuzz/fuzzing.ts";
 import type { Phases } from "./phases.ts";
@@ -46,6 +47,11 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
   readonly operations: Readonly<Record<string, { readonly description: string }>>;
   /** Names the phases of an operation's latency, for `explain` and traces. */
   readonly phases: Phases;
+
+  /** The decisions that a design can replace. @internal */
+  readonly decisions?: readonly DecisionName[];
+  /** Those that `explored` has, each with the default settings under which it has a choice to make. @internal */
+  readonly exploredDecisions?: Readonly<Partial<Record<DecisionName, SettingValues>>>;
 
   /** A sentence for each invariant, by name. Undefined if the system has nothing to check. */
   readonly invariants?: Readonly<Record<string, string>> | undefined;

@@ -91,7 +91,10 @@ function infoOf(scenario: AnyScenario, { topology: { nodes } }: LiveRun): RunInf
     mutation: mutations.find(([, { number }], i) => (number ?? i + 1) === scenario.mutation)?.[0],
     isChecked: system.invariants && scenario.check,
     isReleased: system.defects && scenario.profile === "published",
-    warnings: scenario.remarks ?? [],
+    warnings: [
+      ...(scenario.remarks ?? []),
+      ...(scenario.designCaveats ?? []).map((message) => ({ where: scenario.file, path: "design", message })),
+    ],
     applications: scenario.source?.applications ?? {},
   };
 }

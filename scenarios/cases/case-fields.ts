@@ -167,6 +167,7 @@ export const caseFields = ({ mutations }: FuzzTarget, { fields }: CaseSyntax) =>
   z
     .strictObject({
       system: z.string(),
+      design: z.string(),
       seed: count,
       mutation: z.enum(["none", ...Object.keys(mutations)]),
       shuffleTies: z.boolean(),

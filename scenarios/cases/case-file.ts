@@ -5,6 +5,7 @@
  */
 
 import { z } from "zod";
+import { designProblem, programHashOf } from "../../models/system/design/designs.ts";
 import type { Case } from "../../models/system/fuzz/case.ts";
 import { namesOf } from "../../models/system/fuzz/faults.ts";
 import type { CaseError } from "../../models/system/fuzz/fuzzing.ts";
@@ -32,7 +33,7 @@ export interface Expected {
   readonly version: string;
   readonly digest: string;
   readonly failures: readonly string[];
-  /** The hash of the user program that defined the system. */
+  /** The hash of the user program that defined the system or the design. */
   readonly program?: string | undefined;
 }
 
@@ -57,7 +58,7 @@ export function formatCase<Subject extends Case>(
   verdict: Pick<CaseVerdict, "digest" | "counts"> | undefined,
   heading: readonly string[],
 ): string {
-  const expected = verdict && expectedOf(verdict, programHash?.());
+  const expected = verdict && expectedOf(verdict, programHashOf({ programHash }, subject));
   const usual = new Map<string, unknown>(Object.entries(empty));
   const fields = Object.entries(subject).filter(
     ([field, value]) => field === "seed" || JSON.stringify(value) !== JSON.stringify(usual.get(field)),
@@ -138,6 +139,8 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
     );
   }
   const subject = { ...system.fuzz.empty, ...parsed.data.case } as Case;
+  const unusable = designProblem(subject, system);
+  if (unusable !== undefined) throw errorAt(["case", "design"], unusable);
   const wrong = system.fuzz.validate(subject) ?? unknownTargetIn(subject, system.fuzz.namesIn(subject));
   if (wrong !== undefined) throw errorAt(writtenPath(["case", ...wrong.path]), wrong.message);
   return { system, case: subject, expected: parsed.data.expected };

@@ -1,6 +1,7 @@
 /** Writes the case files of `bokisim explore`, which hold a schedule (docs/guides/debugger.md). */
 
 import { Document } from "yaml";
+import { programHashOf } from "../../models/system/design/designs.ts";
 import type { Subject } from "../../models/system/explore/declaration.ts";
 import type { CaseVerdict } from "../../models/system/fuzz/verdict.ts";
 import { defaultsOf } from "../../models/system/settings.ts";
@@ -24,7 +25,7 @@ export function formatExploredCase(
   verdict: Pick<CaseVerdict, "digest" | "counts">,
   heading: readonly string[],
 ): string {
-  const { mutation, workload, crashRoles } = subject;
+  const { design, mutation, workload, crashRoles } = subject;
   const { startChoices = {}, steps, ending, cycleFrom = 0 } = schedule;
   const defaults = defaultsOf(system.explored!.settings);
   const settings = Object.entries(subject.settings).filter(
@@ -35,6 +36,7 @@ export function formatExploredCase(
   const hasMix = workload.script === undefined && workload.mix.length > 0;
   const fields = {
     system: name,
+    design,
     mutation,
     settings: settings.length === 0 ? undefined : Object.fromEntries(settings),
     workload: { ...workload, mix: hasMix ? workload.mix : undefined },
@@ -44,7 +46,7 @@ export function formatExploredCase(
     ending,
   };
   const document = new Document(
-    { format: SCHEDULE_FORMAT, case: fields, expected: expectedOf(verdict, system.programHash?.()) },
+    { format: SCHEDULE_FORMAT, case: fields, expected: expectedOf(verdict, programHashOf(system, subject)) },
     { aliasDuplicateObjects: false },
   );
   const onOneLine = (node: unknown, comment?: string): void => {

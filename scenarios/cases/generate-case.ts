@@ -7,6 +7,7 @@
  * everything rarely has enough of anything (swarm testing, Groce et al., ISSTA 2012).
  */
 
+import { designMember } from "../../models/system/design/designs.ts";
 import { type Campaign, type Case, EMPTY, hasFaults } from "../../models/system/fuzz/case.ts";
 import { type Draw, drawFrom } from "../../models/system/fuzz/draw.ts";
 import { drawFaults } from "../../models/system/fuzz/draw-faults.ts";
@@ -52,6 +53,7 @@ function drawUnlimited<Subject extends Case>(
   const common = {
     ...EMPTY,
     system: name,
+    ...designMember(campaign),
     mutation,
     seed: general.between(1, 1_000_000_000),
     shuffleTies: general.chance(0.5),

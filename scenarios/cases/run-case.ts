@@ -6,6 +6,7 @@
 
 import type { History } from "../../histories/history.ts";
 import { HAS_SETTLED } from "../../models/system/defined/checker.ts";
+import { withDesign } from "../../models/system/design/designs.ts";
 import type { Case } from "../../models/system/fuzz/case.ts";
 import type { Deployed } from "../../models/system/fuzz/fuzzing.ts";
 import type { CaseWatcher } from "../../models/system/fuzz/happening.ts";
@@ -51,13 +52,15 @@ function execute<Subject extends Case>(
   };
   const quietNanos = startUpNanos + healedAt(system, subject);
   let periods: readonly FaultPeriod[] = [];
-  const deployed = system.fuzz.deploy(subject, {
-    fail,
-    quietNanos,
-    history,
-    isolation,
-    periods: () => periods,
-  });
+  const deployed = withDesign(subject, () =>
+    system.fuzz.deploy(subject, {
+      fail,
+      quietNanos,
+      history,
+      isolation,
+      periods: () => periods,
+    }),
+  );
   const { simulation, invariants } = deployed;
   simulation.recorder.deferHistograms();
   ({ periods } = installFaults(simulation, planOf(subject, startUpNanos), {

@@ -99,6 +99,8 @@ export interface ScenarioFile {
   readonly remarks?: readonly Problem[];
   /** Absent if there are none. @internal */
   readonly inertSettings?: readonly InertSetting[];
+  /** The sentences about the design that every report includes, such as its waived invariants. @internal */
+  readonly designCaveats?: readonly string[];
   /** The input needed to reproduce a result. Variants do not have it. */
   readonly source?: ScenarioSource;
   /** The scenario in file syntax, with overrides applied and defaults filled in. */

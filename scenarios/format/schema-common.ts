@@ -100,6 +100,15 @@ export const commonFields = {
   check: onOff({
     description: "Checks the system's invariants during the run, which makes it slower.",
   }).prefault("off"),
+  design: text(
+    {
+      description:
+        "A design that replaces decisions of Boki or Nightcore, or `none`. Load its module with `--load`; see docs/reference/designs.md.",
+    },
+    ONE_LINE,
+    "majority",
+    "is not the name of a design",
+  ).optional(),
   profile: word(
     {
       description:

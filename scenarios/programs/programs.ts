@@ -128,8 +128,8 @@ export function unhashedModules({ modules }: LoadedPrograms): FileRead[] {
 /** The hash of all loaded programs' modules, or undefined if no program is loaded. */
 export const programsHash = (): string | undefined => (hasPrograms() ? loaded.codeHash : undefined);
 
-/** The hash of the program that defines a system, or undefined for a built-in system. */
-export const programHash = (system: string): string | undefined => definedBy.get(`system ${system}`)?.hash;
+/** The hash of the program that has a definition, such as `system paxos`, or undefined for a built-in one. */
+export const programHash = (name: string): string | undefined => definedBy.get(name)?.hash;
 
 /** The path of the program that defines a system, or undefined for a built-in system. */
 export const programFile = (system: string): string | undefined => definedBy.get(`system ${system}`)?.file;

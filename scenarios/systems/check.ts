@@ -1,5 +1,8 @@
 /** Validates a scenario's content against its system's syntax. */
 
+import { systemOf } from "../../models/registry.ts";
+import { type Designed, designMember, designProblem } from "../../models/system/design/designs.ts";
+import { designCaveats } from "../../models/system/design/waivers.ts";
 import { stateEquals } from "../../sim/structures/compare.ts";
 import { standardize } from "../format/deprecated-names.ts";
 import type { Path } from "../format/findings.ts";
@@ -60,12 +63,19 @@ function checkStandardized(
     const written = form.format.withDefaults(content) as Record<string, unknown>;
     const { findings, scenario, warnings = [] } = form.resolve(parsed.data, from, written);
     if (scenario === undefined) return { ok: false, findings: findings! };
+    const { design } = designMember(parsed.data as Designed);
+    const message = design && designProblem({ design }, systemOf(scenario));
+    if (message !== undefined)
+      return { ok: false, findings: [{ path: ["design"], related: [["system"]], message }] };
     const remarks = form
       .warningsFor(parsed.data)
       .filter(({ path }) => isChosen(form, content, written, path));
     return {
       ok: true,
-      scenario,
+      scenario:
+        design === undefined
+          ? scenario
+          : { ...scenario, design, designCaveats: designCaveats({ design }, systemOf(scenario)) },
       remarks: [...remarks, ...weightWarnings(form.format, content), ...warnings],
     };
   }

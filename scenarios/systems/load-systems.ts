@@ -6,8 +6,8 @@ import { definitionOf } from "./program-definitions.ts";
 
 /**
  * Loads programs that define systems or function code, as `--load` does. A program's default export is
- * `defineSystem({ ... })`, `defineFunctions({ ... })`, or a list of those. Scenarios and applications can
- * then refer to them by name:
+ * `defineSystem({ ... })`, `defineFunctions({ ... })`, `defineDesign({ ... })`, or a list of those. Scenarios
+ * and applications can then refer to them by name:
  *
  *     await loadSystems([new URL("my-log.ts", import.meta.url)]);
  *     const result = await simulate("my.yaml");
@@ -18,7 +18,7 @@ import { definitionOf } from "./program-definitions.ts";
  */
 export function loadSystems(files: readonly (string | URL)[]): Promise<void> {
   return loadPrograms(files, {
-    expected: '"export default defineSystem({ ... })", or defineFunctions({ ... })',
+    expected: '"export default defineSystem({ ... })", or defineFunctions({ ... }) or defineDesign({ ... })',
     // Each worker thread loads the system again, and would repeat the warnings.
     definitionOf: (exported) => definitionOf(exported, { warns: isMainThread, programHash }),
   });

@@ -3,6 +3,7 @@
 import { z } from "zod";
 import { allSystems, findSystem } from "../../models/registry.ts";
 import type { AnyDefinition } from "../../models/system/definition.ts";
+import { designMember, designProblem, exploredPart } from "../../models/system/design/designs.ts";
 import { defaultsOf, type Setting, type Settings } from "../../models/system/settings.ts";
 import type { System } from "../../models/system/system.ts";
 import type { Schedule } from "../../sim/explore/schedule.ts";
@@ -76,6 +77,7 @@ function fileFields({ settings, operations, mutations = {} }: AnyDefinition, ste
     format: z.string(),
     case: z.strictObject({
       system: z.string(),
+      design: z.string().optional(),
       mutation: z.enum(["none", ...Object.keys(mutations)]).default("none"),
       settings: z.strictObject(Object.fromEntries(values) as Record<string, z.ZodType>).default({}),
       workload: z.strictObject({
@@ -132,7 +134,10 @@ export function openExploredCase(text: string, file: string): ExploredCaseFile {
     throw new ScenarioError(
       conflicts.map(({ field, message }) => problemOf(["case", "settings", field], message)),
     );
+  const unusable = designProblem(parsed.data.case, exploredPart(system));
+  if (unusable !== undefined) throw invalid(["case", "design"], unusable);
   const subject = {
+    ...designMember(parsed.data.case),
     settings,
     mutation: mutation === "none" ? undefined : mutation,
     workload: { ...workload, mix: workload.mix ?? Object.keys(definition.operations) },

@@ -68,6 +68,8 @@ export interface Explanation {
    * part is unknown.
    */
   readonly completeShare: number;
+  /** Sentences about the design, such as its waived invariants. Absent if there are none. */
+  readonly designCaveats?: readonly string[];
   readonly slow: OperationGroup;
   readonly usual: OperationGroup;
   /**

@@ -21,11 +21,15 @@ test("each experiment has one figure, and says how well it agrees with a publish
 });
 
 test.each(experiments)(
-  "$figure plots what its commands write, from built-in scenarios",
-  ({ simulations, plot }) => {
+  "$figure plots what its commands write, from built-in scenarios or an example",
+  ({ example, simulations, plot }) => {
     expect(plot.filter((each) => each.startsWith("out/"))).toEqual(
       simulations.map(({ directory }) => directory),
     );
-    for (const { args } of simulations) expect(existsSync(`scenarios/${args[1]}.yaml`), args[1]).toBe(true);
+    for (const { args } of simulations)
+      expect(
+        existsSync(example ? `examples/${example}/${args[1]}` : `scenarios/${args[1]}.yaml`),
+        args[1],
+      ).toBe(true);
   },
 );

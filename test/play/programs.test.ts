@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 import { embedPrograms } from "../../play/programs.ts";
@@ -18,18 +18,23 @@ if (data.tag !== "</" + "script>" || !/<\\/?script>/.test("<script>")) throw new
 export default [system];
 `;
 
-test("an embedded program gives the digest of `bokisim run`", async () => {
+const example = (name) => readFileSync(join("examples/design", name), "utf8");
+
+test.each([
+  ["system", MAIN, SCENARIO],
+  ["design", example("designs.mts"), example("replicas.yaml").replace(/variants:.*/s, "design: majority")],
+])("an embedded %s gives the digest of `bokisim run`", async (_, main, scenario) => {
   const cwd = folderWith({
-    "main.mts": MAIN,
+    "main.mts": main,
     "parts/register.ts": PROGRAM,
     "data.json": '{ "tag": "</script>" }',
-    "mine.yaml": SCENARIO,
+    "mine.yaml": scenario,
   });
   const { code } = await scriptOf(new URL("digest-worker.ts", import.meta.url))();
   const source = inlineCode(embedPrograms([join(cwd, "main.mts")]) + code);
   expect(source).not.toMatch(/<\/?script/i);
   expect(source).not.toContain(cwd);
-  writeFileSync(join(cwd, "worker.cjs"), `globalThis.scenarioText = ${JSON.stringify(SCENARIO)};${source}`);
+  writeFileSync(join(cwd, "worker.cjs"), `globalThis.scenarioText = ${JSON.stringify(scenario)};${source}`);
   const worker = await node(["--disallow-code-generation-from-strings", "worker.cjs"], { cwd });
   const run = await bokisim(["run", "mine.yaml", "--load", "main.mts", "--json", "--quiet"], { cwd });
   expect(worker.out.trim(), worker.err.slice(-2_000)).toBe(JSON.parse(run.out).variants[0].digests[0]);

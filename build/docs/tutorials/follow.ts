@@ -5,7 +5,7 @@
  *     <!-- example: figure/a.yaml -->  shows this file of examples/; `from "TEXT"` and `until "TEXT"` select a part
  *     <!-- file: first.yaml -->        is saved under this name
  *     <!-- append: first.yaml -->      is added to the end of that file
- *     <!-- edit: first.yaml -->        is a diff of a file of the project, or of bokisim's source
+ *     <!-- edit: first.yaml -->        is a diff of a file of the project
  *     <!-- copy -->                    is `cp -r node_modules/bokisim/FOLDER/. .`
  *     <!-- run -->                     has one `npx` command per line, and each must exit with 0
  *     <!-- run: exit 1 -->             the same, with another exit status for the last command

@@ -4,6 +4,7 @@ import { EXAMPLES } from "../../../cli/commands/init/examples.ts";
 
 export const TUTORIALS: readonly string[] = [
   "docs/getting-started.md",
+  "docs/guides/designs.md",
   "docs/guides/figures.md",
   "docs/guides/functions.md",
   "docs/guides/fuzzing.md",

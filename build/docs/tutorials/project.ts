@@ -1,32 +1,10 @@
 /** A temporary project that has bokisim installed, in which the commands of a tutorial run. */
 
 import { spawnSync } from "node:child_process";
-import {
-  cpSync,
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { ROOT } from "../markdown.ts";
-
-const SOURCES = [
-  "package.json",
-  "api",
-  "sim",
-  "histories",
-  "models",
-  "scenarios",
-  "experiments",
-  "reports",
-  "play",
-  "cli",
-];
 
 /** Vitest leaves an installed package to Node, but it would transform a linked clone, which is slow. */
 const CONFIG_FOR_CLONE = "export default { test: { server: { deps: { external: [/\\.[jt]s$/] } } } };\n";
@@ -39,7 +17,6 @@ export interface Printed {
 export class Project {
   readonly folder: string = mkdtempSync(join(tmpdir(), "bokisim-docs-"));
   private readonly installed: string;
-  private editedCheckout: string | undefined;
 
   /** `installed` is the folder of a clone or of a built package. */
   constructor(installed: string) {
@@ -52,14 +29,8 @@ export class Project {
     if (installed === ROOT) writeFileSync(join(this.folder, "vitest.config.mjs"), CONFIG_FOR_CLONE);
   }
 
-  /** Edits a file of the project. Any other path is in bokisim, and later commands use an edited copy of it. */
   edit(file: string, diff: string): void {
-    if (existsSync(join(this.folder, file))) {
-      applyDiff(join(this.folder, file), diff);
-    } else {
-      this.editedCheckout ??= copyCheckout(join(this.folder, "bokisim"));
-      applyDiff(join(this.editedCheckout, file), diff);
-    }
+    applyDiff(join(this.folder, file), diff);
   }
 
   /** Runs one `npx` command. Throws if it exits with another status. */
@@ -67,7 +38,7 @@ export class Project {
     const words = line.replace(/\s+#.*/, "").match(/"[^"]*"|\S+/g) ?? [];
     const [npx, name, ...args] = words.map((word) => word.replaceAll('"', ""));
     const programs: Record<string, string[]> = {
-      "npx bokisim": [join(this.editedCheckout ?? this.installed, "cli/launch.cjs")],
+      "npx bokisim": [join(this.installed, "cli/launch.cjs")],
       "npx vitest": [join(ROOT, "node_modules/vitest/vitest.mjs")],
       // This Node runs TypeScript itself.
       "npx tsx": [],
@@ -90,12 +61,6 @@ export class Project {
 }
 
 const trimmed = (text: string): string => text.replaceAll(/ +$/gm, "").replace(/^\n+/, "").trimEnd();
-
-function copyCheckout(target: string): string {
-  for (const name of SOURCES) cpSync(join(ROOT, name), join(target, name), { recursive: true });
-  symlinkSync(join(ROOT, "node_modules"), join(target, "node_modules"), "junction");
-  return target;
-}
 
 /** Applies one hunk whose lines start with `-`, `+` or a space. Its old text must occur exactly once. */
 function applyDiff(file: string, diff: string): void {

@@ -34,6 +34,7 @@ export function addExplore(program: Command, _services: Services, finish: (statu
       collectSetting,
     )
     .option("--mutation <id>", "inject a known bug, by name or number")
+    .option("--design <name>", "use a design from a module that --load names")
     .option("--clients <number>", "number of clients (default: 2)", count)
     .option("--operations <number>", "operations per client (default: 1, or the length of the script)", count)
     .option("--mix <operations>", "operations among which a client chooses (default: all)", names)

@@ -7,6 +7,8 @@ import { problemWithSettings, takesFixedSettings } from "../../../experiments/fu
 import { caseHeading } from "../../../experiments/fuzz/heading.ts";
 import { fuzzTargetOf } from "../../../models/registry.ts";
 import { bugNamed } from "../../../models/system/bugs.ts";
+import { designMember } from "../../../models/system/design/designs.ts";
+import { waivedIn } from "../../../models/system/design/waivers.ts";
 import type { Campaign, Case, Given } from "../../../models/system/fuzz/case.ts";
 import { kindsPlanned } from "../../../models/system/fuzz/fault-kinds.ts";
 import type { FuzzTarget } from "../../../models/system/system.ts";
@@ -112,6 +114,7 @@ function campaignOf(options: SeededOptions, variant: FuzzedVariant | undefined):
   const scenarioFaults = variant === undefined ? [] : kindsPlanned(variant.scenario.faults.plan);
   return {
     system: system.name,
+    ...designMember(variant?.scenario ?? {}),
     seed,
     mutation: bugNamed(mutation, system.mutations)!,
     calm: faults === false,
@@ -157,6 +160,10 @@ function resultJson(
     bokisimVersion: BOKISIM_VERSION,
     variant,
     system: campaign.system,
+    ...(campaign.design !== undefined && {
+      design: campaign.design,
+      waived: waivedIn(campaign, system.invariants),
+    }),
     seed: campaign.seed,
     mutation: numberOf(campaign.mutation),
     defects,

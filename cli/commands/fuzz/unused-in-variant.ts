@@ -52,6 +52,7 @@ function unusedInCampaign({ stated, scenario, options }: FuzzedVariant): UnusedI
     "seed",
     "check",
     "defects",
+    "design",
     ...(bugNamed(String(mutation), mutations) === stated.mutation ? ["mutation"] : []),
     ...(profile === stated.profile ? ["profile"] : []),
     ...fuzz.scenarioUse!.fields,

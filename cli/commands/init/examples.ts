@@ -39,6 +39,11 @@ export const EXAMPLES: readonly Example[] = [
     command: "npx bokisim compare cuts.yaml --metric append.p50",
   },
   {
+    name: "design",
+    summary: "change one decision of Boki, then measure and fuzz it",
+    command: "npx bokisim compare replicas.yaml --metric append.p50 --load designs.mts",
+  },
+  {
     name: "scripts",
     summary: "call the simulation kernel and a history checker directly",
     command: "npx tsx skew.mts",

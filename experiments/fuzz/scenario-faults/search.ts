@@ -3,6 +3,8 @@
 import { type CampaignFault, FAULT_KINDS } from "../../../models/system/fuzz/fault-kinds.ts";
 import type { OperationFault } from "../../../models/system/operations/faults.ts";
 import type { AnyScenario } from "../../../scenarios/format/scenario.ts";
+import { variantsOf } from "../../../scenarios/format/variants.ts";
+import { designCaveatsOf } from "../../inputs/system-queries.ts";
 import type { ThreadOptions } from "../../run/replications.ts";
 import { settleWarmup } from "../../run/warmup.ts";
 import { eachOf } from "../../runner/each-of.ts";
@@ -76,6 +78,8 @@ export interface FaultSearchResult {
   /** The number of client requests that succeeded, in all runs. */
   readonly succeeded: number;
   readonly outcome: CampaignOutcome;
+  /** Sentences about the design, such as its waived invariants. Absent if there are none. */
+  readonly designCaveats?: readonly string[];
   readonly fromNanos: number;
   readonly healNanos: number;
   readonly events: number;
@@ -109,8 +113,10 @@ export async function searchFaults(
     ...options,
     timeMillis: timeMillis - pilotMillis,
   });
+  const designCaveats = designCaveatsOf(variantsOf(chosen(scenario)));
   return {
     scenario: scenario.name,
+    ...(designCaveats.length > 0 && { designCaveats }),
     seed,
     variants: targets.map((target, i) => {
       const { runs, failed } = totals[i]!;

@@ -10,10 +10,12 @@
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
+import { BALANCING } from "../../system/design/balancing.ts";
+import { designOf } from "../../system/design/designs.ts";
 import { firstNumber } from "../../system/first-number.ts";
 import { onlineOf } from "../control/membership.ts";
 import type { BokiConfig } from "../protocol/config.ts";
-import { join } from "../protocol/identifiers.ts";
+import { join, type NodeId } from "../protocol/identifiers.ts";
 import type { Incarnation } from "../protocol/incarnations.ts";
 import { incarnationAt } from "../protocol/incarnations.ts";
 import type { BokiMessage, CallId, NodeConfig } from "../protocol/messages.ts";
@@ -45,6 +47,9 @@ export interface GatewayState {
   view: View | undefined;
   /** The engines that calls are dispatched to. */
   engines: Address[];
+  /** The number of each of `engines`, and how many of `calls` it has. */
+  nodes: NodeId[];
+  loads: number[];
   calls: Map<CallId, OpenCall>;
   nextCall: number;
   /**
@@ -66,6 +71,8 @@ export const gateway: Machine<GatewayConfig, GatewayState, BokiMessage> = {
       session,
       view: undefined,
       engines: [],
+      nodes: [],
+      loads: [],
       calls: new Map(),
       nextCall,
       turns: new Map(),
@@ -104,6 +111,7 @@ export const gateway: Machine<GatewayConfig, GatewayState, BokiMessage> = {
           return;
         }
         state.calls.delete(message.call);
+        addLoad(state, call.engine, -1);
         out.send(call.client, { kind: "reply", request: call.request, output: message.output });
         return;
       }
@@ -131,11 +139,19 @@ function updateEngines(state: GatewayState, out: Effects<BokiMessage>): void {
       ? view.enginePositions.has(id)
       : isMember(view, "engines", id, incarnationAt(births, engine[id]!));
   });
-  state.engines = (members.length > 0 ? members : online).map((id) => engine[id]!);
+  state.nodes = members.length > 0 ? members : online;
+  state.engines = state.nodes.map((id) => engine[id]!);
   failLostCalls(state, out);
+  state.loads = state.nodes.map(() => 0);
+  for (const call of state.calls.values()) addLoad(state, call.engine, 1);
   if (state.engines.length === 0) return;
   for (const { from, message } of state.early) dispatch(state, from, message, out);
   state.early = [];
+}
+
+function addLoad({ engines, loads }: GatewayState, engine: Address, calls: number): void {
+  const index = engines.indexOf(engine);
+  if (index >= 0) loads[index]! += calls;
 }
 
 /** Fails the calls whose engine has left or restarted. The released code leaves their clients waiting. */
@@ -157,13 +173,16 @@ function dispatch(
   out: Effects<BokiMessage>,
 ): void {
   const { request, logBook, input } = message;
-  const { engines, config } = state;
+  const { engines, nodes, loads, config } = state;
   // Clients start at different positions. Otherwise all rarely called functions would run on the first
   // engines.
   const turn = state.turns.get(client) ?? state.nextCall;
   state.turns.set(client, turn + 1);
   const call = join(out.self, state.nextCall++);
-  const engine = engines[config.balancing === "random" ? out.choose(engines.length) : turn % engines.length]!;
+  const { pickNode = BALANCING[config.balancing] } = designOf(config);
+  const picked = pickNode({ nodes, loads, logBook, turn, choose: (options) => out.choose(options) });
+  const engine = engines[picked]!;
+  loads[picked]!++;
   const { births = [] } = state.session.directory ?? {};
   const birth = incarnationAt(births, engine);
   state.calls.set(call, { client, request, engine, birth });

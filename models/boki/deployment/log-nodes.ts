@@ -11,6 +11,7 @@ import type { Host } from "../../../sim/simulation.ts";
 import type { SharedLists } from "../../../sim/structures/int-list.ts";
 import { tabulate } from "../../../sim/structures/short-arrays.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import { deployedDesign } from "../../system/design/designs.ts";
 import { controller } from "../control/controller.ts";
 import { operator, type Reconfiguration } from "../control/operator.ts";
 import { zooKeeper } from "../control/zookeeper.ts";
@@ -111,6 +112,7 @@ export function nodeConfig(
     retransmitBackoffMax: boki.retransmitBackoffMax,
     mutation,
     defects,
+    ...deployedDesign(),
   };
 }
 

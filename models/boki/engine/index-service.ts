@@ -10,6 +10,8 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import { lruGet, lruPeek } from "../../../sim/structures/lru.ts";
+import type { ReplicaChoice } from "../../system/design/decisions.ts";
+import { designOf } from "../../system/design/designs.ts";
 import {
   expireBlocked,
   nextExpiryNanos,
@@ -176,21 +178,35 @@ function fetchRecord(
     deliver(state, origin, { op, outcome: "ok", seqnum, record, aux, progress }, out);
     return;
   }
-  const storage = storageOf(state, found);
+  const storage = storageOf(state, found, out);
   if (storage !== undefined) out.send(storage, { kind: "readAt", seqnum, origin, op, progress });
   else deliver(state, origin, withoutRecord(op, "notHere", seqnum, progress), out);
 }
 
-/** Picks a storage node that holds the record, round-robin. */
-function storageOf(state: EngineState, { seqnum, engine }: FoundRecord): Address | undefined {
+const inTurn = ({ turn }: ReplicaChoice): number => turn;
+
+/** Picks a storage node that holds the record, and picks again if that one is offline. */
+function storageOf(
+  state: EngineState,
+  { seqnum, engine }: FoundRecord,
+  out: EngineEffects,
+): Address | undefined {
   let view = state.views.get(viewOfJoined(seqnum))!;
   if (state.config.mutation === Mutation.readsFromCurrentView) view = state.view!;
   const shard = view.enginePositions.get(engine);
   if (shard === undefined) return undefined;
-  const set = view.storageSets[shard]!;
+  const replicas = view.storageSets[shard]!;
+  const { readReplica = inTurn } = designOf(state.config);
   const name = join(view.viewId, shard);
   for (let attempt = 0; attempt < TRIES; attempt++) {
-    const address = directoryOf(state)?.storage[set[nextRoundRobin(state, name, set.length)]!];
+    const turn = nextRoundRobin(state, name, replicas.length);
+    const picked = readReplica({
+      replicas,
+      engine: state.config.id,
+      turn,
+      choose: (options) => out.choose(options),
+    });
+    const address = directoryOf(state)?.storage[replicas[picked]!];
     if (address !== undefined) return address;
   }
   return undefined;

@@ -14,6 +14,7 @@ import { damageOf } from "../../../sim/faults/damage.ts";
 import { get } from "../../../sim/structures/grow-map.ts";
 import { find } from "../../../sim/structures/in-flight.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import { deployedDesign, designOf } from "../../system/design/designs.ts";
 import { formatSeqnum, highOf, join, type LogspaceId, positionOf, viewOf } from "../protocol/identifiers.ts";
 import type { LogRecord } from "../protocol/messages.ts";
 import type { Observation } from "../protocol/observations.ts";
@@ -22,6 +23,7 @@ import { journalTable, type LogStorageState } from "../storage/shards.ts";
 import type { StorageState } from "../storage/state.ts";
 import type { CheckContext } from "./context.ts";
 import { describeRecord, isTrimmed, type LogReference, sameRecord, viewOfLog } from "./reference.ts";
+import { D1_PARTS } from "./violations.ts";
 
 type Of<Kind> = Extract<Observation, { kind: Kind }>;
 
@@ -47,6 +49,9 @@ export interface DurabilityChecks {
 export function createDurabilityChecks({ reference, violations, inspected }: CheckContext): DurabilityChecks {
   /** By payload id. */
   const open = new Map<number, OpenAppend>();
+  const { waives = [] } = designOf(deployedDesign());
+  const needsEveryReplica = !waives.includes(D1_PARTS.everyReplica);
+  const needsSomeReplica = !waives.includes(D1_PARTS.someReplica);
 
   /**
    * Returns a record from a storage node's database. A damaged record fails its checksum and counts as
@@ -112,14 +117,15 @@ export function createDurabilityChecks({ reference, violations, inspected }: Che
           replicas++;
           continue;
         }
-        if (found === undefined && (!state.isSame || isDamaged(storage, log.logspace, position))) continue;
+        const mayLack = !needsEveryReplica || !state.isSame || isDamaged(storage, log.logspace, position);
+        if (found === undefined && mayLack) continue;
         violations.report(
           "D1",
           nowNanos,
           `storage node ${storage} has ${describeRecord(found)} at seqnum ${formatSeqnum(seqnum)}, but ${describeRecord(record)} was acknowledged with that seqnum`,
         );
       }
-      if (replicas > 0) return;
+      if (replicas > 0 || !needsSomeReplica) return;
       violations.report(
         "D1",
         nowNanos,

@@ -37,6 +37,9 @@ export const INVARIANTS = {
   X1: "auxiliary data returned with a record was set for that record",
 } as const;
 
+/** The parts of D1 that a design can waive separately. A violation of either is reported as D1. @internal */
+export const D1_PARTS = { everyReplica: "D1.every", someReplica: "D1.some" } as const;
+
 export type InvariantName = keyof typeof INVARIANTS;
 
 /**

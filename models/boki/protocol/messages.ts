@@ -6,6 +6,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
+import type { Designed } from "../../system/design/designs.ts";
 import type { MetalogEntry, Trim } from "../metalog/entry.ts";
 import type { Defects } from "./defects.ts";
 import type {
@@ -437,7 +438,7 @@ export interface Held {
 }
 
 /** The configuration fields that all roles share. */
-export interface NodeConfig {
+export interface NodeConfig extends Designed {
   readonly id: NodeId;
   readonly zooKeeper: Address;
   readonly sessionTimeoutNanos: Nanos;

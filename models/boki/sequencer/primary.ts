@@ -14,6 +14,8 @@
 
 import type { Effects } from "../../../sim/machine.ts";
 import { ascending } from "../../../sim/structures/short-arrays.ts";
+import type { ShardReports } from "../../system/design/decisions.ts";
+import { type Designed, designMember, designOf } from "../../system/design/designs.ts";
 import {
   type CutEntry,
   cutEntry,
@@ -32,7 +34,7 @@ import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { backupsOf, type View } from "../protocol/view.ts";
 
-export interface PrimaryState {
+export interface PrimaryState extends Designed {
   readonly logspace: LogspaceId;
   readonly view: View;
   readonly backups: readonly NodeId[];
@@ -60,6 +62,8 @@ export interface PrimaryState {
   readonly uncommittedMax: number;
   /** Trims that are queued because `uncommittedMax` entries are uncommitted. */
   waitingTrims: Trim[];
+  /** Whether a cut that a design asked for waits for the previous one to commit. */
+  isCutOverdue?: boolean;
   /** The position after the newest cut. */
   cutsEnd: number;
   /** Entries before this position are committed. */
@@ -72,7 +76,7 @@ export interface PrimaryState {
 }
 
 /** The sequencer settings that a primary needs. */
-export interface PrimaryOptions {
+export interface PrimaryOptions extends Designed {
   readonly mutation: number;
   readonly defects: Defects;
   readonly sealTailEntries: number;
@@ -82,7 +86,7 @@ export function createPrimary(
   view: View,
   sequencer: NodeId,
   logspace: LogspaceId,
-  { mutation, defects, sealTailEntries }: PrimaryOptions,
+  { mutation, defects, sealTailEntries, design }: PrimaryOptions,
 ): PrimaryState {
   const position = view.sequencerPositions.get(sequencer)!;
   const backups = backupsOf(view, position);
@@ -108,6 +112,7 @@ export function createPrimary(
     window: metalogWindow(),
     backoffs: backups.map(createBackoff),
     lastLook: { acked: [], metalogPosition: 0 },
+    ...designMember({ design }),
   };
 }
 
@@ -143,13 +148,23 @@ export function handleShardProgress(
       count,
     } satisfies Observation);
     stored[replica] = count;
-    if (replicatedCount(state, stored) > vectorAt(state.lastCut, shard)) state.dirty.add(shard);
+    if (newRecords(state, shard) > 0) state.dirty.add(shard);
+    // A design's count may fall again, but a cut cannot take records back.
+    else if (state.design !== undefined) state.dirty.delete(shard);
   }
 }
 
-/** Returns the number of a shard's records that all its replicas hold. */
+/** Returns the number of a shard's records that a cut would order now. */
+export function newRecords(state: PrimaryState, shard: number): number {
+  return replicatedCount(state, state.stored[shard]!) - vectorAt(state.lastCut, shard);
+}
+
+const onAllReplicas = ({ replicaCounts }: ShardReports): number => Math.min(...replicaCounts);
+
+/** Returns the number of a shard's records that may be ordered. */
 function replicatedCount(state: PrimaryState, stored: readonly number[]): number {
-  let count = Math.min(...stored);
+  const { orderedCount = onAllReplicas } = designOf(state);
+  let count = orderedCount({ replicaCounts: stored });
   if (state.mutation === Mutation.cutUsesMax) count = Math.max(...stored);
   return count;
 }
@@ -173,8 +188,7 @@ export function cut(state: PrimaryState, directory: Directory, out: Effects<Boki
   const shards = ascending(state.dirty);
   // The minimum is taken now, so the cut includes progress reported after a shard became dirty.
   const deltas: number[] = [];
-  for (const shard of shards)
-    deltas.push(replicatedCount(state, state.stored[shard]!) - vectorAt(state.lastCut, shard));
+  for (const shard of shards) deltas.push(newRecords(state, shard));
   state.dirty.clear();
   if (shards.length === 0) return;
   const { logspace, metalogPosition, seqnumPosition, lastCut, view } = state;

@@ -11,8 +11,11 @@
 import { jitter } from "../../../sim/explore/abstraction.ts";
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import type { Decisions } from "../../system/design/decisions.ts";
+import { designOf } from "../../system/design/designs.ts";
 import type { MetalogEntry } from "../metalog/entry.ts";
 import { cutsFrom, type MetalogWindow, newest, oldest, slice, truncate } from "../metalog/window.ts";
+import { armBatch, type BatchTimer, endBatch } from "../protocol/batch-timer.ts";
 import { type LogspaceId, logspaceId, type NodeId, sequencerOf, viewOf } from "../protocol/identifiers.ts";
 import type { BokiMessage, FinalLog, NodeConfig, SealedLog } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
@@ -39,6 +42,7 @@ import {
   handleShardProgress,
   hasLaggards,
   mayCut,
+  newRecords,
   type PrimaryState,
   resendToBackups,
   trim,
@@ -50,10 +54,8 @@ export interface SequencerConfig extends NodeConfig, CutDelays {
   readonly threads: number;
 }
 
-export interface SequencerState extends ViewGate {
+export interface SequencerState extends ViewGate, BatchTimer {
   readonly config: SequencerConfig;
-  /** The time of the cut timer's first tick. It is independent of other nodes' timers. */
-  readonly cutPhaseNanos: Nanos;
   /** By logspace. Logs of recent views are kept, because other nodes may still fetch their entries. */
   primaries: Map<LogspaceId, PrimaryState>;
   backups: Map<LogspaceId, BackupState>;
@@ -106,7 +108,7 @@ export const sequencer: Machine<SequencerConfig, SequencerState, BokiMessage> = 
         const primary = state.primaries.get(message.logspace);
         if (primary === undefined || sealForbids(state, "cut", message.logspace)) return;
         handleShardProgress(primary, message.storage, message.counts, out);
-        if (primary.dirty.size > 0) armCut(state, out);
+        if (primary.dirty.size > 0) armCut(state, primary, out);
         return;
       }
 
@@ -129,6 +131,10 @@ export const sequencer: Machine<SequencerConfig, SequencerState, BokiMessage> = 
         if (primary === undefined || directory === undefined) return;
         if (sealForbids(state, "commit", message.logspace)) return;
         handleAcknowledgement(primary, message.backup, message.position, directory, out);
+        if (primary.isCutOverdue && mayCut(primary)) {
+          primary.isCutOverdue = false;
+          armCut(state, primary, out, () => 0);
+        }
         return;
       }
 
@@ -185,14 +191,16 @@ function sealForbids(state: SequencerState, step: Step, logspace: LogspaceId): b
 // ---- Ordering ---------------------------------------------------------------------------------------------
 
 function makeCut(state: SequencerState, out: Effects<BokiMessage>): void {
+  const isTick = endBatch(state);
   const primary = currentPrimary(state);
   const directory = directoryOf(state);
   if (primary === undefined || directory === undefined || primary.dirty.size === 0) return;
   if (sealForbids(state, "cut", primary.logspace)) return;
   if (!mayCut(primary)) {
-    // The previous cut has not reached a quorum yet, so this tick is skipped.
+    // The previous cut has not reached a quorum yet, so a tick is skipped, and any other cut waits.
     out.count("sequencer.cutSkipped");
-    armCut(state, out);
+    if (isTick) armCut(state, primary, out);
+    else primary.isCutOverdue = true;
     return;
   }
   out.count("sequencer.cut");
@@ -202,14 +210,21 @@ function makeCut(state: SequencerState, out: Effects<BokiMessage>): void {
 
 /**
  * Sets the cut timer for its next tick. The real timer is periodic, but idle ticks do nothing, so the model
- * skips them.
+ * skips them. A design's immediate cut also uses the timer, because `explain` links reports to that timer's step.
  */
-function armCut(state: SequencerState, out: Effects<BokiMessage>): void {
+function armCut(
+  state: SequencerState,
+  primary: PrimaryState,
+  out: Effects<BokiMessage>,
+  cutDelay: Decisions["cutDelay"] = designOf(primary).cutDelay,
+): void {
   const { globalCutNanos, mutation, threads } = state.config;
   let intervalNanos = globalCutNanos;
   if (mutation === Mutation.oneThreadNeverTicks) intervalNanos *= 2;
   if (mutation === Mutation.oneThreadNeverTicks && threads === 1) return;
-  out.setTimerAtTick(CUT, intervalNanos, state.cutPhaseNanos);
+  if (cutDelay === undefined) return void out.setTimerAtTick(CUT, intervalNanos, state.cutPhaseNanos);
+  const records = [...primary.dirty].reduce((sum, shard) => sum + newRecords(primary, shard), 0);
+  armBatch(state, { timer: CUT, intervalNanos, records }, cutDelay, out);
 }
 
 function currentPrimary(state: SequencerState): PrimaryState | undefined {
@@ -278,7 +293,9 @@ function finalizeView(
     if (primary !== undefined) finalizePrimary(state, primary, log, out);
     else if (backup !== undefined) finalizeBackup(state, backup, log, [], out);
   }
-  if (view.viewId === state.view?.viewId) out.cancelTimer(CUT);
+  if (view.viewId !== state.view?.viewId) return;
+  out.cancelTimer(CUT);
+  endBatch(state);
 }
 
 function finalizePrimary(

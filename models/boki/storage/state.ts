@@ -3,6 +3,8 @@
 import type { Effects } from "../../../sim/machine.ts";
 import type { Lru } from "../../../sim/structures/lru.ts";
 import type { Bytes, Nanos } from "../../../sim/units.ts";
+import { designOf } from "../../system/design/designs.ts";
+import { armBatch, type BatchTimer } from "../protocol/batch-timer.ts";
 import {
   type LogBookId,
   type LogspaceId,
@@ -35,9 +37,8 @@ export interface StorageConfig extends NodeConfig, CutDelays {
   readonly unflushedRecordsTarget: number;
 }
 
-export interface StorageState extends ViewGate {
+export interface StorageState extends ViewGate, BatchTimer {
   readonly config: StorageConfig;
-  readonly cutPhaseNanos: Nanos;
   readonly flushPhaseNanos: Nanos;
   /** By logspace. A log is created at its first message, or when its view is finalized. */
   logs: Map<LogspaceId, LogStorageState>;
@@ -105,7 +106,12 @@ export function isJournalled({ config }: StorageState): boolean {
 /** Schedules a log's progress report for the next local cut. */
 export function markDirty(state: StorageState, logspace: LogspaceId, out: StorageEffects): void {
   if (!state.dirtyLogs.includes(logspace)) state.dirtyLogs.push(logspace);
-  out.setTimerAtTick(LOCAL_CUT, state.config.localCutNanos, state.cutPhaseNanos);
+  const intervalNanos = state.config.localCutNanos;
+  const { reportDelay } = designOf(state.config);
+  if (reportDelay === undefined)
+    return void out.setTimerAtTick(LOCAL_CUT, intervalNanos, state.cutPhaseNanos);
+  const records = state.logs.get(logspace)!.unordered.count;
+  armBatch(state, { timer: LOCAL_CUT, intervalNanos, records }, reportDelay, out);
 }
 
 /** Schedules a log for the next flush. */

@@ -16,6 +16,7 @@ import { removeAll } from "../../../sim/structures/in-flight.ts";
 import { lru, lruPut } from "../../../sim/structures/lru.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { MetalogEntry } from "../metalog/entry.ts";
+import { endBatch } from "../protocol/batch-timer.ts";
 import {
   keyOf,
   type LogspaceId,
@@ -159,6 +160,7 @@ export const storage: Machine<StorageConfig, StorageState, BokiMessage> = {
         keepSession(state, out);
         return;
       case LOCAL_CUT:
+        endBatch(state);
         reportProgress(state, out);
         return;
       case FLUSH:

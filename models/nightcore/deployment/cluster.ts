@@ -28,6 +28,7 @@ import {
   serviceAddresses,
   servicesOf,
 } from "../../applications/services.ts";
+import { deployedDesign } from "../../system/design/designs.ts";
 import { engine } from "../engine/engine.ts";
 import { gateway } from "../gateway/gateway.ts";
 import { CALLS_PER_CONNECTION, type NightcoreConfig, slotsOf, slotsPerThreadOf } from "../protocol/config.ts";
@@ -121,7 +122,14 @@ export function createNightcore(config: NightcoreDeploymentConfig): NightcoreDep
   const ofRuntime: RoleOptions = {
     name: "gateway",
     machine: gateway,
-    config: { settings, functionOf, functionNames: functions.map(({ name }) => name), mutation },
+    config: {
+      settings,
+      functionOf,
+      functionNames: functions.map(({ name }) => name),
+      mutation,
+      ...(application.logBook && { logBook: application.logBook }),
+      ...deployedDesign(),
+    },
     costs: gatewayCosts(costs),
     pools: ioThreads(settings.gatewayThreads),
     handOffNanos: costs.handOff,
@@ -165,7 +173,7 @@ function addNode(
   const ofRuntime: RoleOptions = {
     name: `engine-${node}`,
     machine: engine,
-    config: { node, gateway: gatewayAddress, settings, functions, functionOf, mutation },
+    config: { node, gateway: gatewayAddress, settings, functions, functionOf, mutation, ...deployedDesign() },
     costs: engineCosts(costs, settings),
     pools: ioThreads(settings.engineThreads),
     handOffNanos: costs.handOff,

@@ -12,6 +12,9 @@
  * calls may wait forever.
  */
 
+import { MICROSECOND } from "../../../sim/units.ts";
+import type { FunctionLoad } from "../../system/design/decisions.ts";
+import { designOf } from "../../system/design/designs.ts";
 import { dropHead, headOf, pendingCount, pushPending } from "../gateway/pending-calls.ts";
 import type { ClientId } from "../protocol/messages.ts";
 import { Bug } from "../protocol/mutations.ts";
@@ -33,6 +36,9 @@ import { requestWorker, stopWorker, writeTo } from "./worker-manager.ts";
 /** Called for a call that the dispatcher will not run. The callback decides whether to notify the caller. */
 export type Drop = (state: EngineState, recordIndex: number, reason: DropReason, out: EngineEffects) => void;
 
+const withinPool = ({ estimate, minWorkers, maxWorkers }: FunctionLoad): number =>
+  limitOf(estimate ?? 0, estimate !== undefined, minWorkers, maxWorkers);
+
 /** Returns the concurrency limit: how many calls of the function may run now. */
 export function currentLimit(state: EngineState, dispatcher: Dispatcher): number {
   const {
@@ -43,16 +49,23 @@ export function currentLimit(state: EngineState, dispatcher: Dispatcher): number
     limitAtLeastOne,
     limitRounding,
   } = state.config.settings;
-  const { min, max, rate, runningMicros, processingMicros } = dispatcher;
-  if (!concurrencyLimiter) return max;
-  const { mutation } = state.config;
+  const { fn, min, max, rate, runningMicros, processingMicros } = dispatcher;
+  const { mutation, functions } = state.config;
+  const { concurrencyLimit = withinPool } = designOf(state.config);
   const delayMicros = readAverage(
     limitTime === "running" ? runningMicros : processingMicros,
     averageSamplesMin,
   );
-  const known = rate.perSecond > 0 && delayMicros > 0;
+  const known = concurrencyLimiter && rate.perSecond > 0 && delayMicros > 0;
   const running = littlesLaw(limitCoefficient, rate.perSecond, delayMicros, limitRounding);
-  let limit = limitOf(running, known, min, max);
+  let limit = concurrencyLimit({
+    functionName: functions[fn]!.name,
+    ratePerSecond: rate.perSecond,
+    latencyNanos: delayMicros * MICROSECOND,
+    estimate: known ? running : undefined,
+    minWorkers: min,
+    maxWorkers: max,
+  });
   if (mutation === Bug.clampLost && known) limit = Math.max(min, running);
   return limitAtLeastOne ? Math.max(1, limit) : limit;
 }

@@ -12,13 +12,14 @@ import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { FunctionSpec } from "../../applications/application.ts";
 import type { CallInput } from "../../applications/messages.ts";
 import type { InstancePool, PoolTimer } from "../../instances/state.ts";
+import type { Designed } from "../../system/design/designs.ts";
 import { noPendingCalls, type PendingCalls, pendingCount } from "../gateway/pending-calls.ts";
 import { INITIAL_WORKERS, type NightcoreConfig } from "../protocol/config.ts";
 import type { CallId, ClientId, EngineToWorker, LogSession, NightcoreMessage } from "../protocol/messages.ts";
 import { type CrashCause, crashCounter, type Observation } from "../protocol/observations.ts";
 import { type Average, emptyAverage, emptyRate, type Micros, type RateEstimator } from "./estimator.ts";
 
-export interface EngineConfig {
+export interface EngineConfig extends Designed {
   /** The number by which the gateway identifies the node. */
   readonly node: number;
   readonly gateway: Address;

@@ -24,7 +24,10 @@ import {
   remove,
 } from "../../../sim/structures/in-flight.ts";
 import { MICROSECOND, type Nanos } from "../../../sim/units.ts";
+import type { Amount } from "../../applications/application.ts";
+import { logBookOf } from "../../applications/execution.ts";
 import type { HttpMessage, HttpStatus } from "../../applications/messages.ts";
+import type { Designed } from "../../system/design/designs.ts";
 import { asyncCounter } from "../../system/run/call-counters.ts";
 import type { NightcoreConfig } from "../protocol/config.ts";
 import { type CallOutput, callIdOf, type NightcoreMessage } from "../protocol/messages.ts";
@@ -53,12 +56,13 @@ import {
   pushPending,
 } from "./pending-calls.ts";
 
-export interface GatewayConfig {
+export interface GatewayConfig extends Designed {
   readonly settings: NightcoreConfig;
   /** Maps each method index to its function index. */
   readonly functionOf: readonly number[];
   /** The name of each function, for the counters of asynchronous calls. Default: its index. */
   readonly functionNames?: readonly string[];
+  readonly logBook?: Amount;
   /** The number of the injected bug, or 0 for none. */
   readonly mutation: number;
 }
@@ -230,7 +234,13 @@ function dispatch(state: GatewayState, open: OpenCall, out: GatewayEffects): boo
   const { nodes, config } = state;
   const { number: call } = open;
   const { target: method, input, inputBytes, async = false } = open.request;
-  const nodeIndex = pickNode(nodes, config.settings, config.functionOf[method]!, out);
+  const nodeIndex = pickNode(
+    nodes,
+    config,
+    config.functionOf[method]!,
+    logBookOf(config.logBook, input),
+    out,
+  );
   const node = nodes.known[nodeIndex]!;
   let connection = nextConnection(node, out.thread);
   const { failureHandling, sendChecked } = config.settings;

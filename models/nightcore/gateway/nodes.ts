@@ -7,6 +7,8 @@
  */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
+import { BALANCING } from "../../system/design/balancing.ts";
+import { type Designed, designOf } from "../../system/design/designs.ts";
 import { testHooksOf } from "../../system/operations/monitor.ts";
 import type { NightcoreConfig } from "../protocol/config.ts";
 import type { NightcoreMessage } from "../protocol/messages.ts";
@@ -97,27 +99,27 @@ export function unlist({ listed }: Nodes, nodeIndex: number): void {
 /** Returns the index of the node for a function's next call. At least one node must be listed. */
 export function pickNode(
   { known, listed, turns }: Nodes,
-  { balancing }: NightcoreConfig,
+  config: Designed & { readonly settings: NightcoreConfig },
   fn: number,
+  logBook: number,
   out: Effects<NightcoreMessage>,
 ): number {
-  switch (balancing) {
-    case "random":
-      return listed[out.choose(listed.length)]!;
-    case "roundRobin": {
-      const turn = turns[fn] ?? 0;
-      turns[fn] = turn + 1;
-      const picked = testHooksOf(out)?.pickEngine(listed.map((each) => known[each]!.engine));
-      return listed[picked ?? turn % listed.length]!;
-    }
-    case "leastLoad": {
-      let least = listed[0]!;
-      for (const nodeIndex of listed) {
-        if (known[nodeIndex]!.inFlight < known[least]!.inFlight) least = nodeIndex;
-      }
-      return least;
-    }
-  }
+  const { balancing } = config.settings;
+  const designed = designOf(config).pickNode;
+  const turn = turns[fn] ?? 0;
+  // A counter that no rule reads would keep the explorer's states apart.
+  if (balancing === "roundRobin" || designed !== undefined) turns[fn] = turn + 1;
+  const hooks = balancing === "roundRobin" ? testHooksOf(out) : undefined;
+  const picked =
+    hooks?.pickEngine(listed.map((each) => known[each]!.engine)) ??
+    (designed ?? BALANCING[balancing])({
+      nodes: listed.map((each) => known[each]!.node),
+      loads: listed.map((each) => known[each]!.inFlight),
+      logBook,
+      turn,
+      choose: (options) => out.choose(options),
+    });
+  return listed[picked]!;
 }
 
 /** Returns a thread's next connection to a node in round-robin order, or undefined if the thread has none. */

@@ -52,6 +52,8 @@ export interface Subject {
   /** The values of all settings. */
   readonly settings: Readonly<Record<string, unknown>>;
   readonly mutation: string | undefined;
+  /** The name of a loaded design. Default: the built-in rules. */
+  readonly design?: string | undefined;
   readonly workload: Workload;
   /** The roles that can crash, instead of those in the system's `mayCrash`. */
   readonly crashRoles?: readonly string[] | undefined;

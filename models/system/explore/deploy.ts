@@ -8,6 +8,8 @@ import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../constants/hardware.ts";
 import { evaluate, HAS_SETTLED, isReached, viewOf } from "../defined/checker.ts";
 import { createSystem, type SystemDeployment } from "../defined/deployment.ts";
 import type { AnyDefinition } from "../definition.ts";
+import { withDesign } from "../design/designs.ts";
+import { waivedIn } from "../design/waivers.ts";
 import { descriptionsOf, predicatesOf, situationsOf, violationIn } from "../invariant-forms.ts";
 import { expectDeclared } from "../invariants.ts";
 import type { Isolation } from "../isolation/isolation.ts";
@@ -29,22 +31,24 @@ export function deployExplored(
   isolation?: Isolation,
 ): ExploredDeployment {
   const { settings, mutation, workload } = subject;
-  const deployment = createSystem(definition, {
-    seed: 0,
-    mode: "fast",
-    free: true,
-    check: true,
-    settings,
-    mutation,
-    network: { ...HOST_NETWORK_DEFAULTS, coresPerHost: 1 },
-    disk: DISK_DEFAULTS,
-    clients: [],
-    isolation,
-    addClients: (topology) => ({
-      machine: createBoundedClient(definition.operations, topology, workload),
-      count: workload.clients,
+  const deployment = withDesign(subject, () =>
+    createSystem(definition, {
+      seed: 0,
+      mode: "fast",
+      free: true,
+      check: true,
+      settings,
+      mutation,
+      network: { ...HOST_NETWORK_DEFAULTS, coresPerHost: 1 },
+      disk: DISK_DEFAULTS,
+      clients: [],
+      isolation,
+      addClients: (topology) => ({
+        machine: createBoundedClient(definition.operations, topology, workload),
+        count: workload.clients,
+      }),
     }),
-  });
+  );
   return { ...deployment, model: modelOf(definition, subject, deployment) };
 }
 
@@ -86,7 +90,7 @@ function modelOf(definition: AnyDefinition, subject: Subject, deployment: System
       ).filter(([role]) => role !== "client"),
     ),
     ...(crashRoles === undefined && { mayBeDown: definition.mayBeDown?.(settings) ?? {} }),
-    ...checksOf(definition, settings, deployment),
+    ...checksOf(definition, subject, deployment),
     keepsIgnoredMessages: definition.explore?.keepsIgnoredMessages ?? false,
     finishAnytime: definition.explore?.finishAnytime ?? false,
     isUserCode: definition.isUserDefined === true,
@@ -101,12 +105,13 @@ function modelOf(definition: AnyDefinition, subject: Subject, deployment: System
 
 function checksOf(
   definition: AnyDefinition,
-  settings: Subject["settings"],
+  subject: Subject,
   { simulation: { processes }, topology }: SystemDeployment,
 ): Pick<Model, "sometimes" | "always" | "eventually" | "history" | "createMonitor"> {
+  const waived = waivedIn(subject, definition.invariants);
   const runView = (view: StateView) =>
-    viewOf({ processes, isUp: view.isUp, stateOf: view.stateOf }, settings, topology);
-  const declared = predicatesOf(definition.invariants);
+    viewOf({ processes, isUp: view.isUp, stateOf: view.stateOf }, subject.settings, topology);
+  const declared = predicatesOf(definition.invariants).filter(([name]) => !waived.includes(name));
   const ofStates = (form: "always" | "eventually") =>
     declared.flatMap(([name, invariant]) =>
       invariant.form === form
@@ -139,7 +144,7 @@ function checksOf(
           ...runView(view),
           reportViolation(invariant, message) {
             expectDeclared(rules, invariant);
-            report(invariant, oneLine(message));
+            if (!waived.includes(invariant)) report(invariant, oneLine(message));
           },
         }) ?? {}),
   };

@@ -35,6 +35,8 @@ export interface CaseRequest {
 
 export interface Case extends CommonCase {
   readonly system: string;
+  /** The name of a loaded design. Default: the built-in rules. */
+  readonly design?: string | undefined;
   /** The name of the injected bug, or `none`. */
   readonly mutation: string;
   /**
@@ -56,6 +58,8 @@ export interface Given extends Partial<Pick<Case, "population" | "settings" | "n
 /** The parameters of a campaign, from which all its cases are generated. */
 export interface Campaign {
   readonly system: string;
+  /** The name of a loaded design. Default: the built-in rules. */
+  readonly design?: string | undefined;
   readonly seed: number;
   /** The name of the injected bug, or `none`. */
   readonly mutation: string;

@@ -151,12 +151,14 @@ export function factsOf({
   digestConfirmed,
   digest,
   seed,
+  designCaveats = [],
 }: Explanation): string[] {
   const group = (each: OperationGroup): string =>
     `${formatCount(each.operations)} operations near ${withArticle(each)} (${formatNanos(each.minNanos)} to ${formatNanos(each.maxNanos)}, mean ${formatNanos(each.meanNanos)})`;
   const some = followed < completed ? `, of which ${formatCount(followed)} were traced` : "";
   return [
     `Compares ${group(slow)} with ${group(usual)}, out of ${formatCount(completed)} ${operation} operations${some}. Seed ${seed}, digest ${digest}${digestConfirmed === true ? " (matches the result)" : ""}.`,
+    ...designCaveats,
     ...(completeShare < 1
       ? [
           `${formatShare(1 - completeShare)} of these operations could not be traced back to their start, so the earliest part of their latency is not broken down.`,

@@ -1,6 +1,7 @@
 /** Presents the warnings that a comparison or a sweep kept from its runs. */
 
 import { warningKey } from "../../../experiments/compare/caveats.ts";
+import { isDesignCaveat } from "../../../models/system/design/waivers.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 
 const SENTENCES_MAX = 6;
@@ -13,7 +14,11 @@ export function warningSentences(
   all: readonly { readonly warnings: readonly string[]; readonly where: string }[],
   operation: string,
 ): string[] {
-  const raised = all.flatMap(({ warnings, where }) => warnings.map((warning) => ({ warning, where })));
+  // A waived invariant is never left out, and its sentence already names the design.
+  const ofDesigns = new Set(all.flatMap(({ warnings }) => warnings.filter(isDesignCaveat)));
+  const raised = all.flatMap(({ warnings, where }) =>
+    warnings.filter((each) => !ofDesigns.has(each)).map((warning) => ({ warning, where })),
+  );
   const relevance = (warning: string): number => Number(warning.includes(operation));
   raised.sort((a, b) => relevance(b.warning) - relevance(a.warning));
   const sentences = [...groupBy(raised, ({ warning }) => warningKey(warning)).values()].map((alike) => {
@@ -25,7 +30,9 @@ export function warningSentences(
     return `Warning${where}${more === 0 ? "" : ` (and similarly${others})`}: ${warning}`;
   });
   const more = sentences.length - SENTENCES_MAX;
-  return more <= 0
-    ? sentences
-    : [...sentences.slice(0, SENTENCES_MAX), `The JSON file has ${more} more kinds of warning.`];
+  return [
+    ...ofDesigns,
+    ...sentences.slice(0, SENTENCES_MAX),
+    ...(more > 0 ? [`The JSON file has ${more} more kinds of warning.`] : []),
+  ];
 }

@@ -3,6 +3,7 @@
 import pc from "picocolors";
 import type { CampaignResult, FailingCase } from "../../../experiments/fuzz/campaign.ts";
 import { fuzzTargetOf } from "../../../models/registry.ts";
+import { designCaveats } from "../../../models/system/design/waivers.ts";
 import type { Campaign } from "../../../models/system/fuzz/case.ts";
 import { describeFailure, rulesOf } from "../../../models/system/fuzz/verdict.ts";
 import { NONDETERMINISM } from "../../../scenarios/cases/determinism.ts";
@@ -48,13 +49,14 @@ export function renderCampaign(
 /** The part of a campaign's result that does not depend on the system. */
 type CampaignTotals = Omit<CampaignResult, "campaign" | "findings" | "failures">;
 
-function facts(result: CampaignTotals, of: CampaignVariant | undefined, colours: Colours): string {
+function facts(result: CampaignResult, of: CampaignVariant | undefined, colours: Colours): string {
   const { runs, wallMillis, simulatedNanos, events, settledNanosMax } = result;
   const seconds = Math.max(wallMillis, 1) / 1_000;
   const hoursPerHour = simulatedNanos / 1e9 / seconds;
   const lines = [
     `${formatCount(runs)} runs in ${seconds.toFixed(1)} s: ${(runs / seconds).toFixed(0)} runs/s, ${formatCount(events / seconds)} events/s, ${hoursPerHour.toFixed(1)} simulated hours per hour.`,
     `After the last fault healed, all pending operations finished within ${formatNanos(settledNanosMax)}.`,
+    ...designCaveats(result.campaign, fuzzTargetOf(result.campaign)),
   ];
   return [
     colours.bold(of === undefined ? "campaign" : `campaign of the variant "${of.variant}"`),

@@ -110,9 +110,14 @@ const SMALLER_WORKLOAD =
   "This is less than was requested, because the bounds include every smaller workload.";
 
 function coverageLines(result: ExplorationResult, { settings, spell }: ExplorationExtras): string[] {
-  const { states, transitions, depth, wallMillis, peakMemoryBytes, reductions, mutation } = result;
+  const { states, transitions, depth, wallMillis, peakMemoryBytes, reductions, mutation, design } = result;
   const processes = Object.entries(result.processes).map(([role, count]) => `${count} ${role}`);
-  const system = [processes.join(", "), settings.join(", "), mutation && `mutation ${mutation}`];
+  const system = [
+    processes.join(", "),
+    settings.join(", "),
+    mutation && `mutation ${mutation}`,
+    design && `design ${design}`,
+  ];
   const situations = Object.entries(result.coverage.situations ?? {}).map(([name, count]) =>
     count === 0 ? `${name} never` : `${name} in ${counted(count, "state")}`,
   );

@@ -47,6 +47,7 @@ function variantsTable(result: FaultSearchResult, colours: Colours): string {
     paragraph(
       `${formatCount(runs)} runs in ${(wallMillis / 1_000).toFixed(1)} s. Faults are injected between ${formatNanos(fromNanos)} and ${formatNanos(healNanos)}, when all of them heal.`,
     ),
+    ...(result.designCaveats ?? []).map((caveat) => paragraph(caveat)),
   ].join("\n");
   if (isAlone(result)) return head;
   const table = tableOf("Variants", variants, [

@@ -1,5 +1,6 @@
 /** Runs a case while it is still being generated, to see how the system behaves. Its verdict does not count. */
 
+import { withDesign } from "../../../models/system/design/designs.ts";
 import type { Case } from "../../../models/system/fuzz/case.ts";
 import type { Deployed } from "../../../models/system/fuzz/fuzzing.ts";
 import { runIsolated } from "../../../models/system/isolation/isolation.ts";
@@ -48,7 +49,7 @@ export function trialRun<Subject extends Case, Result>(
         periods: () => [],
         fail() {},
       };
-      const deployed = system.fuzz.deploy(subject, run);
+      const deployed = withDesign(subject, () => system.fuzz.deploy(subject, run));
       const { simulation } = deployed;
       simulation.recorder.deferHistograms();
       // The errors are recorded, because a callback can run inside a step that catches them.

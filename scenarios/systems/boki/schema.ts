@@ -29,6 +29,7 @@ export const scenarioFields = z
     replications: commonFields.replications,
     check: commonFields.check,
     profile: commonFields.profile,
+    design: commonFields.design,
     defects: z
       .array(word({ description: "A defect of the released code." }, DEFECT_IDS))
       .meta({

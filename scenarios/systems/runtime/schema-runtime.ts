@@ -263,6 +263,7 @@ export const runtimeFields = z
           "Overrides the CPU time of individual steps and the speed factors of languages; see docs/reference/costs.md.",
       })
       .prefault({}),
+    design: commonFields.design,
     mutation: scalar(
       { description: "A bug to inject.", kind: "bug", type: ["integer", "string"], hidden: true },
       1,
