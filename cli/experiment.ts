@@ -14,7 +14,7 @@ export interface ExperimentOptions extends CacheChoice {
   readonly png?: true | undefined;
 }
 
-interface Experiment<Result> {
+export interface Experiment<Result> {
   /** Returns the report's directory. A command without the shared cache saves its runs there, for resuming. */
   readonly resumesIn: () => string | undefined;
   simulate(pool: WorkerPool & Pace, signal: AbortSignal): Promise<Result>;

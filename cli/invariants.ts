@@ -1,6 +1,6 @@
 /** Exit status of commands that aggregate many runs. A violated invariant casts doubt on their numbers. */
 
-import type { Violated } from "../experiments/run/violated.ts";
+import type { Violated } from "../experiments/result/result.ts";
 import { EXIT_FAILED, EXIT_OK } from "./exit-codes.ts";
 import { printToStderr } from "./output.ts";
 

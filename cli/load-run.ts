@@ -85,7 +85,8 @@ export async function openRun(
 }
 
 /** Scenarios can be JSON too, so this also looks for a field that only results have. */
-const isResult = (text: string): boolean => /^\s*\{/.test(text) && /"(format|bokisimVersion)"\s*:/.test(text);
+export const isResult = (text: string): boolean =>
+  /^\s*\{/.test(text) && /"(format|bokisimVersion)"\s*:/.test(text);
 
 /**
  * Warns if the result came from another version of bokisim and this version simulates the run differently. A

@@ -1,9 +1,8 @@
 /** The result of a capacity search, as written to `capacity.json`. */
 
 import type { Estimate } from "../../sim/metrics/statistics.ts";
-import type { SettledSeries, VariedSettings } from "../result/result.ts";
+import type { SettledSeries, VariedSettings, Violated } from "../result/result.ts";
 import type { Finding } from "../run/health.ts";
-import type { Violated } from "../run/violated.ts";
 import type { FoundWarmup } from "../run/warmup.ts";
 import type { CapacityLimit } from "./limit.ts";
 import type { RateField } from "./load.ts";

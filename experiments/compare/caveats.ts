@@ -2,9 +2,8 @@
 
 import { isLatencyMetric, type OperationMetric } from "../../scenarios/format/metrics.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
-import type { OperationFailures } from "../result/result.ts";
+import type { OperationFailures, RunFigures } from "../result/result.ts";
 import { combinedFailures, missingShare } from "../run/failures.ts";
-import type { RunFigures } from "../run/metrics.ts";
 import { isStep, isWholeRequest, mainOperations } from "../run/operation-order.ts";
 
 /** A count, a time or a percentage. Digits within a name, such as `node-2` or `p99`, are not figures. */

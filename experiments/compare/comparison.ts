@@ -15,8 +15,8 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { settingsAlone } from "../../scenarios/format/variants.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
 import { operationMissing } from "../inputs/system-queries.ts";
-import { runTotalsOf } from "../run/instances.ts";
-import { figuresOfRun, measureRun } from "../run/metrics.ts";
+import type { ReplicationSummary } from "../result/result.ts";
+import { measureRun, replicationSummary } from "../run/metrics.ts";
 import { mainOperations } from "../run/operation-order.ts";
 import { runScenario } from "../run/run.ts";
 import { expectSeeds, withSeed } from "../run/seeds.ts";
@@ -31,7 +31,6 @@ import {
   type ComparedValue,
   type ComparedVariant,
   commonOperations,
-  type ReplicationSummary,
   type Replications,
   summarise,
 } from "./summarise.ts";
@@ -98,6 +97,8 @@ export interface ComparisonResult {
   readonly warmup?: FoundWarmup;
   /** Warnings about the settings that the study varies, and about its metric. Absent if there are none. */
   readonly warnings?: readonly string[];
+  /** Only for saved results: sentences that say whether their code and their scenarios differ. */
+  readonly provenance?: readonly string[];
 }
 
 /** Thrown by `compare` if its options are invalid, for example if the metric is unknown. */
@@ -198,8 +199,12 @@ export async function compareScenarios(
 /**
  * Whether a relative difference is precise enough. The bound scales with the larger of the two values: for a
  * variant with four times the baseline's value, 8% of the baseline is 2% of its own value.
+ * @internal
  */
-function isNarrow({ difference, absoluteDifference, value }: ComparedValue, precision: number): boolean {
+export function isNarrow(
+  { difference, absoluteDifference, value }: ComparedValue,
+  precision: number,
+): boolean {
   const { mean, low, high } = difference ?? absoluteDifference!;
   const scale = difference === null ? value.mean : Math.max(1, 1 + mean);
   return low !== null && high !== null && (high - low) / 2 <= precision * scale;
@@ -283,29 +288,22 @@ async function runRound(
     const alone = [...set, "replications=1", "expect=[]"];
     const scenario = loadAny(text, file, { ...withSeed(alone, seed), ...applicationsOf(contender.scenario) });
     const result = await runScenario(scenario, { jobs: 1, workers, checked: false, signal }, metrics);
-    const variant = result.variants[0]!;
-    const { digests, events, violationCounts, instances } = variant;
-    results[which]![before + i] = {
-      ...figuresOfRun(variant),
-      digests,
-      events,
-      violationCounts,
-      instances: instances && runTotalsOf(instances),
-    };
+    results[which]![before + i] = replicationSummary(result.variants[0]!);
     runsDone++;
     onRun?.({ variant: name, seed, runsDone, runs });
   };
   await eachOf(wanted(), jobs, runOne, signal);
 }
 
-function readMetric(text: string): OperationMetric {
+/** @internal */
+export function readMetric(text: string): OperationMetric {
   const parsed = parseMetric(text);
   if (!parsed.ok) throw new ComparisonError(`--metric ${JSON.stringify(text)}: ${parsed.reason}`);
   return parsed.value;
 }
 
-/** Returns the operation by which each variant is compared: the requested one, or else its main operation. */
-function primaryOperations(results: Replications, requested: OperationMetric | undefined): string[] {
+/** Returns the operation by which each variant is compared: the requested one, or else its main operation. @internal */
+export function primaryOperations(results: Replications, requested: OperationMetric | undefined): string[] {
   if (requested === undefined) {
     const mains = mainOperations(results);
     const hasCompleted = (runs: readonly ReplicationSummary[], which: number): boolean =>

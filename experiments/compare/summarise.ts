@@ -6,14 +6,15 @@ import type {
   Estimate,
   InstanceFigures,
   OperationFailures,
-  VariantResult,
+  ReplicationSummary,
   VariedSettings,
+  Violated,
 } from "../result/result.ts";
 import { combinedFailures } from "../run/failures.ts";
 import { assess, type Finding, hasStoppedServing } from "../run/health.ts";
-import { figuresOf, type runTotalsOf } from "../run/instances.ts";
-import { isLowerBound, measureRun, type RunFigures } from "../run/metrics.ts";
-import { type Violated, violatedIn } from "../run/violated.ts";
+import { figuresOf } from "../run/instances.ts";
+import { isLowerBound, measureRun } from "../run/metrics.ts";
+import { violatedIn } from "../run/violated.ts";
 import { distinctWarnings, worstFailures } from "./caveats.ts";
 
 export type ComparedMetric = Metric;
@@ -44,6 +45,8 @@ export interface ComparedValue {
 export interface ComparedVariant extends Violated, VariedSettings {
   readonly variant: string;
   readonly file: string;
+  /** Only for a saved result that records it: the version and the hash of the code that produced the result. */
+  readonly code?: string;
   /** The fields that the variant overrides. */
   readonly settings: Readonly<Record<string, unknown>>;
   /**
@@ -78,13 +81,6 @@ export interface ComparedVariant extends Violated, VariedSettings {
 
 /** The metrics reported for every operation, in addition to the requested one. */
 const REPORTED_METRICS: readonly Metric[] = ["throughput", "p50", "p99"];
-
-/** @internal */
-export interface ReplicationSummary
-  extends RunFigures,
-    Pick<VariantResult, "digests" | "events" | "violationCounts"> {
-  readonly instances: ReturnType<typeof runTotalsOf> | undefined;
-}
 
 /** The replications of each variant, in seed order. @internal */
 export type Replications = readonly (readonly ReplicationSummary[])[];

@@ -7,7 +7,7 @@ import type { OperationsExplanation } from "../../models/system/operations/expla
 import type { ByPercentile, ByStoredPercentile, Percentile } from "../../scenarios/format/metrics.ts";
 import type { MeasuredValue, ScenarioSource } from "../../scenarios/format/scenario.ts";
 import type { Impact, PartialOutage } from "./impact.ts";
-import type { WindowResult } from "./windows.ts";
+import type { WindowChange, WindowResult } from "./windows.ts";
 
 /**
  * A mean over replications with its 95% confidence interval (Student's t). The bounds are null for a single
@@ -510,6 +510,66 @@ export interface CpuTimeResult {
   readonly kinds: readonly (CpuUsage & { readonly kind: string })[];
 }
 
+export interface Violated {
+  /** The names of the violated invariants. Absent if all held or none were checked. */
+  readonly violated?: readonly string[];
+}
+
+/** The facts about one or more replications that an assessment needs. */
+export interface RunHealth extends Violated {
+  /** The main operation. Absent if the run has no operations, and in runs of earlier versions. */
+  readonly main?: string;
+  /** Absent if all operations succeeded, and in runs of earlier versions. */
+  readonly failures?: readonly OperationFailures[];
+  /**
+   * Offered and served requests per second. Absent if the offered load was served, and in runs of earlier
+   * versions.
+   */
+  readonly shortfall?: { readonly offeredPerSecond: number; readonly servedPerSecond: number };
+  /** Absent if no work piled up, and in runs of earlier versions. */
+  readonly backlog?: BacklogResult;
+  /** Absent if no asynchronous call ended or failed, and in runs of earlier versions. */
+  readonly asyncCalls?: readonly AsyncCallResult[];
+  /** The effect of faults on each operation. Empty without faults, and absent in runs before 0.12.0. */
+  readonly service?: readonly ServiceResult[];
+  /** The largest change of each operation that a fault has affected. Absent without faults, and before 0.28.0. */
+  readonly changes?: readonly WindowChange[];
+  /** Why the scenario's recordings do not support this load. It continues the words "The load". */
+  readonly extrapolation?: string;
+}
+
+/** The figures of one operation in one run. */
+export type OperationFigures = {
+  readonly operation: string;
+  readonly count: number;
+  readonly failed: number;
+  readonly unknown: number;
+  readonly throughputPerSecond: number;
+  readonly meanNanos: number;
+  readonly maxNanos: number;
+} & ByStoredPercentile<number>;
+
+/** What comparisons and sweeps keep of a run. A full result can take megabytes. */
+export interface RunFigures extends RunHealth {
+  readonly operations: readonly OperationFigures[];
+  /** The run's warnings, except those that `failures` repeats. Absent if there are none, and in earlier versions. */
+  readonly warnings?: readonly string[];
+  /** The counts for each deadline of `success` that the run measured. Absent if it measured none. */
+  readonly deadlines?: readonly DeadlineResult[];
+}
+
+/** One replication, evaluated as a run of its own. The `replication` in its `service` is therefore 0. */
+export interface ReplicationSummary extends RunFigures {
+  /** The replication's digest, as the only element. */
+  readonly digests: readonly string[];
+  readonly events: number;
+  readonly violationCounts: Readonly<Record<string, number>>;
+  /** The totals of all functions. Absent if no function has instance settings. */
+  readonly instances?: {
+    readonly [Name in Exclude<keyof InstanceFigures, "coldShare" | "memoryGibSeconds">]: number;
+  };
+}
+
 export interface VariedSettings {
   /**
    * The variant's value of each field that the study varies, by path, even if it is the scenario's own value or the
@@ -527,6 +587,8 @@ export interface VariantResult extends VariedSettings {
   /** One per replication, in seed order. */
   readonly digests: readonly string[];
   readonly seeds: readonly number[];
+  /** The figures that `compare` pairs, in seed order. Absent for one replication, and in results of earlier versions. */
+  readonly runs?: readonly ReplicationSummary[];
   readonly events: number;
   readonly operations: readonly OperationResult[];
   /** The operation that reports are about. Absent if there are no operations, and in results of earlier versions. */

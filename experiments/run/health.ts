@@ -10,6 +10,7 @@ import type {
   AsyncCallResult,
   BacklogResult,
   OperationFailures,
+  RunHealth,
   ServiceResult,
   VariantResult,
 } from "../result/result.ts";
@@ -17,30 +18,7 @@ import type { WindowChange } from "../result/windows.ts";
 import { largestOf, sizeOf } from "../windows/changes.ts";
 import { slowdownsIn } from "../windows/slowdowns.ts";
 import { mainOperation } from "./operation-order.ts";
-import { type Violated, violatedIn } from "./violated.ts";
-
-/** The facts about one or more replications that an assessment needs. */
-export interface RunHealth extends Violated {
-  /** The main operation. Absent if the run has no operations, and in runs of earlier versions. */
-  readonly main?: string;
-  /** Absent if all operations succeeded, and in runs of earlier versions. */
-  readonly failures?: readonly OperationFailures[];
-  /**
-   * Offered and served requests per second. Absent if the offered load was served, and in runs of earlier
-   * versions.
-   */
-  readonly shortfall?: { readonly offeredPerSecond: number; readonly servedPerSecond: number };
-  /** Absent if no work piled up, and in runs of earlier versions. */
-  readonly backlog?: BacklogResult;
-  /** Absent if no asynchronous call ended or failed, and in runs of earlier versions. */
-  readonly asyncCalls?: readonly AsyncCallResult[];
-  /** The effect of faults on each operation. Empty without faults, and absent in runs before 0.12.0. */
-  readonly service?: readonly ServiceResult[];
-  /** The largest change of each operation that a fault has affected. Absent without faults, and before 0.28.0. */
-  readonly changes?: readonly WindowChange[];
-  /** Why the scenario's recordings do not support this load. It continues the words "The load". */
-  readonly extrapolation?: string;
-}
+import { violatedIn } from "./violated.ts";
 
 /** Returns the facts about a variant. A variant that has no faults has an empty `service`. */
 export const healthOf = (variant: VariantResult): RunHealth => ({

@@ -1,36 +1,24 @@
 /** Measures the metrics of scenarios/format/metrics.ts in one run, for experiments that compare many runs. */
 
 import {
-  type ByStoredPercentile,
   byPercentile,
   type FaultMetric,
   isFaultMetric,
   isLatencyMetric,
   type OperationMetric,
 } from "../../scenarios/format/metrics.ts";
-import type { DeadlineResult, OperationFailures, ServiceResult, VariantResult } from "../result/result.ts";
-import { healthOf, type RunHealth } from "./health.ts";
+import type {
+  DeadlineResult,
+  OperationFailures,
+  OperationFigures,
+  ReplicationSummary,
+  RunFigures,
+  ServiceResult,
+  VariantResult,
+} from "../result/result.ts";
+import { healthOf } from "./health.ts";
+import { runTotalsOf } from "./instances.ts";
 import { shownWarnings } from "./warnings.ts";
-
-/** The figures of one operation in one run. */
-export type OperationFigures = {
-  readonly operation: string;
-  readonly count: number;
-  readonly failed: number;
-  readonly unknown: number;
-  readonly throughputPerSecond: number;
-  readonly meanNanos: number;
-  readonly maxNanos: number;
-} & ByStoredPercentile<number>;
-
-/** What comparisons and sweeps keep of a run. A full result can take megabytes. */
-export interface RunFigures extends RunHealth {
-  readonly operations: readonly OperationFigures[];
-  /** The run's warnings, except those that `failures` repeats. Absent if there are none, and in earlier versions. */
-  readonly warnings?: readonly string[];
-  /** The counts for each deadline of `success` that the run measured. Absent if it measured none. */
-  readonly deadlines?: readonly DeadlineResult[];
-}
 
 /** Returns the figures of a variant that has one replication. */
 export const figuresOfRun = (variant: VariantResult): RunFigures => ({
@@ -47,6 +35,15 @@ export const figuresOfRun = (variant: VariantResult): RunFigures => ({
     maxNanos: each.maxNanos.mean,
   })),
   ...(variant.deadlines && { deadlines: variant.deadlines }),
+});
+
+/** Returns all that a comparison needs of a variant that has one replication. @internal */
+export const replicationSummary = (variant: VariantResult): ReplicationSummary => ({
+  ...figuresOfRun(variant),
+  digests: variant.digests,
+  events: variant.events,
+  violationCounts: variant.violationCounts,
+  ...(variant.instances && { instances: runTotalsOf(variant.instances) }),
 });
 
 /**

@@ -67,10 +67,15 @@ export async function runAll(runs: readonly Run[], options: ThreadOptions): Prom
   });
 }
 
-/** Returns the results in the order of `runs`, with undefined for runs that the signal aborted. @internal */
+/**
+ * Returns the results in the order of `runs`, with undefined for runs that the signal aborted. `onResult` gets
+ * each result before it is numbered and loses its time series.
+ * @internal
+ */
 export async function runUntilStopped(
   runs: readonly Run[],
   { jobs, workers = threads, onProgress, signal }: ThreadOptions,
+  onResult?: (run: Run, result: ReplicationResult) => void,
 ): Promise<(ReplicationResult | undefined)[]> {
   const progress = runs.map((): ReplicationProgress => ({ simulatedNanos: 0, events: 0 }));
   const totalNanos = runs.reduce((sum, { spec }) => sum + lengthNanos(spec.scenario), 0);
@@ -105,6 +110,7 @@ export async function runUntilStopped(
         .catch((error: unknown) => {
           throw error instanceof WorkLost ? lostRun(run, error) : error;
         });
+      onResult?.(run, done);
       const { replication } = run.spec;
       const result = asReplication(done, replication);
       // Charts show the first replication, or another one if the first was interrupted.

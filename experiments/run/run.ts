@@ -21,8 +21,8 @@ import {
   runsUserCode,
 } from "../inputs/system-queries.ts";
 import type { ReplicationResult } from "../replication/replication-result.ts";
-import type { ScenarioResult, SettledSeries, VariantResult } from "../result/result.ts";
-import { builtVersion } from "../runner/code-version.ts";
+import type { ReplicationSummary, ScenarioResult, SettledSeries, VariantResult } from "../result/result.ts";
+import { codeVersion } from "../runner/code-version.ts";
 import { windowsIn } from "../windows/combine.ts";
 import {
   anatomyResults,
@@ -47,6 +47,7 @@ import { isOverloaded } from "./health.ts";
 import { instancesResult } from "./instances.ts";
 import { measuredValueResults } from "./measured-values.ts";
 import { measurementResults } from "./measurements.ts";
+import { replicationSummary } from "./metrics.ts";
 import { inDeclaredOrder, mainOperation } from "./operation-order.ts";
 import { type Run, runUntilStopped, type ThreadOptions } from "./replications.ts";
 import { omittedWaitWarnings, sampleWarnings, undecidedWarnings } from "./sample-warnings.ts";
@@ -85,7 +86,7 @@ export async function runScenario(
 ): Promise<ScenarioResult> {
   // Hashed first, because the user may edit the programs during the run.
   const programs = runsUserCode(given) ? programsHash() : undefined;
-  const code = builtVersion();
+  const code = codeVersion();
   const { scenario, found } = await settleWarmup(given, options);
   const variants = variantsOf(scenario);
   const isCheckable = variants.some((variant) => hasInvariants(variant.scenario));
@@ -116,7 +117,10 @@ export async function runScenario(
       return { variant: variant.name, spec, source: scenario.source };
     }),
   );
-  const results = await runUntilStopped(runs, options);
+  const summaries = new Map<Run, ReplicationSummary>();
+  const results = await runUntilStopped(runs, options, (run, result) => {
+    if (run.spec.scenario.replications > 1) summaries.set(run, summariseAlone(run, result));
+  });
   const runsDone = results.filter((each) => each !== undefined).length;
   if (runsDone === 0) throw options.signal!.reason;
   const [first] = results;
@@ -134,7 +138,15 @@ export async function runScenario(
     const result = variantResult(variant, own, found, metrics);
     // Like other warnings that concern all variants, these are attached to the first.
     const shared = variant === variants[0] ? studyWarnings(variants.map((each) => each.scenario)) : [];
-    return [{ ...result, ...varied[which], warnings: [...shared, ...result.warnings] }];
+    const summarised = runs.flatMap((run) => (run.variant === variant.name && summaries.get(run)) || []);
+    return [
+      {
+        ...result,
+        ...varied[which],
+        ...(own.length > 1 && { runs: summarised }),
+        warnings: [...shared, ...result.warnings],
+      },
+    ];
   });
   return {
     format: "bokisim-result-1",
@@ -143,7 +155,7 @@ export async function runScenario(
     summary: scenario.summary,
     file: scenario.file,
     ...(scenario.source && {
-      source: { ...scenario.source, ...(programs && { programs }), ...(code && { code }) },
+      source: { ...scenario.source, ...(programs && { programs }), code },
     }),
     seed: scenario.seed,
     warmupNanos: scenario.warmupNanos,
@@ -158,6 +170,12 @@ export async function runScenario(
       ({ expectations, violations }) => violations.length === 0 && expectations.every(({ held }) => held),
     ),
   };
+}
+
+/** Evaluates a replication as `compare` does. Expectations concern all replications, so only their deadlines count. */
+function summariseAlone({ variant, spec }: Run, result: ReplicationResult): ReplicationSummary {
+  const alone = { name: variant, settings: {}, scenario: { ...spec.scenario, expectations: [] } };
+  return replicationSummary(variantResult(alone, [result], undefined, spec.scenario.expectations));
 }
 
 /** Combines the replications of one variant. @internal */

@@ -1,11 +1,6 @@
 /** The invariant violations that an experiment with many runs reports if the scenario has `check: on`. */
 
-import type { VariantResult } from "../result/result.ts";
-
-export interface Violated {
-  /** The names of the violated invariants. Absent if all held or none were checked. */
-  readonly violated?: readonly string[];
-}
+import type { VariantResult, Violated } from "../result/result.ts";
 
 export function violatedIn(runs: readonly Pick<VariantResult, "violationCounts">[]): Violated {
   const names = new Set(runs.flatMap(({ violationCounts }) => Object.keys(violationCounts)));

@@ -1,7 +1,7 @@
 /** The options of a sweep, and the runs and points that it produces. */
 
 import type { Metric } from "../../scenarios/format/metrics.ts";
-import type { RunFigures } from "../run/metrics.ts";
+import type { RunFigures } from "../result/result.ts";
 import type { Workers } from "../runner/workers.ts";
 import type { PointLoad } from "./load-points.ts";
 import type { Swept } from "./over.ts";

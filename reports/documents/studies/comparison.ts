@@ -130,6 +130,7 @@ export function verdicts(result: ComparisonResult): string[] {
     ...differencesOf(result).sort((a, b) => Number(a.startsWith(UNCLEAR)) - Number(b.startsWith(UNCLEAR))),
     ...mainOperationsOf(result),
     ...after,
+    ...(result.provenance ?? []),
     ...(result.warnings ?? []),
     ...warningSentences(assessed, result.metric.operation),
     ...unsuccessfulOf(result),
@@ -233,6 +234,7 @@ export function explanation({
   seeds,
   precise,
   precision,
+  provenance,
   stopped,
   variants,
   warmup,
@@ -246,7 +248,10 @@ export function explanation({
       ? `Stopped early after ${count}${precise ? "" : `; ${wide}`}.`
       : precise
         ? `The ${are} within the requested ${wanted}.`
-        : `Stopped at ${count}; ${wide}.`;
+        : provenance === undefined
+          ? `Stopped at ${count}; ${wide}.`
+          : `To reach a confidence interval (CI) of ${wanted}, repeat the runs with a higher --set replications=N.`;
   const after = warmup === undefined ? "" : ` Measured after ${warmupText(warmup)}.`;
-  return `${count} of each variant (seeds ${seeds[0]} to ${seeds.at(-1)}), compared pairwise with the same random numbers.${after} ${end}`;
+  const range = seeds.length === 1 ? `seed ${seeds[0]}` : `seeds ${seeds[0]} to ${seeds.at(-1)}`;
+  return `${count} of each variant (${range}), compared pairwise with the same random numbers.${after} ${end}`;
 }

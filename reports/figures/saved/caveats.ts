@@ -1,7 +1,8 @@
 /** Chooses the one caveat that a figure marks on a point. */
 
+import type { RunHealth } from "../../../experiments/result/result.ts";
 import { combinedFailures } from "../../../experiments/run/failures.ts";
-import { assess, type Finding, isLastingCost, type RunHealth } from "../../../experiments/run/health.ts";
+import { assess, type Finding, isLastingCost } from "../../../experiments/run/health.ts";
 import { isLowerBound, type SuccessCounts } from "../../../experiments/run/metrics.ts";
 import { isWholeRequest } from "../../../experiments/run/operation-order.ts";
 import { isMisleading } from "../../documents/failure-rates.ts";

@@ -29,11 +29,16 @@ export async function readSaved(text: string, file: string): Promise<SavedResult
     const what = typeof format === "string" ? `has the format ${JSON.stringify(format)}` : "is not a result";
     throw new InputError(`${file} ${what}. plot reads ${RESULT_FILES.join(", ")}.`);
   }
-  const stored = storedAs(z.fromJSONSchema(lenient(await resultSchema(kind))), found);
-  if (!stored.ok) throw new InputError(`${file} is damaged or has been edited: ${stored.problem}`);
+  await expectIntact(kind, found, file);
   const saved = READERS[kind](found as never, file);
   if (saved.configurations.length === 0) throw new InputError(`${file} has no finished run`);
   return saved;
+}
+
+/** Throws `InputError` unless the content of `file` matches its JSON Schema. */
+export async function expectIntact(kind: ResultSchema, found: unknown, file: string): Promise<void> {
+  const stored = storedAs(z.fromJSONSchema(lenient(await resultSchema(kind))), found);
+  if (!stored.ok) throw new InputError(`${file} is damaged or has been edited: ${stored.problem}`);
 }
 
 function parsed(text: string, file: string): unknown {
