@@ -49,7 +49,7 @@ export interface ScenarioSource {
   readonly recordings?: readonly RecordingSource[];
   /** In a result: the hash of the user programs that define the system. */
   readonly programs?: string;
-  /** In a result from an installed package: the package's version with a hash of its code. */
+  /** In a result: bokisim's version with a hash of its code. */
   readonly code?: string;
 }
 

@@ -31,7 +31,7 @@ test.each([
   "run a.yaml",
   "sweep a.yaml --over design=none,majority --seeds 1",
   "capacity a.yaml --slo p50<5ms --seeds 1",
-  "explain a.yaml",
+  "explain a.yaml --op append",
   "replay a.yaml --until 1ms",
 ])("%s lists the waived invariants once", async (line) => {
   const { status, out, err } = await designed(line);

@@ -24,6 +24,7 @@ export const USES: readonly Use[] = [
       ["bokisim/testing", "checkEveryFault", "Test your async functions with a fault at each operation."],
       ["bokisim/testing", "runOnce", "Run the same test once."],
       ["bokisim/testing", "external", "Turn a fake into a service whose calls get faults."],
+      ["bokisim/system", "defineDesign", "Replace a decision of Boki or Nightcore."],
       ["bokisim/system", "defineSystem", "Define your own protocol and its invariants."],
       ["bokisim", "fuzz", "Test a protocol with random workloads and faults."],
       ["bokisim", "cases", "Generate such cases for your own fast-check property."],

@@ -6,7 +6,7 @@ const APPENDS = ["workload.0.mix={append: 100%}"];
 const LATE = [...APPENDS, "faults=[{ at: 0s, partition: { of: engine-1, from: storage-3 } }]"];
 
 const operationOf = ({ operations }, name) => operations.find(({ operation }) => operation === name);
-const medianOf = (result, name) => operationOf(result, name).latency.p50Nanos;
+const medianOf = (result, name) => operationOf(result, name).p50Nanos;
 
 test.each(["reportDelay", "cutDelay"])("%s adds its time to a lone append", (decision) => {
   const lone = [...APPENDS, "workload.0.arrival={ paced: { clients: 1, interval: 5ms } }"];
