@@ -4,7 +4,13 @@ warmup: 50ms
 duration: 50ms
 # Every engine has a worker for every client, so that no client waits for one.
 cluster: { engines: 8, storages: 8, workersPerEngine: 640 }
-boki: { localCut: 300us, globalCut: 300us, indexReplicas: 4, engineThreads: 4, storageThreads: 2, sequencerThreads: 2 }
+boki:
+  localCut: 300us
+  globalCut: 300us
+  indexReplicas: 4
+  engineThreads: 4
+  storageThreads: 2
+  sequencerThreads: 2
 workload:
   - name: writers
     arrival: { closedLoop: { clients: 640 } }

@@ -14,3 +14,5 @@ functions:
           - run: { program: accounts.transfer, with: { accounts: accounts } }
 requests:
   transfer: { call: Bank.Transfer }
+mixes:
+  transfers: { transfer: 100% }

@@ -111,3 +111,8 @@ test("without aux data, readers replay more, and still find the records in the c
   expect(operationOf(dropped, "readPrev").count).toBeGreaterThan(2 * operationOf(kept, "readPrev").count);
   expect(dropped.counters["engineCache.hit"]).toBeGreaterThan(5 * dropped.counters["engineCache.miss"]);
 });
+
+test("without collection, only the settings that were changed get a warning", () => {
+  const { remarks } = load(["collection={ every: 20ms }"]);
+  expect(remarks.map(({ path }) => path)).toEqual(["collection.every"]);
+});

@@ -13,7 +13,7 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     "localCut:",
     "tcpReceive:",
     [
-      "10:3  boki.tcpReceive: unknown field; allowed here: localCut, globalCut, metalogReplicas, userlogReplicas, indexReplicas, physicalLogs, hashTokens, sealTailEntries, flushInterval, maxLiveRecords, engineCache, engineCacheSize, cacheEntriesMax, propagateAuxData, storageAuxCacheSize, databaseCacheSize, pageCacheSize, blockingReadLimit, engineThreads, storageThreads, sequencerThreads, gatewayThreads, gatewayBalancing, connectionsPerPeer, remoteIndexShare, zookeeperSessionTimeout, journal, repairInterval, offlineBackups, indexRebuild, syncAtViewEnd, restartCutDelay, retransmitBackoffMax, readRetry, operationTimeout, appendRetries, appendRetryWait, callTimeoutFactor, failurePause, unflushedRecordsMax, unflushedRecordsTarget, appendSizeLimit",
+      "10:3  boki.tcpReceive: unknown field; allowed here: localCut, globalCut, metalogReplicas, userlogReplicas, indexReplicas, physicalLogs, hashTokens, sealTailEntries, flushInterval, maxLiveRecords, engineCache, engineCacheSize, cacheEntriesMax, auxData, propagateAuxData, storageAuxCacheSize, databaseCacheSize, pageCacheSize, blockingReadLimit, engineThreads, storageThreads, sequencerThreads, gatewayThreads, gatewayBalancing, connectionsPerPeer, remoteIndexShare, zookeeperSessionTimeout, journal, repairInterval, offlineBackups, indexRebuild, syncAtViewEnd, restartCutDelay, retransmitBackoffMax, readRetry, operationTimeout, appendRetries, appendRetryWait, callTimeoutFactor, failurePause, unflushedRecordsMax, unflushedRecordsTarget, appendSizeLimit",
     ],
   ],
   ["boki:\n", "Boki:\n", ['9:1  Boki: unknown field; did you mean "boki"?']],
@@ -476,7 +476,7 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     "workload: []\nx:\n",
     [
       "16:1  workload: must have at least one workload",
-      "17:1  x: unknown field; allowed here: system, name, summary, seed, duration, warmup, replications, check, profile, defects, cluster, boki, network, disk, costs, workload, faults, heal, reconfigure, variants, sweep, expect, measured, measuredFile, measuredVariant, clockError",
+      "17:1  x: unknown field; allowed here: system, name, summary, seed, duration, warmup, replications, check, profile, design, defects, cluster, boki, network, disk, costs, workload, faults, heal, reconfigure, variants, sweep, expect, measured, measuredFile, measuredVariant, clockError",
     ],
   ],
   ["  latency: 50us", "\tlatency: 50us", ["13:1  YAML does not allow a tab here; indent with spaces"]],

@@ -42,17 +42,22 @@ export function collectionErrors(fields: RuntimeFields, application: Application
   return messages.flatMap((message) => (message ? { path: PATH, message } : []));
 }
 
+/** The loader keeps only those of these warnings whose field the user has changed. */
+export function unusedCollectionSettings({ system, collection }: RuntimeFields): FieldFinding[] {
+  const { objects, workflows, ...tuning } = collection;
+  return Object.keys(tuning).flatMap((name) =>
+    noEffectUnless(
+      system !== "nightcore-boki" || objects || workflows,
+      [...PATH, name.replace(/Nanos$/, "")],
+      "collection.objects and collection.workflows are off",
+    ),
+  );
+}
+
 export function collectionWarnings(fields: RuntimeFields, application: Application): FieldFinding[] {
   if (fields.system !== "nightcore-boki") return [];
-  const { objects, workflows, ...tuning } = fields.collection;
+  const { objects, workflows, executionLifetimeNanos } = fields.collection;
   return [
-    ...Object.keys(tuning).flatMap((name) =>
-      noEffectUnless(
-        objects || workflows,
-        [...PATH, name.replace(/Nanos$/, "")],
-        "collection.objects and collection.workflows are off",
-      ),
-    ),
     ...noEffectUnless(
       !objects || programMethods(application).length > 0,
       [...PATH, "objects"],
@@ -63,7 +68,7 @@ export function collectionWarnings(fields: RuntimeFields, application: Applicati
       [...PATH, "workflows"],
       "no workflow runs on BokiFlow",
     ),
-    ...(workflows && tuning.executionLifetimeNanos >= fields.warmup + fields.duration
+    ...(workflows && executionLifetimeNanos >= fields.warmup + fields.duration
       ? [
           {
             path: [...PATH, "workflows"],

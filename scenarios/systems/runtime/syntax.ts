@@ -10,7 +10,7 @@ import type { ScenarioOrigin, ScenarioSyntax } from "../scenario-syntax.ts";
 import { compileRead, type ReadApplication, readApplication, withOverrides } from "./applications/load.ts";
 import { recordedApplication } from "./applications/recorded.ts";
 import { applicationFormat } from "./applications/schema.ts";
-import { collectionWarnings } from "./collection.ts";
+import { collectionWarnings, unusedCollectionSettings } from "./collection.ts";
 import { instanceWarnings, withInstances } from "./instances.ts";
 import { bindRequests, timeoutWarnings } from "./replayed-requests.ts";
 import { resolveRuntime } from "./resolve-runtime.ts";
@@ -26,7 +26,7 @@ import { runtimeWarnings, workflowWarnings } from "./warnings.ts";
 export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
   fields: runtimeReader,
   format: runtimeFormat,
-  warningsFor: runtimeWarnings,
+  warningsFor: (fields) => [...runtimeWarnings(fields), ...unusedCollectionSettings(fields)],
   resolve(given, from, written) {
     const { file, named, recorded } = from;
     const fields = given.system === "nightcore-boki" ? withLeaderAsPrimary(given) : given;
