@@ -32,11 +32,11 @@ export interface ReplicaChoice {
 
 /** The input of `pickNode`. */
 export interface NodeChoice {
-  /** The numbers of the nodes that can take the call, such as 2 for `engine-2`. */
+  /** The numbers of the nodes that can take the call, such as 2 for `engine-2`. Nightcore lists them as they connected. */
   readonly nodes: readonly number[];
   /** For each of `nodes`, the calls that the gateway has sent to it and that have not ended. */
   readonly loads: readonly number[];
-  /** The call's LogBook, or 0 if it names none. */
+  /** The call's LogBook, from the workload's `logBooks` or the application's `logBook`. */
   readonly logBook: number;
   /** A counter that rises by one with each call of this function. */
   readonly turn: number;
