@@ -9,12 +9,14 @@ import type { Address } from "../../../sim/machine.ts";
 import { get } from "../../../sim/structures/grow-map.ts";
 import { type IntList, slice } from "../../../sim/structures/int-list.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { EngineState } from "../engine/state.ts";
+import { type EngineState, indexSetOf } from "../engine/state.ts";
 import type { IndexState } from "../index/state.ts";
 import { boundOf } from "../index/trims.ts";
 import { formatSeqnum, highOf, type LogspaceId, type NodeId, viewOf } from "../protocol/identifiers.ts";
 import type { Observation } from "../protocol/observations.ts";
+import { isMember } from "../protocol/view.ts";
 import type { CheckContext } from "./context.ts";
+import { viewOfLog } from "./reference.ts";
 
 type Of<Kind> = Extract<Observation, { kind: Kind }>;
 
@@ -34,6 +36,12 @@ export function createRebuildChecks({ reference, violations, inspected }: CheckC
   const engineAt = (at: Address): EngineState | undefined =>
     inspected().simulation.stateOf(at) as EngineState | undefined;
   const bootsOf = (at: Address): number => inspected().simulation.processes[at]!.boots;
+
+  /** A replica creates its index on first use, so one that was cut off may have none although it has lost nothing. */
+  function isIntactReplica({ config: { id }, session }: EngineState, logspace: LogspaceId): boolean {
+    const view = viewOfLog(reference, logspace)!;
+    return indexSetOf(view, logspace).includes(id) && isMember(view, "engines", id, session.birth);
+  }
 
   /** Returns the first difference between a rebuilt index and the reference. */
   function differenceOf(index: IndexState, logspace: LogspaceId): string | undefined {
@@ -90,6 +98,7 @@ export function createRebuildChecks({ reference, violations, inspected }: CheckC
         const { length } = reference.log(logspace).records;
         const engines = inspected().engines.map(engineAt);
         if (engines.some((state) => state?.indexes.has(logspace) || state?.rebuilds.has(logspace))) continue;
+        if (engines.some((state) => state !== undefined && isIntactReplica(state, logspace))) continue;
         violations.report(
           "L3",
           nowNanos,
