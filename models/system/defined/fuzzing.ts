@@ -7,7 +7,7 @@ import { OPTIONAL_FAULTS } from "../fuzz/fault-kinds.ts";
 import type { CaseError, Fuzzing } from "../fuzz/fuzzing.ts";
 import { situationsOf } from "../invariant-forms.ts";
 import type { StandardScenario } from "../scenario.ts";
-import { caseDefaultsOf, type Settings } from "../settings.ts";
+import { caseDefaultsOf, type Setting, type Settings } from "../settings.ts";
 import { oneLine } from "../user-code/user-code-error.ts";
 import { allowsCrash, type CrashBudget, withinDownLimit } from "./crash-budget.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
@@ -65,11 +65,27 @@ export function fuzzingOf(system: AnyDefinition): Fuzzing<DefinedCase> {
       const values = all({ settings: { ...given.settings } });
       const faults = system.faults ?? {};
       // The defaults may conflict with the given settings. No case has such values.
-      const isValid = (system.conflicts?.(values) ?? []).length === 0;
-      if (isValid) checkRoles(values);
-      const crashes = isValid && Object.values(system.mayCrash?.(values) ?? {}).some((most) => most > 0);
+      const isValid = (each: typeof values): boolean => (system.conflicts?.(each) ?? []).length === 0;
+      if (isValid(values)) checkRoles(values);
+      const allowsCrashes = (each: typeof values): boolean =>
+        isValid(each) && Object.values(system.mayCrash?.(each) ?? {}).some((most) => most > 0);
+      const crashes = allowsCrashes(values);
+      // A role that may crash can exist in only some cases. A short campaign without one is still complete.
+      const crashesInSomeCases =
+        !crashes &&
+        Object.entries<Setting>(system.settings).some(([name, { fuzzValues = [] }]) =>
+          fuzzValues.some((value) => allowsCrashes({ ...values, [name]: value, ...given.settings })),
+        );
       return {
-        byDefault: ["clientCrash", "pause", "partition", "reset", "loss", "delay"],
+        byDefault: [
+          ...(crashesInSomeCases ? (["crash"] as const) : []),
+          "clientCrash",
+          "pause",
+          "partition",
+          "reset",
+          "loss",
+          "delay",
+        ],
         declared: [
           ...(crashes ? (["crash"] as const) : []),
           ...OPTIONAL_FAULTS.filter((kind) => faults[kind]),
