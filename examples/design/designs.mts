@@ -3,7 +3,7 @@ import { defineDesign } from "bokisim/system";
 /** Orders a record once a majority of its storage replicas has it. */
 const majority = defineDesign({
   name: "majority",
-  orderedCount: ({ replicaCounts }) => replicaCounts.toSorted((a, b) => b - a)[replicaCounts.length >> 1]!,
+  orderedCount: ({ replicaCounts }) => [...replicaCounts].sort((a, b) => b - a)[replicaCounts.length >> 1]!,
   waives: ["A3"],
 });
 

@@ -35,7 +35,7 @@ describe("an unusable module causes status 2 and a message that names it", () =>
       "exports nothing",
       "./nothing.ts",
       "export const a = 1;\n",
-      './nothing.ts has no default export; it needs "export default defineSystem({ ... })", or defineFunctions({ ... })\n',
+      './nothing.ts has no default export; it needs "export default defineSystem({ ... })", or defineFunctions({ ... }) or defineDesign({ ... })\n',
     ],
     [
       "exports something else",

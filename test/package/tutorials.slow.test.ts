@@ -53,8 +53,8 @@ describe("the commands of a tutorial", () => {
     expect(() => withSamples(block('example: figure/cuts.yaml from "absent"', ""))).toThrow(/no such part/);
   });
 
-  test("fail if a diff no longer matches the source", () => {
-    expect(() => withSamples(block("edit: sim/units.ts", "-no such line\n+another"))).toThrow(
+  test("fail if a diff no longer matches its file", () => {
+    expect(() => withSamples(invalid + block("edit: a.yaml", "-no such line\n+another"))).toThrow(
       /does not match/,
     );
   });

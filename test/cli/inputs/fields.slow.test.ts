@@ -14,10 +14,13 @@ import { allSystems, systemOf } from "../../../models/registry.ts";
 import { applySetting } from "../../../scenarios/format/settings.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import { hasStandardSyntax } from "../../../scenarios/systems/syntax.ts";
+import { use } from "../../models/system/design/designs.ts";
 import { command } from "../command.ts";
 import { invocationOf, SCENARIO_COMMANDS } from "./commands.ts";
 import { type Observed, observe, resolvedPart } from "./observe.ts";
 import { changeOf, FILES, FORMATS, fieldsOf, formatOf, NEEDS, resolved } from "./samples.ts";
+
+use({});
 
 const directory = mkdtempSync(join(tmpdir(), "bokisim-fields-"));
 afterAll(() => rmSync(directory, { recursive: true }));

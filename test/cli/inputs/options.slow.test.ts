@@ -5,11 +5,14 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { expect, test } from "vitest";
+import { use } from "../../models/system/design/designs.ts";
 import { folderWith } from "../../package/folder.ts";
 import { command } from "../command.ts";
 import { invocationOf, SCENARIO_COMMANDS } from "./commands.ts";
 import { allCommands, observe } from "./observe.ts";
 import { FILES } from "./samples.ts";
+
+use({});
 
 /** The options that are not meant to change a run, by what they change instead. */
 const OUTSIDE_RUNS = {
@@ -53,6 +56,7 @@ const TRIED: Readonly<Record<string, readonly [value: string | undefined, ...nee
   "explore --system": ["paxos"],
   "explore --set": ["settings.servers=5", "--system", "paxos"],
   "explore --mutation": ["1"],
+  "explore --design": ["mine", "--system", "boki"],
   "explore --clients": ["1"],
   "explore --operations": ["3"],
   "explore --mix": ["read"],

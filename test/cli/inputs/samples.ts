@@ -50,6 +50,7 @@ const SYSTEMS = ["corfu", "nightcore"];
 const VALUES: Readonly<Record<string, readonly unknown[]>> = {
   system: SYSTEMS,
   name: ["other"],
+  design: ["mine"],
   progressWithin: ["7s"],
   clockError: [{ append: "1ms" }, { request: "1ms" }],
   pools: [{ Shop: 3 }],
@@ -82,11 +83,17 @@ const VALUES: Readonly<Record<string, readonly unknown[]>> = {
   "workload.0.mix": [{ append: 3, read: 1 }, { append: 3, readNext: 1 }, "second"],
 };
 
-/** The fields that are valid only together with another one. */
+/** The fields that are valid, or have an effect, only together with another one. */
 export const NEEDS: Readonly<Record<string, string>> = {
   heal: "faults",
   clockError: "measured",
   measuredVariant: "measuredFile",
+  ...Object.fromEntries(
+    scenarioSyntaxOf(systemOf({ system: "nightcore-boki" }))
+      .format.fieldNamesAt(["collection"])
+      .filter((name) => name !== "objects")
+      .map((name) => [`collection.${name}`, "collection.objects"]),
+  ),
 };
 
 const QUANTITIES = [
