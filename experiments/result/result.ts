@@ -549,7 +549,7 @@ export type OperationFigures = {
   readonly maxNanos: number;
 } & ByStoredPercentile<number>;
 
-/** What comparisons and sweeps keep of a run. A full result can take megabytes. */
+/** The summary of a run that comparisons and sweeps store, because a full result can take megabytes. */
 export interface RunFigures extends RunHealth {
   readonly operations: readonly OperationFigures[];
   /** The run's warnings, except those that `failures` repeats. Absent if there are none, and in earlier versions. */

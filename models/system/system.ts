@@ -50,7 +50,7 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
 
   /** The decisions that a design can replace. @internal */
   readonly decisions?: readonly DecisionName[];
-  /** Those that `explored` has, each with the default settings under which it has a choice to make. @internal */
+  /** The decisions of the explored model, each with default settings that give it several options. @internal */
   readonly exploredDecisions?: Readonly<Partial<Record<DecisionName, SettingValues>>>;
 
   /** A sentence for each invariant, by name. Undefined if the system has nothing to check. */

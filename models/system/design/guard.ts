@@ -18,12 +18,12 @@ const DELAY: Range = { meaning: "a time in nanoseconds", max: 3_600 * SECOND, al
 const RANGES: {
   readonly [Name in DecisionName]: (...input: Parameters<Required<Decisions>[Name]>) => Range;
 } = {
-  orderedCount: ({ replicaCounts }) => ({ meaning: "a whole number", max: Math.max(...replicaCounts) }),
+  orderedCount: ({ replicaCounts }) => ({ meaning: "an integer", max: Math.max(...replicaCounts) }),
   reportDelay: () => DELAY,
   cutDelay: () => DELAY,
   readReplica: ({ replicas }) => ({ meaning: "an index into replicas", max: replicas.length - 1 }),
   pickNode: ({ nodes }) => ({ meaning: "an index into nodes", max: nodes.length - 1 }),
-  concurrencyLimit: () => ({ meaning: "a whole number", max: Number.POSITIVE_INFINITY }),
+  concurrencyLimit: () => ({ meaning: "an integer", max: Number.POSITIVE_INFINITY }),
 };
 
 export const DECISION_NAMES = Object.keys(RANGES) as readonly DecisionName[];
@@ -52,7 +52,9 @@ function guarded(design: Design, name: DecisionName, site: Site): (input: Input)
     if (input.choose !== undefined)
       own.choose = (options) => {
         if (!Number.isSafeInteger(options) || options < 1)
-          throw new RangeError(`choose needs a whole number of at least 1, but got ${shown(options)}`);
+          throw new RangeError(
+            `the argument of choose must be a positive integer, but it is ${shown(options)}`,
+          );
         return (draws[drawn++] ??= input.choose!(options));
       };
     try {

@@ -72,13 +72,13 @@ test("an exception has the line that threw it", () => {
 let calls = 0;
 test.each([
   [{ orderedCount: () => 1e6 }, /returned 1000000 for { replicaCounts: \[/],
-  [{ orderedCount: () => 0.5 }, /must return a whole number/],
+  [{ orderedCount: () => 0.5 }, /must return an integer/],
   [{ cutDelay: () => "1ms" }, /returned "1ms" .* a time in nanoseconds/],
   [{ reportDelay: () => -1 }, /returned -1/],
   [{ readReplica: () => 3 }, /an index into replicas, from 0 to 2/],
   [{ pickNode: () => Number.NaN }, /returned NaN/],
   [{ pickNode: async () => 0 }, /returned .*Promise/],
-  [{ pickNode: ({ choose }) => choose(0) }, /choose needs a whole number/],
+  [{ pickNode: ({ choose }) => choose(0) }, /choose must be a positive integer/],
   [{ pickNode: () => calls++ % 3 }, /returned 0 and then 1/],
   [{ pickNodes: () => 0 }, /unknown field "pickNodes"; did you mean .?pickNode/],
   [{ cutDelay: 0 }, /needs a function/],
