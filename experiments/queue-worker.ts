@@ -114,8 +114,12 @@ export async function serveQueue(url: string, options: WorkerOptions): Promise<n
     if (job?.finishedOn !== undefined) setTimeToLive(queue, job).catch(() => {});
   });
   await reportOutages(queue, address, log);
-  const stopHeartbeat = startHeartbeat(queue, jobs, (error) => log(serverError(address, error).message));
-  log(`connected to ${address.shown}; running up to ${jobs} at a time. Press Ctrl-C to stop.`);
+  const stopHeartbeat = startHeartbeat(
+    queue,
+    jobs,
+    () => log(`connected to ${address.shown}; running up to ${jobs} at a time. Press Ctrl-C to stop.`),
+    (error) => log(serverError(address, error).message),
+  );
   await new Promise<void>((resolve) => {
     if (stopping.aborted) resolve();
     stopping.addEventListener("abort", () => resolve());

@@ -17,11 +17,13 @@ const EXPIRY_SECONDS = 20;
 
 /**
  * Starts this worker's heartbeat, and returns a function that stops it. Calls `onRejected` when the server
- * starts to reject the heartbeat, for example after a failover has turned the server into a replica.
+ * starts to reject the heartbeat, for example after a failover has turned the server into a replica. Calls
+ * `onStarted` once the server has answered the first heartbeat, because commands cannot see the worker before.
  */
 export function startHeartbeat(
   connection: Connection,
   jobs: number,
+  onStarted: () => void,
   onRejected: (error: unknown) => void,
 ): () => Promise<void> {
   const key = KEY_PREFIX + randomUUID();
@@ -37,7 +39,7 @@ export function startHeartbeat(
       isRejected = true;
     }
   };
-  void beat();
+  void beat().then(onStarted);
   const timer = setInterval(beat, HEARTBEAT_MILLIS);
   return async () => {
     clearInterval(timer);

@@ -1,9 +1,11 @@
 /** Distributed runs give the same results as local runs, whatever happens to the workers and the server. */
 
+import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Queue } from "bullmq";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
+import { serveQueue } from "../../../../experiments/queue-worker.ts";
 import { runScenario } from "../../../../experiments/run/run.ts";
 import { openQueue, type RemoteWorkers } from "../../../../experiments/runner/queue/queue.ts";
 import { clearServer } from "../../../../experiments/runner/queue/retention.ts";
@@ -179,6 +181,22 @@ describe.skipIf(!HAS_SERVER)("with remote workers", () => {
     expect(wrong).toMatch(/^InputError: 127\.0\.0\.1:\d+: WRONGPASS/);
     expect([...messages, ...one.lines, wrong].join("\n")).not.toMatch(/sesame|barley/);
     if (process.platform === "linux") expect(portsOf(one.process.pid!)).toEqual([]);
+  });
+
+  test("a worker is visible to commands when it says that it is connected", async () => {
+    const { address, port } = await startServer();
+    const stop = new AbortController();
+    let keys = "";
+    await serveQueue(address, {
+      jobs: 1,
+      signal: stop.signal,
+      log() {
+        // The query blocks this process, so a heartbeat that is still unsent cannot overtake it.
+        keys ||= String(execFileSync("redis-cli", ["-p", String(port), "keys", "bokisim:worker:*"]));
+        stop.abort();
+      },
+    });
+    expect(keys).toContain("bokisim:worker:");
   });
 
   test("a run that always crashes is reported, and a command with other programs is rejected", async () => {
