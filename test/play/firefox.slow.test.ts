@@ -2,12 +2,12 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import puppeteer from "puppeteer-core";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { withFault, withFields } from "../../play/edits.ts";
 import { EXAMPLE_APPLICATION, EXAMPLES } from "../../play/examples.ts";
 import { SECOND } from "../../sim/units.ts";
 import { folderWith } from "../package/folder.ts";
+import { startFirefox } from "./firefox.ts";
 import { digestOfRun, isMissing, linkTo, writePage } from "./pages.ts";
 
 const BROWSER_PATH = "/usr/bin/firefox-esr";
@@ -21,22 +21,25 @@ test.skipIf(isMissing(BROWSER_PATH, "firefox-esr"))(
       [EXAMPLE_APPLICATION]: readFileSync(`scenarios/apps/${EXAMPLE_APPLICATION}`, "utf8"),
     });
     const url = await writePage(cwd);
-    const browser = await puppeteer.launch({
-      browser: "firefox",
-      executablePath: BROWSER_PATH,
-      timeout: 120_000,
-    });
-    onTestFinished(() => browser.close());
+    const send = await startFirefox(BROWSER_PATH);
     for (const { id, file, text } of EXAMPLES) {
       // Boki's new view takes several seconds.
       const shortened = withFields(text, [[["duration"], id === "boki" ? "8s" : "4s"]]);
       const scenario = withFault(shortened, 2 * SECOND, { crash: CRASHED[id] });
       writeFileSync(join(cwd, file), scenario);
-      const page = await browser.newPage();
-      await page.goto(linkTo(url, id, scenario));
-      const digest = await page.waitForSelector("#digest", { timeout: 120_000 });
-      expect(await digest.evaluate(({ textContent }) => textContent), id).toBe(await digestOfRun(cwd, file));
-      await page.close();
+      const { context } = await send("browsingContext.create", { type: "tab" });
+      await send("browsingContext.navigate", { context, url: linkTo(url, id, scenario), wait: "complete" });
+      const query = {
+        expression: 'document.querySelector("#digest")?.textContent',
+        target: { context },
+        awaitPromise: false,
+      };
+      const digest = await vi.waitUntil(async () => (await send("script.evaluate", query)).result.value, {
+        timeout: 120_000,
+        interval: 250,
+      });
+      expect(digest, id).toBe(await digestOfRun(cwd, file));
+      await send("browsingContext.close", { context });
     }
   },
 );
