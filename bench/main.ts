@@ -1,18 +1,21 @@
 /**
  * `npm run bench`: runs the benchmark suites and prints one table.
  *
- *     npm run bench -- [--quick] [--only NAME]... [--node EXECUTABLE]... [--baseline FOLDER] [--json FILE]
+ *     npm run bench -- [--quick] [--only NAME]... [--node EXECUTABLE]... [--baseline COMMIT|FOLDER] [--json FILE]
  *
  * A suite is a module that exports `run` (bench/suite.ts) and is listed below.
  */
 
+import { spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import Table from "cli-table3";
+import { install } from "../test/package/installed.ts";
 import { run as boki } from "./boki.ts";
 import { run as commands } from "./commands/commands.ts";
 import { run as growth } from "./commands/growth.ts";
+import { run as regression } from "./commands/regression.ts";
 import { run as reuse } from "./commands/reuse.ts";
 import { run as echo } from "./echo.ts";
 import { run as explore } from "./explore.ts";
@@ -56,6 +59,7 @@ const suites: Record<string, Suite> = {
   testing,
   explore,
   commands,
+  regression,
   reuse,
   growth,
   play,
@@ -77,10 +81,21 @@ if (unknown !== undefined) {
   process.exit(2);
 }
 
-const baseline = values.baseline === undefined ? undefined : resolve(values.baseline);
-if (baseline !== undefined && !existsSync(join(baseline, "node_modules/bokisim"))) {
-  console.error(`--baseline must be a folder in which bokisim is installed, and ${baseline} is not.`);
-  process.exit(2);
+const baseline = values.baseline === undefined ? undefined : await installedBaseline(values.baseline);
+
+/** Returns the folder in which the baseline is installed. */
+async function installedBaseline(name: string): Promise<string> {
+  if (existsSync(join(name, "node_modules/bokisim"))) return resolve(name);
+  if (spawnSync("git", ["rev-parse", "--verify", `${name}^{commit}`]).status !== 0) {
+    console.error(
+      `--baseline must be a commit, or a folder in which bokisim is installed. ${name} is neither.`,
+    );
+    process.exit(2);
+  }
+  console.error(`installing ${name} ...`);
+  const { directory, remove } = await install(name);
+  process.on("exit", remove);
+  return directory;
 }
 
 const rows: Row[] = [];

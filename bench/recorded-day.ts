@@ -34,7 +34,7 @@ export async function run({ quick }: Options): Promise<Row[]> {
     writeFileSync(join(directory, "day.yaml"), SCENARIO);
     const launcher = join(import.meta.dirname, "../cli/launch.cjs");
     const args = [launcher, "run", "day.yaml", "--jobs", "1", "--no-cache", "--out", "out"];
-    const { cpuSeconds, residentBytes } = spentBy(args, directory);
+    const { cpuSeconds, residentBytes } = await spentBy(args, directory);
     const result: ScenarioResult = JSON.parse(readFileSync(join(directory, "out/result.json"), "utf8"));
     const { operations, instances } = result.variants[0]!;
     const served = operations.find(({ operation }) => operation === "request")?.count;

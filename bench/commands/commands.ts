@@ -61,7 +61,7 @@ export async function run(options: Options): Promise<Row[]> {
       for (const i of round % 2 === 0 ? [0, 1] : [1, 0]) {
         // Every command starts with an empty cache. An older baseline has no --no-cache.
         rmSync(join(installed.directory, "out"), { recursive: true, force: true });
-        const each = spentBy([programs[i]!.file, ...args], installed.directory, status);
+        const each = await spentBy([programs[i]!.file, ...args], installed.directory, [status]);
         if (round >= 0) spent[i]!.push(each);
       }
     }

@@ -25,7 +25,7 @@ export async function run({ quick }: Options): Promise<Row[]> {
   for (let round = 0; round < (quick ? 1 : 3); round++) {
     for (const size of sizes) {
       const set = ["replications=1", "expect=[]", ...size.set].flatMap((each) => ["--set", each]);
-      size.spent.push(spentBy([LAUNCHER, "run", "quickstart", "--no-cache", ...set], directory));
+      size.spent.push(await spentBy([LAUNCHER, "run", "quickstart", "--no-cache", ...set], directory));
       const result: ScenarioResult = JSON.parse(
         readFileSync(join(directory, "out/quickstart/result.json"), "utf8"),
       );

@@ -1,6 +1,9 @@
 /** Measures one command line, including its start-up. */
 
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import type { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
 import { median } from "../suite.ts";
 
 /** The path of the command in a folder in which bokisim is installed. */
@@ -21,20 +24,37 @@ import { isMainThread } from "node:worker_threads";
 if (isMainThread) process.on("exit", () => writeSync(3, JSON.stringify(process.resourceUsage())));
 `;
 
-/** `args` starts with the launcher. Throws unless the command ends with the expected status. */
-export function spentBy(args: readonly string[], cwd: string, expected = 0): Spent {
+/**
+ * `args` starts with the launcher. Throws unless the command ends with an expected status. `prefix` is a command
+ * that starts Node, such as `taskset`.
+ */
+export async function spentBy(
+  args: readonly string[],
+  cwd: string,
+  expected: readonly number[] = [0],
+  prefix: readonly string[] = [],
+): Promise<Spent & { readonly stdout: string }> {
   const preload = `--import=data:text/javascript,${encodeURIComponent(REPORT_USAGE)}`;
+  const [program, ...rest] = [...prefix, process.execPath, preload, ...args];
   const startMillis = performance.now();
-  const { status, stderr, output } = spawnSync(process.execPath, [preload, ...args], {
-    cwd,
-    encoding: "utf8",
-    stdio: ["ignore", "ignore", "pipe", "pipe"],
-  });
+  const child = spawn(program!, rest, { cwd, stdio: ["ignore", "pipe", "pipe", "pipe"] });
+  const read = (descriptor: number): Promise<string> => text(child.stdio[descriptor] as Readable);
+  const [[status], stdout, stderr, usage] = await Promise.all([
+    once(child, "close"),
+    read(1),
+    read(2),
+    read(3),
+  ]);
   const wallSeconds = (performance.now() - startMillis) / 1_000;
-  if (status !== expected)
+  if (!expected.includes(status))
     throw new Error(`bokisim ${args.slice(1).join(" ")} ended with status ${status}: ${stderr}`);
-  const { userCPUTime, systemCPUTime, maxRSS }: NodeJS.ResourceUsage = JSON.parse(output[3]!);
-  return { wallSeconds, cpuSeconds: (userCPUTime + systemCPUTime) / 1e6, residentBytes: maxRSS * 1_024 };
+  const { userCPUTime, systemCPUTime, maxRSS }: NodeJS.ResourceUsage = JSON.parse(usage);
+  return {
+    wallSeconds,
+    cpuSeconds: (userCPUTime + systemCPUTime) / 1e6,
+    residentBytes: maxRSS * 1_024,
+    stdout,
+  };
 }
 
 export const medianOf = (spent: readonly Spent[], field: keyof Spent): number =>

@@ -27,8 +27,9 @@ export async function run({ quick }: Options): Promise<Row[]> {
   const { directory, remove } = await install();
   const edit = (bound: string, longest = "500ms"): void =>
     writeFileSync(join(directory, FILE), studyWith(bound, longest));
-  const secondsOf = (...args: string[]): number => spentBy([LAUNCHER, ...args], directory).wallSeconds;
-  const steps: Readonly<Record<string, () => number | Promise<number>>> = {
+  const secondsOf = async (...args: string[]): Promise<number> =>
+    (await spentBy([LAUNCHER, ...args], directory)).wallSeconds;
+  const steps: Readonly<Record<string, () => Promise<number>>> = {
     "run, with an empty cache"() {
       rmSync(join(directory, "out"), { recursive: true, force: true });
       edit("8ms");

@@ -1,6 +1,6 @@
 /** Packs a copy of this repository, and installs the package in an empty folder. */
 
-import { type ExecFileOptions, execFile } from "node:child_process";
+import { type ExecFileOptions, execFile, execFileSync } from "node:child_process";
 import {
   cpSync,
   existsSync,
@@ -58,14 +58,13 @@ export interface Installed {
   readonly remove: () => void;
 }
 
-export async function install(): Promise<Installed> {
+/** Installs the working tree, or the given commit with that commit's dependencies. */
+export async function install(commit?: string): Promise<Installed> {
   const place = mkdtempSync(join(tmpdir(), "bokisim-package-"));
   const copy = join(place, "checkout");
   // Pack a copy, because packing writes dist/.
-  for (const name of readdirSync(ROOT)) {
-    if (!LEFT_OUT.has(name)) cpSync(join(ROOT, name), join(copy, name), { recursive: true });
-  }
-  symlinkSync(join(ROOT, "node_modules"), join(copy, "node_modules"));
+  if (commit === undefined) copyWorkingTree(copy);
+  else checkOut(commit, copy);
   const before = changeTimes(copy);
   const packed = await run("npm", ["pack", "--silent", "--pack-destination", place], { cwd: copy });
   const tarball = join(place, packed.out.trim());
@@ -81,6 +80,20 @@ export async function install(): Promise<Installed> {
     install: installed,
     remove: () => rmSync(place, { recursive: true }),
   };
+}
+
+function copyWorkingTree(copy: string): void {
+  for (const name of readdirSync(ROOT)) {
+    if (!LEFT_OUT.has(name)) cpSync(join(ROOT, name), join(copy, name), { recursive: true });
+  }
+  symlinkSync(join(ROOT, "node_modules"), join(copy, "node_modules"));
+}
+
+function checkOut(commit: string, copy: string): void {
+  mkdirSync(copy);
+  execFileSync("git", ["archive", "--output", `${copy}.tar`, commit], { cwd: ROOT });
+  execFileSync("tar", ["-xf", `${copy}.tar`], { cwd: copy });
+  execFileSync("npm", ["ci", "--prefer-offline"], { cwd: copy, env: USER_ENVIRONMENT, stdio: "pipe" });
 }
 
 function changeTimes(folder: string): Map<string, number> {
