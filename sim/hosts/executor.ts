@@ -77,11 +77,13 @@ export class Executor implements Threads {
   private readonly step: StepEffects;
   private readonly outOfBand: OutOfBandSteps;
   /**
-   * The running job's CPU time factor, and the time at which its own work begins. V8 would allocate these
-   * numbers on the heap for every job if they were arguments of `runStep` and `runIo`.
+   * The running job's CPU time factor, and the times at which it gets its core, begins its own work and ends. V8
+   * would allocate these numbers on the heap for every job if they were arguments or results.
    */
   private factor = 1;
+  private startsNanos: Nanos = 0;
   private worksNanos: Nanos = 0;
+  private endsNanos: Nanos = 0;
   tracer: Tracer | undefined = undefined;
 
   constructor(
@@ -428,26 +430,12 @@ export class Executor implements Threads {
     const now = this.clock.nowNanos;
     const station = process.threads[thread]!;
     const kind = kindOfJob(job);
-    const freeAt = station.freeAtNanos(server);
-    const waitedForCore = freeAt === FOREVER;
-    const { cores, host, quota } = process;
-    host.sharing?.advance(now);
-    if (kind === JOB_TIMER) {
-      const timer = payload as TimerEntry;
-      if (!timer.live) {
-        // The timer was cancelled or set again while the job waited.
-        if (waitedForCore) this.release(process, station, server);
-        return;
-      }
-      if (timer.computation?.hasBegun === false) {
-        station.hold(server);
-        this.computations.begin(process, thread, timer);
-        this.computations.plan(host);
-        return;
-      }
-    }
+    const waitedForCore = station.freeAtNanos(server) === FOREVER;
+    process.host.sharing?.advance(now);
+    if (kind === JOB_TIMER && !this.admitTimer(process, thread, server, payload as TimerEntry, waitedForCore))
+      return;
     if (!waitedForCore) this.tracer?.getsThread(traceOfJob(job), now);
-    if (quota?.isUsedUp(now) === true) {
+    if (process.quota?.isUsedUp(now) === true) {
       this.awaitQuota(process, thread, server, job, source, payload);
       return;
     }
@@ -465,55 +453,112 @@ export class Executor implements Threads {
     }
 
     // A job that takes over a spinning thread needs no wake-up and finds warm caches.
-    const idleNanos = spinning < 0 ? Math.max(0, now - station.idleSinceNanos(server)) : 0;
-    let spin = spinNanos(process);
-    const slept = idleNanos > spin;
-    const starts = slept && !waitedForCore ? now + wakeLatencyNanos(process) : now;
-    let factor = cpuFactor(process);
-    if (host.neighbours !== undefined) factor *= host.neighbours.factorAt(now);
-    const computing = host.sharing === undefined ? 0 : computingBeside(process, station, waitedForCore, now);
-    if (host.siblingSlowdown !== undefined)
-      factor *= hyperthreadFactor(cores, core, computing, host.siblingSlowdown, now);
-    let resumeNanos = slept ? runtimeWakeNanos(process) : 0;
+    const slept = spinning < 0 && now - station.idleSinceNanos(server) > spinNanos(process);
+    this.startsNanos = slept && !waitedForCore ? now + wakeLatencyNanos(process) : now;
+    const computing =
+      process.host.sharing === undefined ? 0 : computingBeside(process, station, waitedForCore, now);
+    this.sampleFactor(process, core, computing);
     // A reader touches little besides the message, so cold caches do not slow it.
     const reads = kind === JOB_IO && payload !== undefined;
-    if (host.coldCachesNanos > 0 && spinning < 0 && !reads)
+    const refills = spinning < 0 && !reads;
+    const preempts = given !== ANY_CORE && !reads;
+    this.chargeResumption(process, station, server, core, slept, refills, preempts);
+
+    this.tracer?.begins(traceOfJob(job), thread, server, now, this.startsNanos);
+    if (!reads) this.transport.stepNumber++;
+    const isStep = kind === JOB_MESSAGE || kind === JOB_TIMER;
+    if (computing > 0 && isStep && !process.urgent) this.shareCore(process.cores, computing);
+    this.endsNanos = isStep
+      ? this.runStep(process, thread, kind, source, payload)
+      : this.runIo(process, thread, kind, source, payload);
+    this.occupy(process, thread, server, core, isStep);
+  }
+
+  /** Returns true if the timer needs a step. Otherwise discards the timer, or begins its computation. */
+  private admitTimer(
+    process: Process,
+    thread: number,
+    server: number,
+    timer: TimerEntry,
+    holdsThread: boolean,
+  ): boolean {
+    if (!timer.live) {
+      // The timer was cancelled or set again while the job waited.
+      if (holdsThread) this.release(process, process.threads[thread]!, server);
+      return false;
+    }
+    if (timer.computation?.hasBegun !== false) return true;
+    process.threads[thread]!.hold(server);
+    this.computations.begin(process, thread, timer);
+    this.computations.plan(process.host);
+    return false;
+  }
+
+  /** Sets `factor` from the jitter, a slow CPU, noisy neighbours and a busy sibling hyperthread. */
+  private sampleFactor(process: Process, core: number, computing: number): void {
+    const now = this.clock.nowNanos;
+    const { neighbours, siblingSlowdown } = process.host;
+    this.factor = cpuFactor(process);
+    if (neighbours !== undefined) this.factor *= neighbours.factorAt(now);
+    if (siblingSlowdown !== undefined)
+      this.factor *= hyperthreadFactor(process.cores, core, computing, siblingSlowdown, now);
+  }
+
+  /** Sets `worksNanos`, which follows the CPU time of the runtime's wake-up, cold caches and a preemption. */
+  private chargeResumption(
+    process: Process,
+    station: Station,
+    server: number,
+    core: number,
+    slept: boolean,
+    refills: boolean,
+    preempts: boolean,
+  ): void {
+    const now = this.clock.nowNanos;
+    const { host } = process;
+    let resumeNanos = slept ? runtimeWakeNanos(process) : 0;
+    if (refills && host.coldCachesNanos > 0) {
+      const idleNanos = Math.max(0, now - station.idleSinceNanos(server));
       resumeNanos += cacheRefillNanos(host, core, station.lastCore(server), idleNanos, now);
-    if (given !== ANY_CORE && !reads) resumeNanos += preemptionNanos(host);
+    }
+    if (preempts) resumeNanos += preemptionNanos(host);
     const account = host.cpuAccount;
     if (account !== undefined) {
-      account.factor = factor;
+      account.factor = this.factor;
       account.job[WAKE_UPS] = resumeNanos;
     }
     this.step.split = account?.job;
-    this.factor = factor;
-    this.worksNanos = starts + toNanos(resumeNanos * factor);
+    this.worksNanos = this.startsNanos + toNanos(resumeNanos * this.factor);
+  }
 
-    this.tracer?.begins(traceOfJob(job), thread, server, now, starts);
-    if (!reads) this.transport.stepNumber++;
-    const isStep = kind === JOB_MESSAGE || kind === JOB_TIMER;
-    const { step } = this;
-    if (computing > 0 && isStep && !process.urgent) {
-      step.rivals = Math.max(0, (computing + cores.busyServers(now) + 1) / cores.servers - 1);
-      step.cpuBeforeNanos = this.worksNanos - starts;
-    }
-    const ends = isStep
-      ? this.runStep(process, thread, kind, source, payload)
-      : this.runIo(process, thread, kind, source, payload);
+  /** Makes the coming step share its core with the threads that compute (time-slices.ts). */
+  private shareCore(cores: Station, computing: number): void {
+    this.step.rivals = Math.max(
+      0,
+      (computing + cores.busyServers(this.clock.nowNanos) + 1) / cores.servers - 1,
+    );
+    this.step.cpuBeforeNanos = this.worksNanos - this.startsNanos;
+  }
 
-    if (process.speed !== 1 && ends > starts) this.slowedAtNanos.set(process.address, now);
+  /** Charges a job that has run to its thread, core and quota, and schedules the computations that it began. */
+  private occupy(process: Process, thread: number, server: number, core: number, isStep: boolean): void {
+    const now = this.clock.nowNanos;
+    const { step, startsNanos, endsNanos } = this;
+    const { cores, host } = process;
+    const station = process.threads[thread]!;
+    if (process.speed !== 1 && endsNanos > startsNanos) this.slowedAtNanos.set(process.address, now);
     // A thread that waits for the disk stays occupied, but releases its core.
     const blocked = isStep ? step.blockedNanos : 0;
     const descheduled = isStep ? step.descheduledNanos : 0;
-    const cpuNanos = ends - starts - blocked - descheduled;
+    const cpuNanos = endsNanos - startsNanos - blocked - descheduled;
     const computes = step.computations.length > 0;
-    if (computes) spin = 0;
-    station.occupy(server, ends, cpuNanos + blocked);
+    const spin = computes ? 0 : spinNanos(process);
+    station.occupy(server, endsNanos, cpuNanos + blocked);
     station.ranOn(server, core);
-    cores.occupy(core, starts + cpuNanos + spin, cpuNanos + spin);
-    account?.endJob(core, process.cpuKind, cpuNanos, spin);
+    cores.occupy(core, startsNanos + cpuNanos + spin, cpuNanos + spin);
+    host.cpuAccount?.endJob(core, process.cpuKind, cpuNanos, spin);
     if (process.idle?.shared === true && !computes) cores.markSpinning(core);
-    quota?.chargeStep(cpuNanos, now);
+    process.quota?.chargeStep(cpuNanos, now);
     if (computes) this.computations.schedule(process, thread, server, step.computations.splice(0));
     else if (host.sharing !== undefined && this.computations.isComputing(process))
       this.computations.plan(host);
