@@ -6,19 +6,6 @@ import type { Address } from "../../sim/machine.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { InputContext } from "../system/definition.ts";
 import type { Step } from "../system/requests.ts";
-import { factor, type Setting } from "../system/settings.ts";
-
-export const TIMEOUT_BACKOFF: Setting<number> = factor(
-  2,
-  "Each time a request times out, the operation multiplies its request timeout by this factor.",
-  { min: 1, max: 100 },
-);
-
-export const SUSPECT_TIMEOUTS: Setting<number> = factor(
-  10,
-  "After a request times out, the client prefers other nodes for this multiple of the request timeout.",
-  { min: 0, max: 1_000_000 },
-);
 
 /** A client's progress through the log. Both fields only increase. */
 export interface ReadProgress {
@@ -76,7 +63,3 @@ export function unsuspected(nodes: readonly Address[], suspects: Suspects, now: 
   );
   return others.length > 0 ? others : nodes;
 }
-
-/** The assumption that the clients of all logs add to an exploration, in which the clock stands still. */
-export const NO_OPERATION_TIMEOUT =
-  "Clients never reach `operationTimeout`. A backoff before a retry counts as a timeout.";

@@ -10,18 +10,25 @@
  * chain that found no spare unit stays short until the next failure.
  */
 
-import type { Address, CostModel } from "../../../sim/machine.ts";
+import type { CostModel } from "../../../sim/machine.ts";
+import { tabulate } from "../../../sim/structures/short-arrays.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { MESSAGE_COSTS } from "../../system/constants/costs.ts";
-import { LOG_WORK_COSTS } from "../../system/constants/hardware.ts";
 import { fitted } from "../../system/constants/provenance.ts";
 import { sequentialRole } from "../../system/coroutines.ts";
 import { defineSystem } from "../../system/definition.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
+import {
+  NO_OPERATION_TIMEOUT,
+  OPERATION_TIMEOUT,
+  readAndTrimOperations,
+  requestTimeoutSetting,
+  storageCostsOf,
+  TIMEOUT_BACKOFF,
+} from "../definitions.ts";
 import { inLatestEpoch } from "../latest-epoch.ts";
-import { latestInput, NO_OPERATION_TIMEOUT, readInput, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
 import { DETECTION_ATTEMPTS } from "../retry.ts";
 import { CORFU_INVARIANTS, corfuChecks } from "./checks.ts";
 import { manage } from "./manager.ts";
@@ -63,11 +70,10 @@ const settings = {
   recordSize: size(4_096, "Size of a record in messages and on disk.", {
     source: `${PAPER}: an entry is one flash page, into which clients pack small records`,
   }),
-  requestTimeout: time(
+  requestTimeout: requestTimeoutSetting("checks for a newer projection and retries", [
+    10 * MILLISECOND,
     100 * MILLISECOND,
-    "How long a client waits for a reply before it checks for a newer projection and retries.",
-    { fuzzValues: [10 * MILLISECOND, 100 * MILLISECOND], formerName: "patience" },
-  ),
+  ]),
   timeoutBackoff: {
     ...TIMEOUT_BACKOFF,
     description:
@@ -82,9 +88,7 @@ const settings = {
     "Wait before a client retries. It doubles while a reader waits at a hole, and grows after an operation has taken 1s.",
     { min: 1_000 },
   ),
-  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", {
-    formerName: "giveUp",
-  }),
+  operationTimeout: OPERATION_TIMEOUT,
   probeEvery: time(100 * MILLISECOND, "How often a manager probes the sequencer and the storage units.", {
     fuzzValues: [5 * MILLISECOND, 50 * MILLISECOND],
   }),
@@ -114,14 +118,7 @@ const sequencerCosts = (tokenNanos: number): Partial<CostModel<SequencerMessage>
     message.kind === "position" || message.kind === "tail" ? 0 : MESSAGE_COSTS.sendNanos(message),
 });
 
-/** Uses the costs of a Boki storage node, so that a comparison with Boki reflects only the protocols. */
-const storageCosts: Partial<CostModel<UnitMessage>> = {
-  receiveNanos(message) {
-    const baseNanos = MESSAGE_COSTS.receiveNanos(message);
-    if (message.kind === "write") return baseNanos + LOG_WORK_COSTS.storeRecord;
-    return message.kind === "read" ? baseNanos + LOG_WORK_COSTS.readRecord : baseNanos;
-  },
-};
+const storageCosts = storageCostsOf(({ kind }: UnitMessage) => (kind === "write" ? 1 : 0));
 
 const TOKEN = "token from the sequencer";
 const WRITE = "chain write";
@@ -160,15 +157,13 @@ export const corfu = defineSystem({
     ] as const;
     return waits
       .filter(([, nanos]) => operationTimeout <= nanos)
-      .map(([related, , message]) => ({ field: "operationTimeout", related: [related], message }));
+      .map(([related, , message]) => ({ field: "operationTimeout" as const, related: [related], message }));
   },
 
   build({ settings, mutation: named, add, addDynamicRole, lowLevel }): CorfuTopology {
     const mutation = named as CorfuMutation | undefined;
     const { chains, replicas, spares, durable, recordSize: recordBytes } = settings;
-    const several = (length: number, one: (index: number) => Address) =>
-      Array.from({ length }, (_, index) => one(index));
-    const sequencers = several(settings.sequencers, (index) =>
+    const sequencers = tabulate(settings.sequencers, (index) =>
       add("sequencer", {
         machine: sequencer,
         config: { isFirst: index === 0 },
@@ -178,7 +173,7 @@ export const corfu = defineSystem({
     addDynamicRole("leader", (stateOf) =>
       inLatestEpoch(sequencers, (address) => (stateOf(address) as CorfuSequencerState | undefined)?.epoch),
     );
-    const units = several(chains * replicas + spares, () =>
+    const units = tabulate(chains * replicas + spares, () =>
       add("storage", {
         machine: storage,
         config: { durable, recordBytes, mutation },
@@ -205,7 +200,7 @@ export const corfu = defineSystem({
       config: { first, replaces: mutation === "projectionReplaced" },
     });
     lowLevel.markFaultTolerant(register);
-    several(settings.managers, () =>
+    tabulate(settings.managers, () =>
       add("manager", {
         machine: sequentialRole(manage),
         config: {
@@ -233,23 +228,10 @@ export const corfu = defineSystem({
 
   operations: {
     append: { description: "Append a record.", run: append },
-    read: {
-      description:
-        "Read the client's next unread position or a random known one, and fill it if it is a hole.",
-      input: readInput,
-      run: read,
-    },
-    latest: {
-      description: "Find the tail of the log and read the last position.",
-      input: latestInput,
-      run: read,
-    },
-    tail: { description: "Find the tail of the log.", run: tail },
-    trim: {
-      description: "Trim the log up to a random position that the client knows of.",
-      input: trimInput,
-      run: trim,
-    },
+    ...readAndTrimOperations(
+      { read, tail, trim },
+      { read: "Read the client's next unread position or a random known one, and fill it if it is a hole." },
+    ),
   },
 
   invariants: CORFU_INVARIANTS,

@@ -11,17 +11,25 @@
  */
 
 import type { Address, CostModel } from "../../../sim/machine.ts";
+import { tabulate } from "../../../sim/structures/short-arrays.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 import { MESSAGE_COSTS } from "../../system/constants/costs.ts";
-import { LOG_WORK_COSTS, MACHINE_COSTS } from "../../system/constants/hardware.ts";
+import { MACHINE_COSTS } from "../../system/constants/hardware.ts";
 import { fitted } from "../../system/constants/provenance.ts";
 import { sequentialRole } from "../../system/coroutines.ts";
 import { defineSystem } from "../../system/definition.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import { auxiliaryOf } from "../auxiliary.ts";
+import {
+  NO_OPERATION_TIMEOUT,
+  OPERATION_TIMEOUT,
+  readAndTrimOperations,
+  requestTimeoutSetting,
+  storageCostsOf,
+  TIMEOUT_BACKOFF,
+} from "../definitions.ts";
 import { inLatestEpoch } from "../latest-epoch.ts";
-import { latestInput, NO_OPERATION_TIMEOUT, readInput, TIMEOUT_BACKOFF, trimInput } from "../log-clients.ts";
 import { DETECTION_ATTEMPTS } from "../retry.ts";
 import { ERWIN_INVARIANTS, erwinChecks } from "./checks.ts";
 import { manage } from "./controller.ts";
@@ -79,14 +87,7 @@ const settings = {
       fuzzValues: [5 * MILLISECOND],
     },
   ),
-  requestTimeout: time(
-    100 * MILLISECOND,
-    "How long a client waits for a reply before it checks for a newer view and retries.",
-    {
-      fuzzValues: [MILLISECOND, 10 * MILLISECOND],
-      formerName: "patience",
-    },
-  ),
+  requestTimeout: requestTimeoutSetting("checks for a newer view and retries"),
   timeoutBackoff: TIMEOUT_BACKOFF,
   timeoutsPerOperation: count(
     25,
@@ -96,9 +97,7 @@ const settings = {
   retryWait: time(MILLISECOND, "Initial backoff before a client retries when there is no newer view yet.", {
     min: 1_000,
   }),
-  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", {
-    formerName: "giveUp",
-  }),
+  operationTimeout: OPERATION_TIMEOUT,
   probeEvery: time(100 * MILLISECOND, "How often the controller probes the sequencing replicas.", {
     fuzzValues: [5 * MILLISECOND, 50 * MILLISECOND],
   }),
@@ -127,15 +126,9 @@ const replicaCosts = (appendNanos: number): Partial<CostModel<ErwinMessage>> => 
   sendNanos: (message) => (message.kind === "added" ? 0 : MESSAGE_COSTS.sendNanos(message)),
 });
 
-/** Uses the costs of a Boki storage node, so that a comparison with Boki reflects only the protocols. */
-const storageCosts: Partial<CostModel<ErwinMessage>> = {
-  receiveNanos(message) {
-    const baseNanos = MESSAGE_COSTS.receiveNanos(message);
-    if (message.kind === "store" || message.kind === "copy")
-      return baseNanos + LOG_WORK_COSTS.storeRecord * message.records.length;
-    return message.kind === "read" ? baseNanos + LOG_WORK_COSTS.readRecord : baseNanos;
-  },
-};
+const storageCosts = storageCostsOf((message: ErwinMessage) =>
+  message.kind === "store" || message.kind === "copy" ? message.records.length : 0,
+);
 
 const SHARD = "ordering: write to the shards";
 const REPLICATION = "ordering: replication within the shard";
@@ -180,9 +173,7 @@ export const erwin = defineSystem({
   build({ settings, mutation: named, add, addDynamicRole, lowLevel }): ErwinTopology {
     const mutation = named as ErwinMutation | undefined;
     const { durable, recordSize: recordBytes } = settings;
-    const several = (length: number, one: (index: number) => Address) =>
-      Array.from({ length }, (_, index) => one(index));
-    const shards = several(settings.shards, () => 0).map(() => {
+    const shards = tabulate(settings.shards, () => {
       const members: Address[] = [];
       const config = { members, durable, recordBytes, mutation };
       for (let i = 0; i < settings.shardReplicas; i++) {
@@ -201,7 +192,7 @@ export const erwin = defineSystem({
     });
     const members: Address[] = [];
     const first: ErwinView = { epoch: 0, members };
-    const replicas = several(settings.replicas + settings.spares, () =>
+    const replicas = tabulate(settings.replicas + settings.spares, () =>
       add("replica", {
         machine: replica,
         config: {
@@ -271,22 +262,10 @@ export const erwin = defineSystem({
   operations: {
     append: { description: "Append a record without waiting for its position.", run: append },
     place: { description: "Append a record and wait for its position.", run: place },
-    read: {
-      description: "Read the client's next unread position or a random known one.",
-      input: readInput,
-      run: read,
-    },
-    latest: {
-      description: "Find the tail of the log and read the last position.",
-      input: latestInput,
-      run: read,
-    },
-    tail: { description: "Find the tail of the log.", run: tail },
-    trim: {
-      description: "Trim the log up to a random position that the client knows to be stable.",
-      input: trimInput,
-      run: trim,
-    },
+    ...readAndTrimOperations(
+      { read, tail, trim },
+      { trim: "Trim the log up to a random position that the client knows to be stable." },
+    ),
   },
 
   invariants: ERWIN_INVARIANTS,

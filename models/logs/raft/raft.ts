@@ -1,29 +1,17 @@
-/**
- * A log replicated with Raft (Ongaro and Ousterhout, USENIX ATC'14), the usual alternative to a shared log.
- *
- * Clients send records to the leader, which replicates them to the followers and acknowledges once a majority
- * has them on disk: 4 hops and one disk write. Losing a follower does not interrupt appends. Losing the
- * leader stops them for one to two election timeouts.
- *
- * Trimming compacts the start of the log, and a follower that needs trimmed entries gets a snapshot. Not
- * modelled: membership changes and leadership transfer.
- */
-
-import type { Address, CostModel } from "../../../sim/machine.ts";
+import type { Address } from "../../../sim/machine.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { MESSAGE_COSTS } from "../../system/constants/costs.ts";
-import { LOG_WORK_COSTS } from "../../system/constants/hardware.ts";
 import { defineSystem } from "../../system/definition.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import {
-  latestInput,
   NO_OPERATION_TIMEOUT,
-  readInput,
+  OPERATION_TIMEOUT,
+  readAndTrimOperations,
+  requestTimeoutSetting,
   SUSPECT_TIMEOUTS,
+  storageCostsOf,
   TIMEOUT_BACKOFF,
-  trimInput,
-} from "../log-clients.ts";
+} from "../definitions.ts";
 import { RAFT_INVARIANTS, raftChecks } from "./checks.ts";
 import { ON_DISK } from "./log.ts";
 import type { RaftMessage } from "./messages.ts";
@@ -63,14 +51,7 @@ const settings = {
     "A node starts an election after hearing from no leader for one to two times this long.",
     { source: `${ETCD}: \`election-timeout\``, fuzzValues: [10 * MILLISECOND, 50 * MILLISECOND] },
   ),
-  requestTimeout: time(
-    100 * MILLISECOND,
-    "How long a client waits for a reply before it tries the next node.",
-    {
-      fuzzValues: [MILLISECOND, 10 * MILLISECOND],
-      formerName: "patience",
-    },
-  ),
+  requestTimeout: requestTimeoutSetting("tries the next node"),
   timeoutBackoff: TIMEOUT_BACKOFF,
   suspectTimeouts: SUSPECT_TIMEOUTS,
   retryWait: time(
@@ -78,21 +59,13 @@ const settings = {
     "Initial backoff of a client while it cannot reach a leader. It doubles up to `requestTimeout`.",
     { min: 1_000 },
   ),
-  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", {
-    formerName: "giveUp",
-  }),
+  operationTimeout: OPERATION_TIMEOUT,
 };
 
-/** Uses the costs of a Boki storage node, so that a comparison with Boki reflects only the protocols. */
-const nodeCosts: Partial<CostModel<RaftMessage>> = {
-  receiveNanos(message) {
-    const baseNanos = MESSAGE_COSTS.receiveNanos(message);
-    if (message.kind === "propose") return baseNanos + LOG_WORK_COSTS.storeRecord;
-    if (message.kind === "appendEntries")
-      return baseNanos + LOG_WORK_COSTS.storeRecord * message.entries.length;
-    return message.kind === "read" ? baseNanos + LOG_WORK_COSTS.readRecord : baseNanos;
-  },
-};
+const nodeCosts = storageCostsOf((message: RaftMessage) => {
+  if (message.kind === "appendEntries") return message.entries.length;
+  return message.kind === "propose" ? 1 : 0;
+});
 
 const REPLICATION = "replication to the followers";
 const LEADER = "request to the leader";
@@ -186,22 +159,7 @@ export const raft = defineSystem({
 
   operations: {
     append: { description: "Append a record.", run: append },
-    read: {
-      description: "Read the client's next unread position or a random known one.",
-      input: readInput,
-      run: read,
-    },
-    latest: {
-      description: "Find the tail of the log and read the last position.",
-      input: latestInput,
-      run: read,
-    },
-    tail: { description: "Find the tail of the log.", run: tail },
-    trim: {
-      description: "Trim the log up to a random position that the client knows of.",
-      input: trimInput,
-      run: trim,
-    },
+    ...readAndTrimOperations({ read, tail, trim }),
   },
 
   invariants: RAFT_INVARIANTS,

@@ -1,32 +1,17 @@
-/**
- * Scalog, a shared log that replicates records first and orders them afterwards (Ding et al., NSDI'20).
- * Boki's log belongs to the same family.
- *
- * A client sends its record to any storage server, which replicates it within its shard. All servers
- * periodically report their record counts, and the ordering layer turns the reports into cuts. An append
- * takes 7 hops and two waits of up to one interval each. There is no per-append sequencer, so throughput
- * grows with the number of shards. When a server fails, its shard is finalized and clients move to the other
- * shards.
- *
- * Not modelled: adding shards, and aggregators between the servers and the ordering layer, which pay off from
- * about 50 servers.
- */
-
-import type { Address, CostModel } from "../../../sim/machine.ts";
+import type { Address } from "../../../sim/machine.ts";
 import { MICROSECOND, MILLISECOND, SECOND } from "../../../sim/units.ts";
-import { MESSAGE_COSTS } from "../../system/constants/costs.ts";
-import { LOG_WORK_COSTS } from "../../system/constants/hardware.ts";
 import { defineSystem } from "../../system/definition.ts";
 import type { PhaseTable } from "../../system/phases.ts";
 import { count, onOff, size, time } from "../../system/settings.ts";
 import {
-  latestInput,
   NO_OPERATION_TIMEOUT,
-  readInput,
+  OPERATION_TIMEOUT,
+  readAndTrimOperations,
+  requestTimeoutSetting,
   SUSPECT_TIMEOUTS,
+  storageCostsOf,
   TIMEOUT_BACKOFF,
-  trimInput,
-} from "../log-clients.ts";
+} from "../definitions.ts";
 import { ON_DISK as NODE_ON_DISK } from "../raft/log.ts";
 import { isObsolete } from "../raft/obsolete.ts";
 import { addRaftRoles } from "../raft/roles.ts";
@@ -91,31 +76,17 @@ const settings = {
       fuzzValues: [10 * MILLISECOND, 50 * MILLISECOND],
     },
   ),
-  requestTimeout: time(
-    100 * MILLISECOND,
-    "How long a client waits for a reply before it asks the other servers of the shard.",
-    {
-      fuzzValues: [MILLISECOND, 10 * MILLISECOND],
-      formerName: "patience",
-    },
-  ),
+  requestTimeout: requestTimeoutSetting("asks the other servers of the shard"),
   timeoutBackoff: TIMEOUT_BACKOFF,
   suspectTimeouts: SUSPECT_TIMEOUTS,
   retryWait: time(MILLISECOND, "Initial backoff before a client retries.", { min: 1_000 }),
-  operationTimeout: time(10 * SECOND, "How long a client keeps retrying an operation before it gives up.", {
-    formerName: "giveUp",
-  }),
+  operationTimeout: OPERATION_TIMEOUT,
 };
 
-/** Uses the costs of a Boki storage node, so that a comparison with Boki reflects only the protocols. */
-const storageCosts: Partial<CostModel<DataServerMessage>> = {
-  receiveNanos(message) {
-    const baseNanos = MESSAGE_COSTS.receiveNanos(message);
-    if (message.kind === "append") return baseNanos + LOG_WORK_COSTS.storeRecord;
-    if (message.kind === "replicate") return baseNanos + LOG_WORK_COSTS.storeRecord * message.ids.length;
-    return message.kind === "read" ? baseNanos + LOG_WORK_COSTS.readRecord : baseNanos;
-  },
-};
+const storageCosts = storageCostsOf((message: DataServerMessage) => {
+  if (message.kind === "replicate") return message.ids.length;
+  return message.kind === "append" ? 1 : 0;
+});
 
 const REPLICATION = "replication within the shard";
 const ORDER = "consensus on the cut";
@@ -165,7 +136,7 @@ export const scalog = defineSystem({
       .filter((field) => ({ electionTimeout, detection })[field] <= 2 * heartbeat)
       .map((field) => ({
         field,
-        related: ["heartbeat"],
+        related: ["heartbeat" as const],
         message: "a single late heartbeat would be treated as a failure",
       })),
 
@@ -240,22 +211,7 @@ export const scalog = defineSystem({
 
   operations: {
     append: { description: "Append a record.", run: append },
-    read: {
-      description: "Read the client's next unread position or a random known one.",
-      input: readInput,
-      run: read,
-    },
-    latest: {
-      description: "Find the tail of the log and read the last position.",
-      input: latestInput,
-      run: read,
-    },
-    tail: { description: "Find the tail of the log.", run: tail },
-    trim: {
-      description: "Trim the log up to a random position that the client knows of.",
-      input: trimInput,
-      run: trim,
-    },
+    ...readAndTrimOperations({ read, tail, trim }),
   },
 
   invariants: SCALOG_INVARIANTS,
