@@ -10,6 +10,8 @@
  * Safety: the context is created before the call can be dispatched, and the callee's progress is merged into
  * the caller's in the same step that writes the result to the caller's channel. So neither call can issue a
  * log operation before its context is up to date.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Effects, Machine } from "../../sim/machine.ts";

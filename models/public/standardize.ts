@@ -2,6 +2,8 @@
  * Checks a user's definitions (shapes/) and translates them to the internal types, so that the rest of bokisim sees
  * only valid values and standard names. This happens when a definition is used, because a program may spread the
  * result of `defineSystem` into another object.
+ *
+ * On a first reading, skip the conditions on `bug`, which inject mutations.
  */
 
 import type { Functions } from "../functions/functions.ts";

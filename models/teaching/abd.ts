@@ -11,6 +11,8 @@
  * because the version that it found may be at one replica only, where a later read could miss it.
  *
  * Replicas have no disk. A minority may be unreachable, but a replica must not restart.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address, Machine } from "../../sim/machine.ts";

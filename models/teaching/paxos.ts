@@ -13,6 +13,8 @@
  *
  * To stay small, a server proposes only once, retransmits nothing and has no disk. A write that loses times
  * out, and a read waits until its server has learned the decision.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";

@@ -10,6 +10,8 @@
  * the outcome, and blocks while the coordinator is down.
  *
  * The network must not duplicate messages: the coordinator would take a second `begin` for a new transaction.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address, Effects, Machine } from "../../sim/machine.ts";

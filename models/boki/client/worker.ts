@@ -9,6 +9,8 @@
  * The worker abandons its call, and the call's operations in flight, when the engine no longer knows the
  * call. It learns this when the engine announces a restart, answers an operation with `cancelled`, or
  * dispatches another call.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address, Effects, Machine, OperationId } from "../../../sim/machine.ts";

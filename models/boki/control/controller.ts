@@ -9,11 +9,14 @@
  * Why sealing is safe: an entry commits when floor(R/2)+1 of a log's R sequencers hold it, and the log is
  * sealed when ceil(R/2) frozen sequencers have reported. The two quorum sizes sum to R+1, so the quorums
  * intersect, and every committed entry is held by at least one sequencer that reported.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";
 import { tabulate } from "../../../sim/structures/short-arrays.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import { precondition } from "../../system/precondition.ts";
 import type { MetalogEntry } from "../metalog/entry.ts";
 import type { Defects } from "../protocol/defects.ts";
 import type { LogspaceId, NodeId, ViewId } from "../protocol/identifiers.ts";
@@ -267,6 +270,7 @@ function enoughMembers({ sequencers, engines, storages }: Members, config: Contr
 }
 
 function nextSpec(state: ControllerState, view: View, members: Members, out: ControllerEffects): ViewSpec {
+  precondition(enoughMembers(members, state.config), "the members suffice for every replica");
   // The primaries come first in the list, so offline backups stay at its end.
   const online = members.sequencers.filter(({ isOffline }) => !isOffline);
   const offline = members.sequencers.filter(({ isOffline }) => isOffline);
@@ -345,6 +349,7 @@ function isSealed(state: ControllerState, seal: Seal): boolean {
 }
 
 function publishFinalize(state: ControllerState, out: ControllerEffects): void {
+  precondition(state.phase === "sealing", "the view is frozen");
   const { viewId } = state.view!;
   const logs = state.seals.map((seal) => mergeSealReports(seal, state.config.mutation));
   const name = finalizeName(viewId);

@@ -6,6 +6,8 @@
  * When a view is finalized, the engine first applies the metalog's sealed tail. Only then is an append that
  * is still unordered guaranteed not to be in the log. The engine discards it, and the worker may safely retry
  * (docs/models/boki-recovery.md, "Phases of a view").
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address } from "../../../sim/machine.ts";

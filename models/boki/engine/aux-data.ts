@@ -1,6 +1,8 @@
 /**
  * Auxiliary data at an engine: a per-record cache entry that is neither ordered nor durable
  * (docs/models/boki.md, "The API").
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address } from "../../../sim/machine.ts";

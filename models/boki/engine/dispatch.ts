@@ -13,6 +13,8 @@
  * idle. This is safe because a worker that receives a new call abandons the previous one. A restarted worker
  * also announces itself, and the engine then fails that worker's call as lost (docs/models/boki-recovery.md,
  * "Failures").
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address } from "../../../sim/machine.ts";

@@ -6,6 +6,8 @@
  * The engine stops accepting appends when its view is frozen. When the view is finalized, it applies each log
  * up to the final position. It accepts appends again in the next view, if this incarnation is a member
  * (docs/models/boki-recovery.md, "Phases of a view").
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Machine } from "../../../sim/machine.ts";

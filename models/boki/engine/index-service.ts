@@ -6,6 +6,8 @@
  * When a query finds a seqnum, the engine looks for the record in its cache. On a miss it asks a storage node
  * of the record's shard, in the record's view, to send the record to the origin engine. A query that must
  * also search another view continues at that view's index.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address } from "../../../sim/machine.ts";

@@ -3,6 +3,8 @@
  * seqnums from the metalog (docs/models/boki.md, "The append path"). Once it has applied the sealed tail, any
  * append that is still pending is guaranteed not to be in the log (docs/models/boki-recovery.md, "Phases of a
  * view").
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address, Effects } from "../../../sim/machine.ts";

@@ -5,6 +5,8 @@
  * The rebuild does not use the metalog, which the sequencers may have lost too. The storage nodes know the
  * position of every record, and the `finalize` event in ZooKeeper has the log's length and its trims. Queries
  * wait until the index is complete, so none sees a part of the log.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { addScannedRecords, completeRebuilt, recordCountOf } from "../index/log-index.ts";

@@ -1,4 +1,8 @@
-/** The state of an engine, and the helpers that its files share (docs/models/boki.md, "The engine"). */
+/**
+ * The state of an engine, and the helpers that its files share (docs/models/boki.md, "The engine").
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
+ */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
 import type { InFlight } from "../../../sim/structures/in-flight.ts";

@@ -9,6 +9,8 @@
  *
  * When the view is finalized, the index advances to the final position and never changes again
  * (docs/models/boki-recovery.md).
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Effects } from "../../../sim/machine.ts";

@@ -5,6 +5,8 @@
  * An initial query waits until the index has reached the reader's metalog progress. A continuation, which is
  * a query that comes from a newer view, waits until the index is complete, so that it cannot miss a record of
  * this view.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Effects } from "../../../sim/machine.ts";

@@ -7,6 +7,8 @@
  * its progress in each of its shards equals the entry's start for that shard. This works because every entry
  * lists the starts of all shards. A trim orders no records, so a lite applier treats it like a cut of other
  * shards.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { LogspaceId } from "../protocol/identifiers.ts";

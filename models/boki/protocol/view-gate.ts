@@ -2,6 +2,8 @@
  * The view handling that all log nodes share: follows the view events from ZooKeeper, and holds messages for
  * a future view until that view is installed (docs/models/boki.md, "Messages"). Nodes install a view at
  * different times, so a node can receive messages for a view that it does not know yet.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address, Effects } from "../../../sim/machine.ts";

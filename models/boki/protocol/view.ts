@@ -4,6 +4,8 @@
  *
  * Roles are assigned by position in the view's lists, never by node id, because the controller may order the
  * lists arbitrarily. The order of the engine list is the order of the shards within a cut.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { tabulate } from "../../../sim/structures/short-arrays.ts";

@@ -5,9 +5,12 @@
  * Entries can arrive out of order because a link consists of several connections, so the backup acknowledges
  * only its gap-free prefix. The primary treats an acknowledgement of position p as "holds every entry before
  * p", and sealing depends on that.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Effects } from "../../../sim/machine.ts";
+import { precondition } from "../../system/precondition.ts";
 import {
   type ApplierState,
   createApplier,
@@ -54,6 +57,7 @@ export function storeEntry(
 }
 
 function hold(state: BackupState, self: NodeId, entry: MetalogEntry, out: Effects<BokiMessage>): void {
+  precondition(entry.position === state.window.end, "the entry leaves no gap", state.applier.mutation);
   out.observe?.({ kind: "applied", role: "backup", node: self, entry } satisfies Observation);
   extend(state.window, entry);
 }

@@ -10,12 +10,15 @@
  *
  * At most one cut is uncommitted at a time, and uncommitted cuts and trims together never exceed the length
  * of a seal report. A single report therefore covers every entry whose fate the seal has to decide.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Effects } from "../../../sim/machine.ts";
 import { ascending } from "../../../sim/structures/short-arrays.ts";
 import type { ShardReports } from "../../system/design/decisions.ts";
 import { type Designed, designMember, designOf } from "../../system/design/designs.ts";
+import { precondition } from "../../system/precondition.ts";
 import {
   type CutEntry,
   cutEntry,
@@ -183,8 +186,9 @@ function hasRoom({ metalogPosition, replicatedPosition, uncommittedMax }: Primar
   return metalogPosition - replicatedPosition < uncommittedMax;
 }
 
-/** Makes a cut that orders all fully replicated records, and sends it to the backups. Requires `mayCut`. */
+/** Makes a cut that orders all fully replicated records, and sends it to the backups. */
 export function cut(state: PrimaryState, directory: Directory, out: Effects<BokiMessage>): void {
+  precondition(mayCut(state), "the previous cut is committed, and another entry fits a seal report");
   const shards = ascending(state.dirty);
   // The minimum is taken now, so the cut includes progress reported after a shard became dirty.
   const deltas: number[] = [];
@@ -219,6 +223,7 @@ export function trim(state: PrimaryState, what: Trim, directory: Directory, out:
 }
 
 function makeTrim(state: PrimaryState, what: Trim, directory: Directory, out: Effects<BokiMessage>): void {
+  precondition(hasRoom(state), "another uncommitted entry fits a seal report");
   const { logspace, metalogPosition, seqnumPosition, lastCut, view } = state;
   const empty = cutEntry(logspace, metalogPosition, seqnumPosition, lastCut, [], [], view.engines.length);
   replicate(state, { ...empty, trim: what }, directory, out);
@@ -231,6 +236,7 @@ function replicate(
   directory: Directory,
   out: Effects<BokiMessage>,
 ): void {
+  precondition(entry.position === state.metalogPosition, "the entry is the next of the metalog");
   state.metalogPosition++;
   extend(state.window, entry);
   const { replicatedPosition, view } = state;
@@ -300,6 +306,7 @@ function commit(
   directory: Directory,
   out: Effects<BokiMessage>,
 ): void {
+  precondition(position <= state.metalogPosition, "the primary made the entries to commit", state.mutation);
   while (state.replicatedPosition < position) {
     let entry = entryAt(state.window, state.replicatedPosition)!;
     state.replicatedPosition++;

@@ -3,9 +3,18 @@
  * in the view's list (docs/models/boki.md, "The sequencer node"). The replication protocol is in primary.ts
  * and backup.ts. This file adds view changes, message routing and the cut timer.
  *
+ * The protocol is like Multi-Paxos with an external leader election, as in Vertical Paxos. A view is a ballot,
+ * the primary is its leader, the log's sequencers are the acceptors, and a metalog position is a slot.
+ * Replicating an entry to a majority is phase 2. Sealing is phase 1: a frozen sequencer promises to accept
+ * nothing more and reports what it accepted, and the seal quorum intersects every majority. Unlike in Paxos,
+ * no new leader proposes the reported entries again. The controller records them in ZooKeeper as the end of
+ * the old metalog, and the next view starts an empty one.
+ *
  * The sealing rule: once a sequencer has seen the freeze of a view, it makes no cut or trim, acknowledges no
  * entry and commits nothing in that view. The controller derives the end of each log from the seal reports,
  * so a report must remain a complete account of its sender (docs/models/boki-recovery.md, "Sealing").
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { jitter } from "../../../sim/explore/abstraction.ts";

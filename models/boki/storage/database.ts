@@ -4,6 +4,8 @@
  *
  * If a disk write fails, the record stays in memory and the next flush retries it. A record never counts as
  * persisted unless its write succeeded.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { damageOf } from "../../../sim/faults/damage.ts";

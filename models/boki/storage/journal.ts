@@ -11,13 +11,14 @@
 
 import { damageOf } from "../../../sim/faults/damage.ts";
 import type { Bytes } from "../../../sim/units.ts";
+import { precondition } from "../../system/precondition.ts";
 import { indexInEntry, type MetalogEntry, vectorAt } from "../metalog/entry.ts";
 import { join, type LogspaceId, viewOf } from "../protocol/identifiers.ts";
 import type { FinalLog, LogRecord } from "../protocol/messages.ts";
 import { recordBytes } from "../protocol/observations.ts";
 import { METALOG_VIEWS_KEPT } from "../protocol/view.ts";
 import { rowAt, tableOf } from "./database.ts";
-import { journalTable, type LogStorageState, observeStored } from "./shards.ts";
+import { journalTable, type LogStorageState, observeStored, orderedCount } from "./shards.ts";
 import {
   armRepair,
   isJournalled,
@@ -70,8 +71,10 @@ export function journalSynced(state: StorageState, out: StorageEffects): void {
   if (state.unsyncedLogs.length > 0) startSync(state, out);
 }
 
-/** Writes a log's checkpoint. All records that the node has ordered must be in the database. */
-export function writeCheckpoint({ applier }: LogStorageState, out: StorageEffects): void {
+/** Writes a log's checkpoint. Recovery starts there, and skips the earlier records. */
+export function writeCheckpoint(log: LogStorageState, out: StorageEffects): void {
+  precondition(log.flushed === orderedCount(log), "every ordered record is in the database");
+  const { applier } = log;
   out.put(CHECKPOINTS, applier.logspace, applier.metalogPosition, CHECKPOINT_BYTES);
 }
 

@@ -1,4 +1,8 @@
-/** A storage node's messages to engines: index data for index replicas, and records for readers. */
+/**
+ * A storage node's messages to engines: index data for index replicas, and records for readers.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
+ */
 
 import { lruGet } from "../../../sim/structures/lru.ts";
 import {

@@ -1,6 +1,8 @@
 /**
  * Reads by seqnum from one physical log of a storage node (docs/models/boki.md, "Storage"). A read is parked
  * until the node has ordered its record, and is then served from memory or from the database.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Effects } from "../../../sim/machine.ts";

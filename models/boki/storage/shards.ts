@@ -8,6 +8,8 @@
  * under its seqnum and its index data goes to the index replicas. The flush thread then writes it to the
  * database, after which it may be evicted, oldest first. Records that are still unordered when the view is
  * finalized are discarded (docs/models/boki-recovery.md, "Phases of a view").
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Effects } from "../../../sim/machine.ts";

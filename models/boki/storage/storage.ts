@@ -8,6 +8,8 @@
  * applies the sealed tail, discards the records that remain unordered, and answers the parked reads. If the
  * tail does not reach back far enough, the node fetches the missing entries from the log's sequencers, even
  * after it has moved to a later view (docs/models/boki-recovery.md).
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { jitter } from "../../../sim/explore/abstraction.ts";

@@ -12,6 +12,8 @@
  *
  * This gives snapshot isolation. Write skew is possible: two transactions that read the same objects and
  * write different ones both commit.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { append, checkTail, LogError, OperationError, work } from "../../boki/client/log-api.ts";

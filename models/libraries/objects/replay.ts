@@ -1,6 +1,8 @@
 /**
  * BokiStore's log replay: computes an object's document at a log position, and the outcome of a commit. Both
  * depend only on the records. Aux data is a cache that shortens the replay.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { append, type LogEntry, readPrev, setAuxData, work } from "../../boki/client/log-api.ts";

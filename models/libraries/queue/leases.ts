@@ -7,6 +7,8 @@
  * returns for expired leases. Log order decides races: a confirmation succeeds unless a return precedes it.
  * So a message may be processed more than once, but exactly one consumer's confirmation succeeds, however
  * slow the others are.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { type Nanos, SECOND } from "../../../sim/units.ts";

@@ -10,6 +10,8 @@
  * If a consumer's cached state is empty, it syncs first, and appends nothing if the queue is still empty. The
  * cached state becomes empty only after a pop has returned nothing, so one pop record is wasted each time the
  * queue drains.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { type Nanos, SECOND } from "../../../sim/units.ts";

@@ -8,6 +8,8 @@
  *
  * Trimming by tag only hides records from readers. Storage nodes free disk space only when the whole LogBook
  * is trimmed, so give a queue its own LogBook to bound its size.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { type Nanos, SECOND } from "../../../sim/units.ts";

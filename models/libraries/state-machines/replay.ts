@@ -1,4 +1,8 @@
-/** Replays the log on a server, and answers the clients that waited for it. */
+/**
+ * Replays the log on a server, and answers the clients that waited for it.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
+ */
 
 import { type Requester, reply } from "../../logs/requester.ts";
 import {

@@ -8,6 +8,8 @@
  * immediately.
  *
  * A server has one thread, because it applies commands sequentially.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { jitter } from "../../../sim/explore/abstraction.ts";

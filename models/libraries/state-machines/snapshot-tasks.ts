@@ -1,6 +1,8 @@
 /**
  * A server's snapshot tasks: saving snapshots, trimming the log below them, and restoring from them. A server
  * runs one save at a time, because saves would otherwise pile up on a slow log.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { type RecordItem, type ReplicaSnapshot, type Saved, snapshotOf, UNSAVED } from "./commands.ts";

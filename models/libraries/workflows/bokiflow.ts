@@ -12,6 +12,8 @@
  *   (write-once.ts).
  * - A callee's instance ID is derived from the caller's ID and step number. A repeated call resumes the same
  *   instance, and the first result that it logs for the caller wins.
+ *
+ * On a first reading, skip the conditions on `bug`, which inject mutations.
  */
 
 import { choose, now, readNext } from "../../boki/client/log-api.ts";

@@ -5,6 +5,8 @@
  * A row holds at most `rowCapacity` names. When it is full, a new row is linked after it, starting with the
  * same value. The head row is the item that a plain DynamoDB client would see, and the last row holds the
  * current value.
+ *
+ * On a first reading, skip the conditions on `bug`, which inject mutations.
  */
 
 import { choose } from "../../boki/client/log-api.ts";

@@ -8,6 +8,8 @@
  *
  * Each record also names its predecessor, which its writer had verified to be effective. A reader therefore
  * scans back only as far as that predecessor.
+ *
+ * On a first reading, skip the conditions on `bug`, which inject mutations.
  */
 
 import { type LogEntry, readPrev } from "../../boki/client/log-api.ts";

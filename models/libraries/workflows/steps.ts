@@ -5,6 +5,8 @@
  * record. If several records exist for a step, the first in the log wins. All executions of the instance,
  * concurrent or after a crash, therefore continue with the same results. A re-execution first reads the
  * stream, and skips the steps that are already done.
+ *
+ * On a first reading, skip the conditions on `bug`, which inject mutations.
  */
 
 import { append, LogError, OperationError, readNext } from "../../boki/client/log-api.ts";

@@ -4,6 +4,8 @@
  *
  * A workflow's body is written once, against the `Workflow` interface. The scenario selects the
  * implementation: BokiFlow, Beldi or the unsafe baseline.
+ *
+ * On a first reading, skip the conditions on `bug`, which inject mutations.
  */
 
 import { byValue, serializedCopy } from "../../functions/by-value.ts";

@@ -6,6 +6,8 @@
  * or a later one. A dropped write is equivalent to one that was overwritten immediately. That argument fails
  * if the later write depends on the item's value, so conditional writes and changes leave the version alone.
  * The item lists their seqnums in `CHANGES` instead.
+ *
+ * On a first reading, skip the conditions on `bug`, which inject mutations.
  */
 
 import type { Seqnum } from "../../boki/protocol/identifiers.ts";

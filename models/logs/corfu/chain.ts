@@ -5,6 +5,8 @@
  * The head of the chain arbitrates between competing writers. Any client that has written or read the head's
  * value may copy it to the other replicas. A reader can therefore fill a hole: it completes a partial write,
  * or writes junk if the head has no value.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address } from "../../../sim/machine.ts";

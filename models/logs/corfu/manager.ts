@@ -8,6 +8,8 @@
  *
  * In the paper, clients take these steps themselves. All the state that a manager needs is on the auxiliary
  * and the units, so a manager may crash at any point, and the next round starts over.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address, Tagged } from "../../../sim/machine.ts";

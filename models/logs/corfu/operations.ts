@@ -1,6 +1,8 @@
 /**
  * CORFU's client library. Clients drive the protocol: they get a token from the sequencer, write each replica
  * themselves, and fill the holes that other clients leave.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address } from "../../../sim/machine.ts";

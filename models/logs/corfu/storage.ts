@@ -6,6 +6,8 @@
  * addresses give the tail.
  *
  * A reply never reveals a write that a power loss could still undo. Writes are synced by group commit.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { damageOf } from "../../../sim/faults/damage.ts";

@@ -1,6 +1,8 @@
 /**
  * Erwin's client library. A client sends each record to all sequencing replicas, and waits for the record's
  * position only if it needs it.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address } from "../../../sim/machine.ts";

@@ -5,6 +5,8 @@
  * to its records in arrival order and writes them to the shards. All replicas then garbage-collect these
  * records, and only after that does the stable position advance. So whichever replica survives a failure, it
  * never reorders a record that a reader may have seen.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";

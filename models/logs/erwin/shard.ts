@@ -4,6 +4,8 @@
  *
  * A failed leader may leave positions partly written, and the next view may overwrite them. A read therefore
  * waits until its position is stable.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { damageOf } from "../../../sim/faults/damage.ts";

@@ -8,6 +8,8 @@
  *
  * A candidate runs a PreVote round before it increments its term, so that a node returning from a partition
  * does not depose a healthy leader.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { hasElapsed } from "../../../sim/explore/abstraction.ts";

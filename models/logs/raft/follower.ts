@@ -4,6 +4,8 @@
  * The consistency check accepts entries only if the follower's log has an entry at `prevLogIndex` with
  * `prevLogTerm`. By induction this gives the Log Matching property. Entries that conflict with the leader's
  * were never committed, so the follower truncates them.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address } from "../../../sim/machine.ts";

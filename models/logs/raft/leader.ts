@@ -5,12 +5,15 @@
  * the current term. An older entry can be on a majority and still be overwritten by a later leader (Figure 8
  * of the paper). Committing an entry commits all earlier ones. Proposals that arrive during a disk write form
  * the next batch.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address } from "../../../sim/machine.ts";
 import { type GrowMap, get, growMap, set } from "../../../sim/structures/grow-map.ts";
 import { add, createInFlight, find, remove } from "../../../sim/structures/in-flight.ts";
 import type { Bytes } from "../../../sim/units.ts";
+import { precondition } from "../../system/precondition.ts";
 import { whenSynced } from "../group-commit.ts";
 import { payloadOf } from "../records.ts";
 import { type Requester, reply, requesterOf } from "../requester.ts";
@@ -38,6 +41,7 @@ const IN_FLIGHT_BYTES_MAX: Bytes = 1 << 20;
 const MISSED_HEARTBEATS_MAX = 3;
 
 export function becomeLeader(state: RaftNodeState, out: Out): void {
+  precondition(2 * state.votes.length > state.config.nodes.length, "a majority voted for this node");
   const { config, log, term } = state;
   if (config.mutation === "dropsUncommitted" && state.commitIndex < lastIndex(log)) {
     out.observe?.({ kind: "dropped", index: state.commitIndex + 1, isLeader: true });

@@ -1,6 +1,8 @@
 /**
  * A Raft node's state, and the steps that all roles share: appending, replying after a sync, committing and
  * stepping down.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { jitter } from "../../../sim/explore/abstraction.ts";

@@ -1,6 +1,8 @@
 /**
  * Scalog's client library. A client appends at any storage server. If that server times out, the client asks
  * the rest of the shard for the outcome.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address } from "../../../sim/machine.ts";

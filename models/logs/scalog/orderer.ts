@@ -8,6 +8,8 @@
  *
  * A shard with an unresponsive server can order no more records. The leader finalizes that shard with a last
  * cut, and clients move to the other shards.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";

@@ -3,6 +3,8 @@
  *
  * Replication is FIFO. A backup is always a prefix of the primary's segment, so a count describes it fully. A
  * backup that detects a gap asks the primary to resend from there.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { damageOf } from "../../../sim/faults/damage.ts";

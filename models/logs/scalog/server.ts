@@ -1,4 +1,8 @@
-/** A Scalog storage server's state, and its reports to the ordering leader. */
+/**
+ * A Scalog storage server's state, and its reports to the ordering leader.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
+ */
 
 import type { Address, Effects } from "../../../sim/machine.ts";
 import type { InFlight } from "../../../sim/structures/in-flight.ts";

@@ -5,6 +5,8 @@
  * The server reports its record counts to the ordering leader, and acknowledges an append once a cut has
  * assigned its position. After a restart it first fetches its own segment from its peers, because a power
  * loss may have destroyed the end of it.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Machine } from "../../../sim/machine.ts";

@@ -7,6 +7,8 @@
  * as it is accepted, and its result is discarded.
  *
  * When a call ends, the engine first dispatches the worker's next call and then sends the result.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address } from "../../../sim/machine.ts";

@@ -10,11 +10,14 @@
  * arrives. Arriving calls overtake queued ones, a freed worker takes the next call regardless of the limit,
  * and workers stay idle next to a non-empty queue after the limit has risen. If the limit can be 0, queued
  * calls may wait forever.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import { MICROSECOND } from "../../../sim/units.ts";
 import type { FunctionLoad } from "../../system/design/decisions.ts";
 import { designOf } from "../../system/design/designs.ts";
+import { precondition } from "../../system/precondition.ts";
 import { dropHead, headOf, pendingCount, pushPending } from "../gateway/pending-calls.ts";
 import type { ClientId } from "../protocol/messages.ts";
 import { Bug } from "../protocol/mutations.ts";
@@ -162,6 +165,7 @@ function dispatch(
 ): void {
   const record = state.tracingLog[recordIndex]!;
   const worker = state.workers[client]!;
+  precondition(worker.recordIndex === NO_RECORD, "the worker is idle", state.config.mutation);
   worker.calls++;
   if (state.config.mutation === Bug.newWorkerTwice && worker.calls === 1) dispatcher.idle.unshift(client);
   record.client = client;

@@ -5,6 +5,8 @@
  * dropped, and the engine reconnects to the gateway. The released engine only forgets the dead peer. The
  * running call gets no result and counts against the concurrency limit forever, and the engine never
  * reconnects.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address } from "../../../sim/machine.ts";

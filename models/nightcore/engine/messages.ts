@@ -1,4 +1,8 @@
-/** Builds the engine's outgoing messages and chooses their connections (docs/models/nightcore.md). */
+/**
+ * Builds the engine's outgoing messages and chooses their connections (docs/models/nightcore.md).
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
+ */
 
 import type { Nanos } from "../../../sim/units.ts";
 import type { CallOutput, ClientId, EngineToWorker } from "../protocol/messages.ts";

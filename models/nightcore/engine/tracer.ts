@@ -6,6 +6,8 @@
  * includes the queueing of internal calls; the handler time, as the worker measured it; and the processing
  * time, which excludes the queueing of the call and all its descendants. Failed calls update none of the
  * three.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Nanos } from "../../../sim/units.ts";

@@ -5,6 +5,8 @@
  *
  * An engine incarnation never reuses a worker ID, so a late message cannot be attributed to the wrong worker.
  * IDs have 14 bits and can run out.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address } from "../../../sim/machine.ts";

@@ -12,6 +12,8 @@
  * and the calls that it was running never get a response. In the design, the node is removed, its calls fail,
  * and it rejoins with its engine's next handshake. Boki's copy sends without checking for a connection, so
  * calls to a dead node get no response at all.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address, Effects, Machine } from "../../../sim/machine.ts";

@@ -10,6 +10,7 @@ import type { Address, Effects } from "../../../sim/machine.ts";
 import { BALANCING } from "../../system/design/balancing.ts";
 import { type Designed, designOf } from "../../system/design/designs.ts";
 import { testHooksOf } from "../../system/operations/monitor.ts";
+import { precondition } from "../../system/precondition.ts";
 import type { NightcoreConfig } from "../protocol/config.ts";
 import type { NightcoreMessage } from "../protocol/messages.ts";
 
@@ -96,7 +97,7 @@ export function unlist({ listed }: Nodes, nodeIndex: number): void {
   if (at >= 0) listed.splice(at, 1);
 }
 
-/** Returns the index of the node for a function's next call. At least one node must be listed. */
+/** Returns the index of the node for a function's next call. */
 export function pickNode(
   { known, listed, turns }: Nodes,
   config: Designed & { readonly settings: NightcoreConfig },
@@ -104,6 +105,7 @@ export function pickNode(
   logBook: number,
   out: Effects<NightcoreMessage>,
 ): number {
+  precondition(listed.length > 0, "a node is listed");
   const { balancing } = config.settings;
   const designed = designOf(config).pickNode;
   const turn = turns[fn] ?? 0;

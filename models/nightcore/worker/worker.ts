@@ -13,6 +13,8 @@
  * Safety: a slot holds its running call until it sends that call's single `done`. A result is accepted only
  * if its call ID is among the slot's open calls, and accepting it removes the ID. Exchange numbers are never
  * reused. Each task therefore gets one result per request, and late or duplicate results are ignored.
+ *
+ * On a first reading, skip the conditions on `mutation`, which inject bugs.
  */
 
 import type { Address, Machine } from "../../../sim/machine.ts";
