@@ -175,11 +175,11 @@ async function openForSteps(file: string, text: string, { at, until, out }: Opti
       record: () => exploredCaseSteps(system, explored, { file, withPictures }),
     };
   }
-  const [{ openCase }, { caseSteps }] = await Promise.all([
-    import("../../scenarios/systems/open-case.ts"),
+  const [{ openCaseAndWarn }, { caseSteps }] = await Promise.all([
+    import("../open-case.ts"),
     import("../../scenarios/cases/steps.ts"),
   ]);
-  const { system, case: subject, expected } = openCase(text, file);
+  const { system, case: subject, expected } = openCaseAndWarn(text, file);
   return {
     system,
     subject,

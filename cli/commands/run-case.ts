@@ -41,15 +41,15 @@ export interface ReplayOptions {
 export async function replay(text: string, file: string, options: ReplayOptions): Promise<number> {
   const { json } = options;
   const request = options.trace?.request;
-  const [{ openCase }, { runWithTimeline }, { traceCase }, { renderTimeline }, determinism] =
+  const [{ openCaseAndWarn }, { runWithTimeline }, { traceCase }, { renderTimeline }, determinism] =
     await Promise.all([
-      import("../../scenarios/systems/open-case.ts"),
+      import("../open-case.ts"),
       import("../../scenarios/cases/timeline.ts"),
       import("../../scenarios/cases/trace.ts"),
       import("../../reports/documents/inspection/timeline.ts"),
       import("../../scenarios/cases/determinism.ts"),
     ]);
-  const { system, case: subject, expected } = openCase(text, file);
+  const { system, case: subject, expected } = openCaseAndWarn(text, file);
   const directory = options.out ?? (options.trace && defaultDirectory(nameOf(file)));
   if (directory !== undefined) {
     const traces = options.trace === undefined ? [] : [traceName(options.trace.format)];

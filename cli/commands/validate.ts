@@ -49,8 +49,8 @@ async function readOne(
     const { openExploredCase } = await import("../../scenarios/systems/open-explored-case.ts");
     openExploredCase(text, file);
   } else if (isCaseText(text)) {
-    const { openCase } = await import("../../scenarios/systems/open-case.ts");
-    openCase(text, file);
+    const { openCaseAndWarn } = await import("../open-case.ts");
+    openCaseAndWarn(text, file);
   } else if (isApplicationText(text)) {
     await services.checkApplication(text, file);
   } else {
