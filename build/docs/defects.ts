@@ -79,7 +79,7 @@ Boki's copy. The other values were inferred from the source.`,
     "Each difference is a field under `workflows:`. All were inferred from the source and none was reproduced, but the authors'\npublished logs support `emptyScans`.",
     profileTable(WORKFLOW_SETTINGS, { release: WORKFLOWS_RELEASED }),
     "## BokiStore",
-    "The [guide to durable objects](../guides/objects.md) lists the defects of the released library. None was reproduced.",
+    "[`ObjectsDefects`](api/functions.md#type-objectsdefects) lists the defects of the released library. None was reproduced.",
   );
 }
 

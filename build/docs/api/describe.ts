@@ -197,7 +197,8 @@ export function typeOf(context: Context, name: string, symbol: TypeSymbol): Defi
   const body =
     isDerived(node.type) && !node.typeParameters
       ? inferred(checker, type, NodeBuilderFlags.InTypeAlias)
-      : written(context, node.type);
+      : // A brand has no public member.
+        written(context, node.type).replace(" & { }", "");
   const isLongList =
     head.length + body.length > LINE_WIDTH &&
     type.isUnionType() &&

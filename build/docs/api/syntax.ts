@@ -73,6 +73,8 @@ export function sourceOf(node: Node, nameOf: (identifier: Node) => string): stri
   node.forEachChild((child) => {
     if (child.end <= position) return;
     if (isPublic(child)) printed += text.slice(position, child.getStart()) + sourceOf(child, nameOf);
+    // Only the member is hidden, not the brace before it.
+    else printed += text.slice(position, child.pos);
     position = child.end;
   });
   return printed + text.slice(position, node.end);
