@@ -64,9 +64,7 @@ export const MUTATIONS_PAGE: GeneratedFile = {
       `A mutation is a bug that we wrote into a model and that can be injected on demand. Mutations test the fuzzer and
 the [invariants](invariants.md): for each one, \`npm run mutations\` generates cases until a run fails, then shrinks
 that case. The generator does not know which mutation is injected. Only a long run adapts to how the system behaves.
-Finding them all shows that the checks can fail. It does not show that they would find every bug. The fuzzer also
-finds all three [published bugs](../results/published-bugs.md#held-out-bugs) that were held out from its development,
-but those need only one or two faults, so they are weak evidence.`,
+Finding them all shows that the checks can fail. It [does not show](../limitations.md) that they would find every bug.`,
       `To repeat a row, run \`npx bokisim fuzz --system NAME --mutation ID\`, or \`--defect ID\` for a
 [defect](defects.md). A scenario injects a bug of Boki or Nightcore with \`mutation: ID\`. The section of
 \`nightcore-boki\` repeats the bugs of Nightcore and the libraries on the whole stack, and a scenario of that system accepts only

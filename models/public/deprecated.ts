@@ -1,6 +1,6 @@
 /**
  * Aliases for the deprecated member names of the public API, such as `says`, `places` and `broken`
- * (docs/reference/compatibility.md lists them).
+ * (the pages in docs/reference/api/ list them).
  */
 
 import type * as settings from "../system/settings.ts";
