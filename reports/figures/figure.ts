@@ -23,6 +23,12 @@ export interface FigurePoint {
   /** Set if the value was measured on the real system. */
   readonly isMeasured?: true;
   readonly caveat?: Caveat;
+  /** A text next to the point. Bars with labels lie flat, and each metric has its own place in a group. */
+  readonly label?: string;
+  /** Whether a bar is pale, because its label qualifies its value. */
+  readonly isPale?: boolean;
+  /** Set if a curve's point has only a marker, or only a place on the line. */
+  readonly only?: "marker" | "line";
 }
 
 export interface FigureAxis {
@@ -33,6 +39,8 @@ export interface FigureAxis {
   readonly symbol?: string | undefined;
   /** Set if the axis shows a setting, whose few values make the best ticks. */
   readonly isSetting?: true;
+  /** The values that the axis covers. By default, it covers the points. */
+  readonly extent?: readonly number[] | undefined;
 }
 
 export interface Figure {

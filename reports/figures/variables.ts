@@ -50,6 +50,8 @@ export interface Variable {
 
 const DIMENSIONS = { nanos: "nanos", perSecond: "rate", count: "number", fraction: "share" } as const;
 
+export const dimensionOf = (metric: Metric): Dimension => DIMENSIONS[definitionOf(metric).unit];
+
 const NOUNS: Readonly<Partial<Record<Metric, string>>> = {
   count: "completed operations",
   failed: "failed operations",
@@ -129,7 +131,7 @@ export function metricVariable(
     isLatencyMetric(metric) || wanted.deadlineNanos !== undefined ? shownWithDeadline(wanted) : "";
   return {
     name: `${subject}.${shownWithDeadline(wanted)}`,
-    dimension: DIMENSIONS[definitionOf(metric).unit],
+    dimension: dimensionOf(metric),
     words: [
       operation === undefined && cells.every(isAboutRequests)
         ? ALL_REQUESTS

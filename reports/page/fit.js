@@ -10,7 +10,7 @@ const TITLE_PIXELS = 15;
 const LABEL_PIXELS = 11;
 /** The width of a legend entry's symbol and padding. */
 const ENTRY_PIXELS = 40;
-const LEGEND_CHANNELS = ["color", "strokeDash", "shape"];
+const LEGEND_CHANNELS = ["color", "stroke", "strokeDash", "shape"];
 const NAMES_SHARE_MAX = 0.4;
 
 /**

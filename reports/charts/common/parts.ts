@@ -42,7 +42,7 @@ export function positiveExtent(values: Iterable<number | null>): readonly [numbe
 }
 
 /** Values need a logarithmic axis if the largest is this many times the smallest. */
-const LOG_AXIS_RATIO = 30;
+const LOG_AXIS_RATIO = 20;
 
 export const needsLogAxis = (values: readonly number[]): boolean =>
   Math.min(...values) > 0 && Math.max(...values) >= LOG_AXIS_RATIO * Math.min(...values);
@@ -106,15 +106,17 @@ export function extentWithIntervals(points: readonly number[], bounds: readonly 
 
 /** Separates the essential part of a label from the part that a narrow chart omits. */
 export const LABEL_DETAIL = " · ";
+const LABEL_PIXELS = 11;
 
 /**
  * Returns the scale and text for labels at the end of horizontal bars. The scale leaves room after the
  * longest bar, so that no label is clipped. If the labels would take more than half of the width, their short
- * form is used. `text` is for a mark whose rows have a `label` field.
+ * form is used. `text` is for a mark whose rows have a `label` field. `rangeMax` leaves the same room on a
+ * scale whose domain is fixed.
  */
-export function barLabels(greatest: number, labels: readonly string[], sizePixels = 11) {
+export function barLabels(greatest: number, labels: readonly string[]) {
   const roomFor = (texts: readonly string[]): number =>
-    Math.ceil(Math.max(0, ...texts.map((text) => textWidthPixels(text, sizePixels)))) + 12;
+    Math.ceil(Math.max(0, ...texts.map((text) => textWidthPixels(text, LABEL_PIXELS)))) + 12;
   const whole = roomFor(labels);
   const short = roomFor(labels.map((label) => label.split(LABEL_DETAIL)[0]!));
   const isWide = `width > ${2 * whole}`;
@@ -125,6 +127,7 @@ export function barLabels(greatest: number, labels: readonly string[], sizePixel
       domainMax: { expr: `${greatest || 1} * width / max(width / 4, width - ${room})` },
       nice: false,
     },
+    rangeMax: { expr: `max(width / 4, width - ${room})` },
     text: { expr: `${isWide} ? datum.label : split(datum.label, '${LABEL_DETAIL}')[0]` },
   };
 }

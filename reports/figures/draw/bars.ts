@@ -4,7 +4,7 @@
  */
 
 import type { Row } from "../../charts/common/chart.ts";
-import { colourOf, markersOf } from "../../charts/common/colours.ts";
+import { barLabels } from "../../charts/common/parts.ts";
 import { type Figure, namesIn } from "../figure.ts";
 import { axisOf, encodingOf } from "./axis.ts";
 import {
@@ -22,7 +22,9 @@ import {
   rowOf,
   SEPARATE_KEY,
   SIMULATED,
+  seriesEncodings,
   titleLines,
+  tooltipOf,
   Y_AXIS_PIXELS,
 } from "./drawing.ts";
 import { unitOfLabel } from "./label-unit.ts";
@@ -32,6 +34,13 @@ import { heightOf, LINE_PIXELS, widthOf, wrapped, wrappedNames } from "./text.ts
 const LOG_RATIO = 50;
 /** The least thickness of a bar that leaves room for its marker. */
 const BAR_PIXELS = 9;
+/** The room for one bar with a label, and for a group of such bars. */
+const LABELLED_PIXELS = { bar: 14, groupMin: 32 };
+/** A page shortens the names of labelled bars to this width, or less (page/fit.js). */
+const NAME_PIXELS_MAX = 180;
+const PALE_OPACITY = 0.4;
+/** The grey of a page's other rules is hardly visible on a bar. */
+const PAGE_INK = { expr: "luminance(background) > 0.5 ? 'black' : 'white'" };
 const GAP_SHARE = 0.25;
 const LABEL_LINES_MAX = 3;
 /** The fraction of the width that the labels of horizontal bars may take. */
@@ -43,12 +52,16 @@ const CUT_PIXELS = 10;
 const TICK_UNIT_PIXELS = 20;
 
 export function drawBars(figure: Figure, layout: Layout): Drawing {
-  const { widthPixels, plotPixels } = layout;
+  const { widthPixels, plotPixels, page } = layout;
   const series = legendLabels(figure, "series", layout);
   const names = [...series.values()];
-  const { groups, isUpright } = groupLabels(figure, layout);
+  const texts = figure.points.flatMap(({ label }) => label ?? []);
+  const isLabelled = texts.length > 0;
+  const { groups, isUpright } = isLabelled
+    ? { groups: legendLabels(figure, "group", layout), isUpright: false }
+    : groupLabels(figure, layout);
   const labels = [...groups.values()];
-  const labelPixels = Math.max(...labels.map((label) => widthOf(label)));
+  const labelPixels = isLabelled ? NAME_PIXELS_MAX : Math.max(...labels.map((label) => widthOf(label)));
   const lengthPixels = isUpright ? plotPixels : widthPixels - labelPixels - 30;
   const numbers = numbersOn(figure, "y");
   const fitted = axisOf(
@@ -75,6 +88,7 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
       ...hidden,
       end,
       isCut: Number(value !== null && value > top),
+      ...(isLabelled && { opacity: point.isPale ? PALE_OPACITY : 1 }),
       isInside: 1,
       isMissing: Number(point.y === undefined),
     };
@@ -83,12 +97,18 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
   const valueTitle = isUpright
     ? titleLines(fitted, "y", layout)
     : wrapped(fitted.title, lengthPixels).split("\n");
-  const value = (field: string) => ({ [along]: encodingOf(fitted, field, valueTitle) });
-  const hasSeries = names.length > 1;
+  const { rangeMax, text } = barLabels(top, texts);
+  const value = (field: string): Record<string, object> => {
+    const encoding = encodingOf(fitted, field, valueTitle, isLabelled ? { grid: false } : {});
+    return { [along]: isLabelled ? { ...encoding, scale: { ...encoding.scale, rangeMax } } : encoding };
+  };
+  const slotField = isLabelled ? "metric" : "series";
+  const slots = [...new Set(rows.map((row) => row[slotField]))];
+  const hasSeries = names.length > 1 && slots.length > 1;
   const bandPixels = Math.max(
-    (names.length * BAR_PIXELS) / (1 - GAP_SHARE),
+    (slots.length * (isLabelled ? LABELLED_PIXELS.bar : BAR_PIXELS)) / (1 - GAP_SHARE),
     ...labels.map((label) => heightOf(label) + 4),
-    18,
+    isLabelled ? LABELLED_PIXELS.groupMin : 18,
   );
   const height = isUpright ? plotPixels : Math.ceil(labels.length * bandPixels);
   const title = layout.x.label ?? figure.x.title;
@@ -103,17 +123,25 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
         labelAngle: 0,
         labelLineHeight: LINE_PIXELS - 1,
         labelPadding: hasSeries ? 2 * FOOT_PIXELS + 1 : 4,
+        ...(isLabelled && { labelLimit: NAME_PIXELS_MAX }),
         // Vega centres only the first line of a label on its group.
         ...(!isUpright && {
           labelOffset: { expr: `${-(LINE_PIXELS - 1) / 2} * (length(split(datum.value, '\\n')) - 1)` },
         }),
       },
     },
-    ...(hasSeries && { [`${across}Offset`]: { field: "series", type: "nominal", scale: { domain: names } } }),
+    ...(slots.length > 1 && {
+      [`${across}Offset`]: {
+        field: slotField,
+        type: "nominal",
+        scale: { domain: slots, ...(page && { paddingInner: 0.1 }) },
+      },
+    }),
+    ...(page && { tooltip: tooltipOf(axes, layout) }),
   };
-  const legend = names[0] === "" ? undefined : legendOf(names, "marker", widthPixels);
-  const color = { ...colourOf("series", names, { names }), legend: legend?.properties ?? null };
-  const shape = { ...markersOf("series", names, { names }), legend: legend?.properties ?? null };
+  const isNamedByAxis = isLabelled && rows.every(({ series, group }) => series === group);
+  const legend = names[0] === "" || isNamedByAxis ? undefined : legendOf(names, "marker", widthPixels);
+  const { color, shape } = seriesEncodings(names, legend, layout);
   const beyond = rows.some(({ isCut }) => isCut) ? (["beyond"] as const) : [];
   const key = keyLayer(
     [...keysOf(rows), ...beyond],
@@ -123,6 +151,8 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
     { size: 50 },
   );
   const when = (isNeeded: boolean, layer: object): object[] => (isNeeded ? [layer] : []);
+  // Vega-Lite shifts a narrowed bar by a fraction of its whole group, away from its label. A page pads the scale instead.
+  const band = page ? 1 : hasSeries ? 0.9 : 0.8;
   const layer = [
     ...when(hasSeries, {
       transform: [SIMULATED],
@@ -137,7 +167,11 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
     }),
     {
       transform: [SIMULATED],
-      mark: { type: "bar", [isUpright ? "width" : "height"]: { band: hasSeries ? 0.9 : 0.8 } },
+      mark: {
+        type: "bar",
+        [isUpright ? "width" : "height"]: { band },
+        ...(isLabelled && { opacity: { expr: "datum.opacity" } }),
+      },
       encoding: {
         ...place,
         [along]: { ...value("end")[along], stack: null },
@@ -147,7 +181,7 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
     },
     ...when(hasIntervals(rows, "y"), {
       transform: intervalTransforms("y", fitted),
-      mark: { type: "rule", strokeWidth: 1 },
+      mark: { type: "rule", strokeWidth: 1, ...(page && { color: PAGE_INK }) },
       encoding: { ...place, ...value("from"), [`${along}2`]: { field: "until" } },
     }),
     ...when(beyond.length > 0, {
@@ -169,21 +203,23 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
       mark: { type: "point", size: 26, fill: "white", stroke: "black", strokeWidth: 0.9, opacity: 1 },
       encoding: { ...place, ...value("end") },
     }),
-    ...when(
-      figure.points.some(({ y }) => y === undefined),
-      {
-        transform: [{ filter: { field: "isMissing", equal: 1 } }],
-        mark: {
-          type: "text",
-          text: "no data",
-          align: "left",
-          baseline: "middle",
-          dx: 8,
-          ...(isUpright && { angle: 270 }),
-        },
-        encoding: { ...place, ...value("end") },
+    ...when(isLabelled, {
+      transform: [{ calculate: `min(max(datum.end, datum.yHigh), ${top})`, as: "labelAt" }],
+      mark: { type: "text", align: "left", baseline: "middle", dx: 8, text },
+      encoding: { ...place, ...value("labelAt") },
+    }),
+    ...when(!isLabelled && figure.points.some(({ y }) => y === undefined), {
+      transform: [{ filter: { field: "isMissing", equal: 1 } }],
+      mark: {
+        type: "text",
+        text: "no data",
+        align: "left",
+        baseline: "middle",
+        dx: 8,
+        ...(isUpright && { angle: 270 }),
       },
-    ),
+      encoding: { ...place, ...value("end") },
+    }),
   ];
   return {
     ...axes,

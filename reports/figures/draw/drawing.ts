@@ -2,10 +2,11 @@
 
 import type { Estimate } from "../../../experiments/result/result.ts";
 import type { Row } from "../../charts/common/chart.ts";
+import { colourOf, markersOf } from "../../charts/common/colours.ts";
 import { type Figure, type FigurePoint, namesIn } from "../figure.ts";
 import { CAVEATS, type Caveat } from "../saved/configuration.ts";
 import { type Axis, type AxisData, type AxisOptions, isInside } from "./axis.ts";
-import { KEYS, type Key, labelRoom } from "./legends.ts";
+import { KEYS, type Key, type Legend, labelRoom } from "./legends.ts";
 import { wrapped, wrappedNames } from "./text.ts";
 
 export interface Layout {
@@ -15,6 +16,11 @@ export interface Layout {
   readonly plotPixels: number;
   readonly x: AxisOptions;
   readonly y: AxisOptions;
+  /** Set for the chart of a report, whose final width is known only to the browser. */
+  readonly page?: {
+    readonly tooltip: readonly object[] | undefined;
+    readonly palette: readonly string[] | undefined;
+  };
 }
 
 export interface Drawing {
@@ -29,8 +35,10 @@ export interface Drawing {
 }
 
 /** Returns the numbers that one axis must cover. */
-export function numbersOn({ points }: Figure, name: "x" | "y"): Pick<AxisData, "name" | "values" | "bounds"> {
-  const estimates = points.flatMap((point) => (point.y === undefined ? [] : (point[name] ?? [])));
+export function numbersOn(figure: Figure, name: "x" | "y"): Pick<AxisData, "name" | "values" | "bounds"> {
+  const { extent } = figure[name];
+  if (extent !== undefined) return { name, values: extent, bounds: [] };
+  const estimates = figure.points.flatMap((point) => (point.y === undefined ? [] : (point[name] ?? [])));
   return {
     name,
     values: estimates.map(({ mean }) => mean),
@@ -75,6 +83,8 @@ export function rowOf(
     ...fields("y"),
     note: point.isMeasured ? KEYS.measured : point.caveat ? KEYS[point.caveat] : null,
     isInside: Number(isVisible(point, axes)),
+    ...(point.label !== undefined && { label: point.label, metric: point.metric }),
+    ...(point.only && { only: point.only }),
   };
 }
 
@@ -108,9 +118,33 @@ export const keysOf = (rows: readonly Row[]): Key[] => [
   ...caveatsIn(rows),
 ];
 
-/** Returns the legend's label for each series or group. */
-export const legendLabels = (figure: Figure, field: "series" | "group", { widthPixels }: Layout) =>
-  wrappedNames(namesIn(figure, field), (name) => wrapped(name, labelRoom(widthPixels)));
+/** Returns the legend's label for each series or group. A page shortens long labels itself (page/fit.js). */
+export const legendLabels = (figure: Figure, field: "series" | "group", { widthPixels, page }: Layout) =>
+  wrappedNames(namesIn(figure, field), (name) => (page ? name : wrapped(name, labelRoom(widthPixels))));
+
+/** Returns the colour and the marker of each series, which share one legend. */
+export function seriesEncodings(
+  names: readonly string[],
+  legend: Legend | undefined,
+  { page }: Layout,
+): { readonly color: object; readonly shape: object } {
+  const domain = page?.palette ?? names;
+  return {
+    color: { ...colourOf("series", domain, { names }), legend: legend?.properties ?? null },
+    shape: { ...markersOf("series", domain, { names }), legend: legend?.properties ?? null },
+  };
+}
+
+export const tooltipOf = (axes: Pick<Drawing, "x" | "y">, { page }: Layout): readonly object[] =>
+  page?.tooltip ?? [
+    { field: "variant", type: "nominal" },
+    ...Object.entries(axes).map(([field, { title }]) => ({
+      field,
+      type: "quantitative",
+      title,
+      format: ",.4~r",
+    })),
+  ];
 
 /** The width that the y axis typically takes. */
 export const Y_AXIS_PIXELS = 50;
