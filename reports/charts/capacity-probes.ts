@@ -4,18 +4,9 @@ import type { CapacityProbe, CapacityResult, CapacityVariant } from "../../exper
 import { formatNanos, formatShare } from "../render/format.ts";
 import type { Chart } from "./common/chart.ts";
 import { variantsOf } from "./common/colours.ts";
-import {
-  bandColumns,
-  bandLayer,
-  bandOverSeeds,
-  bandTitle,
-  loadEncoding,
-  targetLayer,
-} from "./common/load-curves.ts";
-import { markedSeries } from "./common/marked-series.ts";
-import { latencyEncoding, scaleWithHeadroom } from "./common/parts.ts";
-
-const HEIGHT = 260;
+import { needsLogAxis } from "./common/parts.ts";
+import { type ChartAxis, curveChart, type FigureChart } from "./figure-chart.ts";
+import { bandColumns, bandLayer, bandOverSeeds, bandTitle, meanPoint, targetLayer } from "./load-curves.ts";
 
 interface Measure {
   readonly name: string;
@@ -26,8 +17,7 @@ interface Measure {
   readonly of: (probe: CapacityProbe) => number | undefined;
   readonly format: (value: number) => string;
   readonly target: { readonly value: number; readonly label: string };
-  readonly axis: (values: readonly number[], title: string) => object;
-  readonly axisTitle: string;
+  readonly axis: ChartAxis;
 }
 
 /**
@@ -63,12 +53,7 @@ const failureMeasure = (allowedShare: number): Measure => ({
     value: allowedShare,
     label: `target: at most ${Number((100 * allowedShare).toPrecision(3))}% fail`,
   },
-  axisTitle: "failed",
-  axis: (values, title) => ({
-    type: "quantitative",
-    scale: scaleWithHeadroom(Math.max(...values)),
-    axis: { title, format: ".3~%", tickCount: 5 },
-  }),
+  axis: { title: "failed", dimension: "share" },
 });
 
 const latencyMeasure = (
@@ -89,8 +74,7 @@ const latencyMeasure = (
   },
   format: formatNanos,
   target: { value: latencyNanos, label: `target: ${expression}` },
-  axisTitle: "latency",
-  axis: (values, title) => latencyEncoding(values, title, 1.3),
+  axis: { title: "latency", dimension: "nanos", scale: "log" },
 });
 
 function chartOf(
@@ -112,35 +96,21 @@ function chartOf(
     }));
   });
   if (rows.length === 0) return undefined;
-  const { name, title, description, column, target } = measure;
-  const x = loadEncoding(
-    rows.map(({ offered }) => offered),
-    { canBeLogarithmic: true },
-  );
-  const values = [target.value, ...rows.flatMap(({ low, high }) => [low, high])];
-  const y = { field: "mean", ...measure.axis(values, bandTitle(measure.axisTitle, rows)) };
-  const names = variants.map(({ variant }) => variant);
-  const { color, shape } = markedSeries("variant", variantsOf(result), names);
-  const tooltip = [
-    { field: "variant", type: "nominal" },
-    { field: "offered", type: "quantitative", title: "offered per second" },
-    { field: "text", type: "nominal", title: measure.axisTitle },
-  ];
-  return {
+  const { name, title, description, column, target, axis } = measure;
+  const extent = [target.value, ...rows.flatMap(({ low, high }) => [low, high])];
+  const scale = needsLogAxis(rows.map(({ offered }) => offered)) ? "log" : "linear";
+  const chart: FigureChart = {
     name,
     title,
     description,
-    columns: [{ field: "variant", title: "variant" }, ...bandColumns(column)],
-    rows,
-    spec: {
-      height: HEIGHT,
-      config: { legend: { symbolOpacity: 1 } },
-      layer: [
-        bandLayer(x, y, color),
-        { mark: "line", encoding: { x, y, color } },
-        { mark: { type: "point", size: 45, opacity: 1 }, encoding: { x, y, color, shape, tooltip } },
-        targetLayer(y, target.value, target.label),
-      ],
-    },
+    points: rows.map(meanPoint),
+    x: { title: "offered load", dimension: "rate", scale },
+    y: { ...axis, title: bandTitle(axis.title, rows), extent },
+    palette: variantsOf(result),
+    columns: { variant: "variant", ...bandColumns(column) },
+    tooltip: { variant: "variant", offered: "offered per second", text: axis.title },
   };
+  return curveChart(chart, {
+    annotations: (drawing) => [bandLayer(drawing), targetLayer(drawing, target.value, target.label)],
+  });
 }

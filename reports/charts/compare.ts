@@ -1,45 +1,36 @@
-/** Charts that compare the throughput and latency of variants, as lines over a setting or as one row each. */
+/** Charts that compare the throughput and latency of variants, as lines over a setting or as bars. */
 
 import type { Estimate, OperationResult, ScenarioResult } from "../../experiments/result/result.ts";
 import { combinedFailures } from "../../experiments/run/failures.ts";
 import { latencyOf } from "../../experiments/run/latency.ts";
 import { failuresOf, failuresSuffix } from "../documents/failure-rates.ts";
 import { distinctOperations } from "../documents/run/variant.ts";
+import { exactly } from "../figures/saved/configuration.ts";
 import {
-  bytesUnit,
   estimateNanos,
   estimatePerSecond,
   formatNanos,
   formatPerSecond,
-  nanosUnit,
   onOneLine,
   positiveInterval,
 } from "../render/format.ts";
-import type { Chart, Row } from "./common/chart.ts";
-import { colourOf, markersOf, operationsOf } from "./common/colours.ts";
-import {
-  barLabels,
-  compact,
-  extentWithIntervals,
-  intervalsText,
-  latencyEncoding,
-  logTicks,
-  perSecondEncoding,
-} from "./common/parts.ts";
-import { type VariedQuantity, variedQuantity } from "./common/setting.ts";
+import type { Chart } from "./common/chart.ts";
+import { operationsOf } from "./common/colours.ts";
+import { extentWithIntervals } from "./common/parts.ts";
+import { variedQuantity } from "./common/setting.ts";
 import { distinctSettingWords } from "./common/setting-words.ts";
-import { PERIOD_COLOUR } from "./common/theme.ts";
-
-const LINE_HEIGHT = 260;
-const ROW_HEIGHT = 14;
-const VARIANT_GAP = 14;
-/** The axis is logarithmic if the largest value is at least this many times the smallest. */
-const LOG_AXIS_RATIO = 20;
-const WITH_INTERVALS = ", with 95% confidence intervals";
-const AXIS_INTERVALS = " (95% CI)";
+import {
+  barChart,
+  type ChartPoint,
+  curveChart,
+  type FigureChart,
+  rounded,
+  wholeIntervals,
+  withIntervals,
+} from "./figure-chart.ts";
 
 export function compareThroughput(result: ScenarioResult): Chart | undefined {
-  const rows = rowsOf(result, (operation, failed) => [
+  const points = pointsOf(result, (operation, failed) => [
     {
       measure: "throughput",
       estimate: operation.throughputPerSecond,
@@ -47,20 +38,17 @@ export function compareThroughput(result: ScenarioResult): Chart | undefined {
       label: `${formatPerSecond(operation.throughputPerSecond.mean)}${failed}`,
     },
   ]);
-  if (rows.length === 0) return undefined;
-  const value = perSecondEncoding(`completed per second${intervalsText(rows, "low", AXIS_INTERVALS)}`);
-  return {
+  return chartOf(result, "completed per second", {
     name: "compare-throughput",
     title: `Throughput by ${subject(result)}`,
-    description: `Completed operations per second${intervalsText(rows, "low", WITH_INTERVALS)}.`,
-    columns: columnsOf(result, "completed per second"),
-    rows,
-    spec: body(result, rows, value, "bars"),
-  };
+    description: `Completed operations per second${withIntervals(points)}.`,
+    points,
+    y: { title: "completed", dimension: "rate", scale: "linear", extent: wholeIntervals(points) },
+  });
 }
 
 export function compareLatency(result: ScenarioResult): Chart | undefined {
-  const rows = rowsOf(result, (operation, failed) =>
+  const points = pointsOf(result, (operation, failed) =>
     (["p50", "p99"] as const).flatMap((measure) => {
       const estimate = latencyOf(operation, measure);
       if (estimate === undefined) return [];
@@ -73,25 +61,19 @@ export function compareLatency(result: ScenarioResult): Chart | undefined {
       };
     }),
   );
-  if (rows.length === 0) return undefined;
-  const ends = extentWithIntervals(
-    rows.map((row) => row.value as number),
-    rows.flatMap((row) => [row.low, row.high] as (number | null)[]),
+  const extent = extentWithIntervals(
+    points.map(({ y }) => y!.mean),
+    points.flatMap(({ y }) => [y!.low, y!.high]),
   );
   const hasFailures = result.variants.some((variant) => failuresOf(variant).length > 0);
-  const value = latencyEncoding(
-    ends,
-    `latency${hasFailures ? " of successful operations" : ""}${intervalsText(rows, "low", AXIS_INTERVALS)}`,
-  );
-  const measures = ["p50", "p99"].filter((measure) => rows.some((row) => row.measure === measure));
-  return {
+  const measures = ["p50", "p99"].filter((measure) => points.some(({ row }) => row?.measure === measure));
+  return chartOf(result, "latency (ns)", {
     name: "compare-latency",
     title: `Latency by ${subject(result)}: ${measures.join(" and ")}`,
-    description: `Latency percentiles on a logarithmic axis${intervalsText(rows, "low", `${WITH_INTERVALS}. An interval that reaches the edge may continue beyond it`)}.`,
-    columns: columnsOf(result, "latency (ns)"),
-    rows,
-    spec: body(result, rows, value, "points"),
-  };
+    description: `Latency percentiles${withIntervals(points)}.`,
+    points,
+    y: { title: `latency${hasFailures ? " of successful operations" : ""}`, dimension: "nanos", extent },
+  });
 }
 
 interface Measured {
@@ -102,29 +84,26 @@ interface Measured {
   readonly label: string;
 }
 
-function rowsOf(
+function pointsOf(
   result: ScenarioResult,
   /** `failed` is the suffix for a label, which is empty if all operations succeeded. */
   measuresOf: (operation: OperationResult, failed: string) => readonly Measured[],
-): readonly Row[] {
+): ChartPoint[] {
   const varied = variedQuantity(result);
-  const scale = varied === undefined ? 1 : axisUnit(varied).size;
-  // Labels name the operation, so that the rows do not depend on colour.
+  // Labels name the operation, so that the bars do not depend on colour.
   const names = new Set(result.variants.flatMap(distinctOperations).map(({ operation }) => operation));
   return result.variants.flatMap((variant, index) =>
     distinctOperations(variant).flatMap((operation) =>
       measuresOf(operation, failuresSuffix(combinedFailures([variant], operation.operation))).map(
-        ({ measure, estimate, text, label }) => ({
-          variant: variant.variant,
-          ...(varied === undefined ? {} : { setting: varied.values[index]! / scale }),
-          operation: operation.operation,
-          measure,
-          value: compact(estimate.mean),
-          low: estimate.low === null ? null : compact(Math.max(estimate.low, 0)),
-          high: estimate.high === null ? null : compact(estimate.high),
-          text,
-          label: names.size > 1 ? `${operation.operation} ${label}` : label,
-        }),
+        ({ measure, estimate, text, label }): ChartPoint => {
+          const y = rounded(estimate);
+          const series = operation.operation;
+          const row = { operation: series, measure, value: y.mean, low: y.low, high: y.high, text };
+          const point = { variant: variant.variant, series, metric: `${series} ${measure}`, y, row };
+          return varied === undefined
+            ? { ...point, group: variant.variant, label: names.size > 1 ? `${series} ${label}` : label }
+            : { ...point, group: measure, x: exactly(varied.values[index])! };
+        },
       ),
     ),
   );
@@ -135,207 +114,29 @@ function subject(result: ScenarioResult): string {
   return paths === undefined ? "variant" : distinctSettingWords(paths).join(" and ");
 }
 
-const columnsOf = (result: ScenarioResult, valueTitle: string) => [
-  { field: "variant", title: "variant" },
-  ...(variedQuantity(result) === undefined ? [] : [{ field: "setting", title: settingTitle(result) }]),
-  { field: "operation", title: "operation" },
-  { field: "measure", title: "measure" },
-  { field: "value", title: valueTitle },
-  { field: "low", title: "low" },
-  { field: "high", title: "high" },
-];
-
-/** Returns the unit for the axis of the varied setting. */
-function axisUnit(varied: VariedQuantity): { readonly size: number; readonly symbol: string } {
-  const greatest = Math.max(...varied.values);
-  switch (varied.dimension) {
-    case "nanos":
-      return nanosUnit(greatest);
-    case "bytes":
-      return bytesUnit(greatest);
-    case "bits":
-      return greatest >= 1e9 ? { size: 1e9, symbol: "Gbps" } : { size: 1e6, symbol: "Mbps" };
-    case "rate":
-      return greatest >= 1e4 ? { size: 1e3, symbol: "k/s" } : { size: 1, symbol: "/s" };
-    case "share":
-      return { size: 0.01, symbol: "%" };
-    case "factor":
-      return { size: 1, symbol: "×" };
-    case "number":
-      return { size: 1, symbol: "" };
-  }
-}
-
-function settingTitle(result: ScenarioResult): string {
-  const varied = variedQuantity(result)!;
-  const { symbol } = axisUnit(varied);
-  return symbol === "" ? subject(result) : `${subject(result)} (${symbol})`;
-}
-
-const TOOLTIP = [
-  { field: "variant", type: "nominal" },
-  { field: "operation", type: "nominal" },
-  { field: "text", type: "nominal", title: "value" },
-  { field: "measure", type: "nominal" },
-];
-
-/**
- * Formats labels as `0.5`, `200` or `10k`. Small values avoid the SI prefix "m", because the axis has a unit.
- */
-const SETTING_LABEL = "format(datum.value, datum.value >= 1e3 ? '~s' : '~g')";
-
-type Encoding = Readonly<Record<string, unknown>>;
-
-function body(result: ScenarioResult, rows: readonly Row[], value: Encoding, rowMark: "bars" | "points") {
-  return variedQuantity(result) === undefined
-    ? rowPerVariant(result, rows, value, rowMark)
-    : alongQuantity(result, rows, value);
-}
-
-function operationColour(result: ScenarioResult, rows: readonly Row[]) {
-  const names = [...new Set(rows.map((row) => String(row.operation)))];
-  return colourOf("operation", operationsOf(result), { names });
-}
-
-/** Distinguishes percentiles by dash and shape. A single measure needs neither. */
-function measureEncodings(rows: readonly Row[]): {
-  readonly strokeDash?: Encoding;
-  readonly shape?: Encoding;
-} {
-  const measures = [...new Set(rows.map((row) => row.measure))];
-  if (measures.length === 1) return {};
-  const base = { field: "measure", type: "nominal", sort: measures };
-  return {
-    strokeDash: {
-      ...base,
-      scale: {
-        domain: measures,
-        range: [
-          [1, 0],
-          [4, 3],
-        ],
-      },
-    },
-    shape: {
-      ...base,
-      legend: { symbolFillColor: PERIOD_COLOUR },
-      scale: { domain: measures, range: ["circle", "diamond"] },
-    },
-  };
-}
-
-function alongQuantity(result: ScenarioResult, rows: readonly Row[], value: Encoding) {
-  const settings = rows.map((row) => row.setting as number);
-  const least = Math.min(...settings);
-  const greatest = Math.max(...settings);
-  const margin = (greatest - least) * 0.04;
-  const logarithmic = least > 0 && greatest / least >= LOG_AXIS_RATIO;
-  const x = {
-    field: "setting",
-    type: "quantitative",
-    scale: logarithmic
-      ? { type: "log", domain: [least / 1.1, greatest * 1.1], nice: false }
-      : {
-          domain: [least <= greatest / 3 ? Math.min(0, least) : least - margin, greatest + margin],
-          nice: false,
-        },
-    axis: {
-      title: settingTitle(result),
-      grid: false,
-      ...(logarithmic ? { values: logTicks(least, greatest), labelExpr: SETTING_LABEL } : { tickCount: 8 }),
-    },
-  };
-  const y = { field: "value", ...value };
-  const color = operationColour(result, rows);
-  const shape = markersOf("operation", operationsOf(result), { names: color.legend.values });
-  const { strokeDash } = measureEncodings(rows);
-  return {
-    height: LINE_HEIGHT,
-    layer: [
-      { mark: { type: "line" }, encoding: { x, y, color, ...(strokeDash && { strokeDash }) } },
-      ...intervals(rows, { x, y: { field: "low", type: "quantitative" }, y2: { field: "high" }, color }),
-      {
-        mark: { type: "point", opacity: 1 },
-        encoding: { x, y, color, shape, tooltip: TOOLTIP },
-      },
-    ],
-  };
-}
-
-function rowPerVariant(
+function chartOf(
   result: ScenarioResult,
-  rows: readonly Row[],
-  value: Encoding,
-  mark: "bars" | "points",
-) {
-  const variants = [...new Set(rows.map((row) => row.variant))];
-  const lines = [...new Set(rows.map((row) => `${row.operation} ${row.measure}`))];
-  const y = {
-    field: "variant",
-    type: "nominal",
-    sort: variants,
-    scale: { paddingInner: VARIANT_GAP / (lines.length * ROW_HEIGHT + VARIANT_GAP), paddingOuter: 0.1 },
-    axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 180 },
+  valueTitle: string,
+  own: Omit<FigureChart, "columns">,
+): Chart | undefined {
+  if (own.points.length === 0) return undefined;
+  const varied = variedQuantity(result);
+  const title = subject(result);
+  const names = { operation: "operation", measure: "measure" };
+  const chart: FigureChart = {
+    ...own,
+    palette: operationsOf(result),
+    columns: {
+      variant: "variant",
+      ...(varied && { x: title }),
+      ...names,
+      value: valueTitle,
+      low: "low",
+      high: "high",
+    },
+    tooltip: { variant: "variant", ...names, text: "value" },
   };
-  const yOffset = { field: "line", type: "nominal", scale: { domain: lines } };
-  const { scale } = barLabels(
-    Math.max(...rows.map((row) => Math.max(Number(row.value), Number(row.high)))),
-    rows.map(({ label }) => String(label)),
-  );
-  const x = { field: "value", ...value, ...(mark === "bars" && { scale }) };
-  const color = operationColour(result, rows);
-  const { shape } = measureEncodings(rows);
-  return {
-    height: variants.length * (lines.length * ROW_HEIGHT + VARIANT_GAP),
-    transform: [
-      { calculate: "datum.operation + ' ' + datum.measure", as: "line" },
-      { calculate: "max(datum.value, datum.high)", as: "end" },
-    ],
-    layer: [
-      mark === "bars"
-        ? {
-            mark: { type: "bar", cornerRadiusEnd: 2 },
-            encoding: { x, y, yOffset, color, tooltip: TOOLTIP },
-          }
-        : {
-            mark: { type: "point", size: 60, opacity: 1 },
-            encoding: {
-              x,
-              y,
-              yOffset,
-              color,
-              ...(shape && { shape }),
-              tooltip: TOOLTIP,
-            },
-          },
-      ...intervals(rows, {
-        x: { field: "low", type: "quantitative" },
-        x2: { field: "high" },
-        y,
-        yOffset,
-        ...(mark === "points" && { color }),
-      }),
-      {
-        mark: { type: "text", align: "left", baseline: "middle", dx: 6 },
-        // The labels of points form a column to the right of the plot, where no interval crosses them.
-        encoding: {
-          x: mark === "bars" ? { field: "end", type: "quantitative" } : { value: "width" },
-          y,
-          yOffset,
-          text: { field: "label" },
-        },
-      },
-    ],
-  };
-}
-
-/**
- * Returns the layer of confidence intervals. It is omitted for a single replication, because Vega cannot
- * compute the extent of an empty layer.
- */
-function intervals(rows: readonly Row[], encoding: object): object[] {
-  if (rows.every(({ low }) => low === null)) return [];
-  return [
-    { transform: [{ filter: "datum.low !== null" }], mark: { type: "rule", strokeWidth: 1.2 }, encoding },
-  ];
+  return varied === undefined
+    ? barChart(chart)
+    : curveChart({ ...chart, x: { title, dimension: varied.dimension, isSetting: true } });
 }

@@ -5,19 +5,29 @@ import { measuredAt, type SweepQuestion } from "../../experiments/sweep/question
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { SweepPoint } from "../../experiments/sweep/sweep-types.ts";
 import { hasVariantFactor, VARIANT_FACTOR } from "../../experiments/sweep/variant-factor.ts";
-import { definitionOf, isLatencyMetric } from "../../scenarios/format/metrics.ts";
 import { failuresLabel, isMisleading } from "../documents/failure-rates.ts";
-import { formatOf, meanLabel, metricName as titleOf } from "../documents/metrics.ts";
+import { formatOf, metricName as titleOf } from "../documents/metrics.ts";
 import { caveatAt, failuresAt, shownAt } from "../documents/studies/load-sweep.ts";
+import type { CurvesDrawing } from "../figures/draw/curves.ts";
+import { exactly } from "../figures/saved/configuration.ts";
 import { onOneLine } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
-import { intervalMark, legibleNotes, markedSeries } from "./common/marked-series.ts";
-import { compact, latencyEncoding, needsLogAxis } from "./common/parts.ts";
-import { readQuantity } from "./common/setting.ts";
+import { legibleNotes } from "./common/marked-series.ts";
+import { compact } from "./common/parts.ts";
+import { type Quantity, readQuantity } from "./common/setting.ts";
 import { distinctSettingWords } from "./common/setting-words.ts";
 import { COLOURS_COUNT } from "./common/theme.ts";
+import {
+  barChart,
+  type ChartPoint,
+  curveChart,
+  type FigureChart,
+  meanAxis,
+  rounded,
+  wholeIntervals,
+  withIntervals,
+} from "./figure-chart.ts";
 
-const LINE_HEIGHT = 280;
 const CELL_HEIGHT = 34;
 const BAR_HEIGHT = 26;
 
@@ -26,144 +36,88 @@ const LINES_MAX = 8;
 
 /**
  * Plots the metric over the field with the most values (the last one, in a tie), with one line for each
- * combination of the variant and the other fields. Returns undefined if that would be too many lines.
+ * combination of the variant and the other fields. Values without a scale, such as words, get bars. Returns
+ * undefined if there would be too many lines.
  */
 export function sweepLines(result: SweepResult, question: SweepQuestion): Chart | undefined {
-  const { over, points } = result;
+  const { over, seeds } = result;
   const byVariant = hasVariantFactor(result);
   const words = wordsOf(over);
   const most = Math.max(...over.slice(byVariant ? 1 : 0).map(({ values }) => values.length));
   const place = over.findLastIndex(({ values }) => values.length === most);
   const along = over[place]!;
   const positions = positionsOf(along.values);
-  const rows = points.flatMap(({ values, runs }): Row[] => {
-    const found = measuredAt({ values, runs }, question);
+  const points = result.points.flatMap((point): ChartPoint[] => {
+    const { values } = point;
+    const found = measuredAt(point, question);
     if (found === undefined) return [];
     const line = over
       .flatMap(({ path }, i) =>
         i === place ? [] : path === VARIANT_FACTOR ? values[i]! : `${words[i]} ${values[i]}`,
       )
       .join(", ");
+    const setting = values[place]!;
+    const caveat = caveatAt(point, question);
+    const note = caveat ?? lossAt(point, question);
+    const shown = shownAt(point, question)!;
+    const suffix = note === null || caveat === "survivors only" ? "" : ` (${note})`;
+    const { mean, low, high } = rounded(found);
+    const common = {
+      series: line,
+      metric: line,
+      y: caveat === undefined ? { mean, low, high } : exactly(mean)!,
+      row: {
+        line: line || titleOf(question),
+        setting,
+        value: mean,
+        low,
+        high,
+        text: onOneLine(shown) + suffix,
+      },
+    };
+    if (positions === undefined)
+      return [{ ...common, group: setting, label: shown.mean + suffix, isPale: note !== null }];
     return [
       {
-        line: line === "" ? titleOf(question) : line,
-        setting: values[place]!,
-        position: positions?.[along.values.indexOf(values[place]!)] ?? null,
-        caveat: caveatAt({ values, runs }, question) ?? null,
-        note: caveatAt({ values, runs }, question) ?? lossAt({ values, runs }, question),
-        value: compact(found.mean),
-        low: found.low === null ? null : compact(Math.max(0, found.low)),
-        high: found.high === null ? null : compact(found.high),
-        text: onOneLine(shownAt({ values, runs }, question)!),
+        ...common,
+        x: exactly(positions[along.values.indexOf(setting)]!.value)!,
+        ...(note !== null && { label: note, caveat: caveat === undefined ? "failures" : "notRecovered" }),
+        // A line through an incomplete value would suggest a trend.
+        ...(caveat && { only: "marker" }),
       },
     ];
   });
-  const lines = [...new Set(rows.map((row) => row.line as string))];
-  if (rows.length === 0 || lines.length > (byVariant ? COLOURS_COUNT : LINES_MAX)) return undefined;
-  const xAxis = { title: words[place], labelAngle: 0, labelOverlap: "greedy", grid: false };
-  const x =
-    positions === undefined
-      ? { field: "setting", type: "ordinal", sort: [...along.values], axis: xAxis }
-      : {
-          field: "position",
-          type: "quantitative",
-          scale: needsLogAxis(positions)
-            ? { type: "log", nice: false, padding: 20 }
-            : { zero: true, nice: false, domainMax: 1.05 * Math.max(...positions) },
-          axis: {
-            ...xAxis,
-            values: positions,
-            labelExpr: `${JSON.stringify(along.values)}[indexof(${JSON.stringify(positions)}, datum.value)]`,
-          },
-        };
-  const means = rows.map(({ value }) => Number(value));
-  const yTitle = meanLabel(question, result.seeds.length);
-  // One slow variant would flatten the lines of all others.
-  const isLog = byVariant && isLatencyMetric(question.metric) && needsLogAxis(means);
-  const notes = legibleNotes(rows, "setting", ({ value }) =>
-    isLog ? Math.log(Number(value)) : Number(value),
-  );
-  const y = isLog
-    ? { field: "value", ...latencyEncoding(means, yTitle, 1.5) }
-    : {
-        field: "value",
-        type: "quantitative",
-        scale:
-          definitionOf(question.metric).unit === "fraction"
-            ? { domain: [0, 1], clamp: true }
-            : byVariant && Math.max(...means) > 0
-              ? // The very wide interval of one variant must not stretch the axis for all.
-                { domain: [0, 1.25 * Math.max(...means)], clamp: true, nice: false }
-              : { zero: true, nice: true },
-        axis: {
-          title: yTitle,
-          labelExpr: formatOf(question.metric).expression,
-          tickCount: 6,
-        },
-      };
-  const isComplete = [{ filter: "datum.caveat === null" }];
-  const series = markedSeries("line", lines);
-  const [color, shape] = [series.color, series.shape].map((each) =>
-    lines.length === 1 && !byVariant ? { ...each, legend: null } : each,
-  );
-  // Below a point are the other lines, so a note stands next to it, on the side that has room.
-  const isLeft = "scale('x', datum.position === null ? datum.setting : datum.position) < width / 2";
-  const notePlace =
-    lines.length === 1
-      ? { dy: 14 }
-      : { align: { expr: `${isLeft} ? 'left' : 'right'` }, dx: { expr: `${isLeft} ? 10 : -10` }, dy: -6 };
-  const tooltip = [
-    { field: "line", type: "nominal" },
-    { field: "setting", type: "nominal", title: words[place] },
-    { field: "text", type: "nominal", title: titleOf(question) },
-  ];
-  return {
+  const { size } = new Set(points.map(({ series }) => series));
+  if (size === 0 || size > (byVariant ? COLOURS_COUNT : LINES_MAX)) return undefined;
+  const chart: FigureChart = {
     name: "sweep-lines",
     title: `${titleOf(question)} by ${words[place]}`,
-    description: `Means over ${result.seeds.length} seed${result.seeds.length === 1 ? "" : "s"}${result.seeds.length > 1 ? ", with 95% confidence intervals" : ""}.${notes.length > 0 ? " A hollow marker means that requests failed or service did not recover." : ""}`,
-    columns: [
-      { field: "line", title: "line" },
-      { field: "setting", title: along.path },
-      { field: "value", title: formatOf(question.metric).name },
-      { field: "low", title: "low" },
-      { field: "high", title: "high" },
-    ],
-    rows,
-    spec: {
-      height: LINE_HEIGHT,
-      layer: [
-        { transform: isComplete, mark: { type: "line" }, encoding: { x, y, color } },
-        ...(rows.some(({ low, caveat }) => low !== null && caveat === null)
-          ? [
-              {
-                transform: [{ filter: "datum.low !== null" }, ...isComplete],
-                mark: intervalMark(lines.length),
-                encoding: { x, y: { ...y, field: "low" }, y2: { field: "high" }, color },
-              },
-            ]
-          : []),
-        {
-          transform: [{ filter: "datum.note === null" }],
-          mark: { type: "point", size: 55, opacity: 1 },
-          encoding: { x, y, color, shape, tooltip },
-        },
-        ...(rows.some(({ note }) => note !== null)
-          ? [
-              {
-                transform: [{ filter: "datum.note !== null" }],
-                mark: { type: "point", size: 70, filled: false, strokeWidth: 1.6, opacity: 1 },
-                encoding: { x, y, color, shape, tooltip },
-              },
-              {
-                data: { values: notes },
-                mark: { type: "text", fontSize: 10, ...notePlace },
-                encoding: { x, y, text: { field: "note" } },
-              },
-            ]
-          : []),
-      ],
+    description: `Means over ${seeds.length} seed${seeds.length === 1 ? "" : "s"}${withIntervals(points)}.`,
+    points,
+    x: { title: words[place]!, dimension: positions?.[0]?.dimension ?? "number", isSetting: true },
+    // The very wide interval of one variant must not stretch the axis for all.
+    y: { ...meanAxis(question, seeds.length), extent: byVariant ? undefined : wholeIntervals(points) },
+    columns: {
+      line: "line",
+      setting: along.path,
+      value: formatOf(question.metric).name,
+      low: "low",
+      high: "high",
     },
+    tooltip: { line: "line", setting: words[place]!, text: titleOf(question) },
   };
+  return positions === undefined ? barChart(chart) : curveChart(chart, { annotations: noteLayers });
+}
+
+/** Writes the labels of marked points, which are more specific than the legend. */
+function noteLayers({ rows, y: { isLog }, encoding: { x, y } }: CurvesDrawing): object[] {
+  const noted = rows.map((row): Row => ({ ...row, note: row.label ?? null }));
+  const values = legibleNotes(noted, "x", (row) => (isLog ? Math.log(Number(row.y)) : Number(row.y)));
+  // Below a point are the other lines, so a note stands next to it, on the side that has room.
+  const isLeft = "scale('x', datum.x) < width / 2";
+  const side = { align: { expr: `${isLeft} ? 'left' : 'right'` }, dx: { expr: `${isLeft} ? 10 : -10` } };
+  const mark = { type: "text", fontSize: 10, dy: -8, ...side };
+  return values.length === 0 ? [] : [{ data: { values }, mark, encoding: { x, y, text: { field: "note" } } }];
 }
 
 /** Returns the label of a point that lost too many requests to stand unmarked, or else null. */
@@ -172,11 +126,13 @@ function lossAt(point: SweepPoint, question: SweepQuestion): string | null {
   return isMisleading(failures) ? failuresLabel(failures) : null;
 }
 
-/** Returns the values as numbers if all are distinct quantities of one kind. Switches and mixes have no scale. */
-function positionsOf(values: readonly string[]): number[] | undefined {
-  const read = values.map(readQuantity);
-  const numbers = read.flatMap((each) => (each && each.dimension === read[0]?.dimension ? [each.value] : []));
-  return new Set(numbers).size === values.length && values.length > 1 ? numbers : undefined;
+/** Parses the values if all are distinct quantities of one kind that fit on an axis from 0. */
+function positionsOf(values: readonly string[]): Quantity[] | undefined {
+  const read = values.flatMap((value) => readQuantity(value) ?? []);
+  const usable = read.filter(({ dimension, value }) => dimension === read[0]!.dimension && value >= 0);
+  return new Set(usable.map(({ value }) => value)).size === values.length && values.length > 1
+    ? read
+    : undefined;
 }
 
 const wordsOf = (fields: readonly { readonly path: string }[]): string[] =>

@@ -3,27 +3,22 @@
 import type { CapacityResult, CapacityVariant } from "../../experiments/capacity/result.ts";
 import { mainOperations } from "../../experiments/run/operation-order.ts";
 import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
+import type { CurvesDrawing } from "../figures/draw/curves.ts";
 import { textWidthPixels } from "../render/font.ts";
 import { estimatePerSecond, formatNanos } from "../render/format.ts";
 import type { Chart } from "./common/chart.ts";
 import { variantsOf } from "./common/colours.ts";
-import {
-  bandColumns,
-  bandLayer,
-  bandOverSeeds,
-  bandTitle,
-  loadEncoding,
-  targetLayer,
-} from "./common/load-curves.ts";
-import { markedSeries, markerRows } from "./common/marked-series.ts";
-import { compact, hoverLayer, latencyEncoding } from "./common/parts.ts";
+import { markerRows } from "./common/marked-series.ts";
+import { compact } from "./common/parts.ts";
+import { curveChart, type FigureChart } from "./figure-chart.ts";
+import { bandColumns, bandLayer, bandOverSeeds, bandTitle, meanPoint, targetLayer } from "./load-curves.ts";
 
-const PERCENTILES = ["p50", "p99"] as const;
+/** The first percentile gets the solid line. */
+const PERCENTILES = ["p99", "p50"] as const;
 const LABEL_PIXELS = 11;
 const LABEL_ROW_PIXELS = 15;
 /** Far above the target, latency only depends on the length of the run, and would flatten the rest. */
 const ABOVE_TARGET_MAX = 4;
-const HEIGHT = 300;
 
 /** Returns one chart for each operation that a condition without an operation applies to. */
 export function throughputLatency(result: CapacityResult): Chart[] {
@@ -37,13 +32,14 @@ export function throughputLatency(result: CapacityResult): Chart[] {
   );
   const all = runs.flatMap(({ operations }) => operations.map(({ operation }) => operation));
   const [main = ALL_REQUESTS] = mainOperations([runs]);
-  return [...new Set(all.includes(ALL_REQUESTS) ? [main, ALL_REQUESTS] : all)].map((operation) => {
+  return [...new Set(all.includes(ALL_REQUESTS) ? [main, ALL_REQUESTS] : all)].flatMap((operation) => {
     const suffix = operation === ALL_REQUESTS ? "" : `-${operation.replaceAll(/\W+/g, "-")}`;
-    return chartOf(result, operation, `throughput-latency${suffix}`);
+    return chartOf(result, operation, `throughput-latency${suffix}`) ?? [];
   });
 }
 
-function chartOf(result: CapacityResult, operation: string, name: string): Chart {
+/** Returns undefined if the operation never completed. */
+function chartOf(result: CapacityResult, operation: string, name: string): Chart | undefined {
   const variants = result.variants.filter(({ curve }) => curve.length > 0);
   const bounds = result.bounds.filter(({ expression }) => appliesTo(expression, operation));
   const rows = variants.flatMap(({ variant, curve }) =>
@@ -61,8 +57,9 @@ function chartOf(result: CapacityResult, operation: string, name: string): Chart
       }));
     }),
   );
+  if (rows.length === 0) return undefined;
   const capacities = capacityLabels(variants);
-  const x = loadEncoding([...rows, ...capacities].map(({ offered }) => offered));
+  const loads = [...rows, ...capacities].map(({ offered }) => offered);
   const targets = bounds.map(({ latencyNanos }) => latencyNanos);
   const sustained = rows.filter((row) =>
     capacities.some((each) => each.variant === row.variant && row.offered <= each.offered),
@@ -75,60 +72,33 @@ function chartOf(result: CapacityResult, operation: string, name: string): Chart
     ...targets,
     ...rows.flatMap(({ low, high }) => [low, Math.min(high, ceiling)].filter((each) => each <= ceiling)),
   ];
-  const axis = latencyEncoding(latencies, bandTitle("latency", rows), 1.3);
-  const y = { field: "mean", ...axis, scale: { ...axis.scale, clamp: false } };
-  const names = variants.map(({ variant }) => variant);
-  const { color, shape } = markedSeries("variant", variantsOf(result), names);
-  const strokeDash = {
-    field: "percentile",
-    type: "nominal",
-    sort: ["p99", "p50"],
-    legend: { symbolType: "stroke" },
-    scale: {
-      domain: ["p99", "p50"],
-      range: [
-        [1, 0],
-        [4, 3],
-      ],
-    },
-  };
-  const tooltip = [
-    { field: "variant", type: "nominal" },
-    { field: "percentile", type: "nominal" },
-    { field: "offered", type: "quantitative", title: "offered per second" },
-    { field: "text", type: "nominal", title: "mean latency" },
-  ];
-  const band = bandLayer(x, y, color, { detail: { field: "percentile" } });
-  const hover = hoverLayer({ x, y, color, tooltip });
-  return {
+  const marked = new Set(markerRows(rows, (row) => `${row.percentile} ${row.variant}`));
+  const names = { variant: "variant", percentile: "percentile" };
+  const chart: FigureChart = {
     name,
     title: operation === ALL_REQUESTS ? "Latency by load" : `Latency of ${operation} by load`,
     description: `p99 (solid) and p50 (dashed) as the load grows. Lines are means over the seeds, and bands span the lowest to the highest seed. Vertical lines mark the capacities.${bounds.length === 0 ? "" : " The dotted line is the target."}`,
-    columns: [
-      { field: "variant", title: "variant" },
-      { field: "percentile", title: "percentile" },
-      ...bandColumns("latency (ns)"),
-    ],
-    rows,
-    spec: {
-      height: HEIGHT,
-      config: { legend: { symbolOpacity: 1, offset: 10 + LABEL_ROW_PIXELS * capacities.length } },
-      layer: [
-        { ...band, mark: { ...band.mark, clip: true } },
-        { mark: { type: "line", clip: true }, encoding: { x, y, color, strokeDash } },
-        {
-          data: { values: markerRows(rows, (row) => `${row.percentile} ${row.variant}`) },
-          mark: { type: "point", size: 55, opacity: 1, clip: true },
-          encoding: { x, y, color, shape },
-        },
-        ...bounds.map(({ expression, latencyNanos }) =>
-          targetLayer(y, latencyNanos, `target: ${expression}`),
-        ),
-        ...capacities.map((each, row) => capacityLayer(each, row, x, color)),
-        { ...hover, mark: { ...hover.mark, clip: true } },
-      ],
-    },
+    points: rows.map((row) => ({
+      ...meanPoint(row),
+      group: row.percentile,
+      ...(!marked.has(row) && { only: "line" }),
+    })),
+    x: { title: "offered load", dimension: "rate", extent: loads },
+    y: { title: bandTitle("latency", rows), dimension: "nanos", scale: "log", extent: latencies },
+    palette: variantsOf(result),
+    columns: { ...names, ...bandColumns("latency (ns)") },
+    tooltip: { ...names, offered: "offered per second", text: "mean latency" },
   };
+  return curveChart(chart, {
+    legendOffsetPixels: 10 + LABEL_ROW_PIXELS * capacities.length,
+    annotations: (drawing) => [
+      bandLayer(drawing),
+      ...bounds.map(({ expression, latencyNanos }) =>
+        targetLayer(drawing, latencyNanos, `target: ${expression}`),
+      ),
+      ...capacities.map((each, row) => capacityLayer(each, row, drawing)),
+    ],
+  });
 }
 
 /** Whether a condition such as `append.p99 < 2ms` or `p99<2ms` covers the operation. */
@@ -158,13 +128,14 @@ function capacityLabels(variants: readonly CapacityVariant[]): CapacityLabel[] {
 }
 
 /** Returns a vertical line that ends at its label, in the given row above the plot. */
-function capacityLayer(capacity: CapacityLabel, row: number, x: object, color: object): object {
+function capacityLayer(capacity: CapacityLabel, row: number, drawing: CurvesDrawing): object {
+  const { x, color } = drawing.encoding;
   const top = -LABEL_ROW_PIXELS * (row + 1);
   const labelWidth = Math.ceil(textWidthPixels(capacity.label, LABEL_PIXELS));
   return {
-    data: { values: [capacity] },
+    data: { values: [{ series: capacity.variant, x: capacity.offered, label: capacity.label }] },
     layer: [
-      { mark: { type: "rule", strokeWidth: 1.2, y: top, y2: HEIGHT }, encoding: { x, color } },
+      { mark: { type: "rule", strokeWidth: 1.2, y: top, y2: "height" }, encoding: { x, color } },
       {
         mark: {
           type: "text",

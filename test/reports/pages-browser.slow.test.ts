@@ -17,6 +17,7 @@ import { renderHtml } from "../../reports/render/html.ts";
 import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
 import { EXPLANATION } from "./explanation-fixture.ts";
 import { comparedFaultsResult } from "./faults-fixture.ts";
+import { namedVariantsResult, quantityVariantsResult } from "./fixture.ts";
 import { capacityOf, capacityVariant, comparisonOf, QUESTION, SWEEP } from "./questions-fixture.ts";
 
 const BROWSER_PATH = "/usr/bin/chromium";
@@ -129,10 +130,67 @@ describe.skipIf(!present)("the pages of experiments", () => {
       expect(await page.locator("figure svg.marks").count()).toBe(charts);
       expect(await page.evaluate("document.documentElement.scrollWidth <= innerWidth")).toBe(true);
       const points = page.locator(`figure[aria-label^="${chart}"] path[aria-roledescription="point"]`);
-      await points.first().hover({ force: true });
+      await points
+        .and(page.locator(`[aria-label*="${value}"]`))
+        .first()
+        .hover({ force: true });
       const tooltip = page.locator("#vg-tooltip-element.visible");
       await tooltip.waitFor();
       expect(await tooltip.textContent()).toContain(value);
+    }),
+  );
+});
+
+const OVER_WORDS = {
+  ...SWEEP,
+  over: [{ path: "system", values: ["raft", "corfu"] }],
+  points: ["raft", "corfu"].map((name, i) => ({ values: [name], runs: SWEEP.points[i]!.runs })),
+};
+const OVERLOADED = {
+  ...SWEEP,
+  over: [{ path: "load", values: ["300/s", "900/s"] }],
+  points: [300, 900].map((offeredPerSecond, i) => ({
+    values: [`${offeredPerSecond}/s`],
+    load: { offeredPerSecond, measured: [{ operation: "append", metric: "p99", nanos: 7e6 + i * 1e6 }] },
+    runs: SWEEP.points[i]!.runs.map((run) => ({
+      ...run,
+      shortfall: { offeredPerSecond, servedPerSecond: 100 },
+    })),
+  })),
+};
+
+describe.skipIf(!present)("the tooltips of curves and bars", () => {
+  const loads = renderSweepPage(OVERLOADED, QUESTION);
+  test.each([
+    ["a compared value", renderComparisonPage(COMPARISON), "Append p99 is", "bar", ["B", "−27% to −19%"]],
+    ["a capacity", renderCapacityPage(CAPACITY), "Highest load", "bar", ["B", "900.0 /s"]],
+    [
+      "a setting that is a word",
+      renderSweepPage(OVER_WORDS, QUESTION),
+      "append p99 by",
+      "bar",
+      ["corfu", "2.600 ms ±1.271"],
+    ],
+    ["an overloaded point", loads, "Latency of append", "point", ["simulated", "2.600 ms ±1.271"]],
+    ["a measured point", loads, "Latency of append", "point", ["measured", "8.000 ms"]],
+    [
+      "a variant's bar",
+      renderHtml(namedVariantsResult()),
+      "Latency by",
+      "bar",
+      ["remote index", "append", "p99"],
+    ],
+    ["a variant's point", renderHtml(quantityVariantsResult(3)), "Throughput by", "point", ["append", "k/s"]],
+  ] as const)("describe %s", (_, html, chart, mark, texts) =>
+    opened(html, "light", async (page) => {
+      const described = texts.map((text) => `[aria-label*="${text}"]`).join("");
+      // The centre of a mark lies under its line, its interval or the sign of its caveat.
+      const marks = page.locator(
+        `figure[aria-label^="${chart}"] path[aria-roledescription="${mark}"]${described}`,
+      );
+      await marks.first().hover({ force: true });
+      const tooltip = await page.locator("#vg-tooltip-element.visible").textContent();
+      for (const text of texts) expect(tooltip).toContain(text);
     }),
   );
 });
@@ -146,6 +204,8 @@ describe.skipIf(!present)("on a phone", () => {
     ["a comparison", renderComparisonPage(named(COMPARISON))],
     ["a sweep", renderSweepPage(SWEEP, QUESTION)],
     ["a capacity search", renderCapacityPage(named(CAPACITY))],
+    ["a sweep over words", renderSweepPage(OVER_WORDS, QUESTION)],
+    ["an overloaded sweep", renderSweepPage(OVERLOADED, QUESTION)],
     ["an explanation", explanationHtml(EXPLANATION)],
     ["a crash", renderHtml(comparedFaultsResult())],
   ] as const)("every text of %s is within its chart, and no title is under the menu", (_, html) =>

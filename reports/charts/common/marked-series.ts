@@ -15,13 +15,6 @@ export function markedSeries(field: string, domain: readonly string[], names: re
   };
 }
 
-/**
- * Returns the mark of the confidence intervals of `lines` lines. Many overlapping bands are hard to distinguish,
- * especially in greyscale, so error bars replace them.
- */
-export const intervalMark = (lines: number) =>
-  lines > 2 ? { type: "rule", strokeWidth: 1.2, opacity: 0.55 } : { type: "area", opacity: 0.18 };
-
 /** Two notes overlap if their points are closer than this fraction of the axis. */
 const NOTE_DISTANCE_MIN = 0.05;
 

@@ -79,5 +79,7 @@ export function variedQuantity(result: ScenarioResult): VariedQuantity | undefin
   );
   const values = quantities.map((quantity) => quantity.value);
   if (!sameDimension || new Set(values).size !== values.length) return undefined;
+  // The axis of a curve starts at 0.
+  if (values.some((value) => value < 0)) return undefined;
   return { paths, dimension, values };
 }

@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { capacityBars } from "../../../reports/charts/capacity.ts";
 import { missedTargets } from "../../../reports/charts/capacity-probes.ts";
-import { bandOverSeeds } from "../../../reports/charts/common/load-curves.ts";
+import { bandOverSeeds } from "../../../reports/charts/load-curves.ts";
 import { throughputLatency } from "../../../reports/charts/throughput-latency.ts";
 import { chartSvg } from "../../../reports/render/svg.ts";
 import { capacityOf, capacityVariant } from "../questions-fixture.ts";

@@ -1,7 +1,10 @@
 /** Shared parts of the charts of a capacity search, which draw a measurement against the offered load. */
 
-import { groupBy } from "../../../sim/structures/group-by.ts";
-import { compact, logTicks, perSecondEncoding, perSecondExpression, positiveExtent } from "./parts.ts";
+import { groupBy } from "../../sim/structures/group-by.ts";
+import type { CurvesDrawing } from "../figures/draw/curves.ts";
+import { exactly } from "../figures/saved/configuration.ts";
+import { compact } from "./common/parts.ts";
+import type { ChartPoint, FigureChart } from "./figure-chart.ts";
 
 export interface Observation {
   readonly seed: number;
@@ -52,34 +55,34 @@ function valueAt(ascending: readonly Observation[], offered: number): number | u
 /** Returns an axis title that explains the band, so that an image needs no caption. */
 export function bandTitle(title: string, points: readonly BandPoint[]): string {
   const seeds = Math.max(0, ...points.map((point) => point.seeds));
-  return seeds > 1 ? `${title} (mean and range of ${seeds} seeds)` : title;
+  return seeds > 1 ? `${title}, mean and range of ${seeds} seeds` : title;
 }
 
-/** The load axis is logarithmic if the highest load is at least this many times the lowest. */
-const LOG_AXIS_RATIO = 20;
-
-export function loadEncoding(loads: readonly number[], { canBeLogarithmic = false } = {}) {
-  const [least, greatest] = positiveExtent(loads);
-  const title = "offered load";
-  if (!canBeLogarithmic || greatest / least < LOG_AXIS_RATIO)
-    return { field: "offered", ...perSecondEncoding(title, { domain: [0, greatest * 1.03], nice: false }) };
-  return {
-    field: "offered",
-    type: "quantitative",
-    scale: { type: "log", domain: [least / 1.1, greatest * 1.1], nice: false },
-    axis: { title, values: logTicks(least, greatest), labelExpr: perSecondExpression("datum.value") },
-  };
-}
-
-/** Returns the shaded range of rows that are `BandPoint`s. `y` is the encoding of their mean. */
-export const bandLayer = (x: object, y: object, color: object, more: object = {}) => ({
-  mark: { type: "area", opacity: 0.18 },
-  encoding: { x, y: { ...y, field: "low" }, y2: { field: "high" }, color, ...more },
+/** Returns the point of a band's mean. It has no interval, because the legend would call the range a 95% CI. */
+export const meanPoint = (row: BandPoint & { readonly variant: string }): ChartPoint => ({
+  series: row.variant,
+  x: exactly(row.offered)!,
+  y: exactly(row.mean)!,
+  row: { ...row },
 });
 
-/** Returns a labelled horizontal line for a target. `y` is the encoding of the field `mean`. */
-export const targetLayer = (y: object, value: number, label: string) => ({
-  data: { values: [{ mean: value, label }] },
+/** Returns the shaded range around curves of `meanPoint`s. */
+export const bandLayer = ({ y: { unit }, encoding: { x, y, color } }: CurvesDrawing): object => ({
+  transform: [
+    { calculate: `datum.low / ${unit.size}`, as: "from" },
+    { calculate: `datum.high / ${unit.size}`, as: "until" },
+  ],
+  mark: { type: "area", opacity: 0.18, clip: true },
+  encoding: { x, y: { ...y, field: "from" }, y2: { field: "until" }, color, detail: { field: "group" } },
+});
+
+/** Returns a labelled horizontal line for a target. */
+export const targetLayer = (
+  { y: { unit }, encoding: { y } }: CurvesDrawing,
+  value: number,
+  label: string,
+): object => ({
+  data: { values: [{ y: value / unit.size, label }] },
   layer: [
     { mark: { type: "rule", strokeDash: [2, 2] }, encoding: { y } },
     {
@@ -90,9 +93,9 @@ export const targetLayer = (y: object, value: number, label: string) => ({
 });
 
 /** The data table's columns for rows that are `BandPoint`s. */
-export const bandColumns = (title: string) => [
-  { field: "offered", title: "offered per second" },
-  { field: "mean", title: `mean ${title}` },
-  { field: "low", title: "lowest seed" },
-  { field: "high", title: "highest seed" },
-];
+export const bandColumns = (title: string): FigureChart["columns"] => ({
+  offered: "offered per second",
+  mean: `mean ${title}`,
+  low: "lowest seed",
+  high: "highest seed",
+});
