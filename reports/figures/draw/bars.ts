@@ -134,7 +134,7 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
       [`${across}Offset`]: {
         field: slotField,
         type: "nominal",
-        scale: { domain: slots, ...(page && { paddingInner: 0.1 }) },
+        scale: { domain: slots, paddingInner: 0.1 },
       },
     }),
     ...(page && { tooltip: tooltipOf(axes, layout) }),
@@ -151,8 +151,8 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
     { size: 50 },
   );
   const when = (isNeeded: boolean, layer: object): object[] => (isNeeded ? [layer] : []);
-  // Vega-Lite shifts a narrowed bar by a fraction of its whole group, away from its label. A page pads the scale instead.
-  const band = page ? 1 : hasSeries ? 0.9 : 0.8;
+  // Vega-Lite shifts a narrowed bar by a fraction of its whole group, away from its marker, so groups pad their scale.
+  const band = page || slots.length > 1 ? 1 : 0.8;
   const layer = [
     ...when(hasSeries, {
       transform: [SIMULATED],
