@@ -85,6 +85,17 @@ interface CacheChoice {
   readonly cache?: string | undefined;
 }
 
+/** The options of every experiment that executes many runs. */
+const RUNNER_OPTIONS = {
+  set: true,
+  seed: true,
+  on: true,
+  signal: true,
+  jobs: true,
+  workers: true,
+  cache: true,
+} as const;
+
 export type SimulateOptions = CommandOptions<RunOptions> & CacheChoice;
 
 /** Runs every variant and replication of a scenario. */
@@ -96,13 +107,7 @@ export async function simulate(
     "simulate",
     options,
     {
-      set: true,
-      seed: true,
-      on: true,
-      signal: true,
-      jobs: true,
-      workers: true,
-      cache: true,
+      ...RUNNER_OPTIONS,
       checked: true,
       onHistory: true,
       onCallHistory: true,
@@ -128,13 +133,7 @@ export async function compare(
     "compare",
     options,
     {
-      set: true,
-      seed: true,
-      on: true,
-      signal: true,
-      jobs: true,
-      workers: true,
-      cache: true,
+      ...RUNNER_OPTIONS,
       metric: true,
       precision: true,
       replicationsMin: true,
@@ -175,13 +174,7 @@ export async function sweep(
     "sweep",
     options,
     {
-      set: true,
-      seed: true,
-      on: true,
-      signal: true,
-      jobs: true,
-      workers: true,
-      cache: true,
+      ...RUNNER_OPTIONS,
       over: true,
       constantsBy: true,
       seeds: true,
@@ -219,20 +212,14 @@ export async function capacity(
     "capacity",
     options,
     {
+      ...RUNNER_OPTIONS,
       slo: true,
       precision: true,
       seeds: true,
-      jobs: true,
-      workers: true,
-      cache: true,
-      set: true,
-      seed: true,
       variant: true,
       curve: true,
-      signal: true,
       onProbe: true,
       onCurve: true,
-      on: true,
     },
     SHARED_EXPERIMENT_OPTIONS,
   );

@@ -3,14 +3,12 @@
  */
 
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
-import { InputError } from "../../scenarios/format/input-error.ts";
 import { EXIT_INTERRUPTED, EXIT_OK, INSPECTION_EXIT_CODES_HELP } from "../exit-codes.ts";
-import { withInterrupt } from "../interrupt.ts";
 import { openRun, warnOfUnrelatedReport, warnOfVersion } from "../load-run.ts";
 import { checkPictures, pictureNames, prepareOutput, print, printJson, printReport } from "../output.ts";
 import { preload } from "../preload.ts";
-import { progressDisplay, progressStyle } from "../progress.ts";
 import type { Services } from "../services.ts";
+import { tracedRun } from "../traced-run.ts";
 import { collectSetting, parseDirectory, parseInteger } from "../values.ts";
 
 interface Options {
@@ -74,31 +72,21 @@ async function explain(services: Services, name: string, options: Options): Prom
   checkPictures(options);
   const opened = await openRun("explain", services, name, options);
   const { scenario, result, directory } = opened;
-  const [{ runExplain }, { ExplanationError }] = await Promise.all([
-    import("../../experiments/explain/run-explain.ts"),
-    import("../../scenarios/tracing/explanation.ts"),
-  ]);
+  const { runExplain } = await import("../../experiments/explain/run-explain.ts");
   if (!options.json || options.out !== undefined)
     await prepareOutput(
       options.out ?? directory,
       ["explanation.json", "explanation.html", ...pictureNames("explanation", options)],
       [opened.file],
     );
-  const display = progressDisplay(progressStyle(options.quiet === true, process.stderr), process.stderr);
   const { op: operation, percentile, against: usualPercentile, variant, replication } = options;
   const request = { operation, percentile, usualPercentile, variant, replication };
-  const explanation = await withInterrupt((signal) =>
-    runExplain(scenario, request, result, {
-      onProgress: (progress) => {
-        display.update(progress);
-        void loadReports();
-      },
-      signal,
-    }).finally(() => display.stop()),
-  ).catch((error: unknown) => {
-    if (error instanceof ExplanationError) throw new InputError(`${name}: ${error.message}`);
-    throw error;
-  });
+  const explanation = await tracedRun(
+    name,
+    options.quiet,
+    (traced) => runExplain(scenario, request, result, traced),
+    loadReports,
+  );
   if (explanation === "interrupted") return EXIT_INTERRUPTED;
   warnOfVersion(name, opened, explanation);
   const { renderExplanation, explanationJson, writeExplanation } = await loadReports();

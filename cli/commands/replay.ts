@@ -9,12 +9,11 @@ import { parseQuantity, TIME } from "../../scenarios/format/quantity.ts";
 import { type StepLog, stepsTitle } from "../../scenarios/tracing/step-log.ts";
 import { debuggerPageName, writeDebuggerPage } from "../debugger-page.ts";
 import { EXIT_INTERRUPTED, EXIT_OK, INSPECTION_EXIT_CODES_HELP } from "../exit-codes.ts";
-import { withInterrupt } from "../interrupt.ts";
 import { type OpenedRun, openRun, readRun, warnOfChangedModules, warnOfVersion } from "../load-run.ts";
 import { defaultDirectory, prepareOutput, print, printJson, printReport, printToStderr } from "../output.ts";
-import { progressDisplay, progressStyle } from "../progress.ts";
 import type { Services } from "../services.ts";
 import { canStepThrough, stepThrough } from "../step-through.ts";
+import { tracedRun } from "../traced-run.ts";
 import { collectSetting, parseDirectory, parseInteger } from "../values.ts";
 
 interface Options {
@@ -188,31 +187,20 @@ async function openForSteps(file: string, text: string, { at, until, out }: Opti
   };
 }
 
-/** Repeats a run with progress output and Ctrl-C handling. */
+/** Repeats a run, and warns if its modules have changed since it was saved. */
 async function rerun<Found>(
   name: string,
   opened: OpenedRun,
   { quiet, variant, replication }: Options,
   run: (options: TracedRunOptions) => Promise<Found>,
 ): Promise<Found | "interrupted"> {
-  const [{ reproducesDigest }, { ExplanationError }] = await Promise.all([
-    import("../../experiments/explain/run-explain.ts"),
-    import("../../scenarios/tracing/explanation.ts"),
-  ]);
-  const display = progressDisplay(progressStyle(quiet === true, process.stderr), process.stderr);
-  return withInterrupt(async (signal) => {
-    try {
-      const found = await run({ onProgress: (progress) => display.update(progress), signal });
-      await warnOfChangedModules(name, opened, (result) =>
-        reproducesDigest(opened.scenario, { variant, replication }, result, { signal }),
-      );
-      return found;
-    } finally {
-      display.stop();
-    }
-  }).catch((error: unknown) => {
-    if (error instanceof ExplanationError) throw new InputError(`${name}: ${error.message}`);
-    throw error;
+  const { reproducesDigest } = await import("../../experiments/explain/run-explain.ts");
+  return tracedRun(name, quiet, async (traced) => {
+    const found = await run(traced);
+    await warnOfChangedModules(name, opened, (result) =>
+      reproducesDigest(opened.scenario, { variant, replication }, result, { signal: traced.signal }),
+    );
+    return found;
   });
 }
 

@@ -3,12 +3,11 @@
 import type { Command } from "@commander-js/extra-typings";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { EXIT_INTERRUPTED, EXIT_OK, INSPECTION_EXIT_CODES_HELP } from "../exit-codes.ts";
-import { withInterrupt } from "../interrupt.ts";
 import { openRun, warnOfUnrelatedReport, warnOfVersion } from "../load-run.ts";
 import { checkPictures, pictureNames, prepareOutput, print, printJson, printToStderr } from "../output.ts";
 import { preload } from "../preload.ts";
-import { progressDisplay, progressStyle } from "../progress.ts";
 import type { Services } from "../services.ts";
+import { tracedRun } from "../traced-run.ts";
 import { collectSetting, parseDirectory, parseInteger } from "../values.ts";
 import { percent } from "./explain.ts";
 import { type TraceWindow, traceWindow } from "./trace-options.ts";
@@ -82,17 +81,13 @@ async function spaceTime(services: Services, name: string, options: Options): Pr
   checkPictures(options);
   const opened = await openRun("spacetime", services, name, options);
   const { scenario, result, directory } = opened;
-  const [{ runSpaceTime }, { ExplanationError }] = await Promise.all([
-    import("../../experiments/explain/run-space-time.ts"),
-    import("../../scenarios/tracing/explanation.ts"),
-  ]);
+  const { runSpaceTime } = await import("../../experiments/explain/run-space-time.ts");
   if (!options.json || options.out !== undefined)
     await prepareOutput(
       options.out ?? directory,
       ["space-time.json", "space-time.html", ...pictureNames("space-time", options)],
       [opened.file],
     );
-  const display = progressDisplay(progressStyle(options.quiet === true, process.stderr), process.stderr);
   const request = {
     of: op === undefined ? window! : { operation: op, percentile },
     nodes: nodes
@@ -102,18 +97,12 @@ async function spaceTime(services: Services, name: string, options: Options): Pr
     variant,
     replication,
   };
-  const diagram = await withInterrupt((signal) =>
-    runSpaceTime(scenario, request, result, {
-      onProgress: (progress) => {
-        display.update(progress);
-        void loadReports();
-      },
-      signal,
-    }).finally(() => display.stop()),
-  ).catch((error: unknown) => {
-    if (error instanceof ExplanationError) throw new InputError(`${name}: ${error.message}`);
-    throw error;
-  });
+  const diagram = await tracedRun(
+    name,
+    options.quiet,
+    (traced) => runSpaceTime(scenario, request, result, traced),
+    loadReports,
+  );
   if (diagram === "interrupted") return EXIT_INTERRUPTED;
   warnOfVersion(name, opened, diagram);
   const { spaceTimeJson, spaceTimeSentence, writeSpaceTime } = await loadReports();
