@@ -1,4 +1,4 @@
-/** The tables that set the results of the gallery beside the claims of the abstracts and the talks. */
+/** Lists all generated blocks, and builds those that compare results with the abstracts and the talks. */
 
 import type { CapacityResult, CapacityVariant } from "../../experiments/capacity/result.ts";
 import { formatCount } from "../../reports/render/format.ts";
@@ -10,6 +10,9 @@ import { savedJson } from "../published/results.ts";
 import { type ComparedRow, compared, configurationsOf, curveOf } from "../published/talk-comparison.ts";
 import { talkRows } from "../published/talk-rows.ts";
 import { GALLERY_PAGE } from "./commands.ts";
+import { sensitivityTable } from "./sensitivity.ts";
+import { rounded, STUDIES } from "./studies.ts";
+import type { Values } from "./values.ts";
 
 const ONE_SERVER = {
   "nightcore-one-server-write": "SocialNetwork (write)",
@@ -17,12 +20,13 @@ const ONE_SERVER = {
   "nightcore-one-server-hipstershop": "HipsterShop",
 };
 const EIGHT_SERVERS = "nightcore-eight-servers";
+const FEATURES = "nightcore-ideas";
+const STUDIES_PAGE = "docs/results/studies.md";
 const WORKFLOWS = ["workflows-compared", "workflows-compared-travel"];
 
 const range = (values: readonly number[], format: (value: number) => string): string =>
   [...new Set([Math.min(...values), Math.max(...values)].map(format))].join(" to ");
 const times = (ratio: number): string => ratio.toFixed(2);
-const rounded = (perSecond: number): string => formatCount(Number(perSecond.toPrecision(3)));
 
 const ratiosOf = (scenarios: readonly string[], metric: string): ComparedRow[] =>
   talkRows()
@@ -139,6 +143,25 @@ function kneesTable(): string {
   return table(["application", "system", ...heads], rows);
 }
 
+function featuresTable(): string {
+  const variants = [
+    "none of them",
+    "+ managed concurrency",
+    "+ internal fast path",
+    "+ low-latency channels",
+  ];
+  const highest = (curve: readonly CurvePoint[]): string => {
+    const load = highestLoad(curve, 20 * MILLISECOND);
+    if (load === undefined) throw new Error(`a variant of ${FEATURES} has no load within the bound`);
+    return `${load === curve.at(-1)!.perSecond ? "at least " : ""}${formatCount(load)}`;
+  };
+  const rows = variants.map((variant) => {
+    const talk = talkCurve(FEATURES, variant);
+    return [variant, talk.length === 0 ? "" : highest(talk), highest(ourCurve(FEATURES, variant))];
+  });
+  return table(["features", "the authors' talk", "simulated"], rows);
+}
+
 const SEARCHED = {
   "nightcore-against-rpc-write": "SocialNetwork, writes",
   "nightcore-against-rpc": "SocialNetwork, mixed",
@@ -178,9 +201,9 @@ function rpcTable(): string {
 
 interface GeneratedTable {
   readonly page: string;
-  /** The scenarios whose `run` it reads. */
+  /** The scenarios whose saved results it reads directly. `values` simulates the others on demand. */
   readonly runs: readonly string[];
-  build(): string;
+  build(values: Values): string;
 }
 
 export const TABLES: Readonly<Record<string, GeneratedTable>> = {
@@ -191,5 +214,10 @@ export const TABLES: Readonly<Record<string, GeneratedTable>> = {
   },
   knees: { page: GALLERY_PAGE, runs: Object.keys(ONE_SERVER), build: kneesTable },
   eight: { page: GALLERY_PAGE, runs: [EIGHT_SERVERS], build: eightServersTable },
-  rpc: { page: "docs/results/studies.md", runs: [], build: rpcTable },
+  rpc: { page: STUDIES_PAGE, runs: [], build: rpcTable },
+  studyFeatures: { page: STUDIES_PAGE, runs: [FEATURES], build: featuresTable },
+  ...Object.fromEntries(
+    Object.entries(STUDIES).map(([name, build]) => [name, { page: STUDIES_PAGE, runs: [], build }]),
+  ),
+  sensitivity: { page: "docs/results/calibration.md", runs: [], build: sensitivityTable },
 };

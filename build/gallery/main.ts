@@ -1,6 +1,6 @@
 /**
  * Runs the commands of docs/results/reproducing.md in out/published, and rewrites the figures, sentences and tables
- * that come from their results.
+ * that come from their results. Also rewrites the simulated numbers of studies.md and calibration.md.
  *
  *     npm run gallery                everything
  *     npm run gallery -- --reuse     simulates only what out/published does not have yet
@@ -15,6 +15,7 @@ import { bokisim, PLACE, savedJson, simulate, simulationOf } from "../published/
 import { pointsIn, withAgreement } from "./agreement.ts";
 import { TABLES } from "./claims.ts";
 import { experimentsIn, GALLERY_PAGE } from "./commands.ts";
+import { valuesFrom } from "./values.ts";
 
 const { values, positionals } = parseArgs({
   options: { reuse: { type: "boolean", default: false } },
@@ -41,8 +42,13 @@ for (const { figure, example, simulations, plot } of experiments) {
   const points = pointsIn(csv, () => savedJson(basename(simulations[0]!.directory)));
   rewrite(GALLERY_PAGE, (page) => withAgreement(page, figure, points));
 }
+const simulated = valuesFrom((simulation) => {
+  simulate(simulation, values.reuse);
+  return savedJson(basename(simulation.directory));
+});
 for (const [name, { page, runs, build }] of tables) {
   for (const scenario of runs) simulate(simulationOf(scenario), values.reuse);
+  const content = build(simulated);
   const block = new RegExp(`<!-- generated: ${name} -->[^]*?<!-- end -->`);
-  rewrite(page, (text) => text.replace(block, (old) => fillTables(old, { [name]: build })));
+  rewrite(page, (text) => text.replace(block, (old) => fillTables(old, { [name]: () => content })));
 }
