@@ -11,7 +11,7 @@ import { install } from "../../test/package/installed.ts";
 import { median, type Options, type Row, roundsOf } from "../suite.ts";
 import { LAUNCHER, medianOf, type Spent, spentBy } from "./measure.ts";
 
-/** Each model's scenario, with a duration that makes the start-up a small part of the run. */
+/** Boki, Nightcore, RPC servers, workflows, objects, and a `defineSystem` system with faults and invariants. */
 const RUNS = [
   ["quickstart"],
   ["nightcore-quickstart", "--set", "duration=20s"],
