@@ -31,11 +31,7 @@ export function cutsChart(points: readonly CutPoint[]): Chart {
     name: "real-cuts",
     title: "Append latency against the cut intervals",
     description: "Dots are means, bars are 95% intervals, and rings are single starts of the real cluster.",
-    columns: [
-      { field: "cuts", title: "cut intervals" },
-      { field: "source", title: "system" },
-      { field: "mean", title: "mean latency (ms)" },
-    ],
+    columns: { cuts: "cut intervals", source: "system", mean: "mean latency (ms)" },
     rows,
     spec: {
       height: 300,

@@ -33,11 +33,7 @@ export function errorChart(points: readonly Point[]): Chart {
     name: "validation",
     title: "Error of simulated latencies (bands: within 10% and 25%)",
     description: "Each mark compares one simulated latency with the authors' measurement of it.",
-    columns: [
-      { field: "latency", title: "latency" },
-      { field: "metric", title: "percentile" },
-      { field: "error", title: "error" },
-    ],
+    columns: { latency: "latency", metric: "percentile", error: "error" },
     rows,
     spec: {
       height: 300,

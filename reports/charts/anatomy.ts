@@ -4,7 +4,7 @@ import type { AnatomyResult } from "../../experiments/result/result.ts";
 import { textWidthPixels } from "../render/font.ts";
 import { formatCount, formatNanos, formatShare } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
-import { compact, LABEL_DETAIL, nanosExpression } from "./common/parts.ts";
+import { compact, LABEL_DETAIL, nanosExpression, rowEncoding, tooltipFor } from "./common/parts.ts";
 
 const BAR_HEIGHT = 24;
 const LABEL_PIXELS = 11;
@@ -26,12 +26,7 @@ export function anatomy(result: AnatomyResult): Chart | undefined {
     startNanos += phase.meanNanos;
     return row;
   });
-  const y = {
-    field: "phase",
-    type: "nominal",
-    sort: rows.map((row) => row.phase),
-    axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 280 },
-  };
+  const y = rowEncoding(rows, "phase", 280);
   // Each label goes on the side of its bar that has more room. A narrow chart shows only the time.
   const widest = Math.max(...rows.map(({ label }) => textWidthPixels(String(label), LABEL_PIXELS)));
   const isBehind = "width - scale('x', datum.endNanos) > scale('x', datum.startNanos)";
@@ -51,11 +46,7 @@ export function anatomy(result: AnatomyResult): Chart | undefined {
     name: `anatomy-${result.operation}`,
     title: `Latency breakdown of ${article(result.operation)} ${result.operation}: ${formatNanos(wholeNanos)} on average`,
     description: `Mean time of each phase, in order, over ${formatCount(result.sampled)} sampled operations.`,
-    columns: [
-      { field: "phase", title: "phase" },
-      { field: "meanNanos", title: "mean (ns)" },
-      { field: "p99Nanos", title: "p99 (ns)" },
-    ],
+    columns: { phase: "phase", meanNanos: "mean (ns)", p99Nanos: "p99 (ns)" },
     rows,
     spec: {
       height: rows.length * BAR_HEIGHT,
@@ -75,11 +66,7 @@ export function anatomy(result: AnatomyResult): Chart | undefined {
             },
             x2: { field: "endNanos" },
             y,
-            tooltip: [
-              { field: "phase", type: "nominal" },
-              { field: "label", type: "nominal", title: "mean" },
-              { field: "p99Text", type: "nominal", title: "p99" },
-            ],
+            tooltip: tooltipFor({ phase: "phase", label: "mean", p99Text: "p99" }),
           },
         },
         label,

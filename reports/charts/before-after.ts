@@ -6,7 +6,7 @@ import { figuresIn, type Window, windowsIn } from "../../experiments/windows/com
 import { keyOf } from "../../experiments/windows/segments.ts";
 import { formatNanos, formatPerSecond } from "../render/format.ts";
 import { type Chart, HOVER_LAYER, type Row } from "./common/chart.ts";
-import { compact } from "./common/parts.ts";
+import { compact, tooltipFor } from "./common/parts.ts";
 
 const PERIOD_NAMES = ["before", "during", "after"] as const;
 
@@ -141,14 +141,14 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
     name: `before-after-${number}`,
     title: `Before, during and after ${fault}`,
     description: `Throughput and latency of each operation during the fault and afterwards, as in the table of windows. "Before" is the baseline: the same operation without the fault. ${counted}${isRepeated ? " Lines span the replications, from the lowest to the highest." : ""} Ratios below 0.01 are drawn at 0.01. A latency is missing if no operation completed.`,
-    columns: [
-      { field: "operation", title: "operation" },
-      { field: "measure", title: "measure" },
-      { field: "periodName", title: "period" },
-      { field: "text", title: "value" },
-      { field: "times", title: "vs. baseline" },
-      { field: "count", title: "replications" },
-    ],
+    columns: {
+      operation: "operation",
+      measure: "measure",
+      periodName: "period",
+      text: "value",
+      times: "vs. baseline",
+      count: "replications",
+    },
     rows,
     isWide: operations.length > NARROW_OPERATIONS_MAX,
     spec: {
@@ -195,13 +195,13 @@ function chartOf(number: number, fault: string, rows: readonly Row[], counted: s
             xOffset,
             y,
             color,
-            tooltip: [
-              { field: "operation", type: "nominal" },
-              { field: "measure", type: "nominal" },
-              { field: "periodName", type: "nominal", title: "period" },
-              { field: "text", type: "nominal", title: "value" },
-              { field: "times", type: "nominal", title: "vs. baseline" },
-            ],
+            tooltip: tooltipFor({
+              operation: "operation",
+              measure: "measure",
+              periodName: "period",
+              text: "value",
+              times: "vs. baseline",
+            }),
           },
         },
       ],

@@ -13,7 +13,7 @@ import {
 import { textWidthPixels } from "../render/font.ts";
 import { formatNanos, formatNumber, formatShare } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
-import { compact, nanosExpression } from "./common/parts.ts";
+import { compact, nanosExpression, rowEncoding, tooltipFor } from "./common/parts.ts";
 
 const BAR_HEIGHT = 36;
 const LABEL_PIXELS = 11;
@@ -58,23 +58,18 @@ function stackedBars(
   const allKinds = groups[0]!.kinds.map(({ kind }) => kind);
   const rows = groups.flatMap((group) => segmentsOf(group, by, isPerRequest));
   const amountTitle = isPerRequest ? `CPU time per ${operation}` : "busy cores";
-  const y = {
-    field: by,
-    type: "nominal",
-    sort: groups.map((group) => group[by]),
-    axis: { title: null, grid: false, ticks: false, domain: false },
-  };
+  const y = rowEncoding(rows, by, 300);
   const room = "scale('x', datum.end) - scale('x', datum.start)";
   return {
     name,
     title,
     description: `The segments are in the order of the legend. ${CPU_TIME_CAVEAT}`,
-    columns: [
-      { field: by, title: by },
-      { field: "kind", title: "kind of work" },
-      { field: "amount", title: isPerRequest ? `${amountTitle} (ns)` : amountTitle },
-      { field: "share", title: "share" },
-    ],
+    columns: {
+      [by]: by,
+      kind: "kind of work",
+      amount: isPerRequest ? `${amountTitle} (ns)` : amountTitle,
+      share: "share",
+    },
     rows,
     spec: {
       height: groups.length * BAR_HEIGHT,
@@ -102,11 +97,7 @@ function stackedBars(
                 columns: { expr: "width < 300 ? 1 : width < 480 ? 2 : 3" },
               },
             },
-            tooltip: [
-              { field: "kind", type: "nominal" },
-              { field: "amountText", type: "nominal", title: amountTitle },
-              { field: "share", type: "nominal" },
-            ],
+            tooltip: tooltipFor({ kind: "kind", amountText: amountTitle, share: "share" }),
           },
         },
         {

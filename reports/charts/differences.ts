@@ -10,7 +10,7 @@ import { isLargeChange } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { variantsOf } from "./common/colours.ts";
 import { markedSeries } from "./common/marked-series.ts";
-import { compact, nanosExpression } from "./common/parts.ts";
+import { compact, intervalLayers, nanosExpression, rowEncoding, tooltipFor } from "./common/parts.ts";
 
 const ROW_HEIGHT = 22;
 /** Intervals end this many times below the smallest factor, because one that reaches 0 has no end. */
@@ -43,13 +43,7 @@ export function differences({ variants }: ComparisonResult): Chart | undefined {
     }),
   );
   const names = variants.slice(1).map(({ variant }) => variant);
-  const what = [...new Set(rows.map((row) => row.what as string))];
-  const y = {
-    field: "what",
-    type: "nominal",
-    sort: what,
-    axis: { title: null, grid: true, ticks: false, domain: false, labelLimit: 340 },
-  };
+  const y = rowEncoding(rows, "what", 340, { grid: true });
   const yOffset = { field: "variant", type: "nominal", sort: names };
   const { color, shape } = markedSeries("variant", variantsOf({ variants }), names);
   const x = {
@@ -68,42 +62,21 @@ export function differences({ variants }: ComparisonResult): Chart | undefined {
     { field: "low", type: "quantitative", format, title: "95% CI from" },
     { field: "high", type: "quantitative", format, title: "to" },
   ];
-  const hasIntervals = rows.some(({ low }) => low !== null);
   return {
     name: "differences",
     title: `Differences from ${variants[0]!.variant}`,
     description: `Pairwise differences with 95% confidence intervals. A difference whose interval includes ${hasFactors ? "1×" : "zero"} is not statistically significant.`,
-    columns: [
-      { field: "variant", title: "variant" },
-      { field: "what", title: "metric" },
-      { field: "difference", title: x.axis.title },
-      { field: "low", title: "low" },
-      { field: "high", title: "high" },
-    ],
+    columns: { variant: "variant", what: "metric", difference: x.axis.title, low: "low", high: "high" },
     rows,
     spec: {
-      height: what.length * (ROW_HEIGHT + 8 * (names.length - 1)),
+      height: y.sort.length * (ROW_HEIGHT + 8 * (names.length - 1)),
       layer: [
         {
           data: { values: [{ zero: drawn(0) }] },
           mark: { type: "rule" },
           encoding: { x: { field: "zero", type: "quantitative" } },
         },
-        ...(hasIntervals
-          ? [
-              {
-                transform: [{ filter: "datum.low !== null" }],
-                mark: { type: "rule", strokeWidth: 2.5, opacity: 0.6 },
-                encoding: {
-                  x: { field: "low", type: "quantitative" },
-                  x2: { field: "high" },
-                  y,
-                  yOffset,
-                  color,
-                },
-              },
-            ]
-          : []),
+        ...intervalLayers(rows, { strokeWidth: 2.5, opacity: 0.6 }, { y, yOffset, color }),
         { mark: { type: "point", size: 55, opacity: 1 }, encoding: { x, y, yOffset, color, shape, tooltip } },
       ],
     },
@@ -157,20 +130,12 @@ export function byReplication(result: ComparisonResult): Chart {
     axis: { title: "seed", labelAngle: 0, labelOverlap: "greedy", grid: false },
   };
   const { color, shape } = markedSeries("variant", names);
-  const tooltip = [
-    { field: "variant", type: "nominal" },
-    { field: "seed", type: "ordinal" },
-    { field: "text", type: "nominal", title },
-  ];
+  const tooltip = tooltipFor({ variant: "variant", seed: "seed", text: title });
   return {
     name: "by-replication",
     title: `${title} in each replication`,
     description: "All variants run with the same seeds, so their lines tend to rise and fall together.",
-    columns: [
-      { field: "variant", title: "variant" },
-      { field: "seed", title: "seed" },
-      { field: "value", title: format.name },
-    ],
+    columns: { variant: "variant", seed: "seed", value: format.name },
     rows,
     spec: {
       height: 220,

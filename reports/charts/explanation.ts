@@ -5,12 +5,13 @@
 
 import type { Explanation } from "../../scenarios/tracing/explanation.ts";
 import { explainedRows, percentileName, signed } from "../documents/inspection/explain.ts";
+import { exactly } from "../figures/saved/configuration.ts";
 import { formatNanos } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
-import { barLabels, compact, nanosExpression } from "./common/parts.ts";
+import { barLabels, compact, nanosExpression, rowEncoding, tooltipFor } from "./common/parts.ts";
+import { barChart, type ChartPoint } from "./figure-chart.ts";
 
 const BAR_HEIGHT = 24;
-const RESOURCE_BAR_HEIGHT = 16;
 /** Phases whose difference is below this fraction of the larger latency are combined into one bar. */
 const SHARE_MIN = 0.005;
 
@@ -40,12 +41,7 @@ export function explanationWaterfall(explanation: Explanation): Chart {
   const whole = Math.max(
     ...bars.map(({ startNanos, endNanos }) => Math.max(Number(startNanos), Number(endNanos))),
   );
-  const y = {
-    field: "phase",
-    type: "nominal",
-    sort: bars.map(({ phase }) => phase),
-    axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 280 },
-  };
+  const y = rowEncoding(bars, "phase", 280);
   const labels = barLabels(
     compact(whole),
     bars.map(({ label }) => String(label)),
@@ -55,12 +51,7 @@ export function explanationWaterfall(explanation: Explanation): Chart {
     name: `explain-${operation}`,
     title: `From the ${from} to the ${to} ${operation}: ${signed(slow.meanNanos - usual.meanNanos)}`,
     description: `How much longer each phase takes in operations near ${to} than in those near ${from === "median" ? "the median" : from}. The bars add up to the total difference.`,
-    columns: [
-      { field: "phase", title: "phase" },
-      { field: "label", title: "time" },
-      { field: "startNanos", title: "from (ns)" },
-      { field: "endNanos", title: "to (ns)" },
-    ],
+    columns: { phase: "phase", label: "time", startNanos: "from (ns)", endNanos: "to (ns)" },
     rows: bars,
     spec: {
       height: bars.length * BAR_HEIGHT,
@@ -82,10 +73,7 @@ export function explanationWaterfall(explanation: Explanation): Chart {
               scale: { domain: ["whole", "slower", "faster"], range: ["#6b7280", "#d55e00", "#009e73"] },
               legend: null,
             },
-            tooltip: [
-              { field: "phase", type: "nominal" },
-              { field: "label", type: "nominal", title: "time" },
-            ],
+            tooltip: tooltipFor({ phase: "phase", label: "time" }),
           },
         },
         {
@@ -98,75 +86,35 @@ export function explanationWaterfall(explanation: Explanation): Chart {
   };
 }
 
-/** Draws the time by resource of the slow and the typical operations side by side. */
-export function explanationResources(explanation: Explanation): Chart {
+/** Draws the time by resource of the slow and the typical operations side by side, unless they take no time. */
+export function explanationResources(explanation: Explanation): Chart | undefined {
   const { operation, slow, usual } = explanation;
   const [from, to] = [percentileName(usual), percentileName(slow)];
   const whole = Math.max(slow.meanNanos, usual.meanNanos);
   const shown = explainedRows(explanation, "resource").filter(
     ({ slowNanos, usualNanos }) => Math.max(slowNanos, usualNanos) >= SHARE_MIN * whole,
   );
-  const rows: Row[] = shown.flatMap(({ name, slowNanos, usualNanos }) => [
-    { resource: name, group: from, nanos: compact(usualNanos), label: formatNanos(usualNanos) },
-    { resource: name, group: to, nanos: compact(slowNanos), label: formatNanos(slowNanos) },
-  ]);
-  const longest = Math.max(...shown.map(({ slowNanos, usualNanos }) => Math.max(slowNanos, usualNanos)));
-  const labels = barLabels(
-    compact(longest),
-    rows.map(({ label }) => String(label)),
-  );
-  const x = {
-    field: "nanos",
-    type: "quantitative",
-    scale: labels.scale,
-    axis: { title: "mean time per operation", labelExpr: nanosExpression("datum.value", 3), tickCount: 6 },
-  };
-  const y = {
-    field: "resource",
-    type: "nominal",
-    sort: shown.map(({ name }) => name),
-    axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 280 },
-  };
-  const yOffset = { field: "group", type: "nominal", sort: [from, to] };
-  return {
+  if (shown.length === 0) return undefined;
+  const point = (resource: string, series: string, nanos: number): ChartPoint => ({
+    series,
+    metric: series,
+    group: resource,
+    y: exactly(compact(nanos))!,
+    label: formatNanos(nanos),
+    row: { resource, nanos: compact(nanos) },
+  });
+  return barChart({
     name: `explain-${operation}-resources`,
     title: `Time by resource: ${from} vs. ${to} ${operation}`,
     description: `Mean time spent on each resource, such as the network, a CPU or a timer, in operations near ${from === "median" ? "the median" : from} and near ${to}. Resources are sorted by their contribution to the difference.`,
-    columns: [
-      { field: "resource", title: "resource" },
-      { field: "group", title: "operations" },
-      { field: "nanos", title: "mean (ns)" },
-    ],
-    rows,
-    spec: {
-      height: shown.length * 2 * RESOURCE_BAR_HEIGHT,
-      layer: [
-        {
-          mark: { type: "bar", cornerRadius: 2 },
-          encoding: {
-            x,
-            y,
-            yOffset,
-            color: {
-              field: "group",
-              type: "nominal",
-              sort: [from, to],
-              scale: { domain: [from, to], range: ["#6b7280", "#d55e00"] },
-            },
-            tooltip: [
-              { field: "resource", type: "nominal" },
-              { field: "group", type: "nominal" },
-              { field: "label", type: "nominal", title: "mean" },
-            ],
-          },
-        },
-        {
-          mark: { type: "text", align: "left", dx: 5, baseline: "middle" },
-          encoding: { x, y, yOffset, text: { field: "label", type: "nominal" } },
-        },
-      ],
-    },
-  };
+    columns: { resource: "resource", series: "operations", nanos: "mean (ns)" },
+    tooltip: { resource: "resource", series: "operations", label: "mean" },
+    points: shown.flatMap(({ name, slowNanos, usualNanos }) => [
+      point(name, from, usualNanos),
+      point(name, to, slowNanos),
+    ]),
+    y: { title: "mean time per operation", dimension: "nanos", scale: "linear" },
+  });
 }
 
 function bar(phase: string, startNanos: number, endNanos: number, kind: string, label: string): Row {

@@ -9,8 +9,8 @@ import { type CurvesDrawing, drawCurves } from "../figures/draw/curves.ts";
 import { type Drawing, INSIDE, type Layout } from "../figures/draw/drawing.ts";
 import type { Figure, FigureAxis, FigurePoint } from "../figures/figure.ts";
 import { dimensionOf } from "../figures/variables.ts";
-import type { Chart, Row } from "./common/chart.ts";
-import { compact, hoverLayer } from "./common/parts.ts";
+import type { Chart, ChartContent, Fields, Row } from "./common/chart.ts";
+import { compact, hoverLayer, tooltipFor } from "./common/parts.ts";
 
 const PLOT_PIXELS = 280;
 /** Ticks and titles are chosen for a narrow chart, so that they also suit a phone. Upright bars need more room. */
@@ -23,15 +23,15 @@ export interface ChartPoint extends Partial<FigurePoint> {
 
 export type ChartAxis = FigureAxis & Pick<AxisOptions, "scale">;
 
-export interface FigureChart extends Omit<Chart, "columns" | "rows" | "spec"> {
+export interface FigureChart extends Omit<Chart, keyof ChartContent> {
   /** At least one point must have a value. */
   readonly points: readonly ChartPoint[];
   readonly x?: ChartAxis;
   readonly y: ChartAxis;
   /** The title of each field in the data table. The titles of `x` and `y` get the unit of their axis. */
-  readonly columns: Readonly<Record<string, string>>;
+  readonly columns: Fields;
   /** The title of each field in the tooltip. By default, the tooltip has the variant and the coordinates. */
-  readonly tooltip?: Readonly<Record<string, string>>;
+  readonly tooltip?: Fields;
   /** The report's colour domain, if other charts show the same series. */
   readonly palette?: readonly string[];
 }
@@ -96,8 +96,6 @@ const figureOf = (type: Figure["type"], { points, x, y }: FigureChart): Figure =
 });
 
 function layoutOf({ points, x, y, tooltip, palette }: FigureChart, widthPixels: number): Layout {
-  const fields =
-    tooltip && Object.entries(tooltip).map(([field, title]) => ({ field, type: "nominal", title }));
   // A logarithmic axis would hide a value of 0.
   const scale = points.some((point) => point.y?.mean === 0) ? "linear" : y.scale;
   return {
@@ -105,7 +103,7 @@ function layoutOf({ points, x, y, tooltip, palette }: FigureChart, widthPixels: 
     plotPixels: PLOT_PIXELS,
     x: { scale: x?.scale },
     y: { scale },
-    page: { tooltip: fields, palette },
+    page: { tooltip: tooltip && tooltipFor(tooltip), palette },
   };
 }
 
@@ -113,7 +111,7 @@ function chartOf(chart: FigureChart, drawing: Drawing, offset?: number): Chart {
   const { name, title, description, isWide = false, points } = chart;
   const columns = Object.entries(chart.columns).map(([field, title]) => {
     const symbol = field === "x" || field === "y" ? drawing[field]?.unit.symbol : undefined;
-    return { field, title: symbol ? `${title} (${symbol})` : title };
+    return [field, symbol ? `${title} (${symbol})` : title];
   });
   const [foot, top] = drawing.y.domain;
   const isCut = drawing.rows.some(
@@ -126,7 +124,7 @@ function chartOf(chart: FigureChart, drawing: Drawing, offset?: number): Chart {
       ? `${description} An interval that reaches the edge may continue beyond it.`
       : description,
     isWide,
-    columns,
+    columns: Object.fromEntries(columns),
     rows: drawing.rows.map((row, i) => ({ ...row, ...points[i]!.row })),
     spec: { ...drawing.spec, config: { lineBreak: "\n", ...(offset && { legend: { offset } }) } },
   };

@@ -97,13 +97,13 @@ export function historyChart(counterexample: Counterexample, clock: Clock, name 
     name,
     title: counterexample.message,
     description: `Each client has one lane. Events are in time order from left to right, but not to scale. A triangle marks an operation that never returned.`,
-    columns: [
-      { field: "index", title: "operation" },
-      { field: "process", title: "client" },
-      { field: "call", title: "call" },
-      { field: "invoked", title: "invoked" },
-      { field: "returned", title: "returned" },
-    ],
+    columns: {
+      index: "operation",
+      process: "client",
+      call: "call",
+      invoked: "invoked",
+      returned: "returned",
+    },
     rows,
     isWide: true,
     spec: {

@@ -5,20 +5,21 @@ import { latencyOf } from "../../experiments/run/latency.ts";
 import { jointName } from "../../experiments/run/operation-order.ts";
 import { mainOperationsOf } from "../documents/run/variant.ts";
 import { formatNanos, formatSmallShare, type Unit } from "../render/format.ts";
+import { groupMeans } from "./common/bins.ts";
 import type { Chart, Row } from "./common/chart.ts";
-import { colourOf, dashesOf, variantsOf } from "./common/colours.ts";
+import { colourOf, variantsOf } from "./common/colours.ts";
+import { faultsOfFirst, faultsOfVariants } from "./common/fault-lanes.ts";
 import {
   compact,
   extentWithIntervals,
-  hoverLayer,
   INTERVALS,
+  intervalLayers,
   intervalsText,
   latencyEncoding,
   scaleWithHeadroom,
-  timeEncoding,
-  timeUnit,
-  warmupLayers,
+  tooltipFor,
 } from "./common/parts.ts";
+import { timeChart, wholeRun } from "./common/time-chart.ts";
 
 /** From the bottom of the stack to its top. */
 const STATES = ["busy", "starting", "idle"] as const;
@@ -41,53 +42,33 @@ const instancesEncoding = (greatest: number) => ({
   axis: { title: "instances", tickCount: 5 },
 });
 
-const columnsOf = (field: string, unit: Unit): Chart["columns"] => [
-  { field, title: field },
-  { field: "time", title: `time (${unit.symbol})` },
-  { field: "instances", title: "instances" },
-];
-
 export function instancesOverTime(
   { warmupNanos }: ScenarioResult,
-  { series: { instances } }: VariantResult,
+  { series: { instances }, faults }: VariantResult,
 ): Chart | undefined {
   if (instances === undefined || endOf(instances) === 0) return undefined;
-  const unit = timeUnit(endOf(instances));
-  const columns = columnsOf("state", unit);
-  const encoding = {
-    x: timeEncoding("time", unit, endOf(instances)),
-    y: { ...instancesEncoding(Math.max(...totalsOf(instances))), stack: "zero" },
-    color: colourOf("state", STATES, { names: STATES }),
-    order: { field: "level", type: "quantitative" },
-    tooltip: columns,
-  };
+  const frame = wholeRun(warmupNanos, endOf(instances), faultsOfFirst(faults));
+  const mark = { type: "area", interpolate: "step-after", opacity: 0.85 };
+  const order = { field: "level", type: "quantitative" };
   return {
     name: "instances",
     title: "Instances over time",
     description: `The instances of all functions, stacked by state, in the first replication. Each step is the mean over ${formatNanos(instances.intervalNanos)}.`,
-    columns,
-    rows: STATES.flatMap((state, level) =>
-      steps(instances[state], instances.intervalNanos, unit).map((row) => ({ ...row, state, level })),
-    ),
-    spec: {
-      height: 220,
-      layer: [
-        ...warmupLayers(warmupNanos, unit),
-        { mark: { type: "area", interpolate: "step-after", opacity: 0.85 }, encoding },
-      ],
-    },
+    ...timeChart(frame, {
+      rows: STATES.flatMap((state, level) =>
+        steps(instances[state], instances.intervalNanos, frame.unit).map((row) => ({ ...row, state, level })),
+      ),
+      keys: ["state"],
+      encoding: { color: colourOf("state", STATES, { names: STATES }), order },
+      y: { ...instancesEncoding(Math.max(...totalsOf(instances))), stack: "zero" },
+      values: { instances: "instances" },
+      layers: ({ x, y, color }) => [{ mark, encoding: { x, y, color, order } }],
+    }),
   };
 }
 
 /** Several lines with a step for every interval would hide each other. */
 const MERGED_INTERVALS = 4;
-
-function merged(values: readonly number[]): number[] {
-  return Array.from({ length: Math.ceil(values.length / MERGED_INTERVALS) }, (_, i) => {
-    const part = values.slice(i * MERGED_INTERVALS, (i + 1) * MERGED_INTERVALS);
-    return part.reduce((sum, value) => sum + value, 0) / part.length;
-  });
-}
 
 export function compareInstances(result: ScenarioResult): Chart | undefined {
   const lines = result.variants.flatMap(({ variant, series: { instances } }) =>
@@ -95,33 +76,27 @@ export function compareInstances(result: ScenarioResult): Chart | undefined {
   );
   if (lines.length === 0) return undefined;
   const endNanos = Math.max(...lines.map(({ instances }) => endOf(instances)));
-  const unit = timeUnit(endNanos);
-  const columns = columnsOf("variant", unit);
-  const shown = { names: lines.map(({ variant }) => variant), symbol: "stroke" } as const;
-  const x = timeEncoding("time", unit, endNanos);
-  const y = instancesEncoding(Math.max(...lines.map(({ instances }) => Math.max(...totalsOf(instances)))));
-  const color = colourOf("variant", variantsOf(result), shown);
-  const strokeDash = dashesOf("variant", variantsOf(result), shown);
+  const frame = wholeRun(result.warmupNanos, endNanos, faultsOfVariants(result.variants));
+  const rows = lines.flatMap(({ variant, instances }) => {
+    const totals = groupMeans(totalsOf(instances), MERGED_INTERVALS);
+    return steps(totals, MERGED_INTERVALS * instances.intervalNanos, frame.unit).map((row) => ({
+      ...row,
+      variant,
+    }));
+  });
   return {
     name: "compare-instances",
     title: "Instances over time, by variant",
     description:
       "The mean number of starting, busy and idle instances of all functions together, in the first replication.",
-    columns,
-    rows: lines.flatMap(({ variant, instances }) =>
-      steps(merged(totalsOf(instances)), MERGED_INTERVALS * instances.intervalNanos, unit).map((row) => ({
-        ...row,
-        variant,
-      })),
-    ),
-    spec: {
-      height: 220,
-      layer: [
-        ...warmupLayers(result.warmupNanos, unit),
-        { mark: { type: "line", interpolate: "step-after" }, encoding: { x, y, color, strokeDash } },
-        hoverLayer({ x, y, color, tooltip: columns }),
-      ],
-    },
+    ...timeChart(frame, {
+      rows,
+      keys: ["variant"],
+      palette: variantsOf(result),
+      y: instancesEncoding(Math.max(...lines.map(({ instances }) => Math.max(...totalsOf(instances))))),
+      values: { instances: "instances" },
+      layers: (encoding) => [{ mark: { type: "line", interpolate: "step-after" }, encoding }],
+    }),
   };
 }
 
@@ -176,11 +151,7 @@ export function latencyAgainstMemory(result: ScenarioResult): Chart | undefined 
     memoryLow: memory.low,
     memoryHigh: memory.high,
   }));
-  const columns = [
-    { field: "variant", title: "variant" },
-    { field: "memory", title: "memory (GiB·s)" },
-    { field: "p99", title: "p99 (ns)" },
-  ];
+  const columns = { variant: "variant", memory: "memory (GiB·s)", p99: "p99 (ns)" };
   const x = {
     field: "memory",
     type: "quantitative",
@@ -202,18 +173,14 @@ export function latencyAgainstMemory(result: ScenarioResult): Chart | undefined 
       layer: [
         {
           mark: { type: "point", filled: true, size: 90, opacity: 1 },
-          encoding: { x, y, color, tooltip: columns },
+          encoding: { x, y, color, tooltip: tooltipFor(columns) },
         },
         {
           transform: [{ filter: "datum.p99Low !== null" }],
           mark: "rule",
           encoding: { x, y: { ...y, field: "p99Low" }, y2: { field: "p99High" }, color },
         },
-        {
-          transform: [{ filter: "datum.memoryLow !== null" }],
-          mark: "rule",
-          encoding: { x: { ...x, field: "memoryLow" }, x2: { field: "memoryHigh" }, y, color },
-        },
+        ...intervalLayers(rows, {}, { y, color }, ["memoryLow", "memoryHigh"]),
         {
           mark: {
             type: "text",

@@ -19,6 +19,7 @@ import {
   nanosExpression,
   positiveExtent,
   thinned,
+  tooltipFor,
 } from "./common/parts.ts";
 
 const POINTS_PER_LINE_MAX = 240;
@@ -114,20 +115,12 @@ function cdfChart(
   const shown = { names: lines.map(([series]) => series), symbol: "stroke" } as const;
   const color = colourOf("series", domain, shown);
   const strokeDash = dashesOf("series", domain, shown);
-  const tooltip = [
-    { field: "series", type: "nominal", title: seriesTitle },
-    { field: "latencyText", type: "nominal", title: "latency" },
-    { field: "percentileText", type: "nominal", title: "percentile" },
-  ];
+  const tooltip = tooltipFor({ series: seriesTitle, latencyText: "latency", percentileText: "percentile" });
   return {
     name,
     title,
     description: `Latency at each percentile. The vertical axis is logarithmic in the fraction of slower operations, which stretches the tail. A line ends where fewer than ${SLOWER_SAMPLES_MIN} operations are slower.${measured.length === 0 ? "" : " Diamonds are measurements of the real system."}`,
-    columns: [
-      { field: "series", title: seriesTitle },
-      { field: "latencyNanos", title: "latency (ns)" },
-      { field: "share", title: "cumulative fraction" },
-    ],
+    columns: { series: seriesTitle, latencyNanos: "latency (ns)", share: "cumulative fraction" },
     rows,
     spec: {
       height: 280,

@@ -9,7 +9,15 @@ import { distinctOperations } from "../documents/run/variant.ts";
 import { estimateNanos, formatNanos, onOneLine, positiveInterval } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { markedSeries } from "./common/marked-series.ts";
-import { compact, extentWithIntervals, intervalsText, latencyEncoding } from "./common/parts.ts";
+import {
+  compact,
+  extentWithIntervals,
+  intervalLayers,
+  intervalsText,
+  latencyEncoding,
+  rowEncoding,
+  tooltipFor,
+} from "./common/parts.ts";
 
 const METRICS = ["p50", "p90", "p99", "p999", "max"] as const;
 const ROW_HEIGHT = 26;
@@ -84,26 +92,15 @@ const measuredRow = (row: string, percentile: string, nanos: number): Row => ({
 });
 
 function pointChart(name: string, title: string, rowTitle: string, rows: readonly Row[]): Chart {
-  const order = [...new Set(rows.map(({ row }) => String(row)))];
   const shown = METRICS.map(shownMetric).filter((each) => rows.some((row) => row.percentile === each));
   const withMeasured = rows.some(({ what }) => what === MEASURED);
   const points = rows.map(({ latencyNanos }) => Number(latencyNanos));
   const bounds = rows.flatMap((row) => [row.lowNanos, row.highNanos] as (number | null)[]);
   const x = { field: "latencyNanos", ...latencyEncoding(extentWithIntervals(points, bounds), "latency") };
-  const y = {
-    field: "row",
-    type: "nominal",
-    sort: order,
-    axis: { title: null, grid: true, ticks: false, domain: false, labelLimit: 260 },
-  };
+  const y = rowEncoding(rows, "row", 260, { grid: true });
   // The domain is fixed, so that a percentile keeps its colour and marker when another is omitted.
   const { color, shape } = markedSeries("percentile", METRICS.map(shownMetric), shown);
-  const tooltip = [
-    { field: "row", type: "nominal", title: rowTitle },
-    { field: "percentile", type: "nominal" },
-    { field: "what", type: "nominal", title: "source" },
-    { field: "text", type: "nominal", title: "latency" },
-  ];
+  const tooltip = tooltipFor({ row: rowTitle, percentile: "percentile", what: "source", text: "latency" });
   const markers = (what: string, style: object) => ({
     transform: [{ filter: `datum.what === '${what}'` }],
     mark: { type: "point", opacity: 1, ...style },
@@ -113,24 +110,20 @@ function pointChart(name: string, title: string, rowTitle: string, rows: readonl
     name,
     title: withMeasured ? `${title} (hollow markers are measured)` : title,
     description: `Latency percentiles on a logarithmic axis.${intervalsText(rows, "lowNanos", " Lines are 95% confidence intervals, cut off at the edge if very wide.")} Percentiles with too few samples are omitted.${withMeasured ? " Hollow markers are measurements of the real system." : ""}`,
-    columns: [
-      { field: "row", title: rowTitle },
-      { field: "percentile", title: "percentile" },
-      { field: "what", title: "source" },
-      { field: "text", title: "latency" },
-      { field: "latencyNanos", title: "latency (ns)" },
-      { field: "lowNanos", title: "from (ns)" },
-      { field: "highNanos", title: "to (ns)" },
-    ],
+    columns: {
+      row: rowTitle,
+      percentile: "percentile",
+      what: "source",
+      text: "latency",
+      latencyNanos: "latency (ns)",
+      lowNanos: "from (ns)",
+      highNanos: "to (ns)",
+    },
     rows,
     spec: {
-      height: order.length * ROW_HEIGHT,
+      height: y.sort.length * ROW_HEIGHT,
       layer: [
-        {
-          transform: [{ filter: "datum.lowNanos !== null" }],
-          mark: { type: "rule", strokeWidth: 2 },
-          encoding: { x: { ...x, field: "lowNanos" }, x2: { field: "highNanos" }, y, color },
-        },
+        ...intervalLayers(rows, { strokeWidth: 2 }, { y, color }, ["lowNanos", "highNanos"]),
         markers(SIMULATED, { size: 55 }),
         ...(withMeasured ? [markers(MEASURED, { size: 170, filled: false, strokeWidth: 1.6 })] : []),
       ],

@@ -1,17 +1,11 @@
 /** Charts of each function's worker count over simulated time. */
 
 import type { PoolSeries, ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
-import type { Chart, Row } from "./common/chart.ts";
-import { colourOf, dashesOf, variantsOf } from "./common/colours.ts";
-import { type FaultsShown, faultLanes, faultsOfFirst, faultsOfVariants } from "./common/fault-lanes.ts";
-import {
-  compact,
-  hoverLayer,
-  scaleWithHeadroom,
-  timeEncoding,
-  timeUnit,
-  warmupLayers,
-} from "./common/parts.ts";
+import type { Chart, ChartContent, Row } from "./common/chart.ts";
+import { variantsOf } from "./common/colours.ts";
+import { type FaultsShown, faultsOfFirst, faultsOfVariants } from "./common/fault-lanes.ts";
+import { compact, scaleWithHeadroom } from "./common/parts.ts";
+import { timeChart, wholeRun } from "./common/time-chart.ts";
 
 /** Only the largest pools are drawn, because more lines could not be distinguished. */
 const FUNCTIONS_DRAWN_MAX = 8;
@@ -99,55 +93,29 @@ function linesOf(
   lines: readonly Line[],
   faults: FaultsShown,
   endNanos: number,
-): Pick<Chart, "columns" | "rows" | "spec"> {
-  const unit = timeUnit(endNanos);
-  const lanes = faultLanes(faults, { fromNanos: 0, untilNanos: endNanos }, unit);
+): ChartContent {
+  const frame = wholeRun(result.warmupNanos, endNanos, faults);
   const rows: Row[] = lines.flatMap(({ line, pool: { workers, running, waiting }, intervalNanos }) =>
     workers.map((count, i) => ({
       [field]: line,
-      time: compact((i * intervalNanos) / unit.size),
+      time: compact((i * intervalNanos) / frame.unit.size),
       workers: count,
       running: running[i] ?? null,
       waiting: waiting[i] ?? null,
     })),
   );
-  const names = lines.map(({ line }) => line);
-  const x = timeEncoding("time", unit, endNanos);
   const y = {
     field: "workers",
     type: "quantitative",
     scale: scaleWithHeadroom(Math.max(...rows.map(({ workers }) => Number(workers)))),
     axis: { title: "workers", tickMinStep: 1, tickCount: 5, format: "d" },
   };
-  const domain = field === "variant" ? variantsOf(result) : names;
-  const color = colourOf(field, domain, { names, symbol: "stroke" });
-  // Pools often have equal sizes, where a solid line would hide the others.
-  const strokeDash = dashesOf(field, domain, { names, symbol: "stroke" });
-  const tooltip = [
-    { field, type: "nominal" },
-    { field: "time", type: "quantitative", title: `time (${unit.symbol})` },
-    { field: "workers", type: "quantitative" },
-    { field: "running", type: "quantitative", title: "calls running" },
-    { field: "waiting", type: "quantitative", title: "calls waiting" },
-  ];
-  return {
-    columns: [
-      { field, title: field },
-      { field: "time", title: `time (${unit.symbol})` },
-      { field: "workers", title: "workers" },
-      { field: "running", title: "calls running" },
-      { field: "waiting", title: "calls waiting" },
-    ],
+  return timeChart(frame, {
     rows,
-    spec: {
-      height: 220,
-      config: lanes.config,
-      layer: [
-        ...warmupLayers(result.warmupNanos, unit),
-        ...lanes.layers,
-        { mark: { type: "line", interpolate: "step-after" }, encoding: { x, y, color, strokeDash } },
-        hoverLayer({ x, y, color, tooltip }),
-      ],
-    },
-  };
+    keys: [field],
+    palette: field === "variant" ? variantsOf(result) : undefined,
+    y,
+    values: { workers: "workers", running: "calls running", waiting: "calls waiting" },
+    layers: (encoding) => [{ mark: { type: "line", interpolate: "step-after" }, encoding }],
+  });
 }

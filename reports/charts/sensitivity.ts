@@ -4,7 +4,7 @@ import type { SweepResult } from "../../experiments/sweep/result.ts";
 import { type Sensitivity, shareOf, significantConstants } from "../documents/studies/sensitivity.ts";
 import { formatDifference, formatShare } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
-import { compact } from "./common/parts.ts";
+import { compact, rowEncoding, tooltipFor } from "./common/parts.ts";
 import { distinctSettingWords } from "./common/setting-words.ts";
 import { PERIOD_COLOUR, PERIOD_OPACITY } from "./common/theme.ts";
 
@@ -31,12 +31,7 @@ export function sensitivityChart(result: SweepResult, sensitivity: Sensitivity):
     });
     return [row(less, found.less), row(more, found.more)];
   });
-  const y = {
-    field: "words",
-    type: "nominal",
-    sort: words,
-    axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 300 },
-  };
+  const y = rowEncoding(rows, "words", 300);
   const x = {
     // Not stacked, because both changes can have the same sign.
     field: "change",
@@ -49,11 +44,7 @@ export function sensitivityChart(result: SweepResult, sensitivity: Sensitivity):
     name: `sensitivity-${name.replaceAll(/\W+/g, "-")}`,
     title: `Sensitivity of ${name}`,
     description: `Change in ${name} when one constant at a time is lowered or raised by ${share}.${chance === null ? "" : ` Changes within the grey band (${formatShare(chance)}) are not statistically significant.`}`,
-    columns: [
-      { field: "constant", title: "constant" },
-      { field: "how", title: "direction" },
-      { field: "text", title: `change in ${name}` },
-    ],
+    columns: { constant: "constant", how: "direction", text: `change in ${name}` },
     rows,
     spec: {
       height: paths.length * ROW_HEIGHT,
@@ -66,11 +57,7 @@ export function sensitivityChart(result: SweepResult, sensitivity: Sensitivity):
             color: how,
             // One direction is pale, so that the two also differ in greyscale.
             opacity: { ...how, type: "ordinal", scale: { ...how.scale, range: [1, 0.5] } },
-            tooltip: [
-              { field: "constant", type: "nominal" },
-              { field: "how", type: "nominal", title: "direction" },
-              { field: "text", type: "nominal", title: "change" },
-            ],
+            tooltip: tooltipFor({ constant: "constant", how: "direction", text: "change" }),
           },
         },
         ...(chance === null

@@ -4,7 +4,7 @@ import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
 import { formatDuration, formatNanos } from "../render/format.ts";
 import { LABEL_PIXELS, placeLabels, withoutOverlaps } from "./common/arrow-labels.ts";
 import { type Chart, HOVER_LAYER, type Row } from "./common/chart.ts";
-import { compact, laneEncoding, timeUnit } from "./common/parts.ts";
+import { compact, laneEncoding, timeUnit, tooltipFor } from "./common/parts.ts";
 import { FAULT_COLOUR } from "./common/theme.ts";
 
 const LANE_HEIGHT = 46;
@@ -78,15 +78,15 @@ export function spaceTimeChart(diagram: SpaceTime): Chart {
         ? `Messages from ${formatDuration(fromNanos)} to ${formatDuration(untilNanos)}`
         : `The p${operation.percentile} ${operation.name}: ${formatNanos(operation.latencyNanos)}`,
     description: `Each process is a line, which is thick while the process is busy. Arrows are messages, and a cross marks a lost one.${diagram.marks.length === 0 ? "" : " Dashed lines mark the labelled events."} Drag to pan and scroll to zoom.`,
-    columns: [
-      { field: "kind", title: "message" },
-      { field: "from", title: "from" },
-      { field: "to", title: "to" },
-      { field: "sent", title: `sent (${unit.symbol})` },
-      { field: "arrived", title: `arrived (${unit.symbol})` },
-      { field: "took", title: "time in flight" },
-      { field: "class", title: operation === null ? "group" : "path" },
-    ],
+    columns: {
+      kind: "message",
+      from: "from",
+      to: "to",
+      sent: `sent (${unit.symbol})`,
+      arrived: `arrived (${unit.symbol})`,
+      took: "time in flight",
+      class: operation === null ? "group" : "path",
+    },
     rows,
     spec: {
       height: nodes.length * LANE_HEIGHT,
@@ -123,10 +123,7 @@ export function spaceTimeChart(diagram: SpaceTime): Chart {
             x2: { field: "end" },
             y: y("node"),
             opacity: { condition: { test: `datum.class === '${BESIDES}'`, value: 0.4 }, value: 0.9 },
-            tooltip: [
-              { field: "input", type: "nominal", title: "handling" },
-              { field: "length", type: "nominal", title: "length" },
-            ],
+            tooltip: tooltipFor({ input: "handling", length: "length" }),
           },
         },
         ...operationLayers(diagram, at, x, y),

@@ -13,7 +13,7 @@ import { exactly } from "../figures/saved/configuration.ts";
 import { onOneLine } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { legibleNotes } from "./common/marked-series.ts";
-import { compact } from "./common/parts.ts";
+import { compact, intervalLayers, rowEncoding, tooltipFor } from "./common/parts.ts";
 import { type Quantity, readQuantity } from "./common/setting.ts";
 import { distinctSettingWords } from "./common/setting-words.ts";
 import { COLOURS_COUNT } from "./common/theme.ts";
@@ -110,9 +110,13 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
 }
 
 /** Writes the labels of marked points, which are more specific than the legend. */
-function noteLayers({ rows, y: { isLog }, encoding: { x, y } }: CurvesDrawing): object[] {
+function noteLayers({ rows, y: { isLog, domain }, encoding: { x, y } }: CurvesDrawing): object[] {
   const noted = rows.map((row): Row => ({ ...row, note: row.label ?? null }));
-  const values = legibleNotes(noted, "x", (row) => (isLog ? Math.log(Number(row.y)) : Number(row.y)));
+  // Distances are relative to the whole axis, of which nearly equal values cover only a small part.
+  const ends = domain.map((end): Row => ({ y: end }));
+  const values = legibleNotes([...noted, ...ends], "x", (row) =>
+    isLog ? Math.log(Number(row.y)) : Number(row.y),
+  );
   // Below a point are the other lines, so a note stands next to it, on the side that has room.
   const isLeft = "scale('x', datum.x) < width / 2";
   const side = { align: { expr: `${isLeft} ? 'left' : 'right'` }, dx: { expr: `${isLeft} ? 10 : -10` } };
@@ -186,11 +190,7 @@ export function sweepHeatMap(result: SweepResult, question: SweepQuestion): Char
     name: "sweep-heat-map",
     title: `${titleOf(question)} by ${firstWords} and ${secondWords}`,
     description: `Means over seeds${result.over.length > 2 ? " and over all other settings. These two settings have the largest effect" : ""}.`,
-    columns: [
-      { field: "one", title: first.path },
-      { field: "two", title: second.path },
-      { field: "value", title: formatOf(question.metric).name },
-    ],
+    columns: { one: first.path, two: second.path, value: formatOf(question.metric).name },
     rows,
     spec: {
       height: first.values.length * CELL_HEIGHT,
@@ -201,11 +201,7 @@ export function sweepHeatMap(result: SweepResult, question: SweepQuestion): Char
             x,
             y,
             color,
-            tooltip: [
-              { field: "one", type: "nominal", title: firstWords },
-              { field: "two", type: "nominal", title: secondWords },
-              { field: "text", type: "nominal", title: titleOf(question) },
-            ],
+            tooltip: tooltipFor({ one: firstWords, two: secondWords, text: titleOf(question) }),
           },
         },
         {
@@ -247,12 +243,7 @@ export function sweepEffects(effects: readonly Effect[], question: SweepQuestion
       high: bySeed === null ? null : compact(bySeed.high!),
     }),
   );
-  const y = {
-    field: "setting",
-    type: "nominal",
-    sort: words,
-    axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 300 },
-  };
+  const y = rowEncoding(rows, "setting", 300);
   const x = {
     field: "range",
     type: "quantitative",
@@ -263,12 +254,7 @@ export function sweepEffects(effects: readonly Effect[], question: SweepQuestion
     title: `Effect of each setting on ${titleOf(question)}`,
     description:
       "Range of the mean across the values of each setting, averaged over all other settings. Thin lines are 95% confidence intervals over seeds. An effect whose interval includes zero is not statistically significant.",
-    columns: [
-      { field: "path", title: "setting" },
-      { field: "range", title: "range" },
-      { field: "low", title: "low" },
-      { field: "high", title: "high" },
-    ],
+    columns: { path: "setting", range: "range", low: "low", high: "high" },
     rows,
     spec: {
       height: rows.length * BAR_HEIGHT,
@@ -284,15 +270,7 @@ export function sweepEffects(effects: readonly Effect[], question: SweepQuestion
             ],
           },
         },
-        ...(rows.some(({ low }) => low !== null)
-          ? [
-              {
-                transform: [{ filter: "datum.low !== null" }],
-                mark: { type: "rule", strokeWidth: 1.2 },
-                encoding: { x: { field: "low", type: "quantitative" }, x2: { field: "high" }, y },
-              },
-            ]
-          : []),
+        ...intervalLayers(rows, { strokeWidth: 1.2 }, { y }),
       ],
     },
   };

@@ -11,10 +11,13 @@ import type { Chart, Row } from "./common/chart.ts";
 import {
   compact,
   INTERVALS,
+  intervalLayers,
   intervalsText,
   logTicks,
   nanosExpression,
   positiveExtent,
+  rowEncoding,
+  tooltipFor,
 } from "./common/parts.ts";
 
 const ROW_HEIGHT = 17;
@@ -81,14 +84,7 @@ function chartOf(changes: readonly Change[], name: string): Chart | undefined {
   const room =
     18 + Math.ceil(Math.max(...rows.map(({ label }) => textWidthPixels(String(label), LABEL_PIXELS))));
   const most = { expr: `${least} * pow(${greatest / least}, width / max(width / 3, width - ${room}))` };
-  const names = shown.map((each) => each.name);
-  const y = {
-    field: "change",
-    type: "nominal",
-    sort: names,
-    scale: { paddingInner: 0.3, paddingOuter: 0.15 },
-    axis: { title: null, grid: false, ticks: false, domain: false, labelLimit: 340 },
-  };
+  const y = { ...rowEncoding(rows, "change", 340), scale: { paddingInner: 0.3, paddingOuter: 0.15 } };
   const yOffset = { field: "phase", type: "nominal", sort: [...CHANGE_PHASES] };
   const color = { field: "phase", type: "nominal", sort: [...CHANGE_PHASES] };
   const x = {
@@ -110,13 +106,7 @@ function chartOf(changes: readonly Change[], name: string): Chart | undefined {
     name,
     title: "Phases of a reconfiguration",
     description: `${detection}Seal lasts from the freeze until the controller knows where the logs end. Next view lasts until the first append completes in the new view. The axis is logarithmic${intervalsText(rows, "lowNanos", INTERVALS)}.${omitted === 0 ? "" : ` ${omitted} more are not drawn.`}`,
-    columns: [
-      { field: "change", title: "view" },
-      { field: "phase", title: "phase" },
-      { field: "meanNanos", title: "mean (ns)" },
-      { field: "lowNanos", title: "low" },
-      { field: "highNanos", title: "high" },
-    ],
+    columns: { change: "view", phase: "phase", meanNanos: "mean (ns)", lowNanos: "low", highNanos: "high" },
     rows,
     spec: {
       height: shown.length * (CHANGE_PHASES.length * ROW_HEIGHT + 12),
@@ -144,27 +134,10 @@ function chartOf(changes: readonly Change[], name: string): Chart | undefined {
             y,
             yOffset,
             color,
-            tooltip: [
-              { field: "change", type: "nominal", title: "view" },
-              { field: "phase", type: "nominal" },
-              { field: "label", type: "nominal", title: "mean" },
-            ],
+            tooltip: tooltipFor({ change: "view", phase: "phase", label: "mean" }),
           },
         },
-        ...(rows.some((row) => row.lowNanos !== null)
-          ? [
-              {
-                transform: [{ filter: "datum.lowNanos !== null" }],
-                mark: { type: "rule", strokeWidth: 1 },
-                encoding: {
-                  x: { field: "lowNanos", type: "quantitative" },
-                  x2: { field: "highNanos" },
-                  y,
-                  yOffset,
-                },
-              },
-            ]
-          : []),
+        ...intervalLayers(rows, { strokeWidth: 1 }, { y, yOffset }, ["lowNanos", "highNanos"]),
         {
           mark: { type: "text", align: "left", baseline: "middle", dx: 9 },
           encoding: { x: reach, y, yOffset, text: { field: "label", type: "nominal" } },

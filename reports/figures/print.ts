@@ -76,7 +76,7 @@ function laidOut(
     name: "figure",
     title,
     description: describe(figure),
-    columns: [],
+    columns: {},
     rows: drawing.rows,
     spec,
   };

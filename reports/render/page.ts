@@ -63,7 +63,7 @@ function chartsJson(charts: readonly Chart[]): string {
   const data = {
     charts: charts.map((chart) => ({
       name: chart.name,
-      columns: chart.columns,
+      columns: Object.entries(chart.columns).map(([field, title]) => ({ field, title })),
       spec: chartSpec(chart, "container"),
     })),
     themes: {

@@ -60,3 +60,29 @@ test.each([[["raft", "corfu"]], [["-1", "1"]], [["off", "1ms"]], [["3"]]])(
     expect(svg.match(/>2.000 ms</g)).toHaveLength(values.length);
   },
 );
+
+test.each([
+  [2.01, 1],
+  [4, 2],
+])("points at 2 ms and %s ms get %s notes, which do not overlap", (millis, notes) => {
+  const over = [
+    { path: "line", values: ["a", "b"] },
+    { path: "field", values: ["1", "2"] },
+  ];
+  const failure = {
+    total: 100,
+    failed: 50,
+    aborted: 0,
+    unknown: 0,
+    unanswered: 0,
+    backlog: 0,
+    httpStatuses: [],
+    faults: [],
+  };
+  const points = Object.entries({ a: 2, b: millis }).map(([line, value]) => ({
+    values: [line, "1"],
+    runs: [{ ...sweptRun(value, line), failures: [{ ...failure, operation: QUESTION.operation }] }],
+  }));
+  const { layer } = sweepLines({ ...SWEEP, over, points }, QUESTION).spec;
+  expect(layer.find(({ encoding }) => encoding?.text?.field === "note").data.values).toHaveLength(notes);
+});

@@ -9,12 +9,8 @@ import { showable } from "../../../scenarios/format/characters.ts";
 /** One row of a chart's data. */
 export type Row = Readonly<Record<string, string | number | null>>;
 
-/** A column of the data table that a page shows below a chart. */
-interface ChartColumn {
-  readonly field: string;
-  /** Includes the unit, as in `latency (us)`. */
-  readonly title: string;
-}
+/** The title of each field of a row, in order. A title includes the unit, as in `latency (us)`. */
+export type Fields = Readonly<Record<string, string>>;
 
 /** Name prefix of layers that exist only for mouse interaction. Image files omit them. */
 export const HOVER_LAYER = "hover";
@@ -25,13 +21,17 @@ export interface Chart {
   readonly title: string;
   /** The caption, which explains how to read the chart. */
   readonly description: string;
-  readonly columns: readonly ChartColumn[];
+  /** The data table that a page shows below the chart. */
+  readonly columns: Fields;
   readonly rows: readonly Row[];
   /** Whether the chart needs the full width of the page. */
   readonly isWide?: boolean;
   /** The specification without title, data, width and theme, which depend on where the chart is shown. */
   readonly spec: ChartBody;
 }
+
+/** A chart without its name, title and caption. */
+export type ChartContent = Pick<Chart, "columns" | "rows" | "spec">;
 
 /** A single-view or layered Vega-Lite specification, whose data is the chart's `rows`. */
 type ChartBody = Readonly<Record<string, unknown>>;

@@ -49,9 +49,3 @@ export function markerRows<One extends Row>(rows: readonly One[], lineOf: (row: 
     );
   });
 }
-
-/** Returns the layer that puts markers on lines whose dashes already mean something else. One series needs none. */
-export const markerLayers = (names: readonly string[], rows: readonly Row[], encoding: object): object[] =>
-  names.length > 1
-    ? [{ data: { values: rows }, mark: { type: "point", size: 60, opacity: 1 }, encoding }]
-    : [];

@@ -49,7 +49,7 @@ function onlyOf(variant: VariantResult, drawn: ReadonlySet<string>): VariantResu
 
 /** Adds a note to a chart's caption that some operations were omitted. */
 export function withOmissionNote(chart: Chart): Chart {
-  if (!chart.columns.some(({ field }) => field === "operation")) return chart;
+  if (chart.columns.operation === undefined) return chart;
   return {
     ...chart,
     description: `${chart.description} Only the ${OPERATIONS_MAX} most frequent operations are drawn.`,

@@ -1,13 +1,9 @@
-/**
- * Building blocks that several charts share: axes with readable units, the hover layer and the warm-up
- * shading.
- */
+/** Building blocks that several charts share: axes with readable units, intervals and tooltips. */
 
 import { showable } from "../../../scenarios/format/characters.ts";
 import { textWidthPixels } from "../../render/font.ts";
 import { nanosUnit, type Unit } from "../../render/format.ts";
-import { HOVER_LAYER, type Row } from "./chart.ts";
-import { PERIOD_COLOUR, PERIOD_OPACITY } from "./theme.ts";
+import { type Fields, HOVER_LAYER, type Row } from "./chart.ts";
 
 /**
  * Returns a Vega expression that formats the nanoseconds in `value` with a suitable unit. Using an expression
@@ -144,15 +140,6 @@ export function perSecondEncoding(title: string, scale: object = { zero: true, n
   };
 }
 
-/** Returns a scale and axis from 0% to 100%. */
-export function shareEncoding(title: string) {
-  return {
-    type: "quantitative",
-    scale: { domain: [0, 1], clamp: true },
-    axis: { title, format: ".0%", tickCount: 5 },
-  };
-}
-
 /** Returns the unit for a time axis that ends at `endNanos`. */
 export const timeUnit = (endNanos: number): Unit => nanosUnit(endNanos);
 
@@ -185,6 +172,35 @@ export function laneEncoding(field: string, names: readonly string[], labelLimit
   };
 }
 
+/** Returns a y axis that lists the values of a field from the top, in the order of the rows. */
+export const rowEncoding = (
+  rows: readonly Row[],
+  field: string,
+  labelLimit: number,
+  { grid = false } = {},
+) => ({
+  field,
+  type: "nominal",
+  sort: [...new Set(rows.map((row) => row[field]))],
+  axis: { title: null, grid, ticks: false, domain: false, labelLimit },
+});
+
+/** Returns the layer of horizontal intervals between two fields, or none if no row has an interval. */
+export function intervalLayers(
+  rows: readonly Row[],
+  style: object,
+  place: object,
+  [low, high] = ["low", "high"],
+): object[] {
+  if (rows.every((row) => row[low] === null)) return [];
+  const encoding = { x: { field: low, type: "quantitative" }, x2: { field: high }, ...place };
+  return [{ transform: [{ filter: `datum.${low} !== null` }], mark: { type: "rule", ...style }, encoding }];
+}
+
+/** Returns a tooltip that shows the fields as they are. */
+export const tooltipFor = (fields: Fields): object[] =>
+  Object.entries(fields).map(([field, title]) => ({ field, type: "nominal", title }));
+
 /** Returns a layer of points that appear, with their tooltip, when the pointer is near. */
 export function hoverLayer(encoding: Readonly<Record<string, unknown>>) {
   return {
@@ -198,25 +214,6 @@ export function hoverLayer(encoding: Readonly<Record<string, unknown>>) {
       opacity: { condition: { param: "near", empty: false, value: 1 }, value: 0 },
     },
   };
-}
-
-/** Returns the layers that shade the warm-up, or none if there is no warm-up. */
-export function warmupLayers(warmupNanos: number, unit: Unit): readonly Readonly<Record<string, unknown>>[] {
-  if (warmupNanos <= 0) return [];
-  const data = { values: [{ start: 0, end: warmupNanos / unit.size }] };
-  const x = { field: "start", type: "quantitative" };
-  return [
-    {
-      data,
-      mark: { type: "rect", color: PERIOD_COLOUR, opacity: PERIOD_OPACITY },
-      encoding: { x, x2: { field: "end" } },
-    },
-    {
-      data,
-      mark: { type: "text", align: "left", baseline: "top", dx: 4, dy: 3, text: "warm-up" },
-      encoding: { x, y: { value: 0 } },
-    },
-  ];
 }
 
 /** Returns at most `countMax` evenly spaced elements, including the first and the last. */

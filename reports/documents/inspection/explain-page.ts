@@ -41,7 +41,7 @@ export function explanationHtml(explanation: Explanation): string {
 <p class="lead">${escaped(explanationSentence(explanation))}</p>
 </header>
 <main>
-${figures([explanationWaterfall(explanation), explanationResources(explanation)], charts)}
+${figures([explanationWaterfall(explanation), explanationResources(explanation) ?? []].flat(), charts)}
 ${tableCard(explainedTable(explanation, "phase"))}
 ${tableCard(explainedTable(explanation, "resource"))}
 ${tableCard(explainedTable(explanation, "place"))}

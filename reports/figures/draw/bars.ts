@@ -34,8 +34,8 @@ import { heightOf, LINE_PIXELS, widthOf, wrapped, wrappedNames } from "./text.ts
 const LOG_RATIO = 50;
 /** The least thickness of a bar that leaves room for its marker. */
 const BAR_PIXELS = 9;
-/** The room for one bar with a label, and for a group of such bars. */
-const LABELLED_PIXELS = { bar: 14, groupMin: 32 };
+/** The room for one bar with a label. Groups of such bars grow to `group`, as far as the plot's height allows. */
+const LABELLED_PIXELS = { bar: 14, group: 32 };
 /** A page shortens the names of labelled bars to this width, or less (page/fit.js). */
 const NAME_PIXELS_MAX = 180;
 const PALE_OPACITY = 0.4;
@@ -108,7 +108,7 @@ export function drawBars(figure: Figure, layout: Layout): Drawing {
   const bandPixels = Math.max(
     (slots.length * (isLabelled ? LABELLED_PIXELS.bar : BAR_PIXELS)) / (1 - GAP_SHARE),
     ...labels.map((label) => heightOf(label) + 4),
-    isLabelled ? LABELLED_PIXELS.groupMin : 18,
+    isLabelled ? Math.min(LABELLED_PIXELS.group, plotPixels / labels.length) : 18,
   );
   const height = isUpright ? plotPixels : Math.ceil(labels.length * bandPixels);
   const title = layout.x.label ?? figure.x.title;

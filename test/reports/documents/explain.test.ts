@@ -71,7 +71,7 @@ test("the text warns about incomplete paths", () => {
 test("the resource chart matches the table and renders without a warning", async () => {
   const chart = explanationResources(EXPLANATION);
   expectWellFormed(await chartSvg(chart));
-  const bars = chart.rows.map(({ resource, group: of, nanos }) => [resource, of, nanos]);
+  const bars = chart.rows.map(({ resource, series: of, nanos }) => [resource, of, nanos]);
   expect(bars).toEqual(
     explainedRows(EXPLANATION, "resource").flatMap(({ name, slowNanos, usualNanos }) => [
       [name, "median", usualNanos],
@@ -102,4 +102,16 @@ describe("the waterfall", () => {
     expect(html).toContain("<h1>p99 append vs. median</h1>");
     expect(html).toContain("explain-append");
   });
+});
+
+test("the page explains an operation that takes no time", () => {
+  const instant = (group) => ({ ...group, meanNanos: 0 });
+  const explanation = {
+    ...EXPLANATION,
+    pieces: [],
+    slow: instant(EXPLANATION.slow),
+    usual: instant(EXPLANATION.usual),
+  };
+  expect(explanationResources(explanation)).toBeUndefined();
+  expect(explanationHtml(explanation)).toContain("From the median to the p99");
 });

@@ -17,7 +17,7 @@ test.each([1, 2, 9])(
     const axis = { title: "", dimension: "number" };
     const figure = { type: "bars", points, x: axis, y: axis, notes: [] };
     const { rows, spec } = drawBars(figure, { widthPixels: 600, plotPixels: 200, x: {}, y: {} });
-    const svg = await chartSvg({ name: "bars", title: "", description: "", columns: [], rows, spec });
+    const svg = await chartSvg({ name: "bars", title: "", description: "", columns: {}, rows, spec });
     const marks = (kind) => new RegExp(`class="mark-${kind} role-mark.*?</g>`).exec(svg)[0];
     const middles = [...marks("rect").matchAll(/d="M([\d.]+),[\d.]+h([\d.]+)/g)].map(
       ([, x, width]) => +x + width / 2,

@@ -196,9 +196,13 @@ test("every chart has a tooltip and a data table", () => {
   expect(charts.length).toBeGreaterThan(15);
   for (const { name, spec, columns, rows } of charts) {
     expect(JSON.stringify(spec), name).toContain('"tooltip":[');
-    expect(columns.length, name).toBeGreaterThan(1);
-    // An entirely empty column would mean that its field name is misspelled.
-    for (const { field } of columns)
+    expect(Object.keys(columns).length, name).toBeGreaterThan(1);
+    const calculated = (spec.transform ?? []).map(({ as }) => as);
+    const tooltipFields = ({ data, encoding, layer = [] }) =>
+      data ? [] : [...(encoding?.tooltip ?? []).map(({ field }) => field), ...layer.flatMap(tooltipFields)];
+    const hovered = tooltipFields(spec).filter((field) => !calculated.includes(field));
+    // An entirely empty field would mean that its name is misspelled.
+    for (const field of [...Object.keys(columns), ...hovered])
       expect(
         rows.some((row) => row[field] !== undefined),
         name,
