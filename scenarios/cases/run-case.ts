@@ -20,7 +20,6 @@ import { installFaults } from "../../sim/faults/injector.ts";
 import { ContractError, StallError } from "../../sim/processes/step-errors.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { FOREVER } from "../../sim/units.ts";
 import { readable, TIME } from "../format/quantity.ts";
 import { describeError } from "./describe-error.ts";
 
@@ -190,16 +189,6 @@ export function planOf({ faults, healNanos, staysDown }: Case, startUpNanos: Nan
   return staysDown.length > 0 && repeated.length === 0
     ? { timed }
     : { timed, repeated, healAtNanos: startUpNanos + healNanos };
-}
-
-/** Warns of faults that never start, as in a hand-written case that lacks `healNanos`. @internal */
-export function lateFaultsWarning(subject: Case): string | undefined {
-  const { timed, repeated = [], healAtNanos = FOREVER } = planOf(subject, 0);
-  const starts = [...timed.map(({ atNanos }) => atNanos), ...repeated.map(({ fromNanos }) => fromNanos)];
-  const late = starts.filter((nanos) => nanos >= healAtNanos).length;
-  if (late === 0) return undefined;
-  const faults = late === 1 ? "1 fault is" : `${late} faults are`;
-  return `${faults} not injected, because all faults end at healNanos, which is ${healAtNanos}. Raise it above ${Math.max(...starts)}.`;
 }
 
 /** Endless retries can reach the event limit before the time limit. The message then says what was awaited. */

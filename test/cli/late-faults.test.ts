@@ -1,7 +1,8 @@
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { lateFaultsWarning, runCase } from "../../scenarios/cases/run-case.ts";
+import { planWarnings } from "../../scenarios/cases/plan-warnings.ts";
+import { runCase } from "../../scenarios/cases/run-case.ts";
 import { openCase } from "../../scenarios/systems/open-case.ts";
 import { folderWith } from "../package/folder.ts";
 import { command } from "./command.ts";
@@ -17,24 +18,55 @@ test.each(["run", "replay", "validate"])("%s warns of a case's fault that never 
   expect(await command(folder, [name, "fine.yaml"])).toMatchObject({ status: 0, err: "" });
 });
 
-test("the warning counts the faults that the run did not inject", () => {
-  const { system, case: base } = openCase(TEXT, "case.yaml");
+const { system, case: base } = openCase(TEXT, "case.yaml");
+const faultOf = (kind, worker) => ({ kind, of: { names: [`worker-${worker}`] } });
+const LOSS = { number: 9, atNanos: 0, fault: faultOf("crash", 4) };
+
+function periodsOf(subject) {
+  const all = [];
+  runCase(system, subject, { onFaults: (periods) => all.push(...periods) });
+  return all;
+}
+
+test("the warning counts the faults that never started or lasted no time", () => {
   const nanos = fc.nat(4).map((each) => each * 100_000);
   const faults = fc.array(fc.tuple(nanos, fc.constantFrom("crash", "pause")), { maxLength: 3 });
-  const property = fc.property(faults, nanos, (drawn, healNanos) => {
+  const property = fc.property(faults, nanos, fc.boolean(), (drawn, healNanos, losesNode) => {
     const timed = drawn.map(([atNanos, kind], number) => ({
       number,
       atNanos,
-      fault: { kind, of: { names: [`worker-${number + 1}`] } },
+      fault: faultOf(kind, number + 1),
     }));
-    const subject = { ...base, settings: { workers: 3 }, faults: { timed }, healNanos };
-    let injected = 0;
-    runCase(system, subject, {
-      onFaults: (periods) => {
-        injected = periods.length;
-      },
-    });
-    expect(Number.parseInt(lateFaultsWarning(subject) ?? "0", 10)).toBe(timed.length - injected);
+    const staysDown = losesNode && healNanos > 0 ? ["worker-4"] : [];
+    if (staysDown.length > 0) timed.push(LOSS);
+    const subject = { ...base, settings: { workers: 4 }, faults: { timed }, healNanos, staysDown };
+    const periods = periodsOf(subject);
+    const lasting = periods.filter(({ fromNanos, untilNanos }) => untilNanos !== fromNanos);
+    const [warning = "0"] = planWarnings(subject);
+    expect(Number.parseInt(warning, 10)).toBe(timed.length - lasting.length);
+    if (warning.includes("not injected")) expect(periods).toEqual(lasting);
   });
-  fc.assert(property, { seed: 1, numRuns: 40 });
+  fc.assert(property, { seed: 1, numRuns: 100 });
+});
+
+test("a permanent crash after the end of the run gets a warning", () => {
+  const faults = { timed: [{ ...LOSS, atNanos: 3_600e9 }] };
+  const subject = { ...base, settings: { workers: 4 }, faults, staysDown: ["worker-4"] };
+  expect(periodsOf(subject)).toEqual([]);
+  expect(planWarnings(subject)).toHaveLength(1);
+});
+
+test.each([false, true])("staysDown gets a warning if its node restarts (recurring fault: %s)", (recurs) => {
+  const length = { kind: "constant", value: 500_000 };
+  const repeated = recurs
+    ? [{ fromNanos: 0, everyNanos: length, lengthNanos: length, fault: faultOf("pause", 1) }]
+    : [];
+  const subject = {
+    ...base,
+    settings: { workers: 4 },
+    faults: { timed: [LOSS], repeated },
+    staysDown: ["worker-4"],
+  };
+  expect(periodsOf(subject)[0].untilNanos !== undefined).toBe(recurs);
+  expect(planWarnings(subject)).toHaveLength(Number(recurs));
 });

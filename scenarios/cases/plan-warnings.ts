@@ -1,0 +1,24 @@
+/** Warns of faults that a case lists, but that do not happen as written. Hand-written cases often have them. */
+
+import type { Case } from "../../models/system/fuzz/case.ts";
+import { planOf } from "./run-case.ts";
+
+export function planWarnings(subject: Case): string[] {
+  const { healNanos, staysDown } = subject;
+  const { timed, repeated = [], healAtNanos } = planOf(subject, 0);
+  const starts = [...timed.map(({ atNanos }) => atNanos), ...repeated.map(({ fromNanos }) => fromNanos)];
+  const late = starts.filter((nanos) => nanos >= healNanos).length;
+  const warnings: string[] = [];
+  if (late > 0) {
+    const effect =
+      healAtNanos === undefined
+        ? "late, and may last no time or never start, because faults heal"
+        : "not injected, because all faults end";
+    warnings.push(
+      `${late === 1 ? "1 fault is" : `${late} faults are`} ${effect} at healNanos, which is ${healNanos}. Raise it above ${Math.max(...starts)}.`,
+    );
+  }
+  if (staysDown.length > 0 && repeated.length > 0)
+    warnings.push("The nodes in staysDown restart at healNanos, because the case has a recurring fault.");
+  return warnings;
+}
