@@ -1,4 +1,4 @@
-/** Reports the messages that a queue lost under faults. No operation fails for them, so no other finding does. */
+/** Reports the messages that a queue may have lost under faults. No operation fails for them, so no other finding does. */
 
 import type { VariantResult } from "../../../experiments/result/result.ts";
 import { SECOND } from "../../../sim/units.ts";
@@ -19,12 +19,13 @@ export function lostMessages({ faults, series, replications }: VariantResult, wh
   const isStopped = faults.service?.some(({ notRecovered }) => notRecovered === "stopped");
   const countOf = (rates: readonly number[]): number =>
     Math.round((rates.reduce((sum, rate) => sum + rate, 0) * series.intervalNanos) / SECOND);
-  const lost = countOf(pushed) - countOf(done);
+  const unfinished = countOf(pushed) - countOf(done);
   // A queue that redelivers loses nothing. `done` is then missing only if a consumer crashed while confirming.
   const redelivers = countOf(delivered) > countOf(pushed);
-  if (!isDrained || isStopped || redelivers || lost <= 0) return [];
+  if (!isDrained || isStopped || redelivers || unfinished <= 0) return [];
   const which = replications > 1 ? " of the first replication" : "";
+  // The counts cannot tell a loss from a shard without a consumer, or from a crash after a lease's confirmation.
   return [
-    `${formatCount(lost)} of ${formatCount(countOf(pushed))} messages${which} were lost${where}: they were pushed, but no consumer finished them.`,
+    `No consumer finished ${formatCount(unfinished)} of ${formatCount(countOf(pushed))} messages${which}${where}. They were lost, unless they had leases or are still in the queue.`,
   ];
 }
