@@ -38,7 +38,7 @@ Examples:
   bokisim spacetime quickstart --op append
   bokisim spacetime out/quickstart/result.json --op readPrev --percentile 99.9
   bokisim spacetime quickstart --window 1s..1.0005s --nodes "sequencer-*,storage-*"
-  bokisim spacetime primary-crash --window 3.802s..3.818s --nodes "sequencer-*,controller,zookeeper"
+  bokisim spacetime primary-crash --window 5.782s..5.805s --nodes "sequencer-*,controller,zookeeper"
 ${INSPECTION_EXIT_CODES_HELP}`;
 
 export function addSpaceTime(program: Command, services: Services, finish: (status: number) => void): void {

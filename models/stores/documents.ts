@@ -72,9 +72,9 @@ export interface Changed {
 
 /** Defects of the released library that affect documents (docs/guides/objects.md). */
 export interface DocumentDefects {
-  /** REF-10: a push to a full bounded array drops both the oldest value and the new one. */
+  /** A push to a full bounded array drops both the oldest value and the new one. */
   readonly fullArrayLosesPush?: boolean;
-  /** REF-11: `delete` looks up the wrong field, so it never deletes anything. */
+  /** `delete` looks up the wrong field, so it never deletes anything. */
   readonly deleteMisses?: boolean;
 }
 

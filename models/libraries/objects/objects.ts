@@ -163,7 +163,7 @@ const UNREADABLE: Snapshot = {
   // biome-ignore lint/correctness/useYield: it throws before its first request.
   *get() {
     throw new OperationError(
-      "a snapshot of an empty log cannot be read (defect REF-12 of the released library)",
+      "a snapshot of an empty log cannot be read (defect emptySnapshotFails of the released library)",
     );
   },
 };

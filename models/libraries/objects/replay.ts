@@ -34,10 +34,10 @@ export const UNREAD: ObjectView = { document: EMPTY, next: 0 };
 
 /** Defects of the released library, which can be enabled individually (docs/guides/objects.md). */
 export interface ObjectsDefects extends DocumentDefects {
-  /** REF-12: a snapshot of an empty log cannot be read. */
+  /** A snapshot of an empty log cannot be read. */
   readonly emptySnapshotFails?: boolean;
   /**
-   * REF-13: views are cached regardless of size. A view larger than a message fails the call, and a view that
+   * Views are cached regardless of size. A view larger than a message fails the call, and a view that
    * does not fit in one message with its record is never returned.
    */
   readonly largeViewsFail?: boolean;

@@ -59,16 +59,16 @@ test.each<[string, object]>([
 });
 
 describe("as released,", () => {
-  test("a push to a full array loses the oldest value and the new one (REF-10)", () => {
+  test("a push to a full array loses the oldest value and the new one", () => {
     const push: Change = { change: "push", path: "posts", value: 4, limit: 3 };
     expect(changed(push, { fullArrayLosesPush: true }).posts).toEqual([2, 3]);
   });
 
-  test("nothing is ever deleted (REF-11)", () => {
+  test("nothing is ever deleted", () => {
     expect(changed({ change: "delete", path: "age" }, { deleteMisses: true })).toEqual(user);
   });
 
-  test("a snapshot of an empty log cannot be read (REF-12)", () => {
+  test("a snapshot of an empty log cannot be read", () => {
     const read = (emptySnapshotFails: boolean) =>
       createWorld().run(
         (function* () {
@@ -80,7 +80,7 @@ describe("as released,", () => {
     expect(() => read(true)).toThrow(RequestError);
   });
 
-  test("a large view is cached although it does not fit in a message with its record (REF-13)", () => {
+  test("a large view is cached although it does not fit in a message with its record", () => {
     const largest = (largeViewsFail: boolean) => {
       const objects = openObjects({ defects: { largeViewsFail } });
       const world = createWorld();
