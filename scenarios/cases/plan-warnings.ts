@@ -6,7 +6,13 @@ import { planOf } from "./run-case.ts";
 export function planWarnings(subject: Case): string[] {
   const { healNanos, staysDown } = subject;
   const { timed, repeated = [], healAtNanos } = planOf(subject, 0);
-  const starts = [...timed.map(({ atNanos }) => atNanos), ...repeated.map(({ fromNanos }) => fromNanos)];
+  const starts = [
+    ...timed.map(({ atNanos }) => atNanos),
+    // A recurring fault first occurs after one gap. A random gap is not known before the run.
+    ...repeated.map(
+      ({ fromNanos, everyNanos: gap }) => fromNanos + (gap.kind === "constant" ? gap.value : 0),
+    ),
+  ];
   const late = starts.filter((nanos) => nanos >= healNanos).length;
   const warnings: string[] = [];
   if (late > 0) {
@@ -20,5 +26,8 @@ export function planWarnings(subject: Case): string[] {
   }
   if (staysDown.length > 0 && repeated.length > 0)
     warnings.push("The nodes in staysDown restart at healNanos, because the case has a recurring fault.");
+  const crashed = timed.flatMap(({ fault }) => (fault.kind === "crash" ? (fault.of.names ?? []) : []));
+  for (const name of staysDown.filter((each) => !crashed.includes(each)))
+    warnings.push(`"${name}" does not stay down, because no timed crash names it. Check staysDown.`);
   return warnings;
 }

@@ -70,3 +70,21 @@ test.each([false, true])("staysDown gets a warning if its node restarts (recurri
   expect(periodsOf(subject)[0].untilNanos !== undefined).toBe(recurs);
   expect(planWarnings(subject)).toHaveLength(Number(recurs));
 });
+
+test.each([500_000, 1_999_999, 2_000_000, 9_000_000])(
+  "a fault every %i ns gets a warning if it never occurs",
+  (value) => {
+    const gap = { kind: "constant", value };
+    const repeated = [{ fromNanos: 0, everyNanos: gap, lengthNanos: gap, fault: faultOf("pause", 1) }];
+    const subject = { ...base, faults: { timed: [], repeated } };
+    expect(planWarnings(subject)).toHaveLength(Number(periodsOf(subject).length === 0));
+  },
+);
+
+test.each(["worker-4", "worker-1", "wroker-4"])(
+  "staysDown: [%s] gets a warning if no node stays down",
+  (name) => {
+    const subject = { ...base, settings: { workers: 4 }, faults: { timed: [LOSS] }, staysDown: [name] };
+    expect(planWarnings(subject)).toHaveLength(Number(periodsOf(subject)[0].untilNanos !== undefined));
+  },
+);
