@@ -1,4 +1,4 @@
-/** The bins of a time series, and the words for them. */
+/** The bins of a time series: their positions, and their labels in charts. */
 
 import type { CloseUpResult, SeriesResult, TimeBins } from "../../../experiments/result/result.ts";
 import { mean } from "../../../sim/metrics/sum.ts";

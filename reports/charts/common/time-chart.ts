@@ -1,4 +1,4 @@
-/** The frame of every chart over simulated time: its time axis, the warm-up, the faults and the tooltips. */
+/** The shared frame of the time-series charts: the time axis, the warm-up, the faults and the tooltips. */
 
 import type { Unit } from "../../render/format.ts";
 import type { ChartContent, Fields, Row } from "./chart.ts";
