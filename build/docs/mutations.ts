@@ -70,7 +70,7 @@ Finding them all shows that the checks can fail. It [does not show](../limitatio
 \`nightcore-boki\` repeats the bugs of Nightcore and the libraries on the whole stack, and a scenario of that system accepts only
 Nightcore's. Its cases were shrunk for only 100 runs each, and those of the workflow libraries for 400. *Expected* lists the
 invariants that the bug should violate, by reasoning. *Violated* lists those that the failing run did violate, the
-earliest first. *Runs* counts the runs up to the first failure.`,
+earliest first. *Runs* counts the runs up to the first failure, or all runs if none failed.`,
       contents(fuzzTargetNames()),
       ...fuzzTargetNames().flatMap(sectionOf),
     ),

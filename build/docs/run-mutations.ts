@@ -5,6 +5,7 @@
  *     npm run mutations -- [--runs 1000] [--jobs J] [--seed 1] [--system NAME] [--only NAME]...
  *     npm run mutations -- --check
  *
+ * A change that is expected to violate nothing gets a fifth of the runs.
  * `--system` updates only that system's results. `--only` prints results without storing them. `--check`, which
  * CI runs, neither shrinks nor stores. The exit status is 1 if a bug was not found, or if a harmless change was
  * reported as a violation. With `--check`, it is also 1 if the fuzzer has become worse (mutation-regressions.ts).
@@ -36,6 +37,8 @@ import {
 /** Most systems have shorter runs than Boki, so they get more runs in about the same time. */
 const RUNS_FACTOR: Readonly<Record<string, number>> = { boki: 1, nightcore: 5, "nightcore-boki": 5 };
 const RUNS_FACTOR_OTHERS = 10;
+/** A search ends at its first failure, but a change that violates nothing uses all of its runs. */
+const HARMLESS_FRACTION = 0.2;
 /** With the default number of runs, shrinking the cases of these systems would take hours. */
 const SHRINK_FRACTION: Readonly<Record<string, number>> = {
   "nightcore-boki": 0.025,
@@ -65,6 +68,8 @@ const stored = storedResults();
 const systems = fuzzTargetNames().filter((system) => values.system === "" || values.system === system);
 const runsMaxOf = (system: string): number =>
   Number(values.runs) * (RUNS_FACTOR[system] ?? RUNS_FACTOR_OTHERS);
+const runsOf = (system: string, { breaks }: ListedBug): number =>
+  Math.ceil(runsMaxOf(system) * (breaks.length === 0 ? HARMLESS_FRACTION : 1));
 const isChosen = ({ id, name }: ListedBug): boolean =>
   values.only.length === 0 || values.only.includes(id) || values.only.includes(name);
 const hunts = systems.flatMap((system) =>
@@ -88,7 +93,7 @@ await eachOf(longestFirst, Number(values.jobs), async (hunt) => {
   const task = {
     kind: "hunt",
     campaign,
-    runs: runsMaxOf(system),
+    runs: runsOf(system, bug),
     shrinkAttempts: shrinkAttemptsOf(system),
   } as const;
   const result = resultOf((await threads.perform(CAMPAIGN, task)) as HuntResult);
