@@ -1,6 +1,12 @@
-import { expect, test } from "vitest";
+/**
+ * Replays one shrunk case for each injected bug below. To regenerate a case, delete its file in
+ * test/models/mutation-cases/raft/ and run this test file, which writes a new case and fails once.
+ * Then run `npm run format`.
+ */
+
+import { test } from "vitest";
 import type { RaftMutation } from "../../../../models/logs/raft/mutations.ts";
-import { isFound } from "../cases.ts";
+import { expectViolation } from "../../mutation-cases.ts";
 
 const FOUND: readonly (readonly [invariant: string, mutation: RaftMutation])[] = [
   ["once", "forgetsIds"],
@@ -14,5 +20,5 @@ const FOUND: readonly (readonly [invariant: string, mutation: RaftMutation])[] =
   ["toldCommitted", "acknowledgesOwn"],
 ];
 test.each(FOUND)("the checker reports %s for the injected bug %s", (invariant, mutation) => {
-  expect(isFound("raft", mutation, invariant)).toBe(true);
+  expectViolation("raft", mutation, invariant);
 });
