@@ -8,9 +8,8 @@ import type { Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { CallOf } from "../../functions/call.ts";
 import type { Cause, FunctionSteps } from "../../functions/requests.ts";
 import { detailsMember, type ErrorDetails, withDetails } from "../../system/user-code/error-details.ts";
-import { isStorable } from "../../system/user-code/stored.ts";
 import { isMisuse, userCodeError } from "../../system/user-code/user-code-error.ts";
-import { warnOnce } from "../../system/user-code/warn-once.ts";
+import { asRecorded } from "./recorded-result.ts";
 
 /** The ID of a workflow instance or a transaction. It is stable across re-executions, and below 2^49. */
 export type Id = number;
@@ -96,28 +95,14 @@ export function* outcomeOf(
 ): FunctionSteps<Omit<WorkflowReply, "locked">> {
   try {
     const value = yield* steps;
-    return { value: caller === undefined || isAsync ? value : asRecorded(value, caller), aborted: false };
+    return {
+      value: caller === undefined || isAsync ? value : asRecorded(value, caller.method),
+      aborted: false,
+    };
   } catch (error) {
     if (error instanceof TransactionAborted && part !== undefined) return { value: undefined, aborted: true };
     if (!(error instanceof RequestError && isOutcome(error))) throw error;
     return { value: undefined, aborted: false, error: error.message, ...detailsMember(error) };
-  }
-}
-
-/** A callee's result is recorded as JSON. */
-function asRecorded(value: unknown, { method }: Caller): unknown {
-  if (isStorable(value)) return value;
-  const problem = `a workflow that ${method} calls returns a value that is not plain data`;
-  try {
-    const [recorded] = JSON.parse(JSON.stringify([value]));
-    warnOnce(
-      problem,
-      () =>
-        `A${problem.slice(1)}. The result is recorded as JSON, so a Date arrives as a string, and a Map or a Set as {}.`,
-    );
-    return recorded;
-  } catch {
-    throw userCodeError(`${problem}, and that cannot be recorded as JSON`);
   }
 }
 

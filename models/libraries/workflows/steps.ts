@@ -18,6 +18,7 @@ import { userCodeError } from "../../system/user-code/user-code-error.ts";
 import { collectable, currentTrim } from "../collected-log.ts";
 import { injected } from "../collection-mutations.ts";
 import { expectSame, type Id, type Invocation, type WorkflowReply } from "./invocation.ts";
+import { jsonLengthOf } from "./recorded-result.ts";
 
 /** The kinds of log stream. The kind is the low 3 bits of a tag. */
 const STREAMS = { intents: 1, steps: 2, lock: 3, transaction: 4, end: 5 } as const;
@@ -113,8 +114,7 @@ export function* appendRecord(
   record: object,
   content?: unknown,
 ): FunctionSteps<Seqnum> {
-  const bytes =
-    RECORD_BYTES + (content === undefined ? 0 : Math.ceil(JSON.stringify(content).length * COMPRESSION));
+  const bytes = RECORD_BYTES + (content === undefined ? 0 : Math.ceil(jsonLengthOf(content) * COMPRESSION));
   try {
     return yield* append(tags, bytes, currentCollection()?.workflows ? collectable(record) : record);
   } catch (error) {
