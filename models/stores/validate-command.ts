@@ -1,7 +1,7 @@
 /** Validates the DynamoDB commands of user code. An ignored field would make a conditional write unconditional. */
 
 import { describeValue } from "../system/user-code/stored.ts";
-import { suggestion } from "../system/user-code/suggestion.ts";
+import { guess, suggestion } from "../system/user-code/suggestion.ts";
 import { userCodeError } from "../system/user-code/user-code-error.ts";
 import { warnOnce } from "../system/user-code/warn-once.ts";
 import type { Command, Condition, Update } from "./items.ts";
@@ -23,28 +23,53 @@ export function expectComparison(is: Condition["is"], who: string): void {
     );
 }
 
-function unknownField(given: object, known: readonly string[], who: string): string | undefined {
-  const [name] =
-    Object.entries(given ?? {}).find(([each, value]) => value !== undefined && !known.includes(each)) ?? [];
-  return name && `${who} has no field "${name}"${suggestion(name, known, "its fields are")}`;
+/** The parameters of UpdateItem and DeleteItem and of their conditions in AWS's API, as `spellingOf` returns them. */
+const AWS_NAMES =
+  /^(tablename|key|item|expected|attributeupdates|conditionaloperator|(condition|update)expression|expressionattribute(names|values)|return(values|consumedcapacity|itemcollectionmetrics|valuesonconditioncheckfailure)|comparisonoperator|attributevaluelist)$/;
+
+const spellingOf = (name: string): string => name.toLowerCase().replaceAll(/[-_]/g, "");
+
+const isScalar = (value: unknown): boolean =>
+  value === null || value instanceof Date || (typeof value !== "object" && typeof value !== "function");
+
+/** Judges an unknown field. `absent` has the known fields that were not given. */
+type MayMatter = (name: string, value: unknown, absent: readonly string[]) => boolean;
+
+const mayMatterInWrite: MayMatter = (name, value, absent) =>
+  !isScalar(value) || AWS_NAMES.test(spellingOf(name)) || guess(name, absent) !== "";
+
+/** Warns about each unknown field, or throws if it may be meant as a condition or a change. */
+function checkFields(given: object, known: readonly string[], who: string, mayMatter: MayMatter): void {
+  for (const [name, value] of Object.entries(given ?? {})) {
+    if (value === undefined || known.includes(name)) continue;
+    const absent = known.filter((each) => (given as Record<string, unknown>)[each] === undefined);
+    const problem = `${who} has no field "${name}"`;
+    if (mayMatter(name, value, absent))
+      throw userCodeError(problem + suggestion(name, known, "its fields are"));
+    warnOnce(problem, () => `${problem}, and ignores it${suggestion(name, known, "its fields are")}`);
+  }
 }
 
 export function expectCommand(command: Command, question: Update): void {
   const who = `DynamoDB's ${command}`;
-  const problem = unknownField(question, FIELDS[command], who);
-  if (problem !== undefined && (command === "update" || command === "delete")) throw userCodeError(problem);
-  // A read may have a harmless field, such as one that requests a consistent read.
-  if (problem !== undefined) warnOnce(problem, () => problem);
+  const isWrite = command === "update" || command === "delete";
+  checkFields(question, FIELDS[command], who, isWrite ? mayMatterInWrite : () => false);
   for (const name of command === "scan" ? (["table"] as const) : (["table", "key"] as const))
     if (question?.[name] === undefined) throw userCodeError(`${who} needs the field "${name}"`);
   if (command !== "update") return;
   const { when = [], remove = [] } = question;
   for (const [name, list] of Object.entries({ when, remove }))
-    if (!Array.isArray(list))
+    if (!Array.isArray(list) && !(name === "remove" && (list as unknown) instanceof Set))
       throw userCodeError(`${who} needs a list as "${name}", but got ${describeValue(list)}`);
   for (const condition of when) {
-    const ofCondition = unknownField(condition, CONDITION_FIELDS, `a condition of ${who}`);
-    if (ofCondition !== undefined) throw userCodeError(ofCondition);
+    // If a comparison has no value, any unknown field may hold it.
+    const lacksValue = condition?.value === undefined && !["absent", "present"].includes(condition?.is);
+    checkFields(
+      condition,
+      CONDITION_FIELDS,
+      `a condition of ${who}`,
+      lacksValue ? () => true : mayMatterInWrite,
+    );
     expectComparison(condition?.is, who);
     if (condition.attribute === undefined)
       throw userCodeError(`a condition of ${who} needs the field "attribute"`);

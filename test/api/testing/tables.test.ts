@@ -78,6 +78,10 @@ test.each(["bokiflow", "beldi", "unsafe"])(
 test.each([
   ['no field "condition"', "update", { key: "a", condition: [] }],
   ['no field "when"', "delete", { key: "a", when: [] }],
+  ['no field "srot"', "delete", { key: "a", srot: "1" }],
+  ['no field "ConditionExpression"', "update", { key: "a", ConditionExpression: "attribute_exists(n)" }],
+  ['no field "update_expression"', "update", { key: "a", update_expression: "REMOVE n" }],
+  ['no field "item"', "update", { key: "a", count: 1, item: { n: 1 } }],
   ['no comparison "above"', "update", { key: "a", when: [{ attribute: "n", is: "above" }] }],
   ['no field "equals"', "update", { key: "a", when: [{ attribute: "n", is: "equal", equals: 1 }] }],
   ['needs the field "attribute"', "update", { key: "a", when: [{ field: "n", is: "absent" }] }],
@@ -87,6 +91,18 @@ test.each([
   expect(runOnce({ send }, (cluster) => cluster.call("send", input).catch(() => {}))).rejects.toThrow(
     problem,
   ),
+);
+
+test.each([{ count: 3 }, { note: "x", owner: null }, { at: new Date(0) }, { seat: 12, isNew: true }])(
+  "writes ignore the harmless fields %o",
+  (extra) =>
+    runOnce({ send }, async (cluster) => {
+      const when = [{ attribute: "n", is: "absent", ...extra }];
+      const update = (key, n) => cluster.call("send", ["update", { ...extra, key, when, set: { n } }]);
+      expect([await update("a", 1), await update("a", 2), await update("b", 3)]).toEqual([true, false, true]);
+      await cluster.call("send", ["delete", { ...extra, key: "b" }]);
+      expect(cluster.table("t")).toEqual({ a: { n: 1 } });
+    }),
 );
 
 test("an unknown comparison of a workflow's write is an error", () =>
