@@ -13,6 +13,8 @@ import { CLIENT, type SimulatedCluster } from "./simulated-cluster.ts";
 const TIMEOUT_NANOS: Nanos = 60 * SECOND;
 /** A call that began at the instant of an earlier call's reply would count as concurrent with that call. */
 const PAUSE_NANOS: Nanos = MICROSECOND;
+/** The body makes calls together if they begin within this time. */
+const TOGETHER_NANOS: Nanos = SECOND / 2;
 
 type Done = (outcome: Outcome) => void;
 
@@ -21,7 +23,7 @@ export function callerOf(
   cluster: SimulatedCluster,
   scope: Scope,
 ): (name: string, input: unknown, request: object, done: Done) => void {
-  const { monitor, history, running, faults, callErrors } = cluster;
+  const { monitor, history, running, faults, callErrors, waits } = cluster;
   const clock = (): Nanos => running.simulation.nowNanos - running.startUpNanos;
   let calls = 0;
 
@@ -29,7 +31,8 @@ export function callerOf(
     const index = history.length;
     const isTested = monitor.suspensions === 0;
     // Code that checks the data must not race with a late request, or read from an index that lags.
-    const waitNanos = isTested ? 0 : Math.max(0, faults.consistentNanos - scope.nowNanos);
+    const sendNanos = isTested ? 0 : waits.end(`send ${index}`, faults.consistentNanos);
+    const waitNanos = Math.max(0, sendNanos - scope.nowNanos);
     history.push({
       process: index,
       operation: name,
@@ -39,8 +42,14 @@ export function callerOf(
     });
     const onReply = (reply: Reply): void => {
       scope.timers.remove(timeout);
-      if (!reply.failed && monitor.nowNanos < faults.repliesHeldNanos) {
-        scope.timers.add(faults.repliesHeldNanos, () => onReply(reply));
+      // If the body made other calls meanwhile, a late reply is part of a race, and not just a wait.
+      const isWait = history.at(-1)!.invokedNanos - history[index]!.invokedNanos < TOGETHER_NANOS;
+      const heldNanos = Math.max(
+        reply.failed ? 0 : faults.repliesHeldNanos,
+        isWait ? waits.end(`reply ${index}`, monitor.nowNanos) : 0,
+      );
+      if (monitor.nowNanos < heldNanos) {
+        scope.timers.add(heldNanos, () => onReply(reply));
         return;
       }
       let output: unknown;

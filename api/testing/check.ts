@@ -5,6 +5,7 @@ import { expectingAwait, reportDoubt } from "./doubts.ts";
 import { differenceOf, failureOf, replayOf } from "./failure.ts";
 import { faultSpaceOf } from "./fault-space.ts";
 import { type FurtherRun, furtherRuns, retryPairs, type TriedFault } from "./further-runs.ts";
+import { judgedByWaiting } from "./long-wait.ts";
 import { differOnlyInIds } from "./module-state.ts";
 import { expectOptions } from "./options.ts";
 import { type Body, type Run, runBody } from "./run.ts";
@@ -24,6 +25,8 @@ const DOUBTS = {
   early:
     "The body failed during a long stall or before a late restart, which proves nothing. Call cluster.settle() before you check the data, or limit stalls with the option stall.",
   busy: "A run with a long stall or a late restart was abandoned, because a function or the body kept polling, or a node stayed down. Poll less often, or limit stalls with the option stall.",
+  waited:
+    "The body failed after it had waited for a long stall or a late restart, but it also fails if it only waits that long, so the run proves nothing. Let the test's own tokens and deadlines outlast the wait of up to 70 minutes, or limit stalls with the option stall.",
   false: "The body returned false, but only an error fails a run. Use an assertion, such as expect(...).",
 } as const;
 
@@ -66,12 +69,11 @@ async function search(deployment: TestDeployment, body: Body, options: CheckOpti
   const operations = requests.filter(({ call }) => call > 0);
   const tried: TriedFault[] = [];
   const counts = { runs: 1, interleavings: 0, pairs: 0, nodeFailures: 0 };
-  const coverage = (): Coverage => ({
-    ...counts,
-    operations: operations.length,
-    singleFaults: { tried: tried.length, total: singles.length },
-    isComplete: tried.length === singles.length,
-  });
+  function coverage(): Coverage {
+    const isComplete = tried.length >= space.needed;
+    const singleFaults = { tried: tried.length, total: isComplete ? tried.length : singles.length };
+    return { ...counts, operations: operations.length, singleFaults, isComplete };
+  }
   const doubt = (text: string): void => reportDoubt(text, options);
   const reported = new Set<keyof typeof DOUBTS>();
   function doubtOnce(result: Run): void {
@@ -102,7 +104,7 @@ async function search(deployment: TestDeployment, body: Body, options: CheckOpti
   const hasSeveralCalls = new Set(operations.map(({ method, call }) => `${method} ${call}`)).size > 1;
   async function attempt(schedule: Schedule): Promise<Run> {
     counts.runs++;
-    const result = await run(schedule);
+    const result = await judgedByWaiting(await run(schedule), run);
     doubtOnce(result);
     if (!hasFailed(result)) return result;
     const smallest = await shrunk(result, run, hasSeveralCalls);
@@ -129,8 +131,12 @@ async function search(deployment: TestDeployment, body: Body, options: CheckOpti
     tried.push({ fault, later: monitor.requests.slice(monitor.injected[0]?.requestsBefore ?? Infinity) });
   }
   if (tried.length < singles.length) {
+    const untried =
+      tried.length < space.needed
+        ? `tried only ${tried.length} of ${singles.length} single faults`
+        : `tried every crash, timeout and stall, but had no run left for ${singles.length - tried.length} of the faults late, lag and long`;
     doubt(
-      `checkEveryFault tried only ${tried.length} of ${singles.length} single faults. Set the option runs to at least ${singles.length + 2} to try them all.`,
+      `checkEveryFault ${untried}. Set the option runs to at least ${singles.length + 2} to try them all.`,
     );
     return coverage();
   }

@@ -25,6 +25,7 @@ export function clusterOf(simulated: SimulatedCluster, scope: Scope): Cluster {
   const { deployment, running, monitor, log, history } = simulated;
   const call = callerOf(simulated, scope);
   const traced = monitor.trace!.begin(CLIENT, 0, -1);
+  let settles = 0;
 
   /** Wraps a member so that it is traced. A mistake in its arguments fails the test, even if the body catches it. */
   function member<Given extends unknown[], Value>(
@@ -84,11 +85,17 @@ export function clusterOf(simulated: SimulatedCluster, scope: Scope): Cluster {
     }),
 
     settle: asyncMember("settle", (settle, { site }, within: Duration = "40s") => {
-      const waits = settling(running, deployment, simulated, nanosIn(within, "cluster.settle(...)"));
+      const pauses = settling(running, deployment, simulated, nanosIn(within, "cluster.settle(...)"));
+      const name = `settle ${++settles}`;
+      const finish = (): void => {
+        const endNanos = simulated.waits.end(name, scope.nowNanos);
+        if (endNanos > scope.nowNanos) scope.timers.add(endNanos, finish);
+        else settle({ value: undefined });
+      };
       const poll = (): void => {
-        const { done, value } = waits.next();
+        const { done, value } = pauses.next();
         if (!done) scope.timers.add(scope.nowNanos + value, poll);
-        else if (value === undefined) settle({ value });
+        else if (value === undefined) finish();
         else scope.fail(atSite(new Error(`the cluster did not settle within ${within}: ${value}`), site));
       };
       poll();

@@ -19,7 +19,7 @@ const LONG_FAULT =
   'A real process can pause for longer than any deadline or lease. If you assume a limit, set it with the option stall, such as { stall: "5s" }.';
 
 const STALE_READ =
-  "A read of the log, an object or a queue can miss the recent writes of other calls. To see them, a function must append a record before it reads. If stale reads are acceptable, call cluster.settle() between the calls.";
+  "A read of the log, an object or a queue can miss the recent writes of other calls. To see them, a function must append a record before it reads, as objects.begin() does. If stale reads are acceptable, call cluster.settle() between the calls.";
 
 const CALL_FAILED =
   "A fault can make any call fail, as on a real cluster. If that is acceptable here, let the test catch the error or retry the call, and then check the data.";

@@ -25,6 +25,11 @@ export interface FaultSpace {
   readonly requests: readonly IssuedRequest[];
   /** Each of these gets a run. */
   readonly singles: readonly OperationFault[];
+  /**
+   * How many of them, from the first, a complete search needs. A kind that became a default after `runs` was released is
+   * needed only if the test names it, so that a budget that was large enough stays so.
+   */
+  readonly needed: number;
   /** The search only samples the failures of nodes, and the long faults of other lengths and at reads. */
   readonly nodeFaults: readonly OperationFault[];
   readonly otherLengths: readonly OperationFault[];
@@ -115,15 +120,19 @@ export function faultSpaceOf(
   const overtaken = has("late")
     ? effects.filter((each) => mayBeLate(each) && each.description !== "append")
     : [];
+  const singles = [
+    ...faultsAt(requests),
+    ...effects.flatMap((each) =>
+      [LONG_NANOS, ...untilNextCall(each)].flatMap((nanos) => longAt(each, nanos)),
+    ),
+    ...overtaken.map((each) => faultAt(each, "late", MEDIUM_NANOS)),
+  ];
+  const isNeeded = ({ kind, isLong }: OperationFault): boolean =>
+    faults !== undefined || !(isLong || kind === "late" || kind === "lag");
   return {
     requests,
-    singles: [
-      ...faultsAt(requests),
-      ...effects.flatMap((each) =>
-        [LONG_NANOS, ...untilNextCall(each)].flatMap((nanos) => longAt(each, nanos)),
-      ),
-      ...overtaken.map((each) => faultAt(each, "late", MEDIUM_NANOS)),
-    ],
+    singles,
+    needed: singles.findLastIndex(isNeeded) + 1,
     nodeFaults: has("node") ? singleFaults(ofFunctions, NODE_FAULTS) : [],
     otherLengths: points.flatMap((each) => longAt(each, isUsersEffect(each) ? MEDIUM_NANOS : LONG_NANOS)),
     faultsAt,

@@ -14,6 +14,7 @@ import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts
 import type { Schedule } from "./schedule.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
 import type { Cluster } from "./types.ts";
+import type { WaitEnds } from "./waits.ts";
 
 export type Body = (cluster: Cluster) => unknown;
 
@@ -31,8 +32,12 @@ export interface Run {
   readonly mayVary: boolean;
   /** Its events, and the times that its body has waited. */
   readonly work: number;
-  /** Why an error during a long fault proves nothing: the body did not wait for the fault's end, or the run never idled. */
-  readonly inconclusive: "early" | "busy" | undefined;
+  /**
+   * Why an error with a long fault proves nothing: the body did not wait for the fault's end, the run never idled, or the
+   * wait alone causes the error.
+   */
+  readonly inconclusive: "early" | "busy" | "waited" | undefined;
+  readonly waits: WaitEnds;
   /** Describes a re-execution of a workflow that has ended without all the steps of another execution. */
   readonly omission: string | undefined;
 }
@@ -113,6 +118,7 @@ function attempt(
       startNanos: running.startUpNanos,
       callErrors,
       doubts: [...doubts],
+      waits: cluster.waits.ends,
       wasPeriodic,
       mayVary,
       omission,

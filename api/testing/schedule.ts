@@ -9,6 +9,7 @@ import {
   TEST_FAULTS,
 } from "../../models/system/operations/faults.ts";
 import { methodOf, type TestDeployment } from "./deployment.ts";
+import type { WaitEnds } from "./waits.ts";
 
 export interface Schedule {
   readonly seed: number;
@@ -22,6 +23,8 @@ export interface Schedule {
    */
   readonly isPeriodic?: boolean;
   readonly faults: readonly OperationFault[];
+  /** The waits of the body end no earlier than this. Such a run is only compared with another, and has no text. */
+  readonly waits?: WaitEnds;
 }
 
 /** For example `seed 1, crash after order#1.6`: a crash after request 6 of the first execution of `order`. */

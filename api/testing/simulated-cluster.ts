@@ -26,6 +26,7 @@ import { Services } from "./services.ts";
 import type { Activity } from "./settle.ts";
 import { OrderedLog } from "./stored-data.ts";
 import type { CallRecord } from "./types.ts";
+import { Waits } from "./waits.ts";
 
 /** The name of the test's client, in place of a method. */
 export const CLIENT = "test";
@@ -49,6 +50,7 @@ export class SimulatedCluster implements Activity {
   readonly faults: ClusterFaults;
   readonly restarts: Restarts;
   readonly services: Services;
+  readonly waits: Waits;
   private readonly calls = new Map<number, OutgoingCall>();
   private readonly collectBeyond: ((nanos: Nanos) => void) | undefined;
   private heartbeatsUntilNanos: Nanos;
@@ -58,9 +60,13 @@ export class SimulatedCluster implements Activity {
   private nextNumber = 1;
 
   /** Builds the cluster and runs its start-up. */
-  constructor(deployment: TestDeployment, { seed, hasDelays, isSpread, isPeriodic, faults }: Schedule) {
+  constructor(
+    deployment: TestDeployment,
+    { seed, hasDelays, isSpread, isPeriodic, faults, waits }: Schedule,
+  ) {
     const { scenario, functions, options } = deployment;
     this.deployment = deployment;
+    this.waits = new Waits(waits);
     const clients = scenario.clients.with(0, { ...scenario.clients[0]!, machine: testClient(this.calls) });
     // Liveness is checked by `settle`, because a test may end at any moment.
     const runOptions = {

@@ -133,7 +133,10 @@ export interface Coverage {
   /** The requests that functions and their libraries made in the run without faults. */
   readonly operations: number;
   readonly singleFaults: { readonly tried: number; readonly total: number };
-  /** False if `runs` was too small for all single faults. */
+  /**
+   * False if `runs` was too small for all single faults. Unless the option `faults` names them, `late`, `lag` and `long`
+   * count here and in `singleFaults` only as far as `runs` has room for them, and a warning reports the rest.
+   */
   readonly isComplete: boolean;
   readonly interleavings: number;
   readonly pairs: number;

@@ -60,7 +60,52 @@ describe("values", () => {
     },
   );
 
-  test("a callee's recorded result is JSON", async () => {
+  test("a callee's plain data arrives unchanged, also in a re-execution", async () => {
+    const plain = fc.anything({
+      withMap: true,
+      withSet: true,
+      withTypedArray: true,
+      withBigInt: true,
+      maxDepth: 2,
+      maxKeys: 3,
+      key: fc.constantFrom("a", "b", "toJSON", "value"),
+    });
+    const library = fc.constantFrom("bokiflow", "beldi", "unsafe");
+    const property = fc.asyncProperty(plain, library, fc.boolean(), async (value, library, hasDate) => {
+      const around = (at) => [value, new Map([[1, new Set([Infinity, hasDate && at])]])];
+      const seen = [];
+      const functions = {
+        callee: workflow(async () => around(new Date(0))),
+        f: workflow(async (flow, _, { sleep }) => {
+          seen.push(await flow.call("callee"));
+          await sleep("250ms");
+        }),
+      };
+      // Without `v2`, the restarter re-executes a slow workflow.
+      await runOnce(functions, (cluster) => cluster.call("f"), { library, replay: "seed 1" });
+      expect(seen.length).toBeGreaterThan(library === "unsafe" ? 0 : 1);
+      // The unsafe library records nothing.
+      const at = library === "unsafe" ? new Date(0) : "1970-01-01T00:00:00.000Z";
+      for (const each of seen) expect(each).toEqual(around(at));
+    });
+    await fc.assert(property, { numRuns: 30 });
+  });
+
+  test("a callee's instance keeps its methods", async () => {
+    class Price {
+      cents = 250;
+      euros() {
+        return this.cents / 100;
+      }
+    }
+    const functions = {
+      price: workflow(async () => new Price()),
+      f: workflow(async (flow) => (await flow.call("price")).euros()),
+    };
+    expect(await runOnce(functions, (cluster) => cluster.call("f"))).toBe(2.5);
+  });
+
+  test("a callee's Date arrives as a string", async () => {
     const functions = {
       due: workflow(async () => ({ at: new Date(0) })),
       f: workflow((flow) => flow.call("due")),
@@ -351,6 +396,25 @@ describe("checkEveryFault", () => {
     const coverage = await checkEveryFault({ pay }, balanced(5), { runs: 10 });
     expect(coverage).toMatchObject({ runs: 10, isComplete: false, singleFaults: { tried: 8 }, pairs: 0 });
     expect(warn.mock.calls).toEqual([[expect.stringContaining(`8 of ${coverage.singleFaults.total}`)]]);
+    warn.mockRestore();
+  });
+
+  test("a budget for every crash, timeout and stall is complete, unless the test names more", async () => {
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+    const check = (options) => checkEveryFault({ pay }, balanced(5), options);
+    const faults = ["crash", "timeout", "stall"];
+    const { total } = (await check({ faults, runs: 1 })).singleFaults;
+    const runs = total + 2;
+    warn.mockClear();
+    expect(await check({ runs })).toMatchObject({
+      runs,
+      isComplete: true,
+      singleFaults: { tried: total, total },
+    });
+    expect(warn).toHaveBeenCalledOnce();
+    expect((await check({ runs: runs - 1 })).isComplete).toBe(false);
+    expect((await check({ runs, faults: [...faults, "long"] })).isComplete).toBe(false);
+    await expect(check({ runs, strict: true })).rejects.toThrow("strict");
     warn.mockRestore();
   });
 
