@@ -4,8 +4,8 @@
  */
 
 import { createHash, randomBytes } from "node:crypto";
-import { existsSync, fstatSync, lstatSync } from "node:fs";
-import { access, constants, readdir, realpath, rm, rmdir, stat, writeFile } from "node:fs/promises";
+import { existsSync, lstatSync } from "node:fs";
+import { access, constants, readdir, realpath, rm, rmdir, writeFile } from "node:fs/promises";
 import { dirname, join, parse, resolve } from "node:path";
 import type { ReportKind } from "../reports/render/chart-names.ts";
 import { showable, showableJson } from "../scenarios/format/characters.ts";
@@ -192,23 +192,13 @@ export async function expectReplaceable(
   names: readonly string[],
   reads: readonly string[] = [],
 ): Promise<void> {
-  const paths: string[] = [];
-  for (const name of names) {
-    const path = join(directory, name);
+  const paths = names.map((name) => join(directory, name));
+  for (const path of paths) {
     // A path that is not writable is reported when its directory is prepared.
     const target = await targetOf(path).catch(() => undefined);
     if (target !== undefined) await expectNoInput(path, target, reads);
-    if (!(await isStandardOutput(path))) paths.push(path);
   }
   await expectNoUsersFiles(paths, "choose another directory with --out");
-}
-
-/** With `--json --out DIR > DIR/result.json`, the shell has created an empty file for this command. */
-async function isStandardOutput(path: string): Promise<boolean> {
-  const found = await stat(path).catch(() => undefined);
-  if (found?.size !== 0) return false;
-  const { dev, ino } = fstatSync(1);
-  return found.dev === dev && found.ino === ino;
 }
 
 /** Writes and removes a test file. Throws if the directory is not writable or the disk is full. */

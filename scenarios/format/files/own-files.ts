@@ -72,8 +72,9 @@ async function excerptOf(path: string): Promise<Excerpt | undefined> {
 /** Whether writing to the path would destroy a file that bokisim did not write. */
 export async function isUsersFile(path: string): Promise<boolean> {
   const before = await stat(path).catch(() => undefined);
-  // A device or a pipe has no content to lose, and writing to a directory fails.
-  if (before?.isFile() !== true || (await ownFile(path)) !== undefined) return false;
+  // A device or a pipe has no content to lose, and writing to a directory fails. Nor has an empty file, such as the one
+  // that `>` or `tee` creates for this command's output.
+  if (before?.isFile() !== true || before.size === 0 || (await ownFile(path)) !== undefined) return false;
   // A concurrent command may have removed or replaced its file in the meantime.
   const after = await stat(path).catch(() => undefined);
   return after?.ino === before.ino && after.mtimeMs === before.mtimeMs ? true : isUsersFile(path);

@@ -106,6 +106,15 @@ test("the second history file is not named by the user, and so is not overwritte
   expect(await isUsersFile(calls)).toBe(false);
 });
 
+test.each(USES)("%s replaces empty files, such as the one that tee creates", async (each) => {
+  clear();
+  const names = written.get(each)!.filter((name) => /\.json$/.test(name));
+  for (const name of names) put(name, "");
+  const { status, err } = await use(each);
+  expect([0, 1], err).toContain(status);
+  for (const name of names) expect(readFileSync(join(paper, name), "utf8"), name).not.toBe("");
+});
+
 test("no sequence of commands and edits changes a file of the user, or rejects one of bokisim", async () => {
   const others = [
     "trace.otlp.html",
@@ -155,10 +164,11 @@ test("no sequence of commands and edits changes a file of the user, or rejects o
           put(name, readFileSync(path));
         } else if (kind === "edit")
           put(name, readFileSync(path, "utf8").replace("</style>", "</style><!-- draft -->"));
-        else if (kind === "create" || kind === "replace")
-          // An empty journal counts as a new one.
-          makeOld(put(name, name === "journal.jsonl" ? content || "mine" : content));
-        else {
+        else if (kind === "create" || kind === "replace") {
+          makeOld(put(name, content));
+          // An empty file has nothing to lose, so an output may replace it.
+          if (content === "" && !name.includes(".bokisim")) return void mine.delete(name);
+        } else {
           rmSync(path);
           if (kind === "delete") return;
           if (kind === "directory") {
