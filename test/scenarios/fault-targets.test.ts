@@ -5,6 +5,7 @@ import { describe, expect, test } from "vitest";
 import { buildReplication } from "../../experiments/replication/build.ts";
 import { runReplication } from "../../experiments/replication/replication.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
+import { replicate } from "../docs/replicate.ts";
 
 const log = (head: string) =>
   `name: t\n${head}\nwarmup: 20ms\nduration: 60ms\nworkload: [{ name: w, arrival: { constantRate: { rate: 200/s } } }]\n`;
@@ -150,10 +151,22 @@ describe("a process that never fails", () => {
     expect(() => load(text, "{ at: 30ms, for: 1ms, pause: nodes }")).not.toThrow();
   });
 
-  test("cannot be crashed through its zone", () => {
-    expect(() => load(log("system: boki-flow") + zones, "{ at: 30ms, crash: zone-1 }")).toThrow(
-      /cannot crash/,
-    );
+  test("cannot be restarted through its zone, by heal, or for the final checks", () => {
+    const text = log("system: boki-flow");
+    expect(() => load(text + zones, "{ at: 30ms, for: 1ms, crash: zone-1 }")).toThrow(/cannot crash/);
+    expect(() => load(text, "{ at: 30ms, crash: log-1 }", "heal=50ms")).toThrow(/cannot crash/);
+    expect(() => load(text, "{ at: 30ms, for: 1s, crash: log-1 }", "check=on")).toThrow(/cannot crash/);
+  });
+
+  test.each([
+    ["boki-flow", "{ at: 30ms, crash: log-1 }", "on"],
+    ["beldi", "{ at: 30ms, crash: store-1 }", "on"],
+    ["boki-store", "{ at: 0s, for: 30ms, crash: log-1 }", "on"],
+    ["boki-queue", "{ at: 30ms, for: 1s, crash: log-1 }", "off"],
+  ])("of %s loses no data by %s, which causes only a warning", async (system, fault, check) => {
+    const scenario = load(log(`system: ${system}`), fault, `check=${check}`);
+    expect(scenario.remarks).toMatchObject([{ path: "faults.0.crash" }]);
+    expect((await replicate(scenario)).violations ?? []).toEqual([]);
   });
 
   test("survives a crash of all nodes, unlike the log that Beldi does not use", () => {

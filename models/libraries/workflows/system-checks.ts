@@ -30,7 +30,7 @@ export interface SimulationView {
   readonly workflows: WorkflowSettings;
   records(): readonly LogRecord[];
   tables(): Tables;
-  /** Returns whether any worker is running a workflow. */
+  /** Returns whether any worker is running a workflow, or the data cannot be read because its process is down. */
   isBusy(): boolean;
 }
 

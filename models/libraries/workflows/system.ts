@@ -202,6 +202,8 @@ const viewOf = (
   records: () => (stateOf(log) as FuzzLogState).records,
   tables: () => (stateOf(store) as FuzzStoreState).tables,
   isBusy: () =>
+    stateOf(store) === undefined ||
+    (workflows.library === "bokiflow" && stateOf(log) === undefined) ||
     workers.some((each) =>
       (stateOf(each) as FuzzWorkerState | undefined)?.open.items.some(
         (call) => call !== undefined && call.message.method !== RESTART,

@@ -2,14 +2,16 @@
  * Crashes in the standard scenario syntax. A crash includes the host by default, so unsynced disk writes are
  * lost. Some processes, such as ZooKeeper, stand for a fault-tolerant service. Group targets and the default
  * host crash leave them running. Crashing one explicitly causes a warning rather than an error, because earlier
- * scenarios may do that. A process that the system assumes never fails is spared in the same way, but crashing it
+ * scenarios may do that. A process that the system assumes never fails is spared in the same way. Restarting it
  * is an error, because the run would report the loss of its state as a bug.
  */
 
+import { largest } from "../../../sim/random/distribution.ts";
 import type { FaultFields } from "../../format/faults/resolve.ts";
-import { unmodelledCrash } from "../../format/faults/rules.ts";
+import { endOf, unmodelledCrash } from "../../format/faults/rules.ts";
 import type { ZonesFields } from "../../format/faults/zone-schema.ts";
 import { zoneWith } from "../../format/faults/zones.ts";
+import type { CommonFields } from "../../format/schema-common.ts";
 import type { Population } from "./selectors.ts";
 
 type Crash = NonNullable<FaultFields["crash"]>;
@@ -19,11 +21,22 @@ interface CrashRead {
   readonly error?: string;
 }
 
+/** Whether a crash ends during the run or its final checks, after its target may have stored something. */
+export function losesData(
+  { at, for: length }: FaultFields,
+  fields: Pick<CommonFields, "warmup" | "duration" | "heal" | "check">,
+): boolean {
+  if (at === undefined) return true;
+  const ends = [length && at + largest(length), fields.heal].filter((each) => each !== undefined);
+  return at > 0 && ends.some((nanos) => fields.check || nanos <= endOf(fields));
+}
+
 /** Completes a crash whose target `selectorAmong` has resolved. */
 export function resolveCrash(
   crash: Crash,
   { hosts, faultTolerant, neverFailing = [] }: Population,
   zones: ZonesFields | undefined,
+  isLossy: boolean,
 ): CrashRead {
   const { of, host, disk } =
     "selector" in crash ? { of: crash, host: undefined, disk: "kept" as const } : crash;
@@ -42,9 +55,12 @@ export function resolveCrash(
     );
   const warnOrReject = (): CrashRead => {
     const hit = neverFailing.find(isHit);
-    return hit === undefined
-      ? { ...accept(of, true), warning: unmodelledCrash(of.written, faultTolerant.join(", ")) }
-      : { ...accept(of, true), error: impossibleCrash(of.written, hit) };
+    if (hit !== undefined && isLossy) return { ...accept(of, true), error: impossibleCrash(of.written, hit) };
+    const warning =
+      hit === undefined
+        ? unmodelledCrash(of.written, faultTolerant.join(", "))
+        : unassumedCrash(of.written, hit);
+    return { ...accept(of, true), warning };
   };
   const spared = sparedHosts.flatMap(([, own]) => own);
   const others = names.filter((name) => !spared.includes(name));
@@ -63,3 +79,6 @@ export function resolveCrash(
 
 const impossibleCrash = (target: string, process: string): string =>
   `found "${target}", but ${process} cannot crash: this system assumes that it never fails, and it would restart without its data. Pause or partition it instead`;
+
+const unassumedCrash = (target: string, process: string): string =>
+  `crashing "${target}" crashes ${process}, which this system assumes never fails. The run shows an outage, but no recovery of its data. Pause or partition it instead`;

@@ -26,7 +26,7 @@ import type { Loaded } from "../../format/scenario.ts";
 import { timetableWarnings } from "../../format/timetable-warning.ts";
 import { formatOf } from "../../format/zod-format.ts";
 import type { ScenarioSyntax } from "../scenario-syntax.ts";
-import { resolveCrash } from "./crashes.ts";
+import { losesData, resolveCrash } from "./crashes.ts";
 import { type StandardFields, standardFields } from "./fields.ts";
 import { type Population, selectorAmong } from "./selectors.ts";
 
@@ -71,7 +71,12 @@ function createSyntax(system: System): ScenarioSyntax<StandardFields, StandardSc
       const crashErrors: FieldFinding[] = [];
       const faults = aimed.faults.map((fault, i) => {
         if (fault.crash === undefined) return fault;
-        const { crash, warning, error } = resolveCrash(fault.crash, population, aimed.zones);
+        const { crash, warning, error } = resolveCrash(
+          fault.crash,
+          population,
+          aimed.zones,
+          losesData(fault, given),
+        );
         if (warning !== undefined) warnings.push({ path: ["faults", i, "crash"], message: warning });
         if (error !== undefined) crashErrors.push({ path: ["faults", i, "crash"], message: error });
         return { ...fault, crash };
