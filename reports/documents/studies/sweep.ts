@@ -360,7 +360,8 @@ export function sweepColumns(
       const numeric = column(name, "DOUBLE", ({ values }) => numbers.byText.get(values[i]!)!);
       return numbers.unit === "" ? [numeric] : [text, numeric];
     }),
-    column("seed", "INT64", ({ seed }) => seed),
+    // A swept seed has its column already, and replaces the sweep's own seeds.
+    ...(over.some(({ path }) => path === "seed") ? [] : [column("seed", "INT64", ({ seed }) => seed)]),
     column("operation", "STRING", ({ operation }) => operation.operation),
     column("count", "INT64", ({ operation }) => operation.count),
     column("failed", "INT64", ({ operation }) => operation.failed),

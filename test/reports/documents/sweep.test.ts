@@ -204,6 +204,13 @@ describe("the report of a sweep", () => {
     expect(await parquetReadObjects({ file })).toEqual([1n, 2n, 3n].map((seed) => ({ seed })));
   });
 
+  test("has one column for a swept seed", async () => {
+    const over = [{ path: "seed", values: ["3"] }];
+    const columns = sweepColumns({ ...SWEEP, over, points: [{ values: ["3"], runs: [sweptRun(2, "a")] }] });
+    const [row] = await parquetReadObjects({ file: new Uint8Array(parquetOf([() => columns])).buffer });
+    expect(row).toMatchObject({ seed: 3, operation: "append" });
+  });
+
   test("quotes values that contain a comma", () => {
     const over = [{ path: "faults", values: ['[{at: 1ms, crash: "a"}]'] }];
     const csv = csvOf(
