@@ -1,7 +1,7 @@
 /** Lists the scenarios that ship with bokisim. */
 
-import { readdirSync, readFileSync } from "node:fs";
-import { basename } from "node:path";
+import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { CATALOGUE_RECORD } from "./catalogue-record.ts";
@@ -55,4 +55,25 @@ export function catalogue(directory: string = DIRECTORY): CatalogueEntry[] {
         cpuSeconds: CATALOGUE_RECORD[basename(name, ".yaml")]?.cpuSeconds,
       };
     });
+}
+
+/** Whether a scenario is built in. A remote worker or a saved result may have another path, so the text counts too. */
+export function isBuiltIn(file: string, text?: string): boolean {
+  const own = join(DIRECTORY, basename(file));
+  if (!file.endsWith(".yaml") || !existsSync(own)) return false;
+  const earlier = join(DIRECTORY, EARLIER, basename(file));
+  return [own, earlier].some(
+    (each) =>
+      existsSync(each) &&
+      ((existsSync(file) && realpathSync(file) === realpathSync(each)) ||
+        text === readFileSync(each, "utf8")),
+  );
+}
+
+const EARLIER = "earlier";
+
+/** Returns the file with the earlier set-up of a built-in scenario, if it has one. */
+export function earlierFileOf(file: string): string | undefined {
+  const earlier = join(dirname(file), EARLIER, basename(file));
+  return existsSync(earlier) && isBuiltIn(earlier) ? earlier : undefined;
 }

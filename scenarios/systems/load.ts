@@ -28,6 +28,7 @@ import {
   type VariantPlan,
 } from "../format/variants.ts";
 import { type Checked, check } from "./check.ts";
+import { fieldsNamedIn, isOutdated, outdatedWarnings, withoutOutdated } from "./outdated-checks.ts";
 import type { ScenarioSyntax } from "./scenario-syntax.ts";
 import { scenarioSyntaxOf } from "./syntax.ts";
 
@@ -110,7 +111,7 @@ export function loadAny(text: string, file: string, overrides: Overrides = { set
   const loader = new Loader(source, applications, recordings);
   const content = loader.applyCommandLine(overrides);
   const scenario = loader.checkBase(content);
-  const checked = loader.withWarnings(loader.checkVariants(content, overrides.variant));
+  const checked = loader.withWarnings(loader.checkVariants(content, overrides.variant), overrides.variant);
   const variants = loader.onlyWanted(checked, overrides.variant);
   if (loader.problems.length > 0 || scenario === undefined) throw new ScenarioError(loader.problems);
   const named = Object.keys(applications.texts).length > 0 && { applications: applications.texts };
@@ -124,6 +125,8 @@ interface VariantWarning {
   readonly problem: Problem;
   /** Whether one of the variant's own overrides causes the warning. */
   readonly isOwn: boolean;
+  /** Whether it reports entries that the command line has outdated. Each variant may lose different ones. */
+  readonly isOutdated: boolean;
 }
 
 /** An entry of `clockError`. */
@@ -148,6 +151,7 @@ class Loader {
   /** Keyed by variant name. */
   private readonly remarks = new Map<string, readonly VariantWarning[]>();
   private readonly clocks: Clock[] = [];
+  private asWritten: Loader | undefined;
 
   constructor(source: Source, applications: NamedFiles, recordings: RecordingFiles) {
     this.source = source;
@@ -157,6 +161,36 @@ class Loader {
   }
 
   private check(content: Readonly<Record<string, unknown>>, variant?: string): Checked {
+    const checked = this.checkStrictly(content, variant, false);
+    if (checked.ok) return checked;
+    const { file, text } = this.source;
+    const overridden = this.commandLine.flatMap(({ dotted, path, value }) =>
+      dotted === "seed" ? [] : [path, ...(path[0] === "variants" ? fieldsNamedIn(dotted, value) : [])],
+    );
+    const outdated = checked.findings.filter((each) =>
+      isOutdated(each, overridden, () => fileAccess.isBuiltIn(file, text)),
+    );
+    if (outdated.length === 0 || !this.isValidAsWritten()) return checked;
+    const rest = this.checkStrictly(withoutOutdated(content, outdated), variant, true);
+    return rest.ok ? { ...rest, remarks: [...rest.remarks, ...outdatedWarnings(outdated)] } : rest;
+  }
+
+  /** Tells an entry that an override has outdated from a typo. */
+  private isValidAsWritten(): boolean {
+    if (this.asWritten === undefined) {
+      this.asWritten = new Loader(this.source, this.applications, this.recordings);
+      const content = structuredClone(this.source.value);
+      this.asWritten.checkBase(content);
+      this.asWritten.checkVariants(content, undefined);
+    }
+    return this.asWritten.problems.length === 0;
+  }
+
+  private checkStrictly(
+    content: Readonly<Record<string, unknown>>,
+    variant: string | undefined,
+    skipsMeasurements: boolean,
+  ): Checked {
     // Validating this file against the default system would only produce misleading errors.
     if (content.application !== undefined && content.system === undefined) {
       const hosts = allSystems()
@@ -171,6 +205,7 @@ class Loader {
         file: this.source.file,
         named: this.applications,
         variant,
+        skipsMeasurements,
         recordings: this.recordings,
       });
     const found = content.system;
@@ -225,7 +260,8 @@ class Loader {
     const checked = this.check(content);
     if (checked.ok) {
       const place = (finding: FieldFinding) => this.place(finding, content, this.commandLine);
-      for (const operation of clocksIn(content)) this.clocks.push({ operation, variant: undefined, place });
+      for (const operation of clocksIn(checked.scenario.written))
+        this.clocks.push({ operation, variant: undefined, place });
       const remarks = checked.remarks.map(place);
       return remarks.length === 0 ? checked.scenario : { ...checked.scenario, remarks };
     }
@@ -255,10 +291,14 @@ class Loader {
   }
 
   /**
-   * Attaches each warning to the variant that causes it. A warning that all variants share is attached only
-   * to the first.
+   * Attaches each warning to the variant that causes it. A warning that variants share is attached only to the
+   * `wanted` one, or else to the first.
    */
-  withWarnings(variants: readonly VariantOf<AnyScenario>[]): VariantOf<AnyScenario>[] {
+  withWarnings(
+    variants: readonly VariantOf<AnyScenario>[],
+    wanted: string | undefined,
+  ): VariantOf<AnyScenario>[] {
+    const alone = wanted === undefined ? undefined : findNamed(variants, ({ name }) => name, wanted);
     const of = (name: string): readonly VariantWarning[] => this.remarks.get(name) ?? [];
     const isEverywhere = ({ problem }: VariantWarning): boolean =>
       variants.every(({ name }) => of(name).some((other) => other.problem.message === problem.message));
@@ -271,10 +311,16 @@ class Loader {
           other.settings.system !== settings.system &&
           !of(other.name).some((each) => each.problem.path === "application"),
       );
-    return variants.map((variant, i) => {
-      const remarks = of(variant.name).filter((each) =>
-        isEverywhere(each) && !each.isOwn ? i === 0 : each.isOwn && !isOfSystem(each, variant),
+    const firstOutdating = ({ problem }: VariantWarning): VariantOf<AnyScenario> | undefined =>
+      variants.find(({ name }) =>
+        of(name).some((each) => each.isOutdated && each.problem.path === problem.path),
       );
+    return variants.map((variant) => {
+      const remarks = of(variant.name).filter((each) => {
+        if (each.isOutdated) return variant === (alone ?? firstOutdating(each));
+        if (each.isOwn) return !isOfSystem(each, variant);
+        return isEverywhere(each) && variant === (alone ?? variants[0]);
+      });
       if (remarks.length === 0) return variant;
       const scenario = { ...variant.scenario, remarks: remarks.map(({ problem }) => problem) };
       return { ...variant, scenario };
@@ -385,13 +431,16 @@ class Loader {
       const own = overrides.slice(this.commandLine.length);
       const remarks = checked.remarks.map((remark) => ({
         problem: this.place(remark, content, overrides, plan.at),
+        isOutdated: "isOutdated" in remark,
         isOwn: own.some(({ path }) =>
           [remark.path, ...(remark.related ?? [])].some((each) => overlap(each, path)),
         ),
       }));
       this.remarks.set(plan.name, remarks);
       const place = (finding: FieldFinding) => this.place(finding, content, overrides, plan.at);
-      for (const operation of clocksIn(content).filter((each) => !clocksIn(base).includes(each)))
+      for (const operation of clocksIn(checked.scenario.written).filter(
+        (each) => !clocksIn(base).includes(each),
+      ))
         this.clocks.push({ operation, variant: plan.name, place });
       const { format } = syntaxFor(content)!;
       for (const [dotted, value] of settings)

@@ -32,6 +32,8 @@ export interface ScenarioOrigin {
   readonly named: NamedFiles;
   /** The name of the variant that is being loaded, if any. */
   readonly variant?: string | undefined;
+  /** Whether to leave out the rows of `measuredFile` for operations, functions or faults that the scenario lacks. */
+  readonly skipsMeasurements?: boolean;
   /** By workload: its recording, if its arrival is a file. */
   readonly recorded: readonly (RecordedLoad | undefined)[];
 }

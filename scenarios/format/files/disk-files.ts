@@ -2,6 +2,7 @@
 
 import { basename } from "node:path";
 import libraries from "../../recordings/libraries.cjs";
+import { isBuiltIn } from "../catalogue.ts";
 import { openRecording } from "../replay/open-recording.ts";
 import type { FileAccess } from "./file-access.ts";
 import { announceRead } from "./file-changes.ts";
@@ -15,6 +16,7 @@ export const fileAccess: FileAccess = {
     announceRead(path);
     return readTextFileSync(path);
   },
+  isBuiltIn,
   csvRows(text, delimiter) {
     const { data } = libraries
       .csv()

@@ -14,6 +14,8 @@ export interface FileAccess {
   pathOf(name: string, scenarioFile: string): string;
   /** Throws an error with the code `ENOENT` if there is no such file, and a `ScenarioError` if it is not text. */
   readText(path: string): string;
+  /** Whether a scenario is one that ships with bokisim. */
+  isBuiltIn(file: string, text: string): boolean;
   /** Splits delimited text into rows. `line` is the line on which a row starts. */
   csvRows(text: string, delimiter: string): { readonly cells: readonly string[]; readonly line: number }[];
   /** Throws an `InputError` if the file cannot be read as a recording. */

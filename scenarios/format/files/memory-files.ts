@@ -17,6 +17,7 @@ export const fileAccess: FileAccess = {
     if (Object.hasOwn(texts, path)) return texts[path]!;
     throw Object.assign(new Error(`there is no file ${path}`), { code: "ENOENT" });
   },
+  isBuiltIn: () => false,
   csvRows() {
     throw new InputError("a page cannot read a `measuredFile`; remove the field, or use `bokisim run`");
   },

@@ -79,12 +79,16 @@ const ERRORS_SHOWN = 3;
 export const isRowOf = (row: string, variant: string): boolean =>
   variant === row || variant.startsWith(`${row}, `);
 
-/** Returns the file's entries for one variant, and all names in its `variant` column. */
+/**
+ * Returns the file's entries for one variant, and all names in its `variant` column. With `skipsUnknown`, a row whose
+ * metric the scenario lacks is no error.
+ */
 export function fileEntries(
   name: string,
   named: NamedFiles,
   variant: string | undefined,
   measurable: Measurable,
+  skipsUnknown = false,
 ): ReadEntries & { readonly variants: readonly string[] } {
   const path = ["measuredFile"];
   const read = named.read(name, readRows, "measured");
@@ -98,6 +102,7 @@ export function fileEntries(
   const lines = new Map<string, number>();
   for (const row of rows) {
     if (row.variant !== "" && (variant === undefined || !isRowOf(row.variant, variant))) continue;
+    if (skipsUnknown && !parseMeasuredName(row.metric, measurable).ok) continue;
     const entry = entryOf(row, measurable);
     if (!entry.ok) {
       errors.push(`${name}:${row.line}: ${entry.reason}`);

@@ -24,18 +24,24 @@ interface MeasuredFields
   readonly workload: readonly { readonly arrival: Arrival }[];
 }
 
+interface MeasuredOrigin {
+  readonly named: NamedFiles;
+  readonly variant?: string | undefined;
+  readonly skipsMeasurements?: boolean;
+}
+
 /** Rates count as equal within this fraction, because a sweep rounds the rates and intervals that it sets. */
 const RATE_TOLERANCE = 0.001;
 
 export function resolveMeasured(
   { measured, measuredFile, measuredVariant, clockError, workload }: MeasuredFields,
-  { named, variant }: { readonly named: NamedFiles; readonly variant?: string | undefined },
+  { named, variant, skipsMeasurements }: MeasuredOrigin,
   measurable: Measurable,
 ): { readonly findings: readonly FieldFinding[]; readonly part: MeasuredPart } {
   const file =
     measuredFile === undefined
       ? undefined
-      : fileEntries(measuredFile, named, measuredVariant ?? variant, measurable);
+      : fileEntries(measuredFile, named, measuredVariant ?? variant, measurable, skipsMeasurements);
   const inline = inlineEntries(measured, measurable);
   const entries = [...(file?.entries ?? []), ...inline.entries];
   const arrivals = workload.map(({ arrival }) => arrival);
