@@ -28,5 +28,6 @@ requests:
   measure: { call: Caller.Run }
   prepare: { call: Caller.Prepare }
 mixes:
-  all: { measure: 100% }
+  default: &all { measure: 100% }
+  all: *all
   before: { prepare: 100% }

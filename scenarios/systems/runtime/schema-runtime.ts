@@ -155,7 +155,7 @@ const workloadFields = z
     mix: text(
       {
         description: "Name of one of the application's request mixes.",
-        otherwise: "the application's only mix",
+        otherwise: "the application's only mix, or the one named default",
       },
       /\S/,
       "write",

@@ -23,6 +23,9 @@ import { withResources } from "./services/resources.ts";
 import { overrideErrors, serviceWarnings } from "./services/rules.ts";
 import { runtimeWarnings, workflowWarnings } from "./warnings.ts";
 
+/** Lets an application gain a mix without breaking the workloads that name none. */
+const DEFAULT_MIX = "default";
+
 export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
   fields: runtimeReader,
   format: runtimeFormat,
@@ -42,7 +45,8 @@ export const RUNTIME_SYNTAX: ScenarioSyntax<RuntimeFields, RuntimeScenario> = {
     if (unknown.length > 0) return { findings: unknown };
     const { variables, services, stores } = fields;
     // A recording whose calls all have names needs no mix, so any will do.
-    const [anyMix] = Object.keys(read.content.fields.mixes);
+    const mixes = Object.keys(read.content.fields.mixes);
+    const anyMix = mixes.includes(DEFAULT_MIX) ? DEFAULT_MIX : mixes[0];
     const compiled = fields.workload.map(({ mix = anyMix }) =>
       compileRead(read.content, { mix, variables, services, stores }),
     );
@@ -101,7 +105,9 @@ function namesUnknown(
   const ofMixes = workload.flatMap(({ mix }, i): FieldFinding[] => {
     if (mix === undefined) {
       const message = `the application has several mixes; choose one with "mix": ${mixes.join(", ")}`;
-      return mixes.length > 1 && (recorded[i] === undefined || usesMix(recorded[i]))
+      return mixes.length > 1 &&
+        !mixes.includes(DEFAULT_MIX) &&
+        (recorded[i] === undefined || usesMix(recorded[i]))
         ? [{ path: ["workload", i], related, message }]
         : [];
     }

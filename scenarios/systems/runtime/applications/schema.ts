@@ -587,7 +587,10 @@ export const applicationFields = z
     }).prefault(1),
     mixes: z
       .record(z.string(), z.record(z.string(), weight({ description: "Relative weight of the request." })))
-      .meta({ description: "Named request mixes. A workload selects one with `mix`." })
+      .meta({
+        description:
+          "Named request mixes. A workload selects one with `mix`, or gets the one named `default`.",
+      })
       .prefault({}),
     recorded: z
       .strictObject({
