@@ -9,7 +9,7 @@ name: append-clients
 summary: Append throughput and latency from 1 to 512 closed-loop clients
 seed: 1
 warmup: 300ms
-duration: 500ms
+duration: 1s
 replications: 1
 cluster: { engines: 8, storages: 3, sequencers: 3, workersPerEngine: 64 }
 boki:

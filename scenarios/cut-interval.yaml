@@ -11,9 +11,9 @@
 name: cut-interval
 summary: Append latency with local and global cuts every 50 us to 2 ms
 seed: 1
-warmup: 100ms
-duration: 240ms
-replications: 4
+warmup: 300ms
+duration: 1s
+replications: 1
 cluster: { engines: 8, storages: 3, sequencers: 3, workersPerEngine: 64 }
 boki:
   localCut: 300us

@@ -10,8 +10,8 @@
 name: lossy-network
 summary: 1% message loss at the storage nodes, with and without retransmission
 seed: 1
-duration: 1700ms
-warmup: 300ms
+duration: 4500ms
+warmup: 500ms
 replications: 1
 
 cluster: { engines: 8, storages: 3, sequencers: 3, workersPerEngine: 64 }

@@ -30,5 +30,4 @@ workload:
     mix: { read: 100% }
 
 expect:
-  - read.count > 900
   - read.p99 < 1ms

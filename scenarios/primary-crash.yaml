@@ -12,7 +12,7 @@
 name: primary-crash
 summary: "The primary sequencer crashes under load: how long appends stop, and why"
 seed: 1
-duration: 7500ms
+duration: 9s
 warmup: 500ms
 replications: 1
 

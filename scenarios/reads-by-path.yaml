@@ -13,7 +13,7 @@ name: reads-by-path
 summary: Read latency by the location of the index and the record
 seed: 1
 warmup: 500ms
-duration: 500ms
+duration: 1s
 replications: 1
 cluster: { engines: 8, storages: 3, sequencers: 3, workersPerEngine: 64 }
 boki:

@@ -10,7 +10,7 @@ name: scaling
 summary: Append throughput from 3 storage nodes with 1 physical log to 24 with 8
 seed: 1
 warmup: 200ms
-duration: 250ms
+duration: 500ms
 replications: 1
 cluster: { engines: 8, storages: 3, sequencers: 3, workersPerEngine: 64 }
 boki:
