@@ -28,6 +28,7 @@ interface RunSelection {
   readonly set?: readonly string[] | undefined;
   readonly seed?: number | undefined;
   readonly variant?: string | undefined;
+  readonly op?: string | undefined;
   readonly quiet?: true | undefined;
 }
 
@@ -37,10 +38,10 @@ interface RunInput {
 }
 
 /** Reads the file that `name` refers to. A pipe can be read only once, so pass the result to `openRun`. */
-export async function readRun(services: Services, name: string): Promise<RunInput> {
+export async function readRun(services: Services, name: string, selection: RunSelection): Promise<RunInput> {
   // An unrelated directory can have the same name as a built-in scenario, so look for result.json in it.
   const inside = join(name, "result.json");
-  const file = (await isFile(inside)) ? inside : await scenarioFile(services, name);
+  const file = (await isFile(inside)) ? inside : await scenarioFile(services, name, selection);
   return { file, text: await readInput(file) };
 }
 
@@ -49,11 +50,11 @@ export async function openRun(
   command: ScenarioCommand,
   services: Services,
   name: string,
-  { set = [], seed, variant, quiet }: RunSelection,
+  { set = [], seed, variant, op, quiet }: RunSelection,
   input?: RunInput,
 ): Promise<OpenedRun> {
   const { loadAny } = await import("../scenarios/systems/load.ts");
-  const { file, text } = input ?? (await readRun(services, name));
+  const { file, text } = input ?? (await readRun(services, name, { set, variant, op }));
   if (!isResult(text)) {
     const scenario = loadAny(text, file, {
       set,

@@ -4,10 +4,25 @@ import { readdir, stat } from "node:fs/promises";
 import { dirname, join, relative } from "node:path";
 import { closest, distance } from "fastest-levenshtein";
 import { InputError } from "../scenarios/format/input-error.ts";
+import type { ScenarioChanges } from "../scenarios/systems/earlier-set-up.ts";
+import { printToStderr } from "./output.ts";
 import type { Services } from "./services.ts";
 
-/** Returns the path of the scenario `name`. "-" means standard input. */
-export async function scenarioFile(services: Services, name: string): Promise<string> {
+/** Returns the path of the scenario `name` that fits a command's options. "-" means standard input. */
+export async function scenarioFile(
+  services: Services,
+  name: string,
+  changes: ScenarioChanges = {},
+): Promise<string> {
+  const file = await namedFile(services, name);
+  // Most commands start their threads before they import the loader, which takes a while.
+  const { earlierFileOf } = await import("../scenarios/format/catalogue.ts");
+  if (earlierFileOf(file) === undefined) return file;
+  const { fittingFile } = await import("../scenarios/systems/earlier-set-up.ts");
+  return fittingFile(file, changes, (text) => printToStderr(`warning: ${text}\n`));
+}
+
+async function namedFile(services: Services, name: string): Promise<string> {
   if (name === "-" || (await isFile(name))) return name;
   const catalogue = await services.catalogue();
   const entry = catalogue.find((each) => each.name === name);

@@ -6,15 +6,17 @@
  * names the option.
  */
 
-import { readFileSync, statSync } from "node:fs";
+import { statSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { resolve } from "node:path";
 import { SHARED_EXPERIMENT_OPTIONS, warnOfUnknownOptions } from "../models/system/user-code/option-names.ts";
+import { warnOnce } from "../models/system/user-code/warn-once.ts";
 import { catalogue } from "../scenarios/format/catalogue.ts";
 import { PRECISION, REPLICATIONS, SEEDS, SENSITIVITY } from "../scenarios/format/defaults.ts";
 import { readTextFileSync } from "../scenarios/format/files/text-file.ts";
 import { suggestion } from "../scenarios/format/problems.ts";
 import type { AnyScenario } from "../scenarios/format/scenario.ts";
+import { fittingFile, type ScenarioChanges } from "../scenarios/systems/earlier-set-up.ts";
 import { loadAny } from "../scenarios/systems/load.ts";
 import type { Explanation } from "../scenarios/tracing/explanation.ts";
 import type { SpaceTime } from "../scenarios/tracing/space-time.ts";
@@ -143,9 +145,9 @@ export async function compare(
     },
     SHARED_EXPERIMENT_OPTIONS,
   );
-  const texts = (isSeveral(sources) ? sources : [sources]).map(textOf);
-  if (texts.length === 0) throw new TypeError("there is no scenario to compare");
   const { metric, on, cache, ...others } = checkOptions(options);
+  const texts = (isSeveral(sources) ? sources : [sources]).map((each) => textOf(each, { ...others, metric }));
+  if (texts.length === 0) throw new TypeError("there is no scenario to compare");
   const usual = { ...REPLICATIONS, precision: PRECISION, set: [] };
   return withWorkers({ on, cache, ...others }, (executor) =>
     compareScenarios(texts, BOKISIM_VERSION, { ...usual, metric, ...others, ...executor }),
@@ -191,11 +193,16 @@ export async function sweep(
     SHARED_EXPERIMENT_OPTIONS,
   );
   const { over, on, cache, ...others } = checkOptions(options, "journal");
-  const { text, file } = textOf(source);
   const swept = over?.map((each) => {
     const parsed = parseOver(each);
     if (!parsed.ok) throw new RangeError(`cannot sweep "${each}": ${parsed.reason}`);
     return parsed.swept;
+  });
+  const { text, file } = textOf(source, {
+    set: others.set,
+    variant: others.variants ?? others.variant,
+    over: swept,
+    metric: others.metric,
   });
   const usual = { seeds: others.constantsBy === undefined ? SEEDS : SENSITIVITY.seeds, set: [] };
   return withWorkers({ on, cache, ...others }, (executor) =>
@@ -223,8 +230,8 @@ export async function capacity(
     },
     SHARED_EXPERIMENT_OPTIONS,
   );
-  const { text, file } = textOf(source);
   const { on, cache, ...others } = checkOptions(options, "slo");
+  const { text, file } = textOf(source, others);
   const usual = { precision: PRECISION, seeds: SEEDS, set: [] };
   return withWorkers({ on, cache, ...others }, (executor) =>
     findCapacity(text, file, BOKISIM_VERSION, { ...usual, ...others, ...executor }),
@@ -290,8 +297,9 @@ export async function spaceTime(
   );
   const { of, nodes = [], variant, replication = 0, ...rest } = checkOptions(options, "of");
   if (typeof of === "object") warnOfUnknownOptions<object>("spaceTime({ of })", of, DIAGRAM_SUBJECT);
+  const op = typeof of === "object" && "operation" in of ? of.operation : undefined;
   return runSpaceTime(
-    load(source, { set: rest.set ?? [], seed: rest.seed }),
+    loadFitting(source, { set: rest.set ?? [], seed: rest.seed }, op),
     { of, nodes, variant, replication },
     undefined,
     rest,
@@ -343,8 +351,11 @@ export async function states(
 /** Loads and validates a scenario without running it. */
 export function load(source: ScenarioSource, changes: Changes = {}): AnyScenario {
   warnOfUnknownOptions("load", changes, { set: true, seed: true }, SHARED_EXPERIMENT_OPTIONS);
-  const { set = [], seed } = checkOptions(changes);
-  const { text, file } = textOf(source);
+  return loadFitting(source, checkOptions(changes));
+}
+
+function loadFitting(source: ScenarioSource, { set = [], seed }: Changes, op?: string): AnyScenario {
+  const { text, file } = textOf(source, { set, op });
   return loadAny(text, file, seed === undefined ? { set } : { set, seed });
 }
 
@@ -422,15 +433,19 @@ function isSeveral(
 /**
  * Reads a scenario's text. Also retires the threads that ran user programs, whose inputs may have changed.
  */
-function textOf(source: ScenarioSource): ScenarioText {
+function textOf(source: ScenarioSource, changes: ScenarioChanges): ScenarioText {
   retireProgramThreads();
   if (typeof source !== "string") {
     if (typeof source?.text === "string" && typeof source.file === "string") return source;
     throw new TypeError("a scenario must be a path, a name from the catalogue, or { text, file }");
   }
+  const file = fittingFile(fileOf(source), changes, (text) => warnOnce(text, () => text));
+  return { text: readTextFileSync(file), file };
+}
+
+function fileOf(source: string): string {
   // Directories are skipped, because a report's directory may have the same name as its scenario.
-  if (statSync(source, { throwIfNoEntry: false })?.isDirectory() === false)
-    return { text: readTextFileSync(source), file: source };
+  if (statSync(source, { throwIfNoEntry: false })?.isDirectory() === false) return source;
   const entries = catalogue();
   const entry = entries.find(({ name }) => name === source);
   if (entry === undefined) {
@@ -439,5 +454,5 @@ function textOf(source: ScenarioSource): ScenarioText {
       `${source} is neither a file nor a scenario in the catalogue${suggestion(source, names)}`,
     );
   }
-  return { text: readFileSync(entry.file, "utf8"), file: entry.file };
+  return entry.file;
 }

@@ -94,7 +94,7 @@ async function capacity(services: Services, name: string, options: Options): Pro
   if (options.png && options.out === undefined) {
     throw new InputError("--png needs an output directory. Add --out <directory>.");
   }
-  const file = await scenarioFile(services, name);
+  const file = await scenarioFile(services, name, options);
   const text = await readInput(file);
   const { findCapacity } = await import("../../experiments/capacity/capacity.ts");
   if (options.out !== undefined) {

@@ -126,7 +126,7 @@ async function compare(
   given: readonly string[],
 ): Promise<number> {
   checkPictures(options);
-  const texts = await Promise.all(names.map((name) => readArgument(services, name)));
+  const texts = await Promise.all(names.map((name) => readArgument(services, name, options)));
   const saved = texts.map(({ file, text }) => isResult(text) || basename(file) === "result.json");
   if (!saved.includes(true)) return runAndCompare(texts, options);
   if (saved.includes(false)) {
@@ -145,8 +145,8 @@ async function compare(
 }
 
 /** A built-in scenario takes precedence over a folder of the same name, which may hold an outdated run of it. */
-async function readArgument(services: Services, name: string): Promise<ScenarioText> {
-  const file = await scenarioFile(services, name).catch(async (error: unknown) => {
+async function readArgument(services: Services, name: string, options: Options): Promise<ScenarioText> {
+  const file = await scenarioFile(services, name, options).catch(async (error: unknown) => {
     const inside = join(name, "result.json");
     if (await isFile(inside)) return inside;
     if (!existsSync(name)) throw error;

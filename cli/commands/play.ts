@@ -50,7 +50,7 @@ export function addPlay(program: Command, services: Services, finish: (status: n
 
 async function play(services: Services, name: string | undefined, options: Options): Promise<number> {
   if (name === undefined) rejectScenarioOptions(options);
-  const file = name === undefined ? undefined : await scenarioFile(services, name);
+  const file = name === undefined ? undefined : await scenarioFile(services, name, options);
   const [{ scenarioContent, TOUR_CONTENT }, { playPage }, { embedPrograms }] = await Promise.all([
     import("../play-content.ts"),
     import("../../play/page.ts"),

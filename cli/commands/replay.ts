@@ -91,7 +91,7 @@ async function replay(services: Services, name: string, options: Options): Promi
       throw new InputError(`${filter} applies only to the terminal. The page of --out shows all steps.`);
     }
   }
-  const input = await readRun(services, name);
+  const input = await readRun(services, name, options);
   const preparePage = async (page: string): Promise<void> => {
     if (out !== undefined) await prepareOutput(out, [debuggerPageName(page)], []);
   };

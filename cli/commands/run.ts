@@ -136,7 +136,7 @@ async function runWatched(
 }
 
 async function run(services: Services, name: string, options: Options): Promise<number> {
-  const file = await scenarioFile(services, name);
+  const file = await scenarioFile(services, name, options);
   const text = await readInput(file);
   const trace = traceRequest(options);
   if (trace !== undefined && options.json && options.out === undefined) {

@@ -125,7 +125,7 @@ export function addSweep(program: Command, services: Services, finish: (status: 
 }
 
 async function sweep(services: Services, name: string, options: Options): Promise<number> {
-  const file = await scenarioFile(services, name);
+  const file = await scenarioFile(services, name, options);
   const text = await readInput(file);
   const { over, sensitivity } = options;
   const [{ runSweep, selectionOf }, { questionOf }] = await Promise.all([

@@ -3,6 +3,7 @@
  * working.
  */
 
+import { isBuiltIn } from "../../scenarios/format/catalogue.ts";
 import { suggestion } from "../../scenarios/format/problems.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { findNamed, noVariant, whichVariant } from "../../scenarios/format/variants.ts";
@@ -251,9 +252,9 @@ export function checkOperation(scenario: AnyScenario, operation: string): void {
   if (missing !== undefined) throw new ExplanationError(missing);
 }
 
-/** @internal */
-export function checkReplication({ replications }: AnyScenario, replication: number): void {
-  if (replication < replications) return;
+/** A built-in scenario has every replication, because an earlier release may have run more of them. @internal */
+export function checkReplication({ replications, file }: AnyScenario, replication: number): void {
+  if (replication < replications || isBuiltIn(file)) return;
   throw new ExplanationError(
     `there is no replication ${replication}: the scenario has ${replications}, numbered from 0`,
   );

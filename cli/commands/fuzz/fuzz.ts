@@ -120,7 +120,7 @@ async function scenarioNamed(
   { set = [], variant }: FuzzOptions,
 ): Promise<AnyScenario> {
   const { loadAny } = await import("../../../scenarios/systems/load.ts");
-  const file = await scenarioFile(services, name);
+  const file = await scenarioFile(services, name, { set, variant });
   return loadAny(await readInput(file), file, { set, ...(variant !== undefined && { variant }) });
 }
 
