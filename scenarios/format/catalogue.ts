@@ -1,6 +1,6 @@
 /** Lists the scenarios that ship with bokisim. */
 
-import { existsSync, readdirSync, readFileSync, realpathSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
@@ -57,18 +57,21 @@ export function catalogue(directory: string = DIRECTORY): CatalogueEntry[] {
     });
 }
 
-/** Whether a scenario is built in. A remote worker or a saved result may have another path, so the text counts too. */
+/**
+ * Whether a scenario is built in: its `text`, or that of its file, is the same. Paths are not compared, because they
+ * differ for a remote worker, and cannot be resolved under Yarn's Plug'n'Play.
+ */
 export function isBuiltIn(file: string, text?: string): boolean {
-  const own = join(DIRECTORY, basename(file));
-  if (!file.endsWith(".yaml") || !existsSync(own)) return false;
-  const earlier = join(DIRECTORY, EARLIER, basename(file));
-  return [own, earlier].some(
-    (each) =>
-      existsSync(each) &&
-      ((existsSync(file) && realpathSync(file) === realpathSync(each)) ||
-        text === readFileSync(each, "utf8")),
-  );
+  if (!file.endsWith(".yaml")) return false;
+  return [DIRECTORY, join(DIRECTORY, EARLIER)].some((folder) => {
+    const own = textIfAny(join(folder, basename(file)));
+    return own !== undefined && (own === text || own === textIfAny(file));
+  });
 }
+
+/** Leaves a pipe alone, which can be read only once. */
+const textIfAny = (file: string): string | undefined =>
+  existsSync(file) && statSync(file).isFile() ? readFileSync(file, "utf8") : undefined;
 
 const EARLIER = "earlier";
 
