@@ -54,16 +54,28 @@ function withJsonForms(value: unknown, ancestors: readonly unknown[] = []): unkn
 
 const cyclic = (): Error => userCodeError("a workflow's value contains itself, so it cannot be recorded");
 
-/** Returns the length of a value's JSON. A BigInt counts with its digits. */
+/**
+ * Returns the length of a value's JSON. A BigInt counts with its digits. Loading Vega-Lite gives every Set a `toJSON`
+ * method, which must not change a run.
+ */
 export function jsonLengthOf(value: unknown): number {
   try {
-    return JSON.stringify(value).length;
+    const text = JSON.stringify(value);
+    if (!text.includes('"Set(')) return text.length;
   } catch {
-    // A replacer is slow, so only a value that needs it gets one.
-    try {
-      return JSON.stringify(value, (_, each) => (typeof each === "bigint" ? String(each) : each)).length;
-    } catch {
-      throw cyclic();
-    }
+    // The copy below is slow, so only a value that needs it gets one.
   }
+  try {
+    return JSON.stringify(measurable(value)).length;
+  } catch {
+    throw cyclic();
+  }
+}
+
+function measurable(value: unknown): unknown {
+  if (typeof value === "bigint") return String(value);
+  if (value instanceof Set) return {};
+  if (typeof value !== "object" || value === null || hasJsonForm(value)) return value;
+  if (Array.isArray(value)) return value.map(measurable);
+  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, measurable(each)]));
 }
