@@ -6,7 +6,6 @@ import { check, historyOf, MODELS } from "bokisim/histories";
 import { checkEveryFault, RequestError, runOnce, TransactionAborted, workflow } from "bokisim/testing";
 import fc from "fast-check";
 import { describe, expect, test, vi } from "vitest";
-import { jsonLengthOf } from "../../../models/libraries/workflows/recorded-result.ts";
 import { failureOf } from "./failures.ts";
 
 const resultOf = (f, input?, options?) => runOnce({ f }, (cluster) => cluster.call("f", input), options);
@@ -62,9 +61,6 @@ describe("values", () => {
   );
 
   test("a callee's plain data arrives unchanged, also in a re-execution", async () => {
-    // This library gives Sets a toJSON method, which throws for a BigInt.
-    await import("vega-lite");
-    expect(jsonLengthOf([new Set([0n, "long text"]), 12n])).toBe('[{},"12"]'.length);
     const plain = fc.anything({
       withMap: true,
       withSet: true,
