@@ -72,16 +72,14 @@ function treeOf(value: unknown, depth: number): unknown {
     case Array.prototype:
       return (value as unknown[]).map(child);
     case Object.prototype:
-      return withChildren({ ...value }, child);
+    case InitialItem.prototype:
+      return withHiddenValue(withChildren({ ...value }, child), value, child);
     case null:
       return withChildren(Object.assign(Object.create(null), value), child);
     case Map.prototype:
       return new Map(Array.from(value as Map<unknown, unknown>, ([key, each]) => [child(key), child(each)]));
     case Set.prototype:
       return new Set(Array.from(value as Set<unknown>, child));
-    case InitialItem.prototype:
-      // A function may read a workflow's table with `ask`, and then expects `V`.
-      return Object.defineProperty(child({ ...value }), "V", { value: child({ ...value }), writable: true });
     default:
       return detachedCopy(value, warnOfShared);
   }
@@ -91,6 +89,12 @@ function withChildren(fields: object, child: (each: unknown) => unknown): object
   const record = fields as Record<string, unknown>;
   for (const name in record) record[name] = child(record[name]);
   return record;
+}
+
+/** An `InitialItem` and its copies have a `V` that is not enumerable. Code that reads a workflow's table expects it. */
+function withHiddenValue(copy: object, original: object, child: (each: unknown) => unknown): object {
+  if (!("V" in original) || "V" in copy) return copy;
+  return Object.defineProperty(copy, "V", { value: child(original.V), writable: true });
 }
 
 function warnOfShared(part: unknown): void {

@@ -66,6 +66,7 @@ test.each(["bokiflow", "beldi", "unsafe"])(
       { send, bump, peek },
       async (cluster) => {
         expect(await cluster.call("peek")).toEqual({ n: 1 });
+        expect((await cluster.call("send", ["get", { key: "a" }])).V).toEqual({ n: 1 });
         await cluster.call("bump");
         await cluster.call("send", ["update", { key: "b", add: { n: 5 } }]);
         expect(cluster.table("t")).toStrictEqual({ a: { n: 3 }, b: { n: 7 }, c: { n: 0 } });
