@@ -11,7 +11,7 @@ import { basename, dirname, join, resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import { parse } from "yaml";
 import { candidatesFor } from "./overrides.ts";
-import { storeOverrides, versionsWithOverrides } from "./stored.ts";
+import { storedOverrides } from "./stored.ts";
 
 const require = createRequire(resolve(process.argv[2] ?? ".", "package.json"));
 const entry = require.resolve("bokisim");
@@ -36,12 +36,12 @@ function validFor(file: string): string[][] {
   return [[], ...candidatesFor(content).filter((set) => isValid(file, set))];
 }
 
-if (versionsWithOverrides().includes(version)) {
+if (storedOverrides.versions().includes(version)) {
   console.error(`The overrides of ${version} are already stored. Raise the version in package.json first.`);
   process.exitCode = 2;
 } else {
   const folder = join(rootOf(entry), "scenarios");
   const files = readdirSync(folder).filter((name) => name.endsWith(".yaml"));
   const valid = files.map((name) => [basename(name, ".yaml"), validFor(join(folder, name))]);
-  console.log(`wrote ${storeOverrides(version, Object.fromEntries(valid))}`);
+  console.log(`wrote ${storedOverrides.write(version, Object.fromEntries(valid))}`);
 }

@@ -8,13 +8,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { declarationsOf } from "../declarations.ts";
-import { storeDeclarations, storedVersions } from "./stored.ts";
+import { storedDeclarations } from "./stored.ts";
 
 const checkout = process.argv[2] ?? ".";
 const { version } = JSON.parse(readFileSync(join(checkout, "package.json"), "utf8"));
-if (storedVersions().includes(version)) {
+if (storedDeclarations.versions().includes(version)) {
   console.error(
     `The declarations of ${version} are already stored. Raise the version in package.json first.`,
   );
   process.exitCode = 2;
-} else console.log(`wrote ${storeDeclarations(version, declarationsOf(checkout))}`);
+} else console.log(`wrote ${storedDeclarations.write(version, declarationsOf(checkout))}`);

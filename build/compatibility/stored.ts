@@ -8,33 +8,27 @@ import type { StoredOverrides } from "./overrides.ts";
 
 const STORED = join(import.meta.dirname, "../../test/compatibility");
 
-const fileOf = (version: string): string => join(STORED, version, "declarations.json.gz");
-
-export const storedVersions = (): string[] => readdirSync(STORED).filter((name) => existsSync(fileOf(name)));
-
-export const storedDeclarations = (version: string): Declarations =>
-  JSON.parse(gunzipSync(readFileSync(fileOf(version))).toString());
-
-/** Returns the file that it wrote. */
-export function storeDeclarations(version: string, declarations: Declarations): string {
-  const file = fileOf(version);
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, gzipSync(JSON.stringify(declarations), { level: 9 }));
-  return file;
+/** One kind of file, of which each release has at most one. */
+interface Store<Content> {
+  versions(): string[];
+  read(version: string): Content;
+  /** Returns the file that it wrote. */
+  write(version: string, content: Content): string;
 }
 
-const overridesFileOf = (version: string): string => join(STORED, version, "overrides.json.gz");
-
-export const versionsWithOverrides = (): string[] =>
-  readdirSync(STORED).filter((name) => existsSync(overridesFileOf(name)));
-
-export const storedOverrides = (version: string): StoredOverrides =>
-  JSON.parse(gunzipSync(readFileSync(overridesFileOf(version))).toString());
-
-/** Returns the file that it wrote. */
-export function storeOverrides(version: string, overrides: StoredOverrides): string {
-  const file = overridesFileOf(version);
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, gzipSync(JSON.stringify(overrides), { level: 9 }));
-  return file;
+function storeOf<Content>(name: string): Store<Content> {
+  const fileOf = (version: string): string => join(STORED, version, `${name}.json.gz`);
+  return {
+    versions: () => readdirSync(STORED).filter((version) => existsSync(fileOf(version))),
+    read: (version) => JSON.parse(gunzipSync(readFileSync(fileOf(version))).toString()),
+    write(version, content) {
+      const file = fileOf(version);
+      mkdirSync(dirname(file), { recursive: true });
+      writeFileSync(file, gzipSync(JSON.stringify(content), { level: 9 }));
+      return file;
+    },
+  };
 }
+
+export const storedDeclarations: Store<Declarations> = storeOf("declarations");
+export const storedOverrides: Store<StoredOverrides> = storeOf("overrides");

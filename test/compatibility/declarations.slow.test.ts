@@ -2,7 +2,7 @@
 
 import { beforeAll, describe, expect, test } from "vitest";
 import { breakingChanges } from "../../build/compatibility/breaking-changes.ts";
-import { storedDeclarations, storedVersions } from "../../build/compatibility/stored.ts";
+import { storedDeclarations } from "../../build/compatibility/stored.ts";
 import { type Declarations, declarationsOf } from "../../build/declarations.ts";
 
 /** Programs only read values of these types, so they may gain required members. */
@@ -42,11 +42,11 @@ describe("the published declarations", () => {
   });
 
   test("of every release are stored", () => {
-    expect(storedVersions()).toEqual(expect.arrayContaining(["0.1.0", "0.8.0", "0.11.0"]));
+    expect(storedDeclarations.versions()).toEqual(expect.arrayContaining(["0.1.0", "0.8.0", "0.11.0"]));
   });
 
-  test.each(storedVersions())("have no breaking change since %s", (version) => {
-    const changes = breakingChanges(storedDeclarations(version), current, OUTPUTS);
+  test.each(storedDeclarations.versions())("have no breaking change since %s", (version) => {
+    const changes = breakingChanges(storedDeclarations.read(version), current, OUTPUTS);
     expect(changes.filter((change) => !KNOWN[version]?.some((known) => known.test(change)))).toEqual([]);
   });
 });

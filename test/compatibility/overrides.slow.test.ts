@@ -2,11 +2,11 @@
 
 import { load } from "bokisim";
 import { expect, test } from "vitest";
-import { storedOverrides, versionsWithOverrides } from "../../build/compatibility/stored.ts";
+import { storedOverrides } from "../../build/compatibility/stored.ts";
 
 const byScenario = new Map<string, Map<string, string>>();
-for (const version of versionsWithOverrides())
-  for (const [name, lines] of Object.entries(storedOverrides(version))) {
+for (const version of storedOverrides.versions())
+  for (const [name, lines] of Object.entries(storedOverrides.read(version))) {
     if (!byScenario.has(name)) byScenario.set(name, new Map());
     for (const set of lines) byScenario.get(name).set(JSON.stringify(set), version);
   }
