@@ -3,6 +3,7 @@
 import { parse } from "yaml";
 import { readSetting } from "../scenarios/format/settings.ts";
 import { applyOverride, loadAny, type Overrides } from "../scenarios/systems/load.ts";
+import { keptEntries } from "../scenarios/systems/outdated-checks.ts";
 import { withFields } from "./edits.ts";
 
 /**
@@ -10,7 +11,8 @@ import { withFields } from "./edits.ts";
  * `ScenarioError` if the scenario or an override is invalid.
  */
 export function flatten(text: string, file: string, overrides: Overrides): string {
-  const [variant] = loadAny(text, file, overrides).variants;
+  const scenario = loadAny(text, file, overrides);
+  const [variant] = scenario.variants;
   const original = parse(text) as Record<string, unknown>;
   // JSON makes a tree: an override must not reach another field through an alias.
   const content = JSON.parse(JSON.stringify(original)) as Record<string, unknown>;
@@ -18,6 +20,8 @@ export function flatten(text: string, file: string, overrides: Overrides): strin
   for (const setting of overrides.set.map(readSetting))
     if (setting.ok) applyOverride(content, setting.path, setting.value);
   for (const [path, value] of Object.entries(variant?.settings ?? {})) applyOverride(content, path, value);
+  // The new text has no overrides, so an entry that they have outdated would be an error in it.
+  Object.assign(content, keptEntries(content, variant?.scenario ?? scenario));
   delete content.variants;
   delete content.sweep;
   const changed = [...new Set([...Object.keys(original), ...Object.keys(content)])].filter(

@@ -4,6 +4,7 @@
  */
 
 import { type FieldFinding, overlap, type Path } from "../format/findings.ts";
+import type { ScenarioFile } from "../format/scenario.ts";
 
 const MEASUREMENTS = ["measured", "measuredFile", "clockError"];
 
@@ -42,6 +43,20 @@ export function withoutOutdated(
       rest[field] = Object.fromEntries(Object.entries(entries).filter(([key]) => isKept(key)));
   }
   return rest;
+}
+
+/** Returns the fields that have lost entries, with the entries that `loaded` has kept. */
+export function keptEntries(
+  content: Readonly<Record<string, unknown>>,
+  loaded: ScenarioFile,
+): Record<string, unknown> {
+  const sizeOf = (entries: unknown): number =>
+    typeof entries === "object" ? Object.keys(entries ?? {}).length : 0;
+  return Object.fromEntries(
+    ["expect", ...MEASUREMENTS]
+      .filter((field) => sizeOf(loaded.written[field]) < sizeOf(content[field]))
+      .map((field) => [field, loaded.written[field]]),
+  );
 }
 
 /** Returns one warning for each field that has lost entries. */

@@ -4,6 +4,8 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { checkReplication } from "../../experiments/explain/run-explain.ts";
+import { flatten } from "../../play/scenario-text.ts";
+import { variantsOf } from "../../scenarios/format/variants.ts";
 import { fittingFile } from "../../scenarios/systems/earlier-set-up.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 
@@ -64,6 +66,18 @@ variants: [{ name: a }, { name: b }, { name: c }]`,
     expect(() => builtIn("paxos", "variants=[{name: a, set: {expect: [raed.p99 < 1ms]}}]")).toThrow("raed");
   });
 
+  test.each([
+    ["paxos", "workload.readers.mix={write: 1}"],
+    ["primary-crash", "workload.readers.mix={readNext: 1}"],
+    ["logbook-append-scaling", "workload.0.mix={readNext: 1}"],
+  ])("leaves out the same entries of %s in the text for `play`", (name, setting) => {
+    const text = flatten(readFileSync(fileOf(name), "utf8"), fileOf(name), {
+      set: [setting, "measuredFile="],
+    });
+    const [{ scenario }] = variantsOf(builtIn(name, setting));
+    expect(loadAny(text, "mine.yaml").expectations).toEqual(scenario.expectations);
+  });
+
   test("leaves out its expectations only in a built-in scenario", () => {
     const { expectations, remarks } = builtIn(
       "primary-crash",
@@ -92,6 +106,9 @@ test.each([
   ["paxos", { set: ["expect=[write.count = 1]"] }, true],
   ["paxos", { op: "write" }, true],
   ["paxos", { metric: "write.p50" }, true],
+  ["paxos", { set: ["faults=[{at: 100ms, crash: nodes}]"] }, true],
+  ["paxos", { set: ["faults=[{at: 100ms, crash: nodes}]", "warmup=2s"] }, false],
+  ["paxos", { set: ["faults=[{at: 300ms, crash: nodes}]"] }, false],
   ["paxos", { op: "read" }, false],
   ["paxos", { set: ["duration=500ms"] }, false],
   ["quickstart", { set: [ENGINE_8, "cluster.engines=2"] }, false],
