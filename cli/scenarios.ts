@@ -22,7 +22,6 @@ export const scenarioServices: Services = {
     const { historyLines, recordCalls } = systemOf(variantsOf(scenario)[0]!.scenario);
     return {
       name: scenario.name,
-      hasHistory: historyLines !== undefined || recordCalls !== undefined,
       hasSeparateCallHistory: historyLines !== undefined && recordCalls !== undefined,
       lengthNanos: scenario.detectWarmup ? undefined : scenario.warmupNanos + scenario.durationNanos,
       reads: applicationFiles(scenario, file),

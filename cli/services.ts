@@ -13,9 +13,7 @@ export type RunOptions = Required<ScenarioRunOptions>;
 /** A validated scenario, ready to run. */
 export interface LoadedScenario {
   readonly name: string;
-  /** Whether the scenario uses a log or runs an application, so that `--history` has operations to record. */
-  readonly hasHistory: boolean;
-  /** Whether it does both. The calls of its functions then go to a second file. */
+  /** Whether it runs an application on a log. `--history` then writes the calls of its functions to a second file. */
   readonly hasSeparateCallHistory?: boolean;
   /** The length including the warm-up, or undefined if the warm-up is detected automatically. */
   readonly lengthNanos: number | undefined;

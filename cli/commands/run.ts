@@ -85,7 +85,7 @@ export function addRun(program: Command, services: Services, finish: (status: nu
     .option("--out <directory>", "output directory (default: out/<scenario name>)", parseDirectory)
     .option(
       "--history <file>",
-      'record the log operations and function calls of the first run as JSON Lines, for "bokisim check"',
+      'record the clients\' operations in the first run as JSON Lines, for "bokisim check"',
     )
     .option("--trace <format>", "write a trace: perfetto (for ui.perfetto.dev) or otlp", traceFormat)
     .option(
@@ -161,11 +161,6 @@ async function run(services: Services, name: string, options: Options): Promise<
     ...(options.seed !== undefined && { seed: options.seed }),
     ...(options.variant !== undefined && { variant: options.variant }),
   });
-  if (options.history !== undefined && !scenario.hasHistory) {
-    throw new InputError(
-      `--history: ${scenario.name} has neither a log nor an application, so there is no history to record`,
-    );
-  }
   const { lengthNanos = Infinity } = scenario;
   if ((options.traceWindow?.fromNanos ?? 0) >= lengthNanos) {
     throw new InputError(

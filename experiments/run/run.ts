@@ -62,7 +62,7 @@ export interface RunOptions extends ThreadOptions {
   readonly checked: boolean;
   /**
    * Called after all runs with the history of the first variant's first replication, one line per operation.
-   * The operations are those of the shared log or, on a system without a log, those of `onCallHistory`.
+   * The operations are those of the shared log. Without one, they are the clients' operations or calls.
    */
   readonly onHistory?: ((lines: readonly string[]) => void) | undefined;
   /** Like `onHistory`, with one line for each call that a client made to an application. */
@@ -91,15 +91,16 @@ export async function runScenario(
   const variants = variantsOf(scenario);
   const isCheckable = variants.some((variant) => hasInvariants(variant.scenario));
   const mode = options.checked ? "checked" : "fast";
-  const hasLog = systemOf(variants[0]!.scenario).historyLines !== undefined;
+  const { historyLines, recordCalls } = systemOf(variants[0]!.scenario);
+  const hasOnlyCalls = historyLines === undefined && recordCalls !== undefined;
   const runs: Run[] = variants.flatMap((variant, i) =>
     Array.from({ length: variant.scenario.replications }, (_, replication) => {
       const alone = variant.scenario;
       const seed = variant.scenario.seed + replication;
       const isFirst = i === 0 && replication === 0;
-      const history = isFirst && hasLog && options.onHistory !== undefined;
+      const history = isFirst && !hasOnlyCalls && options.onHistory !== undefined;
       const callHistory =
-        isFirst && (options.onCallHistory !== undefined || (!hasLog && options.onHistory !== undefined));
+        isFirst && (options.onCallHistory !== undefined || (hasOnlyCalls && options.onHistory !== undefined));
       const trace = isFirst ? options.trace : undefined;
       // Reports show these for the first replication, which a later command may choose by its seed.
       const recordsOperations = mode === "fast" && alone.operationFaults !== undefined;

@@ -61,8 +61,8 @@ export class ValidationErrors {
 }
 
 /**
- * Fields that Jepsen writes, and those that only the `logbook` model reads. They are neither misspellings nor
- * worth a mention.
+ * Fields that Jepsen or `run --history` writes, and that no model except `logbook` reads. They are neither
+ * misspellings nor worth a mention.
  */
 const FOREIGN = [
   "node",
@@ -74,6 +74,8 @@ const FOREIGN = [
   "seek-to-beginning?",
   "call",
   "after",
+  "attempt",
+  "abandonedNanos",
 ];
 const NOTHING = "";
 

@@ -81,6 +81,7 @@ const BY_ROLE: ReadonlySet<string> = new Set(["callEnded"]);
 
 /** The observation kinds of the runtime and of its clients. */
 const RUNTIME_KINDS: { readonly [Kind in (RuntimeObservation | ClientObservation)["kind"]]: true } = {
+  attemptAbandoned: true,
   attemptSent: true,
   attemptSucceeded: true,
   callAdmitted: true,

@@ -176,14 +176,6 @@ describe("run", () => {
   });
 });
 
-test("run rejects --history for a scenario without a log or an application", async () => {
-  const { status, err } = await ended(["run", "failed.yaml", "--history", "seen.jsonl"]);
-  expect({ status, err }).toEqual({
-    status: 2,
-    err: expect.stringMatching(/^--history: quickstart /),
-  });
-});
-
 describe("the other commands", () => {
   test("validate checks every file", async () => {
     const { status, out, err } = await ended(["validate", "held.yaml", "wrong.yaml", "quickstart"]);

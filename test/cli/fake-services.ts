@@ -17,7 +17,6 @@ export const services: Services = {
     if (word === "wrong") throw new InputError(`${file}:1:1: unknown field wrong`);
     return {
       name: "quickstart",
-      hasHistory: word !== "failed",
       lengthNanos: 11e9,
       runs: 1,
       run: (runOptions) => runWord(word, runOptions, options.seed ?? 1, options.set),

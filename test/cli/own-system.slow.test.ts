@@ -87,11 +87,12 @@ export default { ...register, build: (deployment) => register.build({ ...deploym
       /has no such bug; did you mean "forgets"\?/,
     );
     expect(await wrong("quickstart", "--system", "register")).toMatch(/boki.*register/);
+  });
+
+  test("records the history of its clients", async () => {
     const run = await bokisim("run", "users.yaml", "--history", "history.jsonl", ...LOAD);
-    expect(run).toEqual({
-      status: 2,
-      out: "",
-      err: expect.stringMatching(/^--history: users /),
-    });
+    expect(run).toMatchObject({ status: 0 });
+    const checked = await bokisim("check", "history.jsonl");
+    expect(checked, checked.err).toMatchObject({ status: 0 });
   });
 });

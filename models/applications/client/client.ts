@@ -352,6 +352,7 @@ function sendAttempt(
       connection: index,
       requestKind: kind,
       input,
+      failures,
     } satisfies ClientObservation);
 }
 
@@ -418,6 +419,8 @@ function endAttempt(
   const { policy } = state.config;
   const connection = state.connections[index]!;
   if (policy?.timeoutNanos !== undefined) out.cancelTimer({ kind: "timeout", index });
+  if (outcome !== "ok" && isWorkload(state.config))
+    out.observe?.({ kind: "attemptAbandoned", request: connection.request } satisfies ClientObservation);
   if (policy !== undefined && outcome !== "ok") {
     const backoffNanos = nextBackoff(state, policy, ++connection.attempt!.failures, out);
     if (backoffNanos !== undefined) {

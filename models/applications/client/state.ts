@@ -115,7 +115,10 @@ export type ClientObservation =
       readonly connection: number;
       readonly requestKind: number;
       readonly input: CallInput;
+      /** The number of earlier attempts of the request. */
+      readonly failures: number;
     }
+  | { readonly kind: "attemptAbandoned"; readonly request: number }
   | { readonly kind: "attemptSucceeded"; readonly request: number; readonly value: unknown };
 
 export const COLLECTS = "collects";

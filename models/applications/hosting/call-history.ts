@@ -7,6 +7,7 @@
 
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import { jsonValueOf } from "../../system/run/json-value.ts";
 import type { ClientObservation } from "../client/state.ts";
 import type { ApplicationScenario } from "./scenario.ts";
 
@@ -14,7 +15,10 @@ interface Call {
   readonly process: string;
   readonly operation: string;
   readonly input: unknown;
+  /** Only for a retry. */
+  readonly attempt?: number;
   readonly invokedNanos: Nanos;
+  abandonedNanos?: Nanos;
   returned?: { readonly output: unknown; readonly nanos: Nanos };
 }
 
@@ -33,37 +37,26 @@ export function recordCalls(
         process: `${simulation.processes[at]!.name}.${seen.connection}`,
         operation: name,
         input: Object.fromEntries(named),
+        ...(seen.failures > 0 && { attempt: seen.failures + 1 }),
         invokedNanos: nowNanos,
       });
     } else if (seen.kind === "attemptSucceeded") {
       calls.get(seen.request)!.returned = { output: jsonValueOf(seen.value), nanos: nowNanos };
+    } else if (seen.kind === "attemptAbandoned") {
+      calls.get(seen.request)!.abandonedNanos = nowNanos;
     }
   });
   return (startNanos) =>
-    Array.from(calls.values(), ({ invokedNanos, returned, ...call }) =>
+    Array.from(calls.values(), ({ invokedNanos, returned, abandonedNanos, ...call }) =>
       JSON.stringify({
         ...call,
         invokedNanos: invokedNanos - startNanos,
         ...(returned === undefined
-          ? { outcome: "unknown" }
+          ? {
+              outcome: "unknown",
+              ...(abandonedNanos !== undefined && { abandonedNanos: abandonedNanos - startNanos }),
+            }
           : { output: returned.output, returnedNanos: returned.nanos - startNanos }),
       }),
     );
-}
-
-/** Returns a copy that JSON can hold. The checkers take null to mean "no value". */
-function jsonValueOf(value: unknown): unknown {
-  try {
-    return JSON.parse(JSON.stringify(value, replaceNonJson) ?? "null");
-  } catch {
-    // The value contains itself, or one of its getters or `toJSON` methods has thrown.
-    return "(not serializable)";
-  }
-}
-
-function replaceNonJson(_key: string, value: unknown): unknown {
-  if (value instanceof Map || value instanceof Set) return [...value];
-  if (typeof value === "bigint" || (typeof value === "number" && !Number.isFinite(value)))
-    return String(value);
-  return value;
 }

@@ -79,8 +79,9 @@ function inputOf(name: string, { tag, tags, seqnum, data }: Invocation): object 
 /** An operation that never completed may still take effect, so its outcome is `unknown`. */
 function completionOf(name: string, ending: HistoryEvent | undefined, startNanos: Nanos): object {
   const outcome = (ending?.type ?? "unknown") as Outcome;
-  if (ending === undefined || outcome === "unknown") return { outcome: "unknown" };
+  if (ending === undefined) return { outcome };
   const returnedNanos = ending.timeNanos - startNanos;
+  if (outcome === "unknown") return { outcome, abandonedNanos: returnedNanos };
   if (outcome !== "ok") return { outcome, returnedNanos };
   return { output: outputOf(name, ending.value as LogResult), returnedNanos };
 }

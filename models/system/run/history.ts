@@ -3,13 +3,15 @@
 import { historyOf } from "../../../histories/format/read.ts";
 import type { History } from "../../../histories/history.ts";
 import type { Observed } from "../../../sim/machine.ts";
+import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { HistoryObservation, System } from "../system.ts";
+import { jsonValueOf } from "./json-value.ts";
 
 /** Times count from `startNanos`. */
 export interface HistoryCollector {
-  /** Returns the lines of `System.historyLines`, or none if the system lacks that member. */
+  /** Returns the lines of `System.historyLines`, or else one for each operation that the clients recorded. */
   lines(startNanos: Nanos): string[];
   /** Returns those lines as a history. Without them, the history has the operations as the clients recorded them. */
   history(startNanos: Nanos): History;
@@ -30,7 +32,7 @@ export function collectHistory(
   }
   const nameOf = (process: number): string => simulation.processes[process]!.name;
   const lines = (startNanos: Nanos): string[] => [
-    ...(historyLines?.(events, startNanos, nameOf, observations) ?? []),
+    ...(historyLines ?? recordedLines)(events, startNanos, nameOf, observations),
   ];
   return {
     lines,
@@ -45,4 +47,32 @@ export function collectHistory(
           : lines(startNanos).map((line): object => JSON.parse(line)),
       ),
   };
+}
+
+function* recordedLines(
+  events: readonly HistoryEvent[],
+  startNanos: Nanos,
+  nameOf: (process: number) => string,
+): Generator<string> {
+  const endings = new Map(events.flatMap((each) => (each.type === "invoke" ? [] : [[each.operation, each]])));
+  for (const { type, operation, name, process, timeNanos, value } of events) {
+    if (type !== "invoke") continue;
+    yield JSON.stringify({
+      process: nameOf(process),
+      operation: name,
+      input: jsonValueOf(value),
+      invokedNanos: timeNanos - startNanos,
+      ...endingOf(endings.get(operation), startNanos),
+    });
+  }
+}
+
+function endingOf(ending: HistoryEvent | undefined, startNanos: Nanos): object {
+  if (ending === undefined) return { outcome: "unknown" };
+  const { type: outcome, value, timeNanos } = ending;
+  const nanos = timeNanos - startNanos;
+  if (outcome === "unknown") return { outcome, abandonedNanos: nanos };
+  return outcome === "ok"
+    ? { output: jsonValueOf(value), returnedNanos: nanos }
+    : { outcome, returnedNanos: nanos };
 }
