@@ -6,6 +6,7 @@ import type { OperationFaultKind } from "../../../models/system/operations/fault
 import { describeBroken } from "../../../models/system/run/fault-budget.ts";
 import { ALL_REQUESTS } from "../../../models/system/run/operation-names.ts";
 import { describeError } from "../../../scenarios/cases/describe-error.ts";
+import { withoutStart } from "../../../scenarios/format/faults/resolve.ts";
 import { deadlinesOf, isFaultMetric } from "../../../scenarios/format/metrics.ts";
 import type { AnyScenario, Expectation } from "../../../scenarios/format/scenario.ts";
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
@@ -160,7 +161,7 @@ export function evaluateTrial(
         struck: result.firedOperationFaults![i]!,
       })),
       ...plan.timed.map(({ atNanos, fault }, i) => ({
-        label: labels[i]!,
+        label: withoutStart(labels[i]!),
         kinds: kindsPlanned({ timed: [{ atNanos, fault }] }),
         struck:
           faults?.periods.some((each) => each.fault === labels[i] && each.fromNanos === atNanos) === true,

@@ -10,7 +10,8 @@ import type {
   TimedFault,
 } from "../../../sim/faults/fault.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
-import { formatShare } from "../quantity.ts";
+import { groupBy } from "../../../sim/structures/group-by.ts";
+import { formatQuantity, formatShare, TIME } from "../quantity.ts";
 import type { CommonFields } from "../schema-common.ts";
 import { FAULT_KIND_NAMES, type FaultKindName } from "./schema.ts";
 import type { WrittenSelector } from "./selector-field.ts";
@@ -37,8 +38,14 @@ export function resolveFaults(
   const repeated: RepeatedFault[] = [];
   const timedLabels: string[] = [];
   const repeatedLabels: string[] = [];
-  for (const fields of faults) {
-    const { fault, label } = resolveFault(fields, hostsAndZones);
+  const resolved = faults.map((fields) => ({ fields, ...resolveFault(fields, hostsAndZones) }));
+  const byLabel = groupBy(resolved, ({ label }) => label);
+  for (const { fields, fault, label: shared } of resolved) {
+    // Reports pool the faults that have one label, which is right only for repetitions of one fault.
+    const kinds = new Set(byLabel.get(shared)!.map((each) => JSON.stringify([each.fault, each.fields.for])));
+    const start = formatQuantity(TIME, fields.at ?? fields.from ?? warmup);
+    const label =
+      kinds.size === 1 ? shared : `${shared} ${fields.every === undefined ? "at" : "from"} ${start}`;
     if (fields.every === undefined) {
       timed.push({
         atNanos: fields.at!,
@@ -62,6 +69,9 @@ export function resolveFaults(
     labels: [...timedLabels, ...repeatedLabels],
   };
 }
+
+/** Returns a label without the start time that tells it from another fault's. */
+export const withoutStart = (label: string): string => label.replace(/ (at|from) [\d.]+[a-z]+$/, "");
 
 /** Returns the value of a constant distribution, or undefined for any other kind. */
 export function constantOf(distribution: Distribution): number | undefined {
