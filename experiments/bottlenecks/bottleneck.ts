@@ -11,6 +11,7 @@ import type { StationResult } from "../result/result.ts";
 import type { BottleneckEvidence } from "./evidence.ts";
 import {
   lengthOf,
+  NEAR_SATURATION,
   SATURATION,
   type SaturatedPeriod,
   samplesWithin,
@@ -26,8 +27,6 @@ import {
   worstPool,
 } from "./saturated-pools.ts";
 
-/** The utilisation from which a station or pool is reported as close to saturation. */
-const NEAR_SATURATION = 0.7;
 /** A shorter queue per server is normal operation, not overload. */
 const WAITING_PER_SERVER_MIN = 10;
 /** A station with a shorter mean queue per server has none. */
@@ -78,7 +77,9 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
   // Calls keep their worker while they wait for a station, so a saturated station also saturates the pool.
   // Blame the pool only if it was saturated for much longer.
   if (pool !== undefined && (station === undefined || lengthOf(pool.full) > 2 * lengthOf(station.full)))
-    return causeSentences(pool, limits);
+    return limits.short?.servedPerSecond === 0 && station === undefined
+      ? "No call finished, so the full pools do not show a bottleneck."
+      : causeSentences(pool, limits);
   if (station !== undefined) return stationSentence(station);
   if (backlog !== undefined) return `The bottleneck is the backlog for ${backlog.place}.`;
   // Rejected calls form no queue, so no pool appears saturated.

@@ -4,6 +4,8 @@ import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 
 /** The utilisation at which a station or pool counts as saturated. */
 export const SATURATION = 0.9;
+/** The utilisation from which a station or pool is reported as close to saturation. */
+export const NEAR_SATURATION = 0.7;
 /** A shorter period of saturation is only a burst. */
 const SATURATED_NANOS_MIN: Nanos = 20 * MILLISECOND;
 const SATURATED_INTERVALS_MIN = 2;

@@ -4,32 +4,13 @@
  */
 
 import type { Nanos } from "../../sim/units.ts";
-import {
-  affectedNanos,
-  hasNotRecovered,
-  type Impact,
-  isAffected,
-  type Latencies,
-  type Unserved,
-} from "../result/impact.ts";
+import { affectedNanos, hasNotRecovered, type Impact, isAffected } from "../result/impact.ts";
 import type { FaultPeriodResult } from "../result/result.ts";
-import { type Baseline, BEFORE_NANOS } from "./baseline.ts";
-import { type LatencyCurve, slownessOf } from "./latency-curve.ts";
-import type { Misses } from "./misses.ts";
-import { type ActiveFault, type Observation, observe, type RunEvents } from "./observation.ts";
-import { type ServedCurve, servedCurve } from "./served-curve.ts";
-import type { Silence } from "./silences.ts";
-import {
-  type Attempt,
-  completedWithin,
-  firstAtOrAfter,
-  type Interval,
-  latenciesOf,
-  lengthOf,
-  overlaps,
-  periodStats,
-  type Timeline,
-} from "./timeline.ts";
+import { type Compared, effectsOf } from "./effects.ts";
+import { kindsOf, totalOf } from "./kinds.ts";
+import { impactOf } from "./measure-impact.ts";
+import type { ActiveFault, RunEvents } from "./observation.ts";
+import { EVIDENCE_BITS } from "./scan.ts";
 
 export interface Period
   extends ActiveFault,
@@ -38,164 +19,110 @@ export interface Period
   readonly isTemporary: boolean;
 }
 
-/** One operation of a run, compared with its baseline. */
-export interface Compared {
-  readonly own: Timeline;
-  readonly attempts: readonly Attempt[];
-  readonly baseline: Baseline;
-  readonly silences: readonly Silence[];
-  readonly missesIn: (seen: Observation) => Misses | undefined;
-  readonly latencyIn: (seen: Observation) => LatencyCurve;
-}
-
 export type Attributed = Omit<FaultPeriodResult, "replication">;
 
-/** Returns the impact of each fault on each operation. `periods` must be in time order. */
+/** Returns the impact of each fault on each operation, in the order of `periods`, which must be their time order. */
 export function attribute(
   periods: readonly Period[],
   operations: readonly Compared[],
   events: RunEvents,
 ): Attributed[] {
   const { measured } = events;
-  const impactsOf = (own: readonly Period[], untilNanos: Nanos): Impact[] =>
-    operations.flatMap((each) => impactOf(each, own, events, untilNanos) ?? []);
-  const results: Attributed[] = [];
-  let longestRecoveryNanos = 0;
-  let episode: Period[] = [];
-  let alone: Impact[][] = [];
-  let activeUntilNanos = 0;
-  for (const [i, period] of periods.entries()) {
-    const nextNanos = periods[i + 1]?.fromNanos ?? measured.untilNanos;
-    episode.push(period);
-    activeUntilNanos = Math.max(activeUntilNanos, period.untilNanos ?? (period.isTemporary ? Infinity : 0));
-    const laterNanos = periods.find(({ fromNanos }) => fromNanos > period.fromNanos)?.fromNanos;
-    alone.push(impactsOf([period], laterNanos ?? measured.untilNanos));
-    const isLast = i === periods.length - 1;
-    const isOverlapped = nextNanos < activeUntilNanos || nextNanos === period.fromNanos;
-    if (!isLast && (isOverlapped || alone.at(-1)!.some(hasNotRecovered))) continue;
+  const impactsOf = (faults: readonly Period[], untilNanos: Nanos): Impact[] => {
+    const effects = new Map(operations.map((each) => [each, effectsOf(each, faults, events, untilNanos)]));
+    return operations.flatMap((each) => {
+      const kinds = kindsOf(each, operations).map((kind) => effects.get(kind)!);
+      const own = kinds.length === 0 ? effects.get(each)! : totalOf(kinds, effects.get(each)!, each.own);
+      return impactOf(each, own, faults[0]!.fromNanos) ?? [];
+    });
+  };
+  // A fault that touched nothing neither joins an episode nor ends the observation of one.
+  const effective = periods.filter(({ untouched }) => !untouched);
+  const results = new Map(
+    periods.map((period): [Period, Attributed] => {
+      const { isTemporary: _, onlySlows: __, ...own } = period;
+      const later = (period.untouched ? periods : effective).find(
+        ({ fromNanos }) => fromNanos > period.fromNanos,
+      );
+      return [period, { ...own, operations: impactsOf([period], later?.fromNanos ?? measured.untilNanos) }];
+    }),
+  );
+  const aloneOf = (period: Period): readonly Impact[] => results.get(period)!.operations;
 
-    let together = episode.length === 1 ? alone[0]! : impactsOf(episode, nextNanos);
+  let longestRecoveryNanos = 0;
+  for (const { faults, untilNanos } of chainsOf(effective, aloneOf, measured.untilNanos)) {
+    const togetherOf = (own: readonly Period[]) =>
+      own.length === 1 ? aloneOf(own[0]!) : impactsOf(own, untilNanos);
+    let episode = faults;
+    let together = togetherOf(faults);
+    const triggered = fromTrigger(faults, aloneOf);
+    if (triggered.length < faults.length && startsWith(triggered, together))
+      [episode, together] = [triggered, togetherOf(triggered)];
     // An outage is expected while a fault lasts, so the end of the run may simply have come too soon.
     const isCutShort =
       episode.every(({ isTemporary }) => isTemporary) &&
-      nextNanos - episode[0]!.fromNanos <= 2 * longestRecoveryNanos;
+      untilNanos - episode[0]!.fromNanos <= 2 * longestRecoveryNanos;
     if (isCutShort) together = together.map((each) => (hasNotRecovered(each) ? undetermined(each) : each));
     longestRecoveryNanos = Math.max(longestRecoveryNanos, ...together.map(affectedNanos));
-    for (const [j, { isTemporary: _, onlySlows: __, ...own }] of episode.entries()) {
-      results.push(
-        episode.length === 1
-          ? { ...own, operations: together }
-          : {
-              ...own,
-              operations: alone[j]!,
-              togetherFromNanos: episode[0]!.fromNanos,
-              ...(j === 0 && { together }),
-            },
-      );
-    }
-    [episode, alone, activeUntilNanos] = [[], [], 0];
+    for (const [i, period] of episode.entries())
+      results.set(period, {
+        ...results.get(period)!,
+        ...(episode.length === 1
+          ? { operations: together }
+          : { togetherFromNanos: episode[0]!.fromNanos, ...(i === 0 && { together }) }),
+      });
   }
-  return results;
+  return periods.map((period) => results.get(period)!);
+}
+
+type ImpactsAlone = (period: Period) => readonly Impact[];
+
+/** Groups the faults that overlap each other or each other's effects. Each group is observed until the next begins. */
+function chainsOf(
+  periods: readonly Period[],
+  aloneOf: ImpactsAlone,
+  endNanos: Nanos,
+): { readonly faults: readonly Period[]; readonly untilNanos: Nanos }[] {
+  const chains: ReturnType<typeof chainsOf> = [];
+  let faults: Period[] = [];
+  let activeUntilNanos = 0;
+  for (const [i, period] of periods.entries()) {
+    const nextNanos = periods[i + 1]?.fromNanos ?? endNanos;
+    faults.push(period);
+    activeUntilNanos = Math.max(activeUntilNanos, period.untilNanos ?? (period.isTemporary ? Infinity : 0));
+    const isOverlapped = nextNanos < activeUntilNanos || nextNanos === period.fromNanos;
+    if (i < periods.length - 1 && (isOverlapped || aloneOf(period).some(hasNotRecovered))) continue;
+    chains.push({ faults, untilNanos: nextNanos });
+    [faults, activeUntilNanos] = [[], 0];
+  }
+  return chains;
+}
+
+/** Leaves out the first faults if enough operations passed unharmed before another one began. */
+function fromTrigger(faults: readonly Period[], aloneOf: ImpactsAlone): readonly Period[] {
+  const isHarmless = (impacts: readonly Impact[]): boolean =>
+    !impacts.some(isAffected) && impacts.some(({ during }) => during.completed >= EVIDENCE_BITS);
+  const trigger = faults.find((each) => !isHarmless(aloneOf(each))) ?? faults[0]!;
+  return faults.filter(({ fromNanos }) => fromNanos >= trigger.fromNanos);
+}
+
+/**
+ * Whether every loss begins while one of these faults is active, and the first one at once. Otherwise an earlier fault may
+ * have had a late effect, such as an expired session.
+ */
+function startsWith(faults: readonly Period[], impacts: readonly Impact[]): boolean {
+  const starts = impacts.flatMap(({ losses = [], baseline }) =>
+    losses.map(({ fromNanos }) => ({ fromNanos, earliestNanos: fromNanos - 2 * (baseline?.maxNanos ?? 0) })),
+  );
+  return (
+    (starts.length === 0 || starts.some(({ earliestNanos }) => earliestNanos <= faults[0]!.fromNanos)) &&
+    starts.every(({ earliestNanos }) =>
+      faults.some(({ untilNanos }) => earliestNanos <= (untilNanos ?? Infinity)),
+    )
+  );
 }
 
 const undetermined = ({ stopped: _, ...impact }: Impact): Impact => ({
   ...impact,
   recovery: { kind: "untold" },
 });
-
-/** Returns the impact of some faults on one operation until `horizonNanos`, or undefined if it had no load. */
-function impactOf(
-  { own, attempts, baseline, silences, latencyIn, missesIn }: Compared,
-  faults: readonly Period[],
-  events: RunEvents,
-  horizonNanos: Nanos,
-): Impact | undefined {
-  const { fromNanos } = faults[0]!;
-  const seen = observe(attempts, baseline, events, faults, horizonNanos);
-  const { faultUntilNanos } = seen;
-  const hasOperations =
-    seen.attempts.some(({ outcome }) => outcome !== "censored") ||
-    completedWithin(baseline.timeline, seen.fromNanos, horizonNanos) > 0 ||
-    silences.some((each) => overlaps(each, seen));
-  if (!hasOperations && baseline.loadEndNanos <= fromNanos) return undefined;
-  // Whatever differs from the baseline after a fault that touched nothing has another cause.
-  const isHarmless = faults.every(({ untouched }) => untouched);
-  const { slow, isUnchanged } = isHarmless ? { slow: undefined, isUnchanged: true } : latencyIn(seen);
-  const unserved = isHarmless ? undefined : missesIn(seen);
-  const served: Partial<ServedCurve> = isHarmless
-    ? {}
-    : servedCurve(own, silences, seen, unserved?.periods ?? [], slow !== undefined);
-  const { losses = [], isStopped, deficit } = served;
-
-  const outages = losses.filter(({ kind }) => kind === "outage");
-  const [longest] = outages.toSorted((a, b) => lengthOf(b) - lengthOf(a));
-  const lostUntilNanos = losses.findLast(({ kind }) => kind !== "failed")?.untilNanos ?? 0;
-  const recoveredNanos = Math.max(fromNanos, lostUntilNanos, deficit?.untilNanos ?? 0);
-  const isBack = !isStopped && lostUntilNanos <= horizonNanos && deficit?.goesOn !== true;
-  const goesOn = !isBack || slow?.goesOn === true || unserved?.goesOn === true;
-  const affectedUntilNanos = Math.max(recoveredNanos, slow?.untilNanos ?? 0, unserved?.untilNanos ?? 0);
-  const hasEnd = !goesOn && (faultUntilNanos !== undefined || affectedUntilNanos > fromNanos);
-  const endNanos = Math.min(
-    horizonNanos,
-    hasEnd ? Math.max(faultUntilNanos ?? 0, affectedUntilNanos) : horizonNanos,
-  );
-  const catchUpNanos = Math.max(faultUntilNanos ?? 0, lostUntilNanos) || endNanos;
-  const beforeNanos = Math.max(events.measured.fromNanos, fromNanos - BEFORE_NANOS);
-  const usual = baselineAround(baseline, seen.fromNanos, endNanos, events.measured);
-  const latenciesBegun = (matches: (startNanos: Nanos) => boolean): Latencies => {
-    const begin = firstAtOrAfter(own.atNanos, fromNanos);
-    const completed = own.latenciesNanos.slice(begin, firstAtOrAfter(own.atNanos, horizonNanos));
-    return latenciesOf(completed.filter((nanos, i) => matches(own.atNanos[begin + i]! - nanos)));
-  };
-  const impact: Impact = {
-    operation: own.operation,
-    before: beforeNanos < fromNanos ? periodStats(own, beforeNanos, fromNanos) : null,
-    baseline: usual,
-    during: periodStats(own, fromNanos, endNanos),
-    ...(losses.length > 0 &&
-      catchUpNanos < endNanos && { catchUp: periodStats(own, catchUpNanos, endNanos) }),
-    after: endNanos < horizonNanos ? periodStats(own, endNanos, horizonNanos) : null,
-    latencies: {
-      during: latenciesBegun((start) => start < endNanos),
-      after: endNanos < horizonNanos ? latenciesBegun((start) => start >= endNanos) : null,
-    },
-    recovery: !isBack
-      ? { kind: "notRecovered" }
-      : hasOperations
-        ? { kind: "recovered", nanos: recoveredNanos - fromNanos }
-        : { kind: "untold" },
-    ...(isStopped && { stopped: true }),
-    outageNanos: longest === undefined ? 0 : lengthOf(longest),
-    ...(longest && { outageFromNanos: longest.fromNanos }),
-    ...(losses.length > 0 && { losses }),
-    slow: slow === undefined ? null : slownessOf(seen, fromNanos, slow, usual),
-    ...(unserved && { unserved: unservedOf(unserved, baseline, fromNanos) }),
-  };
-  return isAffected(impact) ? impact : { ...impact, unchanged: isUnchanged };
-}
-
-/** The baseline's statistics cover at least a second and the 100 completions of a p99, if the run has them. */
-function baselineAround({ timeline }: Baseline, fromNanos: Nanos, untilNanos: Nanos, measured: Interval) {
-  const { atNanos } = timeline;
-  const filledNanos = atNanos[firstAtOrAfter(atNanos, fromNanos) + 100] ?? Infinity;
-  const endNanos = Math.min(measured.untilNanos, Math.max(untilNanos, fromNanos + BEFORE_NANOS, filledNanos));
-  return periodStats(timeline, fromNanos, endNanos);
-}
-
-function unservedOf({ misses, untilNanos, goesOn }: Misses, baseline: Baseline, fromNanos: Nanos): Unserved {
-  const count = (outcome: (typeof misses)[number]["outcome"]): number =>
-    misses.filter((each) => each.outcome === outcome).length;
-  const killed = count("killed");
-  return {
-    failed: count("failed"),
-    unknown: count("unknown"),
-    unanswered: count("pending") + killed,
-    ...(killed > 0 && { killed }),
-    usual: baseline.timeline.misses.filter(
-      ({ outcome, startNanos }) =>
-        outcome !== "pending" && fromNanos <= startNanos && startNanos <= untilNanos,
-    ).length,
-    nanos: untilNanos - fromNanos,
-    goesOn,
-  };
-}

@@ -14,6 +14,7 @@ import {
   firstAtOrAfter,
   type Interval,
   isMiss,
+  latenciesOfSuccesses,
   longestGap,
   type Miss,
   overdueAge,
@@ -46,6 +47,8 @@ export interface Baseline {
   readonly dispersion: number;
   /** The time of the last completion if the load ended before the run did, or else the end of the run. */
   readonly loadEndNanos: Nanos;
+  /** Only if the baseline's own median drifts: the highest one of its sections. */
+  readonly driftsToNanos?: Nanos;
   /** Returns normal behaviour around a time. */
   normalAt(nanos: Nanos): Normal;
 }
@@ -123,6 +126,23 @@ export function twinBaseline(timeline: Timeline, measured: Interval): Baseline {
     normalAt: (nanos) => normals[firstAtOrAfter(edgesNanos, nanos + 1)]!,
   };
 }
+
+/**
+ * Adds the range in which a constant, closed-loop load drifts by itself, as when two timers move in and out of phase. A fault
+ * changes the phase, which is no effect. The first section is left out, because it may contain the start-up.
+ */
+export function withDrift(baseline: Baseline): Baseline {
+  const size = Math.floor(baseline.attempts.length / DRIFT_SECTIONS);
+  if (size < SAMPLE_MIN) return baseline;
+  const medians = Array.from(
+    { length: DRIFT_SECTIONS - 1 },
+    (_, i) => latenciesOfSuccesses(baseline.attempts.slice((i + 1) * size, (i + 2) * size)).p50Nanos ?? 0,
+  );
+  const highest = Math.max(...medians);
+  return highest > STEADY_RATIO * Math.min(...medians) ? { ...baseline, driftsToNanos: highest } : baseline;
+}
+
+const DRIFT_SECTIONS = 20;
 
 function normalOf(block: readonly Attempt[]): Normal {
   const ascending = sortedNanos(

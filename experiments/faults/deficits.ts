@@ -55,7 +55,9 @@ export function deficitIn(
   const goesOn =
     (faultUntilNanos === undefined || last >= split) &&
     baseline.loadEndNanos >= untilNanos &&
-    !differs(scores.slice(first, last + 1), scores.slice(last + 1), Math.max(CHANGE_MIN, dispersion));
+    // The last few completions may come in a bunch, which is no recovery.
+    (scores.length - last <= REGULAR_DEFICIT ||
+      !differs(scores.slice(first, last + 1), scores.slice(last + 1), Math.max(CHANGE_MIN, dispersion)));
   const activeNanos = (faultUntilNanos ?? untilNanos) - fromNanos;
   const reduced = rises
     .map((rise) => ({
@@ -72,5 +74,7 @@ export function deficitIn(
       // Clients that spend as much time in operations as in the baseline are slower, not gone.
       return sent.length > 0 && sum(sent.map(latencyOf)) < normal * sum(usual.map(latencyOf));
     });
+  // Slower clients complete less. If the baseline drifts too, only the latency curve can tell whether the fault is the cause.
+  if (reduced.length === 0 && baseline.driftsToNanos !== undefined) return { deficit: undefined, reduced };
   return { deficit: { untilNanos: times[last]!, goesOn }, reduced };
 }

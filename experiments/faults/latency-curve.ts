@@ -72,7 +72,7 @@ export function latencyCurve(baseline: Baseline, stallNanos: Nanos): (seen: Obse
  */
 function scoresOf(
   attempts: readonly Attempt[],
-  { normalAt, maxNanos }: Baseline,
+  { normalAt, maxNanos, driftsToNanos = 0 }: Baseline,
   stallNanos: Nanos,
 ): number[] {
   return attempts.map((attempt) => {
@@ -81,6 +81,7 @@ function scoresOf(
     const nanos = latencyOf(attempt) / (1 + CHANGE_MIN);
     let bits = 0;
     while (bits < tailNanos.length && nanos > tailNanos[bits]!) bits++;
+    if (nanos <= driftsToNanos) bits = Math.min(bits, 1);
     if (nanos - stallNanos > maxNanos) {
       const medianNanos = Math.max(1, tailNanos[0]!);
       const spread = log(Math.max(1 + TAIL_CHANGE_MIN, maxNanos / medianNanos));
@@ -154,8 +155,10 @@ function shiftIn(
     };
   };
   const [median, tail] = [test("median", medianChangeMin), test("tail", TAIL_CHANGE_MIN)];
+  const { p50Nanos } = latenciesOfSuccesses(begunWithin(attempts, period));
+  const isDrift = (p50Nanos ?? 0) <= (1 + CHANGE_MIN) * (baseline.driftsToNanos ?? -1);
   return {
-    isSlower: median.isUp || tail.isUp,
+    isSlower: (median.isUp && !isDrift) || tail.isUp,
     isUnchanged: median.isSame && tail.isSame && test("served", CHANGE_MIN).isSame,
   };
 }

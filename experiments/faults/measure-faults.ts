@@ -15,8 +15,11 @@ import {
   repeatedBaseline,
   steadyPeriodBefore,
   twinBaseline,
+  withDrift,
 } from "./baseline.ts";
+import { type FaultedCallers, unknownDemandOf, withoutOrphans } from "./callers.ts";
 import { episodesOf } from "./episodes.ts";
+import { kindsOf } from "./kinds.ts";
 import { latencyCurve } from "./latency-curve.ts";
 import { missFinder } from "./misses.ts";
 import type { RunEvents } from "./observation.ts";
@@ -43,8 +46,7 @@ export interface MeasuredFaults {
   readonly overdue?: readonly { readonly operation: string; readonly afterNanos: Nanos }[];
 }
 
-export interface FaultedRun extends RunEvents {
-  readonly scenario: AnyScenario;
+export interface FaultedRun extends RunEvents, FaultedCallers {
   readonly replication: number;
   /** In time order. */
   readonly periods: readonly Period[];
@@ -56,13 +58,14 @@ export interface FaultedRun extends RunEvents {
 export function measureFaults(run: FaultedRun): MeasuredFaults {
   const { scenario, periods, timelines, measured } = run;
   // A run whose faults touched nothing is its own twin.
-  if (periods.every(({ untouched }) => untouched))
+  const first = periods.find(({ untouched }) => !untouched);
+  if (first === undefined)
     return compare(
       run,
       timelines.map((each) => twinBaseline(each, measured)),
     );
   const before = hasConstantLoad(scenario, timelines, measured)
-    ? steadyPeriodBefore(timelines, periods[0]!.fromNanos, measured.fromNanos)
+    ? steadyPeriodBefore(timelines, first.fromNanos, measured.fromNanos)
     : undefined;
   if (before !== undefined) {
     const baselines = timelines.map((each) => repeatedBaseline(each, before, measured));
@@ -118,41 +121,55 @@ function isCertain({ service, periods }: MeasuredFaults, baselines: readonly Bas
 
 function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFaults {
   const { scenario, replication, measured, stallNanos } = run;
-  const operations = baselines.map((baseline) => {
-    const own = timelineOf(run.timelines, baseline.timeline.operation);
+  const mayDrift = run.hasLoops && hasConstantLoad(scenario, run.timelines, measured);
+  const judged = baselines.map((baseline) => {
+    const { operation } = baseline.timeline;
+    const own = withoutOrphans(timelineOf(run.timelines, operation), baseline.maxNanos);
     const overdueNanos = overdueAge(own, baseline.maxNanos, recentPastOf(run));
-    const attempts = attemptsOf(own, overdueNanos);
-    const silences = silencesOf(own, attempts, baseline, run);
+    return { operation, own, baseline, overdueNanos, attempts: attemptsOf(own, overdueNanos) };
+  });
+  const operations = judged.map((each) => {
+    const { operation, own, overdueNanos } = each;
+    const kinds = kindsOf(each, judged);
+    const attempts =
+      kinds.length === 0
+        ? each.attempts
+        : kinds.flatMap((kind) => kind.attempts).sort((a, b) => a.startNanos - b.startNanos);
+    const baseline = mayDrift ? withDrift(each.baseline) : each.baseline;
+    const unknownDemand = unknownDemandOf(run, operation, attempts);
     const untilNanos = Math.min(scenario.warmupNanos + scenario.durationNanos, baseline.loadEndNanos);
-    const loaded = activeWithin(demandFor(scenario, own.operation), measured.fromNanos, untilNanos);
     return {
+      operation,
       own,
       overdueNanos,
       attempts,
       baseline,
-      silences,
+      unknownDemand,
+      silences: silencesOf({ own, attempts, baseline, unknownDemand }, run),
       latencyIn: latencyCurve(baseline, stallNanos),
       missesIn: missFinder(baseline),
-      loaded,
+      loaded: activeWithin(demandFor(scenario, operation), measured.fromNanos, untilNanos),
     };
   });
   const attributed = attribute(run.periods, operations, run);
   const periods = pooled(attributed, run.periods, operations, run).map((each) => ({ replication, ...each }));
   const summaries = summariseService(periods);
   const impacts = episodesOf(periods).flatMap((episode) => episode.operations);
+  const service = operations.map(({ own: { operation }, baseline, loaded }): ServiceResult => {
+    const summary = summaries.find((each) => each.operation === operation);
+    const losses = impacts.flatMap((each) => (each.operation === operation && each.losses) || []);
+    return {
+      ...(summary ?? { replication, operation, faults: [], outageNanos: 0, recoveryNanos: 0 }),
+      ...(losses.length > 0 && { lostOperations: sum(losses.map(({ count }) => count)) }),
+      // An operation that never succeeds even without faults, such as an endless loop, has no availability.
+      ...((baseline.maxNanos > 0 || baseline.timeline.atNanos.length > 0) && {
+        availability: availabilityOf(losses, loaded),
+      }),
+    };
+  });
   return {
     periods,
-    service: operations.map(({ own: { operation }, baseline, loaded }): ServiceResult => {
-      const summary = summaries.find((each) => each.operation === operation);
-      const losses = impacts.flatMap((each) => (each.operation === operation && each.losses) || []);
-      return {
-        ...(summary ?? { replication, operation, faults: [], outageNanos: 0, recoveryNanos: 0 }),
-        // An operation that never succeeds even without faults, such as an endless loop, has no availability.
-        ...((baseline.maxNanos > 0 || baseline.timeline.atNanos.length > 0) && {
-          availability: availabilityOf(losses, loaded),
-        }),
-      };
-    }),
+    service: service.map((each) => withinKinds(each, kindsOf(each, service))),
     outages: operations.map(({ own, loaded }) => ({
       operation: own.operation,
       longestNanos: Math.max(0, ...loaded.map((each) => longestGap(own, each.fromNanos, each.untilNanos))),
@@ -162,6 +179,16 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
         ? [{ operation, afterNanos: overdueNanos }]
         : [],
     ),
+  };
+}
+
+/** The kinds may have had their load at different times, so the mean over time can leave their range. */
+function withinKinds(total: ServiceResult, kinds: readonly ServiceResult[]): ServiceResult {
+  const parts = kinds.flatMap(({ availability }) => availability ?? []);
+  if (total.availability === undefined || parts.length === 0) return total;
+  return {
+    ...total,
+    availability: Math.min(Math.max(total.availability, Math.min(...parts)), Math.max(...parts)),
   };
 }
 

@@ -41,7 +41,7 @@ function missesOf(rises: readonly Rise[], seen: Observation): Misses {
   const goesOn =
     mayLast &&
     baseline.loadEndNanos >= untilNanos &&
-    !differs(flags.slice(0, end), flags.slice(end, censoredFrom));
+    !differs(flags.slice(rises[0]!.first, end), flags.slice(end, censoredFrom));
   const startOf = (i: number): Nanos => attempts[i]?.startNanos ?? untilNanos;
   const periods = rises.flatMap((rise) => {
     // A second scan, at half the rise's own density, separates a stray miss from the others.

@@ -2,7 +2,7 @@
 
 import type { Nanos } from "../../sim/units.ts";
 import type { Baseline } from "./baseline.ts";
-import { type Attempt, begunWithin, firstBegun, type Interval } from "./timeline.ts";
+import { type Attempt, begunWithin, firstBegun, type Interval, overlaps } from "./timeline.ts";
 
 /** The times of a run's faults, in ascending order. */
 export interface RunEvents {
@@ -30,6 +30,10 @@ export interface Observation extends Interval {
   readonly faultUntilNanos: Nanos | undefined;
   readonly baseline: Baseline;
   readonly events: RunEvents;
+  /** The periods in which the baseline does not show how many operations were wanted, because their callers may be down. */
+  readonly unknownDemand: readonly Interval[];
+  /** The operations of the whole run, in order of their start. */
+  readonly all: readonly Attempt[];
   /** The operations that ended or were due to end in this period, in order of their start. */
   readonly attempts: readonly Attempt[];
   /** The index of the first operation that began after the faults had ended. */
@@ -46,8 +50,7 @@ export interface Symptom {
 }
 
 export function observe(
-  all: readonly Attempt[],
-  baseline: Baseline,
+  { attempts: all, baseline, unknownDemand }: Pick<Observation, "attempts" | "baseline" | "unknownDemand">,
   events: RunEvents,
   faults: readonly ActiveFault[],
   untilNanos: Nanos,
@@ -71,6 +74,8 @@ export function observe(
     faultUntilNanos: lastNanos <= untilNanos ? lastNanos : undefined,
     baseline,
     events,
+    unknownDemand: unknownDemand.filter((each) => overlaps(each, { fromNanos, untilNanos })),
+    all,
     attempts,
     split: firstBegun(attempts, lastNanos),
     censoredFrom: censored < 0 ? attempts.length : censored,

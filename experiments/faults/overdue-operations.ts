@@ -11,7 +11,7 @@ import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { type EndedRun, type FollowEffort, follow } from "./follow.ts";
 import type { MeasuredFaults } from "./measure-faults.ts";
-import { type Pending, STUCK_NANOS, unansweredIn } from "./pending-operations.ts";
+import { type Pending, STUCK_NANOS, selectByKind, unansweredIn } from "./pending-operations.ts";
 
 const EFFORT: FollowEffort = { nanosMin: STUCK_NANOS, events: 100_000 };
 
@@ -31,13 +31,15 @@ export function overdueIn(
 ): Pending {
   const byFaults = new Map(faults?.overdue?.map(({ operation, afterNanos }) => [operation, afterNanos]));
   const longestNanos = new Map(recorder.results().map(({ name, maxNanos }) => [name, maxNanos]));
-  const late = waiting.filter(
-    ({ name, startNanos }) =>
-      nowNanos - startNanos > (byFaults.get(name) ?? 2 * (longestNanos.get(name) ?? 0)),
-  );
-  const doubtful = late.filter(({ name }) => !byFaults.has(name));
-  const doomed = doubtful.length === 0 ? undefined : unsuccessfulAfter(repeat(), doubtful, stuckNanos);
-  return late.filter(({ name, operation }) => byFaults.has(name) || doomed!.has(operation));
+  return selectByKind(waiting, (judged) => {
+    const late = judged.filter(
+      ({ name, startNanos }) =>
+        nowNanos - startNanos > (byFaults.get(name) ?? 2 * (longestNanos.get(name) ?? 0)),
+    );
+    const doubtful = late.filter(({ name }) => !byFaults.has(name));
+    const doomed = doubtful.length === 0 ? undefined : unsuccessfulAfter(repeat(), doubtful, stuckNanos);
+    return late.filter(({ name, operation }) => byFaults.has(name) || doomed!.has(operation));
+  });
 }
 
 /** Follows pending operations. The result includes each one that fails, is killed or becomes stuck. */

@@ -1,6 +1,7 @@
 /** Classifies the operations that are still pending when a run ends: killed, stuck or waiting. */
 
 import { hasCrashedSince } from "../../models/system/fuzz/settling.ts";
+import { ALL_REQUESTS, isKindOfRequest } from "../../models/system/run/operation-names.ts";
 import type { Running } from "../../models/system/run/running.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import type { OperationId } from "../../sim/machine.ts";
@@ -34,6 +35,18 @@ export const longWaitOf = ({ recorder }: Simulation): Nanos =>
 
 export type Pending = ReturnType<Running["simulation"]["recorder"]["pending"]>;
 
+/**
+ * Selects pending operations, and judges each request by its own kind. A client begins two operations for a request, one
+ * directly after the other: `request`, and then that of its kind.
+ */
+export function selectByKind(all: Pending, select: (judged: Pending) => Pending): Pending {
+  const kinds = new Set(all.flatMap(({ name, operation }) => (isKindOfRequest(name) ? operation : [])));
+  const judgedAs = ({ name, operation }: Pending[number]): OperationId =>
+    name === ALL_REQUESTS && kinds.has(operation + 1) ? operation + 1 : operation;
+  const selected = new Set(select(all.filter((each) => judgedAs(each) === each.operation)).map(judgedAs));
+  return all.filter((each) => selected.has(judgedAs(each)));
+}
+
 /** Returns the operations pending at the end that were killed, or have waited too long to be in progress. */
 export function unansweredIn(
   { simulation, loopingSince }: Running,
@@ -52,12 +65,12 @@ export function unansweredIn(
   const isStuck = (name: string, startNanos: Nanos): boolean =>
     startNanos <
     Math.min(stuckBeforeNanos, simulation.nowNanos - STUCK_MEDIANS * (usualNanos.get(name) ?? 0));
-  return simulation.recorder
-    .pending()
-    .filter(
+  return selectByKind(simulation.recorder.pending(), (judged) =>
+    judged.filter(
       ({ operation, name, startNanos }) =>
         !looping.has(operation) && (killed.has(operation) || isStuck(name, startNanos)),
-    );
+    ),
+  );
 }
 
 export function unsuccessfulStartsOf(
@@ -74,13 +87,15 @@ export function unsuccessfulStartsOf(
   return starts;
 }
 
-/** Returns the pending operations that a fault has not killed, and that do not loop by design. */
-export function waitingIn({ simulation, loopingSince }: Running, killed: ReadonlySet<OperationId>): Pending {
+/** Returns the pending operations, except those that loop by design. */
+export function awaitedIn({ simulation, loopingSince }: Running): Pending {
   const looping = new Set(loopingSince?.(simulation.nowNanos - STUCK_NANOS));
-  return simulation.recorder
-    .pending()
-    .filter(({ operation }) => !killed.has(operation) && !looping.has(operation));
+  return simulation.recorder.pending().filter(({ operation }) => !looping.has(operation));
 }
+
+/** Returns those of them that a fault has not killed. */
+export const waitingIn = (running: Running, killed: ReadonlySet<OperationId>): Pending =>
+  awaitedIn(running).filter(({ operation }) => !killed.has(operation));
 
 export const agesOf = (
   { nowNanos }: Simulation,

@@ -2,7 +2,8 @@
 
 import { groupBy } from "../../sim/structures/group-by.ts";
 import type { Impact } from "../result/impact.ts";
-import type { Attributed, Compared, Period } from "./attribution.ts";
+import type { Attributed, Period } from "./attribution.ts";
+import type { Compared } from "./effects.ts";
 import { slownessOf } from "./latency-curve.ts";
 import { observe, type RunEvents } from "./observation.ts";
 import { type Attempt, begunWithin, latenciesOfSuccesses, lengthOf } from "./timeline.ts";
@@ -15,7 +16,7 @@ export function pooled(
   events: RunEvents,
 ): Attributed[] {
   const replaced = new Map<Impact, Impact>();
-  for (const { own, attempts, baseline, latencyIn } of operations) {
+  for (const { own, attempts, baseline, unknownDemand, latencyIn } of operations) {
     const unclear = results.flatMap(({ operations: impacts, togetherFromNanos }, i) => {
       const impact = impacts.find((each) => each.operation === own.operation && each.unchanged === false);
       return impact === undefined || togetherFromNanos !== undefined ? [] : { impact, period: periods[i]! };
@@ -26,7 +27,12 @@ export function pooled(
       const within = (all: readonly Attempt[]): Attempt[] =>
         group.flatMap(({ impact }) => begunWithin(all, impact.during));
       const usual = { ...baseline, attempts: within(baseline.attempts) };
-      const seen = observe(within(attempts), usual, events, faults, events.measured.untilNanos);
+      const seen = observe(
+        { attempts: within(attempts), baseline: usual, unknownDemand },
+        events,
+        faults,
+        events.measured.untilNanos,
+      );
       const { slow, isUnchanged } = latencyIn(seen);
       const slowness =
         slow && slownessOf(seen, 0, { ...slow, goesOn: false }, latenciesOfSuccesses(usual.attempts));

@@ -17,8 +17,10 @@ import { reconfigurationsOf } from "../inputs/system-queries.ts";
 import type { CloseUpResult, FaultPeriodResult, ViewChangeResult } from "../result/result.ts";
 import type { UnsuccessfulStarts } from "../result/time-bins.ts";
 import type { Period } from "./attribution.ts";
+import { isClient } from "./callers.ts";
 import { closeUpOf } from "./close-up.ts";
 import { type MeasuredFaults, measureFaults } from "./measure-faults.ts";
+import { awaitedIn } from "./pending-operations.ts";
 import { firstAtOrAfter, type Timeline, timelinesOf } from "./timeline.ts";
 
 export interface ReplicationFaults extends MeasuredFaults {
@@ -59,18 +61,23 @@ export function faultsOf(
   const { running, faultLog, killed, runTwin } = seen;
   const { simulation, startUpNanos, sections: { viewChanges: changes = [] } = {} } = running;
   const endNanos = scenario.warmupNanos + scenario.durationNanos;
-  const whole = { fromNanos: startUpNanos, untilNanos: simulation.nowNanos };
-  const timelines = timelinesOf(simulation.recorder, killed, whole);
+  const timelines = timelinesOf(running, awaitedIn(running), killed, ({ process, stepNanos }) => {
+    const { name } = simulation.processes[process]!;
+    const isFatal = ({ fault, struck, fromNanos }: FaultPeriod): boolean =>
+      fault.kind === "crash" && fromNanos >= stepNanos && struck.includes(name);
+    return isClient(name) ? faultLog.periods.find(isFatal)?.fromNanos : undefined;
+  });
   const spans = [
     ...faultLog.periods.map((period, i) => spanOf(scenario, period, faultLog.isUntouched(i), startUpNanos)),
     ...reconfigurationsOf(scenario).map(reconfigurationPeriod),
-  ].sort((a, b) => a.fromNanos - b.fromNanos);
+  ].sort((a, b) => a.fromNanos - b.fromNanos || Number(a.fault > b.fault) - Number(a.fault < b.fault));
   const effective = spans.filter(({ untouched }) => !untouched);
   const wakes = simulation.processes.flatMap(({ options }) => (options.costs && options.wakeLatency) ?? []);
   const { periods, service, ...rest } = measureFaults({
     scenario,
     replication,
     periods: spans,
+    engines: simulation.processes.flatMap(({ role, name }) => (role === "engine" ? name : [])),
     timelines,
     runTwin,
     measured: { fromNanos: scenario.warmupNanos, untilNanos: simulation.nowNanos - startUpNanos },

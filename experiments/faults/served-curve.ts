@@ -7,7 +7,7 @@
 
 import { sum } from "../../sim/metrics/sum.ts";
 import { log } from "../../sim/random/deterministic-math.ts";
-import { type Loss, UNSERVED_MIN } from "../result/impact.ts";
+import { CHANGE_MIN, type Loss, UNSERVED_MIN } from "../result/impact.ts";
 import { deficitIn } from "./deficits.ts";
 import type { Misses } from "./misses.ts";
 import type { Observation, Symptom } from "./observation.ts";
@@ -15,6 +15,7 @@ import { EVIDENCE_BITS } from "./scan.ts";
 import type { Silence } from "./silences.ts";
 import {
   begunWithin,
+  completedWithin,
   type Interval,
   isMiss,
   latencyOf,
@@ -49,16 +50,24 @@ export function servedCurve(
   const blocked = (isSlow ? blockedPeriods(seen) : []).filter(
     (each) => measure(each, seen).count >= UNSERVED_MIN,
   );
-  const { deficit, reduced } = deficitIn(own, seen, merged([...silences, ...failing, ...blocked]));
+  const { deficit, reduced } = deficitIn(
+    own,
+    seen,
+    merged([...silences, ...failing, ...blocked, ...seen.unknownDemand]),
+  );
 
   const periods = merged([...failing, ...blocked, ...reduced]);
   // While most operations are blocked or fail, the few others leave long gaps by chance.
   const chanceGaps = new Set(
     periods.flatMap((period) => {
+      if (completedWithin(own, Math.max(period.fromNanos, seen.fromNanos), period.untilNanos) === 0)
+        return [];
       const rest = without(period, silences).map((each) => measure(each, seen));
       const demand = sum(rest.map((each) => each.demand));
       const bitsEach = -log(Math.max(1e-9, sum(rest.map(({ count }) => count)) / (demand || 1))) / Math.LN2;
       return silences.filter((each) => {
+        // A busy gap that fills a tenth of the period is an outage to its clients, even if chance explains it.
+        if (each.isBusy && lengthOf(each) >= CHANGE_MIN * lengthOf(period)) return false;
         const count = overlaps(each, period) ? Math.max(1, measure(each, seen).demand) : Infinity;
         return 2 * demand >= count && count * bitsEach < EVIDENCE_BITS;
       });
@@ -101,12 +110,17 @@ export function servedCurve(
 /** Returns the demand in a period, how many of those operations were not served in it, and how many never were. */
 function measure(
   period: Interval,
-  { attempts, baseline }: Observation,
+  { all, baseline, unknownDemand }: Observation,
 ): { readonly demand: number; readonly count: number; readonly missed: number } {
   const { fromNanos, untilNanos } = period;
-  const own = begunWithin(attempts, period);
-  const usual = begunWithin(baseline.attempts, period).length;
-  const { p99Nanos, missed } = baseline.normalAt(fromNanos);
+  const own = begunWithin(all, period);
+  const usual = sum(
+    without(period, unknownDemand).map((each) => begunWithin(baseline.attempts, each).length),
+  );
+  const { p99Nanos, missed: normallyMissed } = baseline.normalAt(fromNanos);
+  // An overloaded baseline fails more and more, so its fraction in this very period is the fairer one.
+  const same = normallyMissed === 0 ? [] : begunWithin(baseline.attempts, period);
+  const missed = same.length === 0 ? normallyMissed : same.filter(isMiss).length / same.length;
   const served = own.filter(
     (each) => !isMiss(each) && (each.endNanos < untilNanos || latencyOf(each) <= 2 * p99Nanos),
   ).length;

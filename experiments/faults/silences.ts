@@ -8,18 +8,19 @@ import { sortedNanos } from "../../sim/structures/radix-sort.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { UNSERVED_MIN } from "../result/impact.ts";
 import type { Baseline } from "./baseline.ts";
-import type { RunEvents } from "./observation.ts";
+import type { Observation, RunEvents } from "./observation.ts";
 import { EVIDENCE_BITS } from "./scan.ts";
 import {
-  type Attempt,
   begunWithin,
   completedWithin,
   firstAtOrAfter,
   type Interval,
+  isMiss,
   lastWithin,
   latencyOf,
   longestGap,
   type Timeline,
+  without,
 } from "./timeline.ts";
 
 export interface Silence extends Interval {
@@ -31,11 +32,13 @@ export interface Silence extends Interval {
   readonly waitedNanos: Nanos;
 }
 
+interface Judged extends Pick<Observation, "attempts" | "baseline" | "unknownDemand"> {
+  readonly own: Timeline;
+}
+
 /** Returns the silences in the measured time, in time order. */
 export function silencesOf(
-  { atNanos, latenciesNanos }: Timeline,
-  attempts: readonly Attempt[],
-  baseline: Baseline,
+  { own: { atNanos, latenciesNanos }, attempts, baseline, unknownDemand }: Judged,
   { measured, faultStartsNanos, faultEndsNanos, viewChangesNanos, stallNanos }: RunEvents,
 ): Silence[] {
   const usualNanos = usualWaitOf(baseline);
@@ -57,8 +60,16 @@ export function silencesOf(
       lastWithin(times, fromNanos, gapUntilNanos) !== undefined;
     const isLast = gapUntilNanos === measured.untilNanos;
     const hasEvent = has(faultStartsNanos, earliestNanos) || has(viewChangesNanos, earliestNanos);
-    const expected = completedWithin(baseline.timeline, gapFromNanos + 1, gapUntilNanos);
-    const isOwnStall = (hasEvent || has(faultEndsNanos, gapFromNanos - stallNanos)) && expected > 0;
+    const gap = { fromNanos: gapFromNanos + 1, untilNanos: gapUntilNanos };
+    const expected = sum(
+      without(gap, unknownDemand).map((each) =>
+        completedWithin(baseline.timeline, each.fromNanos, each.untilNanos),
+      ),
+    );
+    const isUnwanted = without(gap, unknownDemand).length === 0;
+    const isOwnStall =
+      (hasEvent || has(faultEndsNanos, gapFromNanos - stallNanos)) &&
+      completedWithin(baseline.timeline, gap.fromNanos, gap.untilNanos) > 0;
     if (lengthNanos <= stallNanos && !isOwnStall) continue;
     const busyUntilNanos = Math.min(gapUntilNanos, baseline.loadEndNanos);
     const isBusy =
@@ -70,7 +81,9 @@ export function silencesOf(
     const begun = begunWithin(attempts, { fromNanos: servedFromNanos, untilNanos: gapUntilNanos }).filter(
       (each) => each.endNanos >= gapFromNanos && (each.outcome !== "ok" || latencyOf(each) > 2 * usualNanos),
     );
-    const waiting = isLast && begun.length <= endless ? [] : begun;
+    // An operation that died with its caller does not wait.
+    const wanted = isUnwanted ? begun.filter(({ outcome }) => outcome !== "killed") : begun;
+    const waiting = isLast && wanted.length <= endless ? [] : wanted;
     const [first] = waiting;
     const waitedFromNanos = Math.max(gapFromNanos, first?.startNanos ?? gapUntilNanos);
     const lastEndNanos = waiting.reduce((last, { endNanos }) => Math.max(last, endNanos), 0);
@@ -89,10 +102,15 @@ export function silencesOf(
       (hasCause || (isLast && waiting.length > 1 && waitedNanos > stallNanos)) &&
       (isReleased || Math.max(waiting.length, expected - 1) >= UNSERVED_MIN) &&
       waitedNanos > 2 * usualNanos;
-    if (!isBusy && !isBlocked) continue;
+    // An overloaded system has long gaps with or without the fault.
+    if (!isBusy && (!isBlocked || waitedNanos <= 2 * longestWaitIn(gap, baseline))) continue;
+    // If the gap is mostly idle time, a short wait at its end is only a slow operation.
+    if (isUnwanted && waitedNanos <= Math.min(stallNanos, lengthNanos / 2)) continue;
 
     // Clients see nothing between their operations, so the fault's own start and end fill in those times.
-    const fromNanos = Math.max(gapFromNanos, causeNanos ?? (isBusy ? gapFromNanos : waitedFromNanos));
+    const fromNanos = isUnwanted
+      ? waitedFromNanos
+      : Math.max(gapFromNanos, causeNanos ?? (isBusy ? gapFromNanos : waitedFromNanos));
     const seenUntilNanos = Math.max(isBusy ? busyUntilNanos : 0, Math.min(gapUntilNanos, lastEndNanos));
     const healedNanos = faultEndsNanos[firstAtOrAfter(faultEndsNanos, seenUntilNanos)] ?? Infinity;
     const isHealed = healedNanos < gapUntilNanos;
@@ -114,6 +132,23 @@ export function silencesOf(
       });
   }
   return silences;
+}
+
+/** Returns the longest time in a period in which the baseline had no success, while one operation waited or several failed. */
+function longestWaitIn(period: Interval, { timeline, attempts, maxNanos }: Baseline): Nanos {
+  const open = begunWithin(attempts, { ...period, fromNanos: period.fromNanos - 2 * maxNanos }).filter(
+    ({ endNanos }) => endNanos > period.fromNanos,
+  );
+  const misses = open.filter(({ outcome }) => outcome !== "ok");
+  const failing =
+    misses.length < UNSERVED_MIN
+      ? []
+      : [{ startNanos: misses[0]!.startNanos, endNanos: misses.at(-1)!.endNanos }];
+  return [...open.filter((each) => !isMiss(each)), ...failing]
+    .map(({ startNanos, endNanos }) =>
+      longestGap(timeline, Math.max(startNanos, period.fromNanos), Math.min(endNanos, period.untilNanos)),
+    )
+    .reduce((longest, each) => Math.max(longest, each), 0);
 }
 
 /** Returns the baseline's longest wait without a success, apart from the rare ones that take 1% of all waiting. */

@@ -1,13 +1,14 @@
 /** The facts from which a fault's impact is measured: when each operation began and ended, and how. */
 
+import type { Running } from "../../models/system/run/running.ts";
 import type { OperationId } from "../../sim/machine.ts";
-import type { Recorder } from "../../sim/metrics/recorder.ts";
 import { firstWhere } from "../../sim/structures/binary-search.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { sortedNanos } from "../../sim/structures/radix-sort.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { activeWithin } from "../inputs/demand.ts";
 import type { Latencies, Stretch } from "../result/impact.ts";
+import type { Pending } from "./pending-operations.ts";
 
 export interface Interval {
   readonly fromNanos: Nanos;
@@ -37,8 +38,9 @@ export interface Miss {
   /** A `pending` operation was still in flight at the end. A `killed` one was lost with its caller. */
   readonly outcome: "failed" | "unknown" | "pending" | "killed";
   readonly startNanos: Nanos;
-  /** For a pending operation, the end of the run. For a killed one, its start, because its caller is gone. */
+  /** For a pending operation, the end of the run. For a killed one, the crash of its client, or else its start. */
   readonly endNanos: Nanos;
+  readonly diedWithClient?: true;
 }
 
 /** An operation with any outcome. A `censored` one was in flight when the run ended, and not yet overdue. */
@@ -66,34 +68,37 @@ export const emptyTimeline = (operation: string): Timeline => ({
   misses: [],
 });
 
-/** Returns a timeline for each operation that began, given the simulation times at which a run began and ended. */
+/** Returns a timeline for each operation that has begun. Of the pending operations, it has only those in `counted`. */
 export function timelinesOf(
-  recorder: Pick<Recorder, "results" | "pending">,
+  { simulation: { recorder, nowNanos: untilNanos }, startUpNanos: fromNanos }: Running,
+  counted: Pending,
   killed: ReadonlySet<OperationId>,
-  { fromNanos, untilNanos }: Interval,
+  clientCrashOf: (operation: Pending[number]) => Nanos | undefined = () => undefined,
 ): Timeline[] {
   const ended = new Map(recorder.results().map((stats) => [stats.name, stats]));
-  const pending = groupBy(recorder.pending(), ({ name }) => name);
-  return [...new Set([...ended.keys(), ...pending.keys()])].map((operation) => {
+  const pending = groupBy(counted, ({ name }) => name);
+  return [...new Set([...ended.keys(), ...recorder.pending().map(({ name }) => name)])].map((operation) => {
     const { completedAtNanos = [], latenciesNanos = [], failures = [] } = ended.get(operation) ?? {};
     // Completions are recorded in step order, which differs slightly from time order.
     // An array's sort, unlike a typed array's, is fast on nearly sorted input.
     const order = completedAtNanos
       .map((_, i) => i)
       .sort((a, b) => completedAtNanos[a]! - completedAtNanos[b]!);
-    const open = (pending.get(operation) ?? []).map(
-      ({ operation: id, startNanos }): Miss =>
-        killed.has(id)
-          ? { outcome: "killed", startNanos, endNanos: startNanos }
-          : { outcome: "pending", startNanos, endNanos: untilNanos },
-    );
+    const open = (pending.get(operation) ?? []).map((each): Miss => {
+      const { startNanos } = each;
+      if (!killed.has(each.operation)) return { outcome: "pending", startNanos, endNanos: untilNanos };
+      const crashNanos = clientCrashOf(each);
+      return crashNanos === undefined
+        ? { outcome: "killed", startNanos, endNanos: startNanos }
+        : { outcome: "killed", startNanos, endNanos: Math.max(startNanos, crashNanos), diedWithClient: true };
+    });
     return {
       operation,
       atNanos: order.map((i) => completedAtNanos[i]! - fromNanos),
       latenciesNanos: order.map((i) => latenciesNanos[i]!),
       misses: [...failures, ...open]
-        .map(({ outcome, startNanos, endNanos }) => ({
-          outcome,
+        .map(({ startNanos, endNanos, ...rest }) => ({
+          ...rest,
           startNanos: startNanos - fromNanos,
           endNanos: endNanos - fromNanos,
         }))

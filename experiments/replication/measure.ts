@@ -72,7 +72,7 @@ export function measure(run: WatchedReplication, stoppedAfterNanos: Nanos | unde
     stoppedAfterNanos === undefined ? drain(running, periods, scenario.drainNanos ?? 0) : 0;
   const killed = killedIn(running, periods);
   // Cold starts, recorded calls and sleeps can take many seconds. A drained run has already waited for them.
-  const sleeps = !hasFaults(scenario) && systemOf(scenario).hasTimedWaits?.(scenario) === true;
+  const sleeps = systemOf(scenario).hasTimedWaits?.(scenario) === true;
   const mayBeSlow = (instances !== undefined || replaysRecording(scenario) || sleeps) && drainedNanos === 0;
   const isSlowed = periods.length > 0 && periods.every(({ fault }) => onlySlows(fault));
   const stuckNanos = mayBeSlow || isSlowed ? longWaitOf(simulation) : STUCK_NANOS;

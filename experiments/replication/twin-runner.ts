@@ -1,7 +1,7 @@
 /** Runs a replication's twin: the same seed without the faults, as the baseline for their impact. */
 
 import type { Nanos } from "../../sim/units.ts";
-import { killedIn } from "../faults/pending-operations.ts";
+import { awaitedIn, killedIn } from "../faults/pending-operations.ts";
 import { type Timeline, timelinesOf } from "../faults/timeline.ts";
 import { twinOf } from "../faults/twin.ts";
 import { buildReplication, type Replication } from "./build.ts";
@@ -56,6 +56,5 @@ export function twinRunner({ scenario, seed, replication, sharedTwin }: Replicat
 }
 
 function timelinesSoFar({ running, periods }: Replication): Timeline[] {
-  const whole = { fromNanos: running.startUpNanos, untilNanos: running.simulation.nowNanos };
-  return timelinesOf(running.simulation.recorder, killedIn(running, periods), whole);
+  return timelinesOf(running, awaitedIn(running), killedIn(running, periods));
 }

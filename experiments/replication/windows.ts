@@ -3,6 +3,7 @@
 import type { Running } from "../../models/system/run/running.ts";
 import type { OperationId } from "../../sim/machine.ts";
 import { BEFORE_NANOS } from "../faults/baseline.ts";
+import { kindsOf } from "../faults/kinds.ts";
 import type { Pending } from "../faults/pending-operations.ts";
 import {
   type Interval,
@@ -32,23 +33,20 @@ interface Ended {
 export function windowsOf(
   { scenario, replication }: ReplicationSpec,
   { faults, stations, series, background }: Measured,
-  { running: { simulation, startUpNanos }, killed, unanswered, twin }: Ended,
+  { running, killed, unanswered, twin }: Ended,
 ): Pick<Measured, "windows" | "usualFailures"> {
+  const { simulation, startUpNanos } = running;
   const measured = { fromNanos: scenario.warmupNanos, untilNanos: simulation.nowNanos - startUpNanos };
   const spans = faults === undefined ? lateWorkloadSpans(scenario) : faultSpans(scenario, faults.periods);
   const segments = segmentsOf(spans, measured);
   if (segments.length === 0) return {};
-  const timelines = timelinesOf(
-    { results: () => simulation.recorder.results(), pending: () => unanswered },
-    killed,
-    { fromNanos: startUpNanos, untilNanos: simulation.nowNanos },
-  );
+  const timelines = timelinesOf(running, unanswered, killed);
   const untilNanos = segments[0]!.fromNanos;
   const before = {
     fromNanos: Math.max(measured.fromNanos, faults ? untilNanos - BEFORE_NANOS : 0),
     untilNanos,
   };
-  const usual = twin && { ...twin, timelines: twin.timelines.map((each) => withoutInFlight(each, measured)) };
+  const usual = twin && { ...twin, timelines: withoutInFlight(twin.timelines, measured) };
   const run = { timelines, utilisations: utilisationsOf(stations, series, background) };
   return {
     windows: measureWindows(run, segments, usual ?? before).map((each) => ({ replication, ...each })),
@@ -57,12 +55,19 @@ export function windowsOf(
 }
 
 /** Removes the pending operations that are too young to count as unanswered. */
-function withoutInFlight(timeline: Timeline, { fromNanos, untilNanos }: Interval): Timeline {
-  const overdueNanos = overdueAge(timeline, periodStats(timeline, fromNanos, untilNanos).maxNanos ?? 0);
-  const misses = timeline.misses.filter(
-    (each) => each.outcome !== "pending" || latencyOf(each) > overdueNanos,
-  );
-  return { ...timeline, misses };
+function withoutInFlight(timelines: readonly Timeline[], { fromNanos, untilNanos }: Interval): Timeline[] {
+  const judged = timelines.map((timeline) => {
+    const overdueNanos = overdueAge(timeline, periodStats(timeline, fromNanos, untilNanos).maxNanos ?? 0);
+    const misses = timeline.misses.filter(
+      (each) => each.outcome !== "pending" || latencyOf(each) > overdueNanos,
+    );
+    return { ...timeline, misses };
+  });
+  return judged.map((each) => {
+    const kinds = kindsOf(each, judged);
+    const misses = kinds.flatMap((kind) => kind.misses).sort((a, b) => a.startNanos - b.startNanos);
+    return kinds.length === 0 ? each : { ...each, misses };
+  });
 }
 
 /** Counts the failures of a period by outcome, and scales them to the measured time. */

@@ -343,6 +343,8 @@ export interface ServiceResult {
   readonly outages?: { readonly count: number; readonly totalNanos: number };
   /** The periods in which only a part of the demand was served. Absent if there was none, and before 0.17.0. */
   readonly partial?: PartialOutage;
+  /** The demand that all outages left unserved, as a number of operations. Absent if none, and before 0.30.0. */
+  readonly lostOperations?: number;
   /** The longest time from a fault's start until the operation was back to normal, or until the run ended. */
   readonly recoveryNanos: number;
   /**

@@ -1,10 +1,14 @@
 /** Counts the operations that did not succeed, and finds the causes. Latencies exclude these operations. */
 
 import { systemOf } from "../../models/registry.ts";
+import { isKindOfRequest } from "../../models/system/run/operation-names.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { sum } from "../../sim/metrics/sum.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
+import { NEAR_SATURATION } from "../bottlenecks/saturated-periods.ts";
+import { crashesOnlyClients } from "../faults/callers.ts";
 import { episodesOf } from "../faults/episodes.ts";
+import { kindsOf } from "../faults/kinds.ts";
 import {
   DEVIATIONS_MIN,
   demandFor,
@@ -14,7 +18,7 @@ import {
   shortfall,
 } from "../inputs/demand.ts";
 import type { ReplicationResult } from "../replication/replication-result.ts";
-import { hasNotRecovered } from "../result/impact.ts";
+import { hasNotRecovered, UNSERVED_MIN } from "../result/impact.ts";
 import type { DeadlineResult, FaultsResult, OperationFailures, OperationResult } from "../result/result.ts";
 import { counterSums } from "./aggregate.ts";
 
@@ -30,8 +34,8 @@ const GROWTH_MIN = 10;
 export function arrivalsIn(
   scenario: AnyScenario,
   replications: readonly ReplicationResult[],
+  counted: readonly string[] = systemOf(scenario).countedOperations(scenario),
 ): { readonly arrived: number; readonly growth: number; readonly queued: number } {
-  const counted = systemOf(scenario).countedOperations(scenario);
   const growth = sum(replications.flatMap((each) => counted.map((name) => each.inFlightGrowth[name] ?? 0)));
   const ended = replications
     .flatMap(({ operations }) => operations)
@@ -71,13 +75,33 @@ function queueShortfall(
   const counted = systemOf(scenario).countedOperations(scenario);
   const demand = counted.flatMap((name) => demandFor(scenario, name));
   if (demand.some(({ perSecond }) => perSecond === undefined)) return undefined;
-  const { arrived, growth, queued } = arrivalsIn(scenario, replications);
+  const isGrowing = (operations: readonly string[]): boolean => {
+    const { arrived, growth, queued } = arrivalsIn(scenario, replications, operations);
+    const late = sum(replications.flatMap((each) => operations.map((name) => lateIn(each, name))));
+    const isBurst = queued <= GROWTH_MIN * replications.length && late < UNSERVED_MIN * replications.length;
+    return growth > (1 - COMPLETED_FRACTION_MIN) * arrived && !isBurst;
+  };
+  const { arrived, growth } = arrivalsIn(scenario, replications);
   const seconds = (scenario.durationNanos / SECOND) * replications.length;
-  const isGrowing =
-    growth > (1 - COMPLETED_FRACTION_MIN) * arrived && queued > GROWTH_MIN * replications.length;
-  return isGrowing
+  // The queue of a rare, slow kind of request is too short to show among all requests.
+  const kinds = replications[0]!.operations.map(({ operation }) => operation).filter(isKindOfRequest);
+  return growth > 0 &&
+    (isGrowing(counted) || kinds.some((kind) => lateIn(replications[0]!, kind) > 0 && isGrowing([kind])))
     ? { offeredPerSecond: arrived / seconds, servedPerSecond: (arrived - growth) / seconds }
     : undefined;
+}
+
+/**
+ * Counts the pending calls that will still be answered, but have waited twice as long as the slowest success. If a station is
+ * nearly saturated, that success has queued too, so waiting as long is enough.
+ */
+function lateIn(replication: ReplicationResult, name: string): number {
+  const { operations, pendingAges = [], stuck, overdue = [], stations } = replication;
+  const factor = stations.some(({ utilisation }) => utilisation >= NEAR_SATURATION) ? 1 : 2;
+  const isOwn = ({ operation }: { readonly operation: string }): boolean => operation === name;
+  const slowestNanos = operations.find(isOwn)?.maxNanos || Infinity;
+  const late = pendingAges.find(isOwn)?.agesNanos.filter((nanos) => nanos > factor * slowestNanos) ?? [];
+  return Math.max(0, late.length - sum([...stuck, ...overdue].filter(isOwn).map(({ count }) => count)));
 }
 
 export function failureResults(
@@ -88,7 +112,8 @@ export function failureResults(
 ): OperationFailures[] {
   const counters = counterSums(replications);
   const pending = replications.flatMap(({ stuck, lost, overdue = [] }) => [...stuck, ...lost, ...overdue]);
-  const rows = [...new Set([...operations, ...pending].map(({ operation }) => operation))].map(
+  const waiting = replications.flatMap(({ pendingAges = [] }) => pendingAges);
+  const rows = [...new Set([...operations, ...pending, ...waiting].map(({ operation }) => operation))].map(
     (operation) => {
       const {
         count = 0,
@@ -103,19 +128,29 @@ export function failureResults(
   );
   const counted = systemOf(scenario).countedOperations(scenario);
   const isQueueing = queueShortfall(scenario, replications) !== undefined;
+  const queuedOf = ({ operation, unanswered }: (typeof rows)[number]): number =>
+    Math.max(0, sum(replications.map(({ inFlightGrowth }) => inFlightGrowth[operation] ?? 0)) - unanswered);
+  const backlogs = new Map<string, number>();
+  for (const row of rows.filter(({ operation }) => !isKindOfRequest(operation))) {
+    const estimated = backlogOf(scenario, rows, row.operation, replications.length);
+    const backlog = estimated || (isQueueing && counted.includes(row.operation) ? queuedOf(row) : 0);
+    backlogs.set(row.operation, backlog);
+    const kinds = kindsOf(row, rows);
+    const weights = kinds.map((kind) =>
+      estimated ? missingOf(scenario, kind, replications.length) : queuedOf(kind),
+    );
+    for (const [i, part] of divided(backlog, weights).entries()) backlogs.set(kinds[i]!.operation, part);
+  }
   return rows.flatMap((row): OperationFailures[] => {
     const { operation, failed, unknown, unanswered } = row;
-    const queued = sum(replications.map(({ inFlightGrowth }) => inFlightGrowth[operation] ?? 0)) - unanswered;
-    const backlog =
-      backlogOf(scenario, rows, operation, replications.length) ||
-      (isQueueing && counted.includes(operation) ? Math.max(0, queued) : 0);
+    const backlog = backlogs.get(operation) ?? 0;
     if (failed + unknown + unanswered + backlog === 0) return [];
     const aborted = Math.min(failed, counters.get(`aborted.${operation}`) ?? 0);
     const statuses = [...counters.keys()].flatMap((name) =>
       operation === "request" && name.startsWith("client.http") ? [Number(name.slice(-3))] : [],
     );
     const total = row.total + backlog;
-    const causes = causesOf(operation, faults);
+    const causes = causesOf(scenario, operation, faults, unanswered + backlog > 0);
     const unsent = unsentOf(scenario, faults, { operation, total, backlog });
     const usual = causes.length === 0 ? 0 : usualOf(row, replications);
     return [
@@ -131,6 +166,30 @@ export function failureResults(
       },
     ];
   });
+}
+
+/** Returns how many fewer requests of one kind began and were decided than its workloads offered. */
+function missingOf(
+  scenario: AnyScenario,
+  { operation, total }: Pick<OperationFailures, "operation" | "total">,
+  replications: number,
+): number {
+  const offered = systemOf(scenario)
+    .offeredLoad(scenario, operation)
+    .map((load) => {
+      const share = load.shares?.[load.requests!.indexOf(operation)] ?? 0;
+      return share * (requestsWithin(demandOf(scenario, [load]), scenario.warmupNanos, Infinity) ?? 0);
+    });
+  return Math.max(0, sum(offered) * replications - total);
+}
+
+/** Divides a count in proportion to some weights, so that the parts add up to it. */
+function divided(count: number, weights: readonly number[]): number[] {
+  const upTo = (end: number): number =>
+    Math.round(
+      count * (sum(weights) === 0 ? end / weights.length : sum(weights.slice(0, end)) / sum(weights)),
+    );
+  return weights.map((_, i) => upTo(i + 1) - upTo(i));
 }
 
 /** Counts the failures that the baseline has too, for each outcome separately. */
@@ -173,10 +232,7 @@ function unsentOf(
   return backlog - sum(due) <= DEVIATIONS_MIN * Math.sqrt(total) ? backlog : Math.round(sum(due));
 }
 
-/**
- * Estimates the offered requests that are still queued. Many wait at the client, where no operation records
- * them. A request type gets its proportion of the backlog of all requests.
- */
+/** Estimates the offered requests that are still queued. Many wait at the client, where no operation records them. */
 function backlogOf(
   scenario: AnyScenario,
   rows: readonly { readonly operation: string; readonly total: number }[],
@@ -186,10 +242,9 @@ function backlogOf(
   const counts = rows.map((row) => ({ operation: row.operation, count: row.total }));
   const short = shortfall(scenario, counts, replications);
   if (short === undefined) return 0;
-  const name = operation.startsWith("request ") ? "request" : operation;
   const others = shortfall(
     scenario,
-    counts.filter((each) => each.operation !== name),
+    counts.filter((each) => each.operation !== operation),
     replications,
   );
   // The served rate depends only on operations that clients offer directly.
@@ -200,11 +255,25 @@ function backlogOf(
   const { warmupNanos, durationNanos } = scenario;
   const offered =
     requestsWithin(demandFor(scenario, operation), warmupNanos, warmupNanos + durationNanos) ?? Infinity;
-  return operation === name && offered * replications - own < proportional / 2 ? 0 : Math.round(proportional);
+  return offered * replications - own < proportional / 2 ? 0 : Math.round(proportional);
 }
 
-/** Returns the faults that left operations unserved, lowered the throughput or were not recovered from. */
-function causesOf(operation: string, faults: FaultsResult | undefined): string[] {
+/**
+ * Returns the faults that left operations unserved, lowered the throughput or were not recovered from. A crash of the
+ * operation's own client has no such impact, but it explains operations that are missing.
+ */
+function causesOf(
+  scenario: AnyScenario,
+  operation: string,
+  faults: FaultsResult | undefined,
+  isMissing: boolean,
+): string[] {
+  const clients = systemOf(scenario)
+    .offeredLoad(scenario, operation)
+    .map(({ name }) => `client-${name}`);
+  const ofClients = (faults?.periods ?? []).filter(
+    (each) => isMissing && crashesOnlyClients(each) && each.struck.some((name) => clients.includes(name)),
+  );
   const episodes = episodesOf(faults?.periods ?? []).filter(({ operations }) =>
     operations.some(
       (each) =>
@@ -214,7 +283,9 @@ function causesOf(operation: string, faults: FaultsResult | undefined): string[]
           (each.recovery.kind === "recovered" && each.recovery.nanos > 0)),
     ),
   );
-  return [...new Set(episodes.flatMap(({ periods }) => periods.map(({ fault }) => fault)))];
+  return [
+    ...new Set([...episodes.flatMap(({ periods }) => periods), ...ofClients].map(({ fault }) => fault)),
+  ];
 }
 
 /** Counts the operations that met and missed each deadline. Pending ones that are younger count as neither. */

@@ -167,6 +167,8 @@ function changesFor(
   return { change, ...(isLarger && { largerChange: largest }) };
 }
 
+const lostOf = ({ lostOperations = 0 }: ServiceResult): number => lostOperations;
+
 function serviceFinding(
   kind: ServiceFinding["kind"],
   runs: readonly RunHealth[],
@@ -176,10 +178,12 @@ function serviceFinding(
   const service = runs.flatMap((run) => run.service ?? []);
   const bad = service
     .filter((each) => badness(each) > 0)
-    .sort((a, b) => badness(b) - badness(a) || lostNanosIn(b) - lostNanosIn(a));
+    .sort((a, b) => badness(b) - badness(a) || lostOf(b) - lostOf(a) || lostNanosIn(b) - lostNanosIn(a));
   if (bad.length === 0) return undefined;
   const alike = bad.filter((each) => badness(each) >= ALIKE[kind] * badness(bad[0]!));
-  const [worst = bad[0]!] = mains.flatMap((name) => alike.filter((each) => each.operation === name));
+  const [largest] = kind === "outage" ? alike.toSorted((a, b) => lostOf(b) - lostOf(a)) : alike;
+  const name = mains.find((each) => alike.some(({ operation }) => operation === each)) ?? largest!.operation;
+  const worst = alike.find(({ operation }) => operation === name)!;
   const own = service.filter(({ operation }) => operation === worst.operation);
   const known = own.flatMap(({ availability }) => availability ?? []);
   const byOperation = groupBy(bad, ({ operation }) => operation);
@@ -190,9 +194,7 @@ function serviceFinding(
     ...(known.length > 0 && { availability: known.reduce((sum, each) => sum + each, 0) / known.length }),
     affected: byOperation.get(worst.operation)!.length,
     replications: own.length,
-    others: [...byOperation.keys()].filter(
-      (name) => name !== worst.operation && !name.startsWith(`${worst.operation} `),
-    ),
+    others: [...byOperation.keys()].filter((other) => other !== name && !other.startsWith(`${name} `)),
   };
 }
 

@@ -3,22 +3,15 @@
  * operation a run saw first.
  */
 
-import { ALL_REQUESTS, COLLECT_OPERATION, isHandler } from "../../models/system/run/operation-names.ts";
+import {
+  ALL_REQUESTS,
+  COLLECT_OPERATION,
+  isHandler,
+  LOG_OPERATIONS,
+} from "../../models/system/run/operation-names.ts";
 
 /** The standard operations: an application's requests, then queue operations, then log operations. */
-const FIRST = [
-  "request",
-  "push",
-  "pop",
-  "delivery",
-  "append",
-  "readPrev",
-  "readNext",
-  "readNextBlock",
-  "checkTail",
-  "setAuxData",
-  "trim",
-];
+const FIRST = [ALL_REQUESTS, "push", "pop", "delivery", ...LOG_OPERATIONS];
 
 /** Sorts the standard operations first, then the others alphabetically, such as `request compose_post`. */
 export function inOrder(operations: readonly string[]): string[] {

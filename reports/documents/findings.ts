@@ -96,6 +96,8 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
       return `${worst}${where}${causeOf(finding)}${availabilityOf(finding)}.${second === undefined ? "" : ` Also, ${second}.`}`;
     }
     case "overload":
+      if (finding.servedPerSecond === 0)
+        return `No request made progress${where}: the system served none of the ${formatPerSecond(finding.offeredPerSecond)} offered.`;
       return `The system is overloaded${where}: it served ${formatPerSecond(finding.servedPerSecond)} of the ${formatPerSecond(finding.offeredPerSecond)} offered, so its latencies depend on the length of the run.`;
     case "backlog":
       return backlogSentence(finding, where);

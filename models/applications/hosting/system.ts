@@ -1,5 +1,6 @@
 /** The members of `System` that are the same for every system that hosts applications. */
 
+import { sum } from "../../../sim/metrics/sum.ts";
 import { type OfferedLoad, stopOf } from "../../system/run/offered-load.ts";
 import { ALL_REQUESTS, isHandler } from "../../system/run/operation-names.ts";
 import { namedOperations } from "../../system/scenario.ts";
@@ -143,12 +144,14 @@ function offeredBy(application: Application, clients: ClientsConfig): OfferedLoa
   const { name, load, stopNanos, requestsMax } = clients;
   const isLimited = requestsMax !== undefined;
   const rate = "rate" in load && !isLimited ? load.rate : undefined;
+  const weights = (clients.mix ?? application.mix).filter((weight) => weight > 0);
   const steps = typeof rate === "object" ? rate : [{ fromNanos: 0, perSecond: rate }];
   return {
     name,
     steps,
     stopNanos: stopOf(load, 0, stopNanos),
     requests: requestsOf(application, clients),
+    shares: [1, ...weights.map((weight) => weight / sum(weights))],
     ...(isLimited && { isLimited }),
   };
 }

@@ -20,6 +20,8 @@ export interface OfferedLoad {
    * systems whose functions measure further operations while they handle a request.
    */
   readonly requests?: readonly string[];
+  /** For each entry of `requests`, its fraction of the load. @internal */
+  readonly shares?: readonly number[];
 }
 
 interface Workload {

@@ -8,6 +8,20 @@
  */
 export const ALL_REQUESTS = "request";
 
+/** Whether an operation measures one kind of request. */
+export const isKindOfRequest = (operation: string): boolean => operation.startsWith(`${ALL_REQUESTS} `);
+
+/** The operations of Boki's log, in the order of tables. */
+export const LOG_OPERATIONS: readonly string[] = [
+  "append",
+  "readPrev",
+  "readNext",
+  "readNextBlock",
+  "checkTail",
+  "setAuxData",
+  "trim",
+];
+
 const HANDLER = "handler ";
 
 /**

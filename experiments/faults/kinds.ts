@@ -1,0 +1,136 @@
+/**
+ * Computes the effects of a fault on `request` from those on its kinds (docs/reference/results.md, "All requests"). Judged
+ * together, a healthy slow request would look lost among fast ones, and a lost fast one healthy among slow ones.
+ */
+
+import { ALL_REQUESTS, isKindOfRequest } from "../../models/system/run/operation-names.ts";
+import { sum } from "../../sim/metrics/sum.ts";
+import { type Loss, lostNanosOf } from "../result/impact.ts";
+import type { Effects } from "./effects.ts";
+import type { Observation, Symptom } from "./observation.ts";
+import {
+  begunWithin,
+  firstAtOrAfter,
+  type Interval,
+  lengthOf,
+  merged,
+  overlaps,
+  type Timeline,
+  without,
+} from "./timeline.ts";
+
+/** Returns the entries of an operation's kinds. Only `request` has any, and only if the application has several. */
+export const kindsOf = <Entry extends { readonly operation: string }>(
+  { operation }: { readonly operation: string },
+  all: readonly Entry[],
+): Entry[] => (operation === ALL_REQUESTS ? all.filter((each) => isKindOfRequest(each.operation)) : []);
+
+/**
+ * Only `whole`, the reading of all requests together, shows when none of them succeeded, and whether their percentiles have
+ * changed. It counts only as far as the kinds confirm it.
+ */
+export function totalOf(kinds: readonly Effects[], whole: Effects, own: Timeline): Effects {
+  const lost = kinds.flatMap(({ losses }) => losses);
+  const confirmed = whole.losses.flatMap((each) => {
+    const parts = each.kind === "outage" ? merged(lost.filter((loss) => overlaps(loss, each))) : [];
+    if (parts.length === 0) return [];
+    return partOf(each, { fromNanos: parts[0]!.fromNanos, untilNanos: parts.at(-1)!.untilNanos });
+  });
+  const shared = sharedOutagesOf(lost, whole.seen, own).filter(
+    (each) => !confirmed.some((one) => overlaps(one, each)),
+  );
+  const outages = [...confirmed, ...shared]
+    .map((each) => ({ ...each, count: Math.round(each.count) }))
+    .sort((a, b) => a.fromNanos - b.fromNanos);
+  const partial = merged(lost)
+    .flatMap((period) => without(period, outages))
+    .flatMap((period) => partialLossesIn(period, kinds));
+  const unserved = kinds.flatMap((each) => each.unserved ?? []);
+  const slow = latestOf(kinds.map((each) => each.slow));
+  // The percentiles also change if one kind is missing from the mix.
+  const isSameMix = lost.length === 0 && whole.seen.unknownDemand.length === 0;
+  return {
+    seen: whole.seen,
+    slow: whole.slow && (slow ?? (isSameMix ? whole.slow : undefined)),
+    isUnchanged: whole.isUnchanged,
+    unserved:
+      unserved.length === 0
+        ? undefined
+        : { ...latestOf(unserved)!, misses: unserved.flatMap(({ misses }) => misses) },
+    losses: [...outages, ...partial].sort((a, b) => a.fromNanos - b.fromNanos),
+    isStopped:
+      outages.at(-1)?.untilNanos === whole.seen.events.measured.untilNanos &&
+      kinds.some(({ isStopped }) => isStopped),
+    deficit: latestOf(
+      kinds.map(({ isStopped, deficit, seen }) =>
+        isStopped ? { untilNanos: seen.untilNanos, goesOn: true } : deficit,
+      ),
+    ),
+  };
+}
+
+/** Returns the gaps between all successes that fill most of an outage of the kinds that have most of the demand. */
+function sharedOutagesOf(lost: readonly Loss[], { baseline }: Observation, { atNanos }: Timeline): Loss[] {
+  const outages = lost.filter(({ kind }) => kind === "outage");
+  return merged(outages).flatMap((period): Loss[] => {
+    const inside = atNanos.slice(
+      firstAtOrAfter(atNanos, period.fromNanos),
+      firstAtOrAfter(atNanos, period.untilNanos),
+    );
+    const gap = [period.fromNanos, ...inside]
+      .map((fromNanos, i) => ({ fromNanos, untilNanos: inside[i] ?? period.untilNanos }))
+      .find((each) => 2 * lengthOf(each) > lengthOf(period));
+    if (gap === undefined) return [];
+    const count = countOf(outages.flatMap((each) => partOf(each, gap)));
+    const isMost = 2 * count >= begunWithin(baseline.attempts, gap).length;
+    return isMost ? [{ ...gap, kind: "outage", share: 1, count }] : [];
+  });
+}
+
+function latestOf(symptoms: readonly (Symptom | undefined)[]): Symptom | undefined {
+  const present = symptoms.filter((each) => each !== undefined);
+  if (present.length === 0) return undefined;
+  return {
+    untilNanos: Math.max(...present.map(({ untilNanos }) => untilNanos)),
+    goesOn: present.some(({ goesOn }) => goesOn),
+  };
+}
+
+/** Weights each kind's losses in a period by its demand in that period. */
+function partialLossesIn(period: Interval, kinds: readonly Effects[]): Loss[] {
+  const weights = kinds.map(({ seen, losses }) =>
+    Math.max(
+      begunWithin(seen.baseline.attempts, period).length,
+      begunWithin(seen.all, period).length,
+      sum(losses.map((loss) => countOf(partOf(loss, period)))),
+    ),
+  );
+  const parts = kinds.flatMap(({ losses }, i) =>
+    losses
+      .flatMap((loss) => partOf(loss, period))
+      .map((part) => ({ ...part, share: (part.share * weights[i]!) / sum(weights) })),
+  );
+  const [largest] = parts.toSorted((a, b) => lostNanosOf([b]) - lostNanosOf([a]));
+  if (largest === undefined || sum(weights) === 0) return [];
+  const kind = largest.kind === "outage" ? kindOfOutage(largest, kinds) : largest.kind;
+  return [
+    { ...period, kind, share: lostNanosOf(parts) / lengthOf(period), count: Math.round(countOf(parts)) },
+  ];
+}
+
+const countOf = (losses: readonly Loss[]): number => sum(losses.map(({ count }) => count));
+
+function partOf(loss: Loss, period: Interval): Loss[] {
+  if (!overlaps(loss, period)) return [];
+  const fromNanos = Math.max(loss.fromNanos, period.fromNanos);
+  const untilNanos = Math.min(loss.untilNanos, period.untilNanos);
+  return [
+    { ...loss, fromNanos, untilNanos, count: (loss.count * (untilNanos - fromNanos)) / lengthOf(loss) },
+  ];
+}
+
+/** The outage of one kind is a partial loss of all requests. */
+function kindOfOutage(outage: Loss, kinds: readonly Effects[]): Loss["kind"] {
+  const misses = kinds.flatMap(({ unserved }) => begunWithin(unserved?.misses ?? [], outage));
+  return 2 * misses.length >= outage.count ? "failed" : "blocked";
+}
