@@ -92,7 +92,7 @@ export default { ...register, build: (deployment) => register.build({ ...deploym
   test("records the history of its clients", async () => {
     const run = await bokisim("run", "users.yaml", "--history", "history.jsonl", ...LOAD);
     expect(run).toMatchObject({ status: 0 });
-    const checked = await bokisim("check", "history.jsonl");
+    const checked = await bokisim("check", "history.jsonl", "--initial", "0");
     expect(checked, checked.err).toMatchObject({ status: 0 });
   });
 });
