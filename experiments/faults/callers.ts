@@ -1,4 +1,4 @@
-/** Finds the times in which an operation may be missing only because nobody asked for it. */
+/** Finds the periods in which an operation may have no demand, because its clients or calling functions are down. */
 
 import { systemOf } from "../../models/registry.ts";
 import { LOG_OPERATIONS } from "../../models/system/run/operation-names.ts";

@@ -1,6 +1,6 @@
 /**
  * Judges the conclusions of a report by the client histories of its run and of the same seed without faults. It uses no code
- * of the reports. Its margins are wide enough for any reasonable definition of the metrics, so a finding is a contradiction.
+ * of the reports. Its margins are wide enough for any reasonable definition of the metrics, so each failed check is a bug in the report.
  */
 
 const MS = 1e6;
@@ -38,7 +38,7 @@ function gapsIn(requests, from, to) {
 
 /**
  * `own` and `twin` have the requests of one operation. `run` has the measured time, and from the scenario the times at which
- * clients, or all of Boki's engines, were down: a history cannot show why nobody sent a request.
+ * clients, or all of Boki's engines, were down: a history does not show why the clients stopped sending.
  */
 export function* contradictionsOf({ service, impacts, failures }, own, twin, run) {
   const slowest = {};
