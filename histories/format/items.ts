@@ -76,6 +76,7 @@ const FOREIGN = [
   "after",
   "attempt",
   "abandonedNanos",
+  "queuedNanos",
 ];
 const NOTHING = "";
 

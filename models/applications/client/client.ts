@@ -309,7 +309,7 @@ function send(state: ClientState, index: number, drawn: GeneratedRequest, out: C
   const name = state.names[kind];
   if (name !== undefined) connection.named = out.begin(name, input.request, due);
   if (policy !== undefined) connection.attempt = { generated: drawn, failures: 0 };
-  sendAttempt(state, index, kind, input, out);
+  sendAttempt(state, index, kind, input, out.now - (due ?? out.now), out);
 }
 
 function sendAttempt(
@@ -317,6 +317,7 @@ function sendAttempt(
   index: number,
   kind: number,
   input: CallInput,
+  queuedNanos: Nanos,
   out: ClientEffects,
 ): void {
   const { application, entries, policy } = state.config;
@@ -353,13 +354,14 @@ function sendAttempt(
       requestKind: kind,
       input,
       failures,
+      queuedNanos,
     } satisfies ClientObservation);
 }
 
 /** Each attempt has its own number, so that a late response to an earlier attempt is ignored. */
 function retry(state: ClientState, index: number, out: ClientEffects): void {
   const { kind, input } = state.connections[index]!.attempt!.generated;
-  sendAttempt(state, index, kind, { ...input, request: nextNumber(state) }, out);
+  sendAttempt(state, index, kind, { ...input, request: nextNumber(state) }, 0, out);
 }
 
 function timeOut(state: ClientState, index: number, out: ClientEffects): void {

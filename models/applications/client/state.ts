@@ -117,6 +117,8 @@ export type ClientObservation =
       readonly input: CallInput;
       /** The number of earlier attempts of the request. */
       readonly failures: number;
+      /** How long a first attempt was due before the client could send it. */
+      readonly queuedNanos: Nanos;
     }
   | { readonly kind: "attemptAbandoned"; readonly request: number }
   | { readonly kind: "attemptSucceeded"; readonly request: number; readonly value: unknown };

@@ -17,6 +17,7 @@ interface Call {
   readonly input: unknown;
   /** Only for a retry. */
   readonly attempt?: number;
+  readonly queuedNanos?: Nanos;
   readonly invokedNanos: Nanos;
   abandonedNanos?: Nanos;
   returned?: { readonly output: unknown; readonly nanos: Nanos };
@@ -38,6 +39,7 @@ export function recordCalls(
         operation: name,
         input: Object.fromEntries(named),
         ...(seen.failures > 0 && { attempt: seen.failures + 1 }),
+        ...(seen.queuedNanos > 0 && { queuedNanos: seen.queuedNanos }),
         invokedNanos: nowNanos,
       });
     } else if (seen.kind === "attemptSucceeded") {
