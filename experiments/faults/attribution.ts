@@ -50,14 +50,24 @@ export function attribute(
   const aloneOf = (period: Period): readonly Impact[] => results.get(period)!.operations;
 
   let longestRecoveryNanos = 0;
-  for (const { faults, untilNanos } of chainsOf(effective, aloneOf, measured.untilNanos)) {
+  const chains = chainsOf(effective, aloneOf, measured.untilNanos);
+  while (chains.length > 0) {
+    let { faults, untilNanos } = chains.shift()!;
     const togetherOf = (own: readonly Period[]) =>
       own.length === 1 ? aloneOf(own[0]!) : impactsOf(own, untilNanos);
-    let episode = faults;
     let together = togetherOf(faults);
+    // Only the end of the run shows that an operation did not recover. Doubling keeps thousands of faults affordable.
+    for (let count = 1; chains.length > 0 && together.some(hasNotRecovered); count *= 2) {
+      const later = chains.splice(0, count);
+      [faults, untilNanos] = [[...faults, ...later.flatMap((each) => each.faults)], later.at(-1)!.untilNanos];
+      together = togetherOf(faults);
+    }
+    let episode = faults;
     const triggered = fromTrigger(faults, aloneOf);
-    if (triggered.length < faults.length && startsWith(triggered, together))
-      [episode, together] = [triggered, togetherOf(triggered)];
+    if (triggered.length < faults.length && startsWith(triggered, together)) {
+      const own = togetherOf(triggered);
+      if (chains.length === 0 || !own.some(hasNotRecovered)) [episode, together] = [triggered, own];
+    }
     // An outage is expected while a fault lasts, so the end of the run may simply have come too soon.
     const isCutShort =
       episode.every(({ isTemporary }) => isTemporary) &&

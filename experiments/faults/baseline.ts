@@ -33,7 +33,7 @@ const STEADY_RATIO = 1.25;
 /** Normal behaviour is measured in blocks of at least a second and this many operations, to follow the load. */
 const BLOCK_OPERATIONS = 1_000;
 /** Fewer operations than this show neither a rate nor a median. */
-const SAMPLE_MIN = 20;
+export const SAMPLE_MIN = 20;
 
 export interface Baseline {
   readonly timeline: Timeline;
@@ -60,6 +60,10 @@ export interface Normal {
   /** The fraction of operations that do not succeed. */
   readonly missed: number;
 }
+
+/** Whether a count is below the baseline's by two standard deviations of their difference. */
+export const isClearlyFewer = (count: number, usual: number, { dispersion }: Baseline): boolean =>
+  usual - count > 2 * Math.sqrt(2 * dispersion * usual);
 
 /** Returns the period before the faults if it can stand in for the twin run. */
 export function steadyPeriodBefore(

@@ -26,10 +26,12 @@ export interface FaultedCallers {
 
 export const isClient = (process: string): boolean => process.startsWith("client-");
 
-export const crashesOnlyClients = ({ kind, struck }: Struck): boolean =>
-  kind === "crash" && struck.length > 0 && struck.every(isClient);
+export const stopsProcesses = ({ kind }: Struck): boolean => kind === "crash" || kind === "pause";
 
-/** Leaves out the operations that died with their client while they were still in time. They say nothing about the service. */
+export const stopsOnlyClients = (fault: Struck): boolean =>
+  stopsProcesses(fault) && fault.struck.length > 0 && fault.struck.every(isClient);
+
+/** Leaves out the operations whose client stopped permanently while they were still in time. They say nothing about the service. */
 export const withoutOrphans = (timeline: Timeline, usualMaxNanos: Nanos): Timeline => ({
   ...timeline,
   misses: timeline.misses.filter(
@@ -37,42 +39,68 @@ export const withoutOrphans = (timeline: Timeline, usualMaxNanos: Nanos): Timeli
   ),
 });
 
-/**
- * Returns the periods in which the twin's operations do not show the demand, in time order. A crashed client wants nothing,
- * and an application's functions use the log only while they run. Boki's engines serve the log and also host its callers, so
- * a crash of all of them is an outage even if no operation is left to wait.
- */
-export function unknownDemandOf(
+/** Both lists are in time order. */
+export interface DownTimes {
+  /**
+   * The periods in which the twin's operations do not show the demand. A stopped client wants nothing, and an application's
+   * functions use the log only while they run.
+   */
+  readonly unknownDemand: readonly Interval[];
+  /** Boki's engines serve the log and also host its callers, so a crash of all is an outage even if no operation is left to wait. */
+  readonly enginesDown: readonly Interval[];
+}
+
+export function downTimesOf(
   { scenario, periods, engines = [] }: FaultedCallers,
   operation: string,
   attempts: readonly Attempt[],
-): Interval[] {
+  usualMaxNanos: Nanos,
+): DownTimes {
   const system = systemOf(scenario);
-  // A process takes a while to send again after its restart.
-  const downWith = (isHit: (process: string) => boolean): Interval[] =>
+  const restartOf = ({ untilNanos }: Struck): Nanos => untilNanos ?? Infinity;
+  // A restarted process takes a while to send again, and a client's first response takes its usual time.
+  const backAt = (fault: Struck): Nanos => {
+    const next = attempts[firstBegun(attempts, restartOf(fault))];
+    if (!fault.struck.some(isClient)) return next?.startNanos ?? restartOf(fault);
+    return next === undefined ? Infinity : Math.min(next.endNanos, next.startNanos + usualMaxNanos);
+  };
+  const downWith = (isHit: (process: string) => boolean, endOf = backAt): Interval[] =>
     merged(
       periods
-        .filter(({ kind, struck }) => kind === "crash" && struck.some(isHit))
-        .map(({ fromNanos, untilNanos }) => ({
-          fromNanos,
-          untilNanos: attempts[firstBegun(attempts, untilNanos ?? Infinity)]?.startNanos ?? Infinity,
-        })),
+        .filter((each) => (each.kind === "crash" || stopsOnlyClients(each)) && each.struck.some(isHit))
+        .map((each) => ({ fromNanos: each.fromNanos, untilNanos: endOf(each) })),
     );
   const loads = system.offeredLoad(scenario, operation);
   const callersDown = downWith((process) =>
     loads.length === 0 ? isClient(process) : loads.some(({ name }) => process === `client-${name}`),
   );
-  if (!LOG_OPERATIONS.includes(operation)) return callersDown;
+  if (!LOG_OPERATIONS.includes(operation)) return { unknownDemand: callersDown, enginesDown: [] };
   const always = { fromNanos: 0, untilNanos: Infinity };
+  const allDownUntil = (endOf: typeof backAt): Interval[] => {
+    const down = engines.map((engine) => downWith((process) => process === engine, endOf));
+    return engines.length === 0 ? [] : without(always, merged(down.flatMap((each) => without(always, each))));
+  };
   const unknown = system.recordCalls === undefined ? callersDown : [always];
-  if (engines.length === 0) return unknown;
-  const served = merged(
-    engines.flatMap((engine) =>
-      without(
-        always,
-        downWith((process) => process === engine),
-      ),
-    ),
+  return {
+    unknownDemand: unknown.flatMap((period) => without(period, allDownUntil(backAt))),
+    enginesDown: allDownUntil(restartOf),
+  };
+}
+
+/** Returns since when a closed-loop client of an operation has waited in vain, for this operation or for another one. */
+export function stuckSince(
+  scenario: AnyScenario,
+  operation: string,
+  all: readonly { readonly operation: string; readonly attempts: readonly Attempt[] }[],
+): Nanos {
+  const loopsOf = (name: string): string[] =>
+    systemOf(scenario)
+      .offeredLoad(scenario, name)
+      .flatMap((load) => (load.steps.some(({ perSecond }) => perSecond === undefined) ? load.name : []));
+  const own = loopsOf(operation);
+  return Math.min(
+    ...all
+      .filter((each) => loopsOf(each.operation).some((name) => own.includes(name)))
+      .map(({ attempts }) => attempts.find(({ outcome }) => outcome === "pending")?.startNanos ?? Infinity),
   );
-  return unknown.flatMap((period) => without(period, without(always, served)));
 }

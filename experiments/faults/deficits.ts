@@ -5,16 +5,19 @@
 
 import { sum } from "../../sim/metrics/sum.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import { CHANGE_MIN } from "../result/impact.ts";
+import { CHANGE_MIN, UNSERVED_MIN } from "../result/impact.ts";
+import { isClearlyFewer } from "./baseline.ts";
 import { STALL_LENGTHS } from "./latency-curve.ts";
 import type { Observation, Symptom } from "./observation.ts";
-import { differs, risesOf } from "./scan.ts";
+import { differs, type Rise, risesOf } from "./scan.ts";
 import {
   begunWithin,
+  completedWithin,
   firstAtOrAfter,
   type Interval,
   latencyOf,
   lengthOf,
+  merged,
   periodStats,
   type Timeline,
   without,
@@ -24,14 +27,16 @@ import {
 const RANDOM_DEFICIT = 150;
 const REGULAR_DEFICIT = 10;
 
-/** Looks outside the `known` losses. `reduced` has the parts of the deficit that a slowdown does not explain. */
+/** Looks outside the periods that are known to be `lost`. `reduced` has the parts of the deficit that a slowdown does not explain. */
 export function deficitIn(
   own: Timeline,
   seen: Observation,
-  known: readonly Interval[],
+  lost: readonly Interval[],
+  stuckFromNanos: Nanos,
 ): { readonly deficit: Symptom | undefined; readonly reduced: Interval[] } {
   const { baseline, fromNanos, untilNanos, faultUntilNanos, events } = seen;
   const { timeline, dispersion, samples } = baseline;
+  const known = merged([...lost, ...seen.unknownDemand]);
   const normal = 1 - CHANGE_MIN - 3 * Math.sqrt(dispersion / samples);
   const [times, scores]: [Nanos[], number[]] = [[], []];
   for (const part of without(seen, known)) {
@@ -48,22 +53,28 @@ export function deficitIn(
   const { throughputPerSecond, p99Nanos } = periodStats(timeline, fromNanos, untilNanos);
   const inFlight = (throughputPerSecond * (2 * (p99Nanos ?? 0) + STALL_LENGTHS * events.stallNanos)) / SECOND;
   const split = firstAtOrAfter(times, faultUntilNanos ?? Infinity);
-  const rises = risesOf(scores, REGULAR_DEFICIT + dispersion * RANDOM_DEFICIT + inFlight, { split });
-  if (rises.length === 0) return { deficit: undefined, reduced: [] };
-
-  const { first, last } = rises.at(-1)!;
-  const goesOn =
+  const rises = risesOf(scores, REGULAR_DEFICIT + inFlight, {
+    split,
+    fallMax: REGULAR_DEFICIT + dispersion * RANDOM_DEFICIT + inFlight,
+  }).filter((rise) => rise.evidence >= REGULAR_DEFICIT + chanceDeficitOf(rise, dispersion) + inFlight);
+  const lasts = ({ first, last }: Rise): boolean =>
     (faultUntilNanos === undefined || last >= split) &&
     baseline.loadEndNanos >= untilNanos &&
     // The last few completions may come in a bunch, which is no recovery.
     (scores.length - last <= REGULAR_DEFICIT ||
       !differs(scores.slice(first, last + 1), scores.slice(last + 1), Math.max(CHANGE_MIN, dispersion)));
-  const activeNanos = (faultUntilNanos ?? untilNanos) - fromNanos;
-  const reduced = rises
-    .map((rise) => ({
+  const periods = merged([
+    ...rises.map((rise) => ({
       fromNanos: times[rise.first]!,
-      untilNanos: goesOn && rise.last === last ? untilNanos : times[rise.last]!,
-    }))
+      untilNanos: rise === rises.at(-1) && lasts(rise) ? untilNanos : times[rise.last]!,
+    })),
+    ...unrecoveredIn(own, seen, lost, stuckFromNanos),
+  ]);
+  if (periods.length === 0) return { deficit: undefined, reduced: [] };
+
+  const goesOn = periods.at(-1)!.untilNanos === untilNanos;
+  const activeNanos = (faultUntilNanos ?? untilNanos) - fromNanos;
+  const reduced = periods
     .flatMap((period) => without(period, known))
     .filter((period) => {
       const [sent, usual] = [begunWithin(seen.attempts, period), begunWithin(baseline.attempts, period)];
@@ -72,9 +83,50 @@ export function deficitIn(
       // A slowdown removes no looping client, although each sends fewer of all its operations.
       if (events.hasLoops && seen.faults.every(({ onlySlows }) => onlySlows)) return false;
       // Clients that spend as much time in operations as in the baseline are slower, not gone.
-      return sent.length > 0 && sum(sent.map(latencyOf)) < normal * sum(usual.map(latencyOf));
+      return (
+        (sent.length > 0 || (goesOn && period.untilNanos === untilNanos)) &&
+        sum(sent.map(latencyOf)) < normal * sum(usual.map(latencyOf))
+      );
     });
   // Slower clients complete less. If the baseline drifts too, only the latency curve can tell whether the fault is the cause.
   if (reduced.length === 0 && baseline.driftsToNanos !== undefined) return { deficit: undefined, reduced };
-  return { deficit: { untilNanos: times[last]!, goesOn }, reduced };
+  return { deficit: { untilNanos: periods.at(-1)!.untilNanos, goesOn }, reduced };
+}
+
+/** `RANDOM_DEFICIT` holds for a stretch of any length. Returns the deficit that is as unlikely in a short one. */
+function chanceDeficitOf({ first, last }: Rise, dispersion: number): number {
+  const allowed = Math.min(CHANGE_MIN * (last - first + 1), dispersion * RANDOM_DEFICIT);
+  return 2 * Math.sqrt(dispersion * RANDOM_DEFICIT * allowed) - allowed;
+}
+
+/**
+ * Returns the end of the run if throughput has not returned after a loss, or since clients got stuck. The harm is already
+ * certain then, so it is the recovery that needs evidence.
+ */
+function unrecoveredIn(
+  own: Timeline,
+  seen: Observation,
+  lost: readonly Interval[],
+  stuckFromNanos: Nanos,
+): Interval[] {
+  const { baseline, untilNanos, unknownDemand, events } = seen;
+  if (Math.min(untilNanos, baseline.loadEndNanos) < events.measured.untilNanos) return [];
+  const last = lost.at(-1);
+  const isStuck = stuckFromNanos < untilNanos;
+  if (last === undefined && !isStuck) return [];
+  const rest = { fromNanos: Math.max(seen.fromNanos, last?.untilNanos ?? stuckFromNanos), untilNanos };
+  const completedIn = (timeline: Timeline, fromNanos: Nanos): number =>
+    sum(
+      without({ fromNanos, untilNanos }, unknownDemand).map((each) =>
+        completedWithin(timeline, each.fromNanos, each.untilNanos),
+      ),
+    );
+  const isShortFrom = (nanos: Nanos): boolean =>
+    completedIn(own, nanos) < (isStuck ? 1 - CHANGE_MIN : 0.5) * completedIn(baseline.timeline, nanos);
+  const [done, usual] = [completedIn(own, rest.fromNanos), completedIn(baseline.timeline, rest.fromNanos)];
+  const isStray = last !== undefined && lengthOf(rest) < lengthOf(last) && done < UNSERVED_MIN;
+  const isMissing = usual - done >= UNSERVED_MIN && (isStray || isClearlyFewer(done, usual, baseline));
+  return isMissing && isShortFrom(rest.fromNanos) && isShortFrom(untilNanos - lengthOf(rest) / 2)
+    ? [rest]
+    : [];
 }

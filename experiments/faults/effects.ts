@@ -17,6 +17,8 @@ export interface Compared {
   readonly baseline: Baseline;
   /** See `Observation`. */
   readonly unknownDemand: readonly Interval[];
+  /** Since when a closed-loop client has waited for a response that never came. Infinite if none has. */
+  readonly stuckFromNanos: Nanos;
   readonly silences: readonly Silence[];
   readonly missesIn: (seen: Observation) => Misses | undefined;
   readonly latencyIn: (seen: Observation) => LatencyCurve;
@@ -33,13 +35,13 @@ export function effectsOf(
   events: RunEvents,
   horizonNanos: Nanos,
 ): Effects {
-  const { own, silences, latencyIn, missesIn } = compared;
+  const { latencyIn, missesIn } = compared;
   const seen = observe(compared, events, faults, horizonNanos);
   // Whatever differs from the baseline after a fault that touched nothing has another cause.
   if (faults.every(({ untouched }) => untouched)) return { seen, ...NO_EFFECT };
   const latency = latencyIn(seen);
   const unserved = missesIn(seen);
-  const served = servedCurve(own, silences, seen, unserved?.periods ?? [], latency.slow !== undefined);
+  const served = servedCurve(compared, seen, unserved?.periods ?? [], latency.slow !== undefined);
   return { seen, ...latency, unserved, ...served };
 }
 

@@ -12,6 +12,7 @@ import {
   begunWithin,
   firstAtOrAfter,
   type Interval,
+  isMiss,
   lengthOf,
   merged,
   overlaps,
@@ -105,17 +106,30 @@ function partialLossesIn(period: Interval, kinds: readonly Effects[]): Loss[] {
       sum(losses.map((loss) => countOf(partOf(loss, period)))),
     ),
   );
-  const parts = kinds.flatMap(({ losses }, i) =>
+  const parts = kinds.flatMap(({ losses, seen }, i) =>
     losses
       .flatMap((loss) => partOf(loss, period))
-      .map((part) => ({ ...part, share: (part.share * weights[i]!) / sum(weights) })),
+      .map((part) => ({
+        ...part,
+        seen,
+        share: (part.share * servableIn(period, seen) * weights[i]!) / sum(weights),
+      })),
   );
   const [largest] = parts.toSorted((a, b) => lostNanosOf([b]) - lostNanosOf([a]));
-  if (largest === undefined || sum(weights) === 0) return [];
-  const kind = largest.kind === "outage" ? kindOfOutage(largest, kinds) : largest.kind;
+  if (largest === undefined || !(largest.share > 0)) return [];
+  const kind = largest.kind === "outage" ? kindOfOutage(largest, largest.seen) : largest.kind;
   return [
     { ...period, kind, share: lostNanosOf(parts) / lengthOf(period), count: Math.round(countOf(parts)) },
   ];
+}
+
+/** Returns the fraction of a period's requests that the baseline keeps up with. A fault cannot cost the rest. */
+function servableIn(period: Interval, { baseline: { attempts, maxNanos } }: Observation): number {
+  const served = begunWithin(attempts, { ...period, fromNanos: period.fromNanos - maxNanos }).filter(
+    ({ outcome }) => outcome === "ok",
+  );
+  const sent = begunWithin(attempts, period).length;
+  return served.length < sent ? served.length / sent : 1;
 }
 
 const countOf = (losses: readonly Loss[]): number => sum(losses.map(({ count }) => count));
@@ -129,8 +143,11 @@ function partOf(loss: Loss, period: Interval): Loss[] {
   ];
 }
 
-/** The outage of one kind is a partial loss of all requests. */
-function kindOfOutage(outage: Loss, kinds: readonly Effects[]): Loss["kind"] {
-  const misses = kinds.flatMap(({ unserved }) => begunWithin(unserved?.misses ?? [], outage));
-  return 2 * misses.length >= outage.count ? "failed" : "blocked";
+/** The outage of one kind is a partial loss of all requests. What became of that kind's requests names it. */
+function kindOfOutage(outage: Interval, { all }: Observation): Loss["kind"] {
+  const present = all.filter(
+    ({ startNanos, endNanos }) => startNanos < outage.untilNanos && endNanos >= outage.fromNanos,
+  );
+  if (present.length === 0) return "reduced";
+  return 2 * present.filter(isMiss).length >= present.length ? "failed" : "blocked";
 }

@@ -1,6 +1,7 @@
 /** Compares the latency distribution with the baseline's over time (docs/reference/results.md, "Two curves"). */
 
 import { estimate } from "../../sim/metrics/statistics.ts";
+import { mean } from "../../sim/metrics/sum.ts";
 import { log } from "../../sim/random/deterministic-math.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { CHANGE_MIN, type Latencies, type Slowness, TAIL_CHANGE_MIN } from "../result/impact.ts";
@@ -48,22 +49,45 @@ export function latencyCurve(baseline: Baseline, stallNanos: Nanos): (seen: Obse
     // After a failover, latency may settle slightly higher. That still counts as a recovery.
     const rest = { fromNanos: attempts[end]?.startNanos ?? activeNanos, untilNanos: activeNanos };
     // The quiet time between bursts belongs to the effect only if they recur. A failover's burst does not.
-    const recurs = rises.filter((rise) => !isAtEvent(slowIn(rise)[0]!, seen)).length > 1;
-    const effect = scores.slice(recurs ? 0 : rises.at(-1)?.first, end);
+    const bursts = rises.map(slowIn).filter(([first]) => !isAtEvent(first!, seen));
+    const effect = scores.slice(bursts.length > 1 ? 0 : rises.at(-1)?.first, end);
+    // An effect lasts only if the last operations show it, or if it consists of rare long waits that may come again.
+    const mayLast =
+      endsSlow(seen) ||
+      bursts.filter((burst) => burst.some((each) => latencyOf(each) > 2 * baseline.maxNanos)).length > 1;
     const lasts =
-      whole.isSlower ||
-      shiftIn(rest, seen, TAIL_CHANGE_MIN).isSlower ||
-      (effect.length > 1 && !differs(effect, scores.slice(end, Math.min(split, censoredFrom))));
+      (mayLast || faultUntilNanos !== undefined || rises.length === 0) &&
+      (whole.isSlower ||
+        shiftIn(rest, seen, TAIL_CHANGE_MIN).isSlower ||
+        (effect.length > 1 && !differs(effect, scores.slice(end, Math.min(split, censoredFrom)))));
     const slowUntilNanos = attempts
       .slice(0, lasts ? Math.max(end, split) : end)
       .reduce((latest, each) => (isMiss(each) ? latest : Math.max(latest, each.endNanos)), fromNanos);
     const isPresent =
       faultUntilNanos === undefined
         ? lasts
-        : end > split && !differs(scores.slice(split, end), scores.slice(end, censoredFrom));
+        : end > split &&
+          endsSlow(seen) &&
+          !differs(scores.slice(split, end), scores.slice(end, censoredFrom));
     const goesOn = slowUntilNanos > untilNanos || (isPresent && baseline.loadEndNanos >= untilNanos);
     return { slow: { untilNanos: slowUntilNanos, goesOn }, isUnchanged: false };
   };
+}
+
+/** Whether the operations of the last quarter took longer than the baseline's in the same time, on average or at worst. */
+function endsSlow({ attempts, baseline, faults, fromNanos, untilNanos }: Observation): boolean {
+  const quarter = { fromNanos: untilNanos - (untilNanos - fromNanos) / 4, untilNanos };
+  const isInQuarter = ({ endNanos }: Attempt): boolean => endNanos >= quarter.fromNanos;
+  const last = attempts.filter(isInQuarter);
+  if (last.length === 0) return faults.some((each) => each.onlySlows && each.untilNanos === null);
+  const same = begunWithin(baseline.attempts, {
+    ...quarter,
+    fromNanos: quarter.fromNanos - baseline.maxNanos,
+  }).filter(isInQuarter);
+  const [own, usual] = [last, same.length > 0 ? same : baseline.attempts].map((all) =>
+    all.map(latencyOf).sort((a, b) => b - a),
+  ) as [Nanos[], Nanos[]];
+  return mean(own) > (1 + CHANGE_MIN) * mean(usual) || own[0]! > (1 + TAIL_CHANGE_MIN) * usual[0]!;
 }
 
 /**

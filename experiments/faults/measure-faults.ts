@@ -17,7 +17,7 @@ import {
   twinBaseline,
   withDrift,
 } from "./baseline.ts";
-import { type FaultedCallers, unknownDemandOf, withoutOrphans } from "./callers.ts";
+import { downTimesOf, type FaultedCallers, stuckSince, withoutOrphans } from "./callers.ts";
 import { episodesOf } from "./episodes.ts";
 import { kindsOf } from "./kinds.ts";
 import { latencyCurve } from "./latency-curve.ts";
@@ -128,6 +128,7 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
     const overdueNanos = overdueAge(own, baseline.maxNanos, recentPastOf(run));
     return { operation, own, baseline, overdueNanos, attempts: attemptsOf(own, overdueNanos) };
   });
+  const parts = judged.filter((each) => kindsOf(each, judged).length === 0);
   const operations = judged.map((each) => {
     const { operation, own, overdueNanos } = each;
     const kinds = kindsOf(each, judged);
@@ -136,8 +137,9 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
         ? each.attempts
         : kinds.flatMap((kind) => kind.attempts).sort((a, b) => a.startNanos - b.startNanos);
     const baseline = mayDrift ? withDrift(each.baseline) : each.baseline;
-    const unknownDemand = unknownDemandOf(run, operation, attempts);
+    const { unknownDemand, enginesDown } = downTimesOf(run, operation, attempts, baseline.maxNanos);
     const untilNanos = Math.min(scenario.warmupNanos + scenario.durationNanos, baseline.loadEndNanos);
+    const loaded = activeWithin(demandFor(scenario, operation), measured.fromNanos, untilNanos);
     return {
       operation,
       own,
@@ -145,10 +147,11 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
       attempts,
       baseline,
       unknownDemand,
-      silences: silencesOf({ own, attempts, baseline, unknownDemand }, run),
+      stuckFromNanos: stuckSince(scenario, operation, parts),
+      silences: silencesOf({ own, attempts, baseline, unknownDemand, enginesDown, loaded }, run),
       latencyIn: latencyCurve(baseline, stallNanos),
       missesIn: missFinder(baseline),
-      loaded: activeWithin(demandFor(scenario, operation), measured.fromNanos, untilNanos),
+      loaded,
     };
   });
   const attributed = attribute(run.periods, operations, run);

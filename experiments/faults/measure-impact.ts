@@ -24,6 +24,7 @@ export function impactOf(
   const { seen, slow, isUnchanged, unserved, losses, isStopped, deficit } = effects;
   const { faultUntilNanos, untilNanos: horizonNanos, events } = seen;
   const hasOperations =
+    unserved !== undefined ||
     seen.attempts.some(({ outcome }) => outcome !== "censored") ||
     completedWithin(baseline.timeline, seen.fromNanos, horizonNanos) > 0 ||
     silences.some((each) => overlaps(each, seen));

@@ -7,7 +7,7 @@ import { UNSERVED_MIN } from "../result/impact.ts";
 import type { Baseline } from "./baseline.ts";
 import type { Observation, Symptom } from "./observation.ts";
 import { differs, EVIDENCE_BITS, evidenceBeyond, type Rise, risesOf } from "./scan.ts";
-import { type Attempt, type Interval, isMiss } from "./timeline.ts";
+import { type Attempt, firstBegun, type Interval, isMiss } from "./timeline.ts";
 
 export interface Misses extends Symptom {
   readonly misses: readonly Attempt[];
@@ -61,13 +61,21 @@ function missesOf(rises: readonly Rise[], seen: Observation): Misses {
       const toStart = first < split && reaches(flags.slice(0, first));
       const isLast = goesOn && rise === rises.at(-1) && part === parts.at(-1);
       const toEnd = after <= split && reaches(flags.slice(after, Math.min(split, censoredFrom)));
+      const reachedNanos = isLast ? untilNanos : toEnd ? (faultUntilNanos ?? untilNanos) : startOf(after);
       return {
         fromNanos: toStart ? Math.min(fromNanos, startOf(first)) : startOf(first),
-        untilNanos: isLast ? untilNanos : toEnd ? (faultUntilNanos ?? untilNanos) : startOf(after),
+        untilNanos: Math.min(reachedNanos, wantedUntil(attempts[after - 1]!, seen)),
       };
     });
   });
   return { untilNanos: Math.max(fromNanos, startOf(end - 1)), goesOn, misses, periods };
+}
+
+/** A miss stands for the time until the next operation, but not for a time in which nobody may have wanted one. */
+function wantedUntil({ startNanos, endNanos }: Attempt, { baseline, unknownDemand }: Observation): Nanos {
+  const nextNanos = baseline.attempts[firstBegun(baseline.attempts, startNanos + 1)]?.startNanos ?? endNanos;
+  const unknown = unknownDemand.find(({ untilNanos }) => untilNanos > nextNanos);
+  return Math.max(endNanos, nextNanos, Math.min(baseline.loadEndNanos, unknown?.fromNanos ?? Infinity));
 }
 
 /** Scores each outcome by the likelihood that misses have twice the odds that they have in the baseline. */

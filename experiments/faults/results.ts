@@ -63,8 +63,11 @@ export function faultsOf(
   const endNanos = scenario.warmupNanos + scenario.durationNanos;
   const timelines = timelinesOf(running, awaitedIn(running), killed, ({ process, stepNanos }) => {
     const { name } = simulation.processes[process]!;
-    const isFatal = ({ fault, struck, fromNanos }: FaultPeriod): boolean =>
-      fault.kind === "crash" && fromNanos >= stepNanos && struck.includes(name);
+    const isFatal = ({ fault, struck, fromNanos, untilNanos }: FaultPeriod): boolean =>
+      (fault.kind === "crash" ||
+        (fault.kind === "pause" && untilNanos === undefined && struck.every(isClient))) &&
+      fromNanos >= stepNanos &&
+      struck.includes(name);
     return isClient(name) ? faultLog.periods.find(isFatal)?.fromNanos : undefined;
   });
   const spans = [

@@ -7,7 +7,9 @@
 
 import { sum } from "../../sim/metrics/sum.ts";
 import { log } from "../../sim/random/deterministic-math.ts";
+import type { Nanos } from "../../sim/units.ts";
 import { CHANGE_MIN, type Loss, UNSERVED_MIN } from "../result/impact.ts";
+import { isClearlyFewer } from "./baseline.ts";
 import { deficitIn } from "./deficits.ts";
 import type { Misses } from "./misses.ts";
 import type { Observation, Symptom } from "./observation.ts";
@@ -15,7 +17,6 @@ import { EVIDENCE_BITS } from "./scan.ts";
 import type { Silence } from "./silences.ts";
 import {
   begunWithin,
-  completedWithin,
   type Interval,
   isMiss,
   latencyOf,
@@ -36,10 +37,15 @@ export interface ServedCurve {
   readonly deficit: Symptom | undefined;
 }
 
+interface Judged {
+  readonly own: Timeline;
+  readonly silences: readonly Silence[];
+  readonly stuckFromNanos: Nanos;
+}
+
 /** `isSlow` says whether the latency curve found an effect, without which no operation was blocked. */
 export function servedCurve(
-  own: Timeline,
-  all: readonly Silence[],
+  { own, silences: all, stuckFromNanos }: Judged,
   seen: Observation,
   failing: Misses["periods"],
   isSlow: boolean,
@@ -53,21 +59,25 @@ export function servedCurve(
   const { deficit, reduced } = deficitIn(
     own,
     seen,
-    merged([...silences, ...failing, ...blocked, ...seen.unknownDemand]),
+    merged([...silences, ...failing, ...blocked]),
+    stuckFromNanos,
   );
 
   const periods = merged([...failing, ...blocked, ...reduced]);
   // While most operations are blocked or fail, the few others leave long gaps by chance.
   const chanceGaps = new Set(
     periods.flatMap((period) => {
-      if (completedWithin(own, Math.max(period.fromNanos, seen.fromNanos), period.untilNanos) === 0)
-        return [];
+      const isAnyServed = begunWithin(seen.all, period).some(
+        ({ outcome, endNanos }) =>
+          outcome === "ok" && seen.fromNanos <= endNanos && endNanos < period.untilNanos,
+      );
+      if (!isAnyServed) return [];
       const rest = without(period, silences).map((each) => measure(each, seen));
       const demand = sum(rest.map((each) => each.demand));
       const bitsEach = -log(Math.max(1e-9, sum(rest.map(({ count }) => count)) / (demand || 1))) / Math.LN2;
       return silences.filter((each) => {
-        // A busy gap that fills a tenth of the period is an outage to its clients, even if chance explains it.
-        if (each.isBusy && lengthOf(each) >= CHANGE_MIN * lengthOf(period)) return false;
+        // A gap that fills most of the period, or a busy one that fills 10%, is an outage to its clients, even if chance explains it.
+        if (lengthOf(each) >= (each.isBusy ? CHANGE_MIN : 0.5) * lengthOf(period)) return false;
         const count = overlaps(each, period) ? Math.max(1, measure(each, seen).demand) : Infinity;
         return 2 * demand >= count && count * bitsEach < EVIDENCE_BITS;
       });
@@ -92,7 +102,11 @@ export function servedCurve(
     )
     .flatMap((period): Loss[] => {
       const { count, demand, missed } = measure(period, seen);
-      const isBlocked = 2 * sum(without(period, merged(blocked)).map(lengthOf)) < lengthOf(period);
+      const isBlocked =
+        2 * sum(without(period, merged(blocked)).map(lengthOf)) < lengthOf(period) &&
+        seen.attempts.some(
+          (each) => each.startNanos < period.untilNanos && each.endNanos >= period.untilNanos,
+        );
       const kind = 2 * missed >= count ? "failed" : isBlocked ? "blocked" : "reduced";
       return count > 0 ? [{ ...period, kind, share: count / demand, count: Math.round(count) }] : [];
     });
@@ -125,7 +139,7 @@ function measure(
     (each) => !isMiss(each) && (each.endNanos < untilNanos || latencyOf(each) <= 2 * p99Nanos),
   ).length;
   // Blocked clients stop sending, so the baseline shows the demand if they sent clearly less.
-  const sent = usual - own.length > 2 * Math.sqrt(2 * baseline.dispersion * usual) ? usual : own.length;
+  const sent = isClearlyFewer(own.length, usual, baseline) ? usual : own.length;
   const demand = sent * (1 - missed);
   return { demand, count: Math.max(0, demand - served), missed: own.filter(isMiss).length };
 }

@@ -29,6 +29,7 @@ export function summariseService(periods: readonly FaultPeriodResult[]): Service
         impact,
         replication: own[0]!.replication,
         faults: own.map(({ fault }) => fault),
+        causes: causesOf(impact, own),
         faultsLast: own.every(lastsToEnd),
       })),
   );
@@ -58,11 +59,14 @@ export function summariseService(periods: readonly FaultPeriodResult[]): Service
     const lostNanos = (impact: Impact): number => lostNanosOf(impact.losses ?? []);
     const leastNanos = most(lostNanos) / 100;
     const costly = losing.filter(({ impact }) => lostNanos(impact) >= leastNanos);
-    const named = unrecovered ? [unrecovered] : costly.length > 0 ? costly : affected;
+    const outageFaults = [...new Set(costly.flatMap(({ causes }) => causes))];
+    const named =
+      unrecovered?.faults ?? (costly.length > 0 ? outageFaults : affected.flatMap(({ faults }) => faults));
     return {
       replication: all[0]!.replication,
       operation: own[0]!.operation,
-      faults: [...new Set(named.flatMap(({ faults }) => faults))],
+      faults: [...new Set(named)],
+      ...(unrecovered && costly.length > 0 && { outageFaults }),
       outageNanos: most(({ outageNanos = 0 }) => outageNanos),
       ...(outages.count > 0 && { outages }),
       ...(partial && { partial }),
@@ -72,6 +76,16 @@ export function summariseService(periods: readonly FaultPeriodResult[]): Service
       ...(slowdown && { slowdown }),
     };
   });
+}
+
+/** Of overlapping faults, those that began after the last outage did not cause one. */
+function causesOf(impact: Impact, periods: readonly FaultPeriodResult[]): string[] {
+  const outages = [
+    ...(impact.losses ?? []).filter(({ kind }) => kind === "outage"),
+    ...partialLossesOf(impact),
+  ];
+  const earlier = periods.filter(({ fromNanos }) => outages.some(({ untilNanos }) => fromNanos < untilNanos));
+  return (earlier.length > 0 ? earlier : periods).map(({ fault }) => fault);
 }
 
 /** A reset of connections has no end because it is instantaneous. */

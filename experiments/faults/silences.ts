@@ -6,11 +6,13 @@
 import { sum } from "../../sim/metrics/sum.ts";
 import { sortedNanos } from "../../sim/structures/radix-sort.ts";
 import type { Nanos } from "../../sim/units.ts";
-import { UNSERVED_MIN } from "../result/impact.ts";
-import type { Baseline } from "./baseline.ts";
+import { CHANGE_MIN, UNSERVED_MIN } from "../result/impact.ts";
+import { type Baseline, BEFORE_NANOS, SAMPLE_MIN } from "./baseline.ts";
+import type { DownTimes } from "./callers.ts";
 import type { Observation, RunEvents } from "./observation.ts";
 import { EVIDENCE_BITS } from "./scan.ts";
 import {
+  type Attempt,
   begunWithin,
   completedWithin,
   firstAtOrAfter,
@@ -18,6 +20,7 @@ import {
   isMiss,
   lastWithin,
   latencyOf,
+  lengthOf,
   longestGap,
   type Timeline,
   without,
@@ -32,17 +35,27 @@ export interface Silence extends Interval {
   readonly waitedNanos: Nanos;
 }
 
-interface Judged extends Pick<Observation, "attempts" | "baseline" | "unknownDemand"> {
+interface Judged extends DownTimes, Pick<Observation, "attempts" | "baseline"> {
   readonly own: Timeline;
+  /** The periods in which the workloads offered the operation. */
+  readonly loaded: readonly Interval[];
 }
 
 /** Returns the silences in the measured time, in time order. */
 export function silencesOf(
-  { own: { atNanos, latenciesNanos }, attempts, baseline, unknownDemand }: Judged,
+  { own: { atNanos, latenciesNanos }, attempts, baseline, unknownDemand, loaded, enginesDown }: Judged,
   { measured, faultStartsNanos, faultEndsNanos, viewChangesNanos, stallNanos }: RunEvents,
 ): Silence[] {
-  const usualNanos = usualWaitOf(baseline);
+  // The standard for the gaps around the faults must not depend on how long the run continues after them.
+  const { atNanos: usualEnds } = baseline.timeline;
+  const nearUntilNanos = Math.max(
+    Math.max(faultStartsNanos.at(-1) ?? 0, faultEndsNanos.at(-1) ?? 0) + BEFORE_NANOS,
+    usualEnds[firstAtOrAfter(usualEnds, measured.fromNanos) + SAMPLE_MIN] ?? Infinity,
+  );
+  const [nearNanos, laterNanos] = [usualWaitOf(baseline, nearUntilNanos), usualWaitOf(baseline, Infinity)];
   const endless = baseline.attempts.filter(({ outcome }) => outcome === "pending").length;
+  const expectedIn = (periods: readonly Interval[]): number =>
+    sum(periods.map((each) => completedWithin(baseline.timeline, each.fromNanos, each.untilNanos)));
   const silences: Silence[] = [];
   // An operation counts as waiting only until a later one has succeeded. Otherwise one lost request would turn
   // every later gap into an outage.
@@ -52,6 +65,13 @@ export function silencesOf(
     const gapFromNanos = Math.max(measured.fromNanos, atNanos[i - 1] ?? 0);
     const gapUntilNanos = Math.min(measured.untilNanos, atNanos[i] ?? measured.untilNanos);
     const lengthNanos = gapUntilNanos - gapFromNanos;
+    const gap = { fromNanos: gapFromNanos + 1, untilNanos: gapUntilNanos };
+    // Long requests wait long after an idle time, which excuses no gap while the baseline keeps completing them.
+    const isDense = lengthNanos > stallNanos && 2 * expectedIn(without(gap, unknownDemand)) >= SAMPLE_MIN;
+    const usualNanos = Math.min(
+      gapFromNanos < nearUntilNanos ? nearNanos : laterNanos,
+      isDense ? longestGap(baseline.timeline, gapFromNanos, gapUntilNanos) : Infinity,
+    );
     if (lengthNanos <= 2 * usualNanos || gapUntilNanos <= (faultStartsNanos[0] ?? Infinity)) continue;
 
     // Responses that were already on their way still arrive just after a fault has begun.
@@ -60,39 +80,46 @@ export function silencesOf(
       lastWithin(times, fromNanos, gapUntilNanos) !== undefined;
     const isLast = gapUntilNanos === measured.untilNanos;
     const hasEvent = has(faultStartsNanos, earliestNanos) || has(viewChangesNanos, earliestNanos);
-    const gap = { fromNanos: gapFromNanos + 1, untilNanos: gapUntilNanos };
-    const expected = sum(
-      without(gap, unknownDemand).map((each) =>
-        completedWithin(baseline.timeline, each.fromNanos, each.untilNanos),
-      ),
-    );
-    const isUnwanted = without(gap, unknownDemand).length === 0;
-    const isOwnStall =
-      (hasEvent || has(faultEndsNanos, gapFromNanos - stallNanos)) &&
-      completedWithin(baseline.timeline, gap.fromNanos, gap.untilNanos) > 0;
+    const known = without(gap, unknownDemand);
+    const isOwnStall = (hasEvent || has(faultEndsNanos, gapFromNanos - stallNanos)) && expectedIn([gap]) > 0;
     if (lengthNanos <= stallNanos && !isOwnStall) continue;
-    const busyUntilNanos = Math.min(gapUntilNanos, baseline.loadEndNanos);
+    // After the end of a fault, the silence of callers that are gone does not show that the service is still down.
+    const loadEndNanos = Math.min(
+      baseline.loadEndNanos,
+      has(faultEndsNanos, gapFromNanos) ? (known.at(-1)?.untilNanos ?? Infinity) : Infinity,
+    );
+    const busyUntilNanos = Math.min(gapUntilNanos, loadEndNanos);
     const isBusy =
-      expected >= EVIDENCE_BITS &&
-      2 * longestGap(baseline.timeline, gapFromNanos, busyUntilNanos) < busyUntilNanos - gapFromNanos;
+      expectedIn(without(gap, without(gap, enginesDown))) >= UNSERVED_MIN ||
+      (expectedIn(known) >= EVIDENCE_BITS &&
+        2 * longestGap(baseline.timeline, gapFromNanos, busyUntilNanos) < busyUntilNanos - gapFromNanos);
     if (!isBusy && !hasEvent && !isLast) continue;
+    const isUnwanted = !isBusy && 2 * sum(known.map(lengthOf)) < lengthNanos;
 
     // A quick success after failures shows that service had resumed, but not when.
     const begun = begunWithin(attempts, { fromNanos: servedFromNanos, untilNanos: gapUntilNanos }).filter(
       (each) => each.endNanos >= gapFromNanos && (each.outcome !== "ok" || latencyOf(each) > 2 * usualNanos),
     );
-    // An operation that died with its caller does not wait.
-    const wanted = isUnwanted ? begun.filter(({ outcome }) => outcome !== "killed") : begun;
+    // An operation that died with its caller does not wait, and neither does a restarted caller's ordinary one.
+    const waits = (each: Attempt): boolean =>
+      isMiss(each) ? each.outcome !== "killed" : latencyOf(each) > (1 + CHANGE_MIN) * baseline.maxNanos;
+    const wanted = isUnwanted ? begun.filter(waits) : begun;
     const waiting = isLast && wanted.length <= endless ? [] : wanted;
     const [first] = waiting;
     const waitedFromNanos = Math.max(gapFromNanos, first?.startNanos ?? gapUntilNanos);
     const lastEndNanos = waiting.reduce((last, { endNanos }) => Math.max(last, endNanos), 0);
     const waitedNanos = Math.max(0, Math.min(gapUntilNanos, lastEndNanos) - waitedFromNanos);
-    const causeNanos = lastWithin(
-      faultStartsNanos,
-      earliestNanos,
-      Math.min(gapUntilNanos, waitedFromNanos + usualNanos),
+    // If no caller is left to wait, the baseline shows when the first operations went missing.
+    const wantedFromNanos = known[0]?.fromNanos ?? Infinity;
+    const missedNanos = isBusy
+      ? usualEnds[firstAtOrAfter(usualEnds, wantedFromNanos) + UNSERVED_MIN - 1]!
+      : Infinity;
+    const noticedNanos = Math.min(gapUntilNanos, waitedFromNanos + usualNanos);
+    const causes = faultStartsNanos.slice(
+      firstAtOrAfter(faultStartsNanos, earliestNanos),
+      firstAtOrAfter(faultStartsNanos, noticedNanos + 1),
     );
+    const causeNanos = causes.findLast((nanos) => nanos <= missedNanos) ?? causes[0];
     const hasCause = causeNanos !== undefined || has(viewChangesNanos, earliestNanos);
     // One failure may be a partial one, and so may one operation that waits on while later ones succeed.
     const isReleased = waiting.some(
@@ -100,24 +127,29 @@ export function silencesOf(
     );
     const isBlocked =
       (hasCause || (isLast && waiting.length > 1 && waitedNanos > stallNanos)) &&
-      (isReleased || Math.max(waiting.length, expected - 1) >= UNSERVED_MIN) &&
+      (isReleased || Math.max(waiting.length, expectedIn([gap]) - 1) >= UNSERVED_MIN) &&
       waitedNanos > 2 * usualNanos;
-    // An overloaded system has long gaps with or without the fault.
+    // An overknown system has long gaps with or without the fault.
     if (!isBusy && (!isBlocked || waitedNanos <= 2 * longestWaitIn(gap, baseline))) continue;
     // If the gap is mostly idle time, a short wait at its end is only a slow operation.
     if (isUnwanted && waitedNanos <= Math.min(stallNanos, lengthNanos / 2)) continue;
 
     // Clients see nothing between their operations, so the fault's own start and end fill in those times.
+    const downNanos = Math.max(gapFromNanos, causeNanos ?? (isBusy ? gapFromNanos : waitedFromNanos));
+    const [offered] = loaded
+      .flatMap((each) => without(each, unknownDemand))
+      .filter(({ untilNanos }) => untilNanos > downNanos);
     const fromNanos = isUnwanted
       ? waitedFromNanos
-      : Math.max(gapFromNanos, causeNanos ?? (isBusy ? gapFromNanos : waitedFromNanos));
+      : Math.max(downNanos, Math.min(waitedFromNanos, offered?.fromNanos ?? 0));
     const seenUntilNanos = Math.max(isBusy ? busyUntilNanos : 0, Math.min(gapUntilNanos, lastEndNanos));
     const healedNanos = faultEndsNanos[firstAtOrAfter(faultEndsNanos, seenUntilNanos)] ?? Infinity;
     const isHealed = healedNanos < gapUntilNanos;
     const isOpen =
-      isLast &&
-      (seenUntilNanos >= gapUntilNanos || (!isHealed && baseline.loadEndNanos >= measured.untilNanos));
-    const untilNanos = isOpen ? gapUntilNanos : isHealed ? healedNanos : seenUntilNanos;
+      isLast && (seenUntilNanos >= gapUntilNanos || (!isHealed && loadEndNanos >= measured.untilNanos));
+    const untilNanos = isOpen
+      ? gapUntilNanos
+      : Math.max(seenUntilNanos, isHealed ? Math.min(healedNanos, loadEndNanos) : 0);
     // Unless several operations failed, the evidence is one operation's wait, which other ones may equal.
     const served = waiting.filter(({ outcome }) => outcome === "ok");
     const isOneWait = !isBusy && served.length > 0 && waiting.length - served.length < UNSERVED_MIN;
@@ -152,11 +184,14 @@ function longestWaitIn(period: Interval, { timeline, attempts, maxNanos }: Basel
 }
 
 /** Returns the baseline's longest wait without a success, apart from the rare ones that take 1% of all waiting. */
-function usualWaitOf({ timeline: { atNanos, latenciesNanos }, attempts }: Baseline): Nanos {
+function usualWaitOf(
+  { timeline: { atNanos, latenciesNanos }, attempts }: Baseline,
+  untilNanos: Nanos,
+): Nanos {
   const begin = firstAtOrAfter(atNanos, attempts[0]?.startNanos ?? 0);
   const waits = latenciesNanos
     .map((nanos, i) => Math.min(nanos, atNanos[i]! - (atNanos[i - 1] ?? -Infinity)))
-    .slice(begin);
+    .slice(begin, firstAtOrAfter(atNanos, untilNanos));
   let ignoredNanos = 0.01 * sum(waits);
   return sortedNanos(waits).findLast((nanos) => (ignoredNanos -= nanos) < 0) ?? 0;
 }

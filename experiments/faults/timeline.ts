@@ -38,7 +38,7 @@ export interface Miss {
   /** A `pending` operation was still in flight at the end. A `killed` one was lost with its caller. */
   readonly outcome: "failed" | "unknown" | "pending" | "killed";
   readonly startNanos: Nanos;
-  /** For a pending operation, the end of the run. For a killed one, the crash of its client, or else its start. */
+  /** For a pending operation, the end of the run. For a killed one, the time its client stopped, or else its start. */
   readonly endNanos: Nanos;
   readonly diedWithClient?: true;
 }
@@ -73,7 +73,7 @@ export function timelinesOf(
   { simulation: { recorder, nowNanos: untilNanos }, startUpNanos: fromNanos }: Running,
   counted: Pending,
   killed: ReadonlySet<OperationId>,
-  clientCrashOf: (operation: Pending[number]) => Nanos | undefined = () => undefined,
+  clientStopOf: (operation: Pending[number]) => Nanos | undefined = () => undefined,
 ): Timeline[] {
   const ended = new Map(recorder.results().map((stats) => [stats.name, stats]));
   const pending = groupBy(counted, ({ name }) => name);
@@ -86,11 +86,17 @@ export function timelinesOf(
       .sort((a, b) => completedAtNanos[a]! - completedAtNanos[b]!);
     const open = (pending.get(operation) ?? []).map((each): Miss => {
       const { startNanos } = each;
-      if (!killed.has(each.operation)) return { outcome: "pending", startNanos, endNanos: untilNanos };
-      const crashNanos = clientCrashOf(each);
-      return crashNanos === undefined
+      const stopNanos = clientStopOf(each);
+      if (stopNanos !== undefined)
+        return {
+          outcome: "killed",
+          startNanos,
+          endNanos: Math.max(startNanos, stopNanos),
+          diedWithClient: true,
+        };
+      return killed.has(each.operation)
         ? { outcome: "killed", startNanos, endNanos: startNanos }
-        : { outcome: "killed", startNanos, endNanos: Math.max(startNanos, crashNanos), diedWithClient: true };
+        : { outcome: "pending", startNanos, endNanos: untilNanos };
     });
     return {
       operation,

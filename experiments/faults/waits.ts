@@ -3,7 +3,15 @@
 import type { Nanos } from "../../sim/units.ts";
 import type { ActiveFault, Observation } from "./observation.ts";
 import type { Silence } from "./silences.ts";
-import { type Attempt, begunWithin, firstBegun, type Interval, lastWithin, latencyOf } from "./timeline.ts";
+import {
+  type Attempt,
+  begunWithin,
+  firstBegun,
+  type Interval,
+  lastWithin,
+  latencyOf,
+  lengthOf,
+} from "./timeline.ts";
 
 /** A wait recurs if another one reaches this fraction of it. Timeouts repeat exactly, but service times scatter. */
 const RECURRING = { blocking: 0.9, slowing: 0.25 } as const;
@@ -64,11 +72,16 @@ export function blockedPeriods(seen: Observation): Interval[] {
 export function isSlowdown(silence: Silence, seen: Observation): boolean {
   if (lastWithin(seen.events.viewChangesNanos, silence.fromNanos, silence.untilNanos) !== undefined)
     return false;
-  const onlySlows = causesOf(silence, seen).every((each) => each.onlySlows);
+  const causes = causesOf(silence, seen);
+  const onlySlows = causes.every((each) => each.onlySlows);
   // Closed-loop clients do not send this operation while they all wait for another one. That gap is no outage.
   const isIdle =
     seen.events.hasLoops && seen.attempts.every((each) => 2 * latencyOf(each) < silence.waitedNanos);
   if (onlySlows && !silence.isOpen && (isIdle || !silence.isBusy)) return true;
+  // A gap that fills most of its faults' time is an outage, whatever the operations around it show.
+  const fills = ({ fromNanos, untilNanos }: ActiveFault): boolean =>
+    2 * lengthOf(silence) > (untilNanos ?? seen.untilNanos) - fromNanos;
+  if (silence.isBusy && causes.every(fills)) return false;
   return (onlySlows || !silence.isBusy) && recurs(silence, silence.waitedNanos, seen);
 }
 

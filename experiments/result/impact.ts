@@ -1,6 +1,7 @@
 /** The impact of a fault on one operation, as `result.json` stores it (docs/reference/results.md). */
 
 import { sum } from "../../sim/metrics/sum.ts";
+import { groupBy } from "../../sim/structures/group-by.ts";
 import type { Nanos } from "../../sim/units.ts";
 
 /** The smallest relative changes that count as an effect: for the median and the throughput, and for the p99. */
@@ -210,7 +211,9 @@ export const partialLossesOf = ({ losses = [], during, baseline }: Impact): Loss
 export function partialOutageIn(impacts: readonly Impact[]): PartialOutage | undefined {
   const each = impacts.map(partialLossesOf).filter(({ length }) => length > 0);
   const losses = each.flat();
-  const [worst] = losses.toSorted((a, b) => lostNanosOf([b]) - lostNanosOf([a]));
+  const worst = [...groupBy(losses, ({ kind }) => kind).values()].sort(
+    (a, b) => lostNanosOf(b) - lostNanosOf(a),
+  )[0]?.[0];
   if (worst === undefined || worst.kind === "outage") return undefined;
   const totalNanos = sum(losses.map(({ fromNanos, untilNanos }) => untilNanos - fromNanos));
   return { kind: worst.kind, share: lostNanosOf(losses) / totalNanos, count: each.length, totalNanos };

@@ -337,6 +337,8 @@ export interface ServiceResult {
   readonly operation: string;
   /** The faults that the operation did not recover from, or else of its outages, or else of any effect. */
   readonly faults: readonly string[];
+  /** With `notRecovered`, the faults of its total and partial outages, if it had any. Absent before 0.31.0. */
+  readonly outageFaults?: readonly string[];
   /** The longest outage, or 0 if there was none. */
   readonly outageNanos: number;
   /** All outages. Absent if there was none, and in results before 0.17.0. */
@@ -401,7 +403,7 @@ export interface OperationFailures {
   readonly unanswered: number;
   /** Other offered requests that had not ended, estimated from the offered load. */
   readonly backlog: number;
-  /** The part of `backlog` that a crashed client never sent. Absent if zero, and in results before 0.28.0. */
+  /** The part of `backlog` that a crashed or paused client never sent. Absent if zero, and in results before 0.28.0. */
   readonly unsent?: number;
   /** How many of these operations also fail without the `faults`. Absent if zero, and in results before 0.28.0. */
   readonly usual?: number;

@@ -6,7 +6,7 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { sum } from "../../sim/metrics/sum.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { NEAR_SATURATION } from "../bottlenecks/saturated-periods.ts";
-import { crashesOnlyClients } from "../faults/callers.ts";
+import { stopsOnlyClients, stopsProcesses } from "../faults/callers.ts";
 import { episodesOf } from "../faults/episodes.ts";
 import { kindsOf } from "../faults/kinds.ts";
 import {
@@ -212,11 +212,11 @@ function unsentOf(
   faults: FaultsResult | undefined,
   { operation, total, backlog }: Pick<OperationFailures, "operation" | "total" | "backlog">,
 ): number {
-  const crashes = (faults?.periods ?? []).filter(({ kind }) => kind === "crash");
+  const stops = (faults?.periods ?? []).filter(stopsProcesses);
   const due = systemOf(scenario)
     .offeredLoad(scenario, operation)
     .flatMap((load) =>
-      crashes
+      stops
         .filter(({ struck }) => struck.includes(`client-${load.name}`))
         .map(
           ({ fromNanos, untilNanos }) =>
@@ -259,7 +259,7 @@ function backlogOf(
 }
 
 /**
- * Returns the faults that left operations unserved, lowered the throughput or were not recovered from. A crash of the
+ * Returns the faults that left operations unserved, lowered the throughput or were not recovered from. Stopping the
  * operation's own client has no such impact, but it explains operations that are missing.
  */
 function causesOf(
@@ -272,7 +272,7 @@ function causesOf(
     .offeredLoad(scenario, operation)
     .map(({ name }) => `client-${name}`);
   const ofClients = (faults?.periods ?? []).filter(
-    (each) => isMissing && crashesOnlyClients(each) && each.struck.some((name) => clients.includes(name)),
+    (each) => isMissing && stopsOnlyClients(each) && each.struck.some((name) => clients.includes(name)),
   );
   const episodes = episodesOf(faults?.periods ?? []).filter(({ operations }) =>
     operations.some(

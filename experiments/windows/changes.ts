@@ -30,6 +30,8 @@ export function largestChange(
     const { kind, causes, baseline } = window;
     const [own, usual] = [figuresIn(window, operation), figuresIn(baseline, operation)];
     if (!own || !usual || faults?.some((each) => causes.includes(each)) === false) return [];
+    // A window without operations shows no slowdown.
+    if (own.p50Nanos === null && faults !== undefined) return [];
     const figures = worseFigures(usual, own);
     return figures.length === 0
       ? []

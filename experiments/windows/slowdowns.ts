@@ -16,7 +16,11 @@ export function slowdownsIn(variant: VariantResult): WindowChange[] {
   const episodes = episodesOf(variant.faults?.periods ?? []);
   const affected = serviceIn(variant.faults).filter(({ faults }) => faults.length > 0);
   return [...groupBy(affected, ({ operation }) => operation)].flatMap(([operation, own]) => {
-    const faults = own.flatMap((each) => each.slowdown?.faults ?? each.faults);
+    const named = own.flatMap((each) => each.slowdown?.faults ?? each.faults);
+    // A fault that overlaps the cause of an outage may add a slowdown of its own.
+    const faults = episodes
+      .map(({ periods }) => periods.map(({ fault }) => fault))
+      .flatMap((names) => (names.some((name) => named.includes(name)) ? names : []));
     const outagesIn = (replication: number): Interval[] =>
       episodes
         .flatMap(({ periods, operations }) => (periods[0]!.replication === replication ? operations : []))

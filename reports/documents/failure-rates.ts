@@ -51,7 +51,7 @@ function failureSentence(failures: OperationFailures, where: string): string {
       [aborted, "aborted or rejected in a regular response"],
       [unknown, "timed out or lost the connection"],
       [unanswered, "got no response"],
-      [unsent, "not sent, because their client had crashed (estimated)"],
+      [unsent, "not sent, because their client was down (estimated)"],
       [backlog - unsent, `still waiting at the end (estimated${faults.length === 0 ? "; overload" : ""})`],
     ] as const
   ).flatMap(([count, what]) => (count > 0 ? [`${formatCount(count)} ${what}`] : []));

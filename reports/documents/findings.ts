@@ -110,8 +110,7 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
     case "slowdown": {
       const { operation, slowdown, notRecovered } = finding.worst;
       const state = notRecovered === "slow" ? STATES.slow : "was slower";
-      const cause = causeOf(finding, faultsNamedBy(finding));
-      return `${operation} ${state}${where}${cause}${changeSuffix(finding.change, slowdown)}.${largerChangeOf(finding)}`;
+      return `${operation} ${state}${where}${causeOf(finding)}${changeSuffix(finding.change, slowdown)}.${largerChangeOf(finding)}`;
     }
   }
 }
@@ -180,13 +179,19 @@ const largerChangeOf = ({ largerChange: change }: ServiceFinding): string =>
 
 /** A slowdown names the faults of the window whose figures it quotes. */
 const faultsNamedBy = ({ kind, worst, change }: ServiceFinding): readonly string[] =>
-  kind === "slowdown" ? (change?.causes ?? worst.slowdown?.faults ?? worst.faults) : worst.faults;
+  ({
+    slowdown: change?.causes ?? worst.slowdown?.faults,
+    outage: worst.outageFaults,
+    notRecovered: undefined,
+  })[kind] ?? worst.faults;
 
 /** Returns the faults whose impact the sentences of some findings state. */
 export const describedFaults = (findings: readonly Finding[]): string[] =>
   findings.flatMap((each) => ("worst" in each && !isImplied(each, findings) ? faultsNamedBy(each) : []));
 
-function causeOf({ worst, affected, replications }: ServiceFinding, faults = worst.faults): string {
+function causeOf(finding: ServiceFinding): string {
+  const { affected, replications } = finding;
+  const faults = faultsNamedBy(finding);
   const runs = affected < replications ? `, in ${affected} of ${replications} runs` : "";
   return `${faults.length === 0 ? "" : ` after ${namesOf(faults)}`}${runs}`;
 }

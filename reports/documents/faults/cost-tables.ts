@@ -1,5 +1,6 @@
 /** The impact of faults on clients, as tables. */
 
+import { stopsOnlyClients } from "../../../experiments/faults/callers.ts";
 import type { Episode } from "../../../experiments/faults/episodes.ts";
 import type { FaultsResult, ScenarioResult } from "../../../experiments/result/result.ts";
 import { formatCount, formatNanos } from "../../render/format.ts";
@@ -18,6 +19,7 @@ const recovered = ({ recoveredNanos }: Cost): string =>
 
 /** Returns the "affected" cell for a fault that had no visible effect on any operation. */
 function unaffectedCell(episodes: readonly Episode[], { backlog }: RunFacts): string {
+  if (episodes.every(({ periods }) => periods.every(stopsOnlyClients))) return "only clients";
   const { spared, unclear, inconclusive } = unaffectedOf(episodes);
   if (spared.length + unclear.length === 0) return "unknown";
   if (backlog !== undefined) return "none yet";

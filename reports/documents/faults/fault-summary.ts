@@ -1,6 +1,6 @@
 /** The impact of faults on clients, as sentences. */
 
-import { crashesOnlyClients } from "../../../experiments/faults/callers.ts";
+import { stopsOnlyClients } from "../../../experiments/faults/callers.ts";
 import type { Episode } from "../../../experiments/faults/episodes.ts";
 import { CHANGE_MIN, TAIL_CHANGE_MIN } from "../../../experiments/result/impact.ts";
 import type { FaultsResult, VariantResult } from "../../../experiments/result/result.ts";
@@ -171,7 +171,7 @@ function impactText(
     withOtherLoad.length === 0 ? "" : " The impact is unknown where the load changed at the same time.";
   const costs = costsOf(episodes, facts.main);
   const [worst] = costs;
-  if (worst === undefined && episodes.every(({ periods }) => periods.every(crashesOnlyClients)))
+  if (worst === undefined && episodes.every(({ periods }) => periods.every(stopsOnlyClients)))
     return "the clients were down and sent nothing, which is not an outage.";
   if (worst === undefined) return `${nothingSeenText(episodes, open, facts)}${rest}`;
   const { spared } = unaffectedOf(episodes);

@@ -67,8 +67,8 @@ describe("slow requests among fast ones", () => {
 });
 
 describe("a gap without waiting operations", () => {
-  test("is no outage if the clients have crashed", async () => {
-    const { of, summary } = await shop("reports", "{ at: 2s, crash: clients }");
+  test.each(["crash", "pause", "for: 100ms, crash"])("is no outage after `%s: clients`", async (fault) => {
+    const { of, summary } = await shop("reports", `{ at: 2s, ${fault}: clients }`);
     expect(of("request")).toMatchObject({ outageNanos: 0, availability: 1 });
     expect(summary).toContain("the clients were down");
   });
@@ -106,6 +106,37 @@ test("a harmless fault is not blamed for the outage of a later one", async () =>
   const { of } = await log(PACED, faults);
   expect(of("append").faults).toEqual(["pause storage-1"]);
   expect(of("append").recoveryNanos).toBeLessThan(300e6);
+});
+
+test("a fault that begins after an outage is not blamed for it", async () => {
+  const faults = "{ at: 1s, for: 4s, crash: primary }, { at: 2s, for: 1s, delay: { of: storages, by: 5ms } }";
+  const { summary } = await log(PACED, faults);
+  expect(summary).toMatch(/unavailable for [\d.]+ ms after crash primary \(/);
+  expect(summary).toMatch(/slower[^.]*delay storages/);
+});
+
+test("a later fault does not shorten an outage in which no operation waits", async () => {
+  const { of } = await log(PACED, "{ at: 1013ms, crash: engines }, { at: 3s, for: 1ms, pause: gateway }");
+  expect(of("append").outageNanos).toBeGreaterThan(3.4e9);
+});
+
+test("an outage begins no earlier than its workload", async () => {
+  const { of } = await run(`system: abd
+duration: 3s
+workload: [{ name: w, arrival: { poisson: { rate: 100/s } }, mix: { read: 1 }, start: 2s }]
+faults: [{ at: 1s, for: 1500ms, crash: replicas }]`);
+  expect(of("read").outageNanos / 1e9).toBeCloseTo(0.5, 1);
+});
+
+test("a closed loop that has lost half of its clients has not recovered", async () => {
+  const { of } = await run(`system: rpc
+application: shop.yaml
+duration: 4s
+cluster: { nodes: 2 }
+workload: [{ name: w, arrival: { closedLoop: { clients: 4, think: 100ms } }, mix: pings }]
+faults: [{ at: 2s, partition: node-2 }]`);
+  expect(of("request").notRecovered).toBe("reduced");
+  expect(of("request").availability).toBeCloseTo(0.69, 1);
 });
 
 test("a fault with a late effect is still blamed for it", async () => {
