@@ -4,10 +4,13 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { load, simulate } from "bokisim";
 import { stringify } from "yaml";
+import { runReplication } from "../../../../experiments/replication/replication.ts";
 import { renderTable } from "../../../../reports/render/table.ts";
 import { ScenarioError } from "../../../../scenarios/format/problems.ts";
-import { contradictionsOf, requestsOf } from "./oracle.ts";
-import { agreementOf, EXPECTATIONS, RELATIONS, totalsOf } from "./relations.ts";
+import { EXPECTATIONS, inconsistenciesOf } from "./consistency.ts";
+import { isQueueing, requestsOf } from "./history.ts";
+import { contradictionsOf } from "./oracle.ts";
+import { RELATIONS } from "./relations.ts";
 
 /** Returns the scenario's file. */
 export function save({ scenario, application }, folder) {
@@ -21,6 +24,8 @@ async function observe(file, changes) {
   const lines = { log: [], calls: [] };
   const result = await simulate(file, {
     jobs: 1,
+    // The runs stay on this thread, where a test can plant a bug in their code.
+    workers: { perform: async (_, spec) => runReplication(spec) },
     set: Object.entries(changes).map(([field, value]) => `${field}=${JSON.stringify(value)}`),
     onHistory: (all) => (lines.log = all),
     onCallHistory: (all) => (lines.calls = all),
@@ -39,22 +44,33 @@ function requestsFor(operation, { requests, calls }) {
 }
 
 /** The injected faults are facts of the run, and no conclusions. */
-function faultFactsOf({ faults, workload, application, replications }, { periods }) {
-  const crashesOf = (isHit) =>
+function faultFactsOf(
+  { faults, workload, application, replications, reconfigure, cluster, boki },
+  { periods },
+) {
+  const downTimesOf = (kinds, isHit) =>
     periods
-      .filter(({ kind, struck, replication }) => kind === "crash" && replication === 0 && isHit(struck))
-      .map(({ fromNanos, untilNanos }) => ({ from: fromNanos, to: untilNanos ?? Infinity }));
+      .filter(({ kind, struck, replication }) => kinds.includes(kind) && replication === 0 && isHit(struck))
+      .map(({ fromNanos, untilNanos, struck }) => ({ from: fromNanos, to: untilNanos ?? Infinity, struck }));
+  const crashed = faults.map(({ crash }) => crash?.of ?? crash);
   const isClient = (name) => name.startsWith("client-");
   return {
     replications,
     isApplication: application !== undefined,
+    lastFault: Math.max(0, ...periods.flatMap((each) => (each.replication === 0 ? each.fromNanos : []))),
+    lastHealing: Math.max(0, ...periods.flatMap((each) => (each.replication === 0 && each.untilNanos) || [])),
+    isPoisson: workload.some(({ arrival }) => arrival.poisson),
     hasRetries: workload.some(({ retry }) => retry),
     hasEndlessFaults: faults.some((each) => !each.reset && (each.every ? !each.until : !each.for)),
-    clientsDown: crashesOf((struck) => struck.some(isClient)),
-    enginesDown: faults.some(({ crash }) => crash === "engines")
-      ? crashesOf((struck) => struck.includes("engine-1") && struck.includes("engine-2"))
-      : [],
-    onlyClientsCrash: faults.every(({ crash }) => crash && isClient(crash)),
+    clientsDown: downTimesOf(["crash", "pause"], (struck) => struck.some(isClient)),
+    crashes: downTimesOf(["crash"], () => true),
+    enginesDown: downTimesOf(
+      ["crash"],
+      (struck) =>
+        struck.filter((name) => name.startsWith("engine-")).length === (cluster?.engines ?? cluster?.nodes) &&
+        boki !== undefined,
+    ),
+    onlyClientsCrash: !reconfigure && crashed.every((target) => target && isClient(target)),
   };
 }
 
@@ -69,10 +85,19 @@ export async function audit(generated, folder) {
     throw error;
   }
   const run = await observe(file, { expect: EXPECTATIONS });
-  const twin = await observe(file, { faults: [], replications: 1 });
+  const twin = await observe(file, {
+    faults: [],
+    replications: 1,
+    ...(scenario.reconfigure && { reconfigure: [] }),
+  });
   const { report, start, end } = run;
   const facts = { ...faultFactsOf(scenario, report.faults), start, end };
-  const found = [...totalsOf(report), ...agreementOf(report, renderTable(run.result, { colour: false }))];
+  // A restarted client adds its new requests to the old ones, which can overload the system.
+  facts.onlyClientsCrash &&= !isQueueing(run.calls, facts);
+  const found = [...inconsistenciesOf(report, renderTable(run.result, { colour: false }))];
+  for (const { operation } of twin.report.operations)
+    if (!report.faults.service.some((each) => each.operation === operation))
+      found.push(`missed operation: the report says nothing about ${operation}`);
   for (const service of report.faults.service.filter(({ replication }) => replication === 0)) {
     const { operation } = service;
     const isInner = facts.isApplication && !operation.startsWith("request");
@@ -82,7 +107,10 @@ export async function audit(generated, folder) {
     const impacts = report.faults.periods
       .filter(({ replication }) => replication === 0)
       .flatMap(({ operations, together = [] }) => [...operations, ...together].filter(isOwn));
-    const claims = { service, impacts, failures: report.failures?.find(isOwn) };
+    const windows = report.windows
+      .filter(({ replication }) => replication === 0)
+      .map(({ periods, operations }) => ({ periods, completed: operations.find(isOwn)?.completed ?? 0 }));
+    const claims = { service, impacts, windows, failures: report.failures?.find(isOwn) };
     const [own, usual] = [run, twin].map((each) => requestsFor(operation, each));
     for (const each of contradictionsOf(claims, own, usual, { ...facts, isInner }))
       found.push(`${each} (${operation})`);

@@ -1,7 +1,8 @@
 /** The audit's oracle rejects wrong conclusions about a run whose truth is known. */
 
 import { expect, test } from "vitest";
-import { contradictionsOf, requestsOf } from "./oracle.ts";
+import { requestsOf } from "./history.ts";
+import { contradictionsOf } from "./oracle.ts";
 
 const MS = 1e6;
 
@@ -23,7 +24,7 @@ function lawsBrokenBy(untilMs, { service, fromMs = 1000, unknown }) {
     impacts: [{ recovery: { kind: "recovered" }, losses: [loss] }],
     failures: { unknown: unknown ?? (untilMs - 1000) / 10 },
   };
-  const run = { start: 0, end: 5000 * MS, replications: 1, clientsDown: [], enginesDown: [] };
+  const run = { start: 0, end: 5000 * MS, replications: 1, clientsDown: [], enginesDown: [], crashes: [] };
   const found = contradictionsOf(claims, historyWith(1000, untilMs), historyWith(0, 0), run);
   return [...found].map((text) => text.replace(/(:| from).*/, ""));
 }

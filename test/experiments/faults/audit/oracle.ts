@@ -3,70 +3,54 @@
  * of the reports. Its margins are wide enough for any reasonable definition of the metrics, so each failed check is a bug in the report.
  */
 
-const MS = 1e6;
-const sum = (values) => values.reduce((a, b) => a + b, 0);
-const median = (values) => values.toSorted((a, b) => a - b)[values.length >> 1];
-const largest = (values) => values.reduce((a, b) => Math.max(a, b), 0);
-const inMs = (nanos) => `${(nanos / MS).toFixed(1)} ms`;
-const endingIn = (list, from, to) => list.filter(({ end }) => from < end && end < to);
-const succeeded = (list) => list.filter(({ state }) => state === "ok");
-
-/** Joins the attempts of each request. A pending request has no end. */
-export function requestsOf(lines) {
-  const requests = [];
-  const latest = new Map();
-  for (const line of lines) {
-    const { process, operation, attempt, invokedNanos, returnedNanos, abandonedNanos, outcome } =
-      JSON.parse(line);
-    if (attempt === undefined) {
-      latest.set(process, { kind: operation, start: invokedNanos });
-      requests.push(latest.get(process));
-    }
-    const request = latest.get(process);
-    request.end = returnedNanos ?? abandonedNanos ?? Infinity;
-    request.latency = request.end - request.start;
-    request.state = outcome === undefined ? "ok" : request.end === Infinity ? "pending" : "failed";
-  }
-  return requests;
-}
-
-function gapsIn(requests, from, to) {
-  const ends = endingIn(succeeded(requests), from, to).map(({ end }) => end);
-  const times = [from, ...ends.sort((a, b) => a - b), to];
-  return times.slice(1).map((end, i) => ({ from: times[i], to: end, length: end - times[i] }));
-}
+import {
+  endingIn,
+  gapsIn,
+  harmedBy,
+  inFlightIn,
+  inMs,
+  largest,
+  lostIn,
+  MS,
+  median,
+  succeeded,
+  sum,
+} from "./history.ts";
 
 /**
  * `own` and `twin` have the requests of one operation. `run` has the measured time, and from the scenario the times at which
  * clients, or all of Boki's engines, were down: a history does not show why the clients stopped sending.
  */
-export function* contradictionsOf({ service, impacts, failures }, own, twin, run) {
+export function* contradictionsOf({ service, impacts, failures, windows = [] }, own, twin, run) {
   const slowest = {};
   for (const { kind, latency } of succeeded(twin)) slowest[kind] = Math.max(slowest[kind] ?? 0, latency);
-  const facts = { ...run, own, twin, slowest };
+  // The history of a log names the function's worker, and not the client that called it.
+  const clientsDown = run.clientsDown.filter(({ struck }) =>
+    twin.some(({ caller }) => struck.includes(caller) || !caller.startsWith("client-")),
+  );
+  const facts = { ...run, own, twin, slowest, clientsDown };
   yield* ofFailures(failures, facts);
+  yield* ofWindows(windows, facts);
   if (succeeded(twin).length === 0) {
     if (service.outageNanos > 0) yield "false outage: the operation never succeeds without faults either";
     return;
   }
   yield* ofOutages(service, impacts, facts);
+  yield* ofPartialOutages(impacts, facts);
   yield* ofRecovery(service, impacts, facts);
+  yield* ofFinalState(service, impacts, facts);
   yield* ofAvailability(service, facts);
 }
 
 const isDuring = (periods, from, to) => periods.some((each) => each.from < to && from < each.to);
 
-/** Whether a request failed, or took clearly longer than most of its kind do without faults. */
-const harmedBy = (twin) => {
-  const kinds = new Set(twin.map(({ kind }) => kind));
-  const latenciesOf = (kind) => succeeded(twin).flatMap((each) => (each.kind === kind ? each.latency : []));
-  const usual = new Map([...kinds].map((kind) => [kind, median(latenciesOf(kind))]));
-  return ({ kind, state, latency }) => state !== "ok" || latency > 1.1 * usual.get(kind);
-};
+/** An operation whose caller has crashed stays pending in the history. */
+const mayHaveDied = ({ kind, start }, crashes, slowest) =>
+  crashes.some(({ from }) => start <= from && from - start < slowest[kind]);
 
-function* ofFailures(failures, { own, start, end, hasRetries, replications }) {
+function* ofFailures(failures, { own, twin, start, end, slowest, hasRetries, replications }) {
   if (replications > 1) return;
-  const { failed = 0, unknown = 0, unanswered = 0 } = failures ?? {};
+  const { failed = 0, unknown = 0, unanswered = 0, backlog = 0 } = failures ?? {};
   const ended = endingIn(own, start, end + MS).filter(({ state }) => state === "failed").length;
   const pending = own.filter(({ state }) => state === "pending").length;
   // The history shows a request that waits for its next attempt as failed.
@@ -75,9 +59,45 @@ function* ofFailures(failures, { own, start, end, hasRetries, replications }) {
     yield `wrong count: ${failed + unknown} failures, but the history has ${ended}`;
   if (unanswered > pending + waiting + 1)
     yield `false failures: ${unanswered} unanswered, but ${pending} are pending`;
+  const stuck = lostIn(own, end, slowest).filter(({ state }) => state === "pending").length;
+  if (unanswered + backlog < stuck && lostIn(twin, end, slowest).length === 0)
+    yield `missed failures: ${unanswered + backlog} unanswered, but ${stuck} are long overdue`;
 }
 
-function* ofOutages(service, impacts, { own, twin, start, end, slowest, clientsDown, enginesDown, isInner }) {
+function* ofWindows(windows, { own }) {
+  for (const { periods, completed } of windows) {
+    const [least, most] = [-MS, MS].map((margin) =>
+      sum(
+        periods.map(
+          (each) => endingIn(succeeded(own), each.fromNanos - margin, each.untilNanos + margin).length,
+        ),
+      ),
+    );
+    if (completed < least || completed > most)
+      yield `wrong window: ${completed} successes, but the history has ${least} to ${most}`;
+  }
+}
+
+function* ofPartialOutages(impacts, { own, twin }) {
+  const isHarmed = harmedBy(twin);
+  for (const { kind, fromNanos: from, untilNanos: to, count } of impacts.flatMap(
+    ({ losses = [] }) => losses,
+  )) {
+    // Reports do not mention a smaller loss.
+    if (kind === "outage" || count < 3) continue;
+    const present = inFlightIn(own, from - MS, to + MS);
+    const [served, usual] = [own, twin].map((list) => endingIn(succeeded(list), from, to).length);
+    const hasEvidence = {
+      failed: present.some(({ state }) => state !== "ok"),
+      blocked: present.some(isHarmed),
+      reduced: served < usual || present.some(isHarmed),
+    }[kind];
+    if (!hasEvidence) yield `false partial outage from ${inMs(from)} to ${inMs(to)}: nothing was ${kind}`;
+  }
+}
+
+function* ofOutages(service, impacts, facts) {
+  const { own, twin, start, end, slowest, clientsDown, enginesDown, crashes, isInner } = facts;
   const isHarmed = harmedBy(twin);
   const outages = impacts.flatMap(({ losses = [] }) => losses.filter(({ kind }) => kind === "outage"));
   for (const { fromNanos: from, untilNanos: to } of outages) {
@@ -96,28 +116,56 @@ function* ofOutages(service, impacts, { own, twin, start, end, slowest, clientsD
       yield `${what}: the run without faults has the same gap`;
   }
 
+  const unserved = own.filter(
+    ({ state, kind, latency }) => state !== "ok" || latency > 2 * slowest[kind],
+  ).length;
   for (const { from, to, length } of gapsIn(own, start, end)) {
     if (length < 300 * MS || service.outageNanos >= length / 2) continue;
-    if (endingIn(succeeded(twin), from, to).length < 30) continue;
+    // Under a sparse load, a gap is clear only if it is long and has many of the requests that arrived in vain.
+    const arrived = own.filter((each) => from < each.start && each.start < to).length;
+    const expectedMin = length >= 1000 * MS && arrived >= Math.max(10, unserved / 2) ? 10 : 30;
+    if (endingIn(succeeded(twin), from, to).length < expectedMin) continue;
     if (largest(gapsIn(twin, from, to).map((each) => each.length)) > length / 3) continue;
+    // A gap in a total is no clear outage while a rare kind of request is being served as usual.
+    const kinds = [...Map.groupBy(inFlightIn(own, from, to), ({ kind }) => kind).values()];
+    const isUsual = (each) =>
+      !isHarmed(each) || (each.state === "pending" && end - each.start < slowest[each.kind]);
+    if (kinds.length > 1 && kinds.some((list) => list.every(isUsual))) continue;
     const failing = own.filter((each) => each.state === "failed" && from < each.end && each.end < to);
     const isBlocked = own.some(
       (each) =>
         each.state === "ok" &&
         each.start < from + length / 4 &&
         each.end >= to &&
+        // A log that has served later operations is not down, although the functions may then fall idle.
+        !(isInner && each.start < from - 2 * slowest[each.kind]) &&
         each.latency > 2 * slowest[each.kind],
     );
     const isFailing =
       failing.length >= 3 &&
       failing[0].start < from + length / 4 &&
       largest(failing.map((each) => each.end)) > to - length / 4;
+    // The log operations of a function that has crashed stay pending, but nobody waits for them.
+    const mayBeKilled = isInner && crashes.some((each) => from < each.from && each.from < to);
     const isStuck =
+      !mayBeKilled &&
       own.filter((each) => each.state === "pending" && from < each.start && each.start < from + length / 4)
         .length >= 3;
-    const isWanted = isBlocked || isFailing || isStuck || isDuring(enginesDown, from, to);
+    const isWanted = isBlocked || isFailing || isStuck || (!isInner && isDuring(enginesDown, from, to));
     if (isWanted && !isDuring(clientsDown, from - MS, to))
       yield `missed outage: ${inMs(service.outageNanos)}, but nothing succeeded from ${inMs(from)} to ${inMs(to)}`;
+  }
+  // An application's functions may be idle around a crash of all engines, so only the crash itself is a clear outage.
+  for (const { from, to } of enginesDown.map((each) => ({ ...each, to: Math.min(each.to, end) }))) {
+    const missed = endingIn(succeeded(twin), from, to).map((each) => each.end);
+    const length = largest(missed) - from;
+    if (
+      missed.length >= 10 &&
+      length >= 300 * MS &&
+      service.outageNanos < length / 2 &&
+      !isDuring(clientsDown, from, to)
+    )
+      yield `missed outage: ${inMs(service.outageNanos)}, but all engines were down from ${inMs(from)} to ${inMs(to)}`;
   }
   if (service.recoveryNanos < 0.8 * service.outageNanos - 50 * MS && !impacts.some(isUntold))
     yield `recovery before the outage ends: ${inMs(service.recoveryNanos)} against ${inMs(service.outageNanos)}`;
@@ -125,7 +173,11 @@ function* ofOutages(service, impacts, { own, twin, start, end, slowest, clientsD
 
 const isUntold = ({ recovery }) => recovery.kind === "untold";
 
-function* ofRecovery({ notRecovered }, impacts, { own, twin, end, slowest, clientsDown, isInner }) {
+function* ofRecovery(
+  { notRecovered },
+  impacts,
+  { own, twin, end, slowest, clientsDown, isInner, lastHealing, crashes },
+) {
   const from = 0.75 * end;
   const [tail, twinTail] = [own, twin].map((list) => endingIn(succeeded(list), from, end));
   const isClean = own.every(
@@ -145,20 +197,69 @@ function* ofRecovery({ notRecovered }, impacts, { own, twin, end, slowest, clien
   const isWanted = !isDuring(clientsDown, from, end) && !isInner;
   const late = endingIn(succeeded(own), 0.9 * end, end).length;
   const isDown = twinTail.length >= 20 && tail.length < twinTail.length / 2 && late < 0.2 * twinTail.length;
-  if (!notRecovered && isWanted && isDown && lostIn(own, end, slowest).length > 0 && !impacts.some(isUntold))
+  // A recurring fault can halve the last quarter, although service returns after each occurrence.
+  const lost = lostIn(own, end, slowest);
+  const isBack =
+    lastHealing > from &&
+    endingIn(succeeded(own), lastHealing, end).length > 0 &&
+    lost.every(
+      (each) => each.start < lastHealing && (each.state === "failed" || mayHaveDied(each, crashes, slowest)),
+    );
+  if (!notRecovered && isWanted && isDown && lost.length > 0 && !isBack && !impacts.some(isUntold))
     yield `missed non-recovery: ${tail.length} successes in the last quarter, against ${twinTail.length}`;
 }
 
-/** A pending request may still succeed if others of its kind have taken as long, for example with a retry. */
-function lostIn(list, end, slowest) {
-  const longest = {};
-  for (const { kind, latency } of succeeded(list)) longest[kind] = Math.max(longest[kind] ?? 0, latency);
-  const isOverdue = ({ kind, start }) =>
-    end - start > Math.max(3 * slowest[kind] + 200 * MS, 2 * (longest[kind] ?? 0));
-  return list.filter((each) => each.state === "failed" || (each.state === "pending" && isOverdue(each)));
+/** Each way of not recovering needs its own evidence, and so does a recovery. */
+function* ofFinalState(
+  { notRecovered, recoveryNanos, faults },
+  impacts,
+  { own, twin, end, slowest, lastFault, hasEndlessFaults },
+) {
+  const from = end - 1500 * MS;
+  const [tail, twinTail] = [own, twin].map((list) => inFlightIn(list, from, end));
+  const [waits, usualWaits] = [tail, twinTail].map((list) =>
+    list.map((each) => Math.min(each.end, end) - each.start),
+  );
+  const misses = own.flatMap((each, i) =>
+    each.state === "failed" || (each.state === "pending" && !(end - each.start <= slowest[each.kind]))
+      ? i
+      : [],
+  );
+  const longestStreak = largest(misses.slice(1).map((index, i) => index - misses[i]));
+  const lastStreak = succeeded(own.slice(misses.at(-1))).length;
+  const isOneKind = new Set(own.map(({ kind }) => kind)).size === 1;
+  // A lasting fault that delays few requests can spare all of the last ones.
+  const late = succeeded(own).filter(({ kind, latency }) => latency > 2 * slowest[kind]);
+  const recurs = late.some(({ start }) => start > late[0].end);
+  const isRefuted = {
+    // `ofOutages` checks the evidence for that outage.
+    stopped: !impacts.some(({ losses = [] }) =>
+      losses.some((each) => each.kind === "outage" && each.untilNanos >= end),
+    ),
+    failing: own.every(({ state }) => state === "ok") || (isOneKind && lastStreak >= 30 + 20 * longestStreak),
+    reduced:
+      isOneKind &&
+      succeeded(tail).length >= succeeded(twinTail).length &&
+      largest(waits) <= 1.1 * largest(usualWaits),
+    slow:
+      !(hasEndlessFaults && (tail.length === 0 || recurs)) &&
+      tail.length >= twinTail.length &&
+      largest(waits) <= largest(usualWaits) &&
+      sum(waits) <= sum(usualWaits),
+  }[notRecovered];
+  if (isRefuted) yield `false non-recovery: the end of the history does not show "${notRecovered}"`;
+
+  if (lostIn(twin, end, slowest).length > 0 || impacts.some(isUntold)) return;
+  const failed = own.filter(({ state }) => state === "failed");
+  if (failed.length >= 3 && faults?.length === 0) yield `missed effect: ${failed.length} requests failed`;
+  const later = failed.filter(({ start }) => start > lastFault + recoveryNanos + 50 * MS);
+  if (!notRecovered && later.length >= 3) yield `recovery too early: ${later.length} later requests failed`;
 }
 
-function* ofAvailability({ availability = 1 }, { own, twin, start, end, slowest, onlyClientsCrash }) {
+function* ofAvailability(
+  { availability = 1 },
+  { own, twin, start, end, slowest, crashes, isPoisson, onlyClientsCrash },
+) {
   if (onlyClientsCrash && availability < 0.98)
     yield `availability too low: ${availability.toFixed(3)}, but only clients crashed`;
   const expected = succeeded(twin);
@@ -166,14 +267,26 @@ function* ofAvailability({ availability = 1 }, { own, twin, start, end, slowest,
   if (demand < 200) return;
   // Availability averages over time, so each slice with demand has the same weight.
   const slices = [];
+  let awaited = 0;
   const timely = succeeded(own).filter(({ kind, latency }) => latency <= slowest[kind]);
   const late = succeeded(own).filter(({ kind, latency }) => latency > 2 * slowest[kind]);
   const [lost, usuallyLost] = [own, twin].map((list) => lostIn(list, end, slowest));
   for (let from = start; from < end; from += 250 * MS) {
     const begun = (list) => list.filter((each) => from <= each.start && each.start < from + 250 * MS).length;
     const wanted = endingIn(expected, from, from + 250 * MS).length;
-    if (wanted === 0) continue;
-    // Blocked clients may catch up within the slice, and the history omits their wait for a connection.
+    if (wanted === 0) {
+      // A request that still waits is demand, even if the twin has finished its load.
+      if (
+        inFlightIn(
+          [...lost.filter((each) => !mayHaveDied(each, crashes, slowest)), ...late],
+          from,
+          from + 250 * MS,
+        ).length > 0
+      )
+        awaited++;
+      continue;
+    }
+    // Blocked clients may catch up within the slice.
     const blocked = gapsIn(own, from, from + 250 * MS).filter(
       (gap) =>
         late.some((each) => each.start < gap.to && each.end >= gap.to) ||
@@ -188,9 +301,12 @@ function* ofAvailability({ availability = 1 }, { own, twin, start, end, slowest,
       lost: Math.max(0, begun(lost) - begun(usuallyLost)) / Math.max(begun(twin), begun(own), 1),
     });
   }
-  const [harmed, missing] = ["harmed", "lost"].map(
-    (field) => sum(slices.map((each) => each[field])) / slices.length,
-  );
+  const harmed = (awaited + sum(slices.map((each) => each.harmed))) / (awaited + slices.length);
+  // Random arrivals may crowd into a fault, so each lost request stands at most for the time until the next one.
+  const lostTime = sum(lost.map((each) => (own[own.indexOf(each) + 1]?.start ?? end) - each.start));
+  const missing =
+    Math.min(sum(slices.map((each) => each.lost)), isPoisson ? lostTime / (250 * MS) : Infinity) /
+    slices.length;
   if (1 - availability > harmed + 0.06)
     yield `availability too low: ${availability.toFixed(3)}, but at most ${harmed.toFixed(3)} were late, lost or not sent`;
   if (1 - availability < missing - 0.06 && lostIn(twin, end, slowest).length === 0)

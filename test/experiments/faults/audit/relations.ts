@@ -1,69 +1,4 @@
-/** Relations that hold within one report, or between the reports of two similar scenarios. They need no oracle. */
-
-const sum = (values) => values.reduce((a, b) => a + b, 0);
-const isKind = ({ operation }) => operation.startsWith("request ");
-const isTotal = ({ operation }) => operation === "request";
-
-function* sumsUp(where, rows, fields) {
-  for (const field of fields) {
-    const [total, kinds] = [isTotal, isKind].map((is) => sum(rows.filter(is).map((row) => row[field] ?? 0)));
-    if (total !== kinds) yield `wrong total: ${field} is ${total} in ${where}, but ${kinds} in its kinds`;
-  }
-}
-
-export function* totalsOf({ operations, failures = [], windows = [], faults }) {
-  if (![...operations, ...failures].some(isKind)) return;
-  yield* sumsUp("the failures", failures, ["failed", "unknown", "unanswered", "backlog"]);
-  for (const window of windows) {
-    yield* sumsUp("a window", window.operations, ["completed", "failures"]);
-    yield* sumsUp("a baseline", window.baseline.operations, ["completed", "failures"]);
-  }
-  for (const { operations: impacts } of faults.periods) {
-    const unserved = impacts.map(({ operation, unserved }) => ({ operation, ...unserved }));
-    yield* sumsUp("a fault's impact", unserved, ["failed", "unknown", "unanswered"]);
-  }
-  for (const { replication, availability, notRecovered } of faults.service.filter(isTotal)) {
-    const kinds = faults.service.filter((each) => isKind(each) && each.replication === replication);
-    const parts = kinds.flatMap((each) => each.availability ?? []);
-    if (availability < Math.min(...parts) - 1e-9 || availability > Math.max(...parts) + 1e-9)
-      yield `total availability outside its kinds: ${availability} against ${parts}`;
-    if (notRecovered && notRecovered !== "slow" && !kinds.some((each) => each.notRecovered))
-      yield `wrong total: it is "${notRecovered}", but every kind has recovered`;
-  }
-}
-
-export const EXPECTATIONS = ["outage < 1us", "availability >= 99%"];
-
-const UNITS = { us: 1e3, ms: 1e6, s: 1e9 };
-
-/** `text` is what the terminal shows. */
-export function* agreementOf({ faults: { service }, expectations: [outage, availability] }, text) {
-  if (service.length === 0) return;
-  const longest = Math.max(...service.map(({ outageNanos }) => outageNanos));
-  if (outage.measured !== longest || outage.held !== longest < 1e3)
-    yield `disagreement: expect measures an outage of ${outage.measured}, but the JSON has ${longest}`;
-  const means = [...new Set(service.map(({ operation }) => operation))].flatMap((operation) => {
-    const values = service.flatMap((each) => (each.operation === operation ? (each.availability ?? []) : []));
-    return values.length === 0 ? [] : [[operation, sum(values) / values.length]];
-  });
-  if (means.length > 0 && Math.abs(availability.measured - Math.min(...means.map(([, mean]) => mean))) > 1e-9)
-    yield `disagreement: expect measures an availability of ${availability.measured}, but the JSON has ${means}`;
-
-  const summary = text.split("\n\n")[1].replace(/\s+/g, " ").slice(2);
-  const isStopped = service.some(({ notRecovered }) => notRecovered === "stopped");
-  if (isStopped !== /^[\w ]+ stopped and did not recover/.test(summary))
-    yield `disagreement: the JSON has ${isStopped ? "a" : "no"} stopped operation, but the summary is: ${summary}`;
-  if (
-    longest > 0 &&
-    !/unavailable|did not recover|blocked|not served|no response (for|\d+ times)/.test(summary)
-  )
-    yield `disagreement: the JSON has an outage, but the summary is: ${summary}`;
-  const [, operation, value, unit] = /^([\w ]+) was unavailable for ([\d.]+) (\w+) after/.exec(summary) ?? [];
-  const isShown = (each) =>
-    each.operation === operation && Math.abs(each.outageNanos / (value * UNITS[unit]) - 1) < 0.01;
-  if (operation !== undefined && !service.some(isShown))
-    yield `disagreement: the JSON lacks the outage in: ${summary}`;
-}
+/** Relations between the reports of two similar scenarios. They need no oracle. */
 
 const verdictsOf = ({ faults, failures = [] }, pick) =>
   JSON.stringify([
@@ -119,6 +54,8 @@ export const RELATIONS = {
   longer: {
     change: () => ({ duration: "7s" }),
     *compare({ report, end, hasEndlessFaults }, other) {
+      // While one operation is down, the long requests that depend on it may only seem to be in time.
+      if (report.faults.service.some(({ notRecovered }) => notRecovered === "stopped")) return;
       for (const { replication, operation, outageNanos, recoveryNanos, notRecovered } of report.faults
         .service) {
         const lastNanos = Math.max(0, ...report.faults.periods.map(({ fromNanos }) => fromNanos));

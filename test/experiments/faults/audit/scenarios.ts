@@ -12,6 +12,7 @@ export const WARMUP_MS = 500;
 const KINDS = {
   pause: (of) => ({ pause: of }),
   crash: (of) => ({ crash: of }),
+  lostDisk: (of) => ({ crash: { of, host: "on", disk: "lost" } }),
   partition: (of) => ({ partition: of }),
   oneWay: (of) => ({ partition: { of, shape: "oneWay" } }),
   delay: (of) => ({ delay: { of, by: "20ms" } }),
@@ -31,11 +32,12 @@ const KINDS = {
 
 function faultsOn(targets) {
   const once = fc.record({
-    at: oneOf(1000, 1500, 2100, 2600).map(ms),
+    // Round times make faults coincide with each other and with paced requests.
+    at: fc.oneof(oneOf(1000, 1500, 2100, 2600), fc.integer({ min: 1000, max: 2600 })).map(ms),
     for: oneOf("400ms", "1ms", "100ms", "1500ms", undefined),
   });
   const recurring = fc.record({
-    every: oneOf("700ms", "300ms"),
+    every: oneOf("700ms", "300ms", "exponential 700ms"),
     for: oneOf("50ms", "200ms"),
     from: oneOf("1s"),
     until: oneOf("3s", undefined),
@@ -74,9 +76,9 @@ function arrivalOf(rate, latencyMs, isApplication) {
 const named = (workloads) => workloads.map((each, i) => ({ name: `w${i}`, ...each }));
 
 /** A system whose clients call its operations directly. */
-function direct(fields, mixes, targets) {
+function direct(fields, mixes, targets, rates = [60, 150, 60, 150, 12]) {
   const workload = (mix, i) =>
-    oneOf(60, 150).chain((rate) =>
+    oneOf(...rates).chain((rate) =>
       fc.record({
         arrival: arrivalOf(rate, 4, false),
         mix: oneOf(mix),
@@ -100,6 +102,7 @@ const CUTS = { localCut: "4ms", globalCut: "4ms" };
 const boki = direct(
   fc.record({
     cluster: fc.record({ engines: oneOf(2, 3), storages: oneOf(3, 4), spareSequencers: oneOf(0, 1) }),
+    reconfigure: oneOf(...Array(5), [{ at: "1700ms" }]),
     boki: oneOf("300ms", "1s").map((zookeeperSessionTimeout) => ({ ...CUTS, zookeeperSessionTimeout })),
   }),
   mixesOf("append", "readPrev"),
@@ -123,6 +126,9 @@ const others = [
 ].map(([system, write, read, targets, settings]) =>
   direct(oneOf({ system, settings }), mixesOf(write, read), targets),
 );
+
+/** At this rate, the second before the first fault can replace the twin. */
+const busy = direct(oneOf({ system: "abd" }), [[{ write: 1 }]], ["replica-1", "replicas"], [3000]);
 
 /** Each kind has a name, its work, its latency and its rate. `Render` overloads its cores. */
 const PING = ["Ping", { cpu: "200us" }, 1, 100];
@@ -215,7 +221,7 @@ export const faultScenarios = fc
     system: fc.oneof(
       { arbitrary: applications, weight: 4 },
       { arbitrary: boki, weight: 2 },
-      { arbitrary: fc.oneof(...others), weight: 3 },
+      { arbitrary: fc.oneof(...others, busy), weight: 3 },
       { arbitrary: fc.oneof(...libraries), weight: 1 },
     ),
     seed: fc.integer({ min: 1, max: 1000 }),
