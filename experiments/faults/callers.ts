@@ -39,7 +39,7 @@ export const withoutOrphans = (timeline: Timeline, usualMaxNanos: Nanos): Timeli
   ),
 });
 
-/** Both lists are in time order. */
+/** All lists are in time order. */
 export interface DownTimes {
   /**
    * The periods in which the twin's operations do not show the demand. A stopped client wants nothing, and an application's
@@ -48,6 +48,8 @@ export interface DownTimes {
   readonly unknownDemand: readonly Interval[];
   /** Boki's engines serve the log and also host its callers, so a crash of all is an outage even if no operation is left to wait. */
   readonly enginesDown: readonly Interval[];
+  /** While all its clients are paused, an operation does not wait for the service. */
+  readonly clientsPaused: readonly Interval[];
 }
 
 export function downTimesOf(
@@ -74,7 +76,14 @@ export function downTimesOf(
   const callersDown = downWith((process) =>
     loads.length === 0 ? isClient(process) : loads.some(({ name }) => process === `client-${name}`),
   );
-  if (!LOG_OPERATIONS.includes(operation)) return { unknownDemand: callersDown, enginesDown: [] };
+  const clientsPaused = merged(
+    periods
+      .filter((each) => each.kind === "pause" && stopsOnlyClients(each) && loads.length > 0)
+      .filter(({ struck }) => loads.every(({ name }) => struck.includes(`client-${name}`)))
+      .map((each) => ({ fromNanos: each.fromNanos, untilNanos: restartOf(each) })),
+  );
+  if (!LOG_OPERATIONS.includes(operation))
+    return { unknownDemand: callersDown, enginesDown: [], clientsPaused };
   const always = { fromNanos: 0, untilNanos: Infinity };
   const allDownUntil = (endOf: typeof backAt): Interval[] => {
     const down = engines.map((engine) => downWith((process) => process === engine, endOf));
@@ -84,6 +93,8 @@ export function downTimesOf(
   return {
     unknownDemand: unknown.flatMap((period) => without(period, allDownUntil(backAt))),
     enginesDown: allDownUntil(restartOf),
+    // Functions go on using the log without their client.
+    clientsPaused: engines.length === 0 ? clientsPaused : [],
   };
 }
 

@@ -12,7 +12,7 @@ import type { Observation, Symptom } from "./observation.ts";
 import { differs, type Rise, risesOf } from "./scan.ts";
 import {
   begunWithin,
-  completedWithin,
+  completedIn,
   firstAtOrAfter,
   type Interval,
   latencyOf,
@@ -115,18 +115,15 @@ function unrecoveredIn(
   const isStuck = stuckFromNanos < untilNanos;
   if (last === undefined && !isStuck) return [];
   const rest = { fromNanos: Math.max(seen.fromNanos, last?.untilNanos ?? stuckFromNanos), untilNanos };
-  const completedIn = (timeline: Timeline, fromNanos: Nanos): number =>
-    sum(
-      without({ fromNanos, untilNanos }, unknownDemand).map((each) =>
-        completedWithin(timeline, each.fromNanos, each.untilNanos),
-      ),
-    );
-  const isShortFrom = (nanos: Nanos): boolean =>
-    completedIn(own, nanos) < (isStuck ? 1 - CHANGE_MIN : 0.5) * completedIn(baseline.timeline, nanos);
-  const [done, usual] = [completedIn(own, rest.fromNanos), completedIn(baseline.timeline, rest.fromNanos)];
-  const isStray = last !== undefined && lengthOf(rest) < lengthOf(last) && done < UNSERVED_MIN;
-  const isMissing = usual - done >= UNSERVED_MIN && (isStray || isClearlyFewer(done, usual, baseline));
-  return isMissing && isShortFrom(rest.fromNanos) && isShortFrom(untilNanos - lengthOf(rest) / 2)
-    ? [rest]
-    : [];
+  const countsFrom = (fromNanos: Nanos): [done: number, usual: number] => {
+    const wanted = without({ fromNanos, untilNanos }, unknownDemand);
+    return [completedIn(own, wanted), completedIn(baseline.timeline, wanted)];
+  };
+  const [done, usual] = countsFrom(rest.fromNanos);
+  const [lateDone, lateUsual] = countsFrom(untilNanos - lengthOf(rest) / 2);
+  const fractionMin = isStuck ? 1 - CHANGE_MIN : 0.5;
+  if (done >= fractionMin * usual || lateDone > fractionMin * lateUsual) return [];
+  // A stray success or two are no recovery.
+  const isStray = done < UNSERVED_MIN && (isStuck || lengthOf(rest) < lengthOf(last!));
+  return usual - done >= UNSERVED_MIN && (isStray || isClearlyFewer(done, usual, baseline)) ? [rest] : [];
 }

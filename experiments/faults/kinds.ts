@@ -13,6 +13,7 @@ import {
   firstAtOrAfter,
   type Interval,
   isMiss,
+  latencyOf,
   lengthOf,
   merged,
   overlaps,
@@ -48,8 +49,12 @@ export function totalOf(kinds: readonly Effects[], whole: Effects, own: Timeline
     .flatMap((period) => partialLossesIn(period, kinds));
   const unserved = kinds.flatMap((each) => each.unserved ?? []);
   const slow = latestOf(kinds.map((each) => each.slow));
-  // The percentiles also change if one kind is missing from the mix.
-  const isSameMix = lost.length === 0 && whole.seen.unknownDemand.length === 0;
+  // The percentiles also change if one kind is missing from the mix, and a kind that is overloaded anyway looks slow among the others.
+  const { unknownDemand, baseline } = whole.seen;
+  const isSameMix =
+    lost.length === 0 &&
+    unknownDemand.length === 0 &&
+    baseline.attempts.every((each) => latencyOf(each) <= baseline.maxNanos);
   return {
     seen: whole.seen,
     slow: whole.slow && (slow ?? (isSameMix ? whole.slow : undefined)),

@@ -137,7 +137,7 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
         ? each.attempts
         : kinds.flatMap((kind) => kind.attempts).sort((a, b) => a.startNanos - b.startNanos);
     const baseline = mayDrift ? withDrift(each.baseline) : each.baseline;
-    const { unknownDemand, enginesDown } = downTimesOf(run, operation, attempts, baseline.maxNanos);
+    const downTimes = downTimesOf(run, operation, attempts, baseline.maxNanos);
     const untilNanos = Math.min(scenario.warmupNanos + scenario.durationNanos, baseline.loadEndNanos);
     const loaded = activeWithin(demandFor(scenario, operation), measured.fromNanos, untilNanos);
     return {
@@ -146,9 +146,9 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
       overdueNanos,
       attempts,
       baseline,
-      unknownDemand,
+      unknownDemand: downTimes.unknownDemand,
       stuckFromNanos: stuckSince(scenario, operation, parts),
-      silences: silencesOf({ own, attempts, baseline, unknownDemand, enginesDown, loaded }, run),
+      silences: silencesOf({ own, attempts, baseline, loaded, ...downTimes }, run),
       latencyIn: latencyCurve(baseline, stallNanos),
       missesIn: missFinder(baseline),
       loaded,

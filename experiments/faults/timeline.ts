@@ -171,6 +171,9 @@ export function latenciesOfSuccesses(
 export const completedWithin = ({ atNanos }: Timeline, fromNanos: Nanos, untilNanos: Nanos): number =>
   firstAtOrAfter(atNanos, untilNanos) - firstAtOrAfter(atNanos, fromNanos);
 
+export const completedIn = (timeline: Timeline, periods: readonly Interval[]): number =>
+  periods.reduce((count, each) => count + completedWithin(timeline, each.fromNanos, each.untilNanos), 0);
+
 /** Returns statistics of the completions in [from, until). */
 export function periodStats(
   { atNanos, latenciesNanos }: Timeline,

@@ -1,5 +1,7 @@
 /** Relations between the reports of two similar scenarios. They need no oracle. */
 
+import { isQueueing } from "./history.ts";
+
 const verdictsOf = ({ faults, failures = [] }, pick) =>
   JSON.stringify([
     faults.service.map((each) => JSON.stringify([each.replication, each.operation, pick(each)])).sort(),
@@ -53,7 +55,7 @@ export const RELATIONS = {
   },
   longer: {
     change: () => ({ duration: "7s" }),
-    *compare({ report, end, hasEndlessFaults }, other) {
+    *compare({ report, end, hasEndlessFaults, calls, crashes }, other) {
       // While one operation is down, the long requests that depend on it may only seem to be in time.
       if (report.faults.service.some(({ notRecovered }) => notRecovered === "stopped")) return;
       for (const { replication, operation, outageNanos, recoveryNanos, notRecovered } of report.faults
@@ -63,6 +65,13 @@ export const RELATIONS = {
         const later = other.report.faults.service.find(
           (each) => each.replication === replication && each.operation === operation,
         );
+        // An overloaded system can collapse in the added time, which is a new outage.
+        const isNew = other.report.faults.periods
+          .flatMap(({ operations, together = [] }) => [...operations, ...together])
+          .some(
+            (each) => each.outageNanos === later.outageNanos && each.outageFromNanos + each.outageNanos > end,
+          );
+        if (isNew && isQueueing(calls, { crashes, end })) continue;
         if (Math.abs(later.outageNanos - outageNanos) > 0.1 * outageNanos + 20e6)
           yield `a longer run changes the outage of ${operation} from ${outageNanos} to ${later.outageNanos}`;
       }
