@@ -5,6 +5,7 @@ import { LOG_OPERATIONS } from "../../models/system/run/operation-names.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import type { Nanos } from "../../sim/units.ts";
 import type { FaultPeriodResult } from "../result/result.ts";
+import type { Baseline } from "./baseline.ts";
 import {
   type Attempt,
   firstBegun,
@@ -56,7 +57,7 @@ export function downTimesOf(
   { scenario, periods, engines = [] }: FaultedCallers,
   operation: string,
   attempts: readonly Attempt[],
-  usualMaxNanos: Nanos,
+  { normalAt }: Baseline,
 ): DownTimes {
   const system = systemOf(scenario);
   const restartOf = ({ untilNanos }: Struck): Nanos => untilNanos ?? Infinity;
@@ -64,7 +65,9 @@ export function downTimesOf(
   const backAt = (fault: Struck): Nanos => {
     const next = attempts[firstBegun(attempts, restartOf(fault))];
     if (!fault.struck.some(isClient)) return next?.startNanos ?? restartOf(fault);
-    return next === undefined ? Infinity : Math.min(next.endNanos, next.startNanos + usualMaxNanos);
+    if (next === undefined) return Infinity;
+    const [medianNanos = 0] = normalAt(next.startNanos).tailNanos;
+    return Math.min(next.endNanos, next.startNanos + medianNanos);
   };
   const downWith = (isHit: (process: string) => boolean, endOf = backAt): Interval[] =>
     merged(

@@ -5,11 +5,12 @@
 
 import { ALL_REQUESTS, isKindOfRequest } from "../../models/system/run/operation-names.ts";
 import { sum } from "../../sim/metrics/sum.ts";
-import { type Loss, lostNanosOf } from "../result/impact.ts";
+import { type Loss, lostNanosOf, UNSERVED_MIN } from "../result/impact.ts";
 import type { Effects } from "./effects.ts";
 import type { Observation, Symptom } from "./observation.ts";
 import {
   begunWithin,
+  completedWithin,
   firstAtOrAfter,
   type Interval,
   isMiss,
@@ -44,7 +45,9 @@ export function totalOf(kinds: readonly Effects[], whole: Effects, own: Timeline
   const outages = [...confirmed, ...shared]
     .map((each) => ({ ...each, count: Math.round(each.count) }))
     .sort((a, b) => a.fromNanos - b.fromNanos);
-  const partial = merged(lost)
+  // One miss of a rare kind stands for a long time, which must not dilute the losses of the others.
+  const clear = merged(lost.filter(({ count }) => count >= UNSERVED_MIN));
+  const partial = [...clear, ...merged(lost).flatMap((period) => without(period, clear))]
     .flatMap((period) => without(period, outages))
     .flatMap((period) => partialLossesIn(period, kinds));
   const unserved = kinds.flatMap((each) => each.unserved ?? []);
@@ -68,8 +71,11 @@ export function totalOf(kinds: readonly Effects[], whole: Effects, own: Timeline
       outages.at(-1)?.untilNanos === whole.seen.events.measured.untilNanos &&
       kinds.some(({ isStopped }) => isStopped),
     deficit: latestOf(
-      kinds.map(({ isStopped, deficit, seen }) =>
-        isStopped ? { untilNanos: seen.untilNanos, goesOn: true } : deficit,
+      kinds.map(({ isStopped, deficit, losses, seen }) =>
+        // An outage that outlasts the observation belongs to one episode with the next fault, or both would count it.
+        isStopped || losses.some(({ kind, untilNanos }) => kind === "outage" && untilNanos > seen.untilNanos)
+          ? { untilNanos: seen.untilNanos, goesOn: true }
+          : deficit,
       ),
     ),
   };
@@ -78,15 +84,18 @@ export function totalOf(kinds: readonly Effects[], whole: Effects, own: Timeline
 /** Returns the gaps between all successes that fill most of an outage of the kinds that have most of the demand. */
 function sharedOutagesOf(lost: readonly Loss[], { baseline }: Observation, { atNanos }: Timeline): Loss[] {
   const outages = lost.filter(({ kind }) => kind === "outage");
-  return merged(outages).flatMap((period): Loss[] => {
+  const gaps = [...merged(outages), ...outages].flatMap((period) => {
     const inside = atNanos.slice(
       firstAtOrAfter(atNanos, period.fromNanos),
       firstAtOrAfter(atNanos, period.untilNanos),
     );
-    const gap = [period.fromNanos, ...inside]
+    return [period.fromNanos, ...inside]
       .map((fromNanos, i) => ({ fromNanos, untilNanos: inside[i] ?? period.untilNanos }))
-      .find((each) => 2 * lengthOf(each) > lengthOf(period));
-    if (gap === undefined) return [];
+      .filter((each) => 2 * lengthOf(each) > lengthOf(period));
+  });
+  const distinct = gaps.filter((gap, i) => gaps.findIndex((each) => overlaps(each, gap)) === i);
+  return distinct.flatMap((gap): Loss[] => {
+    if (completedWithin(baseline.timeline, gap.fromNanos + 1, gap.untilNanos) < UNSERVED_MIN) return [];
     const count = countOf(outages.flatMap((each) => partOf(each, gap)));
     const isMost = 2 * count >= begunWithin(baseline.attempts, gap).length;
     return isMost ? [{ ...gap, kind: "outage", share: 1, count }] : [];

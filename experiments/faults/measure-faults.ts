@@ -137,7 +137,7 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
         ? each.attempts
         : kinds.flatMap((kind) => kind.attempts).sort((a, b) => a.startNanos - b.startNanos);
     const baseline = mayDrift ? withDrift(each.baseline) : each.baseline;
-    const downTimes = downTimesOf(run, operation, attempts, baseline.maxNanos);
+    const downTimes = downTimesOf(run, operation, attempts, baseline);
     const untilNanos = Math.min(scenario.warmupNanos + scenario.durationNanos, baseline.loadEndNanos);
     const loaded = activeWithin(demandFor(scenario, operation), measured.fromNanos, untilNanos);
     return {

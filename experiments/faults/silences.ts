@@ -96,10 +96,10 @@ function causeOf(gap: Gap, waits: Waits, { faultStartsNanos }: RunEvents): Nanos
 /** Whether the waits show that a gap was not idle time. */
 function isBlocked(
   gap: Gap,
-  { waiting, nanos }: Waits,
+  { waiting, nanos, fromNanos }: Waits,
   causeNanos: Nanos | undefined,
   baseline: Baseline,
-  { viewChangesNanos, stallNanos }: RunEvents,
+  { viewChangesNanos, faultEndsNanos, stallNanos }: RunEvents,
 ): boolean {
   const hasCause =
     (causeNanos ?? lastWithin(viewChangesNanos, gap.earliestNanos, gap.untilNanos)) !== undefined;
@@ -110,7 +110,11 @@ function isBlocked(
   );
   if (!isReleased && Math.max(waiting.length, gap.expected - 1) < UNSERVED_MIN) return false;
   // If the gap is mostly idle time, a short wait at its end is only a slow operation.
-  if (gap.isUnwanted && nanos <= Math.min(stallNanos, lengthOf(gap) / 2)) return false;
+  const isAfterFaults =
+    (lastWithin(faultEndsNanos, causeNanos ?? Infinity, gap.untilNanos) ?? Infinity) < fromNanos &&
+    lastWithin(viewChangesNanos, gap.earliestNanos, gap.untilNanos) === undefined &&
+    !waiting.some(isMiss);
+  if ((gap.isUnwanted || isAfterFaults) && nanos <= Math.min(stallNanos, lengthOf(gap) / 2)) return false;
   // An overloaded system has long gaps with or without the fault.
   return nanos > 2 * gap.usualNanos && nanos > 2 * longestWaitIn(gap, baseline);
 }

@@ -1,6 +1,6 @@
 /**
  * Judges the conclusions of a report by the client histories of its run and of the same seed without faults. It uses no code
- * of the reports. Its margins are wide enough for any reasonable definition of the metrics, so each failed check is a bug in the report.
+ * of the reports. Its margins are meant to admit any reasonable definition of the metrics.
  */
 
 import {
@@ -258,7 +258,7 @@ function* ofFinalState(
 
 function* ofAvailability(
   { availability = 1 },
-  { own, twin, start, end, slowest, crashes, isPoisson, onlyClientsCrash },
+  { own, twin, start, end, slowest, crashes, clientsDown, isPoisson, onlyClientsCrash },
 ) {
   if (onlyClientsCrash && availability < 0.98)
     yield `availability too low: ${availability.toFixed(3)}, but only clients crashed`;
@@ -271,6 +271,8 @@ function* ofAvailability(
   const timely = succeeded(own).filter(({ kind, latency }) => latency <= slowest[kind]);
   const late = succeeded(own).filter(({ kind, latency }) => latency > 2 * slowest[kind]);
   const [lost, usuallyLost] = [own, twin].map((list) => lostIn(list, end, slowest));
+  // A request that died with its own client says nothing about the service.
+  const unserved = lost.filter((each) => each.state === "failed" || !mayHaveDied(each, clientsDown, slowest));
   for (let from = start; from < end; from += 250 * MS) {
     const begun = (list) => list.filter((each) => from <= each.start && each.start < from + 250 * MS).length;
     const wanted = endingIn(expected, from, from + 250 * MS).length;
@@ -298,7 +300,7 @@ function* ofAvailability(
         1 - endingIn(timely, from, from + 250 * MS).length / wanted,
         begun(lost) / (begun(own) || 1),
       ),
-      lost: Math.max(0, begun(lost) - begun(usuallyLost)) / Math.max(begun(twin), begun(own), 1),
+      lost: Math.max(0, begun(unserved) - begun(usuallyLost)) / Math.max(begun(twin), begun(own), 1),
     });
   }
   const harmed = (awaited + sum(slices.map((each) => each.harmed))) / (awaited + slices.length);

@@ -18,7 +18,9 @@ function* sameVerdicts(change, report, other, pick) {
 /** Faults and processes are numbered by their order, and the numbers select random streams. */
 function isSameRun(run, other) {
   const timesOf = ({ requests }) => String(requests.map(({ end }) => end).sort());
-  return run.replications === 1 && timesOf(run) === timesOf(other);
+  const faultsOf = ({ report }) =>
+    String(report.faults.periods.flatMap((each) => (each.untouched ? [] : each.fromNanos)));
+  return run.replications === 1 && faultsOf(run) === faultsOf(other) && timesOf(run) === timesOf(other);
 }
 
 /** Each relation changes a scenario, and compares the two runs. A run has a report and requests. */
@@ -46,8 +48,7 @@ export const RELATIONS = {
   order: {
     change: ({ faults, workload }) => ({ faults: faults.toReversed(), workload: workload.toReversed() }),
     *compare(run, other) {
-      const touchedIn = ({ report }) => report.faults.periods.filter(({ untouched }) => !untouched).length;
-      if (!isSameRun(run, other) || touchedIn(run) !== touchedIn(other)) return;
+      if (!isSameRun(run, other)) return;
       yield* sameVerdicts("the order in the file", run.report, other.report, ({ faults }) =>
         faults.toSorted(),
       );
