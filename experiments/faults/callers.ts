@@ -101,7 +101,7 @@ export function downTimesOf(
   };
 }
 
-/** Returns since when a closed-loop client of an operation has waited in vain, for this operation or for another one. */
+/** Returns the start of the earliest overdue request, of any kind, that blocks one of this operation's closed-loop clients. */
 export function stuckSince(
   scenario: AnyScenario,
   operation: string,

@@ -123,7 +123,7 @@ function unrecoveredIn(
   const [lateDone, lateUsual] = countsFrom(untilNanos - lengthOf(rest) / 2);
   const fractionMin = isStuck ? 1 - CHANGE_MIN : 0.5;
   if (done >= fractionMin * usual || lateDone > fractionMin * lateUsual) return [];
-  // A stray success or two are no recovery.
+  // One or two isolated successes do not show a recovery.
   const isStray = done < UNSERVED_MIN && (isStuck || lengthOf(rest) < lengthOf(last!));
   return usual - done >= UNSERVED_MIN && (isStray || isClearlyFewer(done, usual, baseline)) ? [rest] : [];
 }

@@ -44,7 +44,7 @@ export interface Gap extends LongGap {
   readonly earliestNanos: Nanos;
   /** The baseline's completions in the gap. */
   readonly expected: number;
-  /** When the first few of them had gone missing. Infinite unless the gap is busy. */
+  /** The time by which the baseline had completed `UNSERVED_MIN` operations in the gap. Infinite unless the gap is busy. */
   readonly missedNanos: Nanos;
   readonly loadEndNanos: Nanos;
   /** Whether it lasts to the end of the run. */
@@ -78,7 +78,7 @@ function longGapsOf(
     const untilNanos = Math.min(measured.untilNanos, atNanos[i] ?? measured.untilNanos);
     if (untilNanos <= (faultStartsNanos[0] ?? Infinity)) continue;
     const standard = fromNanos < nearUntilNanos ? near : later;
-    // Long requests wait long after an idle time, which excuses no gap while the baseline keeps completing them.
+    // Long requests inflate the usual wait. If the baseline completes many in this period, its longest gap here is the limit.
     const isDense =
       untilNanos - fromNanos > stallNanos &&
       2 * completedIn(timeline, without({ fromNanos: fromNanos + 1, untilNanos }, unknownDemand)) >=

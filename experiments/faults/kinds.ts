@@ -157,7 +157,7 @@ function partOf(loss: Loss, period: Interval): Loss[] {
   ];
 }
 
-/** The outage of one kind is a partial loss of all requests. What became of that kind's requests names it. */
+/** The outage of one kind is a partial loss of all requests. The outcomes of that kind's requests classify the loss. */
 function kindOfOutage(outage: Interval, { all }: Observation): Loss["kind"] {
   const present = all.filter(
     ({ startNanos, endNanos }) => startNanos < outage.untilNanos && endNanos >= outage.fromNanos,

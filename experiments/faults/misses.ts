@@ -71,7 +71,7 @@ function missesOf(rises: readonly Rise[], seen: Observation): Misses {
   return { untilNanos: Math.max(fromNanos, startOf(end - 1)), goesOn, misses, periods };
 }
 
-/** A miss stands for the time until the next operation, but not for a time in which nobody may have wanted one. */
+/** Returns the latest end of the loss period of an unsuccessful operation. The period excludes later time without known demand. */
 function wantedUntil({ startNanos, endNanos }: Attempt, { baseline, unknownDemand }: Observation): Nanos {
   const nextNanos = baseline.attempts[firstBegun(baseline.attempts, startNanos + 1)]?.startNanos ?? endNanos;
   const unknown = unknownDemand.find(({ untilNanos }) => untilNanos > nextNanos);

@@ -78,7 +78,7 @@ export function summariseService(periods: readonly FaultPeriodResult[]): Service
   });
 }
 
-/** Of overlapping faults, those that began after the last outage did not cause one. */
+/** Returns the faults that began before the last outage ended. A later fault cannot have caused an outage. */
 function causesOf(impact: Impact, periods: readonly FaultPeriodResult[]): string[] {
   const outages = [
     ...(impact.losses ?? []).filter(({ kind }) => kind === "outage"),

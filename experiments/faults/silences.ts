@@ -134,7 +134,7 @@ function startOf(
   return Math.max(downNanos, Math.min(waits.fromNanos, offered?.fromNanos ?? 0));
 }
 
-/** The fault's end likewise fills in the time after the last evidence. */
+/** Returns the end of a silence. If a fault ends between the last wait and the next success, the silence ends with that fault. */
 function endOf(
   { untilNanos, loadEndNanos, isBusy, isLast }: Gap,
   waits: Waits,

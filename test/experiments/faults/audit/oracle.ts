@@ -1,6 +1,6 @@
 /**
  * Judges the conclusions of a report by the client histories of its run and of the same seed without faults. It uses no code
- * of the reports. Its margins are meant to admit any reasonable definition of the metrics.
+ * of the reports. The margins are wide, so that the checks do not depend on the exact definitions of the metrics.
  */
 
 import {
@@ -121,7 +121,7 @@ function* ofOutages(service, impacts, facts) {
   ).length;
   for (const { from, to, length } of gapsIn(own, start, end)) {
     if (length < 300 * MS || service.outageNanos >= length / 2) continue;
-    // Under a sparse load, a gap is clear only if it is long and has many of the requests that arrived in vain.
+    // Under a sparse load, a gap is a clear outage only if it is long and at least half of the late or lost requests began in it.
     const arrived = own.filter((each) => from < each.start && each.start < to).length;
     const expectedMin = length >= 1000 * MS && arrived >= Math.max(10, unserved / 2) ? 10 : 30;
     if (endingIn(succeeded(twin), from, to).length < expectedMin) continue;
@@ -145,7 +145,7 @@ function* ofOutages(service, impacts, facts) {
       failing.length >= 3 &&
       failing[0].start < from + length / 4 &&
       largest(failing.map((each) => each.end)) > to - length / 4;
-    // The log operations of a function that has crashed stay pending, but nobody waits for them.
+    // A crashed function's log operations stay pending in the history, although their caller no longer exists.
     const mayBeKilled = isInner && crashes.some((each) => from < each.from && each.from < to);
     const isStuck =
       !mayBeKilled &&
