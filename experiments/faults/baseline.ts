@@ -65,6 +65,13 @@ export interface Normal {
 export const isClearlyFewer = (count: number, usual: number, { dispersion }: Baseline): boolean =>
   usual - count > 2 * Math.sqrt(2 * dispersion * usual);
 
+/** Returns the end of the load. An overloaded baseline can stop completing operations while its clients go on sending. */
+export const demandEndOf = ({ loadEndNanos, attempts }: Baseline): Nanos =>
+  attempts.reduce(
+    (last, each) => (each.startNanos > loadEndNanos ? Math.max(last, each.endNanos) : last),
+    loadEndNanos,
+  );
+
 /** Returns the period before the faults if it can stand in for the twin run. */
 export function steadyPeriodBefore(
   timelines: readonly Timeline[],

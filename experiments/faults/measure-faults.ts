@@ -11,6 +11,7 @@ import type { FaultPeriodResult, OutageResult, ServiceResult } from "../result/r
 import { attribute, type Period } from "./attribution.ts";
 import {
   type Baseline,
+  demandEndOf,
   RARE_COMPLETIONS,
   repeatedBaseline,
   steadyPeriodBefore,
@@ -122,6 +123,9 @@ function isCertain({ service, periods }: MeasuredFaults, baselines: readonly Bas
 function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFaults {
   const { scenario, replication, measured, stallNanos } = run;
   const mayDrift = run.hasLoops && hasConstantLoad(scenario, run.timelines, measured);
+  const endNanos = scenario.warmupNanos + scenario.durationNanos;
+  const loadedUntil = (operation: string, untilNanos: Nanos): Interval[] =>
+    activeWithin(demandFor(scenario, operation), measured.fromNanos, Math.min(endNanos, untilNanos));
   const judged = baselines.map((baseline) => {
     const { operation } = baseline.timeline;
     const own = withoutOrphans(timelineOf(run.timelines, operation), baseline.maxNanos);
@@ -138,8 +142,7 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
         : kinds.flatMap((kind) => kind.attempts).sort((a, b) => a.startNanos - b.startNanos);
     const baseline = mayDrift ? withDrift(each.baseline) : each.baseline;
     const downTimes = downTimesOf(run, operation, attempts, baseline);
-    const untilNanos = Math.min(scenario.warmupNanos + scenario.durationNanos, baseline.loadEndNanos);
-    const loaded = activeWithin(demandFor(scenario, operation), measured.fromNanos, untilNanos);
+    const loaded = loadedUntil(operation, baseline.loadEndNanos);
     return {
       operation,
       own,
@@ -158,7 +161,7 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
   const periods = pooled(attributed, run.periods, operations, run).map((each) => ({ replication, ...each }));
   const summaries = summariseService(periods);
   const impacts = episodesOf(periods).flatMap((episode) => episode.operations);
-  const service = operations.map(({ own: { operation }, baseline, loaded }): ServiceResult => {
+  const service = operations.map(({ own: { operation }, baseline }): ServiceResult => {
     const summary = summaries.find((each) => each.operation === operation);
     const losses = impacts.flatMap((each) => (each.operation === operation && each.losses) || []);
     return {
@@ -166,7 +169,7 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
       ...(losses.length > 0 && { lostOperations: sum(losses.map(({ count }) => count)) }),
       // An operation that never succeeds even without faults, such as an endless loop, has no availability.
       ...((baseline.maxNanos > 0 || baseline.timeline.atNanos.length > 0) && {
-        availability: availabilityOf(losses, loaded),
+        availability: availabilityOf(losses, loadedUntil(operation, demandEndOf(baseline))),
       }),
     };
   });

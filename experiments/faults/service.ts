@@ -30,6 +30,7 @@ export function summariseService(periods: readonly FaultPeriodResult[]): Service
         replication: own[0]!.replication,
         faults: own.map(({ fault }) => fault),
         causes: causesOf(impact, own),
+        origins: own.flatMap((each) => (beginsInLastOutage(each, impact, own[0]!) ? [] : each.fault)),
         faultsLast: own.every(lastsToEnd),
       })),
   );
@@ -62,11 +63,14 @@ export function summariseService(periods: readonly FaultPeriodResult[]): Service
     const outageFaults = [...new Set(costly.flatMap(({ causes }) => causes))];
     const named =
       unrecovered?.faults ?? (costly.length > 0 ? outageFaults : affected.flatMap(({ faults }) => faults));
+    const origins = (unrecovered ? [unrecovered, ...costly] : affected).flatMap((each) => each.origins);
+    const laterFaults = [...new Set(named)].filter((each) => !origins.includes(each));
     return {
       replication: all[0]!.replication,
       operation: own[0]!.operation,
       faults: [...new Set(named)],
       ...(unrecovered && costly.length > 0 && { outageFaults }),
+      ...(laterFaults.length > 0 && { laterFaults }),
       outageNanos: most(({ outageNanos = 0 }) => outageNanos),
       ...(outages.count > 0 && { outages }),
       ...(partial && { partial }),
@@ -86,6 +90,23 @@ function causesOf(impact: Impact, periods: readonly FaultPeriodResult[]): string
   ];
   const earlier = periods.filter(({ fromNanos }) => outages.some(({ untilNanos }) => fromNanos < untilNanos));
   return (earlier.length > 0 ? earlier : periods).map(({ fault }) => fault);
+}
+
+/** Whether the operation was already down when a fault began, and nothing but that outage followed. */
+function beginsInLastOutage(
+  { fromNanos }: FaultPeriodResult,
+  impact: Impact,
+  first: FaultPeriodResult,
+): boolean {
+  const last = impact.losses?.findLast(({ kind }) => kind === "outage");
+  if (last === undefined || (hasNotRecovered(impact) && !impact.stopped)) return false;
+  // The outage begins with the last success, so it is evident only when a response is overdue.
+  const evidentNanos = Math.max(first.fromNanos, last.fromNanos) + (impact.baseline?.maxNanos ?? 0);
+  return (
+    evidentNanos < fromNanos &&
+    fromNanos < last.untilNanos &&
+    partialLossesOf(impact).every(({ untilNanos }) => untilNanos <= last.untilNanos)
+  );
 }
 
 /** A reset of connections has no end because it is instantaneous. */

@@ -88,7 +88,8 @@ export function isSlowdown(silence: Silence, seen: Observation): boolean {
 /** Whether operations waited about as long at another time of the same fault. */
 function recurs(wait: Interval, waitNanos: Nanos, seen: Observation, fault?: ActiveFault): boolean {
   const causes = causesOf(wait, seen);
-  const { fromNanos, untilNanos } = fault ?? causes.at(-1)!;
+  // A slowdown can span several occurrences of a blocking fault, whose waits are separate outages.
+  const { fromNanos, untilNanos } = fault ?? causes.findLast((each) => !each.onlySlows) ?? causes.at(-1)!;
   const onlySlows = causes.every((each) => each.onlySlows);
   if (!onlySlows && wait.fromNanos > (untilNanos ?? Infinity)) return false;
   const leastNanos = RECURRING[onlySlows ? "slowing" : "blocking"] * waitNanos;

@@ -110,6 +110,8 @@ export interface ReplicationResult {
     OperationFailures,
     "operation" | "failed" | "unknown" | "unanswered"
   >[];
+  /** The twin's successes in the measured time, by operation. Absent without a twin. */
+  readonly usualSuccesses?: readonly { readonly operation: string; readonly count: number }[];
   /** Only with `sharedTwin`, and only if the twin had to be simulated. */
   readonly newTwin?: TwinRun;
   /** Operations that were still pending at the end, more than a second after they began. */

@@ -6,6 +6,7 @@ import { BEFORE_NANOS } from "../faults/baseline.ts";
 import { kindsOf } from "../faults/kinds.ts";
 import type { Pending } from "../faults/pending-operations.ts";
 import {
+  completedWithin,
   type Interval,
   latencyOf,
   lengthOf,
@@ -34,7 +35,7 @@ export function windowsOf(
   { scenario, replication }: ReplicationSpec,
   { faults, stations, series, background }: Measured,
   { running, killed, unanswered, twin }: Ended,
-): Pick<Measured, "windows" | "usualFailures"> {
+): Pick<Measured, "windows" | "usualFailures" | "usualSuccesses"> {
   const { simulation, startUpNanos } = running;
   const measured = { fromNanos: scenario.warmupNanos, untilNanos: simulation.nowNanos - startUpNanos };
   const spans = faults === undefined ? lateWorkloadSpans(scenario) : faultSpans(scenario, faults.periods);
@@ -51,6 +52,12 @@ export function windowsOf(
   return {
     windows: measureWindows(run, segments, usual ?? before).map((each) => ({ replication, ...each })),
     usualFailures: usual ? failuresIn(usual, measured, measured) : failuresIn(run, before, measured),
+    ...(twin && {
+      usualSuccesses: twin.timelines.map((each) => ({
+        operation: each.operation,
+        count: completedWithin(each, measured.fromNanos, Infinity),
+      })),
+    }),
   };
 }
 

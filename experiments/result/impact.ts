@@ -199,14 +199,17 @@ export function outagesIn(impacts: readonly Impact[]): {
   return { count: lengths.length, totalNanos: sum(lengths) };
 }
 
-/** Returns the partial losses, without those that amount to a few operations or to the ones in flight. */
+/**
+ * Returns the partial losses from the fault's start on, without those that amount to a few operations or to the ones in
+ * flight. A stored loss begins with its first operation, which can be long before the fault.
+ */
 export const partialLossesOf = ({ losses = [], during, baseline }: Impact): Loss[] =>
-  losses.filter(
-    ({ kind, count, fromNanos, untilNanos }) =>
-      kind !== "outage" &&
-      count >= UNSERVED_MIN &&
-      untilNanos - Math.max(fromNanos, during.fromNanos) > 2 * (baseline?.p99Nanos ?? 0),
-  );
+  losses
+    .map((loss) => ({ ...loss, fromNanos: Math.max(loss.fromNanos, during.fromNanos) }))
+    .filter(
+      ({ kind, count, fromNanos, untilNanos }) =>
+        kind !== "outage" && count >= UNSERVED_MIN && untilNanos - fromNanos > 2 * (baseline?.p99Nanos ?? 0),
+    );
 
 export function partialOutageIn(impacts: readonly Impact[]): PartialOutage | undefined {
   const each = impacts.map(partialLossesOf).filter(({ length }) => length > 0);

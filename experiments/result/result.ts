@@ -339,6 +339,8 @@ export interface ServiceResult {
   readonly faults: readonly string[];
   /** With `notRecovered`, the faults of its total and partial outages, if it had any. Absent before 0.31.0. */
   readonly outageFaults?: readonly string[];
+  /** Those of the faults that began during the last outage, and can only have prolonged it. Absent before 0.32.0. */
+  readonly laterFaults?: readonly string[];
   /** The longest outage, or 0 if there was none. */
   readonly outageNanos: number;
   /** All outages. Absent if there was none, and in results before 0.17.0. */

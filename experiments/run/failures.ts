@@ -152,7 +152,13 @@ export function failureResults(
     const total = row.total + backlog;
     const causes = causesOf(scenario, operation, faults, unanswered + backlog > 0);
     const unsent = unsentOf(scenario, faults, { operation, total, backlog });
-    const usual = causes.length === 0 ? 0 : usualOf(row, replications);
+    const kinds = kindsOf(row, rows);
+    const usualBacklog = sum(
+      (kinds.length > 0 ? kinds : [row]).map((each) =>
+        usualBacklogOf(each, backlogs.get(each.operation) ?? 0, replications),
+      ),
+    );
+    const usual = causes.length === 0 ? 0 : usualOf(row, replications) + usualBacklog;
     return [
       {
         ...row,
@@ -204,6 +210,23 @@ function usualOf(
     Math.min(own[outcome], sum(usual.map((each) => each[outcome]))),
   );
   return Math.round(sum(counts));
+}
+
+/** Estimates the part of a backlog that the twin does not serve either, because it is overloaded too. */
+function usualBacklogOf(
+  own: Pick<OperationFailures, "operation" | "total" | "failed" | "unknown" | "unanswered">,
+  backlog: number,
+  replications: readonly ReplicationResult[],
+): number {
+  const offered = (own.total + backlog) / replications.length;
+  const unserved = sum(
+    replications
+      .flatMap(({ usualSuccesses = [] }) => usualSuccesses)
+      .map(({ operation, count }) => (operation === own.operation ? offered - count : 0)),
+  );
+  // The offered requests are estimated from the mean rate, so a small difference is noise.
+  if (unserved <= DEVIATIONS_MIN * Math.sqrt(own.total + backlog)) return 0;
+  return Math.max(0, Math.min(backlog, Math.round(unserved) - usualOf(own, replications)));
 }
 
 /** Estimates the part of a backlog that was due while its client was down. */

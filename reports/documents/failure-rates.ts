@@ -1,5 +1,6 @@
 /** The rates and causes of unsuccessful operations, as sentences and table cells. */
 
+import { isClient, stopsProcesses } from "../../experiments/faults/callers.ts";
 import type { OperationFailures, VariantResult } from "../../experiments/result/result.ts";
 import { combinedFailures, missingShare } from "../../experiments/run/failures.ts";
 import { formatCount, formatShare } from "../render/format.ts";
@@ -87,7 +88,10 @@ export function failureSentences(
     : [...sentences.slice(0, SENTENCES_MAX), `The tables show ${more} more with failures.`];
 }
 
-/** Warns about expectations that held on an incomplete or empty sample, or despite a partial outage. */
+const stopsClients = ({ faults }: VariantResult): boolean =>
+  faults?.periods.some((each) => stopsProcesses(each) && each.struck.some(isClient)) ?? false;
+
+/** Warns about expectations that held on an incomplete or empty sample, despite a partial outage, or with stopped clients. */
 export function expectationCaveats(variant: VariantResult, where: string): string[] {
   return variant.expectations.flatMap(({ expression, held, missingShare: share = 0, withoutSamples }) => {
     if (!held) return [];
@@ -99,6 +103,10 @@ export function expectationCaveats(variant: VariantResult, where: string): strin
     )
       return [
         `Warning: ${expression} held${where}, but it does not count partial outages. Limit availability as well.`,
+      ];
+    if (/^(?:.+\.)?(?:outage|availability|recovery)\s*[<=>]/.test(expression) && stopsClients(variant))
+      return [
+        `Warning: ${expression} held${where}, but a fault stopped clients. An outage is not seen while no client sends.`,
       ];
     if (withoutSamples) return [`Warning: ${expression} held${where}, but no such operation ended.`];
     return share > MISSING_SHARE_MAX

@@ -93,7 +93,7 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
     case "outage": {
       const [first, second] = outageClauses(finding.worst);
       const worst = finding.affected > 1 ? first!.replace(" for ", " for up to ") : first;
-      return `${worst}${where}${causeOf(finding)}${availabilityOf(finding)}.${second === undefined ? "" : ` Also, ${second}.`}`;
+      return `${worst}${where}${causeOf(finding)}${availabilityOf(finding)}.${second === undefined ? "" : ` Also, ${second}.`}${laterFaultsSentence(finding)}`;
     }
     case "overload":
       if (finding.servedPerSecond === 0)
@@ -169,7 +169,7 @@ function notRecoveredSentence(finding: ServiceFinding, where: string): string {
     finding.others.length === 0
       ? ""
       : ` Also ${isLastingCost(finding) ? "slower" : "not recovered"}: ${namesOf(finding.others)}.`;
-  return `${operation} ${STATES[notRecovered!]}${where}${causeOf(finding)}${detail}.${reason === undefined ? "" : ` ${reason}`}${others}${notRecovered === "slow" ? largerChangeOf(finding) : ""}`;
+  return `${operation} ${STATES[notRecovered!]}${where}${causeOf(finding)}${detail}.${reason === undefined ? "" : ` ${reason}`}${laterFaultsSentence(finding)}${others}${notRecovered === "slow" ? largerChangeOf(finding) : ""}`;
 }
 
 const largerChangeOf = ({ largerChange: change }: ServiceFinding): string =>
@@ -189,9 +189,20 @@ const faultsNamedBy = ({ kind, worst, change }: ServiceFinding): readonly string
 export const describedFaults = (findings: readonly Finding[]): string[] =>
   findings.flatMap((each) => ("worst" in each && !isImplied(each, findings) ? faultsNamedBy(each) : []));
 
+const laterFaultsOf = ({ kind, worst }: ServiceFinding): readonly string[] =>
+  kind === "slowdown" ? [] : (worst.laterFaults ?? []);
+
+function laterFaultsSentence(finding: ServiceFinding): string {
+  const later = laterFaultsOf(finding);
+  return later.length === 0
+    ? ""
+    : ` The outage had begun before ${namesOf(later)}; one run cannot show whether ${later.length === 1 ? "that fault" : "those faults"} prolonged it.`;
+}
+
 function causeOf(finding: ServiceFinding): string {
   const { affected, replications } = finding;
-  const faults = faultsNamedBy(finding);
+  const later = laterFaultsOf(finding);
+  const faults = faultsNamedBy(finding).filter((each) => !later.includes(each));
   const runs = affected < replications ? `, in ${affected} of ${replications} runs` : "";
   return `${faults.length === 0 ? "" : ` after ${namesOf(faults)}`}${runs}`;
 }

@@ -176,3 +176,41 @@ workload: [{ name: w, arrival: { poisson: { rate: 500/s } }, mix: { read: 10, ta
 faults: [{ at: 1s, crash: nodes }]`);
   expect(findings[0]).toMatchObject({ kind: "notRecovered", worst: { operation: "read" } });
 });
+
+test("a fault that begins during an outage is not named as its cause", async () => {
+  const { summary } = await log(
+    PACED,
+    "{ at: 1s, crash: engines }, { at: 3s, for: 10ms, pause: controller }",
+  );
+  expect(summary).toContain("did not recover after crash engines:");
+  expect(summary).toContain("The outage had begun before pause controller");
+});
+
+test("a bound on the outage warns if the clients were stopped", async () => {
+  const { summary } = await log(PACED, "{ at: 600ms, pause: clients }", "expect=[outage < 1ms]");
+  expect(summary).toContain("held, but a fault stopped clients");
+});
+
+test("a slowdown does not hide the outages of a recurring pause", async () => {
+  const { of } = await log(
+    "{ closedLoop: { clients: 3, think: 46ms } }",
+    "{ every: 300ms, for: 100ms, from: 1s, until: 3s, pause: engines }, { every: 300ms, for: 290ms, from: 1080ms, until: 3s, slowCpu: { of: storages, factor: 2x } }",
+  );
+  expect(of("append").outages.count).toBeGreaterThanOrEqual(6);
+});
+
+test("a partial outage of long requests is no longer than its fault", async () => {
+  const { of } = await shop("reports", "{ at: 2s, crash: node-2 }");
+  expect(of("request report").partial.totalNanos).toBeLessThanOrEqual(4.5e9);
+});
+
+test("a fault is not blamed for a backlog that the twin has too", async () => {
+  const { failures } = await run(`system: nightcore
+application: shop.yaml
+duration: 30s
+cluster: { nodes: 2, coresPerNode: 2 }
+workload: [{ name: w, arrival: { constantRate: { rate: 6/s } }, mix: cuts }]
+faults: [{ at: 2s, for: 100ms, crash: node-2 }]`);
+  expect(failures[0].backlog).toBeGreaterThan(50);
+  expect(failures[0].usual).toBeGreaterThanOrEqual(0.9 * failures[0].backlog);
+});

@@ -9,7 +9,7 @@ import { renderTable } from "../../../../reports/render/table.ts";
 import { ScenarioError } from "../../../../scenarios/format/problems.ts";
 import { EXPECTATIONS, inconsistenciesOf } from "./consistency.ts";
 import { isQueueing, requestsOf } from "./history.ts";
-import { contradictionsOf } from "./oracle.ts";
+import { contradictionsOf, omissionsOf } from "./oracle.ts";
 import { RELATIONS } from "./relations.ts";
 
 /** Returns the scenario's file. */
@@ -95,9 +95,7 @@ export async function audit(generated, folder) {
   // A restarted client adds its new requests to the old ones, which can overload the system.
   facts.onlyClientsCrash &&= !isQueueing(run.calls, facts);
   const found = [...inconsistenciesOf(report, renderTable(run.result, { colour: false }))];
-  for (const { operation } of twin.report.operations)
-    if (!report.faults.service.some((each) => each.operation === operation))
-      found.push(`missed operation: the report says nothing about ${operation}`);
+  found.push(...omissionsOf(report.faults.service, twin.report.operations));
   for (const service of report.faults.service.filter(({ replication }) => replication === 0)) {
     const { operation } = service;
     const isInner = facts.isApplication && !operation.startsWith("request");

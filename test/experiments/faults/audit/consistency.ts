@@ -98,13 +98,28 @@ function* tablesOf({ faults }, text) {
 
 /** A cause does not follow its effect. */
 function* blameOf({ faults: { service, periods } }) {
-  for (const { replication, operation, faults, outageFaults = faults, outageNanos, partial } of service) {
+  for (const {
+    replication,
+    operation,
+    faults,
+    outageFaults = faults,
+    laterFaults = [],
+    outageNanos,
+    partial,
+  } of service) {
     if (!outageNanos && !partial) continue;
     const own = periods.filter((each) => each.replication === replication);
     const losses = own
       .flatMap(({ operations, together = [] }) => [...operations, ...together])
       .flatMap((each) => (each.operation === operation && each.losses) || []);
     const lastNanos = largest(losses.map(({ untilNanos }) => untilNanos));
+    const isInOutage = (nanos) =>
+      losses.some((each) => each.kind === "outage" && each.fromNanos < nanos && nanos < each.untilNanos);
+    for (const name of laterFaults)
+      if (!own.some(({ fault, fromNanos }) => fault === name && isInOutage(fromNanos)))
+        yield `wrong cause: ${name} did not begin during an outage (${operation})`;
+    if (laterFaults.length > 0 && faults.every((name) => laterFaults.includes(name)))
+      yield `wrong cause: no fault began the outage (${operation})`;
     for (const name of outageFaults)
       if (!own.some(({ fault, fromNanos }) => fault === name && fromNanos <= lastNanos))
         yield `wrong cause: ${name} began after the last outage had ended (${operation})`;

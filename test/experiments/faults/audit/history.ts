@@ -74,3 +74,9 @@ export function isQueueing(list, { crashes, end }) {
     });
   });
 }
+
+export const isDuring = (periods, from, to) => periods.some((each) => each.from < to && from < each.to);
+
+/** An operation whose caller has crashed stays pending in the history. */
+export const mayHaveDied = ({ kind, start }, crashes, slowest) =>
+  crashes.some(({ from }) => start <= from && from - start < slowest[kind]);
