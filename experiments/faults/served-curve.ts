@@ -64,6 +64,8 @@ export function servedCurve(
   );
 
   const periods = merged([...failing, ...blocked, ...reduced]);
+  // The estimate of the arrivals' regularity depends on the run's length, so it must not decide whether a gap is an outage.
+  const [asRandom, asRegular] = [withDispersion(seen, 1), withDispersion(seen, 0)];
   // While most operations are blocked or fail, the few others leave long gaps by chance.
   const chanceGaps = new Set(
     periods.flatMap((period) => {
@@ -72,13 +74,13 @@ export function servedCurve(
           outcome === "ok" && seen.fromNanos <= endNanos && endNanos < period.untilNanos,
       );
       if (!isAnyServed) return [];
-      const rest = without(period, silences).map((each) => measure(each, seen));
+      const rest = without(period, silences).map((each) => measure(each, asRandom));
       const demand = sum(rest.map((each) => each.demand));
       const bitsEach = -log(Math.max(1e-9, sum(rest.map(({ count }) => count)) / (demand || 1))) / Math.LN2;
       return silences.filter((each) => {
         // A gap that fills most of the period, or a busy one that fills 10%, is an outage to its clients, even if chance explains it.
         if (lengthOf(each) >= (each.isBusy ? CHANGE_MIN : 0.5) * lengthOf(period)) return false;
-        const count = overlaps(each, period) ? Math.max(1, measure(each, seen).demand) : Infinity;
+        const count = overlaps(each, period) ? Math.max(1, measure(each, asRandom).demand) : Infinity;
         return 2 * demand >= count && count * bitsEach < EVIDENCE_BITS;
       });
     }),
@@ -111,7 +113,10 @@ export function servedCurve(
       return count > 0 ? [{ ...period, kind, share: count / demand, count: Math.round(count) }] : [];
     });
   const total = outages.map(({ fromNanos, untilNanos }): Loss => {
-    const count = Math.round(measure({ fromNanos, untilNanos }, seen).demand);
+    // It is no chance that a closed loop sends less during an outage.
+    const count = Math.round(
+      measure({ fromNanos, untilNanos }, seen.events.hasLoops ? asRegular : seen).demand,
+    );
     return { fromNanos, untilNanos, kind: "outage", share: 1, count };
   });
   return {
@@ -120,6 +125,11 @@ export function servedCurve(
     deficit,
   };
 }
+
+const withDispersion = (seen: Observation, dispersion: number): Observation => ({
+  ...seen,
+  baseline: { ...seen.baseline, dispersion },
+});
 
 /** Returns the demand in a period, how many of those operations were not served in it, and how many never were. */
 function measure(

@@ -92,7 +92,10 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
       return notRecoveredSentence(finding, where);
     case "outage": {
       const [first, second] = outageClauses(finding.worst);
-      const worst = finding.affected > 1 ? first!.replace(" for ", " for up to ") : first;
+      // Another run may have had fewer outages, but a longer one.
+      const isRepeated = (finding.worst.outages?.count ?? 0) > 1;
+      const bounded = isRepeated ? `${first} in the worst run` : first!.replace(" for ", " for up to ");
+      const worst = finding.affected > 1 ? bounded : first;
       return `${worst}${where}${causeOf(finding)}${availabilityOf(finding)}.${second === undefined ? "" : ` Also, ${second}.`}${laterFaultsSentence(finding)}`;
     }
     case "overload":

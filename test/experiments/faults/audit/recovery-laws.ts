@@ -47,7 +47,22 @@ export function* ofRecovery(
     lost.every(
       (each) => each.start < lastHealing && (each.state === "failed" || mayHaveDied(each, crashes, slowest)),
     );
-  if (!notRecovered && isWanted && isDown && lost.length > 0 && !isBack && !impacts.some(isUntold))
+  // An outage can end just before the run does. Every request from the first new success on then succeeds.
+  const resumed = own.find(({ state, start }) => state === "ok" && start > from)?.start;
+  const since = own.filter(({ start }) => start >= resumed);
+  const hasResumed =
+    since.length > 1 &&
+    since.every(({ state }) => state === "ok") &&
+    since.length >= endingIn(twinTail, resumed, end).length;
+  if (
+    !notRecovered &&
+    !hasResumed &&
+    isWanted &&
+    isDown &&
+    lost.length > 0 &&
+    !isBack &&
+    !impacts.some(isUntold)
+  )
     yield `missed non-recovery: ${tail.length} successes in the last quarter, against ${twinTail.length}`;
 }
 
@@ -87,7 +102,9 @@ export function* ofFinalState(
       !(hasEndlessFaults && (tail.length === 0 || recurs)) &&
       tail.length >= twinTail.length &&
       largest(waits) <= largest(usualWaits) &&
-      sum(waits) <= sum(usualWaits),
+      sum(waits) <= sum(usualWaits) &&
+      // Long requests that are pending in both runs dominate the sum.
+      !(median(waits) > 1.1 * median(usualWaits)),
   }[notRecovered];
   if (isRefuted) yield `false non-recovery: the end of the history does not show "${notRecovered}"`;
 
