@@ -85,13 +85,15 @@ export function downTimesOf(
       .filter(({ struck }) => loads.every(({ name }) => struck.includes(`client-${name}`)))
       .map((each) => ({ fromNanos: each.fromNanos, untilNanos: restartOf(each) })),
   );
-  if (!LOG_OPERATIONS.includes(operation))
-    return { unknownDemand: callersDown, enginesDown: [], clientsPaused };
   const always = { fromNanos: 0, untilNanos: Infinity };
   const allDownUntil = (endOf: typeof backAt): Interval[] => {
     const down = engines.map((engine) => downWith((process) => process === engine, endOf));
     return engines.length === 0 ? [] : without(always, merged(down.flatMap((each) => without(always, each))));
   };
+  if (!LOG_OPERATIONS.includes(operation)) {
+    const enginesDown = allDownUntil(restartOf).flatMap((each) => without(each, callersDown));
+    return { unknownDemand: callersDown, enginesDown, clientsPaused };
+  }
   const unknown = system.recordCalls === undefined ? callersDown : [always];
   return {
     unknownDemand: unknown.flatMap((period) => without(period, allDownUntil(backAt))),

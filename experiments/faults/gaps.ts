@@ -1,5 +1,6 @@
 /** Finds the unusually long gaps between an operation's successes, and what the baseline did in them. silences.ts judges them. */
 
+import { LOG_OPERATIONS } from "../../models/system/run/operation-names.ts";
 import { sum } from "../../sim/metrics/sum.ts";
 import { sortedNanos } from "../../sim/structures/radix-sort.ts";
 import type { Nanos } from "../../sim/units.ts";
@@ -126,21 +127,27 @@ function described(
   if (lengthOf(gap) <= stallNanos && !isOwnStall) return undefined;
 
   const wanted = without(inside, unknownDemand);
-  // After the end of a fault, the silence of callers that are gone does not show that the service is still down.
-  const loadEndNanos = Math.min(
+  const isMostlyUnwanted = 2 * sum(wanted.map(lengthOf)) < lengthOf(gap);
+  // The silence of callers that are gone does not show that the service is still down, once it has had a chance to recover.
+  const mayBeBack = isMostlyUnwanted || has(faultEndsNanos, fromNanos);
+  const wantedUntilNanos = Math.min(
     baseline.loadEndNanos,
-    has(faultEndsNanos, fromNanos) ? (wanted.at(-1)?.untilNanos ?? Infinity) : Infinity,
+    mayBeBack ? (wanted.at(-1)?.untilNanos ?? Infinity) : Infinity,
   );
-  const busyUntilNanos = Math.min(untilNanos, loadEndNanos);
-  const isBusy =
-    completedIn(timeline, without(inside, without(inside, enginesDown))) >= UNSERVED_MIN ||
-    (completedIn(timeline, wanted) >= EVIDENCE_BITS &&
-      2 * longestGap(timeline, fromNanos, busyUntilNanos) < busyUntilNanos - fromNanos);
+  const busyUntilNanos = Math.min(untilNanos, wantedUntilNanos);
+  const isFull =
+    completedIn(timeline, wanted) >= EVIDENCE_BITS &&
+    2 * longestGap(timeline, fromNanos, busyUntilNanos) < busyUntilNanos - fromNanos;
+  const withoutEngines = without(inside, without(inside, enginesDown));
+  const isBusy = isFull || completedIn(timeline, withoutEngines) >= UNSERVED_MIN;
+  // Clients survive the engines, so the rest of a sparse gap may be idle time.
+  const mayEndIdle = isBusy && !isFull && !LOG_OPERATIONS.includes(timeline.operation);
+  const loadEndNanos = Math.min(wantedUntilNanos, mayEndIdle ? withoutEngines.at(-1)!.untilNanos : Infinity);
   const isLast = untilNanos === measured.untilNanos;
   if (!isBusy && !hasEvent && !isLast) return undefined;
   const missedNanos = isBusy
     ? timeline.atNanos[firstAtOrAfter(timeline.atNanos, wanted[0]!.fromNanos) + UNSERVED_MIN - 1]!
     : Infinity;
-  const isUnwanted = !isBusy && 2 * sum(wanted.map(lengthOf)) < lengthOf(gap);
+  const isUnwanted = !isBusy && isMostlyUnwanted;
   return { ...gap, earliestNanos, expected, missedNanos, loadEndNanos, isLast, isBusy, isUnwanted };
 }

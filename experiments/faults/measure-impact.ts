@@ -35,6 +35,13 @@ export function impactOf(
   const lostUntilNanos = losses.findLast(({ kind }) => kind !== "failed")?.untilNanos ?? 0;
   const recoveredNanos = Math.max(fromNanos, lostUntilNanos, deficit?.untilNanos ?? 0);
   const isBack = !isStopped && lostUntilNanos <= horizonNanos && deficit?.goesOn !== true;
+  // If the clients stop permanently early in an outage, no operation shows its end.
+  const isAbandoned =
+    seen.unknownDemand.some(
+      (each) => each.untilNanos === Infinity && each.fromNanos === outages.at(-1)?.untilNanos,
+    ) &&
+    completedWithin(own, lostUntilNanos, Infinity) === 0 &&
+    events.measured.untilNanos - lostUntilNanos > lengthOf(outages.at(-1)!);
   const goesOn = !isBack || slow?.goesOn === true || unserved?.goesOn === true;
   const affectedUntilNanos = Math.max(recoveredNanos, slow?.untilNanos ?? 0, unserved?.untilNanos ?? 0);
   const hasEnd = !goesOn && (faultUntilNanos !== undefined || affectedUntilNanos > fromNanos);
@@ -64,7 +71,7 @@ export function impactOf(
     },
     recovery: !isBack
       ? { kind: "notRecovered" }
-      : hasOperations
+      : hasOperations && !isAbandoned
         ? { kind: "recovered", nanos: recoveredNanos - fromNanos }
         : { kind: "untold" },
     ...(isStopped && { stopped: true }),

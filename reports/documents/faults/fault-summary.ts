@@ -70,7 +70,7 @@ const OPEN_ENDS = {
     fault: "to the end",
     phase: "never finished",
     outage: "had not recovered by the end",
-    recovery: "The run ended before the recovery",
+    recovery: "The run does not show a recovery",
     noEffect: "no effect",
   },
   running: {
@@ -177,7 +177,11 @@ function impactText(
   const { spared } = unaffectedOf(episodes);
   const others = spared.length === 0 ? "" : ` Not affected: ${spared.join(", ")}.`;
   const faults = episodes[0]!.periods.map(({ fault }) => fault);
-  if (faults.some((each) => facts.described?.includes(each))) return `${others}${rest}`;
+  if (faults.some((each) => facts.described?.includes(each))) {
+    const unknown =
+      worst.recoveredNanos === "unknown" ? `The run does not show whether ${worst.operation} recovered.` : "";
+    return `${unknown}${others}${rest}`;
+  }
   const change = facts.windows && (largestChange(facts.windows, worst.operation, faults) ?? null);
   return `${costText(worst, change, open)}${others}${rest}`;
 }

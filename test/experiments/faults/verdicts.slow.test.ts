@@ -214,3 +214,15 @@ faults: [{ at: 2s, for: 100ms, crash: node-2 }]`);
   expect(failures[0].backlog).toBeGreaterThan(50);
   expect(failures[0].usual).toBeGreaterThanOrEqual(0.9 * failures[0].backlog);
 });
+
+test("an outage whose clients stop before the failover has an unknown end", async () => {
+  const { of, summary } = await run(`system: raft
+duration: 4s
+workload: [{ name: w, arrival: { poisson: { rate: 500/s } }, mix: { append: 1 } }]
+faults: [{ at: 1s, crash: leader }, { at: 1250ms, crash: clients }]`);
+  expect([of("append").notRecovered, of("append").outageNanos]).toEqual([
+    undefined,
+    expect.closeTo(250e6, -7.5),
+  ]);
+  expect(summary).toContain("does not show whether append recovered");
+});
