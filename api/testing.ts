@@ -14,13 +14,14 @@ export { shardTags } from "../models/libraries/queue/shards.ts";
 export { TransactionAborted } from "../models/libraries/workflows/invocation.ts";
 export { workflow } from "../models/public/define-functions.ts";
 export { checkEveryFault, runOnce } from "./testing/check.ts";
-export { external } from "./testing/external.ts";
+export { external } from "./testing/fakes/external.ts";
 export type {
   CallRecord,
   CheckOptions,
   Cluster,
   Coverage,
   InjectedFault,
+  SearchOptions,
   StoredRecord,
   TestFunctions,
   TestOptions,

@@ -19,6 +19,8 @@ interface Case {
   readonly units: number;
   functionOf(testing: typeof Testing): Testing.TestFunctions[string];
   readonly settles?: true;
+  /** Whether a run is a whole default search. */
+  readonly searches?: true;
 }
 
 const CASES: Readonly<Record<string, Case>> = {
@@ -38,6 +40,17 @@ const CASES: Readonly<Record<string, Case>> = {
         await flow.write("orders", 1, 1);
         await flow.write("invoices", 1, 1);
       }),
+  },
+  "a search of one call that uses a fake": {
+    unit: "searches",
+    runs: 2,
+    units: 1,
+    settles: true,
+    searches: true,
+    functionOf({ external, workflow }) {
+      const payments = external("payments", () => ({ charge: async (cents: number) => ({ cents }) }));
+      return workflow(async (flow) => flow.write("orders", 1, await flow.step(() => payments.charge(5))));
+    },
   },
   "reads in a loop": {
     unit: "awaits",
@@ -68,13 +81,16 @@ export async function run(options: Options): Promise<Row[]> {
 }
 
 /** Returns the CPU seconds of one round, on all threads. */
-async function measureRound(testing: typeof Testing, { functionOf, runs, settles }: Case): Promise<number> {
+async function measureRound(
+  testing: typeof Testing,
+  { functionOf, runs, settles, searches }: Case,
+): Promise<number> {
   const f = functionOf(testing);
   let before = process.cpuUsage();
   for (let i = 0; i < 2 * runs; i++) {
     if (i === runs) before = process.cpuUsage();
-    await testing.runOnce({ f }, async (cluster) => {
-      await cluster.call("f", undefined);
+    await (searches ? testing.checkEveryFault : testing.runOnce)({ f }, async (cluster) => {
+      await cluster.call("f", undefined).catch(searches && (() => {}));
       if (settles) await cluster.settle();
     });
   }

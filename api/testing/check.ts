@@ -1,34 +1,28 @@
 /** `runOnce` and `checkEveryFault`: choose the runs of a test, and shrink the first that fails. */
 
 import { deploymentOf, methodOf, type TestDeployment } from "./deployment.ts";
-import { expectingAwait, reportDoubt } from "./doubts.ts";
-import { differenceOf, failureOf, replayOf } from "./failure.ts";
+import { expectingAwait, reportDoubt, reportWarning } from "./doubts.ts";
+import { differenceOf, failureOf } from "./failure.ts";
 import { faultSpaceOf } from "./fault-space.ts";
-import { type FurtherRun, furtherRuns, retryPairs, type TriedFault } from "./further-runs.ts";
+import { type FurtherRun, furtherRuns, interleaving, retryPairs, type TriedFault } from "./further-runs.ts";
 import { judgedByWaiting } from "./long-wait.ts";
 import { differOnlyInIds } from "./module-state.ts";
 import { expectOptions } from "./options.ts";
 import { type Body, type Run, runBody } from "./run.ts";
+import { runDoubts } from "./run-doubts.ts";
 import { parseSchedule, type Schedule } from "./schedule.ts";
 import { hasFailed, shrunk } from "./shrink.ts";
-import type { CheckOptions, Cluster, Coverage, TestFunctions, TestOptions } from "./types.ts";
+import type { Cluster, Coverage, SearchOptions, TestFunctions, TestOptions } from "./types.ts";
 
 const SINGLE_RUNS_MAX = 2_000;
 /** By default, a small test uses the time that Vitest's timeout of 5 s leaves it, and every test gets some further runs. */
 const RUNS_MIN = 80;
 const FURTHER_RUNS_MIN = 18;
 const RETRY_PAIRS_MAX = 40;
+/** By default, concurrent calls get this many interleavings without faults. A large test gets as many as fit in `work`. */
+const RACES = { min: 20, max: 78, work: 100_000 } as const;
 /** During a long fault, a run may do this much more work than three runs without faults. */
 const SPARE_WORK = 30_000;
-
-const DOUBTS = {
-  early:
-    "The body failed during a long stall or before a late restart, which proves nothing. Call cluster.settle() before you check the data, or limit stalls with the option stall.",
-  busy: "A run with a long stall or a late restart was abandoned, because a function or the body kept polling, or a node stayed down. Poll less often, or limit stalls with the option stall.",
-  waited:
-    "The body failed after it had waited for a long stall or a late restart, but it also fails if it only waits that long, so the run proves nothing. Let the test's own tokens and deadlines outlast the wait of up to 70 minutes, or limit stalls with the option stall.",
-  false: "The body returned false, but only an error fails a run. Use an assertion, such as expect(...).",
-} as const;
 
 /**
  * Runs a test's body once on a new simulated cluster, and returns its result. The only faults are those that the body
@@ -54,7 +48,7 @@ export function runOnce<Functions extends TestFunctions, Value>(
 export function checkEveryFault<Functions extends TestFunctions>(
   functions: Functions,
   body: (cluster: Cluster<Functions>) => unknown,
-  options: CheckOptions = {},
+  options: SearchOptions = {},
 ): Promise<Coverage> {
   return expectingAwait("checkEveryFault", options, async () => {
     expectOptions("checkEveryFault", body, options);
@@ -62,7 +56,7 @@ export function checkEveryFault<Functions extends TestFunctions>(
   });
 }
 
-async function search(deployment: TestDeployment, body: Body, options: CheckOptions): Promise<Coverage> {
+async function search(deployment: TestDeployment, body: Body, options: SearchOptions): Promise<Coverage> {
   const baseline = await firstRun(deployment, body);
   const space = faultSpaceOf(baseline, deployment, options);
   const { singles, requests } = space;
@@ -75,15 +69,7 @@ async function search(deployment: TestDeployment, body: Body, options: CheckOpti
     return { ...counts, operations: operations.length, singleFaults, isComplete };
   }
   const doubt = (text: string): void => reportDoubt(text, options);
-  const reported = new Set<keyof typeof DOUBTS>();
-  function doubtOnce(result: Run): void {
-    const kind =
-      result.inconclusive ??
-      ("value" in result.outcome && result.outcome.value === false ? "false" : undefined);
-    if (kind === undefined || reported.has(kind)) return;
-    reported.add(kind);
-    doubt(`${DOUBTS[kind]} The option ${replayOf(result, deployment)} repeats that run.`);
-  }
+  const doubtOnce = runDoubts(deployment);
   doubtOnce(baseline);
   if (options.replay !== undefined) {
     doubt("checkEveryFault made only the run of the option replay. Remove that option to check every fault.");
@@ -115,8 +101,10 @@ async function search(deployment: TestDeployment, body: Body, options: CheckOpti
       difference,
     });
   }
+  const racedSeeds = new Set<number>();
   async function attemptFurther({ kind, schedule }: FurtherRun): Promise<void> {
     const { injected } = (await attempt(schedule)).monitor;
+    if (schedule.faults.length === 0) racedSeeds.add(schedule.seed);
     counts[injected.length < schedule.faults.length ? "interleavings" : kind]++;
   }
 
@@ -132,11 +120,12 @@ async function search(deployment: TestDeployment, body: Body, options: CheckOpti
   }
   if (tried.length < singles.length) {
     const untried =
-      tried.length < space.needed
+      tried.length < space.needed || space.required < singles.length
         ? `tried only ${tried.length} of ${singles.length} single faults`
         : `tried every crash, timeout and stall, but had no run left for ${singles.length - tried.length} of the faults late, lag and long`;
-    doubt(
+    (tried.length < space.required ? reportDoubt : reportWarning)(
       `checkEveryFault ${untried}. Set the option runs to at least ${singles.length + 2} to try them all.`,
+      options,
     );
     return coverage();
   }
@@ -161,6 +150,13 @@ async function search(deployment: TestDeployment, body: Body, options: CheckOpti
   }
   for (const faults of reserved)
     await attemptFurther({ kind: "pairs", schedule: { ...baseline.schedule, faults } });
+  if (options.runs === undefined && baseline.hasConcurrentCalls) {
+    const races = Math.min(RACES.max, Math.max(RACES.min, RACES.work / baseline.work));
+    for (let number = 1; racedSeeds.size < races; number++) {
+      const race = interleaving(baseline.schedule.seed, number);
+      if (!racedSeeds.has(race.schedule.seed)) await attemptFurther(race);
+    }
+  }
   return coverage();
 }
 

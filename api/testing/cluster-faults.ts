@@ -1,6 +1,7 @@
 /** The faults of a test's nodes and network: those that the body injects, and those that a fault at an operation needs. */
 
 import type { FunctionRequest } from "../../models/functions/requests.ts";
+import { serviceOf } from "../../models/functions/test-requests.ts";
 import {
   type OperationFault,
   type OperationPoint,
@@ -13,6 +14,7 @@ import type { Address } from "../../sim/machine.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { methodOf } from "./deployment.ts";
+import { Outages } from "./outages.ts";
 
 /** How long a node stays down after a fault at an operation. */
 const DOWN_NANOS: Nanos = 100 * MILLISECOND;
@@ -28,6 +30,7 @@ interface FaultOwner {
 
 export class ClusterFaults {
   readonly live: LiveFaults;
+  readonly outages: Outages = new Outages();
   /**
    * The time from which `settle` counts its limit. After a fault, a workflow repeats its sleeps. After a long fault, code that
    * has backed off exponentially may wait as long again.
@@ -72,7 +75,7 @@ export class ClusterFaults {
   /** The end of the last fault that has a duration. A stall of ordinary length counts as work of its function. */
   get endNanos(): Nanos {
     const ends = [...this.timed].map(({ atNanos, forNanos = 0 }) => atNanos + forNanos);
-    return Math.max(this.stallEndNanos, this.consistentNanos, ...ends);
+    return Math.max(this.stallEndNanos, this.consistentNanos, this.outages.endNanos, ...ends);
   }
 
   /** Whether a fault of the body is active, other than a crash or a reset, from which the cluster recovers. */
@@ -107,6 +110,21 @@ export class ClusterFaults {
     if (kind === "late" || kind === "lag")
       this.consistentNanos = Math.max(this.consistentNanos, endNanos + EFFECT_NANOS);
     if (kind === "engine") crash({ names: [name] });
+    // No heartbeat watches a worker, so its pause is no change for which they must resume.
+    else if (kind === "pause")
+      this.live.add({
+        atNanos: nowNanos,
+        forNanos,
+        fault: { kind, of: { names: [name] } },
+        number: this.owner.nextNumber(),
+      });
+    else if (kind === "outage")
+      this.outages.add({
+        service: serviceOf(request)!,
+        fromNanos: nowNanos,
+        untilNanos: endNanos,
+        isOfBody: false,
+      });
     else if (kind === "storage") crash({ role: "storage", count: 1 });
     else if (kind === "primary") crash({ part: "primary" });
     else if (kind === "lag" && engines(false).length > 0) {

@@ -10,6 +10,8 @@ import { type Outcome, showOutcome, type TracedOperation } from "../../models/sy
 import { atSite, captureSite, type Site } from "../../models/system/user-code/source-line.ts";
 import { guess, suggestion } from "../../models/system/user-code/suggestion.ts";
 import { callerOf } from "./calls.ts";
+import { serviceNames } from "./fakes/external.ts";
+import { injectedOutage } from "./outages.ts";
 import { settling } from "./settle.ts";
 import { CLIENT, type SimulatedCluster } from "./simulated-cluster.ts";
 import { valuesOf } from "./stored-data.ts";
@@ -101,7 +103,19 @@ export function clusterOf(simulated: SimulatedCluster, scope: Scope): Cluster {
       poll();
     }),
 
-    inject: member("inject", (_, fault) => simulated.faults.inject(deployment.resolve(fault))),
+    inject: member("inject", (_, fault) => {
+      const { faults } = simulated;
+      if (fault?.outage !== undefined)
+        return faults.outages.add(injectedOutage(fault, deployment.options, scope.nowNanos));
+      try {
+        return faults.inject(deployment.resolve(fault));
+      } catch (error) {
+        const service = Object.values(fault ?? {}).find((each) => serviceNames.has(each as string));
+        if (service !== undefined)
+          (error as Error).message += `. To stop an external service, use { outage: "${service}" }`;
+        throw error;
+      }
+    }),
 
     async withoutFaults(code) {
       monitor.suspensions++;

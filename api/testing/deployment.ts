@@ -27,8 +27,11 @@ export interface TestDeployment {
   readonly functions: Functions;
   readonly options: TestOptions;
   readonly scenario: NightcoreBokiScenario;
-  /** The methods of fakes that are not declared `async`, but have returned a promise. A run that adds one is repeated. */
-  readonly asyncNames: Set<string>;
+  /**
+   * The methods, callbacks and results of fakes that have turned out to be asynchronous, although they are not declared so. For
+   * a method, it has the further methods of its promise. A run that adds an entry is repeated.
+   */
+  readonly learnt: Map<string, readonly PropertyKey[]>;
   /** Returns the name by which the test knows a method. */
   nameOf(method: string): string;
   /** Translates a fault of `cluster.inject`. Its time counts from now. */
@@ -43,7 +46,7 @@ export function deploymentOf(given: TestFunctions, options: TestOptions): TestDe
     functions,
     options,
     scenario: load([], "the options of the test are invalid"),
-    asyncNames: new Set(),
+    learnt: new Map(),
     nameOf: (method) => names.get(method) ?? method,
     resolve(fault) {
       if (fault?.every !== undefined)

@@ -3,13 +3,17 @@
 import { WatchedPromise } from "../../models/async/scope.ts";
 import { captureSite, sourceLineOf } from "../../models/system/user-code/source-line.ts";
 import { inTask } from "../../scenarios/sandbox/microtasks.ts";
-import type { TestOptions } from "./types.ts";
+import type { SearchOptions, TestOptions } from "./types.ts";
 
 /** A correct test can show each of these signs, so they are errors only on request. */
 export function reportDoubt(doubt: string, options: TestOptions | undefined): void {
   if (options?.strict) throw new Error(`${doubt} (This is an error because of the option strict.)`);
   console.warn(doubt);
 }
+
+/** Reports a sign that released tests with `strict` can show. It is an error only if the test also has `faults: "all"`. */
+export const reportWarning = (doubt: string, options: SearchOptions | undefined): void =>
+  reportDoubt(doubt, options?.faults === "all" ? options : undefined);
 
 /** The tests that are running, and those that have ended without being awaited or reported. */
 const watched = new Set<{ readonly isAwaited: boolean; isOver(): boolean; report(): void }>();

@@ -18,6 +18,9 @@ const STATE_SURVIVES =
 const LONG_FAULT =
   'A real process can pause for longer than any deadline or lease. If you assume a limit, set it with the option stall, such as { stall: "5s" }.';
 
+const OUTAGE =
+  "A service can stay down until the last retry has failed. cluster.settle() waits for the end of the outage.";
+
 const STALE_READ =
   "A read of the log, an object or a queue can miss the recent writes of other calls. To see them, a function must append a record before it reads, as objects.begin() does. If stale reads are acceptable, call cluster.settle() between the calls.";
 
@@ -58,11 +61,14 @@ export interface FailureContext {
 }
 
 /** Returns the option that repeats a run, without the faults that the run never reached. */
-export function replayOf({ schedule, monitor, wasPeriodic }: Run, deployment: TestDeployment): string {
+export function replayOf(
+  { schedule, monitor, wasPeriodic, needsV3 }: Run,
+  deployment: TestDeployment,
+): string {
   const faults = schedule.faults.filter((each) =>
     monitor.injected.some(({ fault }) => isSamePoint(fault, each)),
   );
-  return `{ replay: ${JSON.stringify(formatSchedule({ ...schedule, faults, isPeriodic: wasPeriodic }, deployment))} }`;
+  return `{ replay: ${JSON.stringify(formatSchedule({ ...schedule, faults, isPeriodic: wasPeriodic, isBeforeV3: !needsV3 }, deployment))} }`;
 }
 
 export function failureOf(run: Run, deployment: TestDeployment, context: FailureContext): Error {
@@ -86,7 +92,10 @@ export function failureOf(run: Run, deployment: TestDeployment, context: Failure
     ...hints,
     run.omission,
     schedule.faults.some(({ kind }) => kind === "lag") && STALE_READ,
-    run.omission === undefined && schedule.faults.some(({ isLong }) => isLong) && LONG_FAULT,
+    run.omission === undefined &&
+      schedule.faults.some(({ isLong, kind }) => isLong && kind !== "outage") &&
+      LONG_FAULT,
+    schedule.faults.some(({ kind }) => kind === "outage") && OUTAGE,
     faults.length > 0 && errorOf(run) instanceof OperationError && CALL_FAILED,
     context.difference &&
       `The same run behaved differently when it was repeated, so a replay may too:\n${context.difference}`,

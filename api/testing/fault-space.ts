@@ -4,6 +4,7 @@ import { hasRestarter } from "../../models/applications/hosting/restarter.ts";
 import {
   FUNCTION_FAULTS,
   type IssuedRequest,
+  isSamePoint,
   isUsersEffect,
   NODE_FAULTS,
   type OperationFault,
@@ -13,12 +14,15 @@ import {
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import type { TestDeployment } from "./deployment.ts";
 import type { Run } from "./run.ts";
-import type { CheckOptions } from "./types.ts";
+import type { CheckOptions, SearchOptions } from "./types.ts";
 
 /** Outlasts a deadline or a lease of an hour. */
 const LONG_NANOS: Nanos = 70 * 60 * SECOND;
 /** Ends before the gateway's timeout, so the test still gets the call's reply. */
 const MEDIUM_NANOS: Nanos = 25 * SECOND;
+
+/** A correct test may assume that a call arrives once, that a retry succeeds, and that a timer is punctual. */
+const OPT_IN: readonly string[] = ["duplicate", "outage", "pause"];
 
 export interface FaultSpace {
   /** The requests of the run without faults. */
@@ -30,6 +34,8 @@ export interface FaultSpace {
    * needed only if the test names it, so that a budget that was large enough stays so.
    */
   readonly needed: number;
+  /** How many of them, from the first, `strict` requires. The others are at indirect calls, which a released budget may not cover. */
+  readonly required: number;
   /** The search only samples the failures of nodes, and the long faults of other lengths and at reads. */
   readonly nodeFaults: readonly OperationFault[];
   readonly otherLengths: readonly OperationFault[];
@@ -45,7 +51,8 @@ export const isCatchable = ({ within }: IssuedRequest): boolean =>
 const mayBeLate = (request: IssuedRequest): boolean =>
   isUsersEffect(request) &&
   isCatchable(request) &&
-  request.within !== "mongodbTransaction" &&
+  !request.within!.startsWith("mongodbTransaction") &&
+  !request.isOrdered &&
   request.description !== "trim";
 
 const faultAt = (
@@ -64,10 +71,12 @@ const faultAt = (
 export function faultSpaceOf(
   { monitor }: Run,
   { scenario }: TestDeployment,
-  { faults, stall }: CheckOptions,
+  { faults, stall }: SearchOptions,
 ): FaultSpace {
-  const has = (kind: NonNullable<typeof faults>[number]): boolean =>
-    faults?.includes(kind) ?? (kind === "long" ? stall === undefined : kind !== "duplicate");
+  const has = (kind: NonNullable<CheckOptions["faults"]>[number]): boolean => {
+    if (typeof faults === "object") return faults.includes(kind);
+    return kind === "long" ? stall === undefined : faults === "all" || !OPT_IN.includes(kind);
+  };
   const { requests } = monitor;
   const { executions } = monitor.trace!;
   const restartable = new Set(
@@ -105,9 +114,10 @@ export function faultSpaceOf(
   ];
   const ofFunctions = requests.filter(({ call }) => call > 0);
   const ofTest = requests.filter(({ call }) => call === 0);
-  const points = has("long")
-    ? ofFunctions.filter((each) => isUsersEffect(each) || (each.within !== undefined && !each.isContinuation))
-    : [];
+  const ofUser = ofFunctions.filter(
+    (each) => isUsersEffect(each) || (each.within !== undefined && !each.isContinuation),
+  );
+  const points = has("long") ? ofUser : [];
   const effects = points.filter(isUsersEffect);
   /** Lets the execution continue just after the test's next call, which may have taken over its lease. */
   function untilNextCall({ atNanos }: IssuedRequest): Nanos[] {
@@ -120,19 +130,37 @@ export function faultSpaceOf(
   const overtaken = has("late")
     ? effects.filter((each) => mayBeLate(each) && each.description !== "append")
     : [];
-  const singles = [
+  const around = (request: IssuedRequest, kind: "outage" | "pause", nanos?: Nanos): OperationFault[] =>
+    (has(kind) ? (["before", "after"] as const) : []).map((when) => ({
+      ...faultAt(request, kind, nanos),
+      when,
+    }));
+  const pauses = ofUser.flatMap((each) =>
+    (stall === undefined ? [LONG_NANOS, ...untilNextCall(each)] : [undefined]).flatMap((nanos) =>
+      around(each, "pause", nanos),
+    ),
+  );
+  const all = [
     ...faultsAt(requests),
     ...effects.flatMap((each) =>
       [LONG_NANOS, ...untilNextCall(each)].flatMap((nanos) => longAt(each, nanos)),
     ),
     ...overtaken.map((each) => faultAt(each, "late", MEDIUM_NANOS)),
+    ...ofUser.flatMap((each) =>
+      each.service !== undefined && isCatchable(each) ? around(each, "outage", LONG_NANOS) : [],
+    ),
+    ...pauses,
   ];
+  const indirect = faults === "all" ? [] : requests.filter(({ isIndirect }) => isIndirect);
+  const isIndirect = (fault: OperationFault): boolean => indirect.some((each) => isSamePoint(each, fault));
+  const required = all.filter((each) => !isIndirect(each));
   const isNeeded = ({ kind, isLong }: OperationFault): boolean =>
     faults !== undefined || !(isLong || kind === "late" || kind === "lag");
   return {
     requests,
-    singles,
-    needed: singles.findLastIndex(isNeeded) + 1,
+    singles: [...required, ...all.filter(isIndirect)],
+    required: required.length,
+    needed: required.findLastIndex(isNeeded) + 1,
     nodeFaults: has("node") ? singleFaults(ofFunctions, NODE_FAULTS) : [],
     otherLengths: points.flatMap((each) => longAt(each, isUsersEffect(each) ? MEDIUM_NANOS : LONG_NANOS)),
     faultsAt,

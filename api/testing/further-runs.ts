@@ -101,14 +101,20 @@ export function* furtherRuns(
     if (mayVary || next.length === 0 || round % ROUNDS_PER_INTERLEAVING === 1) {
       const faults =
         ++interleavings % 2 === 0 && singles.length > 0 ? [singles[random.below(singles.length)]!] : [];
-      yield {
-        kind: "interleavings",
-        schedule: { seed: seed + interleavings, hasDelays: true, isSpread: interleavings % 3 === 0, faults },
-      };
+      yield interleaving(seed, interleavings, faults);
     }
     yield* next;
   }
 }
+
+export const interleaving = (
+  seed: number,
+  number: number,
+  faults: readonly OperationFault[] = [],
+): FurtherRun => ({
+  kind: "interleavings",
+  schedule: { seed: seed + number, hasDelays: true, isSpread: number % 3 === 0, faults },
+});
 
 const keyOf = (faults: readonly OperationFault[]): string =>
   faults

@@ -4,7 +4,7 @@ import { nanosIn } from "../../models/async/timers.ts";
 import { showValue } from "../../models/system/operations/show-value.ts";
 import type { OptionNames } from "../../models/system/user-code/option-names.ts";
 import { suggestion } from "../../models/system/user-code/suggestion.ts";
-import type { CheckOptions } from "./types.ts";
+import type { SearchOptions } from "./types.ts";
 
 export const isRecord = (value: unknown): value is object =>
   typeof value === "object" &&
@@ -27,12 +27,27 @@ const integerFrom = (min: number): Rule => [
 ];
 const TEXT: Rule = ["a string", (value) => typeof value === "string"];
 const BOOLEAN: Rule = ["true or false", (value) => typeof value === "boolean"];
+const KINDS = listOf(
+  oneOf(
+    "crash",
+    "timeout",
+    "stall",
+    "duplicate",
+    "node",
+    "late",
+    "lag",
+    "overlap",
+    "long",
+    "outage",
+    "pause",
+  ),
+);
 const NESTED: Rule = [
   "an object of objects",
   (value) => isRecord(value) && Object.values(value).every(isRecord),
 ];
 
-const RULES: Readonly<Record<keyof OptionNames<CheckOptions>, Rule>> = {
+const RULES: Readonly<Record<keyof OptionNames<SearchOptions>, Rule>> = {
   library: oneOf("bokiflow", "beldi", "unsafe"),
   profile: oneOf("intended", "published"),
   tables: NESTED,
@@ -41,14 +56,14 @@ const RULES: Readonly<Record<keyof OptionNames<CheckOptions>, Rule>> = {
   seed: integerFrom(0),
   stall: ['a time such as "5s"', (value) => nanosIn(value as never, "the option stall") >= 0],
   replay: TEXT,
-  faults: listOf(oneOf("crash", "timeout", "stall", "duplicate", "node", "late", "lag", "overlap", "long")),
+  faults: [`"all" or ${KINDS[0]}`, (value) => value === "all" || KINDS[1](value)],
   strict: BOOLEAN,
   collect: BOOLEAN,
   runs: integerFrom(1),
 };
 
 /** A misspelt option is an error, because the test would silently check something else. */
-export function expectOptions(who: string, body: unknown, options: CheckOptions): void {
+export function expectOptions(who: string, body: unknown, options: SearchOptions): void {
   if (typeof body !== "function")
     throw new TypeError(
       `the second argument of ${who}() must be the test's body, such as async (cluster) => { ... }`,
@@ -59,7 +74,7 @@ export function expectOptions(who: string, body: unknown, options: CheckOptions)
       throw new TypeError(
         `${who}() has no option "${name}"${suggestion(name, Object.keys(RULES), "its options are")}`,
       );
-    const [expected, isValid] = RULES[name as keyof CheckOptions];
+    const [expected, isValid] = RULES[name as keyof SearchOptions];
     if (value !== undefined && !isValid(value))
       throw new TypeError(`the option ${name} must be ${expected}, but it is ${showValue(value)}`);
   }

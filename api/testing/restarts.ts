@@ -25,6 +25,8 @@ export class Restarts {
   readonly withheld: Map<number, Nanos> = new Map();
   /** For a client request, the time until which its workflows get a second execution. */
   readonly overlapping: Map<number, Nanos> = new Map();
+  /** Until this time, a workflow is re-executed only once, because further executions would fail in the same way. */
+  outageEndNanos: Nanos = 0;
   private readonly simulation: Simulation;
   private readonly trace: OperationTrace;
   private readonly settings: WorkflowSettings;
@@ -52,7 +54,7 @@ export class Restarts {
     simulation.followLifecycle((event, addresses) => {
       if (event !== "crash") return;
       for (const each of trace.executions)
-        if (each.status === "running" && addresses.includes(each.process!)) each.status = "died";
+        if (each.status === "running" && addresses.includes(each.process!)) each.end("died");
       this.wake();
     });
   }
@@ -65,7 +67,8 @@ export class Restarts {
     const isLost =
       executions.at(-1)?.status !== "completed" &&
       running < (isActive(this.overlapping) || this.mayHang() ? 2 : 1) &&
-      !isActive(this.withheld);
+      !isActive(this.withheld) &&
+      (executions.length < 2 || this.simulation.nowNanos >= this.outageEndNanos);
     // The restarter's call can be lost too.
     if (isLost) this.wake();
     else this.hasInterfered = true;

@@ -9,7 +9,7 @@ import { streamFor } from "../../sim/random/streams.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
-import { withServices } from "./external.ts";
+import { withServices } from "./fakes/services.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
 import type { Schedule } from "./schedule.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
@@ -28,6 +28,12 @@ export interface Run {
   readonly doubts: readonly string[];
   /** See `SimulatedCluster.wasPeriodic`. */
   readonly wasPeriodic: boolean;
+  /** See `Services`. */
+  readonly needsV3: boolean;
+  readonly warnings: readonly string[];
+  readonly hasConcurrentCalls: boolean;
+  /** Whether the body passed before a long fault or a late request had had its effect. */
+  readonly passedEarly?: boolean;
   /** Whether the body, a function or a fake has used random numbers or waited for two things at once. */
   readonly mayVary: boolean;
   /** Its events, and the times that its body has waited. */
@@ -61,11 +67,11 @@ export async function runBody(
 ): Promise<Run> {
   let mayRelease = hasAbandoned();
   for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
-    const known = deployment.asyncNames.size;
+    const known = deployment.learnt.size;
     const { run, isStuck } = await inSandbox(() => attempt(deployment, body, schedule, workMax));
     if (isStuck) await releaseAbandoned();
     if (isStuck && mayRelease) mayRelease = false;
-    else if (deployment.asyncNames.size === known) return run;
+    else if (deployment.learnt.size === known) return run;
   }
   throw new Error("the methods of an external service have other names in every run; give it a fixed name");
 }
@@ -120,6 +126,9 @@ function attempt(
       doubts: [...doubts],
       waits: cluster.waits.ends,
       wasPeriodic,
+      needsV3: services.needsV3,
+      warnings: [...services.warnings],
+      hasConcurrentCalls: cluster.hasConcurrentCalls,
       mayVary,
       omission,
     },
@@ -127,7 +136,7 @@ function attempt(
   };
 }
 
-type Ending = Pick<Run, "outcome" | "work" | "inconclusive">;
+type Ending = Pick<Run, "outcome" | "work" | "inconclusive" | "passedEarly">;
 
 const failedWith = (error: unknown): Ending => ({ outcome: { error }, work: 0, inconclusive: undefined });
 
@@ -162,7 +171,13 @@ function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: n
     const isInLongFault = simulation.nowNanos < cluster.faults.longEndNanos;
     if (end !== undefined) {
       invariants?.finish(simulation.nowNanos);
-      return { outcome: end, work, inconclusive: isInLongFault && "error" in end ? "early" : undefined };
+      const has = (kind: string): boolean =>
+        cluster.monitor.injected.some(({ fault }) => fault.kind === kind);
+      // An outage has had its whole effect once every function has given up.
+      const isEarly = isInLongFault && (!has("outage") || cluster.hasUnfinishedWork());
+      if ("error" in end) return { outcome: end, work, inconclusive: isEarly ? "early" : undefined };
+      const passedEarly = isEarly || (has("late") && simulation.nowNanos < cluster.faults.consistentNanos);
+      return { outcome: end, work, inconclusive: undefined, passedEarly };
     }
     if (isInLongFault && work > workMax) return { outcome: { value: undefined }, work, inconclusive: "busy" };
     const { nextNanos } = scope.timers;

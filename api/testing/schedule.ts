@@ -22,6 +22,11 @@ export interface Schedule {
    * 0.27 made only such runs, so a replay string means one unless it has the word `v2`.
    */
   readonly isPeriodic?: boolean;
+  /**
+   * Whether indirect calls of fakes (see `IssuedRequest`) are no operations, and timeouts have no `code`. Versions before 0.32
+   * made only such runs, so a replay string means one unless it has the word `v3`.
+   */
+  readonly isBeforeV3?: boolean;
   readonly faults: readonly OperationFault[];
   /** The waits of the body end no earlier than this. Such a run is only compared with another, and has no text. */
   readonly waits?: WaitEnds;
@@ -29,14 +34,20 @@ export interface Schedule {
 
 /** For example `seed 1, crash after order#1.6`: a crash after request 6 of the first execution of `order`. */
 export function formatSchedule(
-  { seed, hasDelays, isSpread, isPeriodic, faults }: Schedule,
+  { seed, hasDelays, isSpread, isPeriodic, isBeforeV3, faults }: Schedule,
   { nameOf }: TestDeployment,
 ): string {
   const placed = faults.map(
     ({ kind, when, method, call, operation, isLong, forNanos }) =>
       `${kind} ${when} ${nameOf(method)}#${call}.${operation}${isLong ? ` for ${longTime(forNanos!)}` : ""}`,
   );
-  return [`seed ${seed}`, !isPeriodic && "v2", hasDelays && "delays", isSpread && "spread", ...placed]
+  return [
+    `seed ${seed}`,
+    isBeforeV3 ? !isPeriodic && "v2" : "v3",
+    hasDelays && "delays",
+    isSpread && "spread",
+    ...placed,
+  ]
     .filter(Boolean)
     .join(", ");
 }
@@ -52,7 +63,7 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
   const [first = "", ...parts] = String(text).split(", ");
   if (!/^seed \d+$/.test(first)) throw invalid();
   const faults = parts
-    .filter((part) => !["v2", "delays", "spread"].includes(part))
+    .filter((part) => !["v2", "v3", "delays", "spread"].includes(part))
     .map((part) => {
       const [, kind, when, name = "", call, operation, length] = FAULT.exec(part) ?? [];
       // Call 0 is the test's client, whose calls can only be duplicated.
@@ -72,7 +83,8 @@ export function parseSchedule(text: string, { functions }: TestDeployment): Sche
     seed: Number(first.slice("seed ".length)),
     hasDelays: parts.includes("delays"),
     isSpread: parts.includes("spread"),
-    isPeriodic: !parts.includes("v2"),
+    isPeriodic: !parts.includes("v2") && !parts.includes("v3"),
+    isBeforeV3: !parts.includes("v3"),
     faults,
   };
 }

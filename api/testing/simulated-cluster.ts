@@ -1,5 +1,6 @@
 /** The simulation behind one run of a test: the deployment, its faults, and the test's client. */
 
+import { hasRestarter } from "../../models/applications/hosting/restarter.ts";
 import { withFunctions } from "../../models/applications/program-registry.ts";
 import { RESTARTS_COUNTER } from "../../models/applications/program-requests.ts";
 import { nanosIn } from "../../models/async/timers.ts";
@@ -18,11 +19,11 @@ import { type OutgoingCall, testClient } from "./client.ts";
 import { ClusterFaults } from "./cluster-faults.ts";
 import { collectOnDemand } from "./collection-rounds.ts";
 import { TABLES, type TestDeployment } from "./deployment.ts";
+import { Services } from "./fakes/services.ts";
 import { suspendHeartbeats } from "./heartbeats.ts";
 import { fillTables, resolveKeys } from "./initial-tables.ts";
 import { Restarts } from "./restarts.ts";
 import type { Schedule } from "./schedule.ts";
-import { Services } from "./services.ts";
 import type { Activity } from "./settle.ts";
 import { OrderedLog } from "./stored-data.ts";
 import type { CallRecord } from "./types.ts";
@@ -51,6 +52,8 @@ export class SimulatedCluster implements Activity {
   readonly restarts: Restarts;
   readonly services: Services;
   readonly waits: Waits;
+  /** Whether the body has made a call, outside `withoutFaults`, while an earlier one or its background work was in progress. */
+  hasConcurrentCalls = false;
   private readonly calls = new Map<number, OutgoingCall>();
   private readonly collectBeyond: ((nanos: Nanos) => void) | undefined;
   private heartbeatsUntilNanos: Nanos;
@@ -62,7 +65,7 @@ export class SimulatedCluster implements Activity {
   /** Builds the cluster and runs its start-up. */
   constructor(
     deployment: TestDeployment,
-    { seed, hasDelays, isSpread, isPeriodic, faults, waits }: Schedule,
+    { seed, hasDelays, isSpread, isPeriodic, isBeforeV3 = false, faults, waits }: Schedule,
   ) {
     const { scenario, functions, options } = deployment;
     this.deployment = deployment;
@@ -93,6 +96,7 @@ export class SimulatedCluster implements Activity {
     const lengths: Partial<Record<OperationFault["kind"], Nanos>> = {
       stall,
       overlap: stall,
+      pause: stall,
       late: Math.min(stall, SECOND),
       lag: LAG_NANOS,
     };
@@ -103,6 +107,8 @@ export class SimulatedCluster implements Activity {
       onFault: (fault, process, request) => this.place(fault, process, request as FunctionRequest),
       test: {
         isLost: (instance, request) => this.restarts.isLost(instance, request),
+        timeoutOf: (service) =>
+          this.faults.outages.timeoutOf(service, simulation.nowNanos, this.monitor.suspensions > 0),
         onDeath: () => this.restarts.wake(),
         pickEngine: (engines) =>
           isSpread && this.monitor.suspensions === 0
@@ -119,7 +125,7 @@ export class SimulatedCluster implements Activity {
       onChange: (atNanos) => this.expectChange(atNanos),
     });
     this.restarts = new Restarts(simulation, this.monitor.trace!, workflows, () => this.faults.isDisturbed);
-    this.services = new Services(simulation, deployment.asyncNames);
+    this.services = new Services(simulation, deployment.learnt, isBeforeV3);
     this.heartbeatsUntilNanos = isPeriodic ? Infinity : startUpNanos + PERIODIC_NANOS;
     simulation.addObserver((_, observed) => this.log.observe(observed));
     simulation.recorder.deferHistograms();
@@ -158,6 +164,8 @@ export class SimulatedCluster implements Activity {
     afterNanos: Nanos,
   ): () => void {
     const { simulation } = this.running;
+    this.hasConcurrentCalls ||=
+      this.monitor.suspensions === 0 && (this.calls.size > 0 || this.hasUnfinishedWork());
     const exchange = this.nextNumber++;
     this.calls.set(exchange, {
       method: this.deployment.scenario.application.methods.findIndex(({ name }) => name === method),
@@ -191,10 +199,24 @@ export class SimulatedCluster implements Activity {
     if (fault.kind === "overlap") {
       restarts.overlapping.set(cause, endNanos);
       restarts.wake();
+    } else if (fault.kind === "outage") {
+      restarts.outageEndNanos = endNanos;
+      restarts.wakeAt(endNanos);
     } else if (fault.kind === "crash" && fault.isLong) {
       restarts.withheld.set(cause, endNanos);
       restarts.wakeAt(endNanos);
     }
+  }
+
+  /** Whether a function is running, or a workflow waits for its re-execution. */
+  hasUnfinishedWork(): boolean {
+    const executions = this.monitor.trace!.executions.filter(({ number }) => number > 0);
+    const latest = new Map(executions.map((each) => [each.instance, each.status]));
+    latest.delete(undefined);
+    return (
+      executions.some(({ status }) => status === "running") ||
+      (hasRestarter(this.deployment.scenario) && [...latest.values()].includes("died"))
+    );
   }
 
   executions(): number {

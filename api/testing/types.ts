@@ -72,7 +72,7 @@ export interface CallRecord {
 
 /**
  * A fault as a scenario writes it, such as `{ crash: "primary", for: "2s" }`. `at` counts from now. A fault without
- * `for` lasts until the test ends it.
+ * `for` lasts until the test ends it. `{ outage: "payments" }` stops an external service or a store.
  */
 export interface InjectedFault {
   readonly at?: Duration;
@@ -104,13 +104,14 @@ export interface TestOptions {
   readonly strict?: boolean;
 }
 
-/** The options of `checkEveryFault`. */
+/** The options of `checkEveryFault` with a list of faults. */
 export interface CheckOptions extends TestOptions {
   /**
    * The kinds of fault. `node` crashes an engine, a storage node or the primary sequencer, and `duplicate` delivers a
    * call twice. `late` lets a request take effect after its timeout, and `lag` delays the indexes of other nodes.
    * `overlap` runs a stalled workflow a second time; `stall` includes it. `long` stalls a function, or delays a
-   * restart, for over an hour. Default: all but `duplicate`.
+   * restart, for over an hour. For as long, `outage` keeps an external service or a store down, and `pause` stops a whole
+   * process. Default: all but `duplicate`, `outage` and `pause`.
    */
   readonly faults?: readonly (
     | "crash"
@@ -122,9 +123,17 @@ export interface CheckOptions extends TestOptions {
     | "lag"
     | "overlap"
     | "long"
+    | "outage"
+    | "pause"
   )[];
-  /** The maximum number of runs. Default: one for each of up to 2,000 single faults and up to 80 more. */
+  /** The maximum number of runs. Default: one for each of up to 2,000 single faults and up to 160 more. */
   readonly runs?: number;
+}
+
+/** The options of `checkEveryFault`. */
+export interface SearchOptions extends Omit<CheckOptions, "faults"> {
+  /** A list of kinds as in `CheckOptions`, or `"all"` for every kind. */
+  readonly faults?: NonNullable<CheckOptions["faults"]> | "all";
 }
 
 /** The result of `checkEveryFault`: the runs that it has made, all of which passed. */
@@ -135,7 +144,8 @@ export interface Coverage {
   readonly singleFaults: { readonly tried: number; readonly total: number };
   /**
    * False if `runs` was too small for all single faults. Unless the option `faults` names them, `late`, `lag` and `long`
-   * count here and in `singleFaults` only as far as `runs` has room for them, and a warning reports the rest.
+   * count here and in `singleFaults` only as far as `runs` has room for them, and a warning reports the rest. The same
+   * holds for faults at indirect calls of a fake, unless `faults` is `"all"`.
    */
   readonly isComplete: boolean;
   readonly interleavings: number;

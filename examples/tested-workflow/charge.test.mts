@@ -19,9 +19,13 @@ const pay = workflow(async (flow, { id, cents }: { id: number; cents: number }) 
 });
 
 test("a paid order is charged exactly once", { timeout: 60_000 }, () =>
-  checkEveryFault({ pay }, async (cluster) => {
-    await cluster.call("pay", { id: 7, cents: 1200 }).catch(() => {});
-    await cluster.settle();
-    expect(payments.charges.length).toBe(Object.keys(cluster.table("orders")).length);
-  }),
+  checkEveryFault(
+    { pay },
+    async (cluster) => {
+      await cluster.call("pay", { id: 7, cents: 1200 }).catch(() => {});
+      await cluster.settle();
+      expect(payments.charges.length).toBe(Object.keys(cluster.table("orders")).length);
+    },
+    { faults: "all" },
+  ),
 );

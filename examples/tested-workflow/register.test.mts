@@ -15,6 +15,7 @@ test("the register is linearizable", { timeout: 60_000 }, () =>
   checkEveryFault({ write, read }, async (cluster) => {
     await Promise.allSettled([cluster.call("write", 1), cluster.call("write", 2), cluster.call("read")]);
     await cluster.call("read").catch(() => {});
+    await cluster.settle();
     const history = historyOf(cluster.history, MODELS.register);
     expect(check(history, MODELS.register).verdict).toBe("linearizable");
   }),

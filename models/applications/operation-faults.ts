@@ -4,24 +4,21 @@
  * replayed.
  */
 
-import { MILLISECOND, type Nanos } from "../../sim/units.ts";
+import type { Nanos } from "../../sim/units.ts";
 import { type LogResult, OperationError, type Reply, type RequestResult } from "../boki/client/log-api.ts";
 import type { RunArguments } from "../functions/functions.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
-import type { TestRequest } from "../functions/test-requests.ts";
+import { type ExternalTarget, serviceOf, type TestRequest } from "../functions/test-requests.ts";
 import { COLLECT_PROGRAM } from "../libraries/collection/round.ts";
 import { invocationIn, type WorkflowReply } from "../libraries/workflows/invocation.ts";
 import { isMadeUp } from "../libraries/workflows/items.ts";
-import { type OperationFault, STALL_NANOS } from "../system/operations/faults.ts";
+import { type OperationFault, STALL_NANOS, TIMEOUT_NANOS } from "../system/operations/faults.ts";
 import type { MonitoredCall, OperationMonitor } from "../system/operations/monitor.ts";
 import { showValue } from "../system/operations/show-value.ts";
 import { type Outcome, showOutcome, type TracedCall, whileTracing } from "../system/operations/trace.ts";
 import { NO_TASK } from "./execution-host.ts";
 import { issueRequest, type ProgramSite } from "./program-requests.ts";
 import type { CodeEffects, PendingFault } from "./tasks.ts";
-
-/** The time after which an injected timeout fails its request. A stall covers the effects of a long wait. */
-const TIMEOUT_NANOS: Nanos = 10 * MILLISECOND;
 
 /** Log operations read `outcome`, and all other requests `failed`. */
 const TIMED_OUT: LogResult & Reply = {
@@ -100,7 +97,7 @@ export function endMonitored<Context>(place: ProgramSite<Context>, outcome: Outc
   if ("error" in outcome) monitorOf(place).failures++;
   const traced = tracedOf(place);
   if (traced === undefined) return;
-  traced.status = "error" in outcome && outcome.error instanceof OperationError ? "died" : "completed";
+  traced.end("error" in outcome && outcome.error instanceof OperationError ? "died" : "completed");
   traced.hasReturned = "value" in outcome;
   if (traced.status === "died") monitorOf(place).test?.onDeath();
   traced.note(() => {
@@ -137,7 +134,14 @@ export function issueMonitored<Context>(
   const isContinuation = continues(place, request);
   if (!isRemote(request)) return issueRequest(place, task, request);
   if (call.hasCrashed) return undefined;
+  const service = serviceOf(request);
+  const downNanos = service === undefined ? undefined : monitorOf(place).test?.timeoutOf(service);
+  if (downNanos !== undefined) return hold(place, task, downNanos, { next: "deliver", result: TIMED_OUT });
+  const { isIndirect, isOrdered } = request as Partial<ExternalTarget>;
   const fault = monitorOf(place).faultAt({
+    service,
+    isIndirect,
+    isOrdered,
     method: call.method,
     call: call.call,
     operation: ++call.operation,
@@ -206,9 +210,11 @@ function inject<Context>(
       if (fault.kind === "crash") place.out.crash(0);
       return undefined;
     case "late":
+    case "outage":
     case "timeout":
       if (fault.kind === "late") sendLate(place, task, request, fault.forNanos!);
       return hold(place, task, TIMEOUT_NANOS, { next: "deliver", result: TIMED_OUT });
+    case "pause":
     case "overlap":
     case "stall":
       return hold(place, task, fault.forNanos ?? STALL_NANOS, normally);

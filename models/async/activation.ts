@@ -10,7 +10,7 @@ import type { Nanos } from "../../sim/units.ts";
 import type { Reply, RequestResult } from "../boki/client/log-api.ts";
 import type { AnyOutput, AnyRequest, FunctionRequest, FunctionSteps } from "../functions/requests.ts";
 import { type Outcome, tracedCall } from "../system/operations/trace.ts";
-import { Scope } from "./scope.ts";
+import { runningScope, Scope } from "./scope.ts";
 
 interface AwaitRequest {
   readonly op: "await";
@@ -60,8 +60,8 @@ function* any(request: AnyRequest): FunctionSteps<AnyOutput> {
 
 const activations = new WeakMap<Scope, Activation>();
 
-/** Returns undefined for async code that is not a function, such as the body of a test. */
-export const activationOf = (scope: Scope): Activation | undefined => activations.get(scope);
+/** Returns undefined unless the running code is that of a function. The body of a test is not. */
+export const runningActivation = (): Activation | undefined => activations.get(runningScope()!);
 
 export class Activation {
   readonly scope: Scope;

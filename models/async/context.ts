@@ -112,7 +112,9 @@ const { call, callAsync, ask, cpu, publish, store } = requests;
 const OPERATIONS = withYieldCheck({
   ...byValue({ append, readNext, readPrev, readNextBlock, checkTail, setAuxData, call, callAsync, ask }),
   ...byValue({ push, pop, popWaiting, takeLeased, confirm, openQueue, pushTo, popFrom, vacuumLeased }),
-  ...byValue({ openObjects, openMongodb, mongodbTransaction }),
+  ...byValue({ openObjects, openMongodb }),
+  mongodbTransaction: (...[name, id, body]: Parameters<typeof mongodbTransaction>) =>
+    mongodbTransaction(name, id, (session) => body(withYieldCheck(byValue(session), "mongodbTransaction."))),
   trim,
   now,
   sample,

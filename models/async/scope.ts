@@ -132,12 +132,12 @@ export class Scope {
    * Fails the open operations of code whose run is over, and those that it then starts. Its `finally` blocks run at
    * last, and release what it holds in a module variable.
    */
-  unwind(): void {
+  unwind(rejections: Iterable<(error: Error) => void> = this.rejections): void {
     this.refusalsLeft = REFUSALS_MAX;
     running = this;
     try {
       sandbox!.run(this, () => {
-        for (const reject of this.rejections) reject(new Error(RUN_IS_OVER));
+        for (const reject of rejections) reject(new Error(RUN_IS_OVER));
       });
     } finally {
       running = undefined;
@@ -253,7 +253,7 @@ export class Scope {
   }
 }
 
-const RUN_IS_OVER = "the run of this call is over";
+export const RUN_IS_OVER = "the run of this call is over";
 /** Stops unwinding code that retries forever. */
 const REFUSALS_MAX = 100;
 

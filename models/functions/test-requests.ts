@@ -2,17 +2,31 @@
 
 import type { Nanos } from "../../sim/units.ts";
 import type { Reply } from "../boki/client/log-api.ts";
-import type { FunctionSteps } from "./requests.ts";
+import type { FunctionRequest, FunctionSteps } from "./requests.ts";
 
 /** Returns the reply of an external service, or else the time after which to look again. */
 export type PendingReply = () => Reply | Nanos;
 
+export interface ExternalTarget {
+  /** The name that was given to `external`. */
+  readonly service: string;
+  /** For example `stripe.charges.create`. */
+  readonly name: string;
+  /** See `IssuedRequest`. */
+  readonly isIndirect: boolean;
+  readonly isOrdered: boolean;
+}
+
 export type TestRequest =
   /** A call of a method of `external(...)`. The fake runs outside the simulated processes. */
-  | { readonly op: "external"; readonly name: string; send(afterNanos: Nanos): PendingReply }
+  | (ExternalTarget & { readonly op: "external"; send(afterNanos: Nanos): PendingReply })
   /** See `TestHooks.isLost`. */
   | { readonly op: "isLost"; readonly instance: number; readonly request: number };
 
 export function* askTest(request: TestRequest): FunctionSteps<Reply> {
   return (yield request as never) as Reply;
 }
+
+/** Returns the name of the external service or the store that a request goes to, if it goes to one. */
+export const serviceOf = (request: FunctionRequest | TestRequest): string | undefined =>
+  request.op === "external" ? request.service : request.op === "store" ? request.store : undefined;

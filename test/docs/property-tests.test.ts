@@ -12,3 +12,9 @@ test("the examples of docs/guides/fuzzing.md match their test files, and the fir
   ]);
   expect(programs[0]!.text.trimEnd().split("\n").length).toBeLessThanOrEqual(30);
 });
+
+test("the SQL example of docs/guides/testing.md matches its test file", () => {
+  expect(readFileSync("docs/guides/testing.md", "utf8")).toContain(
+    readFileSync("test/docs/sql-example.isolated.slow.test.ts", "utf8"),
+  );
+});

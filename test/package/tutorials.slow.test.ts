@@ -19,7 +19,7 @@ test("the options that the testing tutorial suggests replay its bug, and expose 
   const [replay] = /\{ replay: ".*?" \}/.exec(page);
   const failure = () => project.run("npx vitest run shop.test.mts", 1).err;
   project.run("npx bokisim init tested-workflow", 0);
-  project.edit("shop.test.mts", `-  }),\n+  }, ${replay}),`);
+  project.edit("shop.test.mts", `-{ faults: "all" }\n+${replay}`);
   expect(failure()).toContain(/AssertionError: .*/.exec(page)[0]);
   project.edit("shop.mts", /```diff\n(.*?)^```/ms.exec(page)[1]);
   project.edit("shop.test.mts", `-${replay}\n+{ library: "unsafe" }`);

@@ -9,11 +9,20 @@ import {
   isProxy,
 } from "../../../sim/structures/plain-data.ts";
 
-/** Returns a copy that behaves like the value. `onShared` receives each part that could not be copied. */
-export const detachedCopy = <T>(value: T, onShared: (part: unknown) => void): T =>
+/**
+ * Returns a copy that behaves like the value. `onShared` receives each part that could not be copied. `replace` may return
+ * another value for a part.
+ */
+export const detachedCopy = <T>(
+  value: T,
+  onShared: (part: unknown) => void,
+  replace?: (part: object) => unknown,
+): T =>
   copyWith(value, {
     isExact: true,
     substitute(part, kind, copier) {
+      const replaced = typeof part === "symbol" ? undefined : replace?.(part);
+      if (replaced !== undefined) return replaced;
       if (isConstant(part, kind)) return part;
       if (flawOf(part, kind) === undefined) return undefined;
       const blank = blankLike(part, copier);

@@ -158,6 +158,10 @@ function faultText({ fault, description, within }: Extract<TraceEvent, { kind: "
       return `timeout of ${request}, which ${when === "after" ? "took effect" : "had no effect"}`;
     case "stall":
       return `stall of ${length} ${when} ${request}`;
+    case "pause":
+      return `pause of its process for ${length} ${when} ${request}`;
+    case "outage":
+      return `outage of ${length}, beginning with a timeout of ${request}, which ${when === "after" ? "took effect" : "had no effect"}`;
     case "overlap":
       return `overlap with a second execution of the workflow, during a stall of ${length} ${when} ${request}`;
     case "late":

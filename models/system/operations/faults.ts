@@ -5,7 +5,7 @@
  * `bokisim fuzz SCENARIO` both take their faults from this list.
  */
 
-import { type Nanos, SECOND } from "../../../sim/units.ts";
+import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 
 /** Identifies a request in a run. Both numbers count from 1. */
 export interface OperationPoint {
@@ -29,6 +29,12 @@ export interface IssuedRequest extends OperationPoint {
   readonly isCall: boolean;
   /** The user's operation that made it, such as `flow.write`, if the run records them. */
   readonly within?: string | undefined;
+  /** The external service or the store that it goes to. */
+  readonly service?: string | undefined;
+  /** Whether it reaches a fake through a callback, a list, an iterator, a callable client or a result without an `async` method. */
+  readonly isIndirect?: boolean | undefined;
+  /** Whether it uses a connection to a fake, so that the next request cannot overtake it. */
+  readonly isOrdered?: boolean | undefined;
   readonly atNanos: Nanos;
 }
 
@@ -37,7 +43,7 @@ export const FUNCTION_FAULTS = ["crash", "timeout", "stall"] as const;
 /** Crashes of the function's engine, of a storage node and of the primary sequencer. */
 export const NODE_FAULTS = ["engine", "storage", "primary"] as const;
 /** The faults that only `bokisim/testing` injects. An `overlap` is a stall during which the restarter re-executes the stalled workflow. */
-export const TEST_FAULTS = ["duplicate", "late", "lag", "overlap"] as const;
+export const TEST_FAULTS = ["duplicate", "late", "lag", "overlap", "outage", "pause"] as const;
 export type OperationFaultKind =
   | (typeof FUNCTION_FAULTS)[number]
   | (typeof NODE_FAULTS)[number]
@@ -47,13 +53,15 @@ export interface OperationFault extends OperationPoint {
   readonly kind: OperationFaultKind;
   /** Whether the fault comes before the request is sent, or after it has taken effect. */
   readonly when: "before" | "after";
-  /** The length of a stall or a lag, the delay of a late request, or that of the restart after a long crash. */
+  /** The length of a stall, a pause, an outage or a lag, the delay of a late request, or that of the restart after a long crash. */
   readonly forNanos?: Nanos;
   /** Whether the fault is meant to outlast a deadline or a lease. */
   readonly isLong?: boolean;
 }
 
 export const STALL_NANOS: Nanos = SECOND;
+/** The time after which an injected timeout fails its request. A stall covers the effects of a long wait. */
+export const TIMEOUT_NANOS: Nanos = 10 * MILLISECOND;
 
 /** Whether a request changes the user's data or calls a function. Most bugs need a fault next to such a request. */
 export const isUsersEffect = ({ hasEffect, isBookkeeping }: IssuedRequest): boolean =>

@@ -18,6 +18,8 @@ export interface TestHooks {
   onDeath(): void;
   /** Returns the index of the engine that gets the gateway's next call, or undefined for the usual one. */
   pickEngine(engines: readonly Address[]): number | undefined;
+  /** Returns the time after which a request to a service fails, or undefined if that service is up. */
+  timeoutOf(service: string): Nanos | undefined;
   /** Called with each question that user code sends to a store. */
   onAsk(store: string, command: string, question: unknown): void;
 }

@@ -115,6 +115,7 @@ export class TracedCall {
   hasReturned = false;
   /** The `Scope` of an async function. */
   scope: object | undefined;
+  readonly endListeners: Set<() => void> = new Set();
   private readonly trace: OperationTrace;
 
   constructor(trace: OperationTrace, method: string, number: number, request: number) {
@@ -122,6 +123,11 @@ export class TracedCall {
     this.method = method;
     this.number = number;
     this.request = request;
+  }
+
+  end(status: "completed" | "died"): void {
+    this.status = status;
+    for (const listener of this.endListeners) listener();
   }
 
   note(text: () => string): void {
@@ -133,14 +139,14 @@ export class TracedCall {
   }
 
   /** Records that the user's code calls an operation now. Returns undefined if the trace is full. */
-  operation(name: string, given: readonly unknown[]): TracedOperation | undefined {
+  operation(name: string, given: readonly unknown[], site?: Site): TracedOperation | undefined {
     if (!this.trace.hasRoom()) return undefined;
     const shown = given.map(showValue).join(", ");
     const operation = {
       kind: "operation",
       name,
       given: shown,
-      site: captureSite(),
+      site: site ?? captureSite(),
       outcome: undefined,
     } as const;
     this.add(operation);

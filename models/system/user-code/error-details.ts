@@ -18,9 +18,17 @@ const CAUSES_MAX = 5;
 export const isError = (value: unknown): value is Error =>
   value instanceof Error || Object.prototype.toString.call(value) === "[object Error]";
 
+/** The errors with which a fake has reported a network failure. `fetch` uses a `TypeError` for that. */
+export const networkErrors: WeakSet<object> = new WeakSet();
+
+/** Like `instanceof`, but also for an error of another realm. */
+const isOfKind = (error: unknown, kind: new () => Error): boolean =>
+  error instanceof Error ? error instanceof kind : isError(error) && error.name === kind.name;
+
 /** These errors end the run. If they only failed the call, a test that tolerates failed calls would hide them. */
 export const isBug = (error: unknown): boolean =>
-  [TypeError, ReferenceError, RangeError, SyntaxError].some((kind) => error instanceof kind) ||
+  ([TypeError, ReferenceError, RangeError, SyntaxError].some((kind) => isOfKind(error, kind)) &&
+    !networkErrors.has(error as object)) ||
   (isError(error) && (error.name === "AssertionError" || error.constructor.name === "JestAssertionError")) ||
   isMisuse(error);
 

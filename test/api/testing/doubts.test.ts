@@ -52,7 +52,9 @@ test.each([
 ])("a doubt is a warning, and with strict an error: %s", async (doubt, f, body, options) => {
   const search = (strict) => checkEveryFault({ f, save }, body, { faults: ["crash"], ...options, strict });
   await search(false);
-  expect(warnings()).toEqual([expect.stringContaining(doubt)]);
+  // The bodies with long faults do not settle, so some of their runs also pass early.
+  const early = options.faults ? ["passed before a long fault"] : [];
+  expect(warnings().sort()).toEqual([doubt, ...early].map((each) => expect.stringContaining(each)));
   await expect(search(true)).rejects.toThrow(doubt);
 });
 

@@ -1,6 +1,6 @@
 import { checkEveryFault, external, RequestError, runOnce, workflow } from "bokisim/testing";
 import { describe, expect, test, vi } from "vitest";
-import { failureOf } from "./failures.ts";
+import { failureOf } from "../failures.ts";
 
 class Declined extends Error {
   name = "Declined";

@@ -1,0 +1,40 @@
+/** `external(name, create)`: a stand-in that passes each use on to the fake of the current run. */
+
+import { showValue } from "../../../models/system/operations/show-value.ts";
+import { currentServices, oncePerRun } from "./services.ts";
+import { isFunction, isObject, isThenable } from "./shapes.ts";
+import { standIn } from "./stand-in.ts";
+
+/** The names that `external` has been given. @internal */
+export const serviceNames: Set<string> = new Set();
+
+/**
+ * Turns a fake into a simulated service. When a function calls one of the fake's async methods, the call is an operation
+ * that gets faults. `create` makes a new fake for each run. The fake survives crashes, and the test reads its state
+ * through the returned object.
+ */
+export function external<Fake extends object>(name: string, create: () => Fake): Fake {
+  if (typeof name !== "string" || name === "" || typeof create !== "function")
+    throw new TypeError(
+      'external() needs a name and a function, as in external("payments", () => new FakePayments())',
+    );
+  serviceNames.add(name);
+  let hasRun = false;
+  const current = oncePerRun(() => {
+    hasRun ||= currentServices() !== undefined;
+    const fake = create();
+    if (!isObject(fake) || isThenable(fake))
+      throw new TypeError(
+        `the function of external("${name}", ...) must return the fake, but it returned ${isThenable(fake) ? "a promise" : showValue(fake)}`,
+      );
+    return fake;
+  });
+  let isCallable = false;
+  try {
+    isCallable = isFunction(current());
+  } catch {
+    // `create` may use a variable that has no value until the test runs. A real mistake is thrown again then.
+  }
+  const part = { service: name, name, current, isIndirect: false, isOrdered: false };
+  return standIn({ ...part, owner: () => undefined, hasRun: () => hasRun }, isCallable) as Fake;
+}

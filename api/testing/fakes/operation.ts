@@ -1,0 +1,253 @@
+/**
+ * One call of a fake's asynchronous method by a function. If the fake invokes an async callback, its reply asks the caller to
+ * run that callback, and the caller sends the outcome as a further request. For a transaction, these are BEGIN and COMMIT.
+ */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { type Activation, awaiting } from "../../../models/async/activation.ts";
+import { OperationError, sleep } from "../../../models/boki/client/log-api.ts";
+import type { FunctionSteps } from "../../../models/functions/requests.ts";
+import { askTest, type ExternalTarget, type TestRequest } from "../../../models/functions/test-requests.ts";
+import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
+import {
+  type Outcome,
+  showOutcome,
+  type TracedCall,
+  tracedCall,
+} from "../../../models/system/operations/trace.ts";
+import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
+import type { Nanos } from "../../../sim/units.ts";
+import { type InContext, ONE_WAY_NANOS, type Services } from "./services.ts";
+import { isAsync, isClass, isConnection, isFunction, isThenable, type Method } from "./shapes.ts";
+
+/** An SDK has many frames between the user's code and its transport. */
+export const FRAMES = 30;
+
+export interface Callee extends ExternalTarget {
+  /** The call that a trace shows for a query builder, whose `await` has neither arguments nor a source line. */
+  readonly origin?: { readonly given: unknown[]; readonly site: Site } | undefined;
+  call(inputs: unknown[]): unknown;
+  /** Returns the value that the function gets for a result, or for an argument of its callback. */
+  received(value: unknown, isArgument: boolean): unknown;
+  /** Returns the fake's own object if the value is a stand-in for one. */
+  originalOf(value: object): object | undefined;
+}
+
+/** An invocation of a callback, for which the fake waits. */
+interface Job {
+  readonly atNanos: Nanos;
+  isStarted: boolean;
+  run(): unknown;
+  runInFake(): unknown;
+  end(outcome: Outcome): void;
+}
+
+/** For each execution, the wrapper of each callback and the calls that passed it. One wrapper lets a fake unsubscribe it. */
+const callbacks = new WeakMap<Activation, Map<unknown, { readonly wrapper: Method; calls: Operation[] }>>();
+
+export const wrapperOf = (activation: Activation | undefined, callback: unknown): Method | undefined =>
+  callbacks.get(activation!)?.get(callback)?.wrapper;
+
+const outcomeOf = (code: () => unknown): Promise<Outcome> =>
+  (async () => await code())().then(
+    (value) => ({ value }),
+    (error: unknown) => ({ error }),
+  );
+
+export class Operation {
+  private readonly services: Services;
+  private readonly activation: Activation;
+  private readonly callee: Callee;
+  private readonly caller: TracedCall = tracedCall()!;
+  private readonly site: Site;
+  /** The jobs whose outcomes the caller has not sent. */
+  private jobs: Job[] = [];
+  private readonly callbackErrors = new Set<unknown>();
+  private outcome: Outcome | undefined;
+  /** Whether the caller has stopped waiting, because it has ended or a request has timed out. */
+  private isClosed = false;
+  private reply = (): void => {};
+  private wakeCaller = (): void => {};
+
+  constructor(services: Services, activation: Activation, callee: Callee) {
+    this.services = services;
+    this.activation = activation;
+    this.callee = callee;
+    this.site = callee.origin?.site ?? captureSite(FRAMES);
+  }
+
+  start(given: unknown[]): Promise<unknown> {
+    const { services, callee, activation } = this;
+    if (!activation.scope.admits(callee.name)) return new Promise(() => {});
+    const inContext = services.callbackContext.getStore();
+    const inputs = this.sent(given);
+    const call = (): unknown => services.runningCall.run(this, () => callee.call(inputs));
+    const begin = (): void =>
+      services.track(async () => {
+        const outcome = await outcomeOf(async () =>
+          callee.received(await (inContext ? inContext(call) : call()), false),
+        );
+        if ("error" in outcome && !this.callbackErrors.has(outcome.error)) services.noteError(outcome.error);
+        this.outcome = outcome;
+        // The method has not waited for these callbacks at all, so they are background work of the fake.
+        const background = this.jobs.filter(({ atNanos }) => atNanos === services.scope.nowNanos);
+        for (const job of background) void outcomeOf(job.runInFake).then(job.end);
+        this.jobs = this.jobs.filter((job) => !background.includes(job));
+        this.reply();
+      });
+    const { name, service, isOrdered, origin } = callee;
+    const target = { name, service, isOrdered, isIndirect: callee.isIndirect || inContext !== undefined };
+    this.caller.endListeners.add(this.close);
+    const steps = this.steps(target, origin?.given ?? given, begin, AsyncLocalStorage.snapshot());
+    return activation.scope.promise(name, this.site, (settle) => activation.drive(steps, settle));
+  }
+
+  private *steps(
+    target: ExternalTarget,
+    shown: unknown[],
+    begin: () => void,
+    inCaller: InContext,
+  ): FunctionSteps<unknown> {
+    try {
+      yield* this.request(target, shown, () => begin);
+      const ended: (readonly [Job, Outcome])[] = [];
+      while (this.outcome === undefined || this.jobs.some(({ isStarted }) => !isStarted)) {
+        yield* awaiting(() => inCaller(() => this.runJobs(ended)));
+        if (ended.length === 0) continue;
+        const [job, outcome] = ended.shift()!;
+        if ("error" in outcome) this.callbackErrors.add(outcome.error);
+        yield* this.request({ ...target, name: `the end of ${target.name}`, isIndirect: true }, shown, () => {
+          this.jobs = this.jobs.filter((each) => each !== job);
+          return () => job.end(outcome);
+        });
+      }
+      // The fake has stopped waiting for these callbacks, so their open operations lack no `await`.
+      if (this.jobs.length > 0) this.activation.scope.mayAbandon = true;
+    } finally {
+      this.close();
+    }
+    if ("error" in this.outcome) throw this.outcome.error;
+    return this.outcome.value;
+  }
+
+  /** Starts the new jobs. Resolves when a job has ended, or when a timer of the fake may have made it continue. */
+  private runJobs(ended: (readonly [Job, Outcome])[]): Promise<void> {
+    const { activation, services } = this;
+    for (const job of this.jobs.filter(({ isStarted }) => !isStarted)) {
+      job.isStarted = true;
+      void outcomeOf(job.run).then((outcome) => {
+        ended.push([job, outcome]);
+        this.wakeCaller();
+      });
+    }
+    return new Promise((resolve) => {
+      this.wakeCaller = resolve;
+      const { nextNanos } = services.scope.timers;
+      if (ended.length > 0 || this.outcome !== undefined) resolve();
+      else if (nextNanos !== undefined)
+        activation.drive(
+          sleep(Math.max(0, nextNanos - activation.scope.nowNanos) + ONE_WAY_NANOS) as FunctionSteps<void>,
+          () => activation.scope.post(resolve),
+        );
+    });
+  }
+
+  /** Waits until the method has ended or has invoked a callback. `send` returns the code that runs when the request arrives. */
+  private *request(target: ExternalTarget, shown: unknown[], send: () => () => void): FunctionSteps<void> {
+    const { services, caller } = this;
+    const request: TestRequest = {
+      ...target,
+      op: "external",
+      send: (nanos) => {
+        const arrive = send();
+        return services.send(nanos, (reply) => {
+          this.reply = reply;
+          arrive();
+          if (this.outcome !== undefined || this.jobs.length > 0) reply();
+        });
+      },
+    };
+    const traced = caller.operation(target.name, shown, this.site);
+    if (traced !== undefined) caller.attribute(request, traced);
+    const error = (yield* askTest(request)).failed && new OperationError(`${target.name} failed: timeout`);
+    if (traced !== undefined) traced.outcome = error ? showOutcome({ error }) : this.shownReply();
+    if (error) throw services.usesV3() ? Object.assign(error, { code: "ETIMEDOUT" }) : error;
+  }
+
+  /** A connection's fields are the fake's internals, which can differ between runs. */
+  private shownReply(): string {
+    const { outcome } = this;
+    if (outcome === undefined) return "calls back";
+    return "value" in outcome && isConnection(outcome.value) ? "ok" : showOutcome(outcome);
+  }
+
+  /** Fails the callbacks for which the fake waits, so that it can roll back. */
+  private readonly close = (): void => {
+    this.isClosed = true;
+    this.caller.endListeners.delete(this.close);
+    for (const job of this.jobs.splice(0)) {
+      const error = Object.assign(new Error(`the caller of ${this.callee.name}(...) has disconnected`), {
+        code: "ECONNRESET",
+      });
+      this.services.send(0, () => job.end({ error }));
+    }
+  };
+
+  /** Copies a value for the fake. A part that cannot be copied, such as a signal, is shared. */
+  private sent<Value>(value: Value, hasCallbacks = true): Value {
+    const replace = (part: object): unknown =>
+      this.callee.originalOf(part) ??
+      (hasCallbacks && isFunction(part) && !isClass(part) ? this.wrapped(part) : undefined);
+    return detachedCopy(value, () => {}, replace);
+  }
+
+  private wrapped(callback: Method): Method {
+    const known =
+      callbacks.get(this.activation) ?? callbacks.set(this.activation, new Map()).get(this.activation)!;
+    const isOpen = (call: Operation): boolean => call.outcome === undefined;
+    const apply = (_: Method, self: unknown, given: unknown[]): unknown => {
+      const { calls } = known.get(callback)!;
+      const call =
+        calls.find((each) => each === this.services.runningCall.getStore()) ?? calls.find(isOpen) ?? this;
+      return call.invoke(callback, self, given);
+    };
+    const { wrapper = new Proxy(callback, { apply }), calls = [] } = known.get(callback) ?? {};
+    known.set(callback, { wrapper, calls: [...calls.filter(isOpen), this] });
+    return wrapper;
+  }
+
+  private invoke(callback: Method, self: unknown, given: unknown[]): unknown {
+    const { services, callee } = this;
+    const name = `${callee.name}(${Function.prototype.toString.call(callback)})`;
+    const isOpen = this.outcome === undefined;
+    // The fake needs the result of a synchronous callback, such as a predicate, immediately.
+    if (!isOpen || !(isAsync(callback) || services.learnt.has(name)) || !services.usesV3()) {
+      const result = Reflect.apply(callback, self, given);
+      if (!isThenable(result) || (isOpen && isAsync(callback))) return result;
+      if (isOpen) services.learnt.set(name, []);
+      else services.warn(`The callback of ${callee.name}(...)`, "it ran after that call had ended");
+      return isOpen ? services.callbackResult((resolve, reject) => result.then(resolve, reject)) : result;
+    }
+    const inputs = given.map((each) => callee.received(each, true));
+    const inFake = AsyncLocalStorage.snapshot();
+    const result = services.callbackResult((resolve, reject) => {
+      this.jobs.push({
+        atNanos: services.scope.nowNanos,
+        isStarted: false,
+        runInFake: () => this.invoke(callback, self, given),
+        run: async () =>
+          this.sent(
+            await services.callbackContext.run(
+              inFake,
+              async () => await Reflect.apply(callback, self, inputs),
+            ),
+            false,
+          ),
+        end: (outcome) => ("error" in outcome ? reject(outcome.error) : resolve(outcome.value)),
+      });
+    });
+    if (this.isClosed) this.close();
+    else this.reply();
+    return result;
+  }
+}

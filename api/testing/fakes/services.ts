@@ -1,0 +1,159 @@
+/** Runs the fakes of `external(...)` in one run. They have their own event loop, so they survive a caller's crash. */
+
+import { AsyncLocalStorage } from "node:async_hooks";
+import { RUN_IS_OVER, Scope } from "../../../models/async/scope.ts";
+import type { PendingReply } from "../../../models/functions/test-requests.ts";
+import { isBug, isError, networkErrors } from "../../../models/system/user-code/error-details.ts";
+import { streamFor } from "../../../sim/random/streams.ts";
+import type { Simulation } from "../../../sim/simulation.ts";
+import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import type { TestDeployment } from "../deployment.ts";
+import { Watcher } from "./watcher.ts";
+
+export const ONE_WAY_NANOS: Nanos = MILLISECOND;
+const RUN = "external services";
+
+/** The messages with which V8 reports a mistake, and those with which `fetch` reports a network error. */
+const MISTAKE =
+  /^(Cannot (read|set|destructure|convert|assign|add|delete|mix|use)|Assignment to)| is not (a function|a constructor|(async )?iterable)/;
+const NETWORK = /fetch failed|failed to fetch|network ?(error|request)|load failed|^terminated$/i;
+
+/** Runs code with the values that every `AsyncLocalStorage` had at an earlier time. */
+export type InContext = <Value>(code: () => Value) => Value;
+
+let current: Services | undefined;
+/** The fakes and handles of the latest run, which the test may still read when the run has ended. */
+let values = new WeakMap<object, unknown>();
+
+/** Returns undefined between runs. */
+export const currentServices = (): Services | undefined => current;
+
+/** Returns a function that calls `create` once in each run. `first` is its value in the current run. */
+export function oncePerRun(create: () => unknown, ...first: [unknown?]): () => unknown {
+  if (first.length > 0) values.set(create, first[0]);
+  return () => (values.has(create) ? values : values.set(create, create())).get(create);
+}
+
+/** Runs code with new fakes. */
+export function withServices<Value>(services: Services, code: () => Value): Value {
+  current = services;
+  values = new WeakMap();
+  try {
+    return code();
+  } finally {
+    services.end();
+    current = undefined;
+  }
+}
+
+export class Services {
+  readonly scope: Scope;
+  readonly learnt: TestDeployment["learnt"];
+  readonly watcher: Watcher = new Watcher();
+  /** In a fake's code, the operation that has called it. */
+  readonly runningCall: AsyncLocalStorage<object> = new AsyncLocalStorage();
+  /** In a callback, the fake's context, in which a fake may keep the current transaction. */
+  readonly callbackContext: AsyncLocalStorage<InContext> = new AsyncLocalStorage();
+  /** Names the asynchronous calls that are not operations. */
+  readonly warnings: Set<string> = new Set();
+  /** Whether the run so far differs from that of the same schedule with `isBeforeV3`. */
+  needsV3 = false;
+  private readonly isBeforeV3: boolean;
+  /** For each service that functions have called: whether they have called an async method. */
+  readonly hasOperations: Map<string, boolean> = new Map();
+  private readonly simulation: Simulation;
+  private readonly wakeUps = new Set<Nanos>();
+  private open = 0;
+  private readonly rejections: ((error: Error) => void)[] = [];
+  private isOver = false;
+
+  constructor(simulation: Simulation, learnt: Services["learnt"], isBeforeV3: boolean) {
+    this.learnt = learnt;
+    this.isBeforeV3 = isBeforeV3;
+    this.simulation = simulation;
+    this.scope = new Scope("an external service", () => streamFor(simulation.seed, "external services"));
+    simulation.registerControl(RUN, () => {
+      this.wakeUps.delete(simulation.nowNanos);
+      this.scope.nowNanos = simulation.nowNanos;
+      this.scope.run();
+      this.schedule();
+    });
+  }
+
+  /** Whether a method is still running. One that hangs without a timer will have no further effect. */
+  get isBusy(): boolean {
+    return this.open > 0 && this.scope.timers.nextNanos !== undefined;
+  }
+
+  /** Whether the run has the behaviour that `Schedule.isBeforeV3` turns off. Call it only where that matters. */
+  usesV3(): boolean {
+    return (this.needsV3 = !this.isBeforeV3);
+  }
+
+  warn(subject: string, reason: string): void {
+    this.warnings.add(`${subject} gets no faults, because ${reason}.`);
+  }
+
+  /** Ends the run if the error of a fake's method shows a bug. A function may catch a `TypeError` that is thrown on purpose. */
+  noteError(error: unknown): void {
+    const isDeliberate = isError(error) && error.name === "TypeError" && !MISTAKE.test(error.message);
+    if (isDeliberate && NETWORK.test(error.message)) networkErrors.add(error);
+    else if (!isDeliberate && isBug(error)) this.scope.fail(error);
+  }
+
+  /** Returns the promise that a fake gets from a callback. It rejects at the latest when the run ends. */
+  callbackResult(executor: ConstructorParameters<typeof Promise<unknown>>[0]): Promise<unknown> {
+    const result = new Promise((resolve, reject) => {
+      if (this.isOver) throw new Error(RUN_IS_OVER);
+      this.rejections.push(reject);
+      executor(resolve, reject);
+    });
+    // A fake need not await a callback that only reports progress.
+    result.catch(() => {});
+    return result;
+  }
+
+  /** Fails the open callbacks, because a database that all runs share would keep their transactions open forever. */
+  end(): void {
+    this.isOver = true;
+    if (this.rejections.length > 0) this.scope.unwind(this.rejections);
+    this.watcher.restore();
+    this.runningCall.disable();
+    this.callbackContext.disable();
+  }
+
+  /** Counts the services as busy while a method runs. */
+  track(method: () => Promise<void>): void {
+    this.open++;
+    void method().then(() => this.open--);
+  }
+
+  /** Sends a request. When it has arrived, `arrive` gets the function that sends the reply. */
+  send(afterNanos: Nanos, arrive: (reply: () => void) => void): PendingReply {
+    const { simulation, scope } = this;
+    const sentNanos = simulation.nowNanos;
+    let dueNanos: Nanos | undefined;
+    this.open++;
+    scope.timers.add(sentNanos + afterNanos + ONE_WAY_NANOS, () => {
+      this.open--;
+      arrive(() => void (dueNanos ??= simulation.nowNanos + ONE_WAY_NANOS));
+    });
+    this.schedule();
+    return () => {
+      const { nowNanos } = simulation;
+      if (dueNanos !== undefined) return dueNanos > nowNanos ? dueNanos - nowNanos : { output: undefined };
+      // Besides a timer, another call or the test's body can let the method continue.
+      return (
+        ONE_WAY_NANOS +
+        Math.min((scope.timers.nextNanos ?? Infinity) - nowNanos, Math.floor((nowNanos - sentNanos) / 8))
+      );
+    };
+  }
+
+  private schedule(): void {
+    const { nextNanos } = this.scope.timers;
+    if (nextNanos === undefined || this.wakeUps.has(nextNanos)) return;
+    this.wakeUps.add(nextNanos);
+    this.simulation.at(nextNanos, RUN, undefined);
+  }
+}

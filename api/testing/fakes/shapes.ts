@@ -1,0 +1,108 @@
+/** Distinguishes the parts of a client from the data that it returns. */
+
+import { EventEmitter } from "node:events";
+import { isProxy } from "../../../sim/structures/plain-data.ts";
+
+export type Method = (...given: unknown[]) => unknown;
+export type Collection = unknown[] | Map<unknown, unknown> | Set<unknown>;
+
+export const tagOf = (value: unknown): string => Object.prototype.toString.call(value).slice(8, -1);
+export const isObject = (value: unknown): value is object => Object(value) === value;
+export const isFunction = (value: unknown): value is Method => typeof value === "function";
+export const isClass = (value: Method): boolean =>
+  Reflect.getOwnPropertyDescriptor(value, "prototype")?.writable === false;
+export const has = (value: unknown, method: PropertyKey): boolean =>
+  isObject(value) && isFunction(Reflect.get(value, method));
+export const isThenable = (value: unknown): value is PromiseLike<unknown> => has(value, "then");
+export const isAsync = (value: unknown): boolean =>
+  isFunction(value) &&
+  tagOf((value as { getMockImplementation?(): unknown }).getMockImplementation?.() ?? value) ===
+    "AsyncFunction";
+export const isCollection = (value: unknown): value is Collection => /^(Array|Map|Set)$/.test(tagOf(value));
+export const isStream = (value: unknown): boolean =>
+  isObject(value) && ("_readableState" in value || "pipeThrough" in value);
+
+/** Whether the requests of a handle belong to one connection or transaction, which keeps them in order. */
+export const isConnection = (value: unknown): boolean =>
+  has(value, "rollback") || (has(value, "query") && has(value, "release"));
+
+/** Whether a value is of a class of the platform, such as Date, URL or Response. Its methods do not reach the fake. */
+export const isBuiltIn = (value: unknown): boolean =>
+  tagOf(value) !== "Object" && (tagOf(value) in globalThis || /^Generator$| Iterator$/.test(tagOf(value)));
+
+interface Member extends PropertyDescriptor {
+  readonly holder: object;
+  readonly key: string | symbol;
+}
+
+/** Lists the own and inherited members, without calling a getter. */
+export function membersOf(value: object): Member[] {
+  const members: Member[] = [];
+  for (
+    let holder = value;
+    holder !== null && !Object.hasOwn(holder, "isPrototypeOf");
+    holder = Object.getPrototypeOf(holder)
+  )
+    for (const key of holder === EventEmitter.prototype ? [] : Reflect.ownKeys(holder))
+      if (key !== "constructor")
+        members.push({ ...Reflect.getOwnPropertyDescriptor(holder, key), holder, key });
+  return members;
+}
+
+export const methodsOf = (value: object): Member[] =>
+  membersOf(value).filter((each) => isFunction(each.value ?? each.get));
+
+export const PROMISE_METHODS: readonly PropertyKey[] = ["then", "catch", "finally"];
+
+/** Lists the methods with which a thenable continues a chain, as a query builder does. */
+export const chainMethodsOf = (thenable: object): PropertyKey[] =>
+  methodsOf(thenable).flatMap(({ key }) => (PROMISE_METHODS.includes(key) ? [] : key));
+
+/** Whether a value is such a method, or is an ordinary object that has one by name within `depth` levels. */
+export const offers = (value: unknown, isMethod: (each: unknown) => boolean, depth = 3): boolean =>
+  depth === 0 || tagOf(value) !== "Object"
+    ? isMethod(value)
+    : membersOf(value as object).some(
+        (each) => typeof each.key === "string" && offers(each.value, isMethod, depth - 1),
+      );
+
+/** Whether an object has methods that `Watcher` cannot wrap: it is a proxy, is frozen, or has a callable client in a field. */
+const isUnwatchable = (value: object): boolean =>
+  isProxy(value) ||
+  membersOf(value).some(
+    ({ holder, value: member }) =>
+      holder === value &&
+      isFunction(member) &&
+      (Object.isFrozen(value) || partsIn(Object.values(member)).length > 0),
+  );
+
+/** Whether a value must be treated as a part of a client before any of its methods has run. */
+export const isRemote = (value: unknown): boolean =>
+  offers(value, isAsync) ||
+  (isObject(value) &&
+    !isBuiltIn(value) &&
+    (isUnwatchable(value) || isThenable(value) || has(value, Symbol.asyncIterator)));
+
+/** Lists the outermost functions and objects with methods in some data. */
+export function partsIn(value: unknown, seen = new Set<unknown>()): object[] {
+  if (!isObject(value) || seen.has(value)) return [];
+  seen.add(value);
+  if (isFunction(value)) return [value];
+  if (isCollection(value)) return [...value.values()].flatMap((each) => partsIn(each, seen));
+  if (isBuiltIn(value)) return [];
+  return isProxy(value) || methodsOf(value).length > 0 ? [value] : partsIn(Object.values(value), seen);
+}
+
+/** Returns a view of a collection with other elements. A change of the view acts on the collection. */
+export const viewOf = (collection: Collection, map: (each: unknown, key: unknown) => unknown): object =>
+  // A proxy must show the elements of a frozen target unchanged.
+  new Proxy(Array.isArray(collection) && Object.isFrozen(collection) ? [...collection] : collection, {
+    get(_, key) {
+      const member: unknown = Reflect.get(collection, key);
+      if (Array.isArray(collection)) return Object.hasOwn(collection, key) ? map(member, key) : member;
+      if (!isFunction(member) || key === "constructor") return member;
+      if (/^(set|add|has|delete|clear)$/.test(String(key))) return member.bind(collection);
+      const mapped = new Map([...collection.entries()].map(([at, each]) => [at, map(each, at)]));
+      return member.bind(tagOf(collection) === "Map" ? mapped : new Set(mapped.values()));
+    },
+  });

@@ -1,0 +1,261 @@
+/** The proxy for a fake and for each of its parts. It decides which calls are operations. */
+
+import { runningActivation } from "../../../models/async/activation.ts";
+import { runningScope } from "../../../models/async/scope.ts";
+import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
+import { captureSite } from "../../../models/system/user-code/source-line.ts";
+import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
+import { type Callee, FRAMES, Operation, wrapperOf } from "./operation.ts";
+import { type Snapshot, snapshotOf } from "./snapshot.ts";
+import { currentServices, oncePerRun, type Services } from "./services.ts";
+import {
+  chainMethodsOf,
+  isAsync,
+  isBuiltIn,
+  isClass,
+  isCollection,
+  isConnection,
+  isFunction,
+  isObject,
+  isRemote,
+  isStream,
+  isThenable,
+  type Method,
+  methodsOf,
+  offers,
+  PROMISE_METHODS,
+  partsIn,
+  tagOf,
+  viewOf,
+} from "./shapes.ts";
+
+/** A fake, or one of its methods or groups of methods. Code may keep its stand-in from one run to the next. */
+interface Part extends Pick<Callee, "service" | "name" | "isIndirect" | "isOrdered" | "origin"> {
+  current(): unknown;
+  owner(): unknown;
+  /** Called before the fake uses this part. */
+  readonly flush?: Snapshot["flush"];
+  /** Whether a run has used the fake. Until then, a module can only be setting up its clients. */
+  hasRun(): boolean;
+}
+
+const parts = new WeakMap<object, Part>();
+
+function originalOf(value: unknown, { service }: Part): object | undefined {
+  const part = parts.get(value as object);
+  if (part?.service !== service) return undefined;
+  part.flush?.();
+  return part.current() as object;
+}
+
+export function standIn(
+  part: Part,
+  isCallable: boolean = isFunction(part.current()),
+  fields?: Snapshot["fields"],
+): object {
+  const current = part.current as () => object;
+  // A bound function works with `new`, and has no fixed `prototype` that the proxy would have to show.
+  const proxy = new Proxy(isCallable ? Object.bind(undefined) : {}, {
+    apply: (_, __, given) => callMethod(part, given),
+    construct: (_, given) =>
+      callMethod(
+        { ...part, current: () => () => Reflect.construct(current() as Method, given) },
+        [],
+      ) as object,
+    get: (_, key) => (fields?.has(key) ? fields.get(key) : memberOf(part, key)),
+    set(_, key, value) {
+      if (fields?.has(key)) return Boolean(fields.set(key, value));
+      if (currentServices() !== undefined) return Reflect.set(current(), key, value);
+      throw new TypeError(`each run gets a new fake, so set ${part.name}.${String(key)} in the test's body`);
+    },
+    has: (_, key) => key in current(),
+    deleteProperty: (_, key) => Reflect.deleteProperty(current(), key),
+    defineProperty: (_, key, member) => Reflect.defineProperty(current(), key, member),
+    ownKeys: () => Reflect.ownKeys(current()),
+    getPrototypeOf: () => Reflect.getPrototypeOf(current()),
+    getOwnPropertyDescriptor(_, key) {
+      const member = Reflect.getOwnPropertyDescriptor(current(), key);
+      return member && { ...member, configurable: true };
+    },
+  });
+  parts.set(proxy, part);
+  return proxy;
+}
+
+/** `bind` and `call` must act on the stand-in, and the members of a mock belong to its library. */
+function isForeign(owner: unknown, key: string | symbol): boolean {
+  if (typeof key === "symbol") return !/\.(asyncIterator|asyncDispose|dispose)$/.test(key.description ?? "");
+  return (
+    key in Object.prototype ||
+    (isFunction(owner) && (key in Function || "isSinonProxy" in owner || /mock/i.test(key)))
+  );
+}
+
+function memberOf(part: Part, key: string | symbol): unknown {
+  const owner = part.current();
+  const current = (): unknown => Reflect.get(part.current() as object, key);
+  if (isForeign(owner, key)) return current();
+  if (PROMISE_METHODS.includes(key) && isThenable(owner) && runningActivation() !== undefined) {
+    const query = { ...part, name: part.name.replace(/\(\)$/, ""), current: () => async () => await owner };
+    return (...next: []) => (callMethod(query, []) as Promise<unknown>)[key as "then"](...next);
+  }
+  return exposed({
+    ...part,
+    name:
+      key === Symbol.asyncIterator
+        ? `${part.name.replace(/\(\)$/, "")}.iterator`
+        : `${part.name}.${String(key)}`,
+    current,
+    owner: part.current,
+    origin: undefined,
+    isIndirect: part.isIndirect || isFunction(owner) || typeof key === "symbol",
+  });
+}
+
+/** Returns the value that code gets for a property, an element or the result of a synchronous call. Data is not copied. */
+function exposed(part: Part, isElement = false): unknown {
+  const value = part.current();
+  if (!isObject(value) || (isElement && parts.has(value))) return value;
+  if (!isElement && offers(value, isFunction)) return standIn(part);
+  const services = runningActivation() && currentServices();
+  if (services === undefined && part.hasRun()) return watchedForBody(part, value);
+  if (services !== undefined && isStream(value)) services.warn(`Reading ${part.name}`, "it is a stream");
+  const handles = partsIn(value).filter(
+    (each) => services === undefined || isFunction(each) || isHandle(part, each, services),
+  );
+  if (handles.length === 0) return services === undefined ? value : watched(part, value, services);
+  if (!isCollection(value)) return standIn({ ...part, isIndirect: true });
+  return viewOf(value, (each, key) => {
+    const current = oncePerRun(() => {
+      const now = part.current() as Map<unknown, unknown>;
+      return tagOf(now) === "Map" ? now.get(key) : (Reflect.get(now, String(key)) ?? each);
+    }, each);
+    return exposed({ ...part, name: `${part.name}[]`, current }, true);
+  });
+}
+
+const shapeOf = ({ name }: Part, value: object): string =>
+  `${name.replaceAll("[]", "")} {${methodsOf(value).map(({ key }) => String(key))}}`;
+
+/** Whether an object must stay in the fake, unlike data. */
+const isHandle = (part: Part, value: object, { learnt }: Services): boolean =>
+  isRemote(value) || learnt.has(shapeOf(part, value));
+
+/** Repeats the run with a handle in place of each object that turns out to have an asynchronous method. */
+function watched(part: Part, value: unknown, { watcher, learnt }: Services): unknown {
+  for (const each of partsIn(value)) {
+    const shape = shapeOf(part, each);
+    watcher.watch(each, () => learnt.set(shape, []));
+  }
+  return value;
+}
+
+/** The body gets the fake's own objects, and may pass them to a function. */
+function watchedForBody({ name }: Part, value: unknown): unknown {
+  const services = currentServices();
+  services?.watcher.watch(value, (method) =>
+    services.warn(`${name}.${method}(...)`, "the body obtained that object; obtain it in the function"),
+  );
+  return value;
+}
+
+/** Copies what an operation gives to its caller, except for the handles in it. */
+function received(part: Part, value: unknown, services: Services): unknown {
+  const partFor = (each: unknown, isIndirect: boolean): Part => ({
+    ...part,
+    current: () => each,
+    isIndirect,
+    isOrdered: part.isOrdered || isConnection(each),
+  });
+  if (offers(value, isAsync)) return standIn(partFor(value, part.isIndirect));
+  // A function in a field is a method, and is watched with its object.
+  const standalone = new Set([value]);
+  function replace(each: object): unknown {
+    if (isStream(each)) services.warn(`Reading ${part.name}`, "it is a stream");
+    if (isStream(each) || parts.has(each)) return each;
+    if (isCollection(each)) for (const element of each.values()) standalone.add(element);
+    const stays = isFunction(each)
+      ? standalone.has(each) && !isClass(each)
+      : !isBuiltIn(each) && isHandle(part, each, services);
+    if (!stays || !services.usesV3()) return undefined;
+    const handle = partFor(each, true);
+    if (handle.isOrdered || isFunction(each)) return standIn(handle);
+    const { fields, flush } = snapshotOf(each);
+    return standIn({ ...handle, flush }, false, fields);
+  }
+  return watched(
+    part,
+    detachedCopy(value, () => {}, replace),
+    services,
+  );
+}
+
+/** Each page of `list().next().next()` has the same name, so that the search learns its methods only once. */
+const resultOf = (part: Part): Part => ({
+  ...part,
+  name: `${part.name}()`.replace(/(\..+\(\))\1$/, "$1"),
+  origin: undefined,
+});
+
+function callMethod(part: Part, given: unknown[]): unknown {
+  const { name, service, current, owner } = part;
+  const [activation, services] = [runningActivation(), currentServices()];
+  function call(inputs: unknown[]): unknown {
+    part.flush?.();
+    const method = current() as Method & { readonly mock?: { readonly calls?: unknown[][] } };
+    const result = Reflect.apply(method, owner(), inputs);
+    // A mock's matchers must see the function's own callbacks, and not their wrappers.
+    const recorded = method.mock?.calls?.at?.(-1) ?? [];
+    for (const [i, each] of given.entries())
+      if (isFunction(each) && recorded[i] === inputs[i]) recorded[i] = each;
+    return result;
+  }
+  const direct = (): unknown =>
+    call(given.map((each) => originalOf(each, part) ?? wrapperOf(activation, each) ?? each));
+  if (activation === undefined) return callOutsideFunctions(part, direct);
+  if (services === undefined)
+    throw userCodeError(
+      `${name}(...) belongs to external(...), which works only in runOnce and checkEveryFault`,
+    );
+  if (part.isIndirect && !services.usesV3()) return direct();
+  const { learnt, hasOperations } = services;
+  const chained = `${name}() is chained`;
+  if (isAsync(current()) || (learnt.has(name) && !learnt.has(chained))) {
+    hasOperations.set(service, true);
+    const argument = { ...resultOf(part), isIndirect: true, isOrdered: true };
+    const promise = new Operation(services, activation, {
+      ...part,
+      call,
+      received: (value, isArgument) => received(isArgument ? argument : resultOf(part), value, services),
+      originalOf: (value) => originalOf(value, part),
+    }).start(given);
+    // The fake's promise has further methods, which this one lacks. Using one repeats the run with the fake's promise.
+    for (const key of learnt.get(name) ?? [])
+      Object.defineProperty(promise, key, { get: () => void learnt.set(chained, []) });
+    return promise;
+  }
+  if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
+  const { result, startsWork } = services.watcher.call(direct);
+  if (isThenable(result) && !learnt.has(chained) && (startsWork || chainMethodsOf(result).length === 0)) {
+    learnt.set(name, chainMethodsOf(result));
+    return result;
+  }
+  if (startsWork)
+    services.warn(`The work that ${name}(...) starts`, "that method does not return a plain promise");
+  const handle = { ...resultOf(part), current: oncePerRun(direct, result) };
+  return isThenable(result)
+    ? standIn({ ...handle, origin: { given, site: captureSite(FRAMES) } })
+    : exposed(handle);
+}
+
+function callOutsideFunctions(part: Part, call: () => unknown): unknown {
+  const [result, services] = [call(), currentServices()];
+  // A module may keep a handle such as `db.collection("users")`, so each run repeats the call.
+  const handle = { ...resultOf(part), current: oncePerRun(call, result) };
+  if (!isThenable(result)) return exposed(handle);
+  if (services !== undefined && runningScope() === services.scope)
+    services.warn(`${part.name}(...)`, "a fake or a callback that a fake had stored made the call");
+  const isChainable = chainMethodsOf(result).length > 0;
+  if (tagOf(result) !== "Promise") return isChainable ? standIn(handle) : result;
+  return isChainable ? result : result.then((value) => watchedForBody(handle, value));
+}

@@ -1,0 +1,91 @@
+/**
+ * Finds the asynchronous methods that are not declared `async`. A connection with such methods looks like a value such
+ * as a decimal number until a function calls one. A proxy would prevent storing and comparing the value, so the methods
+ * themselves are wrapped until the run ends.
+ */
+
+import { createHook } from "node:async_hooks";
+import { runningActivation } from "../../../models/async/activation.ts";
+import { isProxy } from "../../../sim/structures/plain-data.ts";
+import {
+  isClass,
+  isFunction,
+  isRemote,
+  isStream,
+  isThenable,
+  type Method,
+  membersOf,
+  methodsOf,
+  partsIn,
+} from "./shapes.ts";
+
+type Listener = (method: string) => void;
+
+export class Watcher {
+  private readonly listeners = new WeakMap<object, Listener>();
+  private readonly restorers = new Map<Method, () => void>();
+  /** Whether a synchronous method of a fake is running, whose calls are not those of a function. */
+  private isInFake = false;
+
+  /** Calls `listener` when a function makes an asynchronous call through a part of `value`. */
+  watch(value: unknown, listener: Listener, seen: Set<unknown> = new Set()): void {
+    for (const part of partsIn(value, seen)) {
+      if (isFunction(part) || isProxy(part) || isStream(part)) continue;
+      this.listeners.set(part, listener);
+      for (const { holder, key, ...member } of methodsOf(part)) {
+        const method: Method = member.value ?? member.get;
+        if (this.restorers.has(method) || isClass(method)) continue;
+        const wrapped = this.wrapped(method, String(key), holder);
+        const field = member.get === undefined ? "value" : "get";
+        Reflect.defineProperty(holder, key, { [field]: wrapped });
+        this.restorers.set(wrapped, () => {
+          if (Reflect.getOwnPropertyDescriptor(holder, key)?.[field] === wrapped)
+            Reflect.defineProperty(holder, key, member);
+        });
+      }
+      this.watch(
+        membersOf(part).map((each) => each.value),
+        listener,
+        seen,
+      );
+    }
+  }
+
+  private wrapped(method: Method, name: string, holder: object): Method {
+    return new Proxy(method, {
+      apply: (_, self, given) => {
+        const call = (): unknown => Reflect.apply(method, self, given);
+        const listener = this.listeners.get(self) ?? this.listeners.get(holder);
+        if (listener === undefined || this.isInFake || runningActivation() === undefined) return call();
+        const { result, startsWork } = this.call(call);
+        if (
+          startsWork ||
+          isThenable(result) ||
+          partsIn(result).some((each) => isFunction(each) || isRemote(each))
+        )
+          listener(name);
+        else this.watch(result, listener);
+        return result;
+      },
+    });
+  }
+
+  /** Makes a synchronous call, and also returns whether it created a promise, a timer or a microtask. */
+  call(code: () => unknown): { readonly result: unknown; readonly startsWork: boolean } {
+    const { isInFake } = this;
+    let startsWork = false;
+    const hook = createHook({ init: () => void (startsWork = true) }).enable();
+    this.isInFake = true;
+    try {
+      const result = code();
+      return { result, startsWork };
+    } finally {
+      this.isInFake = isInFake;
+      hook.disable();
+    }
+  }
+
+  restore(): void {
+    for (const restore of this.restorers.values()) restore();
+  }
+}

@@ -1,0 +1,274 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import { Readable } from "node:stream";
+import { runInNewContext } from "node:vm";
+import { checkEveryFault, external, runOnce, workflow } from "bokisim/testing";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { failureOf } from "../failures.ts";
+
+beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
+afterEach(() => void vi.restoreAllMocks());
+const warnings = () => console.warn.mock.calls.flat();
+
+const resultOf = (f) => runOnce({ f }, (cluster) => cluster.call("f"));
+const tolerant = (cluster) =>
+  cluster
+    .call("f")
+    .catch(() => {})
+    .then(() => cluster.settle());
+
+const db = external("db", () => ({
+  open: 0,
+  rows: [],
+  async transaction(body) {
+    const written = [];
+    this.open++;
+    try {
+      const result = await body({ insert: async (row) => written.push(row) });
+      this.rows.push(...written);
+      return result;
+    } finally {
+      this.open--;
+    }
+  },
+  count: async (matches) => [1, 2, 3].filter(matches).length,
+  each: (visit) => Promise.all([1, 2].map(visit)),
+}));
+const insertTwo = () => db.transaction((tx) => tx.insert(1).then(() => tx.insert(2)));
+
+describe("a callback", () => {
+  test("of a transaction commits or rolls back under every fault", async () => {
+    const counts = new Set();
+    const body = async (cluster) => {
+      await tolerant(cluster);
+      expect(db.open).toBe(0);
+      counts.add(db.rows.length);
+    };
+    await checkEveryFault({ f: insertTwo }, body, { faults: "all", strict: true });
+    expect([...counts].sort()).toEqual([0, 2, 4]);
+  });
+
+  test("fails when its caller returns without it", () =>
+    runOnce(
+      { f: ({ sleep }) => Promise.race([db.transaction(() => sleep("1s")), sleep("9ms")]) },
+      async (cluster) => {
+        await tolerant(cluster);
+        expect(db.open).toBe(0);
+      },
+    ));
+
+  test("fails when the run ends, so that a shared database can roll back", async () => {
+    const f = ({ sleep }) => db.transaction(() => sleep("1s"));
+    await runOnce({ f }, async (cluster) => {
+      await Promise.race([cluster.call("f"), cluster.sleep("20ms")]);
+      expect(db.open).toBe(1);
+    });
+    expect(db.open).toBe(0);
+  });
+
+  test("need not end before the fake continues", async () => {
+    const delay = (ms, value?) => new Promise((resolve) => setTimeout(resolve, ms, value));
+    const runner = external("runner", () => ({
+      limit: async (body) => Promise.race([body(), delay(5, "too slow")]),
+      both: async (first, second) => Promise.all([first(), delay(5).then(second)]),
+      spawn: vi.fn(async (body) => void body()),
+    }));
+    const slow = async () => delay(100_000);
+    async function f() {
+      const { promise, resolve } = Promise.withResolvers();
+      await runner.spawn(slow);
+      return [
+        await runner.limit(slow),
+        await runner.both(
+          async () => promise,
+          async () => resolve(1),
+        ),
+      ];
+    }
+    expect(await resultOf(f)).toEqual(["too slow", [1, undefined]]);
+    expect(runner.spawn).toHaveBeenCalledWith(slow);
+    await checkEveryFault({ f: ({ append }) => runner.limit(async () => append([1], 8)) }, tolerant, {
+      faults: ["stall"],
+    });
+  });
+
+  test("can use flow", async () => {
+    const f = workflow((flow) => db.transaction(() => flow.write("t", 1, 5).then(() => flow.read("t", 1))));
+    expect(await resultOf(f)).toBe(5);
+  });
+
+  test("can be synchronous, run concurrently, or serve two calls", async () => {
+    const body = async (tx) => tx.insert(1);
+    const f = ({ sleep }) =>
+      Promise.all([
+        db.count((n) => n > 1),
+        db.each((n) => sleep("5ms").then(() => n)),
+        db.transaction(body),
+        db.transaction(body),
+      ]);
+    expect(await resultOf(f)).toEqual([2, [1, 2], 1, 1]);
+  });
+
+  test("throws its own error to its caller", async () => {
+    const f = () => db.transaction(async () => JSON.parse("{"));
+    expect(await resultOf(() => f().catch(({ name }) => name))).toBe("SyntaxError");
+    await expect(runOnce({ f }, tolerant)).rejects.toThrow(SyntaxError);
+  });
+
+  test("keeps the async context of the fake and that of its caller", async () => {
+    const [ofFake, ofCaller] = [new AsyncLocalStorage(), new AsyncLocalStorage()];
+    const orm = external("orm", () => ({
+      atomic: async (body) => ofFake.run("tx", body),
+      query: async () => ofFake.getStore(),
+    }));
+    expect(
+      await resultOf(() =>
+        ofCaller.run("ann", () => orm.atomic(async () => [await orm.query(), ofCaller.getStore()])),
+      ),
+    ).toEqual(["tx", "ann"]);
+  });
+});
+
+describe("a released test", () => {
+  const hasNoRows = (cluster) => tolerant(cluster).then(() => expect(db.rows).toEqual([]));
+
+  test("keeps the request numbers of its replay string", async () => {
+    await runOnce({ f: insertTwo }, hasNoRows, { replay: "seed 1, v3, crash after f#1.1" });
+    await expect(
+      runOnce({ f: insertTwo }, hasNoRows, { replay: "seed 1, v2, crash after f#1.1" }),
+    ).rejects.toThrow("[ 1, 2 ]");
+  });
+
+  test("keeps its budget, with a warning", async () => {
+    expect(
+      await checkEveryFault({ f: insertTwo }, tolerant, { faults: ["crash"], runs: 4, strict: true }),
+    ).toMatchObject({ isComplete: true });
+    expect(warnings()).toEqual([expect.stringContaining("tried only 2 of 8")]);
+  });
+});
+
+test("the replay string of a fault in a callback repeats it", async () => {
+  const f = () => db.transaction((tx) => tx.insert(1).catch(() => tx.insert(1)));
+  const body = (cluster) => tolerant(cluster).then(() => expect(db.rows).not.toHaveLength(2));
+  const { replay, message } = await failureOf(checkEveryFault({ f }, body));
+  expect(message).toMatch(
+    /timeout of db.transaction\(\).insert\(1\), which took effect +\(callbacks.test.ts/,
+  );
+  expect((await failureOf(runOnce({ f }, body, { replay }))).faults).toEqual(["timeout"]);
+});
+
+test("a result with synchronous methods is a copy, and its class is unchanged afterwards", async () => {
+  class Money {
+    cents = 1;
+    double() {
+      return (this.cents *= 2);
+    }
+  }
+  const { double } = Money.prototype;
+  const bank = external("bank", () => ({
+    money: new Money(),
+    async all() {
+      return [this.money];
+    },
+  }));
+  expect(
+    await resultOf(async () => {
+      const [money] = await bank.all();
+      return [money.double(), structuredClone(money)];
+    }),
+  ).toEqual([2, { cents: 2 }]);
+  expect([bank.money.cents, Money.prototype.double]).toEqual([1, double]);
+});
+
+test("a row in a list changes in the fake only when it is saved", async () => {
+  const orm = external("orm", () => ({
+    row: { n: 1, async save() {} },
+    async all() {
+      return [this.row];
+    },
+  }));
+  async function f() {
+    const [[mine], [earlier]] = [await orm.all(), await orm.all()];
+    mine.n = 5;
+    const unsaved = orm.row.n;
+    await mine.save();
+    return [unsaved, orm.row.n, earlier.n];
+  }
+  expect(await resultOf(f)).toEqual([1, 5, 1]);
+});
+
+test("the fake gets its own object for a handle", async () => {
+  const queue = external("queue", () => {
+    const message = { async extend() {} };
+    return { receive: async () => [message], ack: async (given) => given.message === message };
+  });
+  expect(await resultOf(async () => queue.ack({ message: (await queue.receive())[0] }))).toBe(true);
+});
+
+describe("a call without faults gets a warning", () => {
+  const bus = external("bus", () => ({
+    handlers: [],
+    on(handler) {
+      this.handlers.push(handler);
+    },
+    async subscribe(handler) {
+      this.on(handler);
+    },
+    async publish() {
+      await this.handlers[0]?.();
+    },
+    connect: async () => ({ async send() {} }),
+    download: async () => ({ body: Readable.from([]) }),
+    get: () => Object.assign(Promise.resolve(), { json: async () => 1 }),
+  }));
+  let connection: unknown;
+
+  test.each([
+    ["callback of bus.subscribe(...)", () => bus.subscribe(async () => {})],
+    ["db.count(...)", () => bus.on(() => db.count(Boolean))],
+    ["bus.connect().send(...)", () => connection.send()],
+    ["Reading bus.download()", () => bus.download()],
+    ["work that bus.get(...) starts", () => bus.get().json()],
+  ])("that names it: %s", async (name, code) => {
+    const f = () => Promise.resolve(code()).then(() => bus.publish());
+    const body = async (cluster) => {
+      connection = await bus.connect();
+      await tolerant(cluster);
+    };
+    await checkEveryFault({ f }, body, { faults: [], strict: true });
+    expect(warnings()).toEqual([expect.stringContaining(name)]);
+    await expect(checkEveryFault({ f }, body, { faults: "all", strict: true })).rejects.toThrow(name);
+  });
+});
+
+describe("a TypeError", () => {
+  const http = external("http", () => ({
+    fail: async (text) => Promise.reject(new TypeError(text)),
+    broken: async (none) => none.field,
+  }));
+
+  test("of a fake can be caught, and as a network error fails only the call", async () => {
+    expect(await resultOf(() => http.fail("no such URL").catch((error) => error instanceof TypeError))).toBe(
+      true,
+    );
+    await runOnce({ f: () => http.fail("fetch failed") }, tolerant);
+  });
+
+  test.each([
+    ["is a mistake in the fake", () => http.broken().catch(() => {})],
+    ["rejects an argument and is not caught", () => http.fail("no such URL")],
+    ["is the function's own", () => Promise.reject(new TypeError("fetch failed"))],
+    ["comes from another realm", async () => runInNewContext("null.field")],
+  ])("fails the test if it %s", (_, f) =>
+    expect(runOnce({ f }, tolerant)).rejects.toMatchObject({ name: "TypeError" }),
+  );
+});
+
+test("a fault in a MongoDB transaction has its source line", async () => {
+  const f = (context) => context.mongodbTransaction("db", 1, (tx) => tx.insert("users", [{ _id: 1 }]));
+  const { message } = await failureOf(
+    checkEveryFault({ f }, (cluster) => cluster.call("f"), { stores: { db: { kind: "mongodb" } } }),
+  );
+  expect(message).toMatch(
+    /f#1: crash after .*mongodbTransaction\.insert\("users".*\(callbacks.test.ts:\d+\)/,
+  );
+});
