@@ -86,10 +86,13 @@ async function measureRound(
   { functionOf, runs, settles, searches }: Case,
 ): Promise<number> {
   const f = functionOf(testing);
+  const check: (...given: Parameters<typeof testing.runOnce>) => Promise<unknown> = searches
+    ? testing.checkEveryFault
+    : testing.runOnce;
   let before = process.cpuUsage();
   for (let i = 0; i < 2 * runs; i++) {
     if (i === runs) before = process.cpuUsage();
-    await (searches ? testing.checkEveryFault : testing.runOnce)({ f }, async (cluster) => {
+    await check({ f }, async (cluster) => {
       await cluster.call("f", undefined).catch(searches && (() => {}));
       if (settles) await cluster.settle();
     });

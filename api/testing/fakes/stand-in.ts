@@ -6,7 +6,6 @@ import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts"
 import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { type Callee, FRAMES, Operation, wrapperOf } from "./operation.ts";
-import { type Snapshot, snapshotOf } from "./snapshot.ts";
 import { currentServices, oncePerRun, type Services } from "./services.ts";
 import {
   chainMethodsOf,
@@ -28,6 +27,7 @@ import {
   tagOf,
   viewOf,
 } from "./shapes.ts";
+import { type Snapshot, snapshotOf } from "./snapshot.ts";
 
 /** A fake, or one of its methods or groups of methods. Code may keep its stand-in from one run to the next. */
 interface Part extends Pick<Callee, "service" | "name" | "isIndirect" | "isOrdered" | "origin"> {
