@@ -110,7 +110,10 @@ function unrecoveredIn(
   stuckFromNanos: Nanos,
 ): Interval[] {
   const { baseline, untilNanos, unknownDemand, events } = seen;
-  if (Math.min(untilNanos, baseline.loadEndNanos) < events.measured.untilNanos) return [];
+  // A client stays stuck, so the fault that blocked it has not ended when the next one begins.
+  const hasBlocked = seen.attempts.some(({ startNanos }) => startNanos === stuckFromNanos);
+  if (Math.min(hasBlocked ? Infinity : untilNanos, baseline.loadEndNanos) < events.measured.untilNanos)
+    return [];
   const last = lost.at(-1);
   const isStuck = stuckFromNanos < untilNanos;
   if (last === undefined && !isStuck) return [];

@@ -8,8 +8,10 @@ import { sum } from "../../sim/metrics/sum.ts";
 import { type Loss, lostNanosOf, UNSERVED_MIN } from "../result/impact.ts";
 import type { Effects } from "./effects.ts";
 import type { Observation, Symptom } from "./observation.ts";
+import { EVIDENCE_BITS } from "./scan.ts";
 import {
   begunWithin,
+  completedIn,
   completedWithin,
   firstAtOrAfter,
   type Interval,
@@ -37,9 +39,11 @@ export function totalOf(kinds: readonly Effects[], whole: Effects, own: Timeline
   const confirmed = whole.losses.flatMap((each) => {
     const parts = each.kind === "outage" ? merged(lost.filter((loss) => overlaps(loss, each))) : [];
     if (parts.length === 0) return [];
-    return partOf(each, { fromNanos: parts[0]!.fromNanos, untilNanos: parts.at(-1)!.untilNanos });
+    const span = { fromNanos: parts[0]!.fromNanos, untilNanos: parts.at(-1)!.untilNanos };
+    // A loss that only touches the edge of the gap confirms no request of it.
+    return partOf(each, span).filter((part) => part.count >= 1 || 2 * lengthOf(part) > lengthOf(each));
   });
-  const shared = sharedOutagesOf(lost, whole.seen, own).filter(
+  const shared = sharedOutagesOf(kinds, whole.seen, own).filter(
     (each) => !confirmed.some((one) => overlaps(one, each)),
   );
   const outages = [...confirmed, ...shared]
@@ -82,8 +86,16 @@ export function totalOf(kinds: readonly Effects[], whole: Effects, own: Timeline
 }
 
 /** Returns the gaps between all successes that fill most of an outage of the kinds that have most of the demand. */
-function sharedOutagesOf(lost: readonly Loss[], { baseline }: Observation, { atNanos }: Timeline): Loss[] {
-  const outages = lost.filter(({ kind }) => kind === "outage");
+function sharedOutagesOf(
+  kinds: readonly Effects[],
+  { baseline }: Observation,
+  { atNanos }: Timeline,
+): Loss[] {
+  const outages = kinds.flatMap(({ losses }) => losses).filter(({ kind }) => kind === "outage");
+  // A shorter gap counts if it is busy and no kind is healthy.
+  const harmsAll = (gap: Interval): boolean =>
+    completedIn(baseline.timeline, [gap]) >= EVIDENCE_BITS &&
+    kinds.every(({ losses }) => losses.some((each) => overlaps(each, gap)));
   const gaps = [...merged(outages), ...outages].flatMap((period) => {
     const inside = atNanos.slice(
       firstAtOrAfter(atNanos, period.fromNanos),
@@ -91,7 +103,7 @@ function sharedOutagesOf(lost: readonly Loss[], { baseline }: Observation, { atN
     );
     return [period.fromNanos, ...inside]
       .map((fromNanos, i) => ({ fromNanos, untilNanos: inside[i] ?? period.untilNanos }))
-      .filter((each) => 2 * lengthOf(each) > lengthOf(period));
+      .filter((each) => 2 * lengthOf(each) > lengthOf(period) || harmsAll(each));
   });
   const distinct = gaps.filter((gap, i) => gaps.findIndex((each) => overlaps(each, gap)) === i);
   return distinct.flatMap((gap): Loss[] => {

@@ -9,7 +9,7 @@ import { sum } from "../../sim/metrics/sum.ts";
 import { log } from "../../sim/random/deterministic-math.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { CHANGE_MIN, type Loss, UNSERVED_MIN } from "../result/impact.ts";
-import { isClearlyFewer } from "./baseline.ts";
+import { isClearlyFewer, SAMPLE_MIN } from "./baseline.ts";
 import { deficitIn } from "./deficits.ts";
 import type { Misses } from "./misses.ts";
 import type { Observation, Symptom } from "./observation.ts";
@@ -78,9 +78,13 @@ export function servedCurve(
       const demand = sum(rest.map((each) => each.demand));
       const bitsEach = -log(Math.max(1e-9, sum(rest.map(({ count }) => count)) / (demand || 1))) / Math.LN2;
       return silences.filter((each) => {
+        // A period that ends earlier cannot explain a gap that lasts to the end of the run.
+        if (each.isOpen && period.untilNanos < Math.min(each.untilNanos, seen.untilNanos)) return false;
         // A gap that fills most of the period, or a busy one that fills 10%, is an outage to its clients, even if chance explains it.
         if (lengthOf(each) >= (each.isBusy ? CHANGE_MIN : 0.5) * lengthOf(period)) return false;
         const count = overlaps(each, period) ? Math.max(1, measure(each, asRandom).demand) : Infinity;
+        // A gap with most of the period's losses is an outage too.
+        if (2 * count >= SAMPLE_MIN && 2 * count > measure(period, asRandom).count) return false;
         return 2 * demand >= count && count * bitsEach < EVIDENCE_BITS;
       });
     }),

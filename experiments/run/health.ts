@@ -38,6 +38,8 @@ export interface ServiceFinding {
   readonly kind: "notRecovered" | "outage" | "slowdown";
   /** The operation in its worst replication. */
   readonly worst: ServiceResult;
+  /** The longest total outage, if `worst` has only a partial one. */
+  readonly total?: ServiceResult;
   /** The operation's largest change in the table of windows. Null if it has none, and absent before 0.28.0. */
   readonly change?: WindowChange | null;
   /** The change of another operation that was only slower, if it is much larger than `change`. */
@@ -187,9 +189,11 @@ function serviceFinding(
   const own = service.filter(({ operation }) => operation === worst.operation);
   const known = own.flatMap(({ availability }) => availability ?? []);
   const byOperation = groupBy(bad, ({ operation }) => operation);
+  const [longest] = bad.toSorted((a, b) => b.outageNanos - a.outageNanos);
   return {
     kind,
     worst,
+    ...(kind === "outage" && worst.outageNanos === 0 && longest!.outageNanos > 0 && { total: longest! }),
     ...changesFor(worst, runs),
     ...(known.length > 0 && { availability: known.reduce((sum, each) => sum + each, 0) / known.length }),
     affected: byOperation.get(worst.operation)!.length,

@@ -14,6 +14,7 @@ import {
   formatAvailability,
   formatBytes,
   formatCount,
+  formatNanos,
   formatPerSecond,
   formatShare,
 } from "../render/format.ts";
@@ -91,7 +92,9 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
     case "notRecovered":
       return notRecoveredSentence(finding, where);
     case "outage": {
-      const [first, second] = outageClauses(finding.worst);
+      const { total } = finding;
+      const other = total && `${total.operation} was unavailable for ${formatNanos(total.outageNanos)}`;
+      const [first, second = other] = outageClauses(finding.worst);
       // Another run may have had fewer outages, but a longer one.
       const isRepeated = (finding.worst.outages?.count ?? 0) > 1;
       const bounded = isRepeated ? `${first} in the worst run` : first!.replace(" for ", " for up to ");

@@ -30,8 +30,13 @@ export function* ofOutages(service, impacts, facts) {
     if (endingIn(succeeded(own), from + MS, to - MS).length > 0) yield `${what}: requests succeeded in it`;
     const isFelt = own.some((each) => each.start < to + MS && each.end > from - MS && isHarmed(each));
     const isMissed = endingIn(succeeded(twin), from, to).length > 0;
+    // A client that cannot connect sends nothing, and may crash only later in the outage.
+    const stopped = clientsDown.find((each) => each.to > from)?.from ?? to;
+    const missedEarlier = endingIn(succeeded(twin), from, stopped).length;
     const isUnwanted =
-      !isMissed || ((isInner || isDuring(clientsDown, from, to)) && !isDuring(enginesDown, from, to));
+      !isMissed ||
+      ((isInner || (isDuring(clientsDown, from, to) && missedEarlier < 10)) &&
+        !isDuring(enginesDown, from, to));
     if (!isFelt && isUnwanted) yield `${what}: no request waited or failed`;
     const [failing, usuallyFailing] = [own, twin].map(
       (list) => list.filter((each) => each.start < to && each.end > from && each.state === "failed").length,

@@ -41,12 +41,19 @@ export function* ofRecovery(
   const isDown = twinTail.length >= 20 && tail.length < twinTail.length / 2 && late < 0.2 * twinTail.length;
   // A recurring fault can halve the last quarter, although service returns after each occurrence.
   const lost = lostIn(own, end, slowest);
+  // A system that aborts transactions without faults also aborts some after its recovery.
+  const failedShare = (list) => list.filter(({ state }) => state === "failed").length / list.length;
+  const abortsAsUsual = failedShare(own.filter(({ start }) => start >= lastHealing)) <= 2 * failedShare(twin);
+  const isOrdinary = ({ state }) => state === "failed" && abortsAsUsual;
   const isBack =
     lastHealing > from &&
     endingIn(succeeded(own), lastHealing, end).length > 0 &&
-    lost.every(
-      (each) => each.start < lastHealing && (each.state === "failed" || mayHaveDied(each, crashes, slowest)),
-    );
+    lost
+      .filter((each) => !isOrdinary(each))
+      .every(
+        (each) =>
+          each.start < lastHealing && (each.state === "failed" || mayHaveDied(each, crashes, slowest)),
+      );
   // An outage can end just before the run does. Every request from the first new success on then succeeds.
   const resumed = own.find(({ state, start }) => state === "ok" && start > from)?.start;
   const since = own.filter(({ start }) => start >= resumed);
