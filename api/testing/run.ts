@@ -180,7 +180,10 @@ function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: n
       return { outcome: end, work, inconclusive: undefined, passedEarly };
     }
     if (isInLongFault && work > workMax) return { outcome: { value: undefined }, work, inconclusive: "busy" };
-    const { nextNanos } = scope.timers;
+    // The body may wait for a fake, whose lock a rollback or a late commit is about to release.
+    const { services } = cluster;
+    const nextNanos =
+      scope.timers.nextNanos ?? (services.isBusy ? services.scope.timers.nextNanos! + 1 : undefined);
     if (nextNanos === undefined) scope.failAsStuck();
     else if (simulation.events > EVENTS_MAX || turns > TURNS_MAX) {
       const seconds = ((simulation.nowNanos - startUpNanos) / SECOND).toFixed(1);

@@ -257,5 +257,15 @@ function callOutsideFunctions(part: Part, call: () => unknown): unknown {
     services.warn(`${part.name}(...)`, "a fake or a callback that a fake had stored made the call");
   const isChainable = chainMethodsOf(result).length > 0;
   if (tagOf(result) !== "Promise") return isChainable ? standIn(handle) : result;
-  return isChainable ? result : result.then((value) => watchedForBody(handle, value));
+  if (isChainable) return result;
+  // The fake's event loop may settle the promise, but the body must continue on its own loop.
+  const scope = runningScope();
+  const resume = (code: () => void): void =>
+    scope === undefined || scope === runningScope() || scope === services?.scope ? code() : scope.post(code);
+  return new Promise((resolve, reject) =>
+    result.then(
+      (value) => resume(() => resolve(watchedForBody(handle, value))),
+      (error: unknown) => resume(() => reject(error)),
+    ),
+  );
 }

@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { Readable } from "node:stream";
 import { runInNewContext } from "node:vm";
+import { Mutex } from "async-mutex";
 import { checkEveryFault, external, runOnce, workflow } from "bokisim/testing";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { failureOf } from "../failures.ts";
@@ -88,6 +89,24 @@ describe("a callback", () => {
     expect(runner.spawn).toHaveBeenCalledWith(slow);
     await checkEveryFault({ f: ({ append }) => runner.limit(async () => append([1], 8)) }, tolerant, {
       faults: ["stall"],
+    });
+  });
+
+  test("can make the body wait for its lock", async () => {
+    const locked = external("locked", () => {
+      const mutex = new Mutex();
+      return {
+        transaction: async (body) => mutex.runExclusive(body),
+        read: async () => mutex.runExclusive(() => 7),
+      };
+    });
+    const body = async (cluster) => {
+      await cluster.call("f").catch(() => {});
+      expect(await locked.read()).toBe(7);
+      await cluster.settle();
+    };
+    await checkEveryFault({ f: () => locked.transaction(async () => {}) }, body, {
+      faults: ["crash", "timeout", "late"],
     });
   });
 
