@@ -31,6 +31,8 @@ export interface Run {
   /** See `Services`. */
   readonly needsV3: boolean;
   readonly warnings: readonly string[];
+  /** The source texts of the callbacks that had wrappers, but never ran as their caller. */
+  readonly needlessWrappers: readonly string[];
   readonly hasConcurrentCalls: boolean;
   /** Whether the body passed before a long fault or a late request had had its effect. */
   readonly passedEarly?: boolean;
@@ -65,10 +67,32 @@ export async function runBody(
   schedule: Schedule,
   workMax = Infinity,
 ): Promise<Run> {
+  const runWith = (unwrapped: readonly string[]): Promise<Run> =>
+    runUntilLearnt(deployment, body, schedule, workMax, unwrapped);
+  const hasFailed = ({ outcome }: Run): boolean => "error" in outcome;
+  const run = await runWith([]);
+  const { needlessWrappers, warnings } = run;
+  if (!hasFailed(run) || needlessWrappers.length === 0 || run.inconclusive === "busy") return run;
+  // The test or the fake may compare a stored callback with the original. The two variants alternate, because state
+  // that survives a run, such as the call count of a mock, could also make a repetition pass.
+  if (hasFailed(await runWith(needlessWrappers)) || !hasFailed(await runWith([]))) return run;
+  const unwrapped = await runWith(needlessWrappers);
+  return hasFailed(unwrapped)
+    ? run
+    : { ...unwrapped, warnings: [...new Set([...warnings, ...unwrapped.warnings])] };
+}
+
+async function runUntilLearnt(
+  deployment: TestDeployment,
+  body: Body,
+  schedule: Schedule,
+  workMax: number,
+  unwrapped: readonly string[],
+): Promise<Run> {
   let mayRelease = hasAbandoned();
   for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
     const known = deployment.learnt.size;
-    const { run, isStuck } = await inSandbox(() => attempt(deployment, body, schedule, workMax));
+    const { run, isStuck } = await inSandbox(() => attempt(deployment, body, schedule, workMax, unwrapped));
     if (isStuck) await releaseAbandoned();
     if (isStuck && mayRelease) mayRelease = false;
     else if (deployment.learnt.size === known) return run;
@@ -81,9 +105,11 @@ function attempt(
   body: Body,
   schedule: Schedule,
   workMax: number,
+  unwrapped: readonly string[],
 ): { run: Run; isStuck: boolean } {
   const cluster = new SimulatedCluster(deployment, schedule);
   const { monitor, running, callErrors, doubts, services, faults } = cluster;
+  services.unwrapped = unwrapped;
   const scope = new Scope("the test", () => streamFor(schedule.seed, "test"));
   let end: Ending;
   let omission: string | undefined;
@@ -127,6 +153,7 @@ function attempt(
       waits: cluster.waits.ends,
       wasPeriodic,
       needsV3: services.needsV3,
+      needlessWrappers: [...services.wrappers].flatMap(([source, isNeeded]) => (isNeeded ? [] : source)),
       warnings: [...services.warnings],
       hasConcurrentCalls: cluster.hasConcurrentCalls,
       mayVary,

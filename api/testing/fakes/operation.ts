@@ -48,6 +48,9 @@ const callbacks = new WeakMap<Activation, Map<unknown, { readonly wrapper: Metho
 export const wrapperOf = (activation: Activation | undefined, callback: unknown): Method | undefined =>
   callbacks.get(activation!)?.get(callback)?.wrapper;
 
+/** Identifies a callback from one run to the next. */
+const sourceOf = (callback: Method): string => Function.prototype.toString.call(callback);
+
 const outcomeOf = (code: () => unknown): Promise<Outcome> =>
   (async () => await code())().then(
     (value) => ({ value }),
@@ -202,6 +205,10 @@ export class Operation {
   }
 
   private wrapped(callback: Method): Method {
+    const { unwrapped, wrappers } = this.services;
+    const source = sourceOf(callback);
+    if (unwrapped.includes(source)) return callback;
+    if (!wrappers.has(source)) wrappers.set(source, false);
     const known =
       callbacks.get(this.activation) ?? callbacks.set(this.activation, new Map()).get(this.activation)!;
     const isOpen = (call: Operation): boolean => call.outcome === undefined;
@@ -218,7 +225,7 @@ export class Operation {
 
   private invoke(callback: Method, self: unknown, given: unknown[]): unknown {
     const { services, callee } = this;
-    const name = `${callee.name}(${Function.prototype.toString.call(callback)})`;
+    const name = `${callee.name}(${sourceOf(callback)})`;
     const isOpen = this.outcome === undefined;
     // The fake needs the result of a synchronous callback, such as a predicate, immediately.
     if (!isOpen || !(isAsync(callback) || services.learnt.has(name)) || !services.usesV3()) {
@@ -228,6 +235,7 @@ export class Operation {
       else services.warn(`The callback of ${callee.name}(...)`, "it ran after that call had ended");
       return isOpen ? services.callbackResult((resolve, reject) => result.then(resolve, reject)) : result;
     }
+    services.wrappers.set(sourceOf(callback), true);
     const inputs = given.map((each) => callee.received(each, true));
     const inFake = AsyncLocalStorage.snapshot();
     const result = services.callbackResult((resolve, reject) => {

@@ -8,6 +8,7 @@ import { streamFor } from "../../../sim/random/streams.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
+import { partsIn } from "./shapes.ts";
 import { Watcher } from "./watcher.ts";
 
 export const ONE_WAY_NANOS: Nanos = MILLISECOND;
@@ -34,10 +35,26 @@ export function oncePerRun(create: () => unknown, ...first: [unknown?]): () => u
   return () => (values.has(create) ? values : values.set(create, create())).get(create);
 }
 
+/** The objects with methods that code has awaited from a fake between runs, each with its name. */
+const obtainedEarly = new Map<WeakRef<object>, string>();
+
+export function noteObtainedEarly(name: string, value: unknown): void {
+  for (const part of partsIn(value)) obtainedEarly.set(new WeakRef(part), name);
+}
+
 /** Runs code with new fakes. */
 export function withServices<Value>(services: Services, code: () => Value): Value {
   current = services;
   values = new WeakMap();
+  for (const [reference, name] of obtainedEarly) {
+    if (reference.deref() === undefined) obtainedEarly.delete(reference);
+    services.watcher.watch(reference.deref(), (method) =>
+      services.warn(
+        `${name}.${method}(...)`,
+        "that object was obtained before the run; obtain it in the function",
+      ),
+    );
+  }
   try {
     return code();
   } finally {
@@ -54,6 +71,10 @@ export class Services {
   readonly runningCall: AsyncLocalStorage<object> = new AsyncLocalStorage();
   /** In a callback, the fake's context, in which a fake may keep the current transaction. */
   readonly callbackContext: AsyncLocalStorage<InContext> = new AsyncLocalStorage();
+  /** For the source text of each wrapped callback: whether it has run as its caller. */
+  readonly wrappers: Map<string, boolean> = new Map();
+  /** The source texts of the callbacks that the fakes get as they are. */
+  unwrapped: readonly string[] = [];
   /** Names the asynchronous calls that are not operations. */
   readonly warnings: Set<string> = new Set();
   /** Whether the run so far differs from that of the same schedule with `isBeforeV3`. */

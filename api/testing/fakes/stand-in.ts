@@ -6,7 +6,7 @@ import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts"
 import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { type Callee, FRAMES, Operation, wrapperOf } from "./operation.ts";
-import { currentServices, oncePerRun, type Services } from "./services.ts";
+import { currentServices, noteObtainedEarly, oncePerRun, type Services } from "./services.ts";
 import {
   chainMethodsOf,
   isAsync,
@@ -264,7 +264,10 @@ function callOutsideFunctions(part: Part, call: () => unknown): unknown {
     scope === undefined || scope === runningScope() || scope === services?.scope ? code() : scope.post(code);
   return new Promise((resolve, reject) =>
     result.then(
-      (value) => resume(() => resolve(watchedForBody(handle, value))),
+      (value) => {
+        if (services === undefined) noteObtainedEarly(handle.name, value);
+        resume(() => resolve(watchedForBody(handle, value)));
+      },
       (error: unknown) => resume(() => reject(error)),
     ),
   );

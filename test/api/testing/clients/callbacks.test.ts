@@ -259,6 +259,44 @@ describe("a call without faults gets a warning", () => {
   });
 });
 
+describe("a stored callback", () => {
+  const handler = async () => {};
+  const hub = external("hub", () => ({
+    handlers: new Set(),
+    async on({ handle }) {
+      this.handlers.add(handle);
+    },
+    async off(handle) {
+      this.handlers.delete(handle);
+    },
+  }));
+  const functions = { on: () => hub.on({ handle: handler }).then(insertTwo), off: () => hub.off(handler) };
+
+  test("keeps its identity, for the body and across calls", () =>
+    runOnce(functions, async (cluster) => {
+      await cluster.call("on");
+      expect([...hub.handlers]).toContain(handler);
+      await cluster.call("off");
+      expect(hub.handlers.size).toBe(0);
+    }));
+
+  test.each([(runs) => runs === 2, (runs) => runs >= 2])(
+    "does not let a repetition hide a failure: %s",
+    async (passes) => {
+      let runs = 0;
+      const body = (cluster) => cluster.call("f").then(() => expect(passes(++runs)).toBe(true));
+      await expect(runOnce({ f: () => hub.on({ handle: handler }) }, body)).rejects.toThrow("expected false");
+    },
+  );
+});
+
+test("a connection that was awaited before the run gets a warning", async () => {
+  const pool = external("pool", () => ({ connect: async () => ({ users: { async save() {} } }) }));
+  const connection = await pool.connect();
+  await checkEveryFault({ f: () => connection.users.save() }, tolerant, { faults: [] });
+  expect(warnings()).toContainEqual(expect.stringMatching(/pool.connect\(\).save.*before the run/));
+});
+
 describe("a TypeError", () => {
   const http = external("http", () => ({
     fail: async (text) => Promise.reject(new TypeError(text)),
