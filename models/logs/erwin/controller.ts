@@ -90,7 +90,7 @@ function* changeView(config: ErwinControllerConfig, current: ErwinView, up: read
   const view: ErwinView = {
     epoch,
     members: [recovery.replica, ...survivors].slice(0, members),
-    basis: recovery.sealed.epoch,
+    basis: recovery.basis,
   };
   if (view.members.length < MEMBERS_MIN) return;
   yield* sleep(agreementNanos);
@@ -119,12 +119,15 @@ interface Sealed {
 function chooseRecovery(
   { epoch, members, basis = 0 }: ErwinView,
   all: readonly Sealed[],
-): Sealed | undefined {
-  // A view serves only once all its members have started it. A replica without any view may have forgotten that.
+): (Sealed & { readonly basis: number }) | undefined {
+  // A view serves only once all its members have started it. A restarted replica may have forgotten that it did.
   const hasNeverServed = all.some(
-    ({ replica, sealed }) => members.includes(replica) && sealed.epoch >= 0 && sealed.epoch < epoch,
+    ({ replica, sealed }) =>
+      members.includes(replica) && (sealed.epoch >= 0 || !sealed.hasRestarted) && sealed.epoch < epoch,
   );
-  return all
+  const best = all
     .filter(({ replica, sealed }) => sealed.epoch >= basis && (hasNeverServed || members.includes(replica)))
     .sort((a, b) => b.sealed.epoch - a.sealed.epoch || b.sealed.next - a.sealed.next)[0];
+  // A view that never served must not disqualify the replicas of the one before it.
+  return best && { ...best, basis: hasNeverServed ? basis : best.sealed.epoch };
 }

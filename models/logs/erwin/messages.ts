@@ -11,7 +11,7 @@ import type { LogRecord } from "../records.ts";
 export interface ErwinView {
   readonly epoch: number;
   readonly members: readonly Address[];
-  /** The latest view that the recovery replica had started. A replica that has not started it may lack records. */
+  /** The latest view that may have served. A replica that has not started it may lack records. */
   readonly basis?: number;
 }
 
@@ -25,6 +25,8 @@ interface WithEpoch {
 export type ReplicaMessage =
   | ({
       readonly kind: "append";
+      /** Set if the append has waited for a long time. */
+      readonly isOverdue?: true;
       readonly id: number;
       readonly value?: unknown;
       readonly bytes: Bytes;
@@ -34,7 +36,8 @@ export type ReplicaMessage =
   /** Requests a record's position. The leader replies once the position is final. */
   | ({ readonly kind: "getPosition"; readonly id: number } & WithEpoch)
   | { readonly kind: "placed"; readonly position: number }
-  | ({ readonly kind: "checkTail" } & WithEpoch)
+  /** `isOverdue` is set if a read below the tail has waited for a long time. */
+  | ({ readonly kind: "checkTail"; readonly isOverdue?: true } & WithEpoch)
   | { readonly kind: "tail"; readonly end: number }
   /**
    * Garbage collection: tells a follower to drop these records, which the shards now store from position
@@ -54,7 +57,7 @@ export type ReplicaMessage =
    * current epoch.
    */
   | ({ readonly kind: "seal" } & WithEpoch)
-  | ({ readonly kind: "sealed"; readonly next: number } & WithEpoch)
+  | ({ readonly kind: "sealed"; readonly hasRestarted: boolean; readonly next: number } & WithEpoch)
   /** Tells the recovery replica to write all its remaining records to the shards, under the new epoch. */
   | ({ readonly kind: "flush" } & WithEpoch)
   | {

@@ -105,6 +105,7 @@ function* addToAll({ topology, id, input }: ClientArgs<ErwinTopology>, deadline:
         id,
         ...payloadOf(input),
         bytes: recordBytes,
+        ...(attempt > 0 && (yield* isHalfOver(topology, deadline)) && { isOverdue: true }),
       } satisfies ErwinMessage;
       const enough =
         mutation === "acknowledgesMost" ? Math.ceil((view.members.length + 1) / 2) : view.members.length;
@@ -155,7 +156,7 @@ export function* read({ topology, input }: ClientArgs<ErwinTopology>): Step<Oper
     }
     requestTimeoutNanos = nextTimeout(topology, requestTimeoutNanos);
     // The tail can shrink: it may have counted an unacknowledged record that a view change has since dropped.
-    const end = yield* findTail(topology, deadline);
+    const end = yield* findTail(topology, deadline, yield* isHalfOver(topology, deadline));
     if (end !== undefined && end <= position) return ok({ position });
   }
   return failed({ position });
@@ -189,13 +190,17 @@ export function* tail({ topology }: ClientArgs<ErwinTopology>): Step<OperationRe
  * records. Whichever replica orders the remaining records, every record acknowledged so far ends up below
  * that tail. The result cannot be stale, because a newer view would have sealed one of the replicas.
  */
-function* findTail(topology: ErwinTopology, deadline: Nanos): Step<number | undefined> {
+function* findTail(topology: ErwinTopology, deadline: Nanos, isOverdue = false): Step<number | undefined> {
   let { requestTimeoutNanos } = topology;
   const attempts = attemptsUntil(topology, deadline);
   try {
     for (let attempt = 0; (yield* now()) < deadline; attempt++) {
       const { view } = yield* clientState(topology);
-      const message = { kind: "checkTail", epoch: view.epoch } satisfies ErwinMessage;
+      const message = {
+        kind: "checkTail",
+        epoch: view.epoch,
+        ...(isOverdue && { isOverdue }),
+      } satisfies ErwinMessage;
       const answers = yield* askAll<Message<"tail" | "badEpoch">>(
         requestsTo(view.members, message),
         requestTimeoutNanos,
@@ -249,6 +254,10 @@ const nextTimeout = (topology: ErwinTopology, requestTimeoutNanos: Nanos): Nanos
 
 function* deadlineOf({ operationTimeoutNanos }: ErwinTopology): Step<Nanos> {
   return (yield* now()) + operationTimeoutNanos;
+}
+
+function* isHalfOver({ operationTimeoutNanos }: ErwinTopology, deadline: Nanos): Step<boolean> {
+  return deadline - (yield* now()) < operationTimeoutNanos / 2;
 }
 
 const attemptsUntil = (topology: ErwinTopology, deadline: Nanos): Attempts =>

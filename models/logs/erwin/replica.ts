@@ -51,6 +51,7 @@ export interface ReplicaState {
   readonly config: ReplicaConfig;
   /** Has epoch -1 on a spare or restarted replica that has not joined a view. */
   view: ErwinView;
+  readonly hasRestarted: boolean;
   isSealed: boolean;
   /** The new epoch named by the latest seal. */
   sealedFor: number;
@@ -83,6 +84,7 @@ const BATCH_BYTES_MAX: Bytes = 4 << 20;
  * The number of ordered IDs that carry over to a new view. A retry of an older append gets a second position.
  */
 const PLACED_MAX = 100_000;
+const FORWARDED_MAX = 8;
 const ENTRY_BYTES: Bytes = 32;
 
 export const replica: Machine<ReplicaConfig, ReplicaState, ReplicaMessage | Message<"stored">, "resend"> = {
@@ -92,6 +94,7 @@ export const replica: Machine<ReplicaConfig, ReplicaState, ReplicaMessage | Mess
     return {
       config,
       view: isMember ? config.first : { epoch: -1, members: [] },
+      hasRestarted: out.now !== 0,
       isSealed: !isMember,
       isLeading: isMember && config.first.members[0] === out.self,
 
@@ -120,6 +123,7 @@ export const replica: Machine<ReplicaConfig, ReplicaState, ReplicaMessage | Mess
         }
         state.held.push({ requester, message });
         acceptHeld(state, out);
+        if (message.isOverdue && state.held.length > 0) forwardOldest(state, out);
         orderNext(state, out);
         return;
       }
@@ -138,6 +142,7 @@ export const replica: Machine<ReplicaConfig, ReplicaState, ReplicaMessage | Mess
         if (isInView) {
           const waiting = config.mutation === "tailOfOrdered" ? 0 : log.size;
           reply(requester, { kind: "tail", end: state.next + waiting }, out);
+          if (message.isOverdue) forwardOldest(state, out);
         } else reply(requester, { kind: "badEpoch" }, out);
         return;
       case "stored":
@@ -165,7 +170,11 @@ export const replica: Machine<ReplicaConfig, ReplicaState, ReplicaMessage | Mess
         state.isLeading = false;
         state.positionRequests.clear();
         for (const held of state.held.splice(0)) reply(held.requester, { kind: "badEpoch" }, out);
-        reply(requester, { kind: "sealed", epoch: view.epoch, next: state.next }, out);
+        reply(
+          requester,
+          { kind: "sealed", epoch: view.epoch, next: state.next, hasRestarted: state.hasRestarted },
+          out,
+        );
         return;
       case "flush":
         if (state.isSealed && message.epoch === state.sealedFor) flush(state, message.epoch, requester, out);
@@ -220,6 +229,19 @@ function keepValue({ values }: ReplicaState, { id, value }: Message<"append">): 
   if (values.size <= PLACED_MAX) return;
   const [oldest] = values.keys();
   values.delete(oldest!);
+}
+
+/**
+ * A client that crashes can leave a record on some replicas, but not on the leader. Such records use up memory,
+ * and the tail counts them, so appends and reads could wait forever. To the leader, a copy is a delayed append.
+ */
+function forwardOldest({ view: { epoch, members }, log, values, config }: ReplicaState, out: Out): void {
+  if (members[0] === out.self) return;
+  let left = FORWARDED_MAX;
+  for (const id of log) {
+    if (left-- === 0) return;
+    out.send(members[0]!, { kind: "append", epoch, id, value: values.get(id), bytes: config.recordBytes });
+  }
 }
 
 const isServing = ({ view, isSealed, isLeading }: ReplicaState, self: Address): boolean =>
