@@ -290,6 +290,10 @@ export function createServer(
     beginAt(state, found.position);
     state.read = Math.max(state.read, found.position);
     onRead(state, found.position, found, out);
+    if (state.applied >= state.inLog.first) return;
+    // The server may have read the snapshots before it knew that it needs them.
+    const snapshots = find(state, [...state.buffered.values()].flat());
+    if (snapshots !== undefined) restoreFrom(state, snapshots);
   }
 }
 
