@@ -179,7 +179,10 @@ function applyEvent(state: ControllerState, event: ZooKeeperEvent, out: Controll
         case "new":
           state.view = event.view;
           state.phase = "normal";
-          state.sequencersWanted = state.ordered?.sequencers?.length ?? state.sequencersWanted;
+          state.sequencersWanted = Math.max(
+            state.ordered?.sequencers?.length ?? state.sequencersWanted,
+            event.view.sequencers.length,
+          );
           state.ordered = undefined;
           return;
         case "freeze":
@@ -240,17 +243,30 @@ function publishFirstView(state: ControllerState, out: ControllerEffects): void 
   publishView(state, specOf(state, 0, members, out), out);
 }
 
-/** Returns the members that the view after `view` would have. */
+/**
+ * Returns the members that the view after `view` would have. If too few of the operator's sequencers are online,
+ * the command waits for them, but only while the current view works.
+ */
 export function membersAfter(state: ControllerState, view: View): NextMembers | undefined {
-  const { config, session, ordered } = state;
+  const listed = state.ordered?.sequencers;
+  const members = membersWith(state, view, listed);
+  if (listed === undefined || members === undefined || enoughMembers(members, state.config)) return members;
+  const available = membersWith(state, view, undefined)!;
+  return state.phase !== "normal" || available.changed ? available : members;
+}
+
+function membersWith(
+  state: ControllerState,
+  view: View,
+  listed: readonly NodeId[] | undefined,
+): NextMembers | undefined {
+  const { config, session } = state;
   if (session.directory === undefined) return undefined;
   let keepsOffline = false;
   if (config.defects.noFailureDetection) keepsOffline = true;
   const sizes = { engines: config.engines, storages: config.storages, sequencers: state.sequencersWanted };
-  const members = nextMembers(view, session.directory, sizes, ordered?.sequencers, keepsOffline);
-  return config.offlineBackups && !keepsOffline
-    ? withOfflineBackups(members, view, ordered?.sequencers)
-    : members;
+  const members = nextMembers(view, session.directory, sizes, listed, keepsOffline);
+  return config.offlineBackups && !keepsOffline ? withOfflineBackups(members, view, listed) : members;
 }
 
 /** Returns the number of nodes of each role without which there can be no view. */
