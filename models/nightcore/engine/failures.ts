@@ -37,10 +37,12 @@ import { refill } from "./worker-manager.ts";
 export function greetGateway(state: EngineState, out: EngineEffects): void {
   const { node, gateway, settings } = state.config;
   const connections = settings.engineThreads * settings.connectionsPerThread;
+  // The time tells incarnations apart. The count is for exploration, in which the clock stands still.
+  const attempt = `${out.now}.${state.gatewayAttempts++}`;
   state.gatewayConnected = true;
   out.watch(gateway);
   for (let connection = 0; connection < connections; connection++)
-    out.send(gateway, { kind: "engineHello", node, connection }, connection);
+    out.send(gateway, { kind: "engineHello", node, connection, attempt }, connection);
 }
 
 /**

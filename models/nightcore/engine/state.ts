@@ -147,6 +147,8 @@ export interface EngineState {
   readonly tracingLog: CallRecord[];
   readonly freeRecords: number[];
   gatewayConnected: boolean;
+  /** How often this incarnation has tried to connect to the gateway. */
+  gatewayAttempts: number;
   /** The reconnection attempts since the gateway last sent a call. */
   reconnects: number;
   /** Each I/O thread's round-robin position among its gateway connections. */
@@ -175,6 +177,7 @@ export function emptyEngine(config: EngineConfig): EngineState {
     tracingLog: [],
     freeRecords: [],
     gatewayConnected: true,
+    gatewayAttempts: 0,
     reconnects: 0,
     replyTurns: new Array<number>(config.settings.engineThreads).fill(0),
     lastInput: undefined,

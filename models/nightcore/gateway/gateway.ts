@@ -401,12 +401,14 @@ function expireCalls(state: GatewayState, out: GatewayEffects): void {
 function takeHello(
   state: GatewayState,
   engine: Address,
-  { node, connection }: Extract<NightcoreMessage, { kind: "engineHello" }>,
+  { node, connection, attempt }: Extract<NightcoreMessage, { kind: "engineHello" }>,
   out: GatewayEffects,
 ): void {
   const { nodes, config } = state;
   const { settings } = config;
   const before = nodeIndexOf(nodes, engine);
+  // The network has duplicated this handshake.
+  if (nodes.known[before]?.handshakes.get(connection) === attempt) return;
   if (before >= 0 && hasConnection(nodes.known[before]!, connection)) {
     // The engine has restarted before the gateway noticed its crash, so the recorded connections are stale.
     loseNode(state, before, out);
@@ -414,6 +416,7 @@ function takeHello(
   }
   const listedBefore = nodes.listed.length;
   const nodeIndex = connectNode(nodes, settings, engine, node, connection);
+  nodes.known[nodeIndex]!.handshakes.set(connection, attempt);
   if (isFirst(nodes.known[nodeIndex]!.connections)) out.watch(engine);
   if (nodes.listed.length > listedBefore) noteListed(state, node, out);
 }

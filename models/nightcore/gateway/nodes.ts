@@ -28,6 +28,8 @@ export interface GatewayNode {
    * ignored.
    */
   staleCloses: number;
+  /** The `attempt` of the latest handshake on each connection. */
+  readonly handshakes: Map<number, string>;
 }
 
 export interface Nodes {
@@ -65,7 +67,16 @@ export function connectNode(
   if (nodeIndex < 0) {
     const connections = Array.from({ length: gatewayThreads }, (): number[] => []);
     const turns = new Array<number>(gatewayThreads).fill(0);
-    nodeIndex = nodes.known.push({ engine, node, connections, turns, inFlight: 0, staleCloses: 0 }) - 1;
+    nodeIndex =
+      nodes.known.push({
+        engine,
+        node,
+        connections,
+        turns,
+        inFlight: 0,
+        staleCloses: 0,
+        handshakes: new Map(),
+      }) - 1;
   }
   nodes.known[nodeIndex]!.connections[connection % gatewayThreads]!.push(connection);
   list(nodes, nodeIndex);

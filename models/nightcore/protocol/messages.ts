@@ -62,7 +62,13 @@ export type GatewayToEngine = {
 
 export type EngineToGateway =
   /** The handshake, sent first on each connection to identify the node. */
-  | { readonly kind: "engineHello"; readonly node: number; readonly connection: number }
+  | {
+      readonly kind: "engineHello";
+      readonly node: number;
+      readonly connection: number;
+      /** Identifies the attempt to connect, as the initial sequence number does in TCP. */
+      readonly attempt: string;
+    }
   | {
       readonly kind: "externalDone";
       readonly call: CallId;

@@ -92,7 +92,7 @@ export function fakeGateway(settings: Partial<NightcoreConfig> = {}, now: Nanos 
     state: undefined as unknown as GatewayState,
     hello(node, ...connections) {
       for (const connection of connections) {
-        receive(engineOf(node), { kind: "engineHello", node, connection });
+        receive(engineOf(node), { kind: "engineHello", node, connection, attempt: String(attempts++) });
       }
     },
     request(exchange, extra = {}, client = CLIENT) {
@@ -141,3 +141,5 @@ export function fakeGateway(settings: Partial<NightcoreConfig> = {}, now: Nanos 
   };
   return Object.assign(fake, { state: gateway.start(config, out) });
 }
+
+let attempts = 0;
