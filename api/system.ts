@@ -41,6 +41,7 @@ export type {
   ChecksWithMemory,
   FaultDeclaration,
   InputContext,
+  RecoveryDeclaration,
 } from "../models/system/definition.ts";
 export type {
   Decisions,

@@ -10,6 +10,7 @@ import { beldi, bokiFlow } from "./libraries/workflows/system.ts";
 import { corfu } from "./logs/corfu/corfu.ts";
 import { erwin } from "./logs/erwin/erwin.ts";
 import { raft } from "./logs/raft/raft.ts";
+import { isLogRecoverable } from "./logs/recoverable.ts";
 import { scalog } from "./logs/scalog/scalog.ts";
 import { nightcore } from "./nightcore/system.ts";
 import { nightcoreBoki } from "./nightcore-boki/system.ts";
@@ -37,8 +38,8 @@ export const BUILT_IN: readonly System[] = [
   fromDefinition(raft),
   fromDefinition(scalog),
   fromDefinition(erwin),
-  fromDefinition(counter),
-  fromDefinition(keyValues),
+  fromDefinition({ ...counter, canRecover: isLogRecoverable, mustRecover: {} }),
+  fromDefinition({ ...keyValues, canRecover: isLogRecoverable, mustRecover: { operations: ["put", "get"] } }),
   fromDefinition(bokiQueue),
   fromDefinition(bokiStore),
   fromDefinition(bokiFlow),

@@ -154,7 +154,8 @@ export class Simulation {
   private readonly lifecycle: Lifecycle;
   private readonly prefetcher: Prefetcher;
   private readonly lazyProcesses: LazyProcesses;
-  private readonly eventsMax: number;
+  private readonly eventsAllowed: number;
+  private eventsMax: number;
   private readonly stalls = new StallDetector();
   private readonly names = new Names();
   private readonly hostNames = new Set<string>();
@@ -213,7 +214,8 @@ export class Simulation {
     this.prefetcher = new Prefetcher(queue, processes);
     this.late = { instant: new InstantEffects(this), step: new StepEffects(this) };
     this.lifecycle = new Lifecycle(this, incarnations, this.executor, this.instant, this.step, this.late);
-    this.eventsMax = options.eventsMax ?? Number.POSITIVE_INFINITY;
+    this.eventsAllowed = options.eventsMax ?? Number.POSITIVE_INFINITY;
+    this.eventsMax = this.eventsAllowed;
     this.shuffler =
       options.shuffleTies === true ? new TieShuffler(queue, streamFor(this.seed, "ties")) : undefined;
     this.registerControl("interval", () => this.closeInterval());
@@ -641,6 +643,11 @@ export class Simulation {
   }
 
   // ---- Results --------------------------------------------------------------------------------------------
+
+  /** Makes the option `eventsMax` count from now. @internal */
+  renewEventLimit(): void {
+    this.eventsMax = this.events + this.eventsAllowed;
+  }
 
   /** Whether `run` has thrown because of `eventsMax`. @internal */
   get isOutOfEvents(): boolean {

@@ -1,5 +1,6 @@
 /** Runs a campaign inside a test, on the calling thread. */
 
+import { failedWritesIn } from "../../experiments/fuzz/activity.ts";
 import { type CaseBatch, runBatch } from "../../experiments/fuzz/batch.ts";
 import { faultCoverage, faultModelOf, missedSituations } from "../../experiments/fuzz/coverage.ts";
 import { withSystem } from "../../models/registry.ts";
@@ -63,7 +64,7 @@ export class FuzzFailure extends Error {
 
 /**
  * Runs the cases that `bokisim fuzz` generates for the same seed, and stops at the first failure. It then
- * shrinks the case, saves it and throws a `FuzzFailure`. It throws a plain error if no operation succeeded, a
+ * shrinks the case, saves it and throws a `FuzzFailure`. It throws a plain error if no operation or no write succeeded, a
  * declared kind of fault never occurred, or no run reached a `sometimes` situation.
  *
  *     test("my protocol is safe", () => void fuzz(myProtocol, { runs: 500 }));
@@ -114,6 +115,8 @@ function summaryOf(target: FuzzTarget, campaign: Campaign, batch: CaseBatch): Fu
   );
   const inconclusive = `The ${runs}-run campaign of ${target.name} is inconclusive`;
   if (succeeded === 0) throw new Error(`${inconclusive}: no operation succeeded.`);
+  const failedWrites = failedWritesIn(target, batch.activity);
+  if (failedWrites.length > 0) throw new Error(`${inconclusive}: no ${failedWrites.join(" or ")} succeeded.`);
   if (missedDeclared.length > 0)
     throw new Error(
       `${inconclusive}: these declared faults never occurred: ${missedDeclared.join(", ")}. Try more runs.`,

@@ -63,8 +63,13 @@ export async function replay(text: string, file: string, options: ReplayOptions)
     determinism.runCheckingDeterminism(system, subject, { repeats }),
   );
   const tracing = request && traceCase(system, subject, nameOf(file), request);
-  const { verdict: ofOneRun, timeline } = runWithTimeline(system, subject, tracing ?? {});
+  const { verdict: ofOneRun, timeline, periods } = runWithTimeline(system, subject, tracing ?? {});
   const verdict = determinism.withNondeterminism(ofOneRun, nondeterminism);
+  const { occurrenceWarnings } = await import("../../scenarios/cases/plan-warnings.ts");
+  const { knownDefectNote } = await import("../../scenarios/cases/known-defects.ts");
+  // A fault that never occurred matters only if the case seems to have survived it.
+  for (const warning of occurrenceWarnings(system, subject, periods, verdict.failures.length === 0))
+    printToStderr(`${file}: warning: ${warning}\n`);
   if (request?.window !== undefined && request.window.fromNanos >= verdict.simulatedNanos) {
     const length = formatDuration(verdict.simulatedNanos);
     throw new InputError(`--trace-window starts after the end of the case, which lasts ${length}`);
@@ -80,6 +85,7 @@ export async function replay(text: string, file: string, options: ReplayOptions)
   } else {
     const lines = [
       ...failuresText(verdict, rulesOf(system)),
+      ...knownDefectNote(system, subject, verdict),
       "",
       renderTimeline(timeline),
       "",

@@ -98,6 +98,7 @@ export default defineSystem({
     },
   },
   mayCrash: ({ participants }) => ({ coordinator: 1, participant: participants }),
+  mustRecover: { withinNanos: 10_000 * MILLISECOND },
   invariants: {
     atomicity: always("if one participant commits, all others can commit", { participant }, (live) => {
       for (const { name, state } of live.participant)

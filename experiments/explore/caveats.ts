@@ -1,5 +1,6 @@
 /** States what an exploration assumed, and where it covered less than its options suggest. */
 
+import { faultTargetsIn, rolesIn } from "../../models/system/defined/processes.ts";
 import { exploredPart } from "../../models/system/design/designs.ts";
 import { designCaveats } from "../../models/system/design/waivers.ts";
 import type { Workload } from "../../models/system/explore/declaration.ts";
@@ -22,12 +23,17 @@ const FAULTS = {
 } as const;
 
 export function warningsOf(
-  { definition, subject: { workload }, bounds }: ExplorePlan,
+  plan: ExplorePlan,
   { outcome, coverage }: SearchResult,
   { leftOutDeclared }: FaultsLeftOut,
   spell: Spelling,
 ): ExplorationWarning[] {
-  if (outcome === "violated") return [];
+  if (outcome === "violated") return brokenAssumptions(plan, spell);
+  const {
+    definition,
+    subject: { workload },
+    bounds,
+  } = plan;
   const warnings: ExplorationWarning[] = [];
   const warn = (kind: ExplorationWarning["kind"], summary: string, message: string): void =>
     void warnings.push({ kind, summary, message });
@@ -103,6 +109,22 @@ export function warningsOf(
       `Liveness is undecided for ${statesText(cutByTimeouts)} in which the system waits for one more timeout than ${spell("timeouts")} allows.`,
     );
   return warnings;
+}
+
+function brokenAssumptions(
+  { definition, subject: { crashRoles = [], settings }, bounds }: ExplorePlan,
+  spell: Spelling,
+): ExplorationWarning[] {
+  if (bounds.crashes === 0 || crashRoles.length === 0) return [];
+  const { neverFailing = [] } = faultTargetsIn(definition, settings);
+  const roles = rolesIn(definition, settings);
+  return crashRoles
+    .filter((role) => roles.get(role)?.some((name) => neverFailing.includes(name)))
+    .map((role) => ({
+      kind: "assumptionBroken",
+      summary: `its ${role} is assumed never to fail`,
+      message: `${spell("crashRoles")} lets the ${role} crash and lose its data. A violation that follows such a crash is not a bug of ${definition.name}.`,
+    }));
 }
 
 const isEmpty = ({ clients, operations }: Partial<Workload>): boolean => clients === 0 || operations === 0;

@@ -7,7 +7,7 @@ import type { Schedule } from "../../sim/explore/schedule.ts";
 import type { FaultsLeftOut } from "./left-out.ts";
 import type { Limits, StopReason } from "./limits.ts";
 
-/** A reason why an exploration without a violation proves less than it seems to. */
+/** A reason why an exploration proves less than it seems to. */
 export interface ExplorationWarning {
   readonly kind:
     | "noInvariants"
@@ -19,6 +19,7 @@ export interface ExplorationWarning {
     | "sampled"
     | "faultsLeftOut"
     | "situationMissed"
+    | "assumptionBroken"
     | "livenessUndecided";
   /** A few words, for the first line of the report. */
   readonly summary: string;

@@ -1,6 +1,7 @@
 /** Executes consecutive runs of a campaign on one thread. */
 
 import { fuzzTargetOf, isBuiltIn } from "../../models/registry.ts";
+import { watchDecisions } from "../../models/system/design/calls.ts";
 import type { Campaign, Case } from "../../models/system/fuzz/case.ts";
 import { kindsInjected } from "../../models/system/fuzz/fault-kinds.ts";
 import type { CaseWatcher } from "../../models/system/fuzz/happening.ts";
@@ -16,6 +17,7 @@ import {
 import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
+import { type Activity, activityOf, mergeActivity, NO_ACTIVITY } from "./activity.ts";
 import type { RunsByFault } from "./coverage.ts";
 import type { Batch } from "./driver.ts";
 
@@ -42,6 +44,7 @@ export interface CaseBatch extends Batch<FailedRun> {
   readonly injected: RunsByFault;
   /** The number of client operations that succeeded. */
   readonly succeeded: number;
+  readonly activity: Activity;
 }
 
 /**
@@ -57,9 +60,14 @@ export function runBatch(campaign: Campaign, from: number, count: number, untilF
   const onFaults = (periods: readonly FaultPeriod[]): void => {
     for (const kind of kindsInjected(periods)) injected[kind] = (injected[kind] ?? 0) + 1;
   };
+  const calledDecisions = watchDecisions(campaign);
+  let activity = NO_ACTIVITY;
+  const beforeRecovery: CaseWatcher["beforeRecovery"] = (simulation) => {
+    activity = mergeActivity(activity, activityOf(simulation));
+  };
   for (let run = from; run < from + count; run++) {
     const subject = drawCase(system, campaign, run);
-    const verdict = runAndSometimesRepeat(system, subject, run, { onFaults });
+    const verdict = runAndSometimesRepeat(system, subject, run, { onFaults, beforeRecovery });
     runs++;
     succeeded += verdict.requests.ok;
     events += verdict.events;
@@ -71,7 +79,17 @@ export function runBatch(campaign: Campaign, from: number, count: number, untilF
     failed.push({ run, first, names: Object.keys(verdict.counts) });
     if (untilFailure) break;
   }
-  return { runs, events, simulatedNanos, marks, failed, settledNanosMax, injected, succeeded };
+  return {
+    runs,
+    events,
+    simulatedNanos,
+    marks,
+    failed,
+    settledNanosMax,
+    injected,
+    succeeded,
+    activity: { ...activity, decisions: calledDecisions() },
+  };
 }
 
 function runAndSometimesRepeat(

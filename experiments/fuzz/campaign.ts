@@ -8,6 +8,7 @@ import { NONDETERMINISM, withNondeterminism } from "../../scenarios/cases/determ
 import { drawCase } from "../../scenarios/cases/generate-case.ts";
 import { runCase } from "../../scenarios/cases/run-case.ts";
 import type { SmallerCase } from "../../scenarios/cases/shrink-loop.ts";
+import { activityWarnings, failedWritesIn, mergeActivity, NO_ACTIVITY } from "./activity.ts";
 import type { CaseBatch, FailedRun } from "./batch.ts";
 import { CAMPAIGN, type CampaignTask } from "./campaign-work.ts";
 import {
@@ -52,6 +53,10 @@ export interface CampaignResult {
   readonly faults: FaultCoverage;
   /** The number of client operations that succeeded, in all runs. */
   readonly succeeded: number;
+  /** The writes that were tried, if none of them succeeded. */
+  readonly failedWrites: readonly string[];
+  /** Further reasons why a pass proves less than it seems to. */
+  readonly warnings: readonly string[];
   readonly outcome: CampaignOutcome;
   readonly events: number;
   readonly simulatedNanos: number;
@@ -73,6 +78,7 @@ export async function runCampaign(
   const model = faultModelOf(system, campaign);
   const injected: RunsByFault = {};
   let succeeded = 0;
+  let activity = NO_ACTIVITY;
   let settledNanosMax = 0;
   const caseOf = (run: number): Case => drawCase(system, campaign, run);
   const describe = ({ kind, runs, first: { run, first } }: FailureGroup<FailedRun>) => ({
@@ -92,6 +98,7 @@ export async function runCampaign(
       for (const name of Object.keys(marks)) marks[name]! += batch.marks[name] ?? 0;
       settledNanosMax = Math.max(settledNanosMax, batch.settledNanosMax);
       succeeded += batch.succeeded;
+      activity = mergeActivity(activity, batch.activity);
       for (const kind of FAULT_KINDS) injected[kind] = (injected[kind] ?? 0) + (batch.injected[kind] ?? 0);
       return batch;
     },
@@ -124,6 +131,7 @@ export async function runCampaign(
   for (const { first } of failed) failures[first.name] = (failures[first.name] ?? 0) + 1;
   const faults = faultCoverage(campaign, model, injected);
   const missed = missedSituations(system, campaign, marks);
+  const failedWrites = failedWritesIn(system, activity);
   return {
     campaign,
     runs,
@@ -133,7 +141,15 @@ export async function runCampaign(
     missedSituations: missed.names,
     faults,
     succeeded,
-    outcome: outcomeOf(campaign, model, faults, { failedRuns: failed.length, succeeded }, missed),
+    failedWrites,
+    warnings: activityWarnings(system, campaign, activity),
+    outcome: outcomeOf(
+      campaign,
+      model,
+      faults,
+      { failedRuns: failed.length, succeeded, failedWrites },
+      missed,
+    ),
     events,
     simulatedNanos,
     settledNanosMax,

@@ -20,7 +20,7 @@ export interface FaultCoverage {
 
 /**
  * - `failed`: a run failed.
- * - `untested`: no operation succeeded, a kind that `faults` asks for never occurred, or no run reached a
+ * - `untested`: no operation or no write succeeded, a kind that `faults` asks for never occurred, or no run reached a
  *   situation that a user's system declares.
  * - `incomplete`: a kind that `mayCrash` or the scenario asks for never occurred, or no run reached a situation
  *   of a built-in system. This is separate from `untested` because short campaigns of this sort have always
@@ -73,7 +73,11 @@ export function outcomeOf(
   { faults = [] }: Campaign,
   model: FaultModel,
   { missedDeclared }: FaultCoverage,
-  totals: { readonly failedRuns: number; readonly succeeded: number },
+  totals: {
+    readonly failedRuns: number;
+    readonly succeeded: number;
+    readonly failedWrites?: readonly string[];
+  },
   missed: MissedSituations = { names: [], isRequired: false },
 ): CampaignOutcome {
   if (totals.failedRuns > 0) return "failed";
@@ -82,6 +86,6 @@ export function outcomeOf(
     ...model.declared.filter((kind) => kind !== "crash"),
   ];
   if (totals.succeeded === 0 || missedDeclared.some((kind) => required.includes(kind))) return "untested";
-  if (missed.isRequired) return "untested";
+  if (missed.isRequired || totals.failedWrites?.length) return "untested";
   return missedDeclared.length + missed.names.length > 0 ? "incomplete" : "passed";
 }

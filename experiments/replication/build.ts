@@ -1,6 +1,7 @@
 /** Builds a replication: deploys the scenario's system and installs its faults. */
 
 import { systemOf } from "../../models/registry.ts";
+import { watchDecisions } from "../../models/system/design/calls.ts";
 import { withDesign } from "../../models/system/design/designs.ts";
 import type { OperationMonitor } from "../../models/system/operations/monitor.ts";
 import type { Running } from "../../models/system/run/running.ts";
@@ -41,6 +42,7 @@ export interface Replication {
   readonly faultLog: LiveFaults;
   readonly monitor: OperationMonitor | undefined;
   readonly intervalNanos: Nanos;
+  calledDecisions(): readonly string[];
 }
 
 /** @internal */
@@ -68,7 +70,14 @@ export function buildReplication(spec: ReplicationSpec, withFaults = hasFaults(s
     resolve: (part) => running.holdersOf(part),
   });
   const monitor = monitorOperations(scenario, running, spec.recordsOperations === true);
-  return { running, periods: faultLog.periods, faultLog, monitor, intervalNanos };
+  return {
+    running,
+    periods: faultLog.periods,
+    faultLog,
+    monitor,
+    intervalNanos,
+    calledDecisions: watchDecisions(scenario),
+  };
 }
 
 /** Shifts all times of a fault plan by `byNanos`. */

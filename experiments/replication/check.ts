@@ -1,6 +1,8 @@
 /** Checks a measured replication for violated invariants, lack of progress and blocked operations. */
 
 import { systemOf } from "../../models/registry.ts";
+import { uncalledDecisionWarnings } from "../../models/system/design/calls.ts";
+import { UNDECIDED_CHECKS } from "../../models/system/invariants.ts";
 import { describeBroken } from "../../models/system/run/fault-budget.ts";
 import { PROGRESS, PROGRESS_RULE } from "../../models/system/run/progress.ts";
 import type { Nanos } from "../../sim/units.ts";
@@ -26,8 +28,13 @@ export function checkReplication(run: WatchedReplication, measured: Measured): R
   const result = continues ? structuredClone(measured) : measured;
   // The requests of the progress check would hide the end of the run.
   const operationTrace = explainRun(scenario, run);
-  const warnings = running.settle?.(periods) ?? [];
+  const warnings = [
+    ...uncalledDecisionWarnings(scenario, systemOf(scenario), run.calledDecisions()),
+    ...(running.settle?.(periods) ?? []),
+  ];
   invariants?.finish(simulation.nowNanos);
+  if (simulation.recorder.counts().has(UNDECIDED_CHECKS))
+    warnings.push("The search for a serial order of the workflows gave up, so that invariant is undecided.");
   // The invariants do not cover the progress check, in which a call that loops would count as unanswered.
   const violations = (invariants?.violations ?? []).map((each) => ({
     ...each,

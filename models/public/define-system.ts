@@ -142,12 +142,17 @@ export interface System<
    * `{ duplicate: true, clock: ["leader"] }`. Default: none.
    */
   readonly faults?: standard.FaultDeclaration;
+  /**
+   * Makes the fuzzer require that new operations succeed once the faults of a case have ended. Without it, a system
+   * passes even if all its later operations fail or time out.
+   */
+  readonly mustRecover?: standard.RecoveryDeclaration;
   /** Hints for `bokisim explore`: default bounds, timers that are not timeouts, and symmetric roles. */
   readonly explore?: ExploreDeclaration<ValuesOf<S>>;
 }
 
 /** The failures that the fuzzer detects in every system. */
-type BuiltInFailure = "stuck" | "exception" | "determinism";
+type BuiltInFailure = "stuck" | "recovery" | "exception" | "determinism";
 
 /** A `System` in which the compiler checks the names of invariants and the type of observations. */
 interface TypedSystem<

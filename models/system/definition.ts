@@ -12,6 +12,7 @@ import type { Bug } from "./bugs.ts";
 import type { LowLevelDeployment } from "./defined/low-level.ts";
 import type { ExploreDeclaration } from "./explore/declaration.ts";
 import type { OptionalFault } from "./fuzz/fault-kinds.ts";
+import type { Goal, Probe } from "./fuzz/recovery.ts";
 import type { Invariants, LiveProcesses, Roles } from "./invariant-forms.ts";
 import type { PhaseTable } from "./phases.ts";
 import type { Presentation } from "./presentation.ts";
@@ -61,6 +62,17 @@ export interface SystemDefinition<S extends Settings = Settings, Topology = unkn
    */
   readonly faults?: FaultDeclaration;
   /**
+   * Makes the fuzzer require that new operations succeed once the faults of a case have ended. Without it, a system
+   * passes even if all its later operations fail or time out.
+   */
+  readonly mustRecover?: RecoveryDeclaration;
+  /** Returns further goals of the recovery check. @internal */
+  recoveryGoals?(run: SettledRun<ValuesOf<S>, Topology>): readonly Goal[];
+  /** Whether the system is designed to recover from its current state. Default: true. @internal */
+  canRecover?(run: RunView<unknown, unknown>, meanLatencyNanos: Nanos): boolean;
+  /** Returns, by role, how many crashed processes may never restart. Default: none. @internal */
+  mayStayDown?(settings: ValuesOf<S>): Readonly<Record<string, number>>;
+  /**
    * Names for the phases of an operation's latency, by message kind and timer. Default: the kinds and timer
    * names.
    */
@@ -77,6 +89,21 @@ export interface SystemDefinition<S extends Settings = Settings, Topology = unkn
 
 /** For each optional kind of fault, true to inject it into every role, or the roles to inject it into. */
 export type FaultDeclaration = { readonly [Kind in OptionalFault]?: boolean | readonly string[] };
+
+/** The operations that must succeed after faults. One client repeats each of them until it succeeds. */
+export interface RecoveryDeclaration {
+  /** The time limit for each operation. Default: 30 s, or six times the longest time setting if that is more. */
+  readonly withinNanos?: Nanos;
+  /** The operations, in the order in which they are tried. Default: all. */
+  readonly operations?: readonly string[];
+}
+
+/** A run whose own operations have ended. @internal */
+export interface SettledRun<Values, Topology> extends RunView<Values, Topology> {
+  /** It grows as probes are sent. */
+  readonly history: readonly HistoryEvent[];
+  probeOf(operation: string): Probe;
+}
 
 /** A violated constraint between settings. */
 export interface Conflict<S extends Settings = Settings> {
@@ -182,6 +209,8 @@ export interface RunView<Values, Topology> {
 export interface WatchedRun<Values, Topology> extends RunView<Values, Topology> {
   /** Reports a violation of one of the system's `invariants`. */
   reportViolation(invariant: string, message: string): void;
+  /** Reports that a check has given up. @internal */
+  reportUndecided?(): void;
 }
 
 /** The callbacks that check a run. `Observation` is the union of the observations that the machines emit. */

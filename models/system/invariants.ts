@@ -14,6 +14,9 @@ import { waivedIn } from "./design/waivers.ts";
 import { suggestion } from "./user-code/suggestion.ts";
 import { oneLine, userCodeError } from "./user-code/user-code-error.ts";
 
+/** The counter of the checks that gave up without a verdict. */
+export const UNDECIDED_CHECKS = "check.undecided";
+
 export type Observer = (at: Address, observation: Observed, nowNanos: Nanos) => void;
 
 export interface Reporter<Name extends string = string> {

@@ -145,6 +145,7 @@ export const abd = defineSystem({
   },
 
   faults: { duplicate: true },
+  mustRecover: {},
 
   explore: {
     defaults: { clients: 2, operations: 1, timeouts: 0 },

@@ -188,6 +188,7 @@ export const twoPhaseCommit = defineSystem({
   },
 
   mayCrash: ({ participants }) => ({ coordinator: 1, participant: participants }),
+  mustRecover: {},
 
   explore: {
     defaults: { clients: 1, operations: 1, crashes: 1, timeouts: 1 },

@@ -80,7 +80,7 @@ function recordRun<Subject extends Case>(
       },
     );
   };
-  const verdict = runCase(system, subject, { ...watcher, onBuilt });
+  const verdict = runCase(system, subject, { beforeRecovery() {}, ...watcher, onBuilt });
   return { verdict, log: { steps: recorder.steps, processes: recorder.target.simulation.processes } };
 }
 

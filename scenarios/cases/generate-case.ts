@@ -65,7 +65,8 @@ function drawUnlimited<Subject extends Case>(
   const { costs } = common;
   const drawing: Drawing = { streamOf, spanNanos: drawnNanos, isFaulty, faultFree, costs, given };
   const subject = { ...system.fuzz.empty, ...common, ...system.fuzz.draw(drawing) } as Subject;
-  if (!isFaulty) return subject;
+  const varied = (of: Subject): Subject => system.fuzz.vary?.(of, drawing) ?? of;
+  if (!isFaulty) return varied(subject);
   const added = [...asked, ...scenarioFaults.filter(isOptionalFault)];
   const scheduled = isLong
     ? drawLongCase(system, subject, streamOf, added)
@@ -80,10 +81,10 @@ function drawUnlimited<Subject extends Case>(
   const staysDown = system.fuzz.lose?.(streamOf("lost"), subject, faults) ?? [];
   // All faults end at this time, and the liveness checks start.
   const healNanos = spanNanos + streamOf("heal").spread(MILLISECOND, LONGEST_FAULT_NANOS);
-  return {
+  return varied({
     ...subject,
     faults: faults.repeated === undefined ? { timed: numbered(faults).timed } : numbered(faults),
     staysDown,
     healNanos: hasFaults(faults) ? Math.max(healNanos, leastNanos) : 0,
-  };
+  });
 }

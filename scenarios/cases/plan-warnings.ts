@@ -1,18 +1,14 @@
 /** Warns of faults that a case lists, but that do not happen as written. Hand-written cases often have them. */
 
 import type { Case } from "../../models/system/fuzz/case.ts";
+import type { FuzzTarget } from "../../models/system/system.ts";
+import type { FaultPeriod } from "../../sim/faults/fault.ts";
 import { planOf } from "./run-case.ts";
 
 export function planWarnings(subject: Case): string[] {
   const { healNanos, staysDown } = subject;
   const { timed, repeated = [], healAtNanos } = planOf(subject, 0);
-  const starts = [
-    ...timed.map(({ atNanos }) => atNanos),
-    // A recurring fault first occurs after one gap. A random gap is not known before the run.
-    ...repeated.map(
-      ({ fromNanos, everyNanos: gap }) => fromNanos + (gap.kind === "constant" ? gap.value : 0),
-    ),
-  ];
+  const starts = startsOf(subject);
   const late = starts.filter((nanos) => nanos >= healNanos).length;
   const warnings: string[] = [];
   if (late > 0) {
@@ -30,4 +26,43 @@ export function planWarnings(subject: Case): string[] {
   for (const name of staysDown.filter((each) => !crashed.includes(each)))
     warnings.push(`"${name}" does not stay down, because no timed crash names it. Check staysDown.`);
   return warnings;
+}
+
+/** Returns the earliest time of each fault, in the order of `FaultPeriod.index`. */
+function startsOf({ faults: { timed, repeated = [] } }: Case): number[] {
+  return [
+    ...timed.map(({ atNanos }) => atNanos),
+    // A recurring fault first occurs after one gap. A random gap is not known before the run.
+    ...repeated.map(
+      ({ fromNanos, everyNanos: gap }) => fromNanos + (gap.kind === "constant" ? gap.value : 0),
+    ),
+  ];
+}
+
+/** Returns the warnings that only a run can give: about faults that did not occur, or that break an assumption. */
+export function occurrenceWarnings(
+  { name, fuzz }: FuzzTarget,
+  subject: Case,
+  periods: readonly FaultPeriod[],
+  hasPassed = true,
+): string[] {
+  const { timed, repeated = [] } = subject.faults;
+  const starts = startsOf(subject);
+  const absent = [...timed, ...repeated].flatMap(({ fault }, i) => {
+    // `planWarnings` covers a late fault.
+    if (starts[i]! >= subject.healNanos || periods.some(({ index }) => index === i)) return [];
+    return i < timed.length
+      ? `faults.timed.${i} (${fault.kind}) never occurred, because no process matched its target.`
+      : `faults.repeated.${i - timed.length} (${fault.kind}) never occurred. It needs a target, and one gap of everyNanos between fromNanos and both untilNanos and healNanos.`;
+  });
+  const crashed = (fuzz.neverFailingIn?.(subject) ?? []).filter((process) =>
+    periods.some(({ fault, struck }) => fault.kind === "crash" && struck.includes(process)),
+  );
+  return [
+    ...(hasPassed ? absent : []),
+    ...crashed.map(
+      (process) =>
+        `${process} crashes, but ${name} assumes that it never fails. A failure that follows is not a bug of ${name}.`,
+    ),
+  ];
 }

@@ -1,7 +1,8 @@
 /**
  * Runs a case under all of its system's checks and returns the verdict. Safety is checked throughout.
  * Liveness is checked at the end: once faults have healed and the last request has started, every operation
- * must finish within the system's settling time.
+ * must finish within the system's settling time. The recovery check follows. Its events and operations are not part of
+ * the verdict's digest and counts.
  */
 
 import type { History } from "../../histories/history.ts";
@@ -21,6 +22,7 @@ import { ContractError, StallError } from "../../sim/processes/step-errors.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { readable, TIME } from "../format/quantity.ts";
+import { checkRecovery } from "./check-recovery.ts";
 import { describeError } from "./describe-error.ts";
 
 export function runCase<Subject extends Case>(
@@ -36,7 +38,7 @@ export function runCase<Subject extends Case>(
 function execute<Subject extends Case>(
   system: FuzzTarget<Subject>,
   subject: Subject,
-  { onBuilt, watchFailures, onFaults, onEnd, history = onEnd !== undefined }: CaseWatcher,
+  { onBuilt, watchFailures, beforeRecovery, onFaults, onEnd, history = onEnd !== undefined }: CaseWatcher,
   isolation: Isolation | undefined,
 ): CaseVerdict {
   const { clearLoss, endless } = system.fuzz;
@@ -76,7 +78,7 @@ function execute<Subject extends Case>(
   let settled: ReturnType<typeof progress> | undefined;
   let stuck: Parameters<typeof fail> | undefined;
   onBuilt?.(simulation);
-  watchFailures?.(() => [
+  const failuresSoFar = (): Failure[] => [
     ...failures,
     ...invariants.violations
       .filter(({ invariant }) => isFailure(invariant))
@@ -85,7 +87,14 @@ function execute<Subject extends Case>(
         atNanos: atNanos - startUpNanos,
         message,
       })),
-  ]);
+  ];
+  watchFailures?.(failuresSoFar);
+  const failWith = (error: unknown): void => {
+    // An injected bug may cause a livelock, which is then a failure that the campaign should report.
+    if (error instanceof ContractError || (error instanceof StallError && subject.mutation === "none"))
+      throw error;
+    fail("exception", simulation.nowNanos, describeError(error) + whileSettling(deployed, quietNanos));
+  };
   try {
     simulation.start();
     simulation.run(quietNanos);
@@ -104,27 +113,41 @@ function execute<Subject extends Case>(
       .map(([name]) => name);
     if (stuck !== undefined && atEnd.length > 0) stuck[2] += `; violated at that time: ${atEnd.join(", ")}`;
   } catch (error) {
-    // An injected bug may cause a livelock, which is then a failure that the campaign should report.
-    if (error instanceof ContractError || (error instanceof StallError && subject.mutation === "none"))
-      throw error;
-    fail("exception", simulation.nowNanos, describeError(error) + whileSettling(deployed, quietNanos));
+    failWith(error);
+  }
+  const requests = requestsOf(simulation);
+  const marks = { ...deployed.marks(periods, requests) };
+  const { digest, events, simulatedNanos } = settled ?? progress();
+  beforeRecovery?.(simulation);
+  const mustRecover =
+    deployed.recovery !== undefined &&
+    withinBudget &&
+    settledNanos !== undefined &&
+    failuresSoFar().length === 0;
+  // The operations of the recovery check would expose many injected bugs, whose cases would then shrink to nothing.
+  const found = mustRecover && subject.mutation !== "none" ? { violations: [], counts: [] } : invariants;
+  const hidesRecovery = onBuilt !== undefined && beforeRecovery === undefined;
+  if (mustRecover && (!hidesRecovery || runCase(system, subject).failures.length > 0)) {
+    try {
+      const missed = checkRecovery(system, subject, deployed);
+      if (missed !== undefined) fail(missed.goal.rule, simulation.nowNanos, missed.message);
+    } catch (error) {
+      failWith(error);
+    }
   }
   isolation?.finish();
-  for (const { invariant, atNanos, message } of invariants.violations)
+  for (const { invariant, atNanos, message } of found.violations)
     if (isFailure(invariant)) failures.push({ name: invariant, atNanos: atNanos - startUpNanos, message });
-  for (const [name, count] of invariants.counts)
-    if (isFailure(name)) counts[name] = (counts[name] ?? 0) + count;
+  for (const [name, count] of found.counts) if (isFailure(name)) counts[name] = (counts[name] ?? 0) + count;
   if (stuck !== undefined && (endless?.alone === false || failures.length === 0)) fail(...stuck);
-  const requests = requestsOf(simulation);
   onFaults?.(periods);
   onEnd?.(periods);
-  const { digest, events, simulatedNanos } = settled ?? progress();
   return {
     digest,
     withinBudget,
     failures: failures.sort((a, b) => a.atNanos - b.atNanos),
     counts,
-    marks: deployed.marks(periods, requests),
+    marks,
     faults: periods.length,
     requests,
     events,
@@ -139,13 +162,17 @@ export function runCaseWithHistory<Subject extends Case>(
   subject: Subject,
 ): CaseVerdict & { readonly history: History } {
   let collector!: HistoryCollector;
+  let history!: History;
   const verdict = runCase(system, subject, {
     history: true,
     onBuilt(simulation) {
       collector = collectHistory(system, simulation);
     },
+    beforeRecovery() {
+      history = collector.history(system.fuzz.startUpOf(subject));
+    },
   });
-  return { ...verdict, history: collector.history(system.fuzz.startUpOf(subject)) };
+  return { ...verdict, history };
 }
 
 /**

@@ -61,7 +61,12 @@ export function shrinkCase<Subject extends Case>(
   };
   const totalSize = (of: Subject): number =>
     Object.values(sizeOf(system, of)).reduce((sum, count) => sum + count, 0);
-  const failureIn = ({ failures }: CaseVerdict) => failures.find((failure) => kindOf(failure) === kind);
+  const ownFailureIn = ({ failures, simulatedNanos }: CaseVerdict) =>
+    failures.find((failure) => kindOf(failure) === kind && failure.atNanos <= simulatedNanos);
+  // If the case's own operations show the failure, those of the recovery check must not replace them.
+  const isOwn = "recovery" in system.fuzz.failures && ownFailureIn(runCase(system, subject)) !== undefined;
+  const failureIn = (verdict: CaseVerdict) =>
+    isOwn ? ownFailureIn(verdict) : verdict.failures.find((failure) => kindOf(failure) === kind);
   const shortened = shortenLongCase(system, subject, failureIn, Math.floor(0.75 * attempts));
   const smaller = shrinkLoop({
     subject: shortened.case,
@@ -153,6 +158,7 @@ export function passesFor<Subject extends Case>(system: Shrinking<Subject>): rea
         (of) => withTimes(of, halved),
         (of) => ({ ...of, shuffleTies: false }),
         (of) => ({ ...of, costs: false }),
+        ...(system.simplifications?.(subject) ?? []),
         (of) => ({ ...of, healNanos: hasFaults(of.faults) ? halved(of.healNanos) : 0 }),
       ]),
     ...["faults", ...lists].map(simpler(SIMPLER)),

@@ -25,6 +25,11 @@ function thrownBy(call) {
 }
 
 describe("verdicts", () => {
+  test("a violation says if a crash has broken an assumption of the system", () => {
+    const { message } = thrownBy(() => explore("boki-queue", { crashRoles: ["log"], out }));
+    expect(message).toContain("its log is assumed never to fail");
+  });
+
   test("a correct workload is exhausted", () => {
     const result = explore(counter, SAFE);
     expect(result).toMatchObject({ outcome: "exhausted", queued: 0, warnings: [] });

@@ -30,6 +30,8 @@ export interface PartJson extends VariantJson {
 interface CampaignJson extends PartJson {
   readonly marks: Counts;
   readonly missedSituations: readonly string[];
+  readonly failedWrites: readonly string[];
+  readonly warnings: readonly string[];
   readonly faults: {
     readonly injected: Counts;
     readonly leftOut: readonly string[];
@@ -78,6 +80,8 @@ function campaignTotals(campaigns: readonly CampaignJson[]): object {
     ...campaigns.find(({ outcome }) => outcome === worst),
     marks: added(campaigns.map(({ marks }) => marks)),
     missedSituations: inAny(({ missedSituations }) => missedSituations),
+    failedWrites: inAny(({ failedWrites }) => failedWrites),
+    warnings: inAny(({ warnings }) => warnings),
     faults: {
       injected: added(campaigns.map(({ faults }) => faults.injected)),
       leftOut: inAny(({ faults }) => faults.leftOut),

@@ -156,7 +156,8 @@ export const worker: Machine<WorkerConfig, WorkerState, BokiMessage> = {
       }
 
       case "engineStarted":
-        abandonCall(state, out);
+        if (state.call !== undefined && message.dropped?.includes(state.call.call) !== false)
+          abandonCall(state, out);
         return;
 
       default:

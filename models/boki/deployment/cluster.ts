@@ -27,6 +27,7 @@ import {
 } from "../protocol/config.ts";
 import { type DefectId, defectsOf } from "../protocol/defects.ts";
 import { driftOf } from "../protocol/node-clock.ts";
+import type { Thresholds } from "../protocol/thresholds.ts";
 import { FIRST_BOOT_DELAY_NANOS } from "../protocol/timer-start.ts";
 import { client } from "../workload/client.ts";
 import type { WorkloadConfig } from "../workload/config.ts";
@@ -67,6 +68,7 @@ export interface DeploymentConfig {
   readonly defects?: readonly DefectId[];
   /** The operator's reconfigurations. Their times count from the end of the start-up. */
   readonly reconfigurations?: readonly Reconfiguration[];
+  readonly thresholds?: Thresholds | undefined;
   /** Default: `START_UP_NANOS`. A shorter start-up also starts the cut timers that much earlier. */
   readonly startUpNanos?: Nanos;
   /** Disables CPU costs, queueing and clock drift, so that only links and timers cause delay. */
@@ -156,6 +158,7 @@ export function createDeployments(config: DeploymentConfig, prefixes: readonly s
   const programs = { ...config.programs, ...createPrograms(config.workloads, config.boki.failurePauseNanos) };
   return prefixes.map((prefix) => {
     const plan: LogPlan = {
+      thresholds: config.thresholds,
       cluster,
       boki,
       costs,

@@ -20,6 +20,7 @@ import type { BokiConfig, ClusterConfig } from "../protocol/config.ts";
 import type { Defects } from "../protocol/defects.ts";
 import type { NodeConfig } from "../protocol/messages.ts";
 import { byClock } from "../protocol/node-clock.ts";
+import type { Thresholds } from "../protocol/thresholds.ts";
 import type { CutDelays } from "../protocol/timer-start.ts";
 import { sequencer } from "../sequencer/sequencer.ts";
 import { storage } from "../storage/storage.ts";
@@ -39,6 +40,7 @@ export interface LogPlan {
   readonly mutation: number;
   readonly defects: Defects;
   readonly reconfigurations: readonly Reconfiguration[];
+  readonly thresholds?: Thresholds | undefined;
   /** Overrides the time from the first boot until the cut timers start. */
   readonly firstCutDelayNanos?: Nanos;
   add(role: string, options: Omit<ProcessOptions, "role" | "wakeLatency" | "cpuJitter">): Address;
@@ -98,9 +100,11 @@ export function addControl(plan: LogPlan, host: Host): Address {
   return zooKeeperAddress;
 }
 
+type NodePlan = Pick<LogPlan, "boki" | "mutation" | "defects" | "thresholds">;
+
 /** Returns the configuration that all nodes have in common. `id` is the node's number within its role. */
 export function nodeConfig(
-  { boki, mutation, defects }: Pick<LogPlan, "boki" | "mutation" | "defects">,
+  { boki, mutation, defects, thresholds }: NodePlan,
   zooKeeperAddress: Address,
   id: number,
 ): NodeConfig {
@@ -112,6 +116,7 @@ export function nodeConfig(
     retransmitBackoffMax: boki.retransmitBackoffMax,
     mutation,
     defects,
+    ...(thresholds && { thresholds }),
     ...deployedDesign(),
   };
 }
@@ -175,7 +180,7 @@ export function addStorages(plan: LogPlan, zooKeeperAddress: Address): Address[]
 }
 
 export function engineConfig(
-  plan: Pick<LogPlan, "boki" | "mutation" | "defects">,
+  plan: NodePlan,
   zooKeeperAddress: Address,
   id: number,
   workers: readonly Address[],

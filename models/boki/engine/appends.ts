@@ -18,6 +18,7 @@ import { type LogspaceId, positionOf, viewOf } from "../protocol/identifiers.ts"
 import type { BokiMessage, FinalLog, LogRecord } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
+import { thresholdsOf } from "../protocol/thresholds.ts";
 import { logspaceOfLogBook, type View } from "../protocol/view.ts";
 import { abort, belongsTo, directoryOf } from "../protocol/view-gate.ts";
 import { contextOf, raiseProgress } from "./dispatch.ts";
@@ -39,9 +40,6 @@ import {
   participatesIn,
   replyWithoutRecord,
 } from "./state.ts";
-
-/** The maximum number of records retransmitted per log at one repair tick. */
-const RETRANSMIT_MAX = 64;
 
 export function startAppend(
   state: EngineState,
@@ -211,7 +209,7 @@ export function repairAppends(state: EngineState, producer: ProducerState, out: 
   if (complete) return false;
   // The counters are in ascending order, so the oldest appends come first.
   const overdue = numbersOf(pending)
-    .slice(0, RETRANSMIT_MAX)
+    .slice(0, thresholdsOf(state.config).batch)
     .filter((counter) => counter < lastLook);
   const isDue =
     end === undefined &&

@@ -205,6 +205,7 @@ export function handleWorkerStarted(state: EngineState, worker: Address, out: En
  */
 export function dropCalls(state: EngineState, out: EngineEffects): void {
   if (state.config.defects.noFailureDetection) return;
+  const dropped = [...state.contexts.keys()];
   for (const { call, client, replyTo } of [...state.contexts.values()]) {
     // Calls that a function runtime runs survive the expiry.
     if (replyTo === undefined) continue;
@@ -215,7 +216,8 @@ export function dropCalls(state: EngineState, out: EngineEffects): void {
   }
   state.queuedCalls = [];
   state.idleWorkers = [...state.config.workers];
-  resetWorkers(state.config, out);
+  // A new call from another thread can overtake this message, so the message names the calls to abandon.
+  for (const worker of state.config.workers) out.send(worker, { kind: "engineStarted", dropped });
 }
 
 /** Tells the workers that the engine has no calls, so that they abandon any that they are running. */

@@ -6,12 +6,10 @@
 import { has } from "../../../sim/structures/in-flight.ts";
 import type { IndexState } from "../index/state.ts";
 import { type LogspaceId, sequencerOf, viewOf } from "../protocol/identifiers.ts";
+import { thresholdsOf } from "../protocol/thresholds.ts";
 import { backupsOf } from "../protocol/view.ts";
 import { directoryOf } from "../protocol/view-gate.ts";
 import { armRepair, type EngineEffects, type EngineState, nextRoundRobin } from "./state.ts";
-
-/** The maximum number of metalog entries whose index data is requested at one repair tick. */
-const ENTRIES_MAX = 64;
 
 /**
  * Requests a log's entries from position `from` on. While the log is open, only the primary knows what is
@@ -44,7 +42,7 @@ export function fetchEntries(
 export function fetchIndexData(state: EngineState, index: IndexState, out: EngineEffects): void {
   const { logspace } = index.applier;
   const view = state.views.get(viewOf(logspace))!;
-  for (const entry of index.cuts.slice(0, ENTRIES_MAX)) {
+  for (const entry of index.cuts.slice(0, thresholdsOf(state.config).batch)) {
     entry.shards.forEach((shard, i) => {
       let from = entry.firsts[i]!;
       const end = from + entry.deltas[i]!;

@@ -15,11 +15,9 @@ import { type LogspaceId, viewOf } from "../protocol/identifiers.ts";
 import type { LogRecord, ReadQuery } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
+import { thresholdsOf } from "../protocol/thresholds.ts";
 import { directoryOf } from "../protocol/view-gate.ts";
 import { armRepair, type EngineEffects, type EngineState, type Rebuild } from "./state.ts";
-
-/** The number of positions in one request. A storage node serves nothing else while it scans them. */
-const BATCH_POSITIONS = 256;
 
 /** A finished rebuild, with the queries that waited for it. */
 export interface Rebuilt {
@@ -86,7 +84,7 @@ export function repairRebuilds(state: EngineState, out: EngineEffects): void {
 function requestBatch(state: EngineState, rebuild: Rebuild, out: EngineEffects): void {
   const { logspace } = rebuild.end;
   const from = rebuild.index.indexedSeqnum;
-  const end = Math.min(from + BATCH_POSITIONS, recordCountOf(rebuild.end));
+  const end = Math.min(from + thresholdsOf(state.config).scan, recordCountOf(rebuild.end));
   rebuild.requestedEnd = end;
   for (const node of state.views.get(viewOf(logspace))!.storages) {
     const address = directoryOf(state)?.storage[node];

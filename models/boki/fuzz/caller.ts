@@ -3,13 +3,14 @@
  */
 
 import type { Address, Machine } from "../../../sim/machine.ts";
+import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { BokiMessage, CallInput } from "../protocol/messages.ts";
 
 export interface CallerConfig {
   readonly gateway: Address;
   readonly readyNanos: Nanos;
-  readonly calls: readonly { readonly atNanos: Nanos; readonly logBook: number; readonly input: CallInput }[];
+  readonly calls: { readonly atNanos: Nanos; readonly logBook: number; readonly input: CallInput }[];
 }
 
 export interface CallerState {
@@ -38,3 +39,12 @@ export const caller: Machine<CallerConfig, CallerState, BokiMessage> = {
     out.send(gateway, { kind: "request", request: Number(timer), logBook, input });
   },
 };
+
+/** Adds a call from outside the simulation. */
+export function sendNow(simulation: Simulation, address: Address, logBook: number, input: CallInput): void {
+  const { config, open } = simulation.stateOf(address) as CallerState;
+  const { nowNanos, processes, timers } = simulation;
+  const index = config.calls.push({ atNanos: nowNanos - config.readyNanos, logBook, input }) - 1;
+  open.add(index);
+  timers.arm(processes[address]!, index, nowNanos);
+}

@@ -19,6 +19,7 @@ import {
   type NetworkConfig,
 } from "../protocol/config.ts";
 import type { DefectId } from "../protocol/defects.ts";
+import type { Thresholds } from "../protocol/thresholds.ts";
 
 /**
  * A position in the log, relative to a call. `back` counts backwards from the newest record that the call has
@@ -80,6 +81,8 @@ export interface LogCase extends Case {
   readonly settleNanos: Nanos;
   /** The time that the cluster has to start, before the case's time 0. Default: 1.2 s, as in a scenario. */
   readonly startUpNanos?: Nanos;
+  /** Lower sizes and intervals, with which a short run reaches batching, compaction and garbage collection. */
+  readonly thresholds?: Thresholds;
 }
 
 /**

@@ -14,6 +14,7 @@ import type { WorkerState } from "../client/worker.ts";
 import { createDeployment, type Deployment } from "../deployment/cluster.ts";
 import { holdersOf } from "../deployment/role-selectors.ts";
 import { createInvariants } from "../invariants/invariants.ts";
+import { createReference } from "../invariants/reference.ts";
 import { CLUSTER_DEFAULTS } from "../protocol/config.ts";
 import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
@@ -21,6 +22,7 @@ import { type CallerState, caller } from "./caller.ts";
 import { CASE_BOKI, CASE_CLUSTER, CASE_NETWORK, type CaseCluster, type LogCase, startUpOf } from "./case.ts";
 import { createMarks } from "./marks.ts";
 import { BODY, body } from "./program.ts";
+import { recoveryOf } from "./recovery.ts";
 
 /**
  * An injected bug can cause a livelock, so the number of events is limited. A typical run has about 3,000.
@@ -45,7 +47,9 @@ export function deploy(subject: LogCase, { quietNanos, history, isUnchecked, fai
   const startUpNanos = startUpOf(subject);
   const isQuiet = !hasFaults(faults) && reconfigurations.length === 0;
   const marks = createMarks(cluster);
+  const reference = createReference();
   const invariants = createInvariants({
+    reference,
     inspected: () => deployment,
     blockingReadLimitNanos: boki.blockingReadLimitNanos,
     stuckNanos: settleNanos,
@@ -78,6 +82,7 @@ export function deploy(subject: LogCase, { quietNanos, history, isUnchecked, fai
     defects,
     reconfigurations,
     startUpNanos,
+    thresholds: subject.thresholds,
     ...(isUnchecked !== true && { observer }),
   });
   const { simulation, gateway } = deployment;
@@ -100,6 +105,7 @@ export function deploy(subject: LogCase, { quietNanos, history, isUnchecked, fai
     resolve: (part) => holdersOf(part, deployment),
     hasSettled: () => (simulation.stateOf(client) as CallerState).open.size === 0 && !isAwaited(simulation),
     lastNanos: (settledNanos) => settledNanos + QUIET_NANOS,
+    recovery: () => recoveryOf(subject, deployment, reference, client),
     marks(periods) {
       marks.finish(simulation.recorder.counts(), periods);
       return marks.counts;

@@ -133,3 +133,17 @@ function losesState(fault: Fault, journal: boolean): boolean {
       return false;
   }
 }
+
+/** Whether the sequencers that a reconfiguration names, if any, can form a view. */
+export function fitsCluster(
+  { sequencers: named }: LogCase["reconfigurations"][number],
+  { population, settings }: Deployment,
+): boolean {
+  const { sequencers, spareSequencers } = { ...CASE_CLUSTER, ...population };
+  const { metalogReplicas, physicalLogs } = { ...CASE_BOKI, ...settings };
+  return (
+    named === undefined ||
+    (new Set(named).size >= Math.max(metalogReplicas, physicalLogs) &&
+      named.every((id) => id <= sequencers + spareSequencers))
+  );
+}

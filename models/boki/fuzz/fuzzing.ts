@@ -2,6 +2,7 @@
 
 import { FAULT_KINDS } from "../../system/fuzz/fault-kinds.ts";
 import type { Fuzzing } from "../../system/fuzz/fuzzing.ts";
+import { RECOVERY_RULES } from "../../system/fuzz/recovery.ts";
 import { PUBLISHED_DEFECTS } from "../protocol/defects.ts";
 import {
   CASE_BOKI,
@@ -16,12 +17,13 @@ import {
 } from "./case.ts";
 import { deploy } from "./deploy.ts";
 import { describeForTimeline } from "./describe-operation.ts";
-import { isWithinBudget } from "./fault-budget.ts";
+import { fitsCluster, isWithinBudget } from "./fault-budget.ts";
 import { SCENARIO_USE } from "./from-scenario.ts";
 import { drawParts } from "./generate.ts";
 import { MARKS } from "./marks.ts";
 import { drawLost, risksOf } from "./risks.ts";
 import { drawRollingRestart } from "./rolling-restart.ts";
+import { vary } from "./variations.ts";
 
 /** Pairs of a node count and a setting that must not exceed it, because replicas need distinct nodes. */
 export const REPLICAS_OF = [
@@ -35,8 +37,9 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
   empty: EMPTY_LOG_CASE,
   startUpOf,
   published: { defects: PUBLISHED_DEFECTS },
-  failures: { abort: "no node aborts" },
+  failures: { abort: "no node aborts", ...RECOVERY_RULES },
   endless: { name: "L1", alone: true },
+  writes: ["append"],
   marks: MARKS,
   sometimes: Object.keys(MARKS),
   sizeOf: ({ requests, population }) => ({
@@ -68,6 +71,7 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
   }),
   risks: risksOf,
   schedule: drawRollingRestart,
+  vary,
   longRuns: {
     share: 0.1,
     timeouts: [10, 20],
@@ -103,6 +107,8 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
   isExpensive: true,
   namesIn,
   repair: normalize,
+  simplifications: ({ thresholds }) =>
+    thresholds === undefined ? [] : [({ thresholds: _, ...rest }) => rest],
   simpler: {
     logBook: () => [1],
     tags: (tags: readonly number[]) => [[], tags.slice(1)],
@@ -118,7 +124,7 @@ export const BOKI_FUZZING: Fuzzing<LogCase> = {
 
 /**
  * Makes a case valid: caps replica counts at the node counts, and disables forced remote reads if there is
- * only one index replica.
+ * only one index replica. A reconfiguration loses a list of sequencers that no longer fits.
  */
 export function normalize(subject: LogCase): LogCase {
   const cluster = { ...CASE_CLUSTER, ...subject.population };
@@ -128,5 +134,8 @@ export function normalize(subject: LogCase): LogCase {
     if (boki[replicas] > cluster[nodes]) settings[replicas] = cluster[nodes];
   if (boki.remoteIndexShare > 0 && Math.min(boki.indexReplicas, cluster.engines) < 2)
     settings.remoteIndexShare = 0;
-  return { ...subject, settings };
+  const reconfigurations = subject.reconfigurations.map((each) =>
+    fitsCluster(each, { ...subject, settings }) ? each : { atNanos: each.atNanos },
+  );
+  return { ...subject, settings, reconfigurations };
 }

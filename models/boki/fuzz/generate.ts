@@ -193,7 +193,7 @@ const PERIODS_TO_SETTLE = {
 } as const;
 
 /** Extends the time to settle for fixed timers that are longer than a case's own. Slow recovery is no violation. */
-function settleNanosFor(fixed: Partial<BokiConfig>): Nanos {
+export function settleNanosFor(fixed: Partial<BokiConfig>): Nanos {
   const names = Object.keys(PERIODS_TO_SETTLE) as (keyof typeof PERIODS_TO_SETTLE)[];
   const extra = names.map(
     (name) => PERIODS_TO_SETTLE[name] * Math.max(0, (fixed[name] ?? 0) - CASE_TIMERS[name]),

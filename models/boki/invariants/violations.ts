@@ -43,8 +43,9 @@ export const D1_PARTS = { everyReplica: "D1.every", someReplica: "D1.some" } as 
 export type InvariantName = keyof typeof INVARIANTS;
 
 /**
- * The reasons for which a run can fail: a violated invariant, an uncaught exception, or a node that aborts.
+ * The reasons for which a run can fail: a violated invariant, an uncaught exception, a node that aborts, or a
+ * missed goal of the recovery check.
  */
-export type LogFailure = InvariantName | "exception" | "abort";
+export type LogFailure = InvariantName | "exception" | "abort" | "recovery" | "convergence" | "reclamation";
 
 export type Violations = Reporter<InvariantName>;

@@ -13,11 +13,11 @@ interface Defect extends Bug<LogFailure> {
 
 // biome-ignore format: a bug a line, as the table that it is.
 export const DEFECTS = {
-  P1: { name: "finalizedNeverEntered", description: "a log is never marked as finalized, so reads that continue into it hang and storage nodes never retire it", breaks: ["L1"] },
+  P1: { name: "finalizedNeverEntered", description: "a log is never marked as finalized, so reads that continue into it hang and storage nodes never retire it", breaks: ["L1", "convergence"] },
   P2: { name: "continuationTakenForInitial", description: "a remote index treats a read that continues from a newer view as a new read, and aborts because its progress is from that newer view", breaks: ["exception", "abort", "L1"] },
   P3: { name: "releasesUnfinishedAtFinalize", description: "when a view is finalized, an index answers all waiting reads even if it is incomplete", breaks: ["R2", "R5"] },
   P4: { name: "blockedReadForgotten", description: "blocking reads expire only when the index advances, and are forgotten when the view is finalized", breaks: ["L2", "L1"] },
-  P5: { name: "loneSequencerNeverCommits", description: "with one metalog replica, no entry is ever committed", breaks: ["L1"] },
+  P5: { name: "loneSequencerNeverCommits", description: "with one metalog replica, no entry is ever committed", breaks: ["L1", "recovery"] },
   P6: { name: "noFetchAtFinalize", description: "a node aborts if the sealed tail does not bring it to the final position", breaks: ["abort"] },
   P7: { name: "flushesBeforeTableExists", description: "the flush drops records whose database table does not exist yet, but counts them as written", breaks: ["D3", "D1"] },
   P8: { name: "noFailureDetection", description: "failed nodes are not detected, spares are never used, and a restarted engine is treated as the same member", breaks: ["L1"] },
@@ -31,8 +31,8 @@ export const DEFECTS = {
   P16: { name: "cancelledReadLooksEmpty", description: "a cancelled read is indistinguishable from a read that found no record", breaks: ["H2"] },
   P17: { name: "olderBlockingReadDoesNotBlock", description: "a blocking read that starts in an older view does not block", breaks: ["L2"] },
   P18: { name: "unknownCallNotAnswered", description: "an operation of an unknown call gets no response", breaks: [], shownBy: { why: "the function times out (or waits forever if P10 is also enabled)", test: "test/models/boki/engine/engine.test.ts" } },
-  P19: { name: "failedContinuationNotAnswered", description: "a read gets no response if no index replica of an older view is reachable", breaks: ["L1"] },
-  P20: { name: "liteIgnoresTrim", description: "a lite applier drops trim entries without advancing, so a trim just before a seal leaves it short of the final position", breaks: ["abort", "S2", "L1"] },
+  P19: { name: "failedContinuationNotAnswered", description: "a read gets no response if no index replica of an older view is reachable", breaks: ["L1", "convergence"] },
+  P20: { name: "liteIgnoresTrim", description: "a lite applier drops trim entries without advancing, so a trim just before a seal leaves it short of the final position", breaks: ["abort", "S2", "L1", "convergence"] },
   P21: { name: "trimEndsProcess", description: "a trim aborts its engine, unless P20 is also enabled", breaks: ["abort"] },
   P22: { name: "abortsWithoutZooKeeper", description: "a process aborts if its session expires, or if it hears nothing from ZooKeeper for two thirds of the session timeout", breaks: ["abort"] },
 } as const satisfies Readonly<Record<string, Defect>>;

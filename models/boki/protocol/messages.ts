@@ -20,6 +20,7 @@ import type {
   ViewId,
 } from "./identifiers.ts";
 import type { Incarnation, Incarnations } from "./incarnations.ts";
+import type { Thresholds } from "./thresholds.ts";
 import type { View } from "./view.ts";
 
 /** A log record. */
@@ -142,8 +143,8 @@ export type EngineToWorker =
       readonly output: unknown;
       readonly progress: MetalogProgress;
     }
-  /** The engine has started or restarted and knows no calls, so the worker must abandon its call. */
-  | { readonly kind: "engineStarted" };
+  /** The engine has lost its calls, so the worker must abandon its own. With `dropped`, only those calls are lost. */
+  | { readonly kind: "engineStarted"; readonly dropped?: readonly CallId[] };
 
 /** A read, as it is sent to an index. */
 export interface ReadQuery {
@@ -445,6 +446,7 @@ export interface NodeConfig extends Designed {
   readonly repairIntervalNanos: Nanos;
   /** The longest gap between retransmissions, in repair intervals. */
   readonly retransmitBackoffMax: number;
+  readonly thresholds?: Thresholds;
   readonly mutation: number;
   readonly defects: Defects;
 }

@@ -35,6 +35,7 @@ import { join, type LogspaceId, type NodeId } from "../protocol/identifiers.ts";
 import type { BokiMessage, Directory } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
+import { THRESHOLDS } from "../protocol/thresholds.ts";
 import { backupsOf, type View } from "../protocol/view.ts";
 
 export interface PrimaryState extends Designed {
@@ -281,6 +282,7 @@ export function resendToBackups(
   directory: Directory,
   backoffMax: number,
   out: Effects<BokiMessage>,
+  batch: number = THRESHOLDS.batch,
 ): void {
   const { acked, lastLook, metalogPosition, window } = state;
   state.backups.forEach((backup, i) => {
@@ -289,16 +291,13 @@ export function resendToBackups(
     const address = directory.sequencer[backup];
     if (!isStuck || address === undefined) return;
     if (!isRetransmissionDue(state.backoffs[i]!, position, backoffMax)) return;
-    for (const entry of slice(window, position, Math.min(metalogPosition, position + RETRANSMIT_MAX))) {
+    for (const entry of slice(window, position, Math.min(metalogPosition, position + batch))) {
       out.count("sequencer.entrySentAgain");
       out.send(address, { kind: "metalogReplicate", entry });
     }
   });
   state.lastLook = { acked: [...acked], metalogPosition };
 }
-
-/** The maximum number of entries retransmitted to one backup at one repair tick. */
-const RETRANSMIT_MAX = 64;
 
 function commit(
   state: PrimaryState,

@@ -18,14 +18,15 @@ import { join, type LogspaceId } from "../protocol/identifiers.ts";
 import type { BokiMessage, LogRecord } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
 import { type Observation, recordBytes } from "../protocol/observations.ts";
+import { thresholdsOf } from "../protocol/thresholds.ts";
 import { type LogStorageState, orderedCount, type Tombstone } from "./shards.ts";
 
 /** The database's contents at one position. */
 export type Row =
   | { readonly kind: "record"; readonly record: LogRecord }
   | { readonly kind: "collected"; readonly collected: Tombstone }
-  /** The stored value fails its checksum. */
-  | { readonly kind: "damaged" }
+  /** The stored value fails its checksum, or the read has failed and may succeed later. */
+  | { readonly kind: "damaged"; readonly isTransient?: true }
   | { readonly kind: "nothing" };
 
 export function tableOf(logspace: LogspaceId, mutation: number): string {
@@ -37,6 +38,7 @@ export function tableOf(logspace: LogspaceId, mutation: number): string {
 export function rowAt(table: string, position: number, out: Effects<BokiMessage>): Row {
   const value = out.get(table, position);
   if (value === undefined) return { kind: "nothing" };
+  if (damageOf(value) === "unreadable") return { kind: "damaged", isTransient: true };
   if (damageOf(value) !== undefined) return { kind: "damaged" };
   const collected = value as Tombstone;
   return collected.kind === "collected"
@@ -61,15 +63,10 @@ export function evict(state: LogStorageState, maxLiveRecords: number, out: Effec
   forgetPositions(state);
 }
 
-/**
- * The list of positions is compacted only when at least this many, and at least half of them, can be dropped.
- */
-const FORGOTTEN_MIN = 4_096;
-
 /** Drops the positions of records that have been both flushed and evicted. */
 export function forgetPositions(state: LogStorageState): void {
   const done = Math.min(state.evicted, state.flushed) - state.forgotten;
-  if (done < FORGOTTEN_MIN || 2 * done < state.ordered.length) return;
+  if (done < thresholdsOf(state).compaction || 2 * done < state.ordered.length) return;
   state.ordered = intList(slice(state.ordered, done));
   state.forgotten += done;
 }

@@ -12,7 +12,8 @@ import type { Bytes } from "../../../sim/units.ts";
 import { highOf, join, type LogBookId, positionOf, type Seqnum } from "../protocol/identifiers.ts";
 import type { BokiMessage, LogRecord } from "../protocol/messages.ts";
 import { recordBytes } from "../protocol/observations.ts";
-import { forgetPositions, recordAt, tableOf } from "./database.ts";
+import { thresholdsOf } from "../protocol/thresholds.ts";
+import { forgetPositions, type Row, recordAt, tableOf } from "./database.ts";
 import {
   type BookPositions,
   fileUnderBook,
@@ -24,11 +25,6 @@ import {
 
 /** The size of the write for a deletion: a key without a value. */
 const KEY_BYTES: Bytes = 16;
-/**
- * A list of positions is compacted when its collected prefix is at least this long and at least half of the
- * list.
- */
-const COLLECTED_MIN = 1_024;
 /** The maximum number of tombstones per LogBook that are cached for reuse. */
 const TOMBSTONES_MAX = 256;
 
@@ -55,6 +51,7 @@ export function collect(
   // Entries that order records below the bound may not have reached this node yet.
   const mayCome = coversEntireLog ? !state.complete : seqnumPosition < end;
   state.books ??= booksOf(state, out);
+  if (state.books === undefined) return false;
   const book = get(state.books, logBook);
   if (book === undefined) return !mayCome;
   const { positions } = book;
@@ -65,7 +62,7 @@ export function collect(
       return false;
     book.collected++;
   }
-  if (book.collected >= COLLECTED_MIN && 2 * book.collected >= positions.length) {
+  if (book.collected >= thresholdsOf(state).compaction && 2 * book.collected >= positions.length) {
     book.positions = intList(slice(positions, book.collected));
     book.collected = 0;
   }
@@ -73,7 +70,7 @@ export function collect(
   return !mayCome;
 }
 
-/** Replaces a record with a tombstone. Returns false if the disk write fails. */
+/** Replaces a record with a tombstone. Returns false if a disk read or write fails. */
 function collectRecord(
   state: LogStorageState,
   { marks }: BookPositions,
@@ -82,13 +79,16 @@ function collectRecord(
   out: Effects<BokiMessage>,
 ): boolean {
   const row = recordAt(state, position, out);
+  if (isFailedRead(row)) return false;
   // A damaged or missing record cannot be returned to readers, so it needs no tombstone.
   if (row.kind !== "record") return true;
   const { record } = row;
   const { logspace } = state.applier;
   const tombstone = tombstoneOf(marks, record);
+  // The journal's copy goes first, because the tombstone does not have its key.
+  if (state.journal !== undefined && !out.put(journalTable(logspace), record.localid, undefined, KEY_BYTES))
+    return false;
   if (!out.put(tableOf(logspace, state.mutation), position, tombstone, KEY_BYTES)) return false;
-  if (state.journal !== undefined) out.put(journalTable(logspace), record.localid, undefined, KEY_BYTES);
   remove(state.live, position);
   state.reclaimedBytes = (state.reclaimedBytes ?? 0) + recordBytes(record);
   total.records++;
@@ -119,17 +119,21 @@ function skipCollected(state: LogStorageState): void {
   forgetPositions(state);
 }
 
-/** Builds the list of record positions for each LogBook by scanning memory and the database. */
-function booksOf(state: LogStorageState, out: Effects<BokiMessage>): NonNullable<LogStorageState["books"]> {
+const isFailedRead = (row: Row): boolean => row.kind === "damaged" && row.isTransient === true;
+
+/** Lists the record positions of each LogBook by scanning memory and the database. Returns undefined if a read fails. */
+function booksOf(state: LogStorageState, out: Effects<BokiMessage>): LogStorageState["books"] {
   const books: NonNullable<LogStorageState["books"]> = growMap();
   const { ordered, forgotten, applier } = state;
+  let isComplete = true;
   const note = (position: number) => {
     const row = recordAt(state, position, out);
+    if (isFailedRead(row)) isComplete = false;
     if (row.kind === "record") fileUnderBook(books, row.record.logBook, position);
   };
   const firstKept = ordered.length > 0 ? at(ordered, 0) : applier.seqnumPosition;
   // Positions that were dropped from `ordered` can be found only by scanning the database.
   if (forgotten > 0) for (let position = 0; position < firstKept; position++) note(position);
   for (let i = forgotten; i < orderedCount(state); i++) note(at(ordered, i - forgotten));
-  return books;
+  return isComplete ? books : undefined;
 }

@@ -41,6 +41,7 @@ import {
 import type { BokiMessage, FinalLog, LogRecord } from "../protocol/messages.ts";
 import { Mutation } from "../protocol/mutations.ts";
 import { type Observation, recordBytes } from "../protocol/observations.ts";
+import type { Thresholds } from "../protocol/thresholds.ts";
 import type { View } from "../protocol/view.ts";
 
 /** A read that waits for its record to be ordered. */
@@ -84,6 +85,7 @@ export interface LogStorageState {
   readonly applier: ApplierState;
   readonly storage: NodeId;
   readonly mutation: number;
+  readonly thresholds?: Thresholds;
   /** The shards stored here, as ascending positions in the engine list. Progress vectors use this order. */
   readonly sources: readonly number[];
   /** The engine id of each of `sources`. */
@@ -138,13 +140,14 @@ export interface LogStorageOptions {
   readonly mutation: number;
   readonly defects: Defects;
   readonly journal: boolean;
+  readonly thresholds?: Thresholds;
 }
 
 export function createLogStorage(
   view: View,
   logspace: LogspaceId,
   storage: NodeId,
-  { mutation, defects, journal }: LogStorageOptions,
+  { mutation, defects, journal, thresholds }: LogStorageOptions,
 ): LogStorageState {
   const sources = view.sourceEngines[view.storagePositions.get(storage)!]!;
   const none = () => sources.map(() => 0);
@@ -152,6 +155,7 @@ export function createLogStorage(
     applier: createApplier(logspace, "lite", sources, mutation, defects.liteIgnoresTrim),
     storage,
     mutation,
+    ...(thresholds && { thresholds }),
     sources,
     sourceIds: sources.map((position) => view.engines[position]!),
     counts: none(),

@@ -14,6 +14,7 @@ import {
 } from "../protocol/identifiers.ts";
 import type { AuxData, BokiMessage, FinalLog, NodeConfig } from "../protocol/messages.ts";
 import type { CutDelays } from "../protocol/timer-start.ts";
+import type { View } from "../protocol/view.ts";
 import { belongsTo, type ViewGate } from "../protocol/view-gate.ts";
 import { createLogStorage, type LogStorageState, orderedCount } from "./shards.ts";
 
@@ -55,6 +56,8 @@ export interface StorageState extends ViewGate, BatchTimer {
   syncingLogs: LogspaceId[] | undefined;
   /** The logs of an earlier incarnation that are being recovered from the journal. */
   recoveries: Map<LogspaceId, Recovery>;
+  /** The finalized logs of earlier incarnations. Only garbage collection uses them. */
+  inherited?: LogStorageState[];
   /** The trim bound of each LogBook that still has records to collect. */
   trims: Map<LogBookId, Seqnum>;
   /** Whether the repair timer is set (repair.ts). */
@@ -92,11 +95,12 @@ export function logOf(state: StorageState, logspace: LogspaceId): LogStorageStat
   const view = state.views.get(viewOf(logspace));
   if (view === undefined || !view.logspaces.includes(logspace)) return undefined;
   if (!belongsTo(state, "storages", view)) return undefined;
-  const { id, mutation, defects } = state.config;
-  const journal = isJournalled(state);
-  state.logs.set(logspace, createLogStorage(view, logspace, id, { mutation, defects, journal }));
+  state.logs.set(logspace, emptyLog(state, view, logspace));
   return state.logs.get(logspace);
 }
+
+export const emptyLog = (state: StorageState, view: View, logspace: LogspaceId): LogStorageState =>
+  createLogStorage(view, logspace, state.config.id, { ...state.config, journal: isJournalled(state) });
 
 export function isJournalled({ config }: StorageState): boolean {
   if (config.defects.acknowledgesFromMemory) return false;

@@ -69,7 +69,7 @@ import {
   type StorageEffects,
   type StorageState,
 } from "./state.ts";
-import { collectTrimmed, noteTrim } from "./trims.ts";
+import { collectTrimmed, inheritLog, noteTrim } from "./trims.ts";
 
 /** The flush thread first wakes this long after the node's start, or with the first cut if that is sooner. */
 const FIRST_FLUSH_NANOS: Nanos = 100 * MILLISECOND;
@@ -290,6 +290,7 @@ function finalizeView(state: StorageState, logs: readonly FinalLog[], out: Stora
 
 /** Recovers a finalized log in whose view this incarnation is not a member. */
 function recoverLog(state: StorageState, end: FinalLog, out: StorageEffects): void {
+  inheritLog(state, end);
   const next = recover(state, end, out);
   if (next === undefined) return;
   fetchEntries(state, end.logspace, next, out);

@@ -5,14 +5,14 @@
  * tags.
  */
 
-import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import { recordCountOf } from "../index/log-index.ts";
 import { type MetalogEntry, trimBoundOf } from "../metalog/entry.ts";
 import { TAG_ALL, viewOf } from "../protocol/identifiers.ts";
+import type { FinalLog } from "../protocol/messages.ts";
+import { thresholdsOf } from "../protocol/thresholds.ts";
 import { logspaceOfLogBook } from "../protocol/view.ts";
 import { type Collection, collect } from "./garbage-collection.ts";
-import { COLLECT, type StorageEffects, type StorageState } from "./state.ts";
-
-const COLLECT_NANOS: Nanos = 100 * MILLISECOND;
+import { COLLECT, emptyLog, type StorageEffects, type StorageState } from "./state.ts";
 
 export function noteTrim(state: StorageState, entry: MetalogEntry, out: StorageEffects): void {
   if (entry.trim?.tag !== TAG_ALL) return;
@@ -21,18 +21,29 @@ export function noteTrim(state: StorageState, entry: MetalogEntry, out: StorageE
   armCollection(state, out);
 }
 
+/** Lets later trims free the records that an earlier incarnation has left on the disk. */
+export function inheritLog(state: StorageState, end: FinalLog): void {
+  const view = state.views.get(viewOf(end.logspace))!;
+  if (!view.storagePositions.has(state.config.id)) return;
+  const log = emptyLog(state, view, end.logspace);
+  const records = recordCountOf(end);
+  log.applier.seqnumPosition = records;
+  const onDisk = { forgotten: records, evicted: records, flushed: records, persistedPosition: records };
+  state.inherited = [...(state.inherited ?? []), { ...log, ...onDisk, end, complete: true, retired: true }];
+}
+
 function armCollection(state: StorageState, out: StorageEffects): void {
-  out.setTimerAtTick(COLLECT, COLLECT_NANOS, state.flushPhaseNanos);
+  out.setTimerAtTick(COLLECT, thresholdsOf(state.config).collectNanos, state.flushPhaseNanos);
 }
 
 export function collectTrimmed(state: StorageState, out: StorageEffects): void {
   const total: Collection = { records: 0, bytes: 0 };
   for (const [logBook, bound] of [...state.trims]) {
     let isDone = true;
-    for (const log of state.logs.values()) {
+    for (const log of [...(state.inherited ?? []), ...state.logs.values()]) {
       const { logspace } = log.applier;
       if (logspaceOfLogBook(state.views.get(viewOf(logspace))!, logBook) !== logspace) continue;
-      if (!collect(log, logBook, bound, total, out)) isDone = false;
+      if (state.recoveries.has(logspace) || !collect(log, logBook, bound, total, out)) isDone = false;
     }
     if (isDone) state.trims.delete(logBook);
   }

@@ -27,9 +27,13 @@ export type ObjectObservation =
   | {
       readonly kind: "read";
       readonly begun: Seqnum | undefined;
+      /** A record that was in the log before the read began. */
+      readonly since?: Seqnum;
       readonly documents: Readonly<Record<string, Document>>;
     }
   | { readonly kind: "ended"; readonly begun: Seqnum; readonly committed: boolean }
+  | { readonly kind: "aborted"; readonly begun: Seqnum }
+  | { readonly kind: "readOnly"; readonly committed: boolean }
   /** The result of a fetch-and-add. `seqnum` is its record, and `found` is the previous value. */
   | { readonly kind: "added"; readonly seqnum: Seqnum; readonly found: unknown }
   /** The contents of a bounded array, read by the transaction `begun`. */
@@ -119,9 +123,14 @@ export function violatedInvariants(
         break;
       }
       case "read": {
-        const { begun, documents } = event;
+        const { begun, since = -1, documents } = event;
         if (begun !== undefined) expect("S3", shows(documents, before(begun)));
-        else expect("S10", shows(documents, {}) || log.some(({ after }) => shows(documents, after)));
+        else
+          expect(
+            "S10",
+            shows(documents, before(since + 1)) ||
+              log.some(({ seqnum, after }) => seqnum > since && shows(documents, after)),
+          );
         for (const { record, counts } of log) {
           const pushed = writesOf(record).filter(
             ({ object, change }) => change.change === "push" && Object.hasOwn(documents, object),
@@ -147,6 +156,12 @@ export function violatedInvariants(
         if (!committed) expect("S6", kinds.length > 0);
         break;
       }
+      case "aborted":
+        expect("S7", !log.some(({ record }) => record.store === "commit" && record.begun === event.begun));
+        break;
+      case "readOnly":
+        expect("S6", event.committed);
+        break;
       case "kept": {
         const changes = log.flatMap(({ seqnum, record, counts }) =>
           counts && seqnum < event.begun ? writesOf(record) : [],

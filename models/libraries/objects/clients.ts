@@ -3,11 +3,13 @@
  * observe for the checker.
  */
 
+import { checkTail } from "../../boki/client/log-api.ts";
+import { TAG_ALL } from "../../boki/protocol/identifiers.ts";
 import { appending, passOn } from "../../functions/observe.ts";
 import type { FunctionSteps as Steps } from "../../functions/requests.ts";
 import type { Change, Document } from "../../stores/documents.ts";
 import type { ObjectObservation } from "./checks.ts";
-import { openObjects, type Snapshot } from "./objects.ts";
+import { type Objects, openObjects, type Snapshot } from "./objects.ts";
 import type { CachedState } from "./records.ts";
 import type { ObjectsOptions } from "./replay.ts";
 
@@ -97,6 +99,47 @@ const watched = <Result>(steps: Steps<Result>, { seen }: ObservationLog): Steps<
     const views = Object.fromEntries(cached.views.map(({ object, document }) => [object, document]));
     seen.push({ kind: "attached", seqnum: request.seqnum, attached: { committed: cached.committed, views } });
   });
+
+/** The calls that `Action` leaves out. Each variation writes or reads `object`, and records what it sees. */
+export const VARIATIONS: readonly ((
+  objects: Objects,
+  object: string,
+  witness: ObservationLog,
+) => Steps<void>)[] = [
+  function* readTwice(objects, object, { seen }) {
+    for (const read of [() => objects.get(object), () => objects.refresh(object)]) {
+      const since = (yield* checkTail(TAG_ALL))?.seqnum ?? 0;
+      seen.push({ kind: "read", begun: undefined, since, documents: { [object]: yield* read() } });
+    }
+  },
+  function* writeAndRead(objects, object, witness) {
+    const { seqnum: since } = yield* appending(objects.write(object, ...pushed(witness.next++)));
+    for (const document of [yield* objects.get(object), yield* objects.refresh(object)])
+      witness.seen.push({ kind: "read", begun: undefined, since, documents: { [object]: document } });
+  },
+  function* load(objects, _, witness) {
+    const { seqnum: since } = yield* appending(
+      watched(objects.load({ loaded: { ids: [witness.next++] } }), witness),
+    );
+    witness.seen.push({
+      kind: "read",
+      begun: undefined,
+      since,
+      documents: yield* readAll(objects, ["loaded"]),
+    });
+  },
+  function* abort(objects, object, witness) {
+    const { result: transaction, seqnum: begun } = yield* appending(objects.begin());
+    transaction.write(object, ...pushed(witness.next++));
+    yield* transaction.abort();
+    witness.seen.push({ kind: "aborted", begun });
+  },
+  function* commitWithoutWrites(objects, object, { seen }) {
+    const { result: transaction, seqnum: begun } = yield* appending(objects.begin());
+    seen.push({ kind: "read", begun, documents: yield* readAll(transaction, [object]) });
+    seen.push({ kind: "readOnly", committed: yield* transaction.commit() });
+  },
+];
 
 /** Reads the bounded array in a transaction, so that the checker knows the log position of the read. */
 export function* look(options: ObjectsOptions, { seen }: ObservationLog): Steps<void> {

@@ -10,10 +10,11 @@ import { withCollection } from "../../functions/collection-settings.ts";
 import type { Bug } from "../../system/bugs.ts";
 import { defineSystem } from "../../system/definition.ts";
 import { choose, failed, type OperationResult, ok, type Step, unknown } from "../../system/requests.ts";
-import { time } from "../../system/settings.ts";
+import { count, onOff, time } from "../../system/settings.ts";
 import {
   addCollectors,
   type CollectedLog,
+  collectionGoals,
   FUZZED_COLLECTION,
   fuzzedCollection,
 } from "../collection/fuzzing.ts";
@@ -25,11 +26,13 @@ import {
   type ObjectObservation,
   violatedInvariants,
 } from "./checks.ts";
-import { type Action, act, look, OBJECTS } from "./clients.ts";
+import { type Action, act, look, OBJECTS, VARIATIONS } from "./clients.ts";
+import { openObjects } from "./objects.ts";
 import type { ObjectsMutation, ObjectsOptions } from "./replay.ts";
 
 interface Topology extends CollectedLog {
   readonly options: ObjectsOptions;
+  readonly otherCalls: boolean;
 }
 
 /** The number of unique write IDs reserved for each operation. */
@@ -58,15 +61,26 @@ export const bokiStore = defineSystem({
       formerName: "patience",
     }),
     ...FUZZED_COLLECTION,
+    controllers: count(1, "Number of competing controllers of garbage collection.", {
+      min: 1,
+      max: 4,
+      fuzzValues: [1, 1, 1, 2],
+    }),
+    otherCalls: onOff(
+      false,
+      "Replace half of the operations `push` and `look` with `refresh`, `load`, `abort` and similar calls.",
+      { fuzzValues: [false, true] },
+    ),
   },
   build({ settings, mutation, add, lowLevel }): Topology {
     const topology = {
       log: addLog({ add, lowLevel }),
       requestTimeoutNanos: settings.requestTimeout,
       options: mutation === undefined ? {} : { mutation: mutation as ObjectsMutation },
+      otherCalls: settings.otherCalls,
       collection: fuzzedCollection(settings, mutation),
     };
-    addCollectors(add, topology);
+    addCollectors(add, topology, settings.controllers);
     return topology;
   },
   operations: {
@@ -112,7 +126,9 @@ export const bokiStore = defineSystem({
       },
     };
   },
-  mayCrash: ({ collectors }) => ({ collector: collectors && collectors + 1 }),
+  mayCrash: ({ collectors, controllers }) => ({ collector: collectors && collectors + controllers }),
+  mustRecover: { operations: ["change"] },
+  recoveryGoals: (run) => collectionGoals(run),
   mutations: OBJECT_MUTATIONS,
   explore: { defaults: { mix: ["change", "push", "look"], timeouts: 0, choices: 2 } },
 });
@@ -137,7 +153,16 @@ function* runAction(topology: Topology, id: number, actionOf: () => Step<Action>
   const witness = { next: id * IDS_PER_OPERATION, seen: [] as ObjectObservation[] };
   try {
     const action = yield* actionOf();
-    yield* onLog(topology, withCollection(topology.collection, act([action], topology.options, witness)));
+    const isReplaced =
+      topology.otherCalls && ["push", "look"].includes(action.does) && (yield* choose(2)) === 0;
+    const steps = isReplaced
+      ? VARIATIONS[yield* choose(VARIATIONS.length)]!(
+          openObjects(topology.options),
+          OBJECTS[yield* choose(OBJECTS.length)]!,
+          witness,
+        )
+      : act([action], topology.options, witness);
+    yield* onLog(topology, withCollection(topology.collection, steps));
     if (action.does === "keep")
       yield* onLog(topology, withCollection(topology.collection, look(topology.options, witness)));
     return ok(witness.seen);

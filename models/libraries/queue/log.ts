@@ -8,13 +8,13 @@ import {
   lowerBound,
   at as placeAt,
 } from "../../../sim/structures/int-list.ts";
-import type { Nanos } from "../../../sim/units.ts";
+import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { LogError, type LogRequest, type LogResult, type RequestResult } from "../../boki/client/log-api.ts";
 import { join, logspaceId, type Seqnum, TAG_ALL, type Tag } from "../../boki/protocol/identifiers.ts";
 import type { AuxData, LogRecord } from "../../boki/protocol/messages.ts";
 import type { FunctionRequest, FunctionSteps } from "../../functions/requests.ts";
 import type { Deployment } from "../../system/definition.ts";
-import { type AnyMessage, ask, now, replyTo, type Step } from "../../system/requests.ts";
+import { type AnyMessage, ask, now, replyTo, type Step, sleep } from "../../system/requests.ts";
 
 type Message =
   | { readonly kind: "operate"; readonly operation: LogRequest; readonly request?: number }
@@ -120,19 +120,26 @@ export function* onLog<Result>(
   while (step.done !== true) {
     const result = yield* perform(connection, step.value);
     if (step.value.op === "append") note((result as LogResult).seqnum);
+    if (connection.afterRequest !== undefined) yield* connection.afterRequest(step.value);
     step = steps.next(result);
   }
   return step.value;
 }
 
-interface Connection {
+export interface Connection {
   readonly log: Address;
   readonly requestTimeoutNanos: Nanos;
+  afterRequest?(request: FunctionRequest): Step<void>;
 }
 
 function* perform(connection: Connection, operation: FunctionRequest): Step<RequestResult> {
   if (operation.op === "now") return yield* now();
   if (operation.op === "work") return 0;
+  if (operation.op === "readNextBlock") {
+    // This log cannot block, so the client waits instead.
+    yield* sleep(2 * MILLISECOND);
+    return yield* perform(connection, { ...operation, op: "readNext" });
+  }
   if (operation.op === "all") {
     const results: RequestResult[] = [];
     for (const each of operation.requests) results.push(yield* perform(connection, each));

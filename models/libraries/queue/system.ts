@@ -19,7 +19,7 @@ import {
   sleep,
   unknown,
 } from "../../system/requests.ts";
-import { count, time } from "../../system/settings.ts";
+import { count, onOff, time } from "../../system/settings.ts";
 import {
   LEASED,
   type PopOutput,
@@ -30,10 +30,12 @@ import {
   type WorkOutput,
 } from "./checks.ts";
 import { confirm, type LeaseMutation, NOTHING_LEASED, takeLeased, vacuumLeased } from "./leases.ts";
-import { addLog, onLog } from "./log.ts";
-import { pop, push, type QueueMutation, type QueueView, UNSEEN } from "./queue.ts";
+import { addLog, type Connection, onLog } from "./log.ts";
+import { pop, popWaiting, push, type QueueMutation, type QueueView, UNSEEN } from "./queue.ts";
+import { queueGoals } from "./recovery.ts";
+import type { Steps } from "./replay.ts";
 import { shardTags } from "./shards.ts";
-import { type VacuumMutation, vacuum } from "./vacuum.ts";
+import { type VacuumMutation, type VacuumOptions, vacuum } from "./vacuum.ts";
 
 interface Topology {
   readonly log: number;
@@ -41,6 +43,8 @@ interface Topology {
   readonly requestTimeoutNanos: number;
   readonly restNanos: number;
   readonly leaseNanos: Nanos;
+  readonly hasSlowConsumers: boolean;
+  readonly popWaitNanos: Nanos;
   readonly mutation: QueueMutation | VacuumMutation | LeaseMutation | undefined;
 }
 
@@ -62,6 +66,10 @@ export const bokiQueue = defineSystem({
     lease: time(30 * MILLISECOND, "Duration of a message's lease.", {
       fuzzValues: [2 * MILLISECOND, 10 * MILLISECOND],
     }),
+    slowConsumers: onOff(false, "Run vacuums in the middle of some pops, takes and confirmations.", {
+      fuzzValues: [false, false, false, false, true],
+    }),
+    popWait: time(0, "How long a pop waits for a message.", { fuzzValues: [0, 0, 0, 3 * MILLISECOND] }),
   },
   build: ({ settings, mutation, add, lowLevel }): Topology => ({
     log: addLog({ add, lowLevel }),
@@ -69,6 +77,8 @@ export const bokiQueue = defineSystem({
     requestTimeoutNanos: settings.requestTimeout,
     restNanos: settings.rest,
     leaseNanos: settings.lease,
+    hasSlowConsumers: settings.slowConsumers,
+    popWaitNanos: settings.popWait,
     mutation: mutation as Topology["mutation"],
   }),
   operations: {
@@ -86,8 +96,14 @@ export const bokiQueue = defineSystem({
           const shard = yield* choose(topology.shards);
           const known = (yield* recall<Views>())?.[shard] ?? UNSEEN;
           let own: Seqnum | undefined;
-          const steps = pop(shardTags(TAG, shard), known, topology.mutation as QueueMutation | undefined);
-          const { view, popped } = yield* onLog(topology, steps, (seqnum) => {
+          const tags = shardTags(TAG, shard);
+          const mutation = topology.mutation as QueueMutation | undefined;
+          const steps =
+            topology.popWaitNanos > 0
+              ? popWaiting(tags, known, topology.popWaitNanos, mutation)
+              : pop(tags, known, mutation);
+          const consumer = consumerOf(topology, (options) => vacuum(tags, options));
+          const { view, popped } = yield* onLog(consumer, steps, (seqnum) => {
             own = seqnum;
           });
           yield* remember({ ...(yield* recall<Views>()), [shard]: view });
@@ -113,10 +129,11 @@ export const bokiQueue = defineSystem({
         asOperation(function* (): Step<WorkOutput> {
           const mutation = topology.mutation as LeaseMutation | undefined;
           const take = takeLeased(LEASED, NOTHING_LEASED, topology.leaseNanos, mutation);
-          const { view, taken } = yield* onLog(topology, take);
+          const consumer = consumerOf(topology, (options) => vacuumLeased(LEASED, options, mutation));
+          const { view, taken } = yield* onLog(consumer, take);
           if (taken === undefined) return undefined;
           yield* sleep(yield* choose(2 * topology.leaseNanos));
-          const counts = yield* onLog(topology, confirm(LEASED, view, taken.take, mutation));
+          const counts = yield* onLog(consumer, confirm(LEASED, view, taken.take, mutation));
           return { take: taken.take, push: taken.entry.seqnum, counts };
         }),
     },
@@ -133,6 +150,8 @@ export const bokiQueue = defineSystem({
   },
   invariants: QUEUE_INVARIANTS,
   check: ({ topology, reportViolation }) => queueChecks(topology.shards, reportViolation),
+  mustRecover: { operations: ["push"] },
+  recoveryGoals: (run) => queueGoals(run),
   mutations: QUEUE_MUTATIONS,
   explore: {
     defaults: { mix: ["push", "pop"], operations: 2, timeouts: 0, settings: { rest: 0 } },
@@ -144,6 +163,19 @@ type Views = Readonly<Record<number, QueueView>>;
 
 const vacuumOf = ({ restNanos, mutation }: Topology) =>
   mutation === undefined ? { restNanos } : { restNanos, mutation: mutation as VacuumMutation };
+
+/** Faults rarely hold one consumer back while several vacuums pass, so a slow consumer runs them itself. */
+function consumerOf(topology: Topology, vacuumOnce: (options: VacuumOptions) => Steps<Seqnum>): Connection {
+  if (!topology.hasSlowConsumers) return topology;
+  return {
+    ...topology,
+    *afterRequest({ op }) {
+      if ((yield* choose(op === "append" ? 4 : 40)) > 0) return;
+      for (let left = 1 + (yield* choose(3)); left > 0; left--)
+        yield* onLog(topology, vacuumOnce({ ...vacuumOf(topology), restNanos: 0 }));
+    },
+  };
+}
 
 /**
  * Runs library code as an operation. The outcome is unknown after a log error, and failed if a vacuum

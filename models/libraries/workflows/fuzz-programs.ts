@@ -69,7 +69,7 @@ type Choose = (n: number) => number;
 export const GROUPS = 2;
 export const KEYS = 2;
 /** The method that runs the callees at each depth. No method calls itself, so no pool of workers can deadlock. */
-const CALLEES = ["Callee.Run", "Leaf.Run"] as const;
+export const CALLEES = ["Callee.Run", "Leaf.Run"] as const;
 /** Once a program has this many steps, it gets no more calls or transactions. Its input must fit a log record. */
 const STEPS_MAX = 10;
 

@@ -57,7 +57,11 @@ interface Run extends Pick<Invocation, "instance" | "part" | "caller"> {
   readonly isRepeated: boolean;
 }
 
-export function workflowChecks(seen: SimulationView, reportViolation: ReportViolation): ChecksWithMemory {
+export function workflowChecks(
+  seen: SimulationView,
+  reportViolation: ReportViolation,
+  reportUndecided?: () => void,
+): ChecksWithMemory {
   const { workflows, records, tables } = seen;
   const { library } = workflows;
   const running = new Map<string, Run>();
@@ -116,7 +120,7 @@ export function workflowChecks(seen: SimulationView, reportViolation: ReportViol
       // Unfinished workflows have partial effects, which would look like violations.
       if (!isQuiescent(seen)) return;
       checkEffects(tables(), ended, reportViolation);
-      checkPrograms(tables(), applied, reportViolation);
+      if (checkPrograms(tables(), applied, reportViolation).includes("unknown")) reportUndecided?.();
       const [locked] = library === "beldi" ? lockedItems(tables()) : heldLocks(records(), workflows);
       if (locked !== undefined)
         reportViolation("unlocked", `${locked} is still locked after all workflows have finished`);

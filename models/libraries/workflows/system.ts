@@ -33,6 +33,7 @@ import { count, time, type ValuesOf } from "../../system/settings.ts";
 import {
   addCollectors,
   type CollectedLog,
+  collectionGoals,
   FUZZED_COLLECTION,
   fuzzedCollection,
 } from "../collection/fuzzing.ts";
@@ -168,9 +169,11 @@ function workflowsOn(
     },
     operations: OPERATIONS,
     invariants: WORKFLOW_INVARIANTS,
-    check: ({ topology, stateOf, reportViolation }) =>
-      workflowChecks(viewOf(topology, stateOf), reportViolation),
+    check: ({ topology, stateOf, reportViolation, reportUndecided }) =>
+      workflowChecks(viewOf(topology, stateOf), reportViolation, reportUndecided),
     hasSettled: ({ topology, stateOf }) => isQuiescent(viewOf(topology, stateOf)),
+    mustRecover: { operations: ["buy"] },
+    recoveryGoals: (run) => collectionGoals(run),
     mayCrash: (settings) => ({
       worker: settings.workers,
       restarter: 1,

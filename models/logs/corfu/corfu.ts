@@ -29,6 +29,7 @@ import {
   TIMEOUT_BACKOFF,
 } from "../definitions.ts";
 import { inLatestEpoch } from "../latest-epoch.ts";
+import { isLogRecoverable } from "../recoverable.ts";
 import { DETECTION_ATTEMPTS } from "../retry.ts";
 import { CORFU_INVARIANTS, corfuChecks } from "./checks.ts";
 import { manage } from "./manager.ts";
@@ -263,6 +264,8 @@ export const corfu = defineSystem({
 
   // At least one unit of each chain must keep its data. A durable unit keeps it through a crash, unless its
   // disk is lost too.
+  canRecover: isLogRecoverable,
+  mustRecover: { operations: ["append", "latest"] },
   mayCrash: ({ replicas, sequencers, managers }) => ({
     storage: replicas - 1,
     sequencer: sequencers,

@@ -30,6 +30,7 @@ import {
   TIMEOUT_BACKOFF,
 } from "../definitions.ts";
 import { inLatestEpoch } from "../latest-epoch.ts";
+import { isLogRecoverable } from "../recoverable.ts";
 import { DETECTION_ATTEMPTS } from "../retry.ts";
 import { ERWIN_INVARIANTS, erwinChecks } from "./checks.ts";
 import { manage } from "./controller.ts";
@@ -291,6 +292,8 @@ export const erwin = defineSystem({
   },
 
   // A view may shrink to two replicas. Storage servers may crash only if they restart with their data.
+  canRecover: isLogRecoverable,
+  mustRecover: { operations: ["append", "latest"] },
   mayCrash: ({ durable, shards, shardReplicas }) => ({
     replica: 1,
     controller: 1,

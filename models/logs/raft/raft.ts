@@ -180,5 +180,7 @@ export const raft = defineSystem({
   },
 
   // Durable nodes recover their state from disk, so all of them may crash. Otherwise a majority must survive.
+  mustRecover: { operations: ["append", "latest"] },
+  mayStayDown: ({ nodes }) => ({ node: Math.floor((nodes - 1) / 2) }),
   mayCrash: ({ nodes, durable }) => ({ node: durable ? nodes : Math.floor((nodes - 1) / 2) }),
 });

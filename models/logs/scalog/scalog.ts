@@ -15,6 +15,7 @@ import {
 import { ON_DISK as NODE_ON_DISK } from "../raft/log.ts";
 import { isObsolete } from "../raft/obsolete.ts";
 import { addRaftRoles } from "../raft/roles.ts";
+import { isLogRecoverable } from "../recoverable.ts";
 import { SCALOG_INVARIANTS, scalogChecks } from "./checks.ts";
 import type { DataServerMessage } from "./messages.ts";
 import { MUTATIONS, type ScalogMutation } from "./mutations.ts";
@@ -232,6 +233,9 @@ export const scalog = defineSystem({
 
   // Durable nodes recover their state from disk, so all of them may crash. Otherwise a storage server may
   // crash only if clients have another shard to move to.
+  canRecover: isLogRecoverable,
+  mustRecover: { operations: ["append", "latest"] },
+  mayStayDown: ({ orderers }) => ({ orderer: Math.floor((orderers - 1) / 2) }),
   mayCrash: ({ shards, replicas, orderers, durable }) => ({
     storage: durable ? shards * replicas : shards > 1 ? replicas - 1 : 0,
     orderer: durable ? orderers : Math.floor((orderers - 1) / 2),

@@ -6,21 +6,24 @@ import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { ClientState } from "../../applications/client/state.ts";
 import { CLUSTER_DEFAULTS } from "../../applications/deployment.ts";
 import { withCollectors } from "../../applications/hosting/collectors.ts";
+import { divergenceIn } from "../../boki/fuzz/convergence.ts";
+import { recoveryNanosOf, withoutWaived } from "../../boki/fuzz/recovery.ts";
 import { createReference } from "../../boki/invariants/reference.ts";
 import { CLUSTER_DEFAULTS as LOG_CLUSTER_DEFAULTS } from "../../boki/protocol/config.ts";
 import type { Observation as LogObservation } from "../../boki/protocol/observations.ts";
 import type { WorkflowSettings } from "../../functions/workflow-settings.ts";
 import { fuzzedCollection } from "../../libraries/collection/fuzzing.ts";
+import { requestGoals } from "../../nightcore/fuzz/probes.ts";
 import { SWITCHED } from "../../nightcore/protocol/mutations.ts";
 import type { Observation as RuntimeObservation } from "../../nightcore/protocol/observations.ts";
 import type { DynamodbState } from "../../stores/dynamodb.ts";
 import { DISK_DEFAULTS } from "../../system/constants/hardware.ts";
 import type { CaseRun, Deployed } from "../../system/fuzz/fuzzing.ts";
 import { pendingIn } from "../../system/fuzz/settling.ts";
-import { monitorInvariants, type Observer, observerOf } from "../../system/invariants.ts";
+import { monitorInvariants, type Observer, observerOf, UNDECIDED_CHECKS } from "../../system/invariants.ts";
 import { createNightcoreBoki, type NightcoreBokiDeployment } from "../cluster.ts";
 import type { CombinedEngineState } from "../engine.ts";
-import { holdersOf } from "../inspect.ts";
+import { holdersOf, logPart } from "../inspect.ts";
 import { COMBINED_INVARIANTS, createCombinedChecker } from "../invariants.ts";
 import { applicationOf } from "./application.ts";
 import {
@@ -31,6 +34,7 @@ import {
   flattened,
   isWorkflow,
   LIBRARY_OPERATIONS,
+  logCaseOf,
   type Operation,
   WORKFLOW_NANOS,
 } from "./case.ts";
@@ -39,7 +43,7 @@ import { createLibraryChecker, type LibraryChecker } from "./library-checks.ts";
 import { LIBRARY_INVARIANTS } from "./library-invariants.ts";
 import { createCombinedMarks } from "./marks.ts";
 import { injectedBug } from "./mutations.ts";
-import { programsFor } from "./programs.ts";
+import { PROBE_INPUT, programsFor } from "./programs.ts";
 
 /** Stops a run in which a bug causes a livelock. A typical run has about 10,000 events. */
 const EVENTS_MAX = 3_000_000;
@@ -91,6 +95,7 @@ export function deploy(subject: CombinedCase, run: CaseRun): Deployed {
       workflows,
       reference,
       tables: () => (simulation.stateOf(deployment.stores[0]!) as DynamodbState).tables,
+      reportUndecided: () => simulation.recorder.count(UNDECIDED_CHECKS, 1),
       isBusy: () => hasCalls(deployment),
     });
     return {
@@ -146,6 +151,16 @@ export function deploy(subject: CombinedCase, run: CaseRun): Deployed {
       !hasUnsent(deployment) &&
       !pending().some(isRequest) &&
       libraries.isQuiescent(),
+    recovery() {
+      const nodes = { ...logPart(deployment), sequencers: deployment.sequencers };
+      return {
+        withinNanos: Math.max(RECOVERY_NANOS, recoveryNanosOf(logCaseOf(subject))),
+        goals: withoutWaived(subject, [
+          { rule: "convergence", obstacle: () => divergenceIn(nodes, reference, settings) },
+          ...requestGoals(simulation, PROBE_INPUT),
+        ]),
+      };
+    },
     marks: marks.finish,
   };
 }

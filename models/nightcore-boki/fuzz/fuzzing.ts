@@ -12,6 +12,7 @@ import { RELEASED_WITH_BOKI } from "../../nightcore/protocol/config.ts";
 import { FAULT_KINDS } from "../../system/fuzz/fault-kinds.ts";
 import type { Fuzzing } from "../../system/fuzz/fuzzing.ts";
 import { describeOperation } from "../../system/fuzz/happening.ts";
+import { RECOVERY_RULES } from "../../system/fuzz/recovery.ts";
 import { ofLog } from "../invariants.ts";
 import {
   CASE_CLUSTER,
@@ -40,8 +41,11 @@ export const COMBINED_FUZZING: Fuzzing<CombinedCase> = {
     abort: "no node aborts",
     [STUCK]: "once all faults have healed, every request is answered, and every call and every workflow ends",
     ...LIBRARY_INVARIANTS,
+    recovery: RECOVERY_RULES.recovery,
+    convergence: RECOVERY_RULES.convergence,
   },
   endless: { name: STUCK, alone: true },
+  writes: ["append"],
   marks: COMBINED_MARKS,
   sometimes: Object.keys(COMBINED_MARKS),
   sizeOf: ({ requests, population }) => ({

@@ -30,6 +30,7 @@ export interface LibraryView {
   tables(): Tables;
   /** Returns whether any call is queued or running. */
   isBusy(): boolean;
+  reportUndecided(): void;
 }
 
 export interface LibraryChecker extends Checker {
@@ -39,7 +40,7 @@ export interface LibraryChecker extends Checker {
 
 export function createLibraryChecker(
   violations: Reporter,
-  { workflows, reference, tables, isBusy }: LibraryView,
+  { workflows, reference, tables, isBusy, reportUndecided }: LibraryView,
 ): LibraryChecker {
   const records = () => recordsOf(reference, LIBRARY_LOGBOOK);
   const view: SimulationView = {
@@ -52,7 +53,7 @@ export function createLibraryChecker(
   let atNanos: Nanos = 0;
   const reporterFor = (library: Library) => (invariant: string, message: string) =>
     violations.report(ofLibrary(library, invariant), atNanos, message);
-  const ofWorkflows = workflowChecks(view, reporterFor("workflow"));
+  const ofWorkflows = workflowChecks(view, reporterFor("workflow"), reportUndecided);
   const staleReads = createStaleReads();
   const ofObjects: ObjectObservation[] = [];
   const pops: PopOutput[] = [];

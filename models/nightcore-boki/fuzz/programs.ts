@@ -5,9 +5,9 @@
 
 import type { Programs } from "../../../sim/machine.ts";
 import { RESTART_PROGRAM } from "../../applications/hosting/restarter.ts";
-import { choose, RequestError, sleep } from "../../boki/client/log-api.ts";
+import { append, choose, RequestError, readPrev, sleep } from "../../boki/client/log-api.ts";
 import { execute, remember } from "../../boki/fuzz/program.ts";
-import type { Seqnum } from "../../boki/protocol/identifiers.ts";
+import { type Seqnum, TAG_ALL } from "../../boki/protocol/identifiers.ts";
 import type { CollectionSettings } from "../../functions/collection-settings.ts";
 import { type FunctionProgram, type Functions, programsOf } from "../../functions/functions.ts";
 import { appending, observe } from "../../functions/observe.ts";
@@ -70,6 +70,9 @@ interface Running {
 
 const MESSAGE_BYTES = 100;
 
+/** The input of a request of the recovery check. Unlike other requests, it fails if one of its operations does. */
+export const PROBE_INPUT = { isProbe: true } as const;
+
 export function programsFor(
   subject: CombinedCase,
   bug: InjectedBug,
@@ -79,6 +82,7 @@ export function programsFor(
   const names = subject.functions.map(({ name }) => name);
   const interpreter: FunctionProgram = {
     *run(_, { value, variables, method }) {
+      if (Object(value).isProbe) return void (yield* readPrev(TAG_ALL, yield* append([], MESSAGE_BYTES)));
       const { operations, known = [] }: Partial<CallInput> & Pick<CallInput, "operations"> =
         (value as CallInput | undefined) ?? subject.requests[variables[VARIABLES.load]!]!;
       const callee = names[names.indexOf(method) + 1]!;

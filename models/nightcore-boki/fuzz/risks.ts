@@ -8,7 +8,7 @@ import { MICROSECOND, MILLISECOND } from "../../../sim/units.ts";
 import { namesIn as logNamesIn } from "../../boki/fuzz/case.ts";
 import { isWithinBudget } from "../../boki/fuzz/fault-budget.ts";
 import { logRisks } from "../../boki/fuzz/risks.ts";
-import { clientNames } from "../../nightcore/fuzz/case.ts";
+import { clientNames, runtimeNames } from "../../nightcore/fuzz/case.ts";
 import { risksOf as runtimeRisks } from "../../nightcore/fuzz/risks.ts";
 import type { Draw } from "../../system/fuzz/draw.ts";
 import { type FaultGenerator, linkRisks, several } from "../../system/fuzz/draw-faults.ts";
@@ -21,7 +21,10 @@ const STORE_PROCESS = `store-${STORE}`;
 
 /** Returns the names of the processes that a fault can target. Workers and launchers are selected by role. */
 export const namesIn = (subject: CombinedCase): string[] => [
-  ...logNamesIn(subject),
+  ...new Set([
+    ...logNamesIn(subject),
+    ...runtimeNames({ ...CASE_CLUSTER, ...subject.population }.engines, subject.functions),
+  ]),
   STORE_PROCESS,
   ...clientNames(subject),
 ];

@@ -148,6 +148,7 @@ export function drain(state: EngineState, dispatcher: Dispatcher, drop: Drop, ou
   const { pending, idle } = dispatcher;
   if (pendingCount(pending) === 0 || idle.length === 0) return;
   const limit = currentLimit(state, dispatcher);
+  observeLimit(state, dispatcher, limit, out);
   while (idle.length > 0 && dispatcher.running < limit) {
     const next = takePending(state, dispatcher, drop, out);
     if (next === NO_RECORD) return;

@@ -166,6 +166,15 @@ export interface Loads {
 
 export const clientNames = ({ requests }: Loads): string[] => requests.map((_, i) => `client-load${i}`);
 
+/** Returns the runtime's processes other than workers, which start on demand and are selected by role. */
+export const runtimeNames = (nodes: number, functions: readonly Pick<CaseFunction, "name">[]): string[] => [
+  "gateway",
+  ...Array.from({ length: nodes }, (_, i) => [
+    `engine-${i + 1}`,
+    ...functions.map(({ name }) => `launcher-${i + 1}.${name}`),
+  ]).flat(),
+];
+
 /** Returns the faults of a case that has lost some loads of `before`. A client is named by its load's position. */
 export function withClientsRenumbered(subject: Loads & Pick<Case, "faults">, before: Loads): Case["faults"] {
   if (subject.requests.length === before.requests.length) return subject.faults;

@@ -3,6 +3,7 @@
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { CLUSTER_DEFAULTS } from "../../applications/deployment.ts";
+import { begunFaults } from "../../system/fuzz/faults.ts";
 import type { CaseRun, Deployed } from "../../system/fuzz/fuzzing.ts";
 import { pendingIn } from "../../system/fuzz/settling.ts";
 import { createNightcore } from "../deployment/cluster.ts";
@@ -13,6 +14,7 @@ import { Bug, SWITCHED } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { applicationOf, CASE_NETWORK, CASE_SETTINGS, clientsOf, type RuntimeCase } from "./case.ts";
 import { createRuntimeMarks } from "./marks.ts";
+import { requestGoals } from "./probes.ts";
 
 /** Stops a run in which a bug causes a livelock. */
 const EVENTS_MAX = 500_000;
@@ -35,6 +37,13 @@ export function deploy(subject: RuntimeCase, { quietNanos, history, fail, period
     settings,
     functions,
     healedFromNanos: quietNanos,
+    hasExactTimers:
+      !costs &&
+      !begunFaults(subject.faults).some(({ fault: { kind } }) => kind === "pause" || kind === "clock"),
+    lostNodes: () =>
+      subject.staysDown.length === 0
+        ? []
+        : deployment.nodes.flatMap(({ engine }, i) => (simulation.isUp(engine) ? [] : i + 1)),
     clockOf: (process) => simulation.clockOf(process),
     pending: () => pendingIn(simulation, periods()),
   });
@@ -69,6 +78,21 @@ export function deploy(subject: RuntimeCase, { quietNanos, history, fail, period
     settleNanos: SLOW_MAX * SETTLE_NANOS,
     resolve: (part) => selectProcesses(part, deployment, functions),
     lastNanos: (settledNanos) => Math.max(settledNanos, quietNanos + SETTLE_NANOS) + QUIET_NANOS + SECOND,
+    recovery() {
+      const lateReplies = (): number => simulation.recorder.counts().get("gateway.lateReply") ?? 0;
+      const before = lateReplies();
+      const hasConcurrentCalls = subject.functions.some(({ steps }) =>
+        steps.some(({ op }) => op === "parallel" || op === "callAsync"),
+      );
+      // The concurrent calls of one request can queue behind each other, and `queueingLimit` then drops them.
+      if (settings.queueingLimit > 0 && hasConcurrentCalls) return undefined;
+      return {
+        withinNanos: SLOW_MAX * SETTLE_NANOS,
+        goals: requestGoals(simulation),
+        // A late reply shows that the runtime works, and that the request needs more time than `callTimeout`.
+        isPossible: () => lateReplies() === before,
+      };
+    },
     marks(periods: readonly FaultPeriod[], { failed }) {
       marks.finish(simulation.recorder.counts(), periods, failed);
       return marks.counts;

@@ -7,7 +7,14 @@ import type { Draw } from "../../system/fuzz/draw.ts";
 import type { Drawing } from "../../system/fuzz/fuzzing.ts";
 import { NIGHTCORE_SETTINGS, type NightcoreConfig } from "../protocol/config.ts";
 import { INLINE_BYTES_MAX } from "../protocol/messages.ts";
-import { type CaseFunction, type CaseLoad, type CaseStep, callsIn, type RuntimeCase } from "./case.ts";
+import {
+  CASE_SETTINGS,
+  type CaseFunction,
+  type CaseLoad,
+  type CaseStep,
+  callsIn,
+  type RuntimeCase,
+} from "./case.ts";
 
 export function drawCaseFields({ streamOf, given }: Drawing): Partial<RuntimeCase> {
   const functions = drawFunctions(streamOf("functions"));
@@ -17,6 +24,37 @@ export function drawCaseFields({ streamOf, given }: Drawing): Partial<RuntimeCas
     network: drawNetwork(streamOf("network")),
     functions,
     requests: drawLoads(streamOf("loads"), functions),
+  };
+}
+
+/** Some cases get a narrow gateway with a short timeout, so that queued and running calls expire together. */
+export function vary(subject: RuntimeCase, { streamOf, given, isFaulty }: Drawing): RuntimeCase {
+  const draw = streamOf("variations");
+  const isNarrow = draw.chance(0.1) && { ...CASE_SETTINGS, ...subject.settings }.internalFastPath;
+  const settings = {
+    ...(isNarrow && {
+      maxRunningPerNode: draw.pick([1, 2]),
+      callTimeoutNanos: draw.spread(2 * MILLISECOND, 50 * MILLISECOND),
+    }),
+    ...(draw.chance(0.2) && { drainAll: true }),
+  };
+  const varied = { ...subject, settings: { ...subject.settings, ...settings, ...given.settings } };
+  // Fixed settings may keep failed nodes in use.
+  return isFaulty && given.settings === undefined && draw.chance(0.1) ? withLostNode(draw, varied) : varied;
+}
+
+/** Replaces the faults, because the end of another crash could restart the node. */
+function withLostNode(draw: Draw, subject: RuntimeCase): RuntimeCase {
+  const nodes = Math.max(2, subject.population.nodes ?? 1);
+  const names = [`engine-${draw.between(1, nodes)}`];
+  const atNanos = draw.pick(subject.requests).atNanos + draw.spread(MICROSECOND, 10 * MILLISECOND);
+  const timed = [{ atNanos, fault: { kind: "crash", of: { names }, wholeHost: true } }] as const;
+  return {
+    ...subject,
+    population: { nodes },
+    faults: { timed },
+    staysDown: names,
+    healNanos: atNanos + MILLISECOND,
   };
 }
 

@@ -4,15 +4,23 @@ import { EMPTY } from "../../system/fuzz/case.ts";
 import { partsOf } from "../../system/fuzz/faults.ts";
 import type { CaseError, Fuzzing } from "../../system/fuzz/fuzzing.ts";
 import { describeOperation } from "../../system/fuzz/happening.ts";
+import { RECOVERY_RULES } from "../../system/fuzz/recovery.ts";
 import { suggestion } from "../../system/user-code/suggestion.ts";
 import { parseRoleSelector } from "../deployment/role-selectors.ts";
 import { START_UP_NANOS } from "../deployment/start-up.ts";
 import { RELEASED } from "../protocol/config.ts";
-import { type CaseStep, callsIn, clientNames, type RuntimeCase, withClientsRenumbered } from "./case.ts";
+import {
+  type CaseStep,
+  callsIn,
+  clientNames,
+  type RuntimeCase,
+  runtimeNames,
+  withClientsRenumbered,
+} from "./case.ts";
 import { deploy } from "./deploy.ts";
-import { drawCaseFields } from "./draw.ts";
+import { drawCaseFields, vary } from "./draw.ts";
 import { RUNTIME_MARKS } from "./marks.ts";
-import { FAULT_MODEL, risksOf } from "./risks.ts";
+import { FAULT_MODEL, risksOf, survives } from "./risks.ts";
 
 /** The simpler values for the fields of loads, payloads and the settings that depend on the load. */
 export const SIMPLER_LOADS = {
@@ -27,7 +35,7 @@ export const NIGHTCORE_FUZZING: Fuzzing<RuntimeCase> = {
   empty: { ...EMPTY, system: "nightcore", functions: [] },
   startUpOf: () => START_UP_NANOS,
   published: { settings: RELEASED },
-  failures: { abort: "no engine aborts" },
+  failures: { abort: "no engine aborts", recovery: RECOVERY_RULES.recovery },
   marks: RUNTIME_MARKS,
   sizeOf: ({ requests, functions, population: { nodes = 1 } }) => ({
     requests: requests.reduce((sum, each) => sum + each.count, 0),
@@ -40,6 +48,9 @@ export const NIGHTCORE_FUZZING: Fuzzing<RuntimeCase> = {
   draw: drawCaseFields,
   faultModel: () => FAULT_MODEL,
   risks: risksOf,
+  vary,
+  survives,
+  clearLoss: new Set(["I1"]),
   deploy,
   lengthOf: (request) => {
     const { count: requests, gapNanos } = request as RuntimeCase["requests"][number];
@@ -51,7 +62,10 @@ export const NIGHTCORE_FUZZING: Fuzzing<RuntimeCase> = {
   isExpensive: true,
   population: { nodes: { usual: 1, least: 1 } },
   lists: ["requests", "functions"],
-  namesIn: clientNames,
+  namesIn: (subject) => [
+    ...runtimeNames(subject.population.nodes ?? 1, subject.functions),
+    ...clientNames(subject),
+  ],
   repair,
   simpler: {
     // Calling a later function directly may make the functions in between unnecessary.

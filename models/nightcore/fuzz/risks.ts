@@ -81,3 +81,9 @@ export function risksOf(
     ...(added.includes("clock") && { clock: { weight: 4, fault: () => clockFault(draw, anyone()) } }),
   };
 }
+
+/** Whether the gateway and a node remain. A process that stays down takes its host with it. */
+export function survives({ staysDown, population: { nodes = 1 } }: RuntimeCase): boolean {
+  const lost = new Set(staysDown.flatMap((name) => /^(?:engine|launcher)-(\d+)/.exec(name)?.[1] ?? []));
+  return lost.size < nodes && !staysDown.includes("gateway");
+}

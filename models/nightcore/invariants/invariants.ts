@@ -44,6 +44,8 @@ export interface RuntimeInvariantOptions {
   readonly pending?: () => readonly PendingOperation[];
   /** Returns the nodes whose engine has crashed and not restarted. Default: none. */
   readonly lostNodes?: () => readonly number[];
+  /** Whether neither CPU time nor a fault can delay the gateway's timers. Default: false. */
+  readonly hasExactTimers?: boolean;
   /** Returns the current time on a process's clock. Default: the true time. */
   readonly clockOf?: (process: Address) => Nanos;
 }
@@ -66,7 +68,13 @@ export function createRuntimeChecker(
     clockOf,
   } = options;
   const gateway = createGatewayChecks(violations);
-  const responses = createResponseChecks(violations, settings, detectionNanos, pending);
+  const responses = createResponseChecks(
+    violations,
+    settings,
+    detectionNanos,
+    pending,
+    options.hasExactTimers,
+  );
   const nodeCalls = createNodeCalls(settings);
   const calls = createCallChecks(violations);
   const pools = createPoolChecks(settings, (fn) => functions[fn]!, violations);

@@ -163,11 +163,11 @@ export function createPoolChecks(
       );
     }
     pool.workers.set(client, call);
-    if (at === "arrival" && running > pool.limit) {
+    if ((at === "arrival" || settings.limitOnDrain) && running > pool.limit) {
       violations.report(
         "I4",
         nowNanos,
-        `${name} was dispatched on arrival, so ${running} calls are running with a limit of ${pool.limit}`,
+        `${name} was dispatched ${at === "arrival" ? "on arrival" : "from the queue"}, so ${running} calls are running with a limit of ${pool.limit}`,
       );
     }
     if (running > workers) {

@@ -37,6 +37,7 @@ export function createResponseChecks(
   settings: NightcoreConfig,
   detectionNanos: Nanos,
   pending: () => readonly PendingOperation[],
+  hasExactTimers = false,
 ): ResponseChecks {
   const { callTimeoutNanos, gatewayRetryWaitMaxNanos, restartNanos } = settings;
   const open = new Map<CallId, OpenCall>();
@@ -71,6 +72,18 @@ export function createResponseChecks(
     return due;
   }
 
+  function checkTimeout(call: CallId, status: number | string, nowNanos: Nanos): void {
+    const receivedNanos = open.get(call)?.receivedNanos;
+    if (receivedNanos === undefined) return;
+    const lateNanos = nowNanos - receivedNanos - callTimeoutNanos;
+    if (lateNanos === 0 || (lateNanos < 0 && status !== 504)) return;
+    violations.report(
+      "I1",
+      nowNanos,
+      `call ${call}, received ${agoText(receivedNanos, nowNanos)}, ended with status ${status} ${lateNanos < 0 ? "before" : "after"} its \`callTimeout\``,
+    );
+  }
+
   function explain(call: CallId, { node }: OpenCall, { activity }: RunEnd): string {
     if (callTimeoutNanos > 0) return "`callTimeout` has expired";
     if (node === undefined) return "it is still queued at the gateway, and `callTimeout` is 0";
@@ -98,6 +111,7 @@ export function createResponseChecks(
           return;
         }
         case "externalEnded":
+          if (hasExactTimers && callTimeoutNanos > 0) checkTimeout(seen.call, seen.status, nowNanos);
           if (nowNanos - (open.get(seen.call)?.receivedNanos ?? nowNanos) > QUIET_NANOS)
             lastSlowEndNanos = nowNanos;
           open.delete(seen.call);

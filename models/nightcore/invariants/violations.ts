@@ -6,7 +6,7 @@ export const RUNTIME_INVARIANTS = {
   I1: "every external call gets exactly one response",
   I2: "every internal call returns exactly once, with its own result, to the worker that made it",
   I3: "a worker runs one call at a time",
-  I4: "an arriving call is dispatched only within the concurrency limit, and running calls never outnumber workers",
+  I4: "an arriving call, and with limitOnDrain a queued one, is dispatched only within the concurrency limit, and running calls never outnumber workers",
   I5: "no call stays queued while a worker is idle and the concurrency limit allows it to run",
   I6: "the calls of a function on a node start in arrival order",
   I7: "every call that has arrived is counted as exactly one of queued, running or ended",

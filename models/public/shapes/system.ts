@@ -1,7 +1,8 @@
 /** The shape of the argument of `defineSystem`. */
 
-import type { ChecksWithMemory } from "../../system/definition.ts";
+import type { ChecksWithMemory, RecoveryDeclaration } from "../../system/definition.ts";
 import type { HistoryInvariant, Situation, StateInvariant } from "../../system/invariant-forms.ts";
+import { suggestion } from "../../system/user-code/suggestion.ts";
 import type { Bug, Operation, System } from "../define-system.ts";
 import type { Conflict } from "../settings.ts";
 import { type Callback, callback, finished, forEffect, isUnfinished, method } from "./callbacks.ts";
@@ -185,9 +186,30 @@ export const SYSTEM_FIELDS: Fields<System> = {
   mayCrash: whenUsed(optional(crashLimit)),
   mayBeDown: optional(crashLimit),
   faults: whenUsed(optional(FAULTS)),
+  mustRecover: optional(
+    objectOf<RecoveryDeclaration>("an object such as { withinNanos: SECOND }", {
+      withinNanos: optional(
+        withRule<number>(nanos, (limit) =>
+          limit > 0 && Number.isFinite(limit) ? undefined : "must be positive and finite",
+        ),
+      ),
+      operations: optional(listOf("a list of the names of operations", text)),
+    }),
+  ),
   phases: whenUsed(omissible(PHASES)),
   explore: whenUsed(optional(EXPLORE)),
   presentation: whenUsed(omissible(PRESENTATION)),
 };
 
-export const SYSTEM: Shape = objectOf<System>("an object", SYSTEM_FIELDS);
+export const SYSTEM: Shape = withRule<System>(
+  objectOf<System>("an object", SYSTEM_FIELDS),
+  ({ mustRecover, operations }) => {
+    const names = Object.keys(operations);
+    const listed = mustRecover?.operations ?? names;
+    if (listed.length === 0) return "has an empty mustRecover.operations; omit it to check every operation";
+    const unknown = listed.find((name) => !names.includes(name));
+    return unknown === undefined
+      ? undefined
+      : `has no operation "${unknown}" for mustRecover${suggestion(unknown, names, "its operations are")}`;
+  },
+);

@@ -17,7 +17,7 @@ import {
   situationsOf,
   violationIn,
 } from "../invariant-forms.ts";
-import { type InvariantMonitor, monitorInvariants } from "../invariants.ts";
+import { type InvariantMonitor, monitorInvariants, UNDECIDED_CHECKS } from "../invariants.ts";
 import { expectNoDates } from "../user-code/user-code-error.ts";
 
 /** Returns the read access that checks have to a deployment. All processes must have been added. */
@@ -68,7 +68,11 @@ export function monitorDefinition(
     });
     const hasCrashedSince = ({ process, timeNanos }: HistoryEvent): boolean =>
       (crashNanos.get(process) ?? -1) >= timeNanos;
-    const checks = system.check?.({ ...view, reportViolation });
+    const checks = system.check?.({
+      ...view,
+      reportViolation,
+      reportUndecided: () => simulation.recorder.count(UNDECIDED_CHECKS, 1),
+    });
     return {
       observe: (at, observation, nowNanos) => checks?.observe?.(at, observation, nowNanos),
       finish(nowNanos) {

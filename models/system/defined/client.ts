@@ -44,11 +44,16 @@ export interface ClientState extends Coroutines<InFlightOperation> {
 }
 
 type LaneTimer = `loop ${number}`;
+type ProbeTimer = `probe ${string}`;
 /** Numbered timers belong to the coroutines. */
-type ClientTimer = typeof ARRIVAL | LaneTimer | number;
+type ClientTimer = typeof ARRIVAL | LaneTimer | ProbeTimer | number;
 type ClientEffects = Effects<Tagged, ClientTimer>;
 
 const NO_LANE = -1;
+const PROBE = "probe ";
+
+/** Returns the timer that makes a scripted client begin one more operation. */
+export const probeTimer = (operation: string): ProbeTimer => `${PROBE}${operation}`;
 
 /** Once `isStopped` returns true, no further operation starts. It lets a run settle after its measurement. */
 export function createClient(
@@ -61,7 +66,7 @@ export function createClient(
   });
   // Building, hashing and parsing a timer's name for every operation is slow (`npm run bench -- --only echo`).
   const laneTimers: LaneTimer[] = [];
-  const lanes = new Map<LaneTimer, number>();
+  const lanes = new Map<string, number>();
 
   return {
     start(config, out) {
@@ -91,6 +96,8 @@ export function createClient(
         begin(state, replayed ?? sampleOperation(state, out), NO_LANE, undefined, out);
         return;
       }
+      if (config.arrival.kind === "script" && timer.startsWith(PROBE))
+        return begin(state, timer.slice(PROBE.length), NO_LANE, undefined, out);
       const lane = lanes.get(timer) ?? Number(timer.slice("loop ".length));
       const { arrival } = config;
       const name =

@@ -1,6 +1,7 @@
 /** Builds the deployment of a case of a `defineSystem` value, with its checks. */
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
+import { meanOf } from "../../../sim/random/sampling.ts";
 import { FOREVER } from "../../../sim/units.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../constants/hardware.ts";
 import type { AnyDefinition } from "../definition.ts";
@@ -12,6 +13,7 @@ import type { OutcomeCounts } from "../fuzz/verdict.ts";
 import { monitorInvariants } from "../invariants.ts";
 import { createSystem } from "./deployment.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
+import { recoveryOf } from "./fuzz-recovery.ts";
 import { confirmationOf, hasEventually, settleNanosOf } from "./settle.ts";
 
 /** Coverage marks: the situations that a campaign should reach, each with a description. */
@@ -69,6 +71,16 @@ export function deploy(
     unsettled,
     hasSettled: () => pendingIn(simulation, periods()).length === 0 && unsettled().length === 0,
     resolve: () => nodes,
+    ...(system.mustRecover && {
+      recovery: () =>
+        recoveryOf(
+          system,
+          settings,
+          { simulation, ...deployment },
+          periods(),
+          meanOf(network.latency ?? LATENCY),
+        ),
+    }),
     moveRequest(index, atNanos) {
       const request = requests[index]!;
       const own = clients.findIndex(({ arrival }) => arrival.operations.includes(request));

@@ -1,6 +1,6 @@
 /** Generates the faults of a `defineSystem` value from its fault model: `mayCrash` and `faults`. */
 
-import type { DiskRule, Fault, Selector } from "../../../sim/faults/fault.ts";
+import type { DiskRule, Fault, FaultPlan, Selector } from "../../../sim/faults/fault.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
 import type { FaultDeclaration } from "../definition.ts";
 import type { Draw } from "../fuzz/draw.ts";
@@ -149,4 +149,21 @@ function optionalRisks(draw: Draw, exposure: Exposure, victims: readonly string[
   };
   const enabled = OPTIONAL_FAULTS.filter((kind) => faults[kind]);
   return Object.assign({}, ...enabled.map((kind) => generators[kind](targetsOf(kind))));
+}
+
+/** Chooses crashed processes that never restart. A plan with recurring faults ends by restarting every process. */
+export function drawLost(
+  draw: Draw,
+  roles: Exposure["roles"],
+  limits: Exposure["mayCrash"],
+  { timed, repeated }: FaultPlan,
+): string[] {
+  if (repeated !== undefined || !draw.chance(0.3)) return [];
+  const crashed = timed.flatMap(({ fault }) => (fault.kind === "crash" ? (fault.of.names ?? []) : []));
+  return [...roles].flatMap(([role, names]) =>
+    draw.some(
+      names.filter((name) => crashed.includes(name)),
+      limits[role] ?? 0,
+    ),
+  );
 }

@@ -5,6 +5,7 @@ import type { AnyDefinition } from "../definition.ts";
 import { EMPTY } from "../fuzz/case.ts";
 import { OPTIONAL_FAULTS } from "../fuzz/fault-kinds.ts";
 import type { CaseError, Fuzzing } from "../fuzz/fuzzing.ts";
+import { RECOVERY_RULES } from "../fuzz/recovery.ts";
 import { situationsOf } from "../invariant-forms.ts";
 import type { StandardScenario } from "../scenario.ts";
 import { caseDefaultsOf, type Setting, type Settings } from "../settings.ts";
@@ -14,8 +15,8 @@ import type { DefinedCase } from "./fuzz-case.ts";
 import { roleChecker } from "./fuzz-declaration.ts";
 import { deploy, MARKS } from "./fuzz-deploy.ts";
 import { drawParts } from "./fuzz-draw.ts";
-import { risksOf } from "./fuzz-faults.ts";
-import { buildFailure, rolesAndDisksIn, rolesIn } from "./processes.ts";
+import { drawLost, risksOf } from "./fuzz-faults.ts";
+import { buildFailure, faultTargetsIn, rolesAndDisksIn, rolesIn } from "./processes.ts";
 
 /** The fractions of long cases. Short ones find the known bugs of built-in systems at a lower cost. */
 const LONG_SHARE = { user: 0.65, builtIn: 0.25 };
@@ -39,7 +40,11 @@ export function fuzzingOf(system: AnyDefinition): Fuzzing<DefinedCase> {
   return {
     empty: { ...EMPTY, system: system.name },
     startUpOf: (of) => system.startUpNanos?.(all(of)) ?? 0,
-    failures: { stuck: "every operation completes after faults and load have stopped" },
+    failures: {
+      stuck: "every operation completes after faults and load have stopped",
+      ...(system.mustRecover && { recovery: RECOVERY_RULES.recovery }),
+      ...(system.recoveryGoals && { reclamation: RECOVERY_RULES.reclamation }),
+    },
     endless: { name: "stuck", alone: false },
     marks: {
       ...MARKS,
@@ -124,8 +129,13 @@ export function fuzzingOf(system: AnyDefinition): Fuzzing<DefinedCase> {
       limitFaults: (of) => ({ ...of, faults: withinDownLimit(budgetOf(of), of.faults) }),
       survives: (of) => countOf(withinDownLimit(budgetOf(of), of.faults)) === countOf(of.faults),
     }),
+    ...(system.mayStayDown && {
+      lose: (draw, of, faults) =>
+        drawLost(draw, rolesIn(system, all(of)), system.mayStayDown!(all(of)), faults),
+    }),
     deploy: (of, run) => deploy(system, all(of), of, run),
 
+    neverFailingIn: (of) => faultTargetsIn(system, all(of)).neverFailing ?? [],
     population: {},
     namesIn: (of) => [...nodesIn(of), ...clientsIn(of)],
     simpler: { client: (_: number, { requests }) => [requests[0]!.client] },

@@ -31,6 +31,11 @@ export const DECISION_NAMES = Object.keys(RANGES) as readonly DecisionName[];
 export const decisionsIn = (design: Decisions): DecisionName[] =>
   DECISION_NAMES.filter((name) => design[name] !== undefined);
 
+const counters = new WeakMap<object, { readonly calls: number }>();
+
+/** Returns how often a guarded decision has been called on this thread. No step depends on it. */
+export const callsOf = (decision: object): number => counters.get(decision)?.calls ?? 0;
+
 type Input = Record<string, unknown> & { choose?(options: number): number };
 
 /** `site` is where the design was defined, because an invalid result has no stack trace of its own. */
@@ -64,7 +69,9 @@ function guarded(design: Design, name: DecisionName, site: Site): (input: Input)
     }
   }
 
-  return (input) => {
+  const counter = { calls: 0 };
+  const decision = (input: Input): number => {
+    counter.calls++;
     const draws: number[] = [];
     const result = evaluate(input, draws);
     const { meaning, max, allowsFractions } = RANGES[name](input as never);
@@ -81,6 +88,8 @@ function guarded(design: Design, name: DecisionName, site: Site): (input: Input)
       );
     return Math.round(result);
   };
+  counters.set(decision, counter);
+  return decision;
 }
 
 const shown = (value: unknown): string =>

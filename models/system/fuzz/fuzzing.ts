@@ -16,6 +16,7 @@ import type { Draw } from "./draw.ts";
 import type { FaultGenerator } from "./draw-faults.ts";
 import type { CampaignFault, OptionalFault } from "./fault-kinds.ts";
 import type { TimelineEntry } from "./happening.ts";
+import type { Recovery } from "./recovery.ts";
 import type { OutcomeCounts } from "./verdict.ts";
 
 export interface Fuzzing<Subject extends Case = Case> extends Shrinking<Subject> {
@@ -39,6 +40,10 @@ export interface Fuzzing<Subject extends Case = Case> extends Shrinking<Subject>
   readonly marks: Readonly<Record<string, string>>;
   /** The marks that a campaign must reach to be a plain success. Default: none. */
   readonly sometimes?: readonly string[];
+  /** The operations that store data. Default: all whose name is not that of a read. */
+  readonly writes?: readonly string[];
+  /** Returns the processes that the system assumes never to crash. Default: none. */
+  neverFailingIn?(subject: Subject): readonly string[];
   /** Counts the parts of a case other than faults, for progress reports of shrinking. */
   sizeOf(subject: Subject): Readonly<Record<string, number>>;
   /** How long the deployment takes to start. A case's times count from there. */
@@ -67,6 +72,8 @@ export interface Fuzzing<Subject extends Case = Case> extends Shrinking<Subject>
    * generate the faults from `risks`.
    */
   schedule?(draw: Draw, subject: Subject): Subject | undefined;
+  /** Changes a complete case whose faults, if it has any, come from `risks`. */
+  vary?(subject: Subject, drawing: Drawing): Subject;
   /** How the system takes part in runs that last tens of its timeouts. Default: it has none. */
   readonly longRuns?: LongRuns<Subject>;
   /** Removes the generated faults that the fault budget does not allow together. Default: none. */
@@ -153,6 +160,7 @@ export interface Drawing {
 /** Declared as a method, so that a system's own case type is accepted where `Case` is expected. */
 interface Simplify<Subject> {
   values(value: never, of: Subject): readonly unknown[];
+  change(of: Subject): Subject;
 }
 
 /** The information about a system that shrinking needs. */
@@ -163,6 +171,8 @@ export interface Shrinking<Subject extends Case = Case> {
   readonly lists?: readonly string[];
   /** Simpler values to try, by the name of a field in the lists or settings. */
   readonly simpler: Readonly<Record<string, Simplify<Subject>["values"]>>;
+  /** Returns further changes to try. */
+  simplifications?(subject: Subject): readonly Simplify<Subject>["change"][];
   /** Whether even a case with few events is expensive to run, because its deployment is. */
   readonly isExpensive?: boolean;
   /** Processes that faults may name. */
@@ -214,6 +224,8 @@ export interface Deployed {
   moveRequest?(index: number, atNanos: Nanos): boolean;
   /** Returns when the run ends. Default: as soon as it has settled. */
   lastNanos?(settledNanos: Nanos): Nanos;
+  /** Returns what the system must achieve after the run, or undefined if it need not survive the run's faults. */
+  recovery?(): Recovery | undefined;
   /** Returns how often each coverage mark was reached. */
   marks(periods: readonly FaultPeriod[], requests: OutcomeCounts): Readonly<Record<string, number>>;
 }

@@ -28,6 +28,11 @@ export interface CaseWatcher {
   readonly onBuilt?: (simulation: Simulation) => void;
   /** Called before the simulation starts, with a function that returns the failures found so far. @internal */
   readonly watchFailures?: (failuresSoFar: () => readonly Failure[]) => void;
+  /**
+   * Called when the case's own events have ended, before the recovery check. Without this hook, a simulation that
+   * `onBuilt` received goes through that check only if the check fails. @internal
+   */
+  readonly beforeRecovery?: (simulation: Simulation) => void;
   /** Receives the faults that occurred, like `onEnd`, but without the cost of recording the history. */
   readonly onFaults?: (periods: readonly FaultPeriod[]) => void;
   /** Called at the end with the faults that occurred. */

@@ -2,7 +2,8 @@
 
 import type { FaultPeriod } from "../../../sim/faults/fault.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
-import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
+import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import { describeNanos } from "./describe-nanos.ts";
 import type { Deployed } from "./fuzzing.ts";
 
 /** The delay of the first poll. Each further poll is 25% later than the one before. */
@@ -74,10 +75,8 @@ function runPendingTimers(simulation: Simulation, untilNanos: Nanos, eventsMax: 
 }
 
 /** Describes how long a system was given to settle: `816 s after the last fault and request`. */
-export function describeWait(nanos: Nanos): string {
-  const [unit, name] = nanos >= SECOND ? [SECOND, "s"] : [MILLISECOND, "ms"];
-  return `${Number((nanos / unit).toPrecision(3))} ${name} after the last fault and request`;
-}
+export const describeWait = (nanos: Nanos): string =>
+  `${describeNanos(nanos)} after the last fault and request`;
 
 function* growing(withinNanos: Nanos): Generator<Nanos> {
   for (let after = POLL_NANOS; after < withinNanos; after *= POLL_FACTOR) yield Math.round(after);

@@ -44,13 +44,13 @@ function whyMissed(kind: CampaignFault, { unavailable, byDefault, declared }: Fa
 }
 
 export function campaignVerdict(result: CampaignResult, colours: Colours): string {
-  const { outcome, failedRuns, succeeded, stopped, faults } = result;
+  const { outcome, failedRuns, stopped, faults } = result;
   const runs = `${formatCount(result.runs)} runs`;
   const early = stopped ? " (stopped early)" : "";
   if (outcome === "failed") return colours.red(`${formatCount(failedRuns)} of ${runs} failed${early}.`);
   if (outcome === "passed") return colours.green(`No failures in ${runs}${early}.`);
-  if (succeeded === 0)
-    return colours.yellow(`Nothing was tested: no operation succeeded in ${runs}${early}.`);
+  const lack = lackOfSuccess(result);
+  if (lack !== undefined) return colours.yellow(`Nothing was tested: ${lack} in ${runs}${early}.`);
   // Scripts look for the words of a pass, which this has always been for a built-in system.
   const start =
     outcome === "incomplete" && faults.missedDeclared.length === 0
@@ -62,8 +62,14 @@ export function campaignVerdict(result: CampaignResult, colours: Colours): strin
 /** Says what a campaign did not test, for a report that has no verdict of its own. Returns at most one line. */
 export function campaignGaps(result: CampaignResult, colours: Colours): string[] {
   if (result.outcome === "passed" || result.outcome === "failed") return [];
-  const gaps = result.succeeded === 0 ? ["no operation succeeded"] : gapsIn(result);
+  const lack = lackOfSuccess(result);
+  const gaps = lack === undefined ? gapsIn(result) : [lack];
   return [colours.yellow(paragraph(`This variant is ${result.outcome}, because ${gaps.join(", and ")}.`))];
+}
+
+function lackOfSuccess({ succeeded, failedWrites }: CampaignResult): string | undefined {
+  if (succeeded === 0) return "no operation succeeded";
+  return failedWrites.length === 0 ? undefined : `no ${failedWrites.join(" or ")} succeeded`;
 }
 
 function gapsIn({ faults, missedSituations }: CampaignResult): string[] {

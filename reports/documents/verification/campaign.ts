@@ -7,6 +7,7 @@ import { designCaveats } from "../../../models/system/design/waivers.ts";
 import type { Campaign } from "../../../models/system/fuzz/case.ts";
 import { describeFailure, rulesOf } from "../../../models/system/fuzz/verdict.ts";
 import { NONDETERMINISM } from "../../../scenarios/cases/determinism.ts";
+import { knownDefectNote } from "../../../scenarios/cases/known-defects.ts";
 import { describeSize, sizeOf } from "../../../scenarios/cases/size.ts";
 import { formatCount, formatNanos, formatShare } from "../../render/format.ts";
 import { numberColumn, tableOf, textColumn } from "../../render/table-description.ts";
@@ -41,6 +42,7 @@ export function renderCampaign(
       findingText(result.campaign, finding, files[i], pages[i], colours),
     ),
     faultSummary(result, colours),
+    ...result.warnings.map((warning) => colours.yellow(paragraph(`Warning: ${warning}`))),
     ...(of?.isOneOfSeveral ? campaignGaps(result, colours) : [campaignVerdict(result, colours)]),
   ];
   return `${sections.join("\n\n")}\n`;
@@ -98,6 +100,7 @@ function findingText(
   return [
     `${colours.red(name)} ${rulesOf(system)[name]}`,
     ...(first === undefined ? [] : [paragraph(describeFailure(first))]),
+    ...knownDefectNote(system, finding.case, finding.verdict).map((note) => paragraph(note)),
     paragraph(`First seen in run ${run}. ${extent}`),
     ...(file === undefined ? [] : [`  replay: bokisim run ${file}`]),
     ...(page === undefined ? [] : [`  debugger: ${page}`]),

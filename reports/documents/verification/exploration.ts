@@ -31,7 +31,13 @@ export function renderExploration(
   const sections = [
     counterexample === undefined
       ? verdictLines(result, extras.spell, colours)
-      : violationLines(result.system, counterexample, colours),
+      : [
+          ...result.warnings.flatMap(({ summary, message }) => [
+            colours.yellow(colours.bold(`! ${result.system}: ${summary}.`)),
+            colours.yellow(paragraph(message, "  ")),
+          ]),
+          ...violationLines(result.system, counterexample, colours),
+        ],
     counterexample?.isShortest === false ? [paragraph(walkText(result, extras.spell), "  ")] : [],
     extras.log === undefined ? [] : scheduleLines(extras.log, colours).map((line) => `  ${line}`),
     coverageLines(result, extras),

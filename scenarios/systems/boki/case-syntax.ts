@@ -4,6 +4,7 @@ import { z } from "zod";
 import { CASE_CLUSTER } from "../../../models/boki/fuzz/case.ts";
 import { BOKI_SETTINGS, NETWORK_SETTINGS } from "../../../models/boki/protocol/config.ts";
 import { DEFECT_IDS } from "../../../models/boki/protocol/defects.ts";
+import { THRESHOLDS } from "../../../models/boki/protocol/thresholds.ts";
 import { type CaseSyntax, count, nanos, population, settingsOf } from "../../cases/case-fields.ts";
 
 const place = z.union([z.enum(["start", "end"]), z.strictObject({ back: count, plus: z.int().optional() })]);
@@ -52,6 +53,11 @@ export const BOKI_CASE_SYNTAX: CaseSyntax = {
     ),
     settleNanos: nanos,
     startUpNanos: nanos,
+    thresholds: z.strictObject(
+      Object.fromEntries(
+        Object.entries(THRESHOLDS).map(([name, usual]) => [name, z.int().min(1).default(usual)]),
+      ),
+    ),
   },
   // The public API still uses this layout (legacy-cases.ts).
   firstLayout: {

@@ -33,7 +33,10 @@ import { BOKI_CASE_SYNTAX } from "./case-syntax.ts";
  */
 export interface Case
   extends CommonCase,
-    Pick<LogCase, "network" | "defects" | "reconfigurations" | "settleNanos" | "startUpNanos"> {
+    Pick<
+      LogCase,
+      "network" | "defects" | "reconfigurations" | "settleNanos" | "startUpNanos" | "thresholds"
+    > {
   /** The injected bug, as a `Mutation` number. 0 means none. */
   readonly mutation: number;
   readonly cluster: Partial<CaseCluster>;
@@ -110,7 +113,7 @@ export function generateCase(campaign: Campaign, index: number): Case {
   });
   const { seed, mutation, defects, base, calm = false, operations } = campaign;
   // A whole case is a valid `base`.
-  warnOfUnknownOptions<object>("generateCase({ base })", base, EMPTY_CASE);
+  warnOfUnknownOptions<object>("generateCase({ base })", base, { ...EMPTY_CASE, thresholds: true });
   const given = {
     defects,
     ...(base && upgraded(base as object as Readonly<Record<string, unknown>>, firstLayout)),

@@ -50,7 +50,8 @@ export function limitedCases(options: CaseOptions): LimitedCases {
   const limits = limitsOf(options);
   const { nodesMax, workload, kinds, faultsMax, reconfigurationsMax, fixed } = limits;
   const faultSpanNanos = (options.faults || undefined)?.spanNanos ?? workload.spanNanos;
-  const { longRuns, schedule, ...fuzz } = BOKI_FUZZING;
+  // Variations would exceed the limits, and give existing properties new kinds of fault.
+  const { longRuns, schedule, vary: _, ...fuzz } = BOKI_FUZZING;
   // Rolling restarts and long runs choose their own times and kinds of fault.
   const isAnyTime = faultSpanNanos === undefined && faultsMax > 0;
   const limited: Fuzzing<LogCase> = {

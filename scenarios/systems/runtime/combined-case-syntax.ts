@@ -16,6 +16,7 @@ import {
 } from "../../cases/case-fields.ts";
 import { BOKI_CASE_SYNTAX, LOG_STEPS } from "../boki/case-syntax.ts";
 import { FUNCTION_FIELDS, LOAD_FIELDS, NIGHTCORE_CASE_SYNTAX } from "./case-syntax.ts";
+import { checkWorkflowInput } from "./workflow-input-syntax.ts";
 
 const object = z.enum(OBJECTS);
 const action: z.ZodType = z.lazy(() =>
@@ -40,11 +41,13 @@ const operation: z.ZodType = z.lazy(() => {
     z.strictObject({ op: z.enum(["invoke", "invokeAsync"]), ...call }),
     z.strictObject({ op: z.literal("invokeAll"), calls: z.array(z.strictObject(call)).min(1) }),
     z.strictObject({ op: z.literal("cpu"), nanos }),
-    z.strictObject({
-      op: z.enum(["workflow", "workflowAsync"]),
-      method: z.string(),
-      input: z.unknown().optional(),
-    }),
+    z
+      .strictObject({
+        op: z.enum(["workflow", "workflowAsync"]),
+        method: z.string(),
+        input: z.unknown().optional(),
+      })
+      .superRefine(checkWorkflowInput),
     z.strictObject({ op: z.literal("objects"), action }),
     z.strictObject({ op: z.enum(["push", "pop"]), shard }),
     z.strictObject({ op: z.literal("vacuum"), shard, restNanos: nanos }),

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { NO_ACTIVITY } from "../../../experiments/fuzz/activity.ts";
 import { runCampaign } from "../../../experiments/fuzz/campaign.ts";
 import type { CampaignTask } from "../../../experiments/fuzz/campaign-work.ts";
 import { type Workers, WorkLost } from "../../../experiments/runner/workers.ts";
@@ -14,7 +15,7 @@ test("if a batch crashes its process, the campaign isolates the responsible run 
       stretches.push(`${from}+${count}`);
       if (from <= 12 && 12 < from + count) throw new WorkLost("it ended with SIGKILL");
       const sums = { events: 1, simulatedNanos: 1, settledNanosMax: 0, injected: {}, succeeded: 1 };
-      return { runs: count, marks: {}, failed: [], ...sums } as Result;
+      return { runs: count, marks: {}, failed: [], activity: NO_ACTIVITY, ...sums } as Result;
     },
   };
   const options = { runs: 30, jobs: 1, shrinkAttempts: 1, workers };

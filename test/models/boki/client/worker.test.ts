@@ -358,6 +358,14 @@ describe("a call that its engine no longer knows", () => {
     ["an operation is cancelled", ({ result }) => result(0, "cancelled")],
     ["the engine has booted", ({ receive }) => receive({ kind: "engineStarted" })],
   ];
+  test("continues if it has overtaken the notice that earlier calls were dropped", () => {
+    const worker = createTest(several);
+    const { call } = worker.state.call;
+    worker.receive({ kind: "engineStarted", dropped: [call - 1] });
+    expect(worker.state.call).toBeDefined();
+    worker.receive({ kind: "engineStarted", dropped: [call] });
+    expect(worker.state.call).toBeUndefined();
+  });
   test.each(endings)("is abandoned, with its operations in flight, when %s", (_, happens) => {
     const worker = createTest(several);
     happens(worker);

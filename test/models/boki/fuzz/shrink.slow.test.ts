@@ -106,7 +106,7 @@ describe("faults", () => {
     return best;
   }
   const faultsOf = ({ faults }: LogCase) => [...faults.timed, ...(faults.repeated ?? [])];
-  const DRAWN = Array.from({ length: 300 }, (_, run) => drawCase(LOG, { ...CAMPAIGN, seed: 5 }, run));
+  const DRAWN = Array.from({ length: 900 }, (_, run) => drawCase(LOG, { ...CAMPAIGN, seed: 5 }, run, false));
 
   test("that recur become a single occurrence, with the same number, if that suffices", () => {
     const subject = DRAWN.find(({ faults }) =>
