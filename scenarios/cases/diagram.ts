@@ -3,6 +3,7 @@
 import { basename } from "node:path";
 import type { Case } from "../../models/system/fuzz/case.ts";
 import type { TimelineEntry } from "../../models/system/fuzz/happening.ts";
+import { hasFailedRecovery } from "../../models/system/fuzz/recovery.ts";
 import type { Failure } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import type { OperationId } from "../../sim/machine.ts";
@@ -52,7 +53,10 @@ export function caseDiagram<Subject extends Case>(
   const steps = stepsOf(tracer!, startUpNanos, simulation.nowNanos).filter(
     (step) => !BACKGROUND.has(String(step.name)) && sentAt(step) >= 0,
   );
-  const window = windowOf(steps, isLate ? undefined : failure);
+  // The many attempts of a failed recovery check would hide the case's own messages, which contain the cause.
+  const window = hasFailedRecovery(verdict)
+    ? (windowOf(steps, { ...failure!, atNanos: verdict.simulatedNanos - 1 }) ?? windowOf(steps, undefined))
+    : windowOf(steps, isLate ? undefined : failure);
   if (window === undefined) return undefined;
   const since = (nanos: Nanos): Nanos => nanos - startUpNanos;
   const shown = diagramOf(

@@ -3,6 +3,7 @@
 import type { Case } from "../../models/system/fuzz/case.ts";
 import type { CaseWatcher, TimelineEntry } from "../../models/system/fuzz/happening.ts";
 import { describeOperation } from "../../models/system/fuzz/happening.ts";
+import { hasFailedRecovery } from "../../models/system/fuzz/recovery.ts";
 import type { CaseVerdict } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import type { FaultPeriod } from "../../sim/faults/fault.ts";
@@ -39,7 +40,20 @@ export function runWithTimeline<Subject extends Case>(
     },
   });
   const timeline = timelineOf(system, subject, simulation!, periods);
-  return { verdict, timeline, simulation: simulation!, periods };
+  const shown = hasFailedRecovery(verdict) ? withRecoveryCheck(timeline, verdict.simulatedNanos) : timeline;
+  return { verdict, timeline: shown, simulation: simulation!, periods };
+}
+
+const ATTEMPTS_SHOWN = 8;
+
+/** Marks the start of the recovery check, and keeps only its first operations. */
+function withRecoveryCheck(timeline: readonly TimelineEntry[], fromNanos: Nanos): TimelineEntry[] {
+  const own = timeline.filter((each) => each.fromNanos < fromNanos);
+  const added = timeline.slice(own.length);
+  const result =
+    added.length > ATTEMPTS_SHOWN ? `first ${ATTEMPTS_SHOWN} of ${added.length} operations:` : "";
+  const start = { fromNanos, untilNanos: undefined, who: "fuzzer", what: "checks recovery", result };
+  return [...own, start, ...added.slice(0, ATTEMPTS_SHOWN)];
 }
 
 function timelineOf<Subject extends Case>(

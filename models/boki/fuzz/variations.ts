@@ -6,6 +6,7 @@ import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { Draw } from "../../system/fuzz/draw.ts";
 import type { Drawing } from "../../system/fuzz/fuzzing.ts";
 import type { BokiMessage } from "../protocol/messages.ts";
+import { THRESHOLDS } from "../protocol/thresholds.ts";
 import { METALOG_VIEWS_KEPT } from "../protocol/view.ts";
 import { CASE_BOKI, CASE_CLUSTER, type LogCase, namesIn } from "./case.ts";
 import { isWithinBudget } from "./fault-budget.ts";
@@ -56,7 +57,8 @@ export function vary(
 const withLowThresholds: Variation = (draw, subject) => ({
   ...subject,
   thresholds: {
-    batch: draw.pick([2, 4, 64]),
+    // A design may wait for several records, which a tiny window of retransmissions would never deliver.
+    batch: Math.max(draw.pick([2, 4, THRESHOLDS.batch]), subject.design === undefined ? 0 : THRESHOLDS.batch),
     scan: draw.pick([3, 16]),
     compaction: draw.pick([1, 4]),
     collectNanos: draw.spread(500 * MICROSECOND, 5 * MILLISECOND),

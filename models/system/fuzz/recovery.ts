@@ -6,6 +6,7 @@
 import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { describeNanos } from "./describe-nanos.ts";
+import type { CaseVerdict } from "./verdict.ts";
 
 export const RECOVERY_RULES = {
   recovery: "after the faults have ended, new operations succeed",
@@ -14,6 +15,10 @@ export const RECOVERY_RULES = {
   reclamation: "after the faults have ended, records that are no longer needed are trimmed and freed",
 } as const;
 export type RecoveryRule = keyof typeof RECOVERY_RULES;
+
+/** Whether the first failure is a missed goal. A user's invariant may have the name of one, but fails during the run. */
+export const hasFailedRecovery = ({ failures: [first], simulatedNanos }: CaseVerdict): boolean =>
+  first !== undefined && Object.hasOwn(RECOVERY_RULES, first.name) && first.atNanos > simulatedNanos;
 
 /** A group of new client operations. It succeeds if `count` operations of each name do. */
 export interface Probe {
@@ -86,7 +91,7 @@ function pursue(
     if (problem === undefined) return undefined;
     // An excused system would use all of its attempts, which takes much longer than its case.
     if (failure !== undefined && attempts === 2 && isExcused()) break;
-  } while (wait(simulation, fromNanos, untilNanos));
+  } while (wait(simulation, fromNanos, untilNanos) && !(probe && isOver(simulation, untilNanos)));
   const tried = attempts > 1 && probe !== undefined ? ` and ${attempts} attempts` : "";
   const cutShort = simulation.isOutOfEvents ? ", when the run reached its event limit" : "";
   return `${problem} (after ${describeNanos(simulation.nowNanos - fromNanos)} without faults${tried}${cutShort})`;

@@ -95,7 +95,7 @@ describe("bokisim replay, step by step", () => {
   });
 
   test("shows a failing case, whose page fuzz and run also write", async () => {
-    const fuzz = ["fuzz", "--mutation", "1", "--runs", "1", "--shrink", "10", "--jobs", "1", "--json"];
+    const fuzz = ["fuzz", "--mutation", "1", "--runs", "4", "--shrink", "10", "--jobs", "1", "--json"];
     const [{ file, page, name }] = JSON.parse((await command(directory, fuzz)).out).findings;
     expect(readFileSync(join(directory, page), "utf8")).toContain("bokisim-steps-1");
 

@@ -89,6 +89,13 @@ describe("Boki's log", () => {
     expect(timeline).toHaveLength(1);
   });
 
+  test("shows the first operations of a failed check", () => {
+    const subject = { ...boki.fuzz.empty, mutation: "dirtyClearedUnsent", requests: [call(0, append)] };
+    const { timeline } = runWithTimeline(boki, subject);
+    expect(timeline).toHaveLength(10);
+    expect(timeline[1].what).toBe("checks recovery");
+  });
+
   test("names the released defect that prevents recovery", () => {
     const subject = { ...boki.fuzz.empty, defects: ["P3", "P5", "P12"], settings: { metalogReplicas: 1 } };
     expect(knownDefectNote(boki, subject, runCase(boki, subject))).toEqual([

@@ -88,7 +88,8 @@ test("I11 is violated by each timestamp that is not the reading of the engine's 
     ];
     let clockNanos = 0;
     const invariants = createRuntimeInvariants({
-      settings: NIGHTCORE_DEFAULTS,
+      // These observations include no concurrency limit.
+      settings: { ...NIGHTCORE_DEFAULTS, limitOnDrain: false },
       functions: ["f"],
       clockOf: () => clockNanos,
     });

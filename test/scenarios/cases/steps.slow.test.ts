@@ -22,7 +22,8 @@ test.each(TARGETS)("logging a case of %s keeps its digest and reconstructs its s
   let simulation = null;
   const deploy = (...args) => {
     const deployed = system.fuzz.deploy(...args);
-    simulation = deployed.simulation;
+    // The recovery check uses a second deployment.
+    simulation ??= deployed.simulation;
     return deployed;
   };
   const log = caseSteps({ ...system, fuzz: { ...system.fuzz, deploy } }, subject, {

@@ -6,6 +6,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { fuzz } from "../../../../api/property/fuzz.ts";
+import { NO_ACTIVITY } from "../../../../experiments/fuzz/activity.ts";
 import type { CaseBatch } from "../../../../experiments/fuzz/batch.ts";
 import type { CampaignTask } from "../../../../experiments/fuzz/campaign-work.ts";
 import { CASE_BOKI, CASE_TIMERS, EMPTY_LOG_CASE, type LogCase } from "../../../../models/boki/fuzz/case.ts";
@@ -110,6 +111,7 @@ const PASSED: CaseBatch = {
   failed: [],
   marks: {},
   settledNanosMax: 0,
+  activity: NO_ACTIVITY,
   injected: Object.fromEntries(FAULT_KINDS.map((kind) => [kind, 1])),
   succeeded: 1,
 };

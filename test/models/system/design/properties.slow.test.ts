@@ -17,7 +17,10 @@ const SYSTEMS = [
 function forCases(system, numRuns, arbitrary, check, calm = false) {
   const target = fuzzTargetOf({ system });
   const property = fc.property(fc.nat(), arbitrary, (seed, value) => {
-    const subject = drawCase(target, { system, seed, mutation: "none", calm, given: {} }, 0);
+    // A campaign generates its cases with its design. Without decisions, this one does not affect the nemesis.
+    use({});
+    const campaign = { system, design: "mine", seed, mutation: "none", calm, given: {} };
+    const subject = drawCase(target, campaign, 0);
     check(subject, (design, watcher) => runCase(target, { ...subject, design }, watcher), value);
   });
   fc.assert(property, { seed: 94, numRuns: numRuns * SCALE, endOnFailure: true });
