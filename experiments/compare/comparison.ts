@@ -43,10 +43,7 @@ export interface ScenarioText {
 export interface ComparisonOptions {
   /** The metric to compare, such as `append.p99`. Default: the p99 of the main operation. */
   readonly metric: string | undefined;
-  /**
-   * The target half-width of the confidence interval, as a fraction of the first variant's value or the
-   * variant's own, whichever is larger. Default: 0.02.
-   */
+  /** The target half-width of the confidence interval, as a fraction of the variants' ratio. Default: 0.02. */
   readonly precision: number;
   /** The minimum number of replications of each variant. Default: 5. */
   readonly replicationsMin: number;
@@ -197,17 +194,16 @@ export async function compareScenarios(
 }
 
 /**
- * Whether a relative difference is precise enough. The bound scales with the larger of the two values: for a
- * variant with four times the baseline's value, 8% of the baseline is 2% of its own value.
- * @internal
+ * Whether a difference is precise enough, by a rule that does not depend on the order of the variants. If one value
+ * is 0, there is no ratio, and the other value must be precise. @internal
  */
-export function isNarrow(
-  { difference, absoluteDifference, value }: ComparedValue,
-  precision: number,
-): boolean {
-  const { mean, low, high } = difference ?? absoluteDifference!;
-  const scale = difference === null ? value.mean : Math.max(1, 1 + mean);
-  return low !== null && high !== null && (high - low) / 2 <= precision * scale;
+export function isNarrow({ difference, absoluteDifference }: ComparedValue, precision: number): boolean {
+  const hasRatio = difference !== null && difference.mean > -1;
+  const { mean, low, high } = hasRatio ? difference : absoluteDifference!;
+  if (low === null || high === null) return false;
+  return hasRatio
+    ? Math.sqrt((1 + high) / (1 + low)) <= 1 + precision
+    : (high - low) / 2 <= precision * Math.abs(mean);
 }
 
 /**

@@ -30,8 +30,8 @@ export interface ComparedValue {
   /** The value of each replication, in seed order. */
   readonly values: readonly number[];
   /**
-   * The paired difference from the first variant, as a fraction of that variant's value. The interval is
-   * clamped at -1. Null for the first variant, and if that variant's value is 0.
+   * The paired difference from the first variant, as a fraction of that variant's value. If the runs do not bound
+   * the ratio, `low` is -1 or `high` is null. Null for the first variant, and if that variant's value is 0.
    */
   readonly difference: Estimate | null;
   /** The paired difference in the metric's unit. Absent for the first variant, and in results before 0.12.0. */
@@ -149,9 +149,7 @@ function comparedValue(
     ...wanted,
     value: estimate(values),
     values,
-    difference: reference?.some((each) => each > 0)
-      ? clampDifference(relativeDifference(values, reference))
-      : null,
+    difference: reference?.some((each) => each > 0) ? storable(relativeDifference(values, reference)) : null,
     ...(reference && { absoluteDifference: estimate(values.map((value, i) => value - reference[i]!)) }),
     ...(runs.some(({ service }) => isLowerBound(service, wanted)) && { isLowerBound: true }),
     ...(isLatencyMetric(metric) && hasStoppedServing(runs, operation) && { ofSurvivors: true }),
@@ -163,11 +161,9 @@ function findingsIn(runs: readonly ReplicationSummary[]): Pick<ComparedVariant, 
   return findings.length === 0 ? {} : { findings };
 }
 
-const clampDifference = ({ mean, low, high }: Estimate): Estimate => ({
-  mean,
-  low: low === null ? null : Math.max(-1, low),
-  high,
-});
+/** JSON has no infinity. */
+const storable = (difference: Estimate): Estimate =>
+  difference.high === Infinity ? { ...difference, high: null } : difference;
 
 function instancesIn(runs: readonly ReplicationSummary[]): Pick<ComparedVariant, "instances"> {
   const totals = runs.flatMap(({ instances }) => (instances === undefined ? [] : [[instances]]));

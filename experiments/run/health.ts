@@ -3,7 +3,7 @@
  * its worst finding (docs/reference/results.md, "Assessment").
  */
 
-import { sum } from "../../sim/metrics/sum.ts";
+import { mean, sum } from "../../sim/metrics/sum.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { serviceIn } from "../faults/service.ts";
 import type {
@@ -60,11 +60,25 @@ export interface AsyncFailuresFinding extends Omit<AsyncCallResult, "target" | "
   readonly targets: readonly string[];
 }
 
+/** Says how many of a study's runs had a finding. Absent for a single run, and in results before 0.34.0. */
+interface InRuns {
+  readonly runs?: { readonly affected: number; readonly total: number };
+}
+
+/** The rates are means of the overloaded runs. */
+interface OverloadFinding extends InRuns {
+  readonly kind: "overload";
+  readonly offeredPerSecond: number;
+  readonly servedPerSecond: number;
+  /** The lowest and the highest served rate, if several runs were overloaded. */
+  readonly servedRange?: { readonly minPerSecond: number; readonly maxPerSecond: number };
+}
+
 export type Finding =
   | { readonly kind: "violation"; readonly invariants: readonly string[] }
   | ServiceFinding
-  | { readonly kind: "overload"; readonly offeredPerSecond: number; readonly servedPerSecond: number }
-  | ({ readonly kind: "backlog" } & BacklogResult)
+  | OverloadFinding
+  | ({ readonly kind: "backlog" } & BacklogResult & InRuns)
   | { readonly kind: "failures"; readonly operations: readonly string[] }
   | AsyncFailuresFinding
   | { readonly kind: "extrapolation"; readonly reason: string };
@@ -72,8 +86,7 @@ export type Finding =
 /** Returns everything that went wrong in the runs of one configuration, worst first. Healthy runs have nothing. */
 export function assess(runs: readonly RunHealth[]): Finding[] {
   const invariants = [...new Set(runs.flatMap(({ violated = [] }) => violated))].sort();
-  const overloaded = runs.find(isOverloaded)?.shortfall;
-  const backlog = runs.find((run) => run.backlog !== undefined)?.backlog;
+  const overloaded = overloadIn(runs);
   const failing = [
     ...new Set(runs.flatMap(({ failures = [] }) => failures.map(({ operation }) => operation))),
   ];
@@ -83,14 +96,37 @@ export function assess(runs: readonly RunHealth[]): Finding[] {
     invariants.length > 0 && { kind: "violation", invariants },
     serviceFinding("notRecovered", runs, mains, (each) => finalBadnessOf(each, mains)),
     serviceFinding("outage", runs, mains, (each) => (isStillDown(each) ? 0 : lostNanosIn(each))),
-    overloaded && { kind: "overload", ...overloaded },
-    !overloaded && backlog && { kind: "backlog", ...backlog },
+    overloaded ?? backlogIn(runs),
     failing.length > 0 && { kind: "failures", operations: failing },
     asyncFailuresIn(runs),
     serviceFinding("slowdown", runs, mains, slowdownFactorOf),
     reason !== undefined && { kind: "extrapolation", reason },
   ];
   return findings.filter((each) => each !== false && each !== undefined);
+}
+
+const inRuns = (affected: readonly unknown[], all: readonly RunHealth[]): InRuns =>
+  all.length > 1 ? { runs: { affected: affected.length, total: all.length } } : {};
+
+function overloadIn(runs: readonly RunHealth[]): OverloadFinding | undefined {
+  const shortfalls = runs.filter(isOverloaded).map(({ shortfall }) => shortfall!);
+  if (shortfalls.length === 0) return undefined;
+  const served = shortfalls.map(({ servedPerSecond }) => servedPerSecond).sort((a, b) => a - b);
+  return {
+    kind: "overload",
+    offeredPerSecond: mean(shortfalls.map(({ offeredPerSecond }) => offeredPerSecond)),
+    servedPerSecond: mean(served),
+    ...(served.length > 1 && { servedRange: { minPerSecond: served[0]!, maxPerSecond: served.at(-1)! } }),
+    ...inRuns(shortfalls, runs),
+  };
+}
+
+/** Returns the backlog that grows fastest. */
+function backlogIn(runs: readonly RunHealth[]): Finding | undefined {
+  const all = runs
+    .flatMap(({ backlog }) => backlog ?? [])
+    .sort((a, b) => b.growthPerSecond - a.growthPerSecond);
+  return all[0] && { kind: "backlog", ...all[0], ...inRuns(all, runs) };
 }
 
 function asyncFailuresIn(runs: readonly RunHealth[]): AsyncFailuresFinding | undefined {

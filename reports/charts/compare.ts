@@ -12,7 +12,6 @@ import {
   formatNanos,
   formatPerSecond,
   onOneLine,
-  positiveInterval,
 } from "../render/format.ts";
 import type { Chart } from "./common/chart.ts";
 import { operationsOf } from "./common/colours.ts";
@@ -52,10 +51,9 @@ export function compareLatency(result: ScenarioResult): Chart | undefined {
     (["p50", "p99"] as const).flatMap((measure) => {
       const estimate = latencyOf(operation, measure);
       if (estimate === undefined) return [];
-      const drawn = { mean: estimate.mean, low: null, high: null, ...positiveInterval(estimate) };
       return {
         measure,
-        estimate: drawn,
+        estimate,
         text: onOneLine(estimateNanos(estimate)),
         label: `${measure}: ${formatNanos(estimate.mean)}${failed}`,
       };

@@ -6,14 +6,13 @@ import { definitionOf } from "../../scenarios/format/metrics.ts";
 import { formatOf, metricName } from "../documents/metrics.ts";
 import { changeOf } from "../documents/studies/changes.ts";
 import { primaryMetric } from "../documents/studies/comparison.ts";
-import { isLargeChange } from "../render/format.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { variantsOf } from "./common/colours.ts";
 import { markedSeries } from "./common/marked-series.ts";
 import { compact, intervalLayers, nanosExpression, rowEncoding, tooltipFor } from "./common/parts.ts";
 
 const ROW_HEIGHT = 22;
-/** Intervals end this many times below the smallest factor, because one that reaches 0 has no end. */
+/** An interval without an end is drawn this many times beyond all other factors. */
 const FACTOR_MARGIN = 10;
 const FACTOR_LABEL =
   "datum.value < 1 ? '1/' + format(1 / datum.value, ',.3~r') : format(datum.value, ',.3~r') + '×'";
@@ -22,17 +21,20 @@ const FACTOR_LABEL =
 export function differences({ variants }: ComparisonResult): Chart | undefined {
   const changes = variants.slice(1).flatMap(({ variant, compared }) =>
     compared.flatMap((each, i) => {
-      const change = each.difference && changeOf(each, variants[0]!.compared[i]!);
+      const change = changeOf(each, variants[0]!.compared[i]!);
       const operation = jointName(variants.map((other) => other.compared[i]!.operation));
-      return change ? [{ what: metricName({ ...each, operation }), variant, ...change.estimate }] : [];
+      if (change === undefined || change.kind === "absolute") return [];
+      return [{ what: metricName({ ...each, operation }), variant, kind: change.kind, ...change.estimate }];
     }),
   );
   if (changes.length === 0) return undefined;
   // On an axis of percentages, all large reductions would meet at −100%. A logarithmic axis has no place for 0.
-  const hasFactors =
-    changes.some(({ mean }) => isLargeChange(mean)) && changes.every(({ mean }) => mean > -1);
-  const factorMin = Math.min(1, ...changes.map(({ mean }) => 1 + mean)) / FACTOR_MARGIN;
-  const drawn = (share: number): number => compact(hasFactors ? Math.max(factorMin, 1 + share) : share);
+  const hasFactors = changes.some(({ kind }) => kind === "factor") && changes.every(({ mean }) => mean > -1);
+  const factors = changes.flatMap(({ mean, low, high }) => [mean, low, high].map((each) => 1 + (each ?? 0)));
+  const finite = factors.filter((each) => each > 0 && each < Infinity);
+  const [least, most] = [Math.min(1, ...finite) / FACTOR_MARGIN, Math.max(1, ...finite) * FACTOR_MARGIN];
+  const drawn = (share: number): number =>
+    compact(hasFactors ? Math.min(most, Math.max(least, 1 + share)) : share);
   const rows = changes.map(
     ({ what, variant, mean, low, high }): Row => ({
       what,
@@ -65,7 +67,7 @@ export function differences({ variants }: ComparisonResult): Chart | undefined {
   return {
     name: "differences",
     title: `Differences from ${variants[0]!.variant}`,
-    description: `Pairwise differences with 95% confidence intervals. A difference whose interval includes ${hasFactors ? "1×" : "zero"} is not statistically significant.`,
+    description: `Pairwise differences with 95% confidence intervals. A difference whose interval includes ${hasFactors ? "1×" : "zero"} is not statistically significant.${finite.length < factors.length ? " An interval that reaches the edge has no end." : ""}`,
     columns: { variant: "variant", what: "metric", difference: x.axis.title, low: "low", high: "high" },
     rows,
     spec: {

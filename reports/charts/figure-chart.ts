@@ -9,6 +9,7 @@ import { type CurvesDrawing, drawCurves } from "../figures/draw/curves.ts";
 import { type Drawing, INSIDE, type Layout } from "../figures/draw/drawing.ts";
 import type { Figure, FigureAxis, FigurePoint } from "../figures/figure.ts";
 import { dimensionOf } from "../figures/variables.ts";
+import { withShownInterval } from "../render/format.ts";
 import type { Chart, ChartContent, Fields, Row } from "./common/chart.ts";
 import { compact, hoverLayer, tooltipFor } from "./common/parts.ts";
 
@@ -69,12 +70,11 @@ export const meanAxis = (wanted: OperationMetric, runs: number): ChartAxis => ({
   dimension: dimensionOf(wanted.metric),
 });
 
-/** Rounds an estimate for a row. No metric is negative, so its interval ends at 0. */
-export const rounded = ({ mean, low, high }: Estimate): Estimate => ({
-  mean: compact(mean),
-  low: low === null ? null : compact(Math.max(0, low)),
-  high: high === null ? null : compact(high),
-});
+/** Rounds an estimate for a row, with the interval that tables show. */
+export function rounded(estimate: Estimate): Estimate {
+  const { mean, low, high } = withShownInterval(estimate);
+  return { mean: compact(mean), low: low && compact(low), high: high && compact(high) };
+}
 
 /** Returns the extent of a y axis that reaches the top of every confidence interval. */
 export const wholeIntervals = (points: readonly ChartPoint[]): number[] =>

@@ -4,7 +4,7 @@ import type { InstanceSeries, ScenarioResult, VariantResult } from "../../experi
 import { latencyOf } from "../../experiments/run/latency.ts";
 import { jointName } from "../../experiments/run/operation-order.ts";
 import { mainOperationsOf } from "../documents/run/variant.ts";
-import { formatNanos, formatSmallShare, type Unit } from "../render/format.ts";
+import { formatNanos, formatSmallShare, type Unit, withShownInterval } from "../render/format.ts";
 import { groupMeans } from "./common/bins.ts";
 import type { Chart, Row } from "./common/chart.ts";
 import { colourOf, variantsOf } from "./common/colours.ts";
@@ -121,7 +121,14 @@ export function latencyAgainstMemory(result: ScenarioResult): Chart | undefined 
       ...(coldShare === null ? [] : [`${formatSmallShare(coldShare.mean)} cold`]),
       ...(lost === undefined ? [] : [`${formatSmallShare(1 - operation!.count / lost.total)} unserved`]),
     ];
-    return [{ variant, p99, memory, label: `${variant} (${details.join(", ")})` }];
+    return [
+      {
+        variant,
+        p99: withShownInterval(p99),
+        memory: withShownInterval(memory),
+        label: `${variant} (${details.join(", ")})`,
+      },
+    ];
   });
   if (points.length === 0) return undefined;
   const latency = latencyEncoding(

@@ -61,11 +61,11 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
     const note = caveat ?? lossAt(point, question);
     const shown = shownAt(point, question)!;
     const suffix = note === null || caveat === "survivors only" ? "" : ` (${note})`;
-    const { mean, low, high } = rounded(found);
+    const { mean, low, high } = rounded(caveat === undefined ? found : exactly(found.mean)!);
     const common = {
       series: line,
       metric: line,
-      y: caveat === undefined ? { mean, low, high } : exactly(mean)!,
+      y: { mean, low, high },
       row: {
         line: line || titleOf(question),
         setting,

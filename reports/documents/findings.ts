@@ -102,11 +102,9 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
       return `${worst}${where}${causeOf(finding)}${availabilityOf(finding)}.${second === undefined ? "" : ` Also, ${second}.`}${laterFaultsSentence(finding)}`;
     }
     case "overload":
-      if (finding.servedPerSecond === 0)
-        return `No request made progress${where}: the system served none of the ${formatPerSecond(finding.offeredPerSecond)} offered.`;
-      return `The system is overloaded${where}: it served ${formatPerSecond(finding.servedPerSecond)} of the ${formatPerSecond(finding.offeredPerSecond)} offered, so its latencies depend on the length of the run.`;
+      return overloadSentence(finding, `${where}${someRuns(finding)}`);
     case "backlog":
-      return backlogSentence(finding, where);
+      return backlogSentence(finding, `${where}${someRuns(finding)}`);
     case "extrapolation":
       return `The load${where} ${finding.reason}`;
     case "failures":
@@ -119,6 +117,22 @@ function sentenceOf(finding: Finding, where: string): string | undefined {
       return `${operation} ${state}${where}${causeOf(finding)}${changeSuffix(finding.change, slowdown)}.${largerChangeOf(finding)}`;
     }
   }
+}
+
+type Overload = Extract<Finding, { readonly kind: "overload" }>;
+
+const someRuns = ({ runs }: Pick<Overload, "runs">): string =>
+  runs && runs.affected < runs.total ? `, in ${runs.affected} of ${runs.total} runs` : "";
+
+function overloadSentence(
+  { offeredPerSecond, servedPerSecond, servedRange }: Overload,
+  where: string,
+): string {
+  const offered = `of the ${formatPerSecond(offeredPerSecond)} offered`;
+  if (servedPerSecond === 0) return `No request made progress${where}: the system served none ${offered}.`;
+  const rates = servedRange ? [servedRange.minPerSecond, servedRange.maxPerSecond] : [servedPerSecond];
+  const served = [...new Set(rates.map(formatPerSecond))].join(" to ");
+  return `The system is overloaded${where}: it served ${served} ${offered}, so its latencies depend on the length of the run.`;
 }
 
 /** Returns a clause such as `the backlog for storage-1/disk grows by 5.2 MB/s`. */

@@ -2,6 +2,7 @@
 
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { settingWords } from "../charts/common/setting-words.ts";
+import { withShownInterval } from "../render/format.ts";
 import type { Cell } from "./arrange.ts";
 import type { Figure, FigureAxis, FigurePoint } from "./figure.ts";
 import { valueNotes } from "./value-notes.ts";
@@ -18,7 +19,7 @@ function pointsOf(cell: Cell, y: Variable, place: Place): FigurePoint[] {
     y.measuredIn(cell),
     cell.configuration.caveat(operation, y.metric),
   ];
-  const simulated = { ...own, ...(value && { y: value }), ...(caveat && { caveat }) };
+  const simulated = { ...own, ...(value && { y: withShownInterval(value) }), ...(caveat && { caveat }) };
   if (measured === undefined) return [simulated];
   return [simulated, { ...own, y: { mean: measured.value, low: null, high: null }, isMeasured: true }];
 }
@@ -41,7 +42,7 @@ export function curves(cells: readonly Cell[], x: Variable, ys: readonly Variabl
     ordered.flatMap((cell) =>
       pointsOf(cell, y, {
         ...(hasOneSeries ? { series: labels[i]!, group: "" } : { series: seriesOf(cell), group: labels[i]! }),
-        x: x.valueIn(cell)!,
+        x: withShownInterval(x.valueIn(cell)!),
       }),
     ),
   );

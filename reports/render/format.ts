@@ -149,6 +149,14 @@ export function positiveInterval({
   return low > 0 ? { low, high } : { low: mean / factor, high: mean * factor };
 }
 
+/** Returns an estimate with the interval that tables show for it, so that a chart draws the same one. */
+export const withShownInterval = (estimate: Estimate): Estimate => ({
+  mean: estimate.mean,
+  low: null,
+  high: null,
+  ...positiveInterval(estimate),
+});
+
 function shownEstimate(estimate: Estimate, unit: Unit, decimals: number): ShownEstimate {
   const suffix = unit.symbol === "" || unit.symbol === "%" ? unit.symbol : ` ${unit.symbol}`;
   const mean = `${(estimate.mean / unit.size).toFixed(decimals)}${suffix}`;

@@ -51,18 +51,35 @@ export function sectioningInterval(
 }
 
 /**
- * Returns the relative difference between paired samples, using the ratio estimator: the ratio of the means,
- * with an interval from the residuals of the pairs (Cochran, Sampling Techniques, chapter 6). The mean of the
- * pairs' ratios would be biased upwards, so two equal but noisy systems would appear to differ.
+ * Returns the relative difference between the means of paired, non-negative samples. The mean of the pairs' ratios
+ * would be biased upwards, so two equal but noisy systems would appear to differ.
+ *
+ * The interval is Fieller's (1954): it holds the ratios r for which a paired t-test accepts that `values` equal r
+ * times `reference`. Swapping the samples therefore inverts it. If the reference's own interval includes zero,
+ * `high` is infinite.
  */
 export function relativeDifference(values: readonly number[], reference: readonly number[]): Estimate {
-  const base = meanOfValues(reference);
-  const ratio = meanOfValues(values) / base;
-  const { low, high } = estimate(values.map((value, i) => (value - ratio * reference[i]!) / base));
-  const mean = ratio - 1;
-  if (low === null || high === null) return { mean, low: null, high: null };
-  const halfWidth = (high - low) / 2;
-  return { mean, low: mean - halfWidth, high: mean + halfWidth };
+  const mean = meanOfValues(values) / meanOfValues(reference) - 1;
+  if (values.length === 1) return { mean, low: null, high: null };
+  if (mean === -1) return { mean, low: -1, high: estimate(reference).low! > 0 ? -1 : Infinity };
+  return { mean, low: 1 / ratioMax(reference, values) - 1, high: ratioMax(values, reference) - 1 };
+}
+
+/** Returns the upper end of Fieller's interval. Both samples are scaled to a mean of 1, which avoids cancellation. */
+function ratioMax(values: readonly number[], reference: readonly number[]): number {
+  const [own, base] = [meanOfValues(values), meanOfValues(reference)];
+  const deviations = reference.map((each) => each / base - 1);
+  const residuals = values.map((each, i) => each / own - reference[i]! / base);
+  const t = studentQuantile(values.length - 1);
+  const scaledCovariance = (a: readonly number[], b: readonly number[]): number =>
+    (t * t * meanOfValues(a.map((each, i) => each * b[i]!))) / (values.length - 1);
+  const noise = scaledCovariance(residuals, residuals);
+  // Pairs that all have the same ratio determine it, however much they differ from each other.
+  if (noise === 0 && (own === base || !reference.includes(0))) return own / base;
+  const signal = 1 - scaledCovariance(deviations, deviations);
+  if (signal <= 0) return Infinity;
+  const shift = scaledCovariance(residuals, deviations);
+  return (own / base) * (1 + (Math.sqrt(shift * shift + signal * noise) - shift) / signal);
 }
 
 /**

@@ -2,12 +2,14 @@
 
 import type { ComparedValue } from "../../../experiments/compare/summarise.ts";
 import type { Estimate } from "../../../experiments/result/result.ts";
-import { estimate } from "../../../sim/metrics/statistics.ts";
+import { isFaultMetric, type Metric } from "../../../scenarios/format/metrics.ts";
 import { formatFactor, formatTimes, isLargeChange } from "../../render/format.ts";
 import { formatOf } from "../metrics.ts";
 
-/** A difference from the first variant: relative, or absolute if that variant's value is 0. */
+/** A difference from the first variant. It is absolute if the runs determine no ratio, as when one value is 0. */
 export interface Change {
+  readonly kind: "percentage" | "factor" | "absolute";
+  /** One end of a factor's interval may be open: -1 or infinity. */
   readonly estimate: Estimate;
   format(value: number): string;
 }
@@ -17,34 +19,28 @@ export function changeOf(compared: ComparedValue, reference: ComparedValue): Cha
   const { metric, difference, absoluteDifference } = compared;
   if ([compared, reference].some(({ isLowerBound, ofSurvivors }) => isLowerBound || ofSurvivors))
     return undefined;
-  if (difference !== null) {
-    return {
-      estimate: withPositiveBound(difference, compared.values, reference.values),
-      format: isLargeChange(difference.mean) || difference.low === -1 ? formatFactor : percent,
-    };
-  }
   const format = (value: number): string =>
     `${value < 0 ? "−" : "+"}${formatOf(metric).value(Math.abs(value))}`;
-  return absoluteDifference && { estimate: absoluteDifference, format };
+  const absolute =
+    absoluteDifference && ({ kind: "absolute", estimate: absoluteDifference, format } as const);
+  if (difference === null) return absolute;
+  const { mean, low } = difference;
+  const estimate = { mean, low, high: low === null ? null : (difference.high ?? Infinity) };
+  const isOpen = low === -1 || estimate.high === Infinity;
+  if (absolute && (mean === -1 || (isOpen && isUnclear(estimate)))) return absolute;
+  if (!isOpen && !isLargeChange(mean) && !(isFaultMetric(metric) && mean <= -0.5))
+    return { kind: "percentage", estimate, format: percent };
+  return { kind: "factor", estimate, format: factor };
 }
 
-/**
- * A symmetric interval around a small factor can reach 0, which reads as "infinitely lower". The lower bound then
- * comes from the logarithms of the paired ratios.
- */
-function withPositiveBound(
-  difference: Estimate,
-  values: readonly number[],
-  reference: readonly number[],
-): Estimate {
-  if (difference.low !== -1 || isUnclear(difference)) return difference;
-  const { mean, low } = estimate(values.map((value, i) => Math.log(value / reference[i]!)));
-  const bound = (1 + difference.mean) * Math.exp(low! - mean) - 1;
-  return Number.isFinite(bound) ? { ...difference, low: bound } : difference;
-}
+const factor = (share: number): string =>
+  share > -1 && share < 0 ? `1/${formatTimes(1 / (1 + share))}` : formatFactor(share);
 
-export const intervalOf = ({ estimate: { low, high }, format }: Change): string =>
-  low === null || high === null ? "–" : `${format(low)} to ${format(high)}`;
+export function intervalOf({ kind, estimate: { low, high }, format }: Change): string {
+  if (low === null || high === null) return "–";
+  if (high === Infinity) return `at least ${format(low)}`;
+  return kind === "factor" && low === -1 ? `at most ${format(high)}` : `${format(low)} to ${format(high)}`;
+}
 
 export const isUnclear = ({ low, high }: Estimate): boolean =>
   low !== null && high !== null && low <= 0 && high >= 0;
@@ -64,21 +60,25 @@ export function differenceText(compared: ComparedValue, reference: ComparedValue
  * Returns the words for a significant relative change, such as `52% lower`, `225 times lower` or `3.10 times as
  * high`, the conjunction that follows them, and the confidence interval if there is one.
  */
-export function changeInWords({ mean, low, high }: Estimate): {
+export function changeInWords(
+  { kind, estimate: { mean, low, high } }: Change,
+  metric: Metric,
+): {
   readonly words: string;
   readonly conjunction: "than" | "as";
   readonly interval: string | undefined;
 } {
-  const isLarge = isLargeChange(mean);
-  const times = (share: number): string =>
-    share <= -1 ? "infinity" : formatTimes(mean > 0 ? 1 + share : 1 / (1 + share));
-  const amount = isLarge ? times : size;
+  const isFactor = kind === "factor";
+  const amount = isFactor ? (share: number) => formatTimes(mean > 0 ? 1 + share : 1 / (1 + share)) : size;
   const [near, far] = mean > 0 ? [low, high] : [high, low];
-  const direction = mean < 0 ? "lower" : isLarge ? "as high" : "higher";
+  const [less, much] = metric === "outage" || metric === "recovery" ? ["shorter", "long"] : ["lower", "high"];
+  const direction = mean < 0 ? less : isFactor ? `as ${much}` : `${much}er`;
+  const between = (from: number, to: number): string =>
+    to === -1 || to === Infinity ? `at least ${amount(from)}` : `${amount(from)} to ${amount(to)}`;
   return {
-    words: `${amount(mean)}${isLarge ? " times" : ""} ${direction}`,
-    conjunction: direction === "as high" ? "as" : "than",
-    interval: near === null || far === null ? undefined : `${amount(near)} to ${amount(far)}`,
+    words: `${amount(mean)}${isFactor ? " times" : ""} ${direction}`,
+    conjunction: mean > 0 && isFactor ? "as" : "than",
+    interval: near === null || far === null ? undefined : between(near, far),
   };
 }
 

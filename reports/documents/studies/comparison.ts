@@ -201,14 +201,18 @@ function differencesOf({ variants, seeds }: ComparisonResult): string[] {
       return `${capital(what)} cannot be compared between "${variant}" and "${reference!.variant}": "${stopped}" did not recover, so its latencies cover only the operations that succeeded.`;
     }
     const change = changeOf(main, base);
-    // No factor describes a change from or to 0.
-    if (change === undefined || main.difference === null || main.value.mean === 0)
+    if (change === undefined || main.value.mean + base.value.mean === 0)
       return `${capital(what)} is ${values}.`;
+    if (change.kind === "absolute") {
+      const verdict = isUnclear(change.estimate) ? "not significant; " : "";
+      const interval = seeds.length > 1 ? ` (${verdict}95% CI of the difference ${intervalOf(change)})` : "";
+      return `${capital(what)} is ${values}${interval}.`;
+    }
     if (isUnclear(change.estimate)) {
       const of = variants.length === 2 ? "" : ` between "${variant}" and "${reference!.variant}"`;
       return `${UNCLEAR} in ${what}${of} (${seeds.length} replications; 95% CI ${intervalOf(change)}).`;
     }
-    const { words, conjunction, interval } = changeInWords(change.estimate);
+    const { words, conjunction, interval } = changeInWords(change, main.metric);
     const claim = `${capital(what)} is ${words} with "${variant}" ${conjunction} with "${reference!.variant}"`;
     return interval === undefined
       ? `${claim} in a single replication. More replications are needed to test significance.`

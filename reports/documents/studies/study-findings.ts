@@ -17,18 +17,29 @@ export function studyFindings(
   const working = assessed.filter((each) => !broken.includes(each));
   const sections: [sentences: string[], isBefore: boolean][] = [
     [findingSentences(assessed, ["violation"]), true],
-    [findingSentences(broken, ["notRecovered"]), true],
+    [ofWorstRun(broken, ["notRecovered"]), true],
     [findingSentences(assessed, ["outage"]), false],
     [findingSentences(assessed, ["overload"]), isLatency],
-    [findingSentences(assessed, ["backlog"]), true],
+    [ofWorstRun(assessed, ["backlog"]), true],
     [failureSentences(assessed), isLatency && assessed.some(({ failures }) => isMisleading(failures))],
     [findingSentences(assessed, ["asyncFailures"]), true],
     // The table has the metric at every point, so the worst slowdown is enough.
-    [findingSentences(working, ["notRecovered", "slowdown"]).slice(0, 1), false],
+    [ofWorstRun(working, ["notRecovered", "slowdown"]).slice(0, 1), false],
     [findingSentences(assessed, ["extrapolation"]), false],
   ];
   return {
     before: sections.flatMap(([sentences, isBefore]) => (isBefore ? sentences : [])),
     after: sections.flatMap(([sentences, isBefore]) => (isBefore ? [] : sentences)),
   };
+}
+
+/** Returns the sentences of findings whose figures come from one run, and says so if several runs had the finding. */
+function ofWorstRun(assessed: readonly Assessed[], kinds: readonly Finding["kind"][]): string[] {
+  const isOfSeveral = (finding: Finding): boolean =>
+    kinds.includes(finding.kind) &&
+    ("affected" in finding ? finding.affected : ("runs" in finding && finding.runs?.affected) || 0) > 1;
+  const note = assessed.some(({ findings }) => findings.some(isOfSeveral))
+    ? " (Figures of the worst run.)"
+    : "";
+  return findingSentences(assessed, kinds).map((sentence) => sentence + note);
 }
