@@ -73,7 +73,10 @@ export function addCompare(program: Command, services: Services, finish: (status
       "<files...>",
       "one scenario with variants, several scenarios (files or built-in names), or result folders",
     )
-    .option("--metric <metric>", "primary metric, such as append.p99 (default: p99 of the main operation)")
+    .option(
+      "--metric <metric>",
+      "primary metric, such as append.p99 (default: the cost of the faults, or else p99 of the main operation)",
+    )
     .option(
       "--precision <fraction>",
       "target half-width of the confidence interval, such as 2%",

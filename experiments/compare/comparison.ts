@@ -15,7 +15,7 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { settingsAlone } from "../../scenarios/format/variants.ts";
 import { applicationsOf, loadAny } from "../../scenarios/systems/load.ts";
 import { operationMissing } from "../inputs/system-queries.ts";
-import type { ReplicationSummary } from "../result/result.ts";
+import type { ReplicationSummary, ScenarioResult } from "../result/result.ts";
 import { measureRun, replicationSummary } from "../run/metrics.ts";
 import { mainOperations } from "../run/operation-order.ts";
 import { runScenario } from "../run/run.ts";
@@ -26,6 +26,7 @@ import { type FoundWarmup, findWarmup, warmupSetting } from "../run/warmup.ts";
 import { eachOf } from "../runner/each-of.ts";
 import type { Workers } from "../runner/workers.ts";
 import { intervalWarnings } from "./caveats.ts";
+import { timelineIn } from "./fault-costs.ts";
 import {
   type ComparedMetric,
   type ComparedValue,
@@ -41,7 +42,7 @@ export interface ScenarioText {
 }
 
 export interface ComparisonOptions {
-  /** The metric to compare, such as `append.p99`. Default: the p99 of the main operation. */
+  /** The metric to compare, such as `append.p99`. Default: the cost of the faults, or else the p99 of the main operation. */
   readonly metric: string | undefined;
   /** The target half-width of the confidence interval, as a fraction of the variants' ratio. Default: 0.02. */
   readonly precision: number;
@@ -82,6 +83,8 @@ export interface ComparisonResult {
     readonly metric: ComparedMetric;
     readonly deadlineNanos?: number;
   };
+  /** Set if no metric was requested and the variants have `faultCosts`. `precise` then refers to the first cost. */
+  readonly leadsWithFaults?: true;
   readonly precision: number;
   /** The seeds. Every variant ran once with each. */
   readonly seeds: readonly number[];
@@ -152,12 +155,16 @@ export async function compareScenarios(
   const varied = variedSettingsOf(contenders);
   const firstSeed = options.seed ?? base.seed;
   const results: ReplicationSummary[][] = contenders.map(() => []);
+  const timelines: Pick<ComparedVariant, "timeline">[] = [];
+  const keepTimeline = (which: number, { variants: [only], warmupNanos }: ScenarioResult): void => {
+    timelines[which] = timelineIn(only!, warmupNanos);
+  };
   let seeds: number[] = [];
   for (;;) {
     const more =
       seeds.length === 0 ? replicationsMin : Math.min(replicationsMin, replicationsMax - seeds.length);
     const fresh = Array.from({ length: more }, (_, i) => firstSeed + seeds.length + i);
-    await runRound(contenders, fresh, results, options, requested ? [requested] : []);
+    await runRound(contenders, fresh, results, options, requested ? [requested] : [], keepTimeline);
     const complete = completeReplications(results);
     seeds = [...seeds, ...fresh].slice(0, complete);
     const stopped = signal?.aborted === true;
@@ -169,10 +176,17 @@ export async function compareScenarios(
     const metric: OperationMetric = requested ?? { operation: primary[0]!, metric: "p99" };
     const variants = summarise(results, primary, metric).map((summary, which): ComparedVariant => {
       const { name, file, settings } = contenders[which]!;
-      return { variant: name, file, settings, ...varied[which], ...summary };
+      return {
+        variant: name,
+        file,
+        settings,
+        ...varied[which],
+        ...summary,
+        ...(summary.faultCosts && timelines[which]),
+      };
     });
-    const precise = variants.slice(1).every(({ compared }) => isNarrow(compared[0]!, precision));
-    if (!precise && seeds.length < replicationsMax && !stopped) continue;
+    const reached = precisionOf(variants, options);
+    if (!reached.precise && seeds.length < replicationsMax && !stopped) continue;
     const warnings = [
       ...studyWarnings(planned.map((each) => each.scenario)),
       ...(requested ? intervalWarnings(results, requested) : []),
@@ -184,7 +198,7 @@ export async function compareScenarios(
       metric,
       precision,
       seeds,
-      precise,
+      ...reached,
       variants,
       ...(stopped ? { stopped } : {}),
       ...(warmup === undefined ? {} : { warmup }),
@@ -193,11 +207,25 @@ export async function compareScenarios(
   }
 }
 
+/** Says which value the report begins with, and whether its differences are precise enough. @internal */
+export function precisionOf(
+  [first, ...others]: readonly ComparedVariant[],
+  { metric, precision }: { readonly metric?: string | undefined; readonly precision: number },
+): Pick<ComparisonResult, "precise" | "leadsWithFaults"> {
+  const leadsWithFaults = metric === undefined && first!.faultCosts !== undefined;
+  return {
+    precise: others.every((each) =>
+      isNarrow((leadsWithFaults ? each.faultCosts! : each.compared)[0]!, precision),
+    ),
+    ...(leadsWithFaults && { leadsWithFaults }),
+  };
+}
+
 /**
  * Whether a difference is precise enough, by a rule that does not depend on the order of the variants. If one value
- * is 0, there is no ratio, and the other value must be precise. @internal
+ * is 0, there is no ratio, and the other value must be precise.
  */
-export function isNarrow({ difference, absoluteDifference }: ComparedValue, precision: number): boolean {
+function isNarrow({ difference, absoluteDifference }: ComparedValue, precision: number): boolean {
   const hasRatio = difference !== null && difference.mean > -1;
   const { mean, low, high } = hasRatio ? difference : absoluteDifference!;
   if (low === null || high === null) return false;
@@ -265,6 +293,7 @@ async function runRound(
   results: ReplicationSummary[][],
   { jobs, workers, signal, onRun }: ComparisonOptions,
   metrics: readonly OperationMetric[],
+  onFirst: (which: number, result: ScenarioResult) => void,
 ): Promise<void> {
   const before = results[0]!.length;
   const runs = seeds.length * contenders.length;
@@ -285,6 +314,7 @@ async function runRound(
     const scenario = loadAny(text, file, { ...withSeed(alone, seed), ...applicationsOf(contender.scenario) });
     const result = await runScenario(scenario, { jobs: 1, workers, checked: false, signal }, metrics);
     results[which]![before + i] = replicationSummary(result.variants[0]!);
+    if (before + i === 0) onFirst(which, result);
     runsDone++;
     onRun?.({ variant: name, seed, runsDone, runs });
   };

@@ -6,16 +6,17 @@ import type { OperationMetric } from "../../scenarios/format/metrics.ts";
 import { findNamed } from "../../scenarios/format/variants.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import type { ReplicationSummary, ScenarioResult, VariantResult } from "../result/result.ts";
-import { lacksSuccess, replicationSummary } from "../run/metrics.ts";
+import { lacksMetric, replicationSummary } from "../run/metrics.ts";
 import { shownWarnings } from "../run/warnings.ts";
 import { intervalWarnings, warningKey } from "./caveats.ts";
 import {
   ComparisonError,
   type ComparisonResult,
-  isNarrow,
+  precisionOf,
   primaryOperations,
   readMetric,
 } from "./comparison.ts";
+import { timelineIn } from "./fault-costs.ts";
 import { type ComparedVariant, summarise } from "./summarise.ts";
 
 export interface ResultFile {
@@ -50,10 +51,10 @@ export function compareResults(saved: readonly ResultFile[], options: SavedOptio
     );
   const results = sides.map((side) => runsOf(side, seeds));
   const requested = options.metric === undefined ? undefined : readMetric(options.metric);
-  const lacking = requested && sides.find((_, i) => results[i]!.some((run) => lacksSuccess(run, requested)));
+  const lacking = requested && sides.find((_, i) => results[i]!.some((run) => lacksMetric(run, requested)));
   if (lacking)
     throw new ComparisonError(
-      `${lacking.file} did not measure ${options.metric}. Add it to "expect" and run again.`,
+      `${lacking.file} did not measure ${options.metric}. ${requested.metric === "success" ? 'Add it to "expect" and run' : "Run the scenario"} again.`,
     );
   const primary = primaryOperations(results, requested);
   const metric: OperationMetric = requested ?? { operation: primary[0]!, metric: "p99" };
@@ -69,6 +70,7 @@ export function compareResults(saved: readonly ResultFile[], options: SavedOptio
       settings: variant.settings,
       ...(variant.variedSettings && { variedSettings: variant.variedSettings }),
       ...summary,
+      ...(summary.faultCosts && timelineIn(variant, result.warmupNanos)),
       ...(more.length > 0 && { warnings: [...known, ...more] }),
     };
   });
@@ -82,7 +84,7 @@ export function compareResults(saved: readonly ResultFile[], options: SavedOptio
     metric,
     precision: options.precision,
     seeds,
-    precise: variants.slice(1).every(({ compared }) => isNarrow(compared[0]!, options.precision)),
+    ...precisionOf(variants, options),
     variants,
     ...(warnings.length > 0 && { warnings }),
     provenance: saved.length === 1 ? [] : [codeSentence(sides), scenarioSentence(sides)],

@@ -1,12 +1,19 @@
 /** Turns the replications of a comparison's variants into estimates and paired differences. */
 
-import { isLatencyMetric, type Metric, type OperationMetric } from "../../scenarios/format/metrics.ts";
+import {
+  COST_METRICS,
+  FAULT_METRICS,
+  isOfSuccesses,
+  type Metric,
+  type OperationMetric,
+} from "../../scenarios/format/metrics.ts";
 import { estimate, relativeDifference } from "../../sim/metrics/statistics.ts";
 import type {
   Estimate,
   InstanceFigures,
   OperationFailures,
   ReplicationSummary,
+  RunTimeline,
   VariedSettings,
   Violated,
 } from "../result/result.ts";
@@ -16,6 +23,7 @@ import { figuresOf } from "../run/instances.ts";
 import { isLowerBound, measureRun } from "../run/metrics.ts";
 import { violatedIn } from "../run/violated.ts";
 import { distinctWarnings, worstFailures } from "./caveats.ts";
+import { costliestOperation, hasCosts, leadingMetric, serviceOf } from "./fault-costs.ts";
 
 export type ComparedMetric = Metric;
 
@@ -54,6 +62,13 @@ export interface ComparedVariant extends Violated, VariedSettings {
    * in every run of every variant are included.
    */
   readonly compared: readonly ComparedValue[];
+  /**
+   * The fault metrics that every run measured, with the most severe cost of the most affected operation first. Absent
+   * if no variant has faults, and in results before 0.34.0.
+   */
+  readonly faultCosts?: readonly ComparedValue[];
+  /** The first replication over time. Present only with `faultCosts`. */
+  readonly timeline?: RunTimeline;
   readonly digests: readonly string[];
   /** The findings of the runs, worst first. Absent if there are none, and in results before 0.12.0. */
   readonly findings?: readonly Finding[];
@@ -116,6 +131,7 @@ export function summarise(
       .filter((each) => each.operation !== own || each.metric !== measured.metric),
   ];
   const reference = wantedOf(primary[0]!).map((wanted) => comparedValue(wanted, results[0]!, undefined));
+  const costs = hasCosts(results.flat()) ? faultCostsOf(results, primary, alike) : [];
   return results.map((runs, which) => {
     const own = primary[which]!;
     const warnings = distinctWarnings(runs);
@@ -124,6 +140,7 @@ export function summarise(
         which === 0
           ? reference
           : wantedOf(own).map((wanted, i) => comparedValue(wanted, runs, reference[i]!.values)),
+      ...(costs.length > 0 && { faultCosts: costs.map((values) => values[which]!) }),
       digests: runs.flatMap(({ digests }) => digests),
       ...findingsIn(runs),
       ...(warnings.length > 0 && { warnings }),
@@ -136,6 +153,33 @@ export function summarise(
       ...violatedIn(runs),
     };
   });
+}
+
+/** Returns the variants' values of each fault metric. `alike` lists the operations that all variants share. */
+function faultCostsOf(
+  results: Replications,
+  primary: readonly string[],
+  alike: readonly string[],
+): ComparedValue[][] {
+  const inAll = (name: string): string[] => results.map(() => name);
+  const costliest = costliestOperation(results.flat(), primary[0]!);
+  const first = alike.includes(costliest) ? inAll(costliest) : primary;
+  const subjects = new Map([first, primary, ...alike.map(inAll)].map((names) => [names[0], names]));
+  const leading = leadingMetric(results.flatMap((runs, which) => serviceOf(runs, first[which]!)));
+  return [...subjects.values()].flatMap((names) =>
+    [...new Set([leading, ...FAULT_METRICS, ...COST_METRICS])].flatMap((metric) => {
+      const wanted = names.map((operation) => ({ operation, metric }));
+      const values = results.map((runs, which) =>
+        runs.flatMap((run) => measureRun(run, wanted[which]!) ?? []),
+      );
+      if (values.some(({ length }) => length < results[0]!.length)) return [];
+      return [
+        results.map((runs, which) =>
+          comparedValue(wanted[which]!, runs, which === 0 ? undefined : values[0]),
+        ),
+      ];
+    }),
+  );
 }
 
 function comparedValue(
@@ -152,7 +196,7 @@ function comparedValue(
     difference: reference?.some((each) => each > 0) ? storable(relativeDifference(values, reference)) : null,
     ...(reference && { absoluteDifference: estimate(values.map((value, i) => value - reference[i]!)) }),
     ...(runs.some(({ service }) => isLowerBound(service, wanted)) && { isLowerBound: true }),
-    ...(isLatencyMetric(metric) && hasStoppedServing(runs, operation) && { ofSurvivors: true }),
+    ...(isOfSuccesses(metric) && hasStoppedServing(runs, operation) && { ofSurvivors: true }),
   };
 }
 

@@ -6,7 +6,7 @@ import { sum } from "../../sim/metrics/sum.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { activeWithin, demandFor } from "../inputs/demand.ts";
 import { replaysRecording } from "../inputs/system-queries.ts";
-import { CHANGE_MIN, type Impact, type Loss, lostNanosOf } from "../result/impact.ts";
+import { CHANGE_MIN, type Impact, type Loss, lostNanosOf, unservedIn } from "../result/impact.ts";
 import type { FaultPeriodResult, OutageResult, ServiceResult } from "../result/result.ts";
 import { attribute, type Period } from "./attribution.ts";
 import {
@@ -164,9 +164,11 @@ function compare(run: FaultedRun, baselines: readonly Baseline[]): MeasuredFault
   const service = operations.map(({ own: { operation }, baseline }): ServiceResult => {
     const summary = summaries.find((each) => each.operation === operation);
     const losses = impacts.flatMap((each) => (each.operation === operation && each.losses) || []);
+    const unserved = Math.round(sum(impacts.filter((each) => each.operation === operation).map(unservedIn)));
     return {
       ...(summary ?? { replication, operation, faults: [], outageNanos: 0, recoveryNanos: 0 }),
       ...(losses.length > 0 && { lostOperations: sum(losses.map(({ count }) => count)) }),
+      ...(unserved > 0 && { unserved }),
       // An operation that never succeeds even without faults, such as an endless loop, has no availability.
       ...((baseline.maxNanos > 0 || baseline.timeline.atNanos.length > 0) && {
         availability: availabilityOf(losses, loadedUntil(operation, demandEndOf(baseline))),

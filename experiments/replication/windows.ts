@@ -15,6 +15,7 @@ import {
   type Timeline,
   timelinesOf,
 } from "../faults/timeline.ts";
+import { costsOf } from "../windows/costs.ts";
 import { measureWindows, type RunRecord } from "../windows/measure-windows.ts";
 import { faultSpans, lateWorkloadSpans, segmentsOf } from "../windows/segments.ts";
 import type { Measured } from "./replication-result.ts";
@@ -35,22 +36,37 @@ export function windowsOf(
   { scenario, replication }: ReplicationSpec,
   { faults, stations, series, background }: Measured,
   { running, killed, unanswered, twin }: Ended,
-): Pick<Measured, "windows" | "usualFailures" | "usualSuccesses"> {
+): Pick<Measured, "faults" | "windows" | "usualFailures" | "usualSuccesses"> {
   const { simulation, startUpNanos } = running;
   const measured = { fromNanos: scenario.warmupNanos, untilNanos: simulation.nowNanos - startUpNanos };
   const spans = faults === undefined ? lateWorkloadSpans(scenario) : faultSpans(scenario, faults.periods);
   const segments = segmentsOf(spans, measured);
-  if (segments.length === 0) return {};
+  if (segments.length === 0 && faults === undefined) return { faults };
   const timelines = timelinesOf(running, unanswered, killed);
-  const untilNanos = segments[0]!.fromNanos;
+  const untilNanos = segments[0]?.fromNanos ?? measured.untilNanos;
   const before = {
     fromNanos: Math.max(measured.fromNanos, faults ? untilNanos - BEFORE_NANOS : 0),
     untilNanos,
   };
   const usual = twin && { ...twin, timelines: withoutInFlight(twin.timelines, measured) };
   const run = { timelines, utilisations: utilisationsOf(stations, series, background) };
+  const windows = measureWindows(run, segments, usual ?? before);
+  const active = windows.filter(({ kind }) => kind === "during");
+  const merged = segments
+    .filter(({ kind }) => kind === "during")
+    .map((each) => ({ ...each, causes: [], following: [] }));
+  const [during] = faults && active.length > 1 ? measureWindows(run, merged, usual ?? before) : active;
+  const withCosts = faults && {
+    ...faults,
+    service: faults.service.map((each) => ({
+      ...each,
+      costs: costsOf(each.operation, during, usual ?? run, usual || !during ? measured : before),
+    })),
+  };
+  if (segments.length === 0) return { faults: withCosts };
   return {
-    windows: measureWindows(run, segments, usual ?? before).map((each) => ({ replication, ...each })),
+    faults: withCosts,
+    windows: windows.map((each) => ({ replication, ...each })),
     usualFailures: usual ? failuresIn(usual, measured, measured) : failuresIn(run, before, measured),
     ...(twin && {
       usualSuccesses: twin.timelines.map((each) => ({

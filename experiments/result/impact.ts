@@ -228,3 +228,9 @@ export const baselineOf = ({ baseline, before }: Impact): Stretch | null => base
 /** Returns the p99 of the operations that the fault affected. */
 export const degradedP99Of = ({ slow, latencies, during }: Impact): Nanos | null =>
   slow?.p99Nanos ?? (latencies?.during ?? during).p99Nanos;
+
+/** Returns the number of unsuccessful operations beyond those of the baseline. */
+export const unservedIn = ({ unserved }: Impact): number =>
+  unserved === undefined
+    ? 0
+    : Math.max(0, unserved.failed + unserved.unknown + unserved.unanswered - unserved.usual);

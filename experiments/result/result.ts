@@ -7,7 +7,7 @@ import type { OperationsExplanation } from "../../models/system/operations/expla
 import type { ByPercentile, ByStoredPercentile, Percentile } from "../../scenarios/format/metrics.ts";
 import type { MeasuredValue, ScenarioSource } from "../../scenarios/format/scenario.ts";
 import type { Impact, PartialOutage } from "./impact.ts";
-import type { WindowChange, WindowResult } from "./windows.ts";
+import type { FaultCosts, WindowChange, WindowResult } from "./windows.ts";
 
 /**
  * A mean over replications with its 95% confidence interval (Student's t). The bounds are null for a single
@@ -349,6 +349,10 @@ export interface ServiceResult {
   readonly partial?: PartialOutage;
   /** The demand that all outages left unserved, as a number of operations. Absent if none, and before 0.30.0. */
   readonly lostOperations?: number;
+  /** The operations that did not succeed, beyond those of the baseline. Absent if zero, and before 0.34.0. */
+  readonly unserved?: number;
+  /** Absent in results before 0.34.0. */
+  readonly costs?: FaultCosts;
   /** The longest time from a fault's start until the operation was back to normal, or until the run ended. */
   readonly recoveryNanos: number;
   /**
@@ -562,6 +566,14 @@ export interface RunFigures extends RunHealth {
   readonly warnings?: readonly string[];
   /** The counts for each deadline of `success` that the run measured. Absent if it measured none. */
   readonly deadlines?: readonly DeadlineResult[];
+}
+
+/** The time series and the faults of one run, which a study under faults keeps for its charts. */
+export interface RunTimeline {
+  readonly seed: number;
+  readonly warmupNanos: number;
+  readonly bins: TimeBins;
+  readonly periods: readonly FaultPeriodResult[];
 }
 
 /** One replication, evaluated as a run of its own. The `replication` in its `service` is therefore 0. */

@@ -52,3 +52,15 @@ export interface WindowChange extends WindowLabel, Pick<WindowFigures, "operatio
     readonly value: number;
   }[];
 }
+
+/** An operation's figures in the windows of all faults together, and without faults. Null means no samples. */
+export interface FaultCosts {
+  /** The throughput as a fraction of the baseline's in the same windows, and at most 1. */
+  readonly throughputKept: number | null;
+  readonly faultThroughputPerSecond: number;
+  readonly faultP50Nanos: Nanos | null;
+  readonly faultP99Nanos: Nanos | null;
+  readonly baselineThroughputPerSecond: number;
+  readonly baselineP50Nanos: Nanos | null;
+  readonly baselineP99Nanos: Nanos | null;
+}

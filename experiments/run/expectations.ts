@@ -2,6 +2,7 @@
 
 import { instanceFunctionOf, isInstanceMetric } from "../../scenarios/format/expectation-text.ts";
 import {
+  definitionOf,
   type FaultMetric,
   isFaultMetric,
   isLatencyMetric,
@@ -135,7 +136,9 @@ export function measureFaults(
     own.flatMap((each) => faultMetricOf(each, metric) ?? []),
   );
   if (byOperation.flat().length === 0) return null;
-  return metric === "availability"
+  const { combined } = definitionOf(metric);
+  if (combined === "sum") return sum(byOperation.flat());
+  return combined === "mean"
     ? Math.min(...byOperation.map((values) => sum(values) / values.length))
     : Math.max(...byOperation.flat());
 }

@@ -2,7 +2,9 @@
 
 import {
   byPercentile,
+  COSTS,
   type FaultMetric,
+  isCostMetric,
   isFaultMetric,
   isLatencyMetric,
   type OperationMetric,
@@ -52,14 +54,15 @@ export const replicationSummary = (variant: VariantResult): ReplicationSummary =
  */
 export function measureRun(run: RunFigures, wanted: OperationMetric): number | undefined {
   const { operation, metric } = wanted;
-  if (metric === "success") return lacksSuccess(run, wanted) ? undefined : successOf(run, wanted);
+  if (metric === "success") return lacksMetric(run, wanted) ? undefined : successOf(run, wanted);
   const found = run.operations.find((each) => each.operation === operation);
   if (isFaultMetric(metric)) {
     const service = run.service?.find((each) => each.operation === operation);
     if (service !== undefined) return faultMetricOf(service, metric);
     // A run of an earlier version does not record whether it had faults.
     if (run.service === undefined || found === undefined || found.count === 0) return undefined;
-    return metric === "availability" ? 1 : 0;
+    const plain = withoutFaults(metric);
+    return typeof plain === "number" ? plain : measureRun(run, { operation, metric: plain });
   }
   if (isLatencyMetric(metric)) return found?.count ? found[`${metric}Nanos`] : undefined;
   return (metric === "throughput" ? found?.throughputPerSecond : found?.[metric]) ?? 0;
@@ -88,8 +91,9 @@ export function successOf(
   return total === 0 ? undefined : count / total;
 }
 
-/** Whether the metric is `success`, and a stored run would have to be repeated to measure it. */
-export function lacksSuccess(run: RunFigures, { metric, deadlineNanos }: OperationMetric): boolean {
+/** Whether a stored run would have to be repeated to measure the metric. */
+export function lacksMetric(run: RunFigures, { metric, deadlineNanos }: OperationMetric): boolean {
+  if (isCostMetric(metric)) return run.service?.some(({ costs }) => costs === undefined) ?? true;
   if (metric !== "success") return false;
   // Runs before 0.12.0, which have no `service`, may not have counted their unanswered requests.
   if (deadlineNanos === undefined) return run.service === undefined && run.failures === undefined;
@@ -98,8 +102,30 @@ export function lacksSuccess(run: RunFigures, { metric, deadlineNanos }: Operati
   return !isEmpty && !run.deadlines?.some((each) => each.deadlineNanos === deadlineNanos);
 }
 
-export const faultMetricOf = (service: ServiceResult, metric: FaultMetric): number | undefined =>
-  metric === "availability" ? service.availability : service[`${metric}Nanos`];
+/** Returns the value of a fault metric in a run without faults, or the metric that it then equals. */
+export const withoutFaults = (metric: FaultMetric): number | "throughput" | "p50" | "p99" =>
+  (isCostMetric(metric) && COSTS[metric].plain) ||
+  Number(metric === "availability" || metric === "throughputKept");
+
+export function faultMetricOf(service: ServiceResult, metric: FaultMetric): number | undefined {
+  const { costs, unserved = 0 } = service;
+  switch (metric) {
+    case "availability":
+      return service.availability;
+    case "outage":
+    case "recovery":
+      return service[`${metric}Nanos`];
+    case "faultFailures":
+      return costs && unserved;
+    case "throughputKept":
+      return costs?.throughputKept ?? undefined;
+    case "faultThroughput":
+    case "baselineThroughput":
+      return costs?.[`${metric}PerSecond`];
+    default:
+      return costs?.[`${metric}Nanos`] ?? undefined;
+  }
+}
 
 /** Whether the end of the run cut an outage or a recovery short, so that its true length is unknown. */
 export const isLowerBound = (

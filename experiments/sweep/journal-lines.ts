@@ -257,8 +257,11 @@ export function readLine(line: string, { bokisimVersion }: JournalHead): RunLine
   const { checksum, ...found } = (parsed(line) ?? {}) as Record<string, unknown>;
   if (checksum !== undefined && checksum !== checksumOf(found)) return undefined;
   const { data: finished } = finishedRun.safeParse(found);
-  if (finished !== undefined)
-    return { key: keyOf(finished), finished, checksum: checksum === undefined ? "none" : "right" };
+  if (finished !== undefined) {
+    if (checksum === undefined) return { key: keyOf(finished), finished, checksum: "none" };
+    // The checksum also covers the fields that the schema would drop, and a resumed sweep needs them all.
+    return { key: keyOf(finished), finished: found as unknown as FinishedRun, checksum: "right" };
+  }
   const keyed = keyedRun.safeParse(found);
   if (!keyed.success) return undefined;
   const { key, run: made } = keyed.data;

@@ -4,7 +4,8 @@ import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
 import { type OperationMetric, parseMetric } from "../../scenarios/format/metrics.ts";
 import { suggestion } from "../../scenarios/format/problems.ts";
 import { type Estimate, estimate } from "../../sim/metrics/statistics.ts";
-import { lacksSuccess, measureRun } from "../run/metrics.ts";
+import { costliestOperation, hasCosts, leadingMetric, serviceOf } from "../compare/fault-costs.ts";
+import { lacksMetric, measureRun } from "../run/metrics.ts";
 import { jointName, mainOperation, mainOperations } from "../run/operation-order.ts";
 import type { SweepResult } from "./result.ts";
 import { SweepError } from "./sweep-error.ts";
@@ -28,10 +29,11 @@ export interface SweepQuestion extends SweepSubject {
   readonly isChosen?: true;
 }
 
-/** Parses a metric such as `append.p99`. The default is the p99 of the main operation. */
+/** Parses a metric such as `append.p99`. The default is the cost of the faults, or else the p99 of the main operation. */
 export function questionOf(result: SweepResult, text: string | undefined): SweepQuestion {
-  if (text === undefined) return defaultQuestion(result);
   const { points } = result;
+  // A load sweep keeps its curves of latency, to which the report adds the cost.
+  if (text === undefined) return (!points[0]?.load && costQuestion(result)) || defaultQuestion(result);
   const names = [
     ...new Set(
       points.flatMap(({ runs }) =>
@@ -47,12 +49,22 @@ export function questionOf(result: SweepResult, text: string | undefined): Sweep
       `--metric ${JSON.stringify(text)}: there is no operation "${question.operation}"${suggestion(question.operation, names, "operations")}`,
     );
   }
-  if (points.some(({ runs }) => runs.some((run) => run && lacksSuccess(run, question)))) {
+  if (points.some(({ runs }) => runs.some((run) => run && lacksMetric(run, question)))) {
     throw new SweepError(
       `--metric ${JSON.stringify(text)}: the sweep's runs did not measure this metric. Repeat the sweep with it`,
     );
   }
   return question;
+}
+
+/** Returns the most severe cost of the faults, or undefined if the sweep is not about any. */
+export function costQuestion(result: SweepResult): SweepQuestion | undefined {
+  const runs = result.points.flatMap(runsAt);
+  if (result.constants !== undefined || !hasCosts(runs)) return undefined;
+  const usual = defaultQuestion(result);
+  const subject = usual.isPerPoint ? usual : { operation: costliestOperation(runs, usual.operation) };
+  const service = result.points.flatMap((point) => serviceOf(runsAt(point), operationAt(point, subject)));
+  return { ...subject, metric: leadingMetric(service) };
 }
 
 function defaultQuestion({ points, constants, operations = [] }: SweepResult): SweepQuestion {

@@ -7,7 +7,7 @@ import { settingsAlone } from "../../scenarios/format/variants.ts";
 import { hasPrograms } from "../../scenarios/programs/programs.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import { knownOperations, operationMissing } from "../inputs/system-queries.ts";
-import { lacksSuccess } from "../run/metrics.ts";
+import { lacksMetric } from "../run/metrics.ts";
 import { studyWarnings } from "../run/study-warnings.ts";
 import { eachOf } from "../runner/each-of.ts";
 import {
@@ -52,7 +52,12 @@ interface Execution {
   readonly wanted: readonly WantedRun[];
   /** The metric that the user chose, if any. */
   readonly question: SweepQuestion | undefined;
+  /** The seeds whose runs keep their timeline. */
+  readonly chartedSeeds: readonly number[];
 }
+
+/** A timeline is larger than all other figures of a run, so a sweep with more points keeps none. */
+const CHARTED_POINTS_MAX = 200;
 
 export async function runPlan(
   text: string,
@@ -84,6 +89,7 @@ export async function runPlan(
     head: headOf(requested, version, options),
     wanted,
     question,
+    chartedSeeds: seeds.slice(0, points.length <= CHARTED_POINTS_MAX ? 1 : 0),
   };
 
   let finished = before ?? emptyJournal(execution.head);
@@ -143,7 +149,7 @@ const headOf = (
 /** Finds a finished run. One that did not measure the chosen metric counts as missing, and so is repeated. */
 function usableRun({ question }: Execution, { runs }: JournalContents, key: RunKey): FinishedRun | undefined {
   const found = findRun(runs, key);
-  return found && question && lacksSuccess(found.run, question) ? undefined : found;
+  return found && question && lacksMetric(found.run, question) ? undefined : found;
 }
 
 const missingRuns = (execution: Execution, finished: JournalContents): WantedRun[] =>
@@ -252,7 +258,7 @@ async function appendRuns(
 }
 
 async function execute(
-  { subject, version, options, question }: Execution,
+  { subject, version, options, question, chartedSeeds }: Execution,
   run: RunKey,
   signal: AbortSignal | undefined = options.signal,
   measuredBefore: readonly WithDeadline[] = [],
@@ -264,6 +270,7 @@ async function execute(
     key,
     { workers: options.workers, signal },
     metrics,
+    chartedSeeds.includes(run.seed),
   );
   return { ...key, applications, run: { bokisimVersion: version, ...figures } };
 }

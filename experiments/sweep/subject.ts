@@ -9,6 +9,7 @@ import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { settingsAlone } from "../../scenarios/format/variants.ts";
 import { programsHash } from "../../scenarios/programs/programs.ts";
 import { applicationsOf, loadAny, type Overrides } from "../../scenarios/systems/load.ts";
+import { timelineIn } from "../compare/fault-costs.ts";
 import { measuredHandlers, runInputs } from "../inputs/run-inputs.ts";
 import { runsUserCode } from "../inputs/system-queries.ts";
 import { runTotalsOf } from "../run/instances.ts";
@@ -86,6 +87,7 @@ export async function runOnce(
   key: RunKey,
   { workers, signal }: Pick<SweepOptions, "workers" | "signal">,
   metrics: readonly WithDeadline[] = [],
+  keepsTimeline = false,
 ): Promise<SweepRun & Pick<FinishedRun, "applications">> {
   const scenario = loadAny(subject.text, subject.file, {
     ...overridesAt(subject, key, [...key.settings, "replications=1"], key.seed),
@@ -102,5 +104,6 @@ export async function runOnce(
     digest: variant!.digests[0]!,
     ...figuresOfRun(variant!),
     ...(variant!.instances && { instances: runTotalsOf(variant!.instances) }),
+    ...(keepsTimeline && variant!.faults && timelineIn(variant!, result.warmupNanos)),
   };
 }

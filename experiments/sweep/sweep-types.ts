@@ -1,7 +1,7 @@
 /** The options of a sweep, and the runs and points that it produces. */
 
 import type { Metric } from "../../scenarios/format/metrics.ts";
-import type { RunFigures } from "../result/result.ts";
+import type { RunFigures, RunTimeline } from "../result/result.ts";
 import type { Workers } from "../runner/workers.ts";
 import type { PointLoad } from "./load-points.ts";
 import type { Swept } from "./over.ts";
@@ -69,6 +69,8 @@ export interface SweepRun extends RunFigures {
   /** The version that executed the run. If absent, the version of the result. */
   readonly bokisimVersion?: string;
   readonly digest: string;
+  /** Only for a run with faults: in a fault matrix, or with the first seed of a sweep of at most 200 points. */
+  readonly timeline?: RunTimeline;
   /** The totals of all functions' instances. Absent if no function has instance settings. */
   readonly instances?: {
     readonly calls: number;

@@ -4,7 +4,7 @@
 
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
 import { failuresLabel, isMisleading } from "../documents/failure-rates.ts";
-import { formatOf } from "../documents/metrics.ts";
+import { formatOf, isFaultCost } from "../documents/metrics.ts";
 import { differenceText } from "../documents/studies/changes.ts";
 import { chartTitle, failuresIn, primaryMetric, shownValue } from "../documents/studies/comparison.ts";
 import type { Chart } from "./common/chart.ts";
@@ -32,7 +32,8 @@ export function comparedValues(result: ComparisonResult): Chart {
       group: variant,
       y,
       label: `${shownValue(compared!).mean}${failures === undefined ? "" : ` (${failuresLabel(failures)})`}${differenceText(compared!, variants[0]!.compared[0]!)}`,
-      isPale: isLowerBound || compared!.ofSurvivors || isMisleading(failures),
+      isPale:
+        isLowerBound || compared!.ofSurvivors || (isMisleading(failures) && !isFaultCost(metric.metric)),
       row: { value: y.mean },
     };
   });

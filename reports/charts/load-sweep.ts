@@ -5,7 +5,13 @@ import type { SweepResult } from "../../experiments/sweep/result.ts";
 import { hasVariantFactor } from "../../experiments/sweep/variant-factor.ts";
 import { isLatencyMetric, shownMetric, shownWithDeadline } from "../../scenarios/format/metrics.ts";
 import { formatOf } from "../documents/metrics.ts";
-import { findingsAt, loadLatencies, type ShownOperation } from "../documents/studies/load-sweep.ts";
+import {
+  caveatAt,
+  findingsAt,
+  loadLatencies,
+  type ShownOperation,
+  shownAt,
+} from "../documents/studies/load-sweep.ts";
 import { exactly } from "../figures/saved/configuration.ts";
 import { dimensionOf } from "../figures/variables.ts";
 import { onOneLine } from "../render/format.ts";
@@ -69,8 +75,9 @@ function pointsOf(result: SweepResult, shown: ShownOperation): ChartPoint[] {
     });
     const points: ChartPoint[] = [];
     if (simulated !== undefined) {
+      const drawn = caveatAt(point, { ...shown, metric }) ? exactly(simulated.mean)! : simulated;
       points.push({
-        ...pointOf("simulated", rounded(simulated), onOneLine(format.estimate(simulated))),
+        ...pointOf("simulated", rounded(drawn), onOneLine(shownAt(point, { ...shown, metric })!)),
         ...(findingsAt(point).some(({ kind }) => kind === "overload") && { caveat: "overloaded" }),
       });
     }

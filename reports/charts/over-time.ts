@@ -1,6 +1,11 @@
 /** Charts of each operation's throughput and latency over simulated time. */
 
-import type { ScenarioResult, TimeBins, VariantResult } from "../../experiments/result/result.ts";
+import type {
+  RunTimeline,
+  ScenarioResult,
+  TimeBins,
+  VariantResult,
+} from "../../experiments/result/result.ts";
 import { assess, healthOf } from "../../experiments/run/health.ts";
 import { jointName } from "../../experiments/run/operation-order.ts";
 import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
@@ -9,7 +14,7 @@ import { binPosition, binsOf, binWidthText, FAILED, hasFailures } from "./common
 import { type FittedAxis, fittedAxis } from "./common/bursts.ts";
 import type { Chart, ChartContent, Row } from "./common/chart.ts";
 import { operationsOf, variantsOf } from "./common/colours.ts";
-import { faultsOfFirst, faultsOfVariants, outageLanes } from "./common/fault-lanes.ts";
+import { type FaultsShown, faultsOfFirst, faultsOfVariants, outageLanes } from "./common/fault-lanes.ts";
 import { axisWithOfferedLoad } from "./common/offered-load.ts";
 import { greatestRate, latencyLines, stepLayer, throughputLines } from "./common/operation-lines.ts";
 import { compact, perSecondEncoding, perSecondExpression } from "./common/parts.ts";
@@ -56,18 +61,79 @@ export function compareOverTime(result: ScenarioResult): Chart[] {
   const worst = worstOf(result);
   const mains = mainOperationsOf(result);
   const operations = worst === undefined || mains.includes(worst) ? mains : mains.map(() => worst);
-  const operation = jointName(operations);
-  const lines = result.variants.flatMap(({ variant, series, faults }, which) => {
-    const bins = binsOf(series);
-    return bins.operations
-      .filter((each) => each.operation === operations[which])
-      .map((own) => ({ variant, bins, own, shown: faultsOfFirst(faults) }));
-  });
+  const runs = result.variants.map(({ variant, series, faults }, which) => ({
+    variant,
+    faults,
+    operation: operations[which],
+    bins: binsOf(series),
+  }));
+  // The offered load is a total. Under faults, the axis must instead limit the bursts that follow an outage.
+  const showsLoad =
+    jointName(operations) === ALL_REQUESTS && runs.every(({ faults }) => faults === undefined);
+  return overlaid(runs, result.warmupNanos, FIRST_REPLICATION, showsLoad ? result.variants : undefined);
+}
+
+/** Returns the same charts for a comparison or a sweep, with the throughput first. */
+export function studyOverTime(
+  lines: readonly { readonly variant: string; readonly operation: string; readonly timeline: RunTimeline }[],
+): Chart[] {
+  const runs = lines.map(({ timeline: { bins, periods }, ...names }) => ({
+    ...names,
+    bins,
+    faults: { periods, viewChanges: [] },
+  }));
+  const seeds = [...new Set(lines.map(({ timeline }) => timeline.seed))].join(" or ");
+  const warmupNanos = Math.min(...lines.map(({ timeline }) => timeline.warmupNanos));
+  return overlaid(runs, warmupNanos, "The tables cover all seeds.")
+    .map((chart) => ({ ...chart, title: chart.title.replace(/by variant$/, `seed ${seeds}`), isWide: true }))
+    .reverse();
+}
+
+/** Draws the throughput and the latency of one operation in one run of a study. */
+export function runOverTime(
+  { warmupNanos, bins: all, periods, seed }: RunTimeline,
+  operation: string,
+): Chart[] {
+  const bins = { ...all, operations: all.operations.filter((each) => each.operation === operation) };
+  if (bins.operations.length === 0) return [];
+  const shown = { periods, viewChanges: [] };
+  const lanes = outageLanes(operation, operation, shown);
+  const frame = wholeRun(warmupNanos, bins.edgesNanos.at(-1)!, { ...shown, outageLanes: lanes });
+  const { note, ...throughput } = throughputLines(frame, bins, [operation], periods);
+  const latency = latencyLines(frame, bins, [operation], { tail: "p99", headroom: HEADROOM });
+  const description = `Seed ${seed}, in ${binWidthText(bins)}.`;
+  return [
+    { name: "throughput", title: "Throughput over time", description: description + note, ...throughput },
+    ...(latency
+      ? [{ name: "latency", title: "Latency over time: p50 and p99", description, ...latency }]
+      : []),
+  ];
+}
+
+interface OverlaidRun {
+  readonly variant: string;
+  readonly operation: string | undefined;
+  readonly bins: TimeBins;
+  readonly faults: FaultsShown | undefined;
+}
+
+function overlaid(
+  runs: readonly OverlaidRun[],
+  warmupNanos: number,
+  caption: string,
+  withLoad?: readonly VariantResult[],
+): Chart[] {
+  const operation = jointName(runs.map((run) => run.operation));
+  const lines = runs.flatMap(({ variant, operation: name, bins, faults }) =>
+    bins.operations
+      .filter((each) => each.operation === name)
+      .map((own) => ({ variant, bins, own, shown: faultsOfFirst(faults) })),
+  );
   const endNanos = Math.max(0, ...lines.map(({ bins }) => bins.edgesNanos.at(-1)!));
   if (endNanos === 0) return [];
   const outages = lines.flatMap(({ variant, own, shown }) => outageLanes(variant, own.operation, shown));
-  const frame = wholeRun(result.warmupNanos, endNanos, {
-    ...faultsOfVariants(result.variants),
+  const frame = wholeRun(warmupNanos, endNanos, {
+    ...faultsOfVariants(runs),
     outageLanes: outages,
   });
   const { unit } = frame;
@@ -79,23 +145,21 @@ export function compareOverTime(result: ScenarioResult): Chart[] {
     timeChart(frame, {
       rows,
       keys: ["variant"],
-      palette: variantsOf(result),
+      palette: variantsOf({ variants: runs }),
       y: { field: "perSecond", ...perSecondEncoding(title, axis.scale) },
       values: { perSecond: title },
       text: { title: "rate", expression: perSecondExpression("datum.perSecond") },
       layers: (encoding) => [stepLayer(encoding), ...axis.layers],
     });
-  const method = `in ${binWidthText(...lines.map(({ bins }) => bins))}. ${FIRST_REPLICATION}`;
+  const method = `in ${binWidthText(...lines.map(({ bins }) => bins))}. ${caption}`;
 
   const rates = rowsOf("completedPerSecond");
   const plotted = lines.map(({ bins, own, shown: { periods } }) => ({
     bins: { ...bins, operations: [own] },
     periods,
   }));
-  // The offered load is a total. Under faults, the axis must instead limit the bursts that follow an outage.
-  const showsLoad = operation === ALL_REQUESTS && result.variants.every(({ faults }) => faults === undefined);
   const fitted =
-    (showsLoad && axisWithOfferedLoad(result.variants, greatestRate(rates), endNanos, unit)) ||
+    (withLoad && axisWithOfferedLoad(withLoad, greatestRate(rates), endNanos, unit)) ||
     fittedAxis(plotted, greatestRate(rates), unit);
   const throughput: Chart = {
     name: "compare-throughput-over-time",

@@ -1,8 +1,12 @@
 /** The labels and units of metrics, for the tables and charts of comparisons and sweeps. */
 
-import type { Estimate } from "../../experiments/result/result.ts";
+import type { Estimate, RunTimeline } from "../../experiments/result/result.ts";
 import {
+  COSTS,
   definitionOf,
+  isCostMetric,
+  isFaultMetric,
+  isOfSuccesses,
   type Metric,
   type MetricUnit,
   type OperationMetric,
@@ -60,8 +64,16 @@ const FORMATS: Readonly<Record<MetricUnit, UnitFormat>> = {
 export const formatOf = (metric: Metric): UnitFormat => FORMATS[definitionOf(metric).unit];
 
 /** Returns a name such as `append p99.9` or `request success(100ms)`. */
-export const metricName = (wanted: OperationMetric): string =>
-  `${wanted.operation} ${shownWithDeadline(wanted)}`;
+export const metricName = (wanted: OperationMetric): string => `${wanted.operation} ${metricWords(wanted)}`;
+
+export const metricWords = (wanted: Omit<OperationMetric, "operation">): string =>
+  isCostMetric(wanted.metric) ? COSTS[wanted.metric].words : shownWithDeadline(wanted);
+
+/** Whether a metric measures faults without leaving out the operations that did not succeed. */
+export const isFaultCost = (metric: Metric): boolean => isFaultMetric(metric) && !isOfSuccesses(metric);
+
+/** The costs that a study under faults states first. */
+export const HEADLINE_COSTS: readonly Metric[] = ["outage", "faultFailures", "faultThroughput", "faultP99"];
 
 /**
  * Returns the label of a mean over runs. It says so if `run` combines its replications in another way, because
@@ -75,3 +87,15 @@ export const asLowerBound = ({ mean }: ShownEstimate): ShownEstimate => ({
   mean: `over ${mean}`,
   interval: null,
 });
+
+/**
+ * Whether a cost deserves a sentence, given a variant's mean of each metric. The throughput in a total outage comes
+ * from the few operations that were about to complete, so its differences mean nothing.
+ */
+export const isWorthStating = (metric: Metric, meanOf: (metric: Metric) => number | undefined): boolean =>
+  metric === "faultThroughput" ? (meanOf("throughputKept") ?? 0) > 0.05 : (meanOf(metric) ?? 0) > 0;
+
+export const duringNotes = (runs: readonly { readonly timeline?: RunTimeline }[]): string[] =>
+  runs.some(({ timeline }) => timeline?.periods.some(({ untilNanos }) => untilNanos === null))
+    ? ['If a permanent fault causes an outage, "during faults" covers only that outage.']
+    : [];

@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import { effectsOf } from "../../experiments/sweep/effects.ts";
-import type { SweepQuestion } from "../../experiments/sweep/question.ts";
+import { costQuestion, type SweepQuestion } from "../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { loadCharts } from "../charts/load-sweep.ts";
@@ -10,13 +10,9 @@ import { sensitivityChart } from "../charts/sensitivity.ts";
 import { sweepEffects, sweepHeatMap, sweepLines } from "../charts/sweep.ts";
 import { shownOperations } from "../documents/studies/load-sweep.ts";
 import { sensitivities } from "../documents/studies/sensitivity.ts";
-import {
-  isOverLoad,
-  missingRuns,
-  sweepBlocks,
-  sweepSummaryOf,
-  versionSentences,
-} from "../documents/studies/sweep.ts";
+import { isOverLoad, missingRuns, sweepSummaryOf, versionSentences } from "../documents/studies/sweep.ts";
+import { sweepBlocks } from "../documents/studies/sweep-columns.ts";
+import { pointsOverTime } from "../documents/studies/sweep-costs.ts";
 import { csvParts, parquetOf } from "../render/columns.ts";
 import { tableCard } from "../render/html-table.ts";
 import { escaped } from "../render/html-text.ts";
@@ -51,7 +47,9 @@ function chartsOf(result: SweepResult, question: SweepQuestion): Chart[] {
           sweepLines(result, question),
           sweepEffects(effectsOf(result, question), question),
         ];
-  return charts.filter((chart) => chart !== undefined);
+  const cost = costQuestion(result);
+  const overTime = cost ? pointsOverTime(result, question.isChosen ? question : cost) : [];
+  return [...overTime, ...charts.filter((chart) => chart !== undefined)];
 }
 
 export function renderSweepPage(result: SweepResult, question: SweepQuestion): string {

@@ -6,6 +6,7 @@ import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { measuredName } from "../../scenarios/format/measured/names.ts";
 import {
+  COSTS,
   definitionOf,
   isLatencyMetric,
   isMetric,
@@ -58,6 +59,7 @@ const NOUNS: Readonly<Partial<Record<Metric, string>>> = {
   unknown: "operations with unknown outcome",
   recovery: "recovery time",
   success: "success rate",
+  ...Object.fromEntries(Object.entries(COSTS).map(([metric, { words }]) => [metric, words])),
 };
 
 /** The totals, by the last part of their names. */

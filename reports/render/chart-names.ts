@@ -10,6 +10,8 @@ export type ReportKind = "run" | "variants" | "comparison" | "sweep" | "capacity
 
 const METRIC = `(?:${METRICS.map((each) => shownMetric(each).replace(".", "-")).join("|")}|success-\\d[\\w-]*)`;
 
+const OVER_TIME = "compare-(?:throughput|failures)-over-time";
+
 /** The group `operation` matches the name of an operation. */
 const NAMES: Readonly<Record<ReportKind, readonly string[]>> = {
   run: [
@@ -20,12 +22,13 @@ const NAMES: Readonly<Record<ReportKind, readonly string[]>> = {
   variants: [
     "p99-memory|measured",
     "compare-(?:curves|measured-operations|instances|throughput|latency|cpu-time|pool-sizes|view-changes)",
-    "compare-(?:throughput|failures)-over-time",
+    OVER_TIME,
     "compare-cdf-(?<operation>.+)",
   ],
-  comparison: ["compared|differences|by-replication"],
+  comparison: ["compared|differences|by-replication", OVER_TIME],
   sweep: [
-    "sweep-(?:lines|heat-map|effects)",
+    "sweep-(?:lines|heat-map|effects)|fault-matrix",
+    OVER_TIME,
     "load-(?<operation>.+)",
     `(?:load|sensitivity)-(?<operation>.+)-${METRIC}`,
   ],

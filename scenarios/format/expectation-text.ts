@@ -3,8 +3,8 @@
 import {
   definitionOf,
   FAULT_METRICS,
-  isFaultMetric,
   isMetric,
+  isStandalone,
   METRIC_PATTERN,
   type Metric,
   noMetric,
@@ -61,7 +61,7 @@ export function parseExpectation(expression: string, operations?: readonly strin
   // A custom system may have an operation that is called "instances".
   if (isOfInstances && !(operations?.includes(operation!) ?? isMetric(metric)))
     return wrong(`instances have no metric "${metric}"${suggestion(metric, INSTANCE_METRICS, "metrics")}`);
-  if (operation === undefined && !isFaultMetric(metric)) {
+  if (operation === undefined && !isStandalone(metric)) {
     return wrong(`${METRIC_ALONE}; "${metric}" needs an operation before it, as in ${EXAMPLE}`);
   }
   if (operations !== undefined && operation !== undefined && !operations.includes(operation)) {

@@ -41,6 +41,32 @@ interface MetricDefinition {
   readonly combined: "pooled" | "mean" | "sum" | "worst";
 }
 
+/** Figures during the faults and without them. In a run that has no faults, each equals its `plain` metric. */
+export const COSTS = {
+  faultFailures: { unit: "count", combined: "sum", words: "failures due to faults", plain: undefined },
+  throughputKept: { unit: "fraction", combined: "mean", words: "throughput kept", plain: undefined },
+  faultThroughput: {
+    unit: "perSecond",
+    combined: "mean",
+    words: "throughput during faults",
+    plain: "throughput",
+  },
+  faultP50: { unit: "nanos", combined: "mean", words: "p50 during faults", plain: "p50" },
+  faultP99: { unit: "nanos", combined: "mean", words: "p99 during faults", plain: "p99" },
+  baselineThroughput: {
+    unit: "perSecond",
+    combined: "mean",
+    words: "throughput without faults",
+    plain: "throughput",
+  },
+  baselineP50: { unit: "nanos", combined: "mean", words: "p50 without faults", plain: "p50" },
+  baselineP99: { unit: "nanos", combined: "mean", words: "p99 without faults", plain: "p99" },
+} as const;
+type CostMetric = keyof typeof COSTS;
+export const COST_METRICS = Object.keys(COSTS) as readonly CostMetric[];
+export const BASELINE_METRICS: readonly Metric[] = ["baselineThroughput", "baselineP50", "baselineP99"];
+export const isCostMetric = (name: string): name is CostMetric => Object.hasOwn(COSTS, name);
+
 const OTHER_METRICS = {
   mean: { unit: "nanos", combined: "mean" },
   max: { unit: "nanos", combined: "worst" },
@@ -52,6 +78,7 @@ const OTHER_METRICS = {
   recovery: { unit: "nanos", combined: "worst" },
   availability: { unit: "fraction", combined: "mean" },
   success: { unit: "fraction", combined: "pooled" },
+  ...COSTS,
 } as const satisfies Record<string, MetricDefinition>;
 
 export type Metric = Percentile | keyof typeof OTHER_METRICS;
@@ -59,14 +86,17 @@ export const METRICS = [...PERCENTILES, ...Object.keys(OTHER_METRICS)] as readon
 
 /** Metrics of the effect of faults. An expectation may use them without naming an operation. */
 export const FAULT_METRICS = ["outage", "recovery", "availability"] as const satisfies readonly Metric[];
-export type FaultMetric = (typeof FAULT_METRICS)[number];
+export type FaultMetric = (typeof FAULT_METRICS)[number] | CostMetric;
 
 export const isMetric = (name: string): name is Metric => METRICS.some((each) => each === name);
 export const isPercentile = (name: string): name is Percentile => Object.hasOwn(PER_MILLE, name);
 export const isLatencyMetric = (name: string): name is LatencyMetric =>
   LATENCY_METRICS.some((each) => each === name);
-export const isFaultMetric = (name: string): name is FaultMetric =>
-  FAULT_METRICS.some((each) => each === name);
+export const isStandalone = (name: string): boolean => FAULT_METRICS.some((each) => each === name);
+export const isFaultMetric = (name: string): name is FaultMetric => isStandalone(name) || isCostMetric(name);
+/** Whether a metric is a latency that leaves out the operations which a fault kept from succeeding. */
+export const isOfSuccesses = (name: string): boolean =>
+  isLatencyMetric(name) || name === "faultP50" || name === "faultP99";
 
 export const definitionOf = (metric: Metric): MetricDefinition =>
   isPercentile(metric) ? { unit: "nanos", combined: "pooled" } : OTHER_METRICS[metric];

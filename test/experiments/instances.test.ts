@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { compare, simulate, sweep } from "bokisim";
 import { afterAll, expect, test } from "vitest";
-import { sweepColumns } from "../../reports/documents/studies/sweep.ts";
+import { sweepColumns } from "../../reports/documents/studies/sweep-columns.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "bokisim-instances-"));
 afterAll(() => rmSync(folder, { recursive: true }));

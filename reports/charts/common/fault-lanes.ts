@@ -5,11 +5,7 @@
 
 import { episodesOf } from "../../../experiments/faults/episodes.ts";
 import { affectedNanos, partialLossesOf, partialOutageIn } from "../../../experiments/result/impact.ts";
-import type {
-  FaultPeriodResult,
-  VariantResult,
-  ViewChangeResult,
-} from "../../../experiments/result/result.ts";
+import type { FaultPeriodResult, ViewChangeResult } from "../../../experiments/result/result.ts";
 import { percentOf } from "../../documents/faults/effect-text.ts";
 import { faultGroups } from "../../documents/faults/faults.ts";
 import { textWidthPixels } from "../../render/font.ts";
@@ -117,11 +113,11 @@ export function faultsOfFirst(faults: FaultsShown | undefined): FaultsShown {
  * shown once. Otherwise each fault is labelled with its variant.
  */
 export function faultsOfVariants(
-  variants: readonly Pick<VariantResult, "variant" | "faults">[],
+  variants: readonly { readonly variant: string; readonly faults?: FaultsShown | undefined }[],
 ): FaultsShown {
   const all = variants.map(({ variant, faults }) => ({ variant, ...faultsOfFirst(faults) }));
   const namesOf = ({ periods }: FaultsShown): string =>
-    [...new Set(periods.map(({ fault }) => fault))].join();
+    periods.map(({ fault, fromNanos, untilNanos }) => [fault, fromNanos, untilNanos]).join();
   const first = all.find(({ periods }) => periods.length > 0) ?? all[0]!;
   if (all.every((each) => namesOf(each) === namesOf(first))) return first;
   return {

@@ -14,6 +14,7 @@ import {
   lostNanosOf,
   outagesIn,
   partialOutageIn,
+  unservedIn,
 } from "../../../experiments/result/impact.ts";
 import type { ServiceResult } from "../../../experiments/result/result.ts";
 import { MAIN_LOSS_MIN } from "../../../experiments/run/health.ts";
@@ -57,11 +58,6 @@ function recoveredNanosOf(impacts: readonly Impact[], episodes: readonly Episode
   const seen = impacts.filter(({ recovery }) => recovery.kind === "recovered");
   return seen.length === 0 ? "unknown" : Math.max(...seen.map(affectedNanos));
 }
-
-const unservedIn = ({ unserved }: Impact): number =>
-  unserved === undefined
-    ? 0
-    : Math.max(0, unserved.failed + unserved.unknown + unserved.unanswered - unserved.usual);
 
 /** Returns the operations that a fault affected. The main one or else the worst one comes first. */
 export function costsOf(episodes: readonly Episode[], main?: string): Cost[] {

@@ -5,6 +5,7 @@ import { measureFaults } from "../../../experiments/run/expectations.ts";
 import { successOf } from "../../../experiments/run/metrics.ts";
 import {
   deadlinesOf,
+  definitionOf,
   FAULT_METRICS,
   type FaultMetric,
   LATER_PERCENTILES,
@@ -25,7 +26,7 @@ const ESTIMATES = [
 ] as const;
 
 export const faultColumnName = (metric: FaultMetric): string =>
-  metric === "availability" ? metric : `${metric}Nanos`;
+  `${metric}${{ nanos: "Nanos", perSecond: "PerSecond", count: "", fraction: "" }[definitionOf(metric).unit]}`;
 
 /** Returns the column `success`, and one such as `successWithin100ms` for each deadline. */
 export const successColumns = (

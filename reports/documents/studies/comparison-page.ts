@@ -5,17 +5,18 @@ import type { ComparisonResult } from "../../../experiments/compare/comparison.t
 import type { Chart } from "../../charts/common/chart.ts";
 import { comparedValues } from "../../charts/compared-values.ts";
 import { byReplication, differences } from "../../charts/differences.ts";
+import { studyOverTime } from "../../charts/over-time.ts";
 import { tableCard } from "../../render/html-table.ts";
 import { escaped } from "../../render/html-text.ts";
 import { figures, renderPage } from "../../render/page.ts";
 import { type PictureOptions, writeWithPictures } from "../../render/pictures.ts";
-import { meanLabel } from "../metrics.ts";
 import {
+  asReported,
   explanation,
   instanceCostsTable,
   metricTable,
-  otherMetricsTable,
-  primaryMetric,
+  otherTables,
+  titleOf,
   verdicts,
 } from "./comparison.ts";
 
@@ -33,14 +34,25 @@ export async function writeComparison(
   return join(directory, "comparison.html");
 }
 
-const chartsOf = (result: ComparisonResult): Chart[] =>
-  [comparedValues(result), differences(result), byReplication(result)].filter((chart) => chart !== undefined);
+function chartsOf(given: ComparisonResult): Chart[] {
+  const result = asReported(given);
+  const overTime = studyOverTime(
+    result.variants.flatMap(({ variant, compared, timeline }) =>
+      timeline ? { variant, operation: compared[0]!.operation, timeline } : [],
+    ),
+  );
+  const values = [comparedValues(result), differences(result), byReplication(result)].flatMap(
+    (each) => each ?? [],
+  );
+  return [...overTime, ...values];
+}
 
-export function renderComparisonPage(result: ComparisonResult): string {
-  const { scenario, bokisimVersion, variants } = result;
+export function renderComparisonPage(given: ComparisonResult): string {
+  const result = asReported(given);
+  const { bokisimVersion, variants } = result;
   const charts: Chart[] = [];
   const files = [...new Set(variants.map(({ file }) => file))].join(", ");
-  const title = `${scenario}: ${meanLabel(primaryMetric(result), result.seeds.length)}`;
+  const title = titleOf(result);
   const body = `<header>
 <h1>${escaped(title)}</h1>
 ${verdicts(result)
@@ -49,10 +61,10 @@ ${verdicts(result)
 <p class="quiet facts">${escaped(explanation(result))}</p>
 </header>
 <main>
-${figures(chartsOf(result), charts)}
+${figures(chartsOf(given), charts)}
 ${tableCard(metricTable(result))}
 ${tableCard(instanceCostsTable(result))}
-${tableCard(otherMetricsTable(result))}
+${otherTables(given).map(tableCard).join("\n")}
 </main>
 <footer><p class="quiet facts">${escaped(`${files} · bokisim ${bokisimVersion}`)}</p></footer>`;
   return renderPage(title, body, charts);

@@ -8,7 +8,7 @@ import { missingShare } from "../../../experiments/run/failures.ts";
 import { isLoadBacklog } from "../../../experiments/run/health.ts";
 import { jointName } from "../../../experiments/run/operation-order.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
-import { isLatencyMetric } from "../../../scenarios/format/metrics.ts";
+import { BASELINE_METRICS, isLatencyMetric, type Metric } from "../../../scenarios/format/metrics.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { ShownEstimate } from "../../render/format.ts";
 import {
@@ -21,29 +21,59 @@ import {
 import { paragraph, textTable } from "../../render/text-table.ts";
 import { failuresCell, isMisleading } from "../failure-rates.ts";
 import { hasServiceFinding, healthCell } from "../findings.ts";
-import { asLowerBound, formatOf, meanLabel, metricName } from "../metrics.ts";
+import {
+  asLowerBound,
+  duringNotes,
+  formatOf,
+  HEADLINE_COSTS,
+  isFaultCost,
+  isWorthStating,
+  meanLabel,
+  metricName,
+} from "../metrics.ts";
 import { comparedInstancesTable } from "../run/instances.ts";
 import { warmupText } from "../run/variant.ts";
 import { changeInWords, changeOf, intervalOf, isUnclear, size } from "./changes.ts";
 import { warningSentences } from "./run-warnings.ts";
 import { studyFindings } from "./study-findings.ts";
 
-export function renderComparison(result: ComparisonResult, colour: boolean): string {
+export function renderComparison(given: ComparisonResult, colour: boolean): string {
   const colours = pc.createColors(colour);
-  const others = textTable(otherMetricsTable(result), colours);
+  const result = asReported(given);
   const instances = textTable(instanceCostsTable(result), colours);
   return [
-    colours.bold(`${result.scenario}: ${meanLabel(primaryMetric(result), result.seeds.length)}`),
+    colours.bold(titleOf(result)),
     "",
     ...verdicts(result).map((sentence) => paragraph(sentence)),
     "",
     textTable(metricTable(result), colours),
     "",
     ...(instances === "" ? [] : [instances, ""]),
-    ...(others === "" ? [] : [colours.bold("Other metrics"), "", others, ""]),
+    ...otherTables(given).flatMap((table) => [colours.bold(table.title), "", textTable(table, colours), ""]),
     colours.dim(paragraph(explanation(result))),
     "",
   ].join("\n");
+}
+
+/** Returns the comparison of some fault metrics of the most affected operation. */
+function ofCosts(result: ComparisonResult, metrics: readonly Metric[]): ComparisonResult {
+  const variants = result.variants.map((each) => ({
+    ...each,
+    compared: each.faultCosts!.filter(
+      ({ operation, metric }) => operation === each.faultCosts![0]!.operation && metrics.includes(metric),
+    ),
+  }));
+  const { operation, metric } = variants[0]!.compared[0] ?? result.metric;
+  return { ...result, metric: { operation, metric }, variants };
+}
+
+/** Returns the comparison with which the report begins. */
+export const asReported = (result: ComparisonResult): ComparisonResult =>
+  result.leadsWithFaults ? ofCosts(result, [...HEADLINE_COSTS, "availability", "faultP50"]) : result;
+
+export function titleOf(result: ComparisonResult): string {
+  const metric = primaryMetric(result);
+  return `${result.scenario}: ${result.leadsWithFaults ? `cost of the faults for ${metric.operation}` : meanLabel(metric, result.seeds.length)}`;
 }
 
 /** Returns the primary metric for a title. It lists the variants' operations if they differ. */
@@ -56,22 +86,38 @@ export const primaryMetric = ({ metric, variants }: ComparisonResult): Compariso
 export const failuresIn = ({ requestFailures, failures }: ComparedVariant): OperationFailures | undefined =>
   requestFailures ?? failures;
 
-/** The primary metric in each variant. */
+const indexesIn = ({ variants }: ComparisonResult): number[] => [...variants[0]!.compared.keys()];
+
+/** The primary metric, or the costs of the faults, in each variant. */
 export const metricTable = (result: ComparisonResult): Table =>
-  comparedTable(result, meanLabel(primaryMetric(result), result.seeds.length), [0]);
+  result.leadsWithFaults
+    ? { ...comparedTable(result, "Cost of the faults"), notes: duringNotes(result.variants) }
+    : comparedTable(result, meanLabel(primaryMetric(result), result.seeds.length), [0], true);
 
 export const instanceCostsTable = ({ variants }: ComparisonResult): Table =>
   comparedInstancesTable(variants.map(({ variant, instances }) => ({ variant, total: instances })));
 
-export const otherMetricsTable = (result: ComparisonResult): Table =>
-  comparedTable(result, "Other metrics", [...result.variants[0]!.compared.keys()].slice(1));
+export function otherTables(result: ComparisonResult): Table[] {
+  const notes = [
+    "These figures mix the time with and without faults, so they depend on the length of the run.",
+  ];
+  const tables = result.leadsWithFaults
+    ? [
+        comparedTable(ofCosts(result, BASELINE_METRICS), "Without the faults"),
+        { ...comparedTable(result, "Whole run"), notes },
+      ]
+    : [comparedTable(result, "Other metrics", indexesIn(result).slice(1))];
+  return tables.filter(({ rows }) => rows.length > 0);
+}
 
 /** One row for each variant and each of the given indexes into its compared values. */
 function comparedTable(
-  { variants, seeds }: ComparisonResult,
+  result: ComparisonResult,
   title: string,
-  indexes: readonly number[],
+  indexes: readonly number[] = indexesIn(result),
+  isMain = false,
 ): Table {
+  const { variants, seeds } = result;
   const rows = indexes.flatMap((i) =>
     variants.map((each) => ({
       ...each.compared[i]!,
@@ -81,7 +127,6 @@ function comparedTable(
       findings: each.findings ?? [],
     })),
   );
-  const isMain = indexes[0] === 0;
   return tableOf(title, rows, [
     textColumn("variant", ({ variant }) => variant),
     textColumn("metric", metricName),
@@ -127,7 +172,9 @@ export function verdicts(result: ComparisonResult): string[] {
   return [
     ...before,
     ...earlierOverloadOf(result),
-    ...differencesOf(result).sort((a, b) => Number(a.startsWith(UNCLEAR)) - Number(b.startsWith(UNCLEAR))),
+    ...statedIndexes(result)
+      .flatMap((index) => differencesOf(result, index))
+      .sort((a, b) => Number(a.startsWith(UNCLEAR)) - Number(b.startsWith(UNCLEAR))),
     ...mainOperationsOf(result),
     ...after,
     ...(result.provenance ?? []),
@@ -163,7 +210,8 @@ export function chartTitle(result: ComparisonResult): string {
   if (stopped.length > 0) return `${what} by variant: ${who(stopped)} did not recover`;
   // A variant that loses requests can have the lowest latency, so the title does not rank the variants.
   const lossy = variants.filter((each) => isMisleading(failuresIn(each)));
-  if (lossy.length > 0) return `${what} by variant: ${who(lossy)} lost requests`;
+  if (lossy.length > 0 && !isFaultCost(result.metric.metric))
+    return `${what} by variant: ${who(lossy)} lost requests`;
   if (variants.length === 2)
     return differencesOf(result)[0]!
       .replace(/; 95% CI [^)]*\)/, ")")
@@ -190,11 +238,25 @@ function unsuccessfulOf(result: ComparisonResult): string[] {
   ];
 }
 
-function differencesOf({ variants, seeds }: ComparisonResult): string[] {
+/** Two variants get a sentence for each headline cost that either has. More would get too many sentences. */
+function statedIndexes(result: ComparisonResult): number[] {
+  const { variants, leadsWithFaults } = result;
+  const isStated = ({ metric }: ComparedValue): boolean =>
+    HEADLINE_COSTS.includes(metric) &&
+    variants.some(({ faultCosts }) =>
+      isWorthStating(metric, (wanted) => faultCosts!.find((each) => each.metric === wanted)?.value.mean),
+    );
+  return indexesIn(result).filter(
+    (i) => i === 0 || (leadsWithFaults && variants.length === 2 && isStated(variants[0]!.compared[i]!)),
+  );
+}
+
+function differencesOf({ variants, seeds }: ComparisonResult, index = 0): string[] {
   const [reference] = variants;
   return variants.slice(1).map(({ variant, compared }) => {
-    const [main, base] = [compared[0]!, reference!.compared[0]!];
-    const what = metricName({ ...main, operation: jointName([main.operation, base.operation]) });
+    const [main, base] = [compared[index]!, reference!.compared[index]!];
+    const name = metricName({ ...main, operation: jointName([main.operation, base.operation]) });
+    const what = main.metric === "faultFailures" ? `the number of ${name}` : name;
     const values = `${shownValue(main).mean} with "${variant}" and ${shownValue(base).mean} with "${reference!.variant}"`;
     if (main.ofSurvivors || base.ofSurvivors) {
       const stopped = main.ofSurvivors ? variant : reference!.variant;

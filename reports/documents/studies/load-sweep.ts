@@ -18,6 +18,7 @@ import { hasVariantFactor } from "../../../experiments/sweep/variant-factor.ts";
 import {
   isLatencyMetric,
   isMetric,
+  isOfSuccesses,
   LATENCY_METRICS,
   type OperationMetric,
   shownMetric,
@@ -184,7 +185,7 @@ export function caveatAt(
   const runs = runsAt(point);
   const wanted = { ...question, operation: operationAt(point, question) };
   if (runs.some(({ service }) => isLowerBound(service, wanted))) return "not recovered";
-  return isLatencyMetric(question.metric) && hasStoppedServing(runs, wanted.operation)
+  return isOfSuccesses(question.metric) && hasStoppedServing(runs, wanted.operation)
     ? "survivors only"
     : undefined;
 }

@@ -1,30 +1,25 @@
-/** The terminal report of a sweep, and the columns of its CSV and Parquet files. */
+/** The terminal report of a sweep. */
 
 import pc from "picocolors";
 import { distinctWarnings, intervalWarnings } from "../../../experiments/compare/caveats.ts";
-import { isLowerBound, measureRun } from "../../../experiments/run/metrics.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { effectsOf } from "../../../experiments/sweep/effects.ts";
-import { measuredAt, operationAt, runsAt, type SweepQuestion } from "../../../experiments/sweep/question.ts";
+import {
+  costQuestion,
+  measuredAt,
+  operationAt,
+  runsAt,
+  type SweepQuestion,
+} from "../../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepPoint, SweepRun } from "../../../experiments/sweep/sweep-types.ts";
 import { hasVariantFactor, VARIANT_FACTOR } from "../../../experiments/sweep/variant-factor.ts";
-import {
-  deadlinesOf,
-  FAULT_METRICS,
-  isLatencyMetric,
-  LATER_PERCENTILES,
-  ORIGINAL_PERCENTILES,
-  shownWithDeadline,
-} from "../../../scenarios/format/metrics.ts";
-import { readQuantity } from "../../charts/common/setting.ts";
-import type { Blocks, Column } from "../../render/columns.ts";
+import { isLatencyMetric, shownWithDeadline } from "../../../scenarios/format/metrics.ts";
 import { formatTimes, isLargeChange } from "../../render/format.ts";
 import { firstRows, numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
 import { paragraph, shortened, textTable } from "../../render/text-table.ts";
 import { hasServiceFinding, healthCell } from "../findings.ts";
-import { formatOf, meanLabel, metricName } from "../metrics.ts";
-import { faultColumnName, successColumns } from "../run/operations.ts";
+import { formatOf, HEADLINE_COSTS, isWorthStating, meanLabel, metricName } from "../metrics.ts";
 import {
   caveatAt,
   failuresAt,
@@ -39,6 +34,7 @@ import {
 import { warningSentences } from "./run-warnings.ts";
 import { sensitivitySentences, sensitivityTable } from "./sensitivity.ts";
 import { studyFindings } from "./study-findings.ts";
+import { costTables } from "./sweep-costs.ts";
 import { lineSentences, lineTables, operationSentences } from "./sweep-lines.ts";
 
 /** The terminal shows this many points. The files have all of them. */
@@ -86,20 +82,26 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
   const what = meanLabel(question, result.seeds.length);
   const kind = isLatencyMetric(question.metric) ? "latency" : shownWithDeadline(question);
   const byVariant = hasVariantFactor(result) ? ", by variant" : "";
+  const cost = question.isChosen ? undefined : costQuestion(result);
+  const costs = cost ? costSentences(result, cost) : [];
   if (isOverLoad(result)) {
     return {
       title: `${scenario}: ${kind} vs. load${byVariant}`,
       failures,
       caveats,
       sentences: [
+        ...costs,
         ...(byVariant ? lineSentences(result, question) : [loadSentences(result, question).join(" ")]),
         ...shownOperations(result, question).flatMap((shown) =>
           shortRuns(result, { ...shown, metric: shown.metrics.at(-1)! }),
         ),
       ],
-      tables: shownOperations(result, question).flatMap((shown) =>
-        byVariant ? lineTables(result, shown) : [loadTable(result, shown)],
-      ),
+      tables: [
+        ...(cost ? costTables(result, cost) : []),
+        ...shownOperations(result, question).flatMap((shown) =>
+          byVariant ? lineTables(result, shown) : [loadTable(result, shown)],
+        ),
+      ],
     };
   }
   if (constants !== undefined) {
@@ -118,10 +120,23 @@ export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): Sw
     sentences: [
       ...rangeSentences(result, question),
       ...effectSentences(result, question),
+      ...costs.slice(1),
       ...shortRuns(result, question),
     ],
-    tables: [pointsTable(result, question)],
+    tables: cost ? costTables(result, cost) : [pointsTable(result, question)],
   };
+}
+
+/** States the range of the leading cost, and of the other costs that are not 0 everywhere. */
+function costSentences(result: SweepResult, cost: SweepQuestion): string[] {
+  const others = HEADLINE_COSTS.map((metric) => ({ ...cost, metric })).filter(
+    (each) =>
+      each.metric !== cost.metric &&
+      result.points.some((point) =>
+        isWorthStating(each.metric, (metric) => measuredAt(point, { ...cost, metric })?.mean),
+      ),
+  );
+  return [cost, ...others].flatMap((each) => rangeSentences(result, each));
 }
 
 /** States the lowest and the highest value of the metric. */
@@ -136,7 +151,7 @@ function rangeSentences(result: SweepResult, question: SweepQuestion): string[] 
   const [lowest, highest] = [sorted[0]!.point, sorted.at(-1)!.point];
   const shown = (point: SweepPoint): string => shownAt(point, question)!.mean;
   const at = (point: SweepPoint): string => `${shown(point)}${whereOf(result, point)}`;
-  const name = metricName(question);
+  const name = `${question.metric === "faultFailures" ? "The number of " : ""}${metricName(question)}`;
   if (shown(lowest) !== shown(highest)) return [`${name} ranges from ${at(lowest)} to ${at(highest)}.`];
   return [`${name} is ${lowest === highest ? at(lowest) : `${shown(lowest)} at ${sorted.length} points`}.`];
 }
@@ -263,142 +278,5 @@ export function versionSentences(result: SweepResult): string[] {
   ];
 }
 
-const versionOf = (run: SweepRun, { bokisimVersion }: SweepResult): string =>
+export const versionOf = (run: SweepRun, { bokisimVersion }: SweepResult): string =>
   run.bokisimVersion ?? bokisimVersion;
-
-const NANOS = (["mean", ...ORIGINAL_PERCENTILES, "max"] as const).map((each) => `${each}Nanos` as const);
-
-const UNIT_NAMES = {
-  nanos: "Nanos",
-  bytes: "Bytes",
-  bits: "BitsPerSecond",
-  rate: "PerSecond",
-  share: "Share",
-  factor: "Factor",
-  number: "",
-} as const;
-
-/**
- * Parses a field's values as numbers, if all are quantities of the same kind. Returns undefined otherwise.
- */
-function numbersOf(
-  written: readonly string[],
-): { readonly unit: string; readonly byText: ReadonlyMap<string, number> } | undefined {
-  const read = written.map((text) => ({ text, quantity: readQuantity(text) }));
-  const dimensions = new Set(read.map(({ quantity }) => quantity?.dimension));
-  const [dimension] = dimensions;
-  if (dimension === undefined || dimensions.size > 1) return undefined;
-  return {
-    unit: UNIT_NAMES[dimension],
-    byText: new Map(read.map(({ text, quantity }) => [text, quantity!.value])),
-  };
-}
-
-const RUNS_AT_A_TIME = 20_000;
-
-/** Splits `sweepColumns` into lazily built blocks of about `RUNS_AT_A_TIME` runs. */
-export function sweepBlocks(result: SweepResult): Blocks {
-  const { points, seeds } = result;
-  const size = Math.max(1, Math.floor(RUNS_AT_A_TIME / seeds.length));
-  // Every block must have the same columns.
-  const withInstances = hasInstances(result);
-  const deadlinesNanos = deadlinesIn(result);
-  return Array.from(
-    { length: Math.max(1, Math.ceil(points.length / size)) },
-    (_, i) => () =>
-      sweepColumns(
-        { ...result, points: points.slice(i * size, (i + 1) * size) },
-        withInstances,
-        deadlinesNanos,
-      ),
-  );
-}
-
-const INSTANCE_COLUMNS = [
-  "calls",
-  "coldCalls",
-  "rejected",
-  "started",
-  "evicted",
-  "busyGibSeconds",
-  "idleGibSeconds",
-] as const;
-
-const hasInstances = ({ points }: SweepResult): boolean =>
-  points.some(({ runs }) => runs.some((run) => run?.instances !== undefined));
-
-const deadlinesIn = ({ points }: SweepResult): number[] =>
-  deadlinesOf(points.flatMap(({ runs }) => runs.flatMap((run) => run?.deadlines ?? [])));
-
-/** Returns one row per run and operation. The columns of swept fields are named after their paths. */
-export function sweepColumns(
-  result: SweepResult,
-  withInstances = hasInstances(result),
-  deadlinesNanos = deadlinesIn(result),
-): Column[] {
-  const { over, seeds, points } = result;
-  const rows = points.flatMap(({ values, runs }) =>
-    runs.flatMap((run, i) =>
-      (run?.operations ?? []).map((operation) => ({ values, seed: seeds[i]!, run: run!, operation })),
-    ),
-  );
-  const column = (
-    name: string,
-    type: Column["type"],
-    of: (row: (typeof rows)[number]) => string | number | null,
-  ): Column => ({
-    name,
-    type,
-    values: rows.map(of),
-  });
-  return [
-    ...over.flatMap(({ path, values: written }, i) => {
-      const text = column(path, "STRING", ({ values }) => values[i]!);
-      const numbers = path === VARIANT_FACTOR ? undefined : numbersOf(written);
-      if (numbers === undefined) return [text];
-      const name = `${path}${numbers.unit}`;
-      const numeric = column(name, "DOUBLE", ({ values }) => numbers.byText.get(values[i]!)!);
-      return numbers.unit === "" ? [numeric] : [text, numeric];
-    }),
-    // A swept seed has its column already, and replaces the sweep's own seeds.
-    ...(over.some(({ path }) => path === "seed") ? [] : [column("seed", "INT64", ({ seed }) => seed)]),
-    column("operation", "STRING", ({ operation }) => operation.operation),
-    column("count", "INT64", ({ operation }) => operation.count),
-    column("failed", "INT64", ({ operation }) => operation.failed),
-    column("unknown", "INT64", ({ operation }) => operation.unknown),
-    column("throughputPerSecond", "DOUBLE", ({ operation }) => operation.throughputPerSecond),
-    ...NANOS.map((name) =>
-      column(name, "DOUBLE", ({ operation }) => (operation.count === 0 ? null : operation[name])),
-    ),
-    column("digest", "STRING", ({ run }) => run.digest),
-    column("bokisimVersion", "STRING", ({ run }) => versionOf(run, result)),
-    // These come last, because scripts may address the earlier columns by position.
-    ...LATER_PERCENTILES.map((metric) =>
-      column(
-        `${metric}Nanos`,
-        "DOUBLE",
-        ({ run, operation }) => measureRun(run, { ...operation, metric }) ?? null,
-      ),
-    ),
-    ...(withInstances ? INSTANCE_COLUMNS : []).map((name) =>
-      column(`instances.${name}`, "DOUBLE", ({ run }) => run.instances?.[name] ?? null),
-    ),
-    ...FAULT_METRICS.map((metric) =>
-      column(faultColumnName(metric), "DOUBLE", ({ run, operation }) => {
-        const wanted = { operation: operation.operation, metric };
-        // Like `operations.csv`, the file has no recovery time for an operation that did not recover.
-        return metric === "recovery" && isLowerBound(run.service, wanted)
-          ? null
-          : (measureRun(run, wanted) ?? null);
-      }),
-    ),
-    ...successColumns(deadlinesNanos).map(({ name, ...deadline }) =>
-      column(
-        name,
-        "DOUBLE",
-        ({ run, operation: { operation } }) =>
-          measureRun(run, { operation, metric: "success", ...deadline }) ?? null,
-      ),
-    ),
-  ];
-}

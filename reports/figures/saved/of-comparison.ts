@@ -11,7 +11,8 @@ import { offeredLoad, settingsIn } from "./settings.ts";
 
 export function savedComparison(result: ComparisonResult, file: string): SavedResult {
   const configurations = result.variants.map((variant): Configuration => {
-    const { compared, variedSettings: varied } = variant;
+    const { faultCosts = [], variedSettings: varied } = variant;
+    const compared = [...variant.compared, ...faultCosts];
     const load = Object.entries(varied ?? {}).filter(([path]) => isLoadField(path));
     const settings = new Map([...settingsIn(variant.settings), ...load]);
     const operations = [...new Set(compared.map(({ operation }) => operation))];

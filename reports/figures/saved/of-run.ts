@@ -10,7 +10,7 @@ import type {
 import { INSTANCE_FIGURES, measureFaults, measureOperation } from "../../../experiments/run/expectations.ts";
 import { healthOf } from "../../../experiments/run/health.ts";
 import { latencyOf } from "../../../experiments/run/latency.ts";
-import { successOf } from "../../../experiments/run/metrics.ts";
+import { successOf, withoutFaults } from "../../../experiments/run/metrics.ts";
 import { cpuUse, internalCallShare } from "../../../experiments/run/runtime-metrics.ts";
 import { isFaultMetric, isLatencyMetric, type OperationMetric } from "../../../scenarios/format/metrics.ts";
 import { INSTANCE_METRICS } from "../../../scenarios/format/scenario.ts";
@@ -63,8 +63,11 @@ function metricOf(variant: VariantResult, wanted: OperationMetric): Estimate | u
   if (metric === "success") return exactly(successOf(variant, wanted));
   if (isFaultMetric(metric)) {
     // As in `compare`, a variant without faults has no outage.
-    if (variant.faults === undefined)
-      return found?.count ? exactly(metric === "availability" ? 1 : 0) : undefined;
+    if (variant.faults === undefined) {
+      const plain = withoutFaults(metric);
+      if (typeof plain === "string") return metricOf(variant, { operation, metric: plain });
+      return found?.count ? exactly(plain) : undefined;
+    }
     const own = serviceIn(variant.faults).filter((each) => each.operation === operation);
     // An operation that did not recover has the time until the run ended, and its point is marked.
     if (metric === "recovery" && own.length > 0)

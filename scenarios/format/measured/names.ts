@@ -7,6 +7,7 @@ import {
   isFaultMetric,
   isLatencyMetric,
   isMetric,
+  isStandalone,
   METRIC_PATTERN,
   METRICS,
   type MetricUnit,
@@ -77,7 +78,7 @@ function whyMissing(
   if (isFaultMetric(metric) && !isDisturbed)
     return `${metric} measures the effect of faults, and the scenario has no faults`;
   if (operation === undefined) {
-    return isFaultMetric(metric)
+    return isStandalone(metric)
       ? undefined
       : `a measurement is named by an operation and a metric, such as ${operations[0] ?? "request"}.${shownMetric(metric)}`;
   }

@@ -17,7 +17,8 @@ import { runSweep } from "../../../experiments/sweep/sweep.ts";
 import type { Running } from "../../../models/system/run/running.ts";
 import { operationColumns } from "../../../reports/documents/run/operations.ts";
 import { renderComparison } from "../../../reports/documents/studies/comparison.ts";
-import { renderSweep, sweepColumns } from "../../../reports/documents/studies/sweep.ts";
+import { renderSweep } from "../../../reports/documents/studies/sweep.ts";
+import { sweepColumns } from "../../../reports/documents/studies/sweep-columns.ts";
 import type { HistoryEvent } from "../../../sim/metrics/recorder.ts";
 
 const CASES = Number(process.env.BOKISIM_CASES ?? 100);

@@ -12,7 +12,8 @@ import type { SweepOptions } from "../../../experiments/sweep/sweep-types.ts";
 import { loadCharts } from "../../../reports/charts/load-sweep.ts";
 import { sweepLines } from "../../../reports/charts/sweep.ts";
 import { shownOperations } from "../../../reports/documents/studies/load-sweep.ts";
-import { renderSweep, sweepColumns } from "../../../reports/documents/studies/sweep.ts";
+import { renderSweep } from "../../../reports/documents/studies/sweep.ts";
+import { sweepColumns } from "../../../reports/documents/studies/sweep-columns.ts";
 import { writeSweep } from "../../../reports/export/sweep-files.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 
