@@ -35,7 +35,7 @@ export function runOnce<Functions extends TestFunctions, Value>(
 ): Promise<Value> {
   return expectingAwait("runOnce", options, async () => {
     expectOptions("runOnce", body, options);
-    const { outcome } = await firstRun(deploymentOf(functions, options), body as Body);
+    const { outcome } = await firstRun({ ...deploymentOf(functions, options), runsOnce: true }, body as Body);
     return (outcome as { readonly value: Value }).value;
   });
 }

@@ -24,6 +24,8 @@ const ONLY_METHOD = ".Run";
 export const methodOf = (name: string): string => (name.includes(".") ? name : name + ONLY_METHOD);
 
 export interface TestDeployment {
+  /** Set for `runOnce`, which repeats the body only if it must. */
+  readonly runsOnce?: true;
   readonly functions: Functions;
   readonly options: TestOptions;
   readonly scenario: NightcoreBokiScenario;

@@ -33,6 +33,9 @@ export interface Run {
   readonly warnings: readonly string[];
   /** The source texts of the callbacks that had wrappers, but never ran as their caller. */
   readonly needlessWrappers: readonly string[];
+  /** Whether a fake got a wrapper that it did not call before its own call ended. */
+  readonly storesWrappers: boolean;
+  readonly sawWrapper: boolean;
   readonly hasConcurrentCalls: boolean;
   /** Whether the body passed before a long fault or a late request had had its effect. */
   readonly passedEarly?: boolean;
@@ -72,12 +75,15 @@ export async function runBody(
   const hasFailed = ({ outcome }: Run): boolean => "error" in outcome;
   const run = await runWith([]);
   const { needlessWrappers, warnings } = run;
-  if (!hasFailed(run) || needlessWrappers.length === 0 || run.inconclusive === "busy") return run;
+  // The caller of `runOnce` may count the body's effects, so a pass is repeated only if the body has met a wrapper.
+  const isDoubtful = hasFailed(run) || (run.storesWrappers && (run.sawWrapper || !deployment.runsOnce));
+  if (!isDoubtful || needlessWrappers.length === 0 || run.inconclusive === "busy") return run;
   // The test or the fake may compare a stored callback with the original. The two variants alternate, because state
-  // that survives a run, such as the call count of a mock, could also make a repetition pass.
-  if (hasFailed(await runWith(needlessWrappers)) || !hasFailed(await runWith([]))) return run;
+  // that survives a run, such as the call count of a mock, could also change the verdict of a repetition.
+  const agrees = (other: Run): boolean => hasFailed(other) === hasFailed(run);
+  if (agrees(await runWith(needlessWrappers)) || !agrees(await runWith([]))) return run;
   const unwrapped = await runWith(needlessWrappers);
-  return hasFailed(unwrapped)
+  return agrees(unwrapped)
     ? run
     : { ...unwrapped, warnings: [...new Set([...warnings, ...unwrapped.warnings])] };
 }
@@ -154,6 +160,8 @@ function attempt(
       wasPeriodic,
       needsV3: services.needsV3,
       needlessWrappers: [...services.wrappers].flatMap(([source, isNeeded]) => (isNeeded ? [] : source)),
+      storesWrappers: services.stored.size > 0,
+      sawWrapper: services.sawWrapper,
       warnings: [...services.warnings],
       hasConcurrentCalls: cluster.hasConcurrentCalls,
       mayVary,

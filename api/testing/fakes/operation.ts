@@ -216,10 +216,12 @@ export class Operation {
       const { calls } = known.get(callback)!;
       const call =
         calls.find((each) => each === this.services.runningCall.getStore()) ?? calls.find(isOpen) ?? this;
+      if (isOpen(call)) this.services.stored.delete(wrapper);
       return call.invoke(callback, self, given);
     };
     const { wrapper = new Proxy(callback, { apply }), calls = [] } = known.get(callback) ?? {};
     known.set(callback, { wrapper, calls: [...calls.filter(isOpen), this] });
+    this.services.stored.add(wrapper);
     return wrapper;
   }
 

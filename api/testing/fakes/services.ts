@@ -73,6 +73,10 @@ export class Services {
   readonly callbackContext: AsyncLocalStorage<InContext> = new AsyncLocalStorage();
   /** For the source text of each wrapped callback: whether it has run as its caller. */
   readonly wrappers: Map<string, boolean> = new Map();
+  /** The wrappers that their fake has not called during an operation, and may therefore have stored. */
+  readonly stored: Set<object> = new Set();
+  /** Whether the body has read such a wrapper, or has given a fake a function to compare with one. */
+  sawWrapper = false;
   /** The source texts of the callbacks that the fakes get as they are. */
   unwrapped: readonly string[] = [];
   /** Names the asynchronous calls that are not operations. */

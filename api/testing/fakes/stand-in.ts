@@ -153,6 +153,10 @@ function watched(part: Part, value: unknown, { watcher, learnt }: Services): unk
 /** The body gets the fake's own objects, and may pass them to a function. */
 function watchedForBody({ name }: Part, value: unknown): unknown {
   const services = currentServices();
+  if (services?.stored.size && !services.sawWrapper) {
+    const note = (each: object): undefined => void (services.sawWrapper ||= services.stored.has(each));
+    detachedCopy(value, () => {}, note);
+  }
   services?.watcher.watch(value, (method) =>
     services.warn(`${name}.${method}(...)`, "the body obtained that object; obtain it in the function"),
   );
@@ -212,6 +216,7 @@ function callMethod(part: Part, given: unknown[]): unknown {
   }
   const direct = (): unknown =>
     call(given.map((each) => originalOf(each, part) ?? wrapperOf(activation, each) ?? each));
+  if (activation === undefined && services?.stored.size && given.some(isFunction)) services.sawWrapper = true;
   if (activation === undefined) return callOutsideFunctions(part, direct);
   if (services === undefined)
     throw userCodeError(

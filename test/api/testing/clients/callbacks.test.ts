@@ -269,6 +269,12 @@ describe("a stored callback", () => {
     async off(handle) {
       this.handlers.delete(handle);
     },
+    has(handle) {
+      return this.handlers.has(handle);
+    },
+    async list() {
+      return [...this.handlers];
+    },
   }));
   const functions = { on: () => hub.on({ handle: handler }).then(insertTwo), off: () => hub.off(handler) };
 
@@ -279,6 +285,39 @@ describe("a stored callback", () => {
       await cluster.call("off");
       expect(hub.handlers.size).toBe(0);
     }));
+
+  test.each([
+    ["a set", () => [...hub.handlers].includes(handler)],
+    ["a method", () => hub.has(handler)],
+    ["a result", async () => (await hub.list()).includes(handler)],
+  ])("is found through %s by a test that expects its absence", async (_, isStored) => {
+    const body = (names) => async (cluster) => {
+      for (const name of names) await cluster.call(name);
+      expect(await isStored()).toBe(false);
+    };
+    await expect(runOnce(functions, body(["on"]))).rejects.toThrow("expected true to be false");
+    await runOnce(functions, body(["on", "off"]));
+  });
+
+  test("that a fault leaks is found outside the fake too", async () => {
+    let stored = new Set();
+    const bus = external("bus", () => {
+      stored = new Set();
+      return { on: async (each) => void stored.add(each), off: async (each) => void stored.delete(each) };
+    });
+    const f = () => bus.on(handler).then(() => bus.off(handler));
+    const body = (cluster) => tolerant(cluster).then(() => expect([...stored]).not.toContain(handler));
+    await checkEveryFault({ f }, body, { faults: [] });
+    await expect(checkEveryFault({ f }, body, { faults: ["timeout"] })).rejects.toThrow("not include");
+  });
+
+  test("does not make runOnce repeat a body that ignores it", async () => {
+    let runs = 0;
+    await runOnce({ f: () => hub.on({ handle: handler }) }, (cluster) =>
+      cluster.call("f").then(() => runs++),
+    );
+    expect(runs).toBe(1);
+  });
 
   test.each([(runs) => runs === 2, (runs) => runs >= 2])(
     "does not let a repetition hide a failure: %s",
