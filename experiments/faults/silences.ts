@@ -115,6 +115,12 @@ function isBlocked(
     lastWithin(viewChangesNanos, gap.earliestNanos, gap.untilNanos) === undefined &&
     !waiting.some(isMiss);
   if ((gap.isUnwanted || isAfterFaults) && nanos <= Math.min(stallNanos, lengthOf(gap) / 2)) return false;
+  // The scheduler can stall a single operation, unless the end of a fault or a view change explains its wait.
+  const isAlone = waiting.length === 1 && gap.expected < UNSERVED_MIN;
+  const isExplained = [faultEndsNanos, viewChangesNanos].some(
+    (times) => lastWithin(times, gap.earliestNanos, gap.untilNanos) !== undefined,
+  );
+  if (isAlone && !isExplained && nanos <= stallNanos) return false;
   // An overloaded system has long gaps with or without the fault.
   return nanos > 2 * gap.usualNanos && nanos > 2 * longestWaitIn(gap, baseline);
 }

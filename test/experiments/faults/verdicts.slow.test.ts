@@ -226,3 +226,11 @@ faults: [{ at: 1s, crash: leader }, { at: 1250ms, crash: clients }]`);
   ]);
   expect(summary).toContain("does not show whether append recovered");
 });
+
+test("one operation that the scheduler stalls at the start of a fault is no outage", async () => {
+  const { of } = await run(`system: abd
+duration: 2s
+workload: [{ name: w, arrival: { poisson: { rate: 60/s } } }]
+faults: [{ at: 1s, for: 1s, crash: replica-1 }]`);
+  expect(of("write")).toMatchObject({ outageNanos: 0, availability: 1 });
+});
