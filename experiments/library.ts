@@ -12,7 +12,7 @@ import { resolve } from "node:path";
 import { SHARED_EXPERIMENT_OPTIONS, warnOfUnknownOptions } from "../models/system/user-code/option-names.ts";
 import { warnOnce } from "../models/system/user-code/warn-once.ts";
 import { catalogue } from "../scenarios/format/catalogue.ts";
-import { PRECISION, REPLICATIONS, SEEDS, SENSITIVITY } from "../scenarios/format/defaults.ts";
+import { MATRIX_SEEDS, PRECISION, REPLICATIONS, SEEDS, SENSITIVITY } from "../scenarios/format/defaults.ts";
 import { readTextFileSync } from "../scenarios/format/files/text-file.ts";
 import { suggestion } from "../scenarios/format/problems.ts";
 import type { AnyScenario } from "../scenarios/format/scenario.ts";
@@ -161,6 +161,7 @@ export async function compare(
  *   Without it, the sweep varies the load.
  * - Each variant becomes one line. `variant` or `variants` selects some of them.
  * - `constantsBy: 0.2` instead varies each hardware and cost constant by 20%.
+ * - `faults: {}` instead applies each kind of fault to each role.
  * - `journal` is the file that stores finished runs. If another version of bokisim wrote to it and this
  *   version cannot continue, the result's `notContinued` gives the reason. `renew` starts a new journal.
  */
@@ -179,6 +180,7 @@ export async function sweep(
       ...RUNNER_OPTIONS,
       over: true,
       constantsBy: true,
+      faults: true,
       seeds: true,
       variant: true,
       variants: true,
@@ -204,7 +206,10 @@ export async function sweep(
     over: swept,
     metric: others.metric,
   });
-  const usual = { seeds: others.constantsBy === undefined ? SEEDS : SENSITIVITY.seeds, set: [] };
+  const usual = {
+    seeds: others.faults ? MATRIX_SEEDS : others.constantsBy === undefined ? SEEDS : SENSITIVITY.seeds,
+    set: [],
+  };
   return withWorkers({ on, cache, ...others }, (executor) =>
     runSweep(text, file, codeVersion(), { ...usual, ...others, over: swept, ...executor }),
   );

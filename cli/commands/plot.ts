@@ -34,7 +34,7 @@ internalCalls and the metrics of instances. For a CDF it takes an operation. --x
 a setting that the runs vary. For bars, it chooses the groups: variant, metric or a setting.
 
 Without these options, plot draws curves if the runs vary a number, time lines if they have faults, a
-CDF for a single run, and bars otherwise. Text is 7.5 pt at every size.
+CDF for a single run, a matrix for sweep --faults, and bars otherwise. Text is 7.5 pt, except in a matrix.
 
 The extension of --out chooses the format: .pdf, .svg, .png, .json (Vega-Lite) or .csv (the plotted
 numbers). A directory gets all five.
@@ -83,7 +83,7 @@ export function addPlot(program: Command): void {
     )
     .option(
       "--width <size>",
-      "column (3.33in), page (7in), or a length in in, cm, mm or pt (default: column)",
+      "column (3.33in), page (7in), or a length in in, cm, mm or pt (default: column; page for a matrix)",
       parseLength(2),
     )
     .option(
@@ -139,9 +139,10 @@ async function plot(paths: readonly string[], options: Options): Promise<void> {
   // A file that the user has named is always overwritten.
   for (const directory of new Set(targets.flatMap(({ directory }) => directory ?? [])))
     await expectReplaceable(directory, Object.values(FILE_NAMES));
-  const figure = await printed(planFigure(results, options), {
+  const planned = planFigure(results, options);
+  const figure = await printed(planned, {
     title: options.title,
-    widthInches: options.width ?? NAMED_INCHES.column!,
+    widthInches: options.width ?? NAMED_INCHES[planned.type === "matrix" ? "page" : "column"]!,
     heightInches: options.height,
     x: { label: options.xLabel, range: options.xRange, scale: options.xScale },
     y: { label: options.yLabel, range: options.yRange, scale: options.yScale },

@@ -5,14 +5,15 @@ import { statfs } from "node:fs/promises";
 import { basename, join } from "node:path";
 import { type Command, InvalidArgumentError } from "@commander-js/extra-typings";
 import { codeVersion } from "../../experiments/runner/code-version.ts";
+import { MATRIX_KINDS } from "../../experiments/sweep/fault-kinds.ts";
 import { parseOver, type Swept } from "../../experiments/sweep/over.ts";
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { SweepProgress } from "../../experiments/sweep/sweep-types.ts";
 import { resultJson } from "../../reports/export/result-json.ts";
-import { SEEDS, SENSITIVITY } from "../../scenarios/format/defaults.ts";
+import { MATRIX_SEEDS, SEEDS, SENSITIVITY } from "../../scenarios/format/defaults.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
 import { EXIT_INTERRUPTED, EXPERIMENT_EXIT_CODES_HELP } from "../exit-codes.ts";
-import { interruptSignal } from "../interrupt.ts";
+import { interruptSignal, withInterrupt } from "../interrupt.ts";
 import { invariantStatus } from "../invariants.ts";
 import { expectReplaceable, prepareReport, print, printJson, printReport, printToStderr } from "../output.ts";
 import { preload } from "../preload.ts";
@@ -27,6 +28,10 @@ import { JOBS_HELP, ON_HELP, withWorkers } from "../workers.ts";
 interface Options {
   readonly over?: readonly Swept[] | undefined;
   readonly sensitivity?: number | true | undefined;
+  readonly faults?: true | undefined;
+  readonly role?: readonly string[] | undefined;
+  readonly kind?: readonly string[] | undefined;
+  readonly faultDuration?: string | undefined;
   readonly seeds?: number | undefined;
   readonly metric?: string | undefined;
   readonly seed?: number | undefined;
@@ -54,6 +59,9 @@ own fields.
 --sensitivity shows which hardware constants the result depends on. These are the measured or estimated
 settings under costs, network and cluster. Constants that the scenario does not use are skipped.
 
+--faults applies one fault at a time to one process of each role, and ranks the faults by their cost. It
+leaves out the scenario's own faults, checks invariants, and lengthens the run if recovery needs that.
+
 --over takes a list (cluster.storages=3,5,9) or a range with a number of steps
 (boki.globalCut=50us..2ms:log:8, or :lin:8). All points use the same seeds.
 
@@ -69,6 +77,7 @@ Examples:
   bokisim sweep published-hotelreservation
   bokisim sweep nightcore-against-rpc
   bokisim sweep published-hotelreservation --sensitivity
+  bokisim sweep fault-matrix --faults --kind crash,delay
   bokisim sweep quickstart --over boki.globalCut=100us..2ms:log:5 --seeds 5
   bokisim sweep quickstart --over boki.localCut=100us,1ms --over boki.globalCut=100us,1ms --metric append.p50
   duckdb -c "select * from 'out/sweep-quickstart/sweep.parquet'"
@@ -77,9 +86,9 @@ ${EXPERIMENT_EXIT_CODES_HELP}`;
 export function addSweep(program: Command, services: Services, finish: (status: number) => void): void {
   program
     .command("sweep")
-    .summary("run a scenario over a range of loads or settings")
+    .summary("run a scenario over a range of loads, settings or faults")
     .description(
-      "Run a scenario over a range of loads, settings or hardware constants, with several seeds for each point.",
+      "Run a scenario over a range of loads, settings, hardware constants or faults, with several seeds for each point.",
     )
     .argument("<file>", "scenario file or built-in scenario name")
     .option(
@@ -92,14 +101,25 @@ export function addSweep(program: Command, services: Services, finish: (status: 
       "lower and raise each hardware constant by this fraction, one at a time (default: 20%)",
       parseSensitivity,
     )
+    .option("--faults", "apply each kind of fault to each role, and show the costs as a matrix")
+    .option("--role <names>", "with --faults: only these roles, such as primary,storage", collectNames)
+    .option(
+      "--kind <names>",
+      `with --faults: only some of ${Object.keys(MATRIX_KINDS).join(", ")}`,
+      collectNames,
+    )
+    .option(
+      "--fault-duration <time>",
+      "with --faults: length of each fault (default: outlasts failure detection)",
+    )
     .option(
       "--seeds <number>",
-      `runs per point, one per seed (default: ${SEEDS}; ${SENSITIVITY.seeds} with --sensitivity)`,
+      `runs per point, one per seed (default: ${SEEDS}; ${SENSITIVITY.seeds} with --sensitivity; ${MATRIX_SEEDS} with --faults)`,
       parseInteger(1),
     )
     .option(
       "--metric <metric>",
-      "metric for tables and charts, such as append.p99 (default: p99 of the main operation)",
+      "metric for tables and charts, such as append.p99 (default: the cost of the faults, or else p99 of the main operation)",
     )
     .option("--seed <number>", "first seed (default: the scenario's)", parseInteger(0))
     .option("--set <path=value>", "override a scenario field in all runs; can be repeated", collectSetting)
@@ -110,7 +130,7 @@ export function addSweep(program: Command, services: Services, finish: (status: 
     .option("--no-cache", NO_CACHE_HELP)
     .option(
       "--out <directory>",
-      "directory for the report and finished runs (default: out/sweep-<file>[-load|-sensitivity])",
+      "directory for the report and finished runs (default: out/sweep-<file>[-load|-sensitivity|-faults])",
       parseDirectory,
     )
     .option(
@@ -127,7 +147,10 @@ export function addSweep(program: Command, services: Services, finish: (status: 
 async function sweep(services: Services, name: string, options: Options): Promise<number> {
   const file = await scenarioFile(services, name, options);
   const text = await readInput(file);
-  const { over, sensitivity } = options;
+  const { over, sensitivity, role: roles, kind: kinds, faultDuration: duration } = options;
+  const faults = options.faults && { roles, kinds, duration };
+  if (!faults && (roles ?? kinds ?? duration) !== undefined)
+    throw new InputError("--role, --kind and --fault-duration apply only with --faults.");
   const [{ runSweep, selectionOf }, { questionOf }] = await Promise.all([
     import("../../experiments/sweep/sweep.ts"),
     import("../../experiments/sweep/question.ts"),
@@ -136,7 +159,13 @@ async function sweep(services: Services, name: string, options: Options): Promis
   const plain = name.replace(/^.*[\\/]/, "").replace(/\.ya?ml$/, "");
   // Each variant has a separate journal.
   const what = [plain, ...new Set(options.variant)].join("-");
-  const kind = sensitivity !== undefined ? "-sensitivity" : over === undefined ? "-load" : "";
+  const kind = faults
+    ? "-faults"
+    : sensitivity !== undefined
+      ? "-sensitivity"
+      : over === undefined
+        ? "-load"
+        : "";
   const selection = { over, set: options.set ?? [], ...selectionOf({ variants: options.variant }) };
   const directory = options.out ?? (await sweepDirectory(`sweep-${what}${kind}`, text, file, selection));
   const journal = journalIn(directory);
@@ -153,37 +182,43 @@ async function sweep(services: Services, name: string, options: Options): Promis
   warnOfUnusedFieldsIn("sweep", [{ file, text }], options);
   // A sweep writes files even with --json.
   const cache = await openSharedCache({ ...options, json: undefined }, await cacheLimits(directory));
-  const result = await withWorkers(options, (pool) => {
-    const { jobs, workers, ...pace } = withCache(pool, cache);
-    const sweeping = runSweep(text, file, codeVersion(), {
-      ...selection,
-      ...(sensitivity === undefined
-        ? { seeds: options.seeds ?? SEEDS }
-        : {
-            constantsBy: sensitivity === true ? SENSITIVITY.share : sensitivity,
-            seeds: options.seeds ?? SENSITIVITY.seeds,
-          }),
-      seed: options.seed,
-      metric: options.metric,
-      jobs,
-      workers,
-      journal,
-      renew: options.renew,
-      signal: interruptSignal(),
-      onDamaged: (lines) =>
-        printToStderr(
-          `${journal}: cannot read ${lines.length === 1 ? "line" : "lines"} ${lines.join(", ")}. The affected runs will be repeated.\n`,
-        ),
-      onStale: () =>
-        printToStderr(
-          `${journal}: a module passed to --load now gives different results, so all runs will be repeated.\n`,
-        ),
-      onChecked: options.quiet === true ? undefined : validationProgress(),
-      onRun: options.quiet === true ? undefined : runProgress(pace),
-    });
-    void loadReports();
-    return sweeping;
-  });
+  // A matrix has no result until it knows its rows. Any other sweep reports its saved runs, however long that takes.
+  const interruptible: typeof withInterrupt = faults ? withInterrupt : (work) => work(interruptSignal());
+  const result = await interruptible((signal) =>
+    withWorkers(options, (pool) => {
+      const { jobs, workers, ...pace } = withCache(pool, cache);
+      const sweeping = runSweep(text, file, codeVersion(), {
+        ...selection,
+        ...(sensitivity === undefined
+          ? { seeds: options.seeds ?? (faults ? MATRIX_SEEDS : SEEDS) }
+          : {
+              constantsBy: sensitivity === true ? SENSITIVITY.share : sensitivity,
+              seeds: options.seeds ?? SENSITIVITY.seeds,
+            }),
+        faults,
+        seed: options.seed,
+        metric: options.metric,
+        jobs,
+        workers,
+        journal,
+        renew: options.renew,
+        signal,
+        onDamaged: (lines) =>
+          printToStderr(
+            `${journal}: cannot read ${lines.length === 1 ? "line" : "lines"} ${lines.join(", ")}. The affected runs will be repeated.\n`,
+          ),
+        onStale: () =>
+          printToStderr(
+            `${journal}: a module passed to --load now gives different results, so all runs will be repeated.\n`,
+          ),
+        onChecked: options.quiet === true ? undefined : validationProgress(),
+        onRun: options.quiet === true ? undefined : runProgress(pace),
+      });
+      void loadReports();
+      return sweeping;
+    }),
+  );
+  if (result === "interrupted") return EXIT_INTERRUPTED;
   printReuse(cache, options);
   await cache?.close(true);
   const question = questionOf(result, options.metric);
@@ -275,6 +310,11 @@ function parseSensitivity(text: string): number {
 const collectVariant = (name: string, previous: readonly string[] = []): readonly string[] => [
   ...previous,
   name,
+];
+
+const collectNames = (text: string, previous: readonly string[] = []): readonly string[] => [
+  ...previous,
+  ...text.split(",").map((name) => name.trim()),
 ];
 
 function collectOver(text: string, previous: readonly Swept[] | undefined): readonly Swept[] {

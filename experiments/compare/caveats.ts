@@ -21,11 +21,13 @@ export const warningKey = (warning: string): string =>
  * Returns each warning of the runs once, with the figures of the first run that raised it. One that few of many
  * runs raised may be noise, so it has their number. @internal
  */
-export function distinctWarnings(runs: readonly Pick<RunFigures, "warnings">[]): string[] {
+export function distinctWarnings(runs: readonly Pick<RunFigures, "warnings">[], runsMin = 1): string[] {
   const all = runs.flatMap(({ warnings = [] }) => warnings);
-  return [...groupBy(all, warningKey).values()].map(({ 0: first, length }) =>
-    length < runs.length ? `${first} (In ${length} of ${runs.length} runs.)` : first!,
-  );
+  return [...groupBy(all, warningKey).values()]
+    .filter(({ length }) => length >= runsMin)
+    .map(({ 0: first, length }) =>
+      length < runs.length ? `${first} (In ${length} of ${runs.length} runs.)` : first!,
+    );
 }
 
 /** Warns if a latency that the user named is a whole request in some variants and one step in others. @internal */

@@ -83,6 +83,7 @@ export function measure(run: WatchedReplication, stoppedAfterNanos: Nanos | unde
     twin = run.twin.finish(simulation.nowNanos);
     return twin.timelines;
   });
+  if (run.spec.sharedTwin?.isNeeded) run.twin.finish(simulation.nowNanos);
   const waiting = waitingIn(running, killed);
   const boundariesNanos = [warmupNanos, ...faultBoundaries(faults?.periods ?? [])];
   const counted = new Set(unanswered.map(({ operation }) => operation));

@@ -26,8 +26,11 @@ export interface ReplicationSpec {
   readonly points?: number;
   /** Ends the run early once it is certain to miss one of these bounds. */
   readonly stopAtMiss?: readonly LatencyBound[];
-  /** Present if a cache stores twin runs. `known` is the one that it has for this scenario and seed. */
-  readonly sharedTwin?: { readonly known: TwinRun | undefined };
+  /**
+   * Present if runs share their twins. `known` is the one for this scenario and seed. With `isNeeded`, other runs wait
+   * for the twin, so this run simulates it in any case.
+   */
+  readonly sharedTwin?: { readonly known: TwinRun | undefined; readonly isNeeded?: true };
 }
 
 export interface ReplicationProgress {

@@ -14,5 +14,5 @@ export interface TwinRun extends RunRecord {
 const SHARED_COMPLETIONS_MAX = 2e6;
 
 /** @internal */
-export const isWorthSharing = ({ timelines }: TwinRun): boolean =>
-  sum(timelines.map(({ atNanos }) => atNanos.length)) <= SHARED_COMPLETIONS_MAX;
+export const isWorthSharing = ({ timelines }: TwinRun, completionsMax = SHARED_COMPLETIONS_MAX): boolean =>
+  sum(timelines.map(({ atNanos }) => atNanos.length)) <= completionsMax;

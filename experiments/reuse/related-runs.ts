@@ -8,7 +8,7 @@ import type { TwinRun } from "../replication/twin-run.ts";
 import type { CacheEntries, WorkName } from "../runner/workers.ts";
 import { taskOf } from "./run-task.ts";
 
-type Compute = (task: ReplicationSpec) => Promise<ReplicationResult>;
+export type Compute = (task: ReplicationSpec) => Promise<ReplicationResult>;
 
 const TWIN: WorkName = { name: "twin" };
 
@@ -29,13 +29,16 @@ export async function reuseRelated(
   return result;
 }
 
+export const twinTaskOf = ({ scenario, seed }: ReplicationSpec): ReplicationSpec =>
+  taskOf({ scenario: twinOf(scenario), seed, replication: 0, mode: "fast" });
+
 /** Variants that differ only in their faults have the same twin. */
 async function withSharedTwin(
   task: ReplicationSpec,
   entries: CacheEntries,
   compute: Compute,
 ): Promise<ReplicationResult> {
-  const twinTask = taskOf({ scenario: twinOf(task.scenario), seed: task.seed, replication: 0, mode: "fast" });
+  const twinTask = twinTaskOf(task);
   const known = await entries.get<TwinRun>(TWIN, twinTask);
   const { newTwin, ...result } = await compute({ ...task, sharedTwin: { known } });
   if (newTwin !== undefined) await entries.put(TWIN, twinTask, newTwin);

@@ -10,6 +10,7 @@ import { type RunKey, type VariantKey, variantKeyOf } from "./journal-lines.ts";
 import { linesOver } from "./lines.ts";
 import { loadLines, loadValue, withMeasurements } from "./load-points.ts";
 import type { Swept } from "./over.ts";
+import type { SweptFaults } from "./result.ts";
 import { applicationsHash, overridesAt, type Subject } from "./subject.ts";
 import { SweepError } from "./sweep-error.ts";
 import type { SweepOptions, SweepPoint } from "./sweep-types.ts";
@@ -23,9 +24,14 @@ const RUNS_MAX = 1_000_000;
 const POINTS_AT_A_TIME = 20;
 
 /** One combination of values and the settings that produce it. */
-export interface Point extends Omit<RunKey, "seed">, Pick<SweepPoint, "values" | "load">, StudiedScenario {
+export interface Point
+  extends Omit<RunKey, "seed">,
+    Pick<SweepPoint, "values" | "load" | "commands">,
+    StudiedScenario {
   /** The label shown in progress output: `boki.globalCut=100us cluster.storages=3`. */
   readonly label: string;
+  /** Replaces `settings` if they depend on the seed, as the name of an elected leader does. */
+  readonly settingsFor?: (seed: number) => readonly string[];
 }
 
 /** The swept fields and the points to run. */
@@ -33,11 +39,15 @@ export interface Plan {
   readonly over: readonly Swept[];
   readonly points: readonly Point[];
   readonly warnings?: readonly string[];
+  readonly faults?: SweptFaults;
 }
+
+export const seedsOf = ({ scenario }: Subject, { seed = scenario.seed, seeds }: SweepOptions): number[] =>
+  Array.from({ length: seeds }, (_, i) => seed + i);
 
 export const runOf = (point: Point, seed: number): RunKey => ({
   ...variantKeyOf(point),
-  settings: point.settings,
+  settings: point.settingsFor?.(seed) ?? point.settings,
   seed,
   applications: point.applications,
 });
@@ -89,12 +99,12 @@ export async function gridPlan(
   return { over, points, warnings };
 }
 
-const variantFactor = (lines: readonly { readonly name: string }[]): Swept => ({
+export const variantFactor = (lines: readonly { readonly name: string }[]): Swept => ({
   path: VARIANT_FACTOR,
   values: lines.map(({ name }) => name),
 });
 
-function chosenVariants(
+export function chosenVariants(
   { scenario, file }: Subject,
   { variants: names }: Pick<SweepOptions, "variants">,
 ): readonly VariantOf<AnyScenario>[] {

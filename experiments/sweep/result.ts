@@ -15,6 +15,15 @@ export interface SweptConstants {
   readonly unused: readonly string[];
 }
 
+/** The times of every run of a fault matrix, counted from the start of the warm-up. */
+export interface SweptFaults {
+  readonly atNanos: number;
+  readonly forNanos: number;
+  readonly endNanos: number;
+  /** Whether the runs of all variants checked invariants. */
+  readonly invariantsChecked: boolean;
+}
+
 export interface SweepResult {
   readonly format: "bokisim-sweep-1";
   readonly bokisimVersion: string;
@@ -32,6 +41,8 @@ export interface SweepResult {
    * constant.
    */
   readonly constants?: SweptConstants;
+  /** Present only in a fault matrix. The last two entries of `over` are then "role" and "fault". */
+  readonly faults?: SweptFaults;
   /** The operations that the scenario is known to have. Present only if no run has finished. */
   readonly operations?: readonly string[];
   /** Warnings about the settings that the study varies. Absent if there are none. */

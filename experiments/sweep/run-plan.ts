@@ -23,7 +23,7 @@ import {
 } from "./journal.ts";
 import { type FinishedRun, type JournalHead, keyOf, type RunKey, variantKeyOf } from "./journal-lines.ts";
 import { longestFirst } from "./longest-first.ts";
-import { loadPoint, type Plan, runOf } from "./plan.ts";
+import { loadPoint, type Plan, runOf, seedsOf } from "./plan.ts";
 import { readQuestion, type SweepQuestion } from "./question.ts";
 import type { SweepResult } from "./result.ts";
 import { applicationsHash, isJournalOf, runOnce, type Subject } from "./subject.ts";
@@ -72,8 +72,8 @@ export async function runPlan(
   const isOther = before !== undefined && !isJournalOf(before.head, requested);
   const subject = isOther && !renew ? journalSubject(before, requested, version, options) : requested;
   expectMetric(subject, options);
-  const { over, points, warnings: planWarnings = [] } = await planOf(subject);
-  const seeds = Array.from({ length: options.seeds }, (_, i) => (options.seed ?? subject.scenario.seed) + i);
+  const { over, points, faults, warnings: planWarnings = [] } = await planOf(subject);
+  const seeds = seedsOf(subject, options);
   const wanted = seeds.flatMap((seed) =>
     points.map((point) => ({
       ...runOf(point, seed),
@@ -89,7 +89,7 @@ export async function runPlan(
     head: headOf(requested, version, options),
     wanted,
     question,
-    chartedSeeds: seeds.slice(0, points.length <= CHARTED_POINTS_MAX ? 1 : 0),
+    chartedSeeds: faults ? seeds : seeds.slice(0, points.length <= CHARTED_POINTS_MAX ? 1 : 0),
   };
 
   let finished = before ?? emptyJournal(execution.head);
@@ -114,7 +114,9 @@ export async function runPlan(
       values: point.values,
       runs: seeds.map((seed) => usableRun(execution, finished, runOf(point, seed))?.run),
       ...(point.load && { load: point.load }),
+      ...(point.commands && { commands: point.commands }),
     })),
+    ...(faults && { faults }),
     ...(operations !== undefined && { operations }),
     ...(warnings.length > 0 && { warnings }),
     stopped: missing > 0,

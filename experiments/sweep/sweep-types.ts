@@ -8,6 +8,16 @@ import type { Swept } from "./over.ts";
 
 export type SweepMetric = Metric;
 
+/** Narrows a fault matrix, and sets the length of its faults. */
+export interface FaultMatrixOptions {
+  /** The rows, such as `primary`. Default: all. */
+  readonly roles?: readonly string[] | undefined;
+  /** The columns, such as `crash`. Default: all. */
+  readonly kinds?: readonly string[] | undefined;
+  /** The length of each fault, such as `2s`. By default, it outlasts failure detection. */
+  readonly duration?: string | undefined;
+}
+
 export interface SweepOptions {
   /**
    * The fields to vary. If undefined, the sweep varies the load, or the constants if `constantsBy` is set.
@@ -18,7 +28,9 @@ export interface SweepOptions {
    * fraction.
    */
   readonly constantsBy?: number | undefined;
-  /** The number of seeds for each point. Default: 3, or 2 with `constantsBy`. */
+  /** Applies each kind of fault to each role, instead of varying fields. `{}` selects the whole matrix. */
+  readonly faults?: FaultMatrixOptions | undefined;
+  /** The number of seeds for each point. Default: 3, or 2 with `constantsBy`, or 1 with `faults`. */
   readonly seeds: number;
   readonly seed?: number | undefined;
   /** The `--set` values that apply to all runs. */
@@ -96,4 +108,6 @@ export interface SweepPoint {
   readonly runs: readonly MadeRun[];
   /** Present only in a load sweep. */
   readonly load?: PointLoad;
+  /** Only in a fault matrix: for each of `seeds`, the command line that repeats the run. */
+  readonly commands?: readonly string[];
 }

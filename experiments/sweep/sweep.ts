@@ -6,6 +6,7 @@
 
 import { dirname } from "node:path";
 import { makeDirectory } from "../../scenarios/format/files/atomic-write.ts";
+import { withOneTwin } from "../reuse/one-twin.ts";
 import { expectSeeds } from "../run/seeds.ts";
 import {
   constantsPlan,
@@ -14,6 +15,7 @@ import {
   type SensitivitySpec,
   sensitivitySpec,
 } from "./constants-plan.ts";
+import { faultPlan } from "./fault-plan.ts";
 import { gridPlan, loadPlan } from "./plan.ts";
 import type { SweepResult } from "./result.ts";
 import { type PlanOf, type PlanOptions, runPlan } from "./run-plan.ts";
@@ -34,12 +36,18 @@ export async function runSweep(
   const options = { ...given, ...selectionOf(given) };
   expectSeeds("--seeds", options.seeds);
   if (options.constantsBy !== undefined) expectConstants(options);
+  if (options.faults && (options.over ?? options.constantsBy) !== undefined)
+    throw new SweepError(
+      "--faults cannot be combined with --over or --sensitivity. To compare settings, add variants",
+    );
   await makeDirectory(dirname(options.journal));
-  const { over, seeds, seed, variant, variants, constantsBy } = options;
-  const optionsKey = JSON.stringify({ over, seeds, seed, variant, variants, constantsBy });
+  const { over, seeds, seed, variant, variants, constantsBy, faults } = options;
+  const optionsKey = JSON.stringify({ over, seeds, seed, variant, variants, constantsBy, faults });
   const alone: Sweep = (planOf, changed = {}) =>
     runPlan(text, file, version, { ...options, optionsKey, ...changed }, planOf);
   if (constantsBy !== undefined) return sweepConstants(alone, constantsBy, options);
+  if (faults)
+    return alone((subject) => faultPlan(subject, options), { workers: withOneTwin(options.workers) });
   return alone((subject) =>
     over === undefined ? loadPlan(subject, options) : gridPlan(subject, over, options),
   );

@@ -3,7 +3,7 @@
 import { FOREVER, type Nanos } from "../../sim/units.ts";
 import type { HealthCheckConfig } from "../applications/health-checks.ts";
 import type { ApplicationScenario } from "../applications/hosting/scenario.ts";
-import { selectService } from "../applications/hosting/service-selector.ts";
+import { applicationRows, selectService } from "../applications/hosting/service-selector.ts";
 import { deploymentOf, runningApplication } from "../applications/hosting/start.ts";
 import { hostsApplications, storeFaults } from "../applications/hosting/system.ts";
 import { hotKeyLimit } from "../applications/hosting/throttled-keys.ts";
@@ -93,6 +93,10 @@ function baseline(
         diagnose: () => diagnoseReplicas(simulation, scenario.application),
       };
     },
+    faultRoles: ({ detectionNanos = 0, probeTimeoutNanos = 0 }) => ({
+      rowsOf: applicationRows,
+      detectionNanos: detectionNanos + probeTimeoutNanos,
+    }),
     scenarioFaults: (scenario) => [
       ...targets.flatMap((target) => [{ crash: target }, { pause: target }, { reset: target }]),
       ...storeFaults(scenario),

@@ -8,6 +8,7 @@ import { HISTORY_OBSERVATIONS } from "./client/call-order.ts";
 import { historyLines } from "./client/history-lines.ts";
 import { brokenLogAssumptions } from "./deployment/broken-assumptions.ts";
 import { COSTS } from "./deployment/costs.ts";
+import { logFaultRoles } from "./deployment/fault-roles.ts";
 import { LOG_PHASES } from "./deployment/phases.ts";
 import { startBoki } from "./deployment/start.ts";
 import { BOKI_CORE } from "./explore/core.ts";
@@ -72,6 +73,7 @@ export const boki: FuzzTarget<LogCase, BokiScenario> = {
   reconfigurations: (scenario) => scenario.reconfigurations,
   historyLines,
   historyObservations: HISTORY_OBSERVATIONS,
+  faultRoles: (scenario) => logFaultRoles(scenario.boki),
   fuzz: BOKI_FUZZING,
   brokenAssumptions: ({ cluster, boki, network, defects }, periods) =>
     brokenLogAssumptions({ population: cluster, settings: boki, network, defects }, periods),

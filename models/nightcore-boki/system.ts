@@ -4,12 +4,14 @@
  */
 
 import { COSTS as APPLICATION_COSTS } from "../applications/costs.ts";
+import { applicationRows } from "../applications/hosting/service-selector.ts";
 import { hostsApplications, storeFaults } from "../applications/hosting/system.ts";
 import { hotKeyLimit } from "../applications/hosting/throttled-keys.ts";
 import { callTimeoutWarnings } from "../applications/hosting/warnings.ts";
 import { HISTORY_OBSERVATIONS } from "../boki/client/call-order.ts";
 import { historyLines } from "../boki/client/history-lines.ts";
 import { COSTS as LOG_COSTS } from "../boki/deployment/costs.ts";
+import { logFaultRoles } from "../boki/deployment/fault-roles.ts";
 import { COSTS as RUNTIME_COSTS } from "../nightcore/deployment/costs.ts";
 import { NIGHTCORE_SETTINGS } from "../nightcore/protocol/config.ts";
 import { engineAborts, methodsCrashedBy, NIGHTCORE_SCALING, TRANSIENT_FAULTS } from "../nightcore/system.ts";
@@ -60,6 +62,14 @@ export const nightcoreBoki: FuzzTarget<CombinedCase, NightcoreBokiScenario> = {
   historyObservations: HISTORY_OBSERVATIONS,
   methodsCrashedBy,
   brokenAssumptions,
+  faultRoles({ log: { boki }, network }) {
+    const log = logFaultRoles(boki);
+    return {
+      ...log,
+      rowsOf: (process) => log.rowsOf(process) ?? applicationRows(process),
+      detectionNanos: Math.max(log.detectionNanos, network.keepAliveNanos),
+    };
+  },
   // Replacing a crashed node of the log takes seconds, so a scenario that is long enough lists such crashes
   // itself.
   scenarioFaults: (scenario) => [

@@ -1,6 +1,7 @@
 /** Nightcore as a `System`. The roles are in the folders next to this file (docs/models/nightcore.md). */
 
 import type { ApplicationScenario } from "../applications/hosting/scenario.ts";
+import { applicationRows } from "../applications/hosting/service-selector.ts";
 import {
   HOST_SCALING,
   hostsApplications,
@@ -82,6 +83,7 @@ export const nightcore: FuzzTarget<RuntimeCase, NightcoreScenario> = {
   explored: nightcoreCore,
   presentation: { ...hosting.presentation, picture: RUNTIME_PICTURE },
   methodsCrashedBy,
+  faultRoles: ({ network }) => ({ rowsOf: applicationRows, detectionNanos: network.keepAliveNanos }),
   scenarioFaults: (scenario) => [
     ...TRANSIENT_FAULTS,
     ...storeFaults(scenario),

@@ -15,6 +15,7 @@ import type { Nanos } from "../../sim/units.ts";
 import type { Bug } from "./bugs.ts";
 import type { AnyDefinition, Conflict } from "./definition.ts";
 import type { DecisionName } from "./design/decisions.ts";
+import type { FaultRoles } from "./fault-roles.ts";
 import type { Case } from "./fuzz/case.ts";
 import type { Fuzzing } from "./fuzz/fuzzing.ts";
 import type { Phases } from "./phases.ts";
@@ -105,6 +106,9 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
    * formats the calls as lines for `bokisim check`, with times that count from `startNanos`.
    */
   recordCalls?(scenario: S, simulation: Simulation): (startNanos: Nanos) => string[];
+
+  /** Describes the rows of `sweep --faults`. Default: one row for each role of a process. @internal */
+  faultRoles?(scenario: S): FaultRoles;
 
   /** The fault model and case generator behind `fuzz --system`. */
   readonly fuzz?: Fuzzing<C>;

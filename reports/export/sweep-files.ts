@@ -8,6 +8,7 @@ import type { Chart } from "../charts/common/chart.ts";
 import { loadCharts } from "../charts/load-sweep.ts";
 import { sensitivityChart } from "../charts/sensitivity.ts";
 import { sweepEffects, sweepHeatMap, sweepLines } from "../charts/sweep.ts";
+import { cellSections, matrixCharts } from "../documents/studies/fault-matrix-page.ts";
 import { shownOperations } from "../documents/studies/load-sweep.ts";
 import { sensitivities } from "../documents/studies/sensitivity.ts";
 import { isOverLoad, missingRuns, sweepSummaryOf, versionSentences } from "../documents/studies/sweep.ts";
@@ -38,6 +39,7 @@ export async function writeSweep(
 }
 
 function chartsOf(result: SweepResult, question: SweepQuestion): Chart[] {
+  if (result.faults) return matrixCharts(result, question.isChosen && question);
   const charts = isOverLoad(result)
     ? shownOperations(result, question).flatMap((shown) => loadCharts(result, shown))
     : result.constants !== undefined
@@ -58,7 +60,7 @@ export function renderSweepPage(result: SweepResult, question: SweepQuestion): s
   const charts: Chart[] = [];
   const facts = [
     `${points.length} points`,
-    `seeds ${seeds[0]} to ${seeds.at(-1)}`,
+    seeds.length === 1 ? `seed ${seeds[0]}` : `seeds ${seeds[0]} to ${seeds.at(-1)}`,
     ...(stopped ? [notContinued ? missingRuns(result) : "stopped early"] : []),
   ].join(" · ");
   const body = `<header>
@@ -71,7 +73,7 @@ ${versionSentences(result)
 </header>
 <main>
 ${figures(chartsOf(result, question), charts)}
-${tables.map(tableCard).join("\n")}
+${result.faults ? cellSections(result, question.isChosen && question, charts) : tables.map(tableCard).join("\n")}
 </main>
 <footer><p class="quiet facts">${escaped(`${file} · bokisim ${bokisimVersion}`)}</p></footer>`;
   return renderPage(title, body, charts);

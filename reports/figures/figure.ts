@@ -5,7 +5,7 @@ import type { FaultsShown } from "../charts/common/fault-lanes.ts";
 import type { Dimension } from "../charts/common/setting.ts";
 import type { Caveat } from "./saved/configuration.ts";
 
-export const FIGURE_TYPES = ["curves", "bars", "cdf", "timeline"] as const;
+export const FIGURE_TYPES = ["curves", "bars", "cdf", "timeline", "matrix"] as const;
 export type FigureType = (typeof FIGURE_TYPES)[number];
 
 export interface FigurePoint {
@@ -29,6 +29,15 @@ export interface FigurePoint {
   readonly isPale?: boolean;
   /** Set if a curve's point has only a marker, or only a place on the line. */
   readonly only?: "marker" | "line";
+  /** Only in a matrix. `place` orders the columns, and `harm` sets the colour, from 0 to 1. */
+  readonly cell?: {
+    readonly column: string;
+    readonly place: number;
+    readonly lines: readonly [value: string, remark: string];
+    readonly harm: number;
+    readonly cost: string;
+    readonly link: string;
+  };
 }
 
 export interface FigureAxis {
@@ -61,4 +70,4 @@ export const namesIn = ({ points }: Pick<Figure, "points">, field: "series" | "g
 ];
 
 /** The numbers of markers and of dashes that are distinguishable without colour. */
-export const SERIES_MAX = { curves: 12, bars: 12, cdf: 8, timeline: 8 } as const;
+export const SERIES_MAX = { curves: 12, bars: 12, cdf: 8, timeline: 8, matrix: Infinity } as const;

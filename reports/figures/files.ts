@@ -78,7 +78,7 @@ function columnsOf({ figure: { points, type }, drawing }: PrintedFigure): Column
     text("group", ({ group }) => group),
     text("variant", ({ variant }) => variant),
     text("metric", ({ metric }) => metric),
-    ...(type === "bars" ? [] : axis("x")),
+    ...(type === "bars" || type === "matrix" ? [] : axis("x")),
     ...axis("y"),
     text("source", ({ isMeasured }) => (isMeasured ? "measured" : "simulated")),
     text("caveat", ({ caveat, isMeasured }) => (caveat === undefined || isMeasured ? "" : CAVEATS[caveat])),

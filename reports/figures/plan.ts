@@ -6,6 +6,7 @@ import { arrange, type Cell } from "./arrange.ts";
 import { defaultBars, defaultCurves, defaultType, defaultX, hasDetails, measuredParts } from "./defaults.ts";
 import { cdf, timeline } from "./detail-points.ts";
 import { type Figure, type FigureType, namesIn, SERIES_MAX } from "./figure.ts";
+import { requestedMatrix } from "./matrix-points.ts";
 import type { SavedResult } from "./saved/configuration.ts";
 import { renamed, selected } from "./select.ts";
 import { bars, curves } from "./summary-points.ts";
@@ -36,6 +37,16 @@ const X_WORDS: Readonly<Record<string, FigureType>> = { variant: "bars", metric:
 const DASHED_GROUPS_MAX = 4;
 
 export function planFigure(results: readonly SavedResult[], request: FigureRequest): Figure {
+  const { type = request.x === undefined && results[0]!.matrix ? "matrix" : undefined } = request;
+  if (type === "matrix") {
+    if (request.x !== undefined)
+      throw new InputError("--x does not apply to a matrix. Choose its metric with --y");
+    const matrix = renamed(
+      requestedMatrix(results, request.y ?? [], request.series ?? []),
+      request.rename ?? [],
+    );
+    return { ...matrix, notes: [...matrix.notes, ...sourceNotes(results, [])] };
+  }
   const sources = results.map((each) =>
     showsCurve(results, request) && each.curve?.length ? { ...each, configurations: each.curve } : each,
   );
@@ -44,7 +55,11 @@ export function planFigure(results: readonly SavedResult[], request: FigureReque
   const xPath = isWord ? undefined : settingNamed(request.x!, all);
   const placed = xPath === undefined ? { results: sources, notes: [] } : withSetting(sources, xPath);
   const cells = selected(arrange(placed.results, xPath), request.series ?? []);
-  const figure = renamed(figureOf(cells, request, xPath), request.rename ?? []);
+  const cost = (request.y ?? request.x ?? type) === undefined && results[0]!.leadingCost;
+  const figure = renamed(
+    figureOf(cells, cost ? { ...request, y: [cost] } : request, xPath),
+    request.rename ?? [],
+  );
   checkReadable(figure);
   return { ...figure, notes: [...figure.notes, ...placed.notes, ...sourceNotes(results, cells)] };
 }
@@ -101,7 +116,7 @@ function figureOf(cells: readonly Cell[], request: FigureRequest, xPath: string 
         "the results have no setting in common that curves could follow. Choose an axis with --x, or use --type bars",
       );
     }
-    case "bars": {
+    default: {
       const shown = ys.length > 0 ? ys : defaultBars(cells);
       const isOfOneSubject = shown.every(({ words }) => words[0] === shown[0]!.words[0]);
       const isByMetric =

@@ -10,6 +10,7 @@ import { drawBars } from "./draw/bars.ts";
 import { drawCurves } from "./draw/curves.ts";
 import { type Drawing, isVisible } from "./draw/drawing.ts";
 import { drawCdf, drawTimeline } from "./draw/lines.ts";
+import { drawMatrix } from "./draw/matrix.ts";
 import { LINE_PIXELS, TEXT_PIXELS, TITLE_PIXELS, wrapped } from "./draw/text.ts";
 import type { Figure } from "./figure.ts";
 
@@ -37,7 +38,13 @@ const PIXELS_PER_INCH = 96;
 const PADDING_PIXELS = 2;
 const PLOT_PIXELS_MIN = 50;
 const INK = "#000000";
-const DRAW = { curves: drawCurves, bars: drawBars, cdf: drawCdf, timeline: drawTimeline } as const;
+const DRAW = {
+  curves: drawCurves,
+  bars: drawBars,
+  cdf: drawCdf,
+  timeline: drawTimeline,
+  matrix: drawMatrix,
+} as const;
 
 export async function printed(figure: Figure, options: PrintOptions): Promise<PrintedFigure> {
   const { widthInches, heightInches, x } = options;
@@ -45,6 +52,8 @@ export async function printed(figure: Figure, options: PrintOptions): Promise<Pr
     throw new InputError(
       "bars have their values on the y axis, even if they lie flat. Use --y-range or --y-scale",
     );
+  if (figure.type === "matrix" && [x, options.y].some(({ label, range, scale }) => label ?? range ?? scale))
+    throw new InputError("a matrix has no axes with a label, a range or a scale. Use --title or --rename");
   const usualPixels = Math.round(Math.min(Math.max(0.45 * widthInches * PIXELS_PER_INCH, 110), 200));
   const usual = laidOut(figure, options, usualPixels);
   const { drawing, spec } =
@@ -113,6 +122,8 @@ export function describe({ type, x, y }: Figure): string {
       return `Curves of ${values} against ${x.title}`;
     case "bars":
       return `Bars of ${values}`;
+    case "matrix":
+      return `Fault matrix of ${values}`;
     case "cdf":
       return `Distribution of ${x.title}`;
     case "timeline":

@@ -7,6 +7,8 @@
 export const PRECISION = 0.02;
 /** The number of seeds per sweep point and per capacity search. */
 export const SEEDS = 3;
+/** A fault matrix has many cells, whose runs are long. */
+export const MATRIX_SEEDS = 1;
 /** The range of replications per variant in a comparison. */
 export const REPLICATIONS = { replicationsMin: 5, replicationsMax: 30 } as const;
 /**

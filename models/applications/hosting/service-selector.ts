@@ -2,6 +2,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
+import type { FaultRoles } from "../../system/fault-roles.ts";
 
 /** Returns the function that a selector's `part` names, or undefined if it is not of the form `service NAME`. */
 export const serviceNamedBy = (part: string | undefined): string | undefined =>
@@ -18,3 +19,10 @@ export function selectService(simulation: Simulation, part: string): Address[] |
   const service = serviceNamedBy(part);
   return service === undefined ? undefined : processesOfService(simulation, service);
 }
+
+/** Gives each function, store and queue its own row of a fault matrix, because they cannot replace each other. */
+export const applicationRows: NonNullable<FaultRoles["rowsOf"]> = ({ name, role }) => {
+  const service = CODE_PROCESS.exec(name)?.[1];
+  if (service !== undefined) return [{ role: `${role}-${service}`, target: name }];
+  return role === "store" || role === "queue" ? [{ role: name, target: name }] : undefined;
+};

@@ -5,9 +5,13 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { Process } from "../../../sim/processes/process.ts";
+import { type Distribution, largest } from "../../../sim/random/distribution.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
+import { SECOND } from "../../../sim/units.ts";
 import { DISK_DEFAULTS, HOST_NETWORK_DEFAULTS } from "../constants/hardware.ts";
 import type { AnyDefinition } from "../definition.ts";
+import type { FaultRoles } from "../fault-roles.ts";
+import type { Settings } from "../settings.ts";
 import type { FaultTargets } from "../system.ts";
 import { USER_CODE_ERROR } from "../user-code/user-code-error.ts";
 import { createSystem, type SystemDeployment } from "./deployment.ts";
@@ -38,6 +42,26 @@ export function faultTargetsIn(system: AnyDefinition, settings: Values): FaultTa
     dynamicRoles: [...dynamicRoles.keys()],
     faultTolerant: faultTolerant.map(nameOf),
     neverFailing: neverFailing.map(nameOf),
+  };
+}
+
+/** A longer time is a retention period or stands for "never". */
+const TIMEOUT_NANOS_MAX = 60 * SECOND;
+
+/**
+ * A definition does not name its failure detector, so this assumes its longest time setting, apart from the clients'
+ * deadline. A randomised timeout, such as Raft's, takes up to twice its setting.
+ */
+export function faultRolesIn(system: AnyDefinition, settings: Values): FaultRoles {
+  const { dynamicRoles, faultTolerant, neverFailing = [] } = faultTargetsIn(system, settings);
+  const times = Object.entries(system.settings as Settings).flatMap(([name, { kind }]) => {
+    if (kind === "times") return largest(settings[name] as Distribution);
+    return kind === "time" && name !== "operationTimeout" ? (settings[name] as number) : [];
+  });
+  return {
+    dynamic: dynamicRoles,
+    neverCrashing: [...faultTolerant, ...neverFailing],
+    detectionNanos: 2 * Math.max(0, ...times.filter((nanos) => nanos <= TIMEOUT_NANOS_MAX)),
   };
 }
 

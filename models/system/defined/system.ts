@@ -13,7 +13,7 @@ import { onOneLine } from "../user-code/user-code-error.ts";
 import { withCrashBudget } from "./crash-budget.ts";
 import type { DefinedCase } from "./fuzz-case.ts";
 import { fuzzingOf } from "./fuzzing.ts";
-import { faultTargetsIn, rolesIn } from "./processes.ts";
+import { faultRolesIn, faultTargetsIn, rolesIn } from "./processes.ts";
 import { startDefined } from "./start.ts";
 
 export function fromDefinition(given: AnyDefinition): FuzzTarget<DefinedCase, StandardScenario> {
@@ -52,6 +52,7 @@ export function fromDefinition(given: AnyDefinition): FuzzTarget<DefinedCase, St
       ...new Set(workloads.flatMap(({ mix }) => Object.keys(mix).filter((each) => mix[each]! > 0))),
     ],
     constants: () => ({ costs: {}, sections: { network: HOST_NETWORK_SETTINGS } }),
+    faultRoles: (scenario) => faultRolesIn(definition, scenario.settings),
     fuzz: fuzzingOf(definition),
     explored: definition,
     ...(definition.presentation && { presentation: definition.presentation }),

@@ -4,6 +4,7 @@ import pc from "picocolors";
 import { distinctWarnings, intervalWarnings } from "../../../experiments/compare/caveats.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { effectsOf } from "../../../experiments/sweep/effects.ts";
+import { faultCells, isHarmful, worstFirst } from "../../../experiments/sweep/fault-cells.ts";
 import {
   costQuestion,
   measuredAt,
@@ -20,6 +21,7 @@ import { firstRows, numberColumn, type Table, tableOf, textColumn } from "../../
 import { paragraph, shortened, textTable } from "../../render/text-table.ts";
 import { hasServiceFinding, healthCell } from "../findings.ts";
 import { formatOf, HEADLINE_COSTS, isWorthStating, meanLabel, metricName } from "../metrics.ts";
+import { commonProblems, matrixCaption, matrixTables, worstSentences } from "./fault-matrix.ts";
 import {
   caveatAt,
   failuresAt,
@@ -50,6 +52,25 @@ export interface SweepSummary {
   /** The other findings and warnings. */
   readonly caveats: readonly string[];
   readonly tables: readonly Table[];
+  /** Only for a fault matrix: the command line that repeats its worst cell. */
+  readonly command?: string | undefined;
+}
+
+function matrixSummaryOf(result: SweepResult, question: SweepQuestion): SweepSummary {
+  const chosen = question.isChosen && question;
+  const cells = faultCells(result, chosen);
+  const { failures, warnings } = commonProblems(cells);
+  const worst = worstFirst(cells, chosen).find(isHarmful);
+  const tables = matrixTables(result, cells, chosen);
+  const notes = [matrixCaption(result, cells, chosen)];
+  return {
+    title: `${result.scenario}: the worst single faults${result.stopped ? ` so far (${missingRuns(result)})` : ""}`,
+    failures,
+    sentences: worstSentences(cells, chosen),
+    caveats: [...(result.warnings ?? []), ...warnings],
+    tables: tables.map((table) => (table === tables.at(-1) ? { ...table, notes } : table)),
+    command: worst?.point.commands?.[worst.example],
+  };
 }
 
 /** Names a point. A sensitivity analysis names only the constant that differs from its usual value. */
@@ -64,6 +85,7 @@ function whereOf({ constants, over }: SweepResult, point: SweepPoint): string {
 }
 
 export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): SweepSummary {
+  if (result.faults) return matrixSummaryOf(result, question);
   const { scenario, constants, points } = result;
   const assessed = points.map((point) => ({
     failures: failuresAt(point, question),
@@ -168,7 +190,7 @@ export const isOverLoad = ({ points }: SweepResult): boolean => points.some(({ l
 
 export function renderSweep(result: SweepResult, question: SweepQuestion, colour: boolean): string {
   const colours = pc.createColors(colour);
-  const { title, failures, sentences, caveats, tables } = sweepSummaryOf(result, question);
+  const { title, failures, sentences, caveats, tables, command } = sweepSummaryOf(result, question);
   const shown = tables
     .filter(({ rows }) => rows.length > 0)
     .flatMap((table) => [textTable(firstRows(table, POINTS_SHOWN_MAX, "the files"), colours), ""]);
@@ -183,6 +205,7 @@ export function renderSweep(result: SweepResult, question: SweepQuestion, colour
     "",
     ...(paragraphs.length === 0 ? [] : [...paragraphs, ""]),
     ...shown,
+    ...(command === undefined ? [] : [paragraph("To repeat the worst fault:"), `  ${command}`, ""]),
     paragraph(factsOf(result)),
     "",
   ].join("\n");

@@ -2,6 +2,7 @@
 
 import type { Estimate, VariantResult } from "../../../experiments/result/result.ts";
 import type { CountedRun } from "../../../experiments/run/operation-order.ts";
+import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { OperationMetric } from "../../../scenarios/format/metrics.ts";
 import type { MeasuredValue } from "../../../scenarios/format/scenario.ts";
 
@@ -61,6 +62,10 @@ export interface SavedResult {
   readonly configurations: readonly Configuration[];
   /** For `capacity`, the points of the latency curves. `configurations` then holds the capacities. */
   readonly curve?: readonly Configuration[];
+  /** The cost of faults with which the report begins, as `--y` takes it. */
+  readonly leadingCost?: string | undefined;
+  /** Only for `sweep --faults`. */
+  readonly matrix?: SweepResult;
 }
 
 export const nameOf = ({ parts }: Configuration): string => parts.join(", ");

@@ -41,7 +41,12 @@ export function savedComparison(result: ComparisonResult, file: string): SavedRe
     };
   });
   const { scenario, bokisimVersion: version, stopped = false } = result;
-  return { command: "compare", file, scenario, version, isStopped: stopped, configurations };
+  const [cost, ...others] = result.leadsWithFaults
+    ? result.variants.map(({ faultCosts }) => faultCosts![0]!)
+    : [];
+  const isShared = others.every(({ operation }) => operation === cost!.operation);
+  const leadingCost = cost && `${isShared ? `${cost.operation}.` : ""}${cost.metric}`;
+  return { command: "compare", file, scenario, version, isStopped: stopped, configurations, leadingCost };
 }
 
 function caveatOf(variant: ComparedVariant, isBound: boolean): Caveat | undefined {

@@ -2,7 +2,7 @@
 
 import { figuresOf } from "../../../experiments/run/instances.ts";
 import { measureRun } from "../../../experiments/run/metrics.ts";
-import { runsAt } from "../../../experiments/sweep/question.ts";
+import { costQuestion, runsAt } from "../../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepPoint } from "../../../experiments/sweep/sweep-types.ts";
 import { VARIANT_FACTOR } from "../../../experiments/sweep/variant-factor.ts";
@@ -67,6 +67,16 @@ export function savedSweep(result: SweepResult, file: string): SavedResult {
         hasWarnings: runs.some(({ warnings }) => warnings !== undefined),
       };
     });
+  const cost = result.points[0]?.load ? undefined : costQuestion(result);
   const { scenario, bokisimVersion: version, stopped: isStopped } = result;
-  return { command: "sweep", file, scenario, version, isStopped, configurations };
+  return {
+    command: "sweep",
+    file,
+    scenario,
+    version,
+    isStopped,
+    configurations,
+    leadingCost: cost && `${cost.isPerPoint ? "" : `${cost.operation}.`}${cost.metric}`,
+    ...(result.faults && { matrix: result }),
+  };
 }

@@ -37,6 +37,12 @@ import type { RuntimeFields } from "./schema-runtime.ts";
 import { withServiceFaults } from "./services/faults.ts";
 import { policyOf } from "./services/schema.ts";
 
+export const workflowsOf = ({ profile, workflows }: RuntimeFields): WorkflowSettings => ({
+  ...WORKFLOW_DEFAULTS,
+  ...(profile === "published" && WORKFLOWS_RELEASED),
+  ...workflows,
+});
+
 /** `applications` has one compiled application per workload. They differ only in their mix. */
 export function resolveRuntime(
   fields: RuntimeFields,
@@ -47,11 +53,7 @@ export function resolveRuntime(
 ): Loaded<RuntimeScenario> {
   const { system, name, summary, seed, replications, check, profile, cluster, mutation } = fields;
   const { zones, ...network } = fields.network;
-  const workflows: WorkflowSettings = {
-    ...WORKFLOW_DEFAULTS,
-    ...(profile === "published" && WORKFLOWS_RELEASED),
-    ...fields.workflows,
-  };
+  const workflows = workflowsOf(fields);
   const restarted = withRestarter(
     withInstances(applications[0]!, fields),
     fields.workload.map(

@@ -3,7 +3,7 @@
 import type { Application, FunctionSpec } from "../../../models/applications/application.ts";
 import { COSTS as APPLICATION_COSTS } from "../../../models/applications/costs.ts";
 import { withCollectors } from "../../../models/applications/hosting/collectors.ts";
-import { RESTARTER } from "../../../models/applications/hosting/restarter.ts";
+import { RESTARTER, withRestarter } from "../../../models/applications/hosting/restarter.ts";
 import { serviceNamedBy } from "../../../models/applications/hosting/service-selector.ts";
 import { hasWorkflows } from "../../../models/applications/program-registry.ts";
 import { COSTS as BASELINE_COSTS } from "../../../models/baselines/costs.ts";
@@ -29,7 +29,7 @@ import { collectionErrors, collectionOf } from "./collection.ts";
 import { hostNames } from "./hosts.ts";
 import { instanceErrors, withInstances } from "./instances.ts";
 import { operationFaultErrors } from "./operation-faults.ts";
-import { resolveNightcore } from "./resolve-runtime.ts";
+import { resolveNightcore, workflowsOf } from "./resolve-runtime.ts";
 import { isNightcore, measurableOn } from "./scenario.ts";
 import type { RuntimeFields } from "./schema-runtime.ts";
 import { resourceErrors } from "./services/rules.ts";
@@ -51,7 +51,10 @@ export const measurableIn = (fields: RuntimeFields, application: Application): M
 export function runtimeErrors(fields: RuntimeFields, application: Application): FieldFinding[] {
   const disturbed = { faults: fields.faults.length > 0, reconfigurations: false };
   const mixes: Path[] = fields.workload.map((_, i) => ["workload", i, "mix"]);
-  const collected = withCollectors({ application, clients: [] }, collectionOf(fields, application));
+  const collected = withCollectors(
+    withRestarter(application, [], workflowsOf(fields)),
+    collectionOf(fields, application),
+  );
   const whyMissing = missingFrom(fields, collected.application);
   const { operations, scaled } = measurableIn(fields, application);
   return [
