@@ -131,7 +131,9 @@ export function summarise(
       .filter((each) => each.operation !== own || each.metric !== measured.metric),
   ];
   const reference = wantedOf(primary[0]!).map((wanted) => comparedValue(wanted, results[0]!, undefined));
-  const costs = hasCosts(results.flat()) ? faultCostsOf(results, primary, alike) : [];
+  // Saved results before 0.34.0 have their outages, but no other costs.
+  const hasOutage = leadingMetric(serviceOf(results.flat(), primary[0]!)) === "outage";
+  const costs = hasOutage || hasCosts(results.flat()) ? faultCostsOf(results, primary, alike) : [];
   return results.map((runs, which) => {
     const own = primary[which]!;
     const warnings = distinctWarnings(runs);

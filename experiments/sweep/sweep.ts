@@ -6,7 +6,7 @@
 
 import { dirname } from "node:path";
 import { makeDirectory } from "../../scenarios/format/files/atomic-write.ts";
-import { withOneTwin } from "../reuse/one-twin.ts";
+import { withOneTwin } from "./one-twin.ts";
 import { expectSeeds } from "../run/seeds.ts";
 import {
   constantsPlan,

@@ -9,7 +9,7 @@ import { type CurvesDrawing, drawCurves } from "../figures/draw/curves.ts";
 import { type Drawing, INSIDE, type Layout } from "../figures/draw/drawing.ts";
 import type { Figure, FigureAxis, FigurePoint } from "../figures/figure.ts";
 import { dimensionOf } from "../figures/variables.ts";
-import { withShownInterval } from "../render/format.ts";
+import { isTooNoisy, withShownInterval } from "../render/format.ts";
 import type { Chart, ChartContent, Fields, Row } from "./common/chart.ts";
 import { compact, hoverLayer, tooltipFor } from "./common/parts.ts";
 
@@ -71,9 +71,9 @@ export const meanAxis = (wanted: OperationMetric, runs: number): ChartAxis => ({
 });
 
 /** Rounds an estimate for a row, with the interval that tables show. */
-export function rounded(estimate: Estimate): Estimate {
+export function rounded(estimate: Estimate): Estimate & { readonly isTooNoisy?: true } {
   const { mean, low, high } = withShownInterval(estimate);
-  return { mean: compact(mean), low: low && compact(low), high: high && compact(high) };
+  return { mean: compact(mean), low: low && compact(low), high: high && compact(high), ...(isTooNoisy(estimate) && { isTooNoisy: true }) };
 }
 
 /** Returns the extent of a y axis that reaches the top of every confidence interval. */
@@ -108,7 +108,9 @@ function layoutOf({ points, x, y, tooltip, palette }: FigureChart, widthPixels: 
 }
 
 function chartOf(chart: FigureChart, drawing: Drawing, offset?: number): Chart {
-  const { name, title, description, isWide = false, points } = chart;
+  const { name, title, isWide = false, points } = chart;
+  const isNoisy = points.some(({ y }) => y && "isTooNoisy" in y);
+  const description = `${chart.description}${isNoisy ? " Some values are too noisy for an interval." : ""}`;
   const columns = Object.entries(chart.columns).map(([field, title]) => {
     const symbol = field === "x" || field === "y" ? drawing[field]?.unit.symbol : undefined;
     return [field, symbol ? `${title} (${symbol})` : title];

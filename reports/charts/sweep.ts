@@ -61,11 +61,12 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
     const note = caveat ?? lossAt(point, question);
     const shown = shownAt(point, question)!;
     const suffix = note === null || caveat === "survivors only" ? "" : ` (${note})`;
-    const { mean, low, high } = rounded(caveat === undefined ? found : exactly(found.mean)!);
+    const y = rounded(caveat === undefined ? found : exactly(found.mean)!);
+ const { mean, low, high } = y;
     const common = {
       series: line,
       metric: line,
-      y: { mean, low, high },
+      y,
       row: {
         line: line || titleOf(question),
         setting,

@@ -1,5 +1,6 @@
 /** Says which values of a figure are missing, unreliable or not comparable. */
 
+import { isTooNoisy } from "../render/format.ts";
 import { samplesNeeded } from "../../experiments/run/latency.ts";
 import { isWholeRequest } from "../../experiments/run/operation-order.ts";
 import { isPercentile } from "../../scenarios/format/metrics.ts";
@@ -30,6 +31,10 @@ export function valueNotes(cells: readonly Cell[], ys: readonly Variable[]): str
         (cell) => y.dimension === "nanos" && isMainSomewhere && hasValue(cell) && isStepIn(cell, y),
         (where) =>
           `${y.name} covers only a step of the client's wait${where}, and all of it in the others. Omit the operation to compare like with like.`,
+      ),
+      ...noteOn(
+        (cell) => isTooNoisy(y.valueIn(cell)),
+        (where) => `${y.name} is too noisy for a confidence interval${where}.`,
       ),
       ...noteOn(
         (cell) => y.measuredIn(cell)?.hasClockError === true,

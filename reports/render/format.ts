@@ -157,6 +157,9 @@ export const withShownInterval = (estimate: Estimate): Estimate => ({
   ...positiveInterval(estimate),
 });
 
+export const isTooNoisy = (estimate: Estimate | undefined): boolean =>
+  estimate !== undefined && estimate.low !== null && positiveInterval(estimate) === undefined;
+
 function shownEstimate(estimate: Estimate, unit: Unit, decimals: number): ShownEstimate {
   const suffix = unit.symbol === "" || unit.symbol === "%" ? unit.symbol : ` ${unit.symbol}`;
   const mean = `${(estimate.mean / unit.size).toFixed(decimals)}${suffix}`;

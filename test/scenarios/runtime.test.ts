@@ -198,7 +198,7 @@ describe("validation of a scenario of an application:", () => {
       "expect:",
       "measured: { request.p98: 1ms }\nexpect:",
       [
-        "12:13  measured.request.p98: a measurement is named by an operation and one of p50, p75, p90, p95, p99, p99.9, mean, max, throughput, failed, unknown, count, outage, recovery, availability, success, such as request.p50",
+        "12:13  measured.request.p98: a measurement is named by an operation and one of p50, p75, p90, p95, p99, p99.9, mean, max, throughput, failed, unknown, count, outage, recovery, availability, success, faultFailures, throughputKept, faultThroughput, faultP50, faultP99, baselineThroughput, baselineP50, baselineP99, such as request.p50",
       ],
     ],
     [

@@ -69,7 +69,7 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
     "measured: { append.p50: 1ms, apend.p99: 2ms, append.p98: 2ms }\nexpect:",
     [
       '27:30  measured.apend.p99: there is no operation "apend"; did you mean "append"?',
-      '27:46  measured.append.p98: a measurement is named by an operation and one of p50, p75, p90, p95, p99, p99.9, mean, max, throughput, failed, unknown, count, outage, recovery, availability, success, such as append.p50; did you mean "p90"?',
+      '27:46  measured.append.p98: a measurement is named by an operation and one of p50, p75, p90, p95, p99, p99.9, mean, max, throughput, failed, unknown, count, outage, recovery, availability, success, faultFailures, throughputKept, faultThroughput, faultP50, faultP99, baselineThroughput, baselineP50, baselineP99, such as append.p50; did you mean "p90"?',
     ],
   ],
   ["duration: 2s\n", "", ["1:1  duration: is missing; for example: 2s"]],

@@ -36,12 +36,12 @@ export const EXAMPLES: readonly Example[] = [
   {
     name: "figure",
     summary: "compare designs and draw a figure for a paper",
-    command: "npx bokisim compare cuts.yaml --metric append.p50",
+    command: "npx bokisim compare cuts.yaml --metric append.p50 --precision 5%",
   },
   {
     name: "design",
     summary: "change one decision of Boki, then measure and fuzz it",
-    command: "npx bokisim compare replicas.yaml --metric append.p50 --load designs.mts",
+    command: "npx bokisim compare replicas.yaml --metric append.p50 --precision 10% --load designs.mts",
   },
   {
     name: "scripts",

@@ -69,7 +69,7 @@ test("two saved results give the same figures as a comparison of the two variant
     metric,
     seeds,
     precise,
-    variants: variants.map(({ variant, file, code, settings, variedSettings, warnings, ...rest }) => rest),
+    variants: variants.map(({ variant, file, code, settings, variedSettings, warnings, timeline, ...rest }) => rest),
   });
   const property = fc.asyncProperty(study, async ({ seed, count, arrival, faults, metric }) => {
     writeFileSync(join(cwd, "p.yaml"), scenario(arrival, faults));
@@ -79,6 +79,9 @@ test("two saved results give the same figures as a comparison of the two variant
     const direct = await compare(
       `p.yaml --metric append.${metric} --seed ${seed + 1} --min-replications ${count} --max-replications ${count} --jobs 1`,
     );
+    // A result saves the timeline of its first replication, which is a common one only in "after".
+    expect(saved.variants[0].timeline?.seed).toBe(faults ? seed : undefined);
+    expect(saved.variants[1].timeline).toEqual(direct.variants[1].timeline);
     expect(figures(saved)).toEqual(figures(direct));
     for (const [i, { warnings = [] }] of direct.variants.entries())
       expect(saved.variants[i]!.warnings ?? []).toEqual(expect.arrayContaining([...warnings]));

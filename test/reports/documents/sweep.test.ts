@@ -62,12 +62,16 @@ describe("the report of a sweep", () => {
     );
   });
 
-  test("clamps confidence intervals at zero", () => {
-    // The two seeds are so far apart that the interval extends below zero.
-    const points = SWEEP.points.map((point) => ({ ...point, runs: [sweptRun(1, "a"), sweptRun(9, "b")] }));
-    expect(sweepLines({ ...SWEEP, points }, QUESTION)!.rows.map(({ low }) => low)).toEqual(
-      points.map(() => 0),
-    );
+  test("draws the interval of its table, also if the seeds are far apart", () => {
+    const chartWith = (...values) => {
+      const points = SWEEP.points.map((point) => ({ ...point, runs: values.map((each) => sweptRun(each, "a")) }));
+      return sweepLines({ ...SWEEP, points }, QUESTION)!;
+    };
+    const [{ low, high, text }] = chartWith(2, 3).rows;
+    expect(text).toContain(`(${(low / 1e6).toFixed(2)} to ${(high / 1e6).toFixed(1)})`);
+    const { rows, description } = chartWith(1, 9);
+    expect(rows[0]).toMatchObject({ low: null, text: expect.stringContaining("too noisy") });
+    expect(description).toContain("too noisy");
   });
 
   test("names the versions that produced the runs, and whether they agree", async () => {

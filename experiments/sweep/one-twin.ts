@@ -7,7 +7,7 @@ import { isWorthSharing, type TwinRun } from "../replication/twin-run.ts";
 import { REPLICATION } from "../run/replications.ts";
 import { threads } from "../runner/threads.ts";
 import type { Workers } from "../runner/workers.ts";
-import { type Compute, twinTaskOf } from "./related-runs.ts";
+import { type Compute, twinTaskOf } from "../reuse/related-runs.ts";
 
 /** A queue stores a copy of the twin with each waiting task. */
 const REMOTE_COMPLETIONS_MAX = 2e5;
