@@ -195,7 +195,8 @@ export async function sweep(
     SHARED_EXPERIMENT_OPTIONS,
   );
   const { over, on, cache, ...others } = checkOptions(options, "journal");
-  if (others.faults) warnOfUnknownOptions("sweep's faults", others.faults, { roles: true, kinds: true, duration: true });
+  if (others.faults)
+    warnOfUnknownOptions("sweep's faults", others.faults, { roles: true, kinds: true, duration: true });
   const swept = over?.map((each) => {
     const parsed = parseOver(each);
     if (!parsed.ok) throw new RangeError(`cannot sweep "${each}": ${parsed.reason}`);

@@ -13,7 +13,7 @@ import { measuredAt, runsAt, type SweepQuestion } from "./question.ts";
 import type { SweepResult } from "./result.ts";
 import type { SweepPoint, SweepRun } from "./sweep-types.ts";
 
-/** Worst first. */
+/** The states of a cell, from worst to best. */
 const STATES = [
   "violation",
   "not recovered",
@@ -86,7 +86,7 @@ export function faultCells({ points, faults }: SweepResult, chosen?: ChosenMetri
   });
 }
 
-/** The run's own findings need far more evidence, because they search the whole run and not one known window. */
+/** Also accepts a clear loss of throughput. A run's findings need more evidence, because they search the whole run. */
 function isAffected({ faults, costs }: ServiceResult, forNanos: Nanos): boolean {
   const lost = 1 - (costs?.throughputKept ?? 1);
   const expected = ((costs?.baselineThroughputPerSecond ?? 0) * forNanos) / SECOND;

@@ -38,7 +38,7 @@ interface Panel {
 /** The fields that describe the scenario's own faults, or may depend on them. */
 const REMOVED = ["faults", "heal", "reconfigure", "operationFaults", "expect", "replications"];
 
-/** It uses the threads of the runs, because another thread would have to compile the models too. */
+/** This work uses the threads of the runs, because another thread would have to compile the models too. */
 const ROWS: Work<RowsTask, FaultRow[]> = {
   name: "fault-rows",
   module: REPLICATION.module,

@@ -4,10 +4,10 @@ import { hasFaults } from "../inputs/system-queries.ts";
 import type { ReplicationResult } from "../replication/replication-result.ts";
 import type { ReplicationSpec } from "../replication/spec.ts";
 import { isWorthSharing, type TwinRun } from "../replication/twin-run.ts";
+import { type Compute, twinTaskOf } from "../reuse/related-runs.ts";
 import { REPLICATION } from "../run/replications.ts";
 import { threads } from "../runner/threads.ts";
 import type { Workers } from "../runner/workers.ts";
-import { type Compute, twinTaskOf } from "../reuse/related-runs.ts";
 
 /** A queue stores a copy of the twin with each waiting task. */
 const REMOTE_COMPLETIONS_MAX = 2e5;

@@ -6,7 +6,6 @@
 
 import { dirname } from "node:path";
 import { makeDirectory } from "../../scenarios/format/files/atomic-write.ts";
-import { withOneTwin } from "./one-twin.ts";
 import { expectSeeds } from "../run/seeds.ts";
 import {
   constantsPlan,
@@ -16,6 +15,7 @@ import {
   sensitivitySpec,
 } from "./constants-plan.ts";
 import { faultPlan } from "./fault-plan.ts";
+import { withOneTwin } from "./one-twin.ts";
 import { gridPlan, loadPlan } from "./plan.ts";
 import type { SweepResult } from "./result.ts";
 import { type PlanOf, type PlanOptions, runPlan } from "./run-plan.ts";

@@ -73,7 +73,12 @@ export const meanAxis = (wanted: OperationMetric, runs: number): ChartAxis => ({
 /** Rounds an estimate for a row, with the interval that tables show. */
 export function rounded(estimate: Estimate): Estimate & { readonly isTooNoisy?: true } {
   const { mean, low, high } = withShownInterval(estimate);
-  return { mean: compact(mean), low: low && compact(low), high: high && compact(high), ...(isTooNoisy(estimate) && { isTooNoisy: true }) };
+  return {
+    mean: compact(mean),
+    low: low && compact(low),
+    high: high && compact(high),
+    ...(isTooNoisy(estimate) && { isTooNoisy: true }),
+  };
 }
 
 /** Returns the extent of a y axis that reaches the top of every confidence interval. */

@@ -62,7 +62,7 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
     const shown = shownAt(point, question)!;
     const suffix = note === null || caveat === "survivors only" ? "" : ` (${note})`;
     const y = rounded(caveat === undefined ? found : exactly(found.mean)!);
- const { mean, low, high } = y;
+    const { mean, low, high } = y;
     const common = {
       series: line,
       metric: line,

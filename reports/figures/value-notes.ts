@@ -1,10 +1,10 @@
 /** Says which values of a figure are missing, unreliable or not comparable. */
 
-import { isTooNoisy } from "../render/format.ts";
 import { samplesNeeded } from "../../experiments/run/latency.ts";
 import { isWholeRequest } from "../../experiments/run/operation-order.ts";
 import { isPercentile } from "../../scenarios/format/metrics.ts";
 import { abridged } from "../../scenarios/format/problems.ts";
+import { isTooNoisy } from "../render/format.ts";
 import type { Cell } from "./arrange.ts";
 import type { Variable } from "./variables.ts";
 

@@ -26,6 +26,8 @@ import { warningSentences } from "./run-warnings.ts";
 const WORST_SHOWN = 3;
 /** A cell mentions a latency that has risen by this factor. */
 const SLOWDOWN_MIN = 1.1;
+/** A cell mentions this rise even if the run has too few samples to attribute it to the fault. */
+const UNCLEAR_SLOWDOWN_MIN = 2;
 
 export const kindLabel = (kind: string): string => MATRIX_KINDS[kind]?.label ?? kind;
 const withVariant = (variant: string): string => variant && ` with "${variant}"`;
@@ -43,13 +45,14 @@ export function cellLines(cell: FaultCell, chosen?: ChosenMetric): [value: strin
   const usual = kept === undefined ? "–" : `${Math.round(100 * kept)}%`;
   const value = chosen ? (shownAt(point, { ...chosen, operation })?.mean ?? "–") : usual;
   if (isBroken(cell) || state === "no load") return [value, state];
-  if (chosen || state !== "affected") return [value, ""];
+  if (chosen) return [value, ""];
   const [outage = 0, failures = 0] = [meanIn(cell, "outage"), meanIn(cell, "faultFailures")];
   const { size, symbol } = nanosUnit(outage);
   const down = outage > 0 && `${Number((outage / size).toPrecision(2))} ${symbol} down`;
   const failed = failures > 0 && `${Math.ceil(failures)} failed`;
   const { of, factor } = slowdown;
   const slower = factor >= SLOWDOWN_MIN && `${of.toLowerCase()} ×${factor.toFixed(factor < 10 ? 1 : 0)}`;
+  if (state !== "affected") return [value, factor >= UNCLEAR_SLOWDOWN_MIN ? `${slower}?` : ""];
   return [value, (cell.isOutage && down) || failed || slower || down || ""];
 }
 
@@ -143,11 +146,14 @@ export function matrixCaption(
   return [
     `Each cell shows the ${chosen ? metricWords(chosen) : "throughput kept during the fault"} (${subject}).`,
     ...(!chosen && cells.some((cell) => cell.loss > 0.1 && meanIn(cell, "throughputKept")! > 0.95)
-      ? ["It includes the requests that waited and caught up before the fault ended."]
+      ? ["That figure includes the requests that waited and caught up before the fault ended."]
       : []),
     `Each fault begins at ${formatDuration(atNanos)} and lasts ${formatDuration(forNanos)}, and the system then has ${formatDuration(endNanos - atNanos - forNanos)} to recover.`,
     ...(cells.some(({ state }) => state === "touched nothing")
       ? ['"untouched" means that the fault touched nothing.']
+      : []),
+    ...(cells.some((cell) => cellLines(cell, chosen)[1].endsWith("?"))
+      ? ['"?" marks a rise that may be chance.']
       : []),
     invariantsChecked
       ? "Invariants were checked."

@@ -69,7 +69,9 @@ test("two saved results give the same figures as a comparison of the two variant
     metric,
     seeds,
     precise,
-    variants: variants.map(({ variant, file, code, settings, variedSettings, warnings, timeline, ...rest }) => rest),
+    variants: variants.map(
+      ({ variant, file, code, settings, variedSettings, warnings, timeline, ...rest }) => rest,
+    ),
   });
   const property = fc.asyncProperty(study, async ({ seed, count, arrival, faults, metric }) => {
     writeFileSync(join(cwd, "p.yaml"), scenario(arrival, faults));

@@ -11,6 +11,7 @@ import { runReplication } from "../../../experiments/replication/replication.ts"
 import { faultCells, worstFirst } from "../../../experiments/sweep/fault-cells.ts";
 import { measuredAt } from "../../../experiments/sweep/question.ts";
 import { asReported, verdicts } from "../../../reports/documents/studies/comparison.ts";
+import { cellLines } from "../../../reports/documents/studies/fault-matrix.ts";
 
 const directory = mkdtempSync(join(tmpdir(), "bokisim-costs-"));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -153,12 +154,25 @@ property(
       const { log } = runs.find(({ digest }) => digest === point.runs[0].digest);
       return Math.min(1, completedIn(log, periods) / completedIn(twins[0], periods));
     });
+    // A random loss may hit no request, or delay too few of them to move the p99.
+    const usualMax = Math.max(...twins[0].map(({ from, until = from }) => until - from));
+    const isSlight = (point) => {
+      const { log } = runs.find(({ digest }) => digest === point.runs[0].digest);
+      const own = log.filter(({ from }) => from >= atNanos && from < atNanos + forNanos);
+      const slow = own.filter(({ from, until }) => until - from > 2 * usualMax);
+      return own.every(({ until }) => until) && slow.length < 0.011 * own.length;
+    };
     for (const [i, { point, role, kind, state }] of cells.entries()) {
       expect(measuredAt(point, { operation: "job", metric: "throughputKept" }).mean).toBeCloseTo(kept[i]);
-      expect(kept[i] - Math.min(...kept.slice(i))).toBeLessThan(0.15);
+      // A client that waits for its timeout also loses operations after the fault.
+      const { log } = runs.find(({ digest }) => digest === point.runs[0].digest);
+      const lostInRun = completedIn(twins[0], [[0, Infinity]]) - completedIn(log, [[0, Infinity]]);
+      const keptInRun = 1 - lostInRun / completedIn(twins[0], periods);
+      expect(Math.min(kept[i], keptInRun) - Math.min(...kept.slice(i))).toBeLessThan(0.15);
       if (role === "bystander")
         expect(state).toBe(/crash|pause/.test(kind) ? "no effect seen" : "touched nothing");
-      else expect(state).toBe("affected");
+      else if (!/loss/i.test(kind)) expect(state).toBe("affected");
+      else if (!isSlight(point)) expect(cellLines(cells[i])[1]).not.toBe("");
     }
     const [violating, stuck] = marked.map((i) => result.points[i]);
     violating.runs[0].violated = ["safety"];

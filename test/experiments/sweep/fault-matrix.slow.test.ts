@@ -140,7 +140,9 @@ test.each([
   ["openfaas", APPLICATION, "gateway crash, watchdog crash, worker-Feed crash", "engine crash"],
   ["lambda", APPLICATION, "gateway partition, worker-Feed crash", "engine crash"],
 ])("the matrix of %s has its roles", async (system, more, present, absent) => {
-  const subject = subjectOf(`${LOAD}\nsystem: ${system}\n${more}`, "t.yaml", { set: [] });
+  const subject = subjectOf(`${LOAD}\nsystem: ${system}\n${more}`, "t.yaml", {
+    set: more.includes("travel") ? ["workload.w.mix=bookings"] : [],
+  });
   const { points } = await faultPlan(subject, { faults: {}, seeds: 1, jobs: 1 });
   const cells = points.map(({ values }) => values.join(" "));
   expect(cells).toEqual(expect.arrayContaining(present.split(", ")));

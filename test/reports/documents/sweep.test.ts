@@ -64,7 +64,10 @@ describe("the report of a sweep", () => {
 
   test("draws the interval of its table, also if the seeds are far apart", () => {
     const chartWith = (...values) => {
-      const points = SWEEP.points.map((point) => ({ ...point, runs: values.map((each) => sweptRun(each, "a")) }));
+      const points = SWEEP.points.map((point) => ({
+        ...point,
+        runs: values.map((each) => sweptRun(each, "a")),
+      }));
       return sweepLines({ ...SWEEP, points }, QUESTION)!;
     };
     const [{ low, high, text }] = chartWith(2, 3).rows;
