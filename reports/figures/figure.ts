@@ -20,6 +20,8 @@ export interface FigurePoint {
   readonly x?: Estimate;
   /** Absent if the run has no value. */
   readonly y?: Estimate;
+  /** The estimates as the result saved them. `x` and `y` have the intervals that tables show instead. */
+  readonly saved?: { readonly x?: Estimate | undefined; readonly y?: Estimate | undefined };
   /** Set if the value was measured on the real system. */
   readonly isMeasured?: true;
   readonly caveat?: Caveat;

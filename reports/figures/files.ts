@@ -68,7 +68,7 @@ function columnsOf({ figure: { points, type }, drawing }: PrintedFigure): Column
       (part): Column => ({
         name: part === "mean" ? name : `${name}_${part}`,
         type: "DOUBLE",
-        values: points.map((point) => inUnit(point[name]?.[part], drawing[name])),
+        values: points.map((point) => inUnit((point.saved?.[name] ?? point[name])?.[part], drawing[name])),
       }),
     ),
     text(`${name}_unit`, () => drawing[name]!.unit.symbol),

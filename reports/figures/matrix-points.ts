@@ -19,7 +19,6 @@ import {
   kindLabel,
   matrixCaption,
 } from "../documents/studies/fault-matrix.ts";
-import { withShownInterval } from "../render/format.ts";
 import { arrange } from "./arrange.ts";
 import { type Figure, type FigurePoint, namesIn } from "./figure.ts";
 import type { SavedResult } from "./saved/configuration.ts";
@@ -42,7 +41,7 @@ export function matrixFigure(result: SweepResult, chosen?: ChosenMetric): Figure
       group: cell.role,
       variant: cellName(cell),
       metric: `${operation}.${shownWithDeadline(wanted)}`,
-      ...(value && { y: withShownInterval(value) }),
+      ...(value && { y: value }),
       ...(state === "violation" && { caveat: state }),
       ...(state === "not recovered" && { caveat: "notRecovered" }),
       cell: {

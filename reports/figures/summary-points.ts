@@ -13,13 +13,23 @@ type Place = Pick<FigurePoint, "series" | "group" | "x">;
 /** Returns the simulated point and, if the real system was measured, the measured one. */
 function pointsOf(cell: Cell, y: Variable, place: Place): FigurePoint[] {
   const operation = y.operationIn(cell);
-  const own = { ...place, variant: cell.name, metric: y.nameIn(cell) };
+  const own = {
+    ...place,
+    ...(place.x && { x: withShownInterval(place.x) }),
+    saved: { x: place.x },
+    variant: cell.name,
+    metric: y.nameIn(cell),
+  };
   const [value, measured, caveat] = [
     y.valueIn(cell),
     y.measuredIn(cell),
     cell.configuration.caveat(operation, y.metric),
   ];
-  const simulated = { ...own, ...(value && { y: withShownInterval(value) }), ...(caveat && { caveat }) };
+  const simulated = {
+    ...own,
+    ...(value && { y: withShownInterval(value), saved: { x: place.x, y: value } }),
+    ...(caveat && { caveat }),
+  };
   if (measured === undefined) return [simulated];
   return [simulated, { ...own, y: { mean: measured.value, low: null, high: null }, isMeasured: true }];
 }
@@ -42,7 +52,7 @@ export function curves(cells: readonly Cell[], x: Variable, ys: readonly Variabl
     ordered.flatMap((cell) =>
       pointsOf(cell, y, {
         ...(hasOneSeries ? { series: labels[i]!, group: "" } : { series: seriesOf(cell), group: labels[i]! }),
-        x: withShownInterval(x.valueIn(cell)!),
+        x: x.valueIn(cell)!,
       }),
     ),
   );

@@ -9,6 +9,7 @@ import { chromium } from "playwright-core";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { faultPlan } from "../../../experiments/sweep/fault-plan.ts";
 import { subjectOf } from "../../../experiments/sweep/run-plan.ts";
+import { renderComparison } from "../../../reports/documents/studies/comparison.ts";
 import { COST_METRICS, FAULT_METRICS } from "../../../scenarios/format/metrics.ts";
 import { commandIn } from "../../cli/command.ts";
 
@@ -171,4 +172,12 @@ test("a busy worker represents the idle ones", async () => {
     ..."sweep fault-matrix --faults --variant Boki --role worker --kind pause".split(" "),
   );
   expect(out).toContain("1. pause of worker: append kept 83.");
+});
+
+test("plot draws a wide interval as the table shows it", async () => {
+  const saved = resolve("test/compatibility/0.29.0/results/comparison");
+  await bokisim("plot", saved, "--y", "p50", "--out", "wide.json");
+  const { yLow, yHigh } = JSON.parse(read("wide.json")).data.values[1];
+  const table = renderComparison(JSON.parse(readFileSync(join(saved, "comparison.json"), "utf8")), false);
+  expect(table).toContain(`(${yLow.toFixed(2)} to ${yHigh.toFixed(2)})`);
 });
