@@ -101,6 +101,8 @@ export function costSentence(cell: FaultCell, chosen?: ChosenMetric): string {
 export function worstSentences(cells: readonly FaultCell[], chosen?: ChosenMetric): string[] {
   return [...groupBy(worstFirst(cells, chosen), ({ variant }) => variant)].flatMap(([variant, own]) => {
     const worst = own.filter(isHarmful).slice(0, WORST_SHOWN);
+    if (worst.length === 0 && own.some(({ state }) => state === "no load"))
+      return `The matrix measured nothing${withVariant(variant)}: even without faults, no operation completes during their time.`;
     if (worst.length === 0)
       return `No fault had a clear effect on ${own[0]!.operation}${withVariant(variant)}.`;
     return worst.map((cell, i) => `${i + 1}. ${cellName(cell)}: ${costSentence(cell, chosen)}`);
@@ -127,7 +129,9 @@ export function commonProblems(cells: readonly FaultCell[]): { failures: string[
     failures: findingSentences(assessed, ["violation", "overload", "backlog"]),
     warnings: [
       ...(cells.some(({ state }) => state === "not recovered")
-        ? ["A recovery may only need more time. To check, repeat its run with a longer duration."]
+        ? [
+            "A run that did not recover may need a longer duration, or its clients may lack a timeout for dropped messages.",
+          ]
         : []),
       ...findingSentences(byVariant, ["extrapolation"]),
       ...warningSentences(byVariant, ""),

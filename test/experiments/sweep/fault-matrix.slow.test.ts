@@ -181,3 +181,11 @@ test("plot draws a wide interval as the table shows it", async () => {
   const table = renderComparison(JSON.parse(readFileSync(join(saved, "comparison.json"), "utf8")), false);
   expect(table).toContain(`(${yLow.toFixed(2)} to ${yHigh.toFixed(2)})`);
 });
+
+test("a matrix without load does not call its faults harmless", async () => {
+  writeFileSync(join(directory, "idle.yaml"), `${LOAD}\nsystem: raft`);
+  const { out } = await bokisim(
+    ..."sweep idle.yaml --faults --kind crash --set workload.w.stop=600ms".split(" "),
+  );
+  expect(out).toMatch(/^t: the worst single faults\s+The matrix measured nothing/);
+});
