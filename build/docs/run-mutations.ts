@@ -7,14 +7,15 @@
  *
  * A change that is expected to violate nothing gets a fifth of the runs.
  * `--system` updates only that system's results. `--only` prints results without storing them. `--check`, which
- * CI runs, neither shrinks nor stores. The exit status is 1 if a bug was not found, or if a harmless change was
- * reported as a violation. With `--check`, it is also 1 if the fuzzer has become worse (mutation-regressions.ts).
+ * CI runs, neither shrinks nor stores, and searches for a bug only if its recorded run no longer exposes it.
+ * The exit status is 1 if a bug was not found, or if a harmless change was reported as a violation. With `--check`,
+ * it is also 1 if the fuzzer has become worse (mutation-regressions.ts).
  */
 
 import { writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { parseArgs } from "node:util";
+import { isDeepStrictEqual, parseArgs } from "node:util";
 import { setFlagsFromString } from "node:v8";
 import { CAMPAIGN } from "../../experiments/fuzz/campaign-work.ts";
 import type { HuntResult } from "../../experiments/fuzz/hunt.ts";
@@ -86,17 +87,7 @@ const storedRuns = ({ system, bug }: Hunt): number => stored[system]?.results[bu
 const longestFirst = hunts.toSorted((a, b) => storedRuns(b) - storedRuns(a));
 await eachOf(longestFirst, Number(values.jobs), async (hunt) => {
   const { system, bug } = hunt;
-  const injected = bug.isDefect
-    ? { mutation: "none", given: { defects: [bug.id] } }
-    : { mutation: bug.name, given: {} };
-  const campaign = { system, seed, calm: false, ...injected };
-  const task = {
-    kind: "hunt",
-    campaign,
-    runs: runsOf(system, bug),
-    shrinkAttempts: shrinkAttemptsOf(system),
-  } as const;
-  const result = resultOf((await threads.perform(CAMPAIGN, task)) as HuntResult);
+  const result = (await confirmedResult(hunt)) ?? (await search(hunt, 0, runsOf(system, bug)));
   console.log(
     `${system} ${bug.id} ${bug.name}: ${result.violated.join(" ") || "nothing"} violated in ${result.runs} runs`,
   );
@@ -122,6 +113,28 @@ if (unexpected.length === 0) console.log("All results are as expected.");
 else {
   console.log(`Unexpected results: ${unexpected.join("; ")}`);
   process.exitCode = 1;
+}
+
+async function search({ system, bug }: Hunt, from: number, runs: number): Promise<MutationResult> {
+  const injected = bug.isDefect
+    ? { mutation: "none", given: { defects: [bug.id] } }
+    : { mutation: bug.name, given: {} };
+  const campaign = { system, seed, calm: false, ...injected };
+  const task = { kind: "hunt", campaign, from, runs, shrinkAttempts: shrinkAttemptsOf(system) } as const;
+  return resultOf((await threads.perform(CAMPAIGN, task)) as HuntResult);
+}
+
+/**
+ * Returns the stored result if its last run still fails in the same way. A case depends only on the seed and the
+ * run's number, so a search would find the bug by that run at the latest.
+ */
+async function confirmedResult(hunt: Hunt): Promise<MutationResult | undefined> {
+  const { system, bug } = hunt;
+  const known = values.check && stored[system]?.seed === seed ? stored[system].results[bug.key] : undefined;
+  if (known === undefined || known.violated.length === 0 || known.runs > runsOf(system, bug))
+    return undefined;
+  const { violated } = await search(hunt, known.runs - 1, 1);
+  return isDeepStrictEqual(violated, known.violated) ? known : undefined;
 }
 
 function resultOf({ runs, found }: HuntResult): MutationResult {
