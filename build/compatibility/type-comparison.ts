@@ -45,6 +45,15 @@ export class TypeComparison {
   readonly #outputs: readonly string[];
   readonly #pairs = new Map<string, Pair>();
   readonly #members = new Map<Type, Map<string, TypeSymbol>>();
+  // Each question to the compiler is a round trip to another process, so its answers are cached.
+  readonly #types = new Map<TypeSymbol, Type>();
+  readonly #isAssignable = cached((source) =>
+    cached((target) => this.#checker.isTypeAssignableTo(source, target)),
+  );
+  readonly #indexesOf = cached((type) => this.#checker.getIndexInfosOfType(type));
+  readonly #signaturesOf = [SignatureKind.Call, SignatureKind.Construct].map((kind) =>
+    cached((type) => this.#checker.getSignaturesOfType(type, kind)),
+  );
 
   /** `outputs` names the types that programs only read. */
   constructor(checker: Checker, outputs: readonly string[]) {
@@ -73,7 +82,7 @@ export class TypeComparison {
 
   #compareWhole(pair: Pair, old: Type, now: Type, use: Use, place: string): void {
     const [source, target] = use === "read" ? [now, old] : [old, now];
-    if (!this.#checker.isTypeAssignableTo(source, target))
+    if (!this.#isAssignable(source)(target))
       pair.problems.push(`${place}: was ${this.#text(old)}, is ${this.#text(now)}`);
   }
 
@@ -112,7 +121,9 @@ export class TypeComparison {
 
   #mayCorrespond(source: Type, target: Type): boolean {
     if ((source.flags | target.flags) & MATCHES_ANYTHING) return !(source.flags & ABSENT);
-    if (!isObject(source) || !isObject(target)) return this.#checker.isTypeAssignableTo(source, target);
+    if (source.isStringLiteralType() && target.isStringLiteralType() && source.value !== target.value)
+      return false;
+    if (!isObject(source) || !isObject(target)) return this.#isAssignable(source)(target);
     if (isOfLibrary(source) || isOfLibrary(target)) return isOfLibrary(source) === isOfLibrary(target);
     // Objects correspond unless a tag, such as `kind`, tells them apart, or they have no member in common.
     const [own, others] = [source, target].map((each) => [...this.#membersOf(each).keys()]) as [
@@ -146,7 +157,7 @@ export class TypeComparison {
 
   #compareObjects(pair: Pair, old: Type, now: Type, use: Use, place: string): void {
     const [before, after] = [this.#membersOf(old), this.#membersOf(now)];
-    const [index] = this.#checker.getIndexInfosOfType(now);
+    const [index] = this.#indexesOf(now);
     for (const [name, member] of before) {
       const counterpart = after.get(name);
       const type = counterpart === undefined ? index?.valueType : this.#typeOf(counterpart);
@@ -159,14 +170,14 @@ export class TypeComparison {
           pair.problems.push(`${place}.${name}: now required`);
       }
     }
-    for (const { valueType } of this.#checker.getIndexInfosOfType(old)) {
+    for (const { valueType } of this.#indexesOf(old)) {
       if (index !== undefined) pair.parts.push(this.compare(valueType, index.valueType, use, `${place}[]`));
       // A record whose keys are a type parameter has neither members nor an index signature.
       else if (after.size > 0) pair.problems.push(`${place}[]: removed`);
     }
-    for (const kind of [SignatureKind.Call, SignatureKind.Construct]) {
-      const overloads = this.#checker.getSignaturesOfType(now, kind);
-      for (const signature of this.#checker.getSignaturesOfType(old, kind)) {
+    for (const signaturesOf of this.#signaturesOf) {
+      const overloads = signaturesOf(now);
+      for (const signature of signaturesOf(old)) {
         if (overloads.length === 0) pair.problems.push(`${place}: not callable`);
         else
           pair.parts.push(closest(overloads.map((each) => this.#compareCalls(signature, each, use, place))));
@@ -210,18 +221,32 @@ export class TypeComparison {
       );
       members = new Map(visible.map((each) => [each.name, each]));
       this.#members.set(type, members);
+      const types = visible.length === 0 ? [] : this.#checker.getTypeOfSymbol(visible);
+      for (const [index, member] of visible.entries()) this.#types.set(member, types[index]!);
     }
     return members;
   }
 
   #typeOf(symbol: TypeSymbol): Type {
-    return this.#checker.getTypeOfSymbol(symbol)!;
+    return this.#types.get(symbol) ?? this.#checker.getTypeOfSymbol(symbol)!;
   }
 
   #text(type: Type): string {
     return this.#checker.typeToString(type);
   }
 }
+
+function cached<Answer>(ask: (type: Type) => Answer): (type: Type) => Answer {
+  const answers = new WeakMap<Type, Answer>();
+  return (type) => {
+    if (!answers.has(type)) answers.set(type, ask(type));
+    return answers.get(type)!;
+  };
+}
+
+const partsOf = cached((type): readonly Type[] =>
+  type.isUnionType() || type.isIntersectionType() ? type.getTypes() : [],
+);
 
 /** Returns the pair with the fewest problems, counting first those that are not in its parts. */
 function closest(pairs: readonly Pair[]): Pair {
@@ -234,8 +259,8 @@ function closest(pairs: readonly Pair[]): Pair {
 /** Leaves out the marker of `Omittable` (sim/omittable.ts), which no value has. */
 function alternativesOf(type: Type): Type[] {
   const isMarker = (each: Type): boolean =>
-    each.isIntersectionType() && each.getTypes().some(({ flags }) => flags & TypeFlags.Void);
-  return type.isUnionType() ? type.getTypes().filter((each) => !isMarker(each)) : [type];
+    each.isIntersectionType() && partsOf(each).some(({ flags }) => flags & TypeFlags.Void);
+  return type.isUnionType() ? partsOf(type).filter((each) => !isMarker(each)) : [type];
 }
 
 /** Returns the name of an alias, interface or class of bokisim. */
@@ -270,8 +295,8 @@ const isInLibrary = ({ declarations }: TypeSymbol): boolean =>
 const isObject = (type: Type): boolean =>
   type.isObjectType() ||
   (type.isIntersectionType() &&
-    type.getTypes().some(isObject) &&
-    !type.getTypes().some(({ flags }) => flags & TypeFlags.Primitive));
+    partsOf(type).some(isObject) &&
+    !partsOf(type).some(({ flags }) => flags & TypeFlags.Primitive));
 
 const isLiteral = ({ flags }: Type): boolean =>
   (flags & (TypeFlags.StringLiteral | TypeFlags.NumberLiteral)) !== 0;

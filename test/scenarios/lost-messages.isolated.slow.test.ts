@@ -6,11 +6,15 @@ import fc from "fast-check";
 import { beforeAll, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { loadSystems, simulate } from "../../api/index.ts";
+import { runReplication } from "../../experiments/replication/replication.ts";
 import { lostMessages } from "../../reports/documents/run/lost-messages.ts";
 import { folderWith } from "../package/folder.ts";
 import { application } from "./queue-audit.ts";
 
 const { variants: _, ...STUDY } = parse(readFileSync("scenarios/queue-dying-consumers.yaml", "utf8"));
+
+// Each call would start a new thread for the loaded program, which takes longer than these runs.
+const HERE = { jobs: 1, workers: { perform: async (_, spec) => runReplication(spec) } };
 
 beforeAll(async () => {
   await loadSystems(["test/scenarios/queue-audit.ts"]);
@@ -29,7 +33,7 @@ async function audited(start, set) {
     expect: [],
   };
   const folder = folderWith({ "audited.yaml": application, "study.yaml": stringify(scenario) });
-  const { variants } = await simulate(join(folder, "study.yaml"), { set, jobs: 1 });
+  const { variants } = await simulate(join(folder, "study.yaml"), { set, ...HERE });
   const counts = Object.fromEntries(variants[0].operations.map(({ operation, count }) => [operation, count]));
   return { popped: 0, confirmed: 0, left: 0, ...counts, sentences: lostMessages(variants[0], "") };
 }
