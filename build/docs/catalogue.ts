@@ -1,18 +1,19 @@
 /** The page that lists the shipped scenarios, grouped by system. */
 
-import { readFileSync } from "node:fs";
 import { basename } from "node:path";
-import { type CatalogueEntry, catalogue, FIRST_SCENARIOS } from "../../scenarios/format/catalogue.ts";
+import {
+  type CatalogueEntry,
+  catalogue,
+  FIRST_SCENARIOS,
+  systemIn,
+} from "../../scenarios/format/catalogue.ts";
 import { approximateTime } from "../../scenarios/format/catalogue-record.ts";
 import { type GeneratedFile, page, plain, table } from "./markdown.ts";
 
 export const CATALOGUE_PAGE: GeneratedFile = { file: "docs/reference/catalogue.md", text: cataloguePage };
 
 function cataloguePage(): string {
-  const entries = catalogue().map((entry) => ({
-    ...entry,
-    system: /^system: ([\w-]+)/m.exec(readFileSync(entry.file, "utf8"))?.[1] ?? "boki",
-  }));
+  const entries = catalogue().map((entry) => ({ ...entry, system: systemIn(entry) }));
   const systems = [...new Set(entries.map(({ system }) => system))].sort();
   return page(
     "Scenario catalogue",

@@ -83,12 +83,12 @@ function aligned(
 /** Matches whitespace at which a line may break, which excludes the space between a number and its unit. */
 const BREAK = /(?<!\d)\s+|\s+(?!(?:[num]?s|[kMG]?\/s|%|[KMGT]?i?B)(?:\W|$))/;
 
-/** Wraps a paragraph into indented lines of at most 110 columns. */
-export function paragraph(text: string, indent = INDENT): string {
+/** Wraps a paragraph into indented lines. */
+export function paragraph(text: string, indent = INDENT, columns = COLUMNS_MAX): string {
   const lines: string[] = [];
   let line = "";
   for (const word of text.split(BREAK)) {
-    if (line !== "" && indent.length + line.length + 1 + word.length > COLUMNS_MAX) {
+    if (line !== "" && indent.length + line.length + 1 + word.length > columns) {
       lines.push(indent + line);
       line = "";
     }

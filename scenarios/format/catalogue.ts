@@ -5,6 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { CATALOGUE_RECORD } from "./catalogue-record.ts";
+import { DEFAULT_SYSTEM } from "./defaults.ts";
 
 export interface CatalogueEntry {
   readonly name: string;
@@ -56,6 +57,10 @@ export function catalogue(directory: string = DIRECTORY): CatalogueEntry[] {
       };
     });
 }
+
+/** Returns the system that a scenario's `system` field names. Its variants may use others. */
+export const systemIn = ({ file }: CatalogueEntry): string =>
+  /^system: ([\w-]+)/m.exec(readFileSync(file, "utf8"))?.[1] ?? DEFAULT_SYSTEM;
 
 /**
  * Whether a scenario is built in: its `text`, or that of its file, is the same. Paths are not compared, because they
