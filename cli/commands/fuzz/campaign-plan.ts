@@ -11,9 +11,11 @@ import { designMember } from "../../../models/system/design/designs.ts";
 import { waivedIn } from "../../../models/system/design/waivers.ts";
 import type { Campaign, Case, Given } from "../../../models/system/fuzz/case.ts";
 import { kindsPlanned } from "../../../models/system/fuzz/fault-kinds.ts";
+import type { TimelineEntry } from "../../../models/system/fuzz/happening.ts";
 import type { FuzzTarget } from "../../../models/system/system.ts";
 import { formatCase } from "../../../scenarios/cases/case-file.ts";
 import { downgraded } from "../../../scenarios/cases/layout.ts";
+import { runWithTimeline } from "../../../scenarios/cases/timeline.ts";
 import { DEFAULT_SYSTEM } from "../../../scenarios/format/defaults.ts";
 import { valueAt } from "../../../scenarios/format/findings.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
@@ -50,6 +52,7 @@ export function campaignPlan(
     .map((part) => (part === undefined ? "" : `${part}-`))
     .join("");
   const pages = new Map<FailingCase, string | undefined>();
+  const timelines = new Map<FailingCase, readonly TimelineEntry[]>();
   const pagesOf = ({ findings }: CampaignResult): FindingFiles =>
     findings.map((finding) => pages.get(finding));
   return {
@@ -83,14 +86,21 @@ export function campaignPlan(
           name,
         ),
       );
+      timelines.set(finding, runWithTimeline(system, finding.case).timeline);
       const diagram = caseDiagram(system, finding.case, file);
       if (diagram !== undefined) await drawSpaceTime(diagram, file.replace(/\.yaml$/, ""));
     },
     json: (result, files) => resultJson(result, files, pagesOf(result), profile === "published", variant),
-    async report(result, replayArguments, isOneOfSeveral = false) {
+    async report(result, replayArguments, { details, isOneOfSeveral }) {
       const { renderCampaign } = await loadReports();
       const of = variant === undefined ? undefined : { variant, command, isOneOfSeveral };
-      return (colour) => renderCampaign(result, replayArguments, colour, pagesOf(result), of);
+      const findings = result.findings.map((finding, i) => ({
+        finding,
+        replay: replayArguments[i],
+        page: pages.get(finding),
+        timeline: timelines.get(finding),
+      }));
+      return (colour) => renderCampaign(result, findings, { colour, details, of });
     },
   };
 }

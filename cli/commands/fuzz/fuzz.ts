@@ -91,6 +91,7 @@ export function addFuzz(program: Command, services: Services, finish: (status: n
       "maximum runs to shrink one case (default: 4000, or 60 for a scenario that runs functions)",
       parseInteger(1),
     )
+    .option("--details", "also print how often the runs reached each situation and had each fault")
     .option("--json", "print only the result, as JSON")
     .option("--quiet", "hide progress")
     .addHelpText("after", HELP)

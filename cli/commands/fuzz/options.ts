@@ -20,6 +20,7 @@ export interface FuzzOptions {
   readonly faults?: readonly OptionalFault[] | false | undefined;
   readonly out: string;
   readonly shrink?: number | undefined;
+  readonly details?: true | undefined;
   readonly json?: true | undefined;
   readonly quiet?: true | undefined;
   readonly set?: readonly string[] | undefined;

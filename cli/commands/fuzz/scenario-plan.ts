@@ -57,10 +57,10 @@ export function scenarioPlan(
       return { name: title, text: scenarioText(lost, title, out, [message]) };
     },
     json: resultJson,
-    async report(result, replayArguments, isOneOfSeveral) {
+    async report(result, replayArguments, style) {
       const { renderFaultSearch } = await loadReport();
       const commands = replayArguments.map((each) => each && `bokisim run ${each}`);
-      return (colour) => renderFaultSearch(result, commands, colour, isOneOfSeveral);
+      return (colour) => renderFaultSearch(result, commands, { colour, ...style });
     },
   };
 }

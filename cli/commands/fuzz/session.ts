@@ -56,7 +56,7 @@ export interface FuzzPlan<Found, Result extends FuzzResult<Found>> {
   report(
     result: Result,
     replayArguments: FindingFiles,
-    isOneOfSeveral?: boolean,
+    style: { readonly details: boolean; readonly isOneOfSeveral: boolean },
   ): Promise<(colour: boolean) => string>;
 }
 
@@ -126,7 +126,9 @@ export async function runFuzzSession<Found, Result extends FuzzResult<Found>>(
     await printJson(`${JSON.stringify(plan.json(result, files), undefined, 2)}\n`);
   } else {
     const replays = files.map((file) => file && replayArguments(file));
-    await printReport(await plan.report(result, replays));
+    await printReport(
+      await plan.report(result, replays, { details: options.details === true, isOneOfSeveral: false }),
+    );
   }
   // Thrown only now: the output has the seed and run numbers, from which every case can be regenerated.
   if (writeErrors.length > 0) throw writeErrors[0];

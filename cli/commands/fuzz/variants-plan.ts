@@ -132,15 +132,14 @@ function combinedPlan(
     illustrate: async ({ part, finding }, file) => part.plan.illustrate?.(finding, file),
     json: (result, files) =>
       combinedJson(jsonOfParts(result, files), result.outcome, skipped, isBaseSearched),
-    async report(result, replays) {
+    async report(result, replays, { details }) {
       const { renderVariants } = await import("../../../reports/documents/verification/fuzzed-variants.ts");
       const sections = await Promise.all(
         parts.map((part, i) =>
-          part.plan.report(
-            result.results[i]!,
-            within(part, result, replays),
-            variants.length + skipped.length > 1,
-          ),
+          part.plan.report(result.results[i]!, within(part, result, replays), {
+            details,
+            isOneOfSeveral: variants.length + skipped.length > 1,
+          }),
         ),
       );
       const totals = jsonOfParts(result, replays).flatMap((json): VariantTotals[] =>
@@ -150,12 +149,14 @@ function combinedPlan(
           stopped: json.stopped,
         })),
       );
+      const failed = sections.filter((_, i) => result.results[i]!.outcome === "failed");
+      const failedFirst = [...new Set([...failed, ...sections])];
       return (colour) =>
         renderVariants(
-          sections.map((render) => render(colour)),
+          failedFirst.map((render) => render(colour)),
           totals,
           skipped,
-          colour,
+          { colour, details },
         );
     },
   };

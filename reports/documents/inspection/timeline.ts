@@ -8,7 +8,7 @@ import { textTable } from "../../render/text-table.ts";
 /** Truncates the long timelines of cases that were not shrunk. */
 const SHOWN_MAX = 60;
 
-export function renderTimeline(timeline: readonly TimelineEntry[]): string {
+export function renderTimeline(timeline: readonly TimelineEntry[], rowsMax = SHOWN_MAX): string {
   const table = tableOf("Timeline", timeline, [
     numberColumn("from (ms)", ({ fromNanos }) => millis(fromNanos)),
     numberColumn("to (ms)", ({ untilNanos }) => (untilNanos === undefined ? "" : millis(untilNanos))),
@@ -16,7 +16,7 @@ export function renderTimeline(timeline: readonly TimelineEntry[]): string {
     textColumn("event", ({ what }) => what),
     textColumn("result", ({ result }) => result),
   ]);
-  return textTable(firstRows(table, SHOWN_MAX), pc.createColors(false));
+  return textTable(firstRows(table, rowsMax), pc.createColors(false));
 }
 
 const millis = (nanos: number): string => (nanos / 1e6).toFixed(3);

@@ -1,4 +1,4 @@
-/** The end of a campaign's report: the faults that it covered, and its verdict. */
+/** The verdict of a campaign, and the faults and situations that it did not cover. */
 
 import type { CampaignResult } from "../../../experiments/fuzz/campaign.ts";
 import { faultModelOf } from "../../../experiments/fuzz/coverage.ts";
@@ -12,22 +12,48 @@ import { type Colours, paragraph } from "../../render/text-table.ts";
 const NO_BUDGET = "declare mayCrash to allow crashes";
 
 /** Lists the kinds of fault that were injected, and the others with the way to add them. */
-export function faultSummary({ campaign, faults }: CampaignResult, colours: Colours): string {
-  const model = faultModelOf(fuzzTargetOf(campaign), campaign);
-  const injected = Object.entries(faults.injected).map(([kind, runs]) => `${kind} (${formatCount(runs)})`);
-  const missed = [...groupBy(faults.missed, (kind) => whyMissed(kind, model))];
-  const leftOut = [...groupBy(faults.leftOut, (kind) => whyLeftOut(kind, model))];
-  const lines = campaign.calm
-    ? ["Injected: none. Left out: every kind, because of --no-faults."]
-    : [
-        injected.length === 0 ? "Injected: none." : `Injected (runs): ${injected.join(", ")}.`,
-        ...missed.map(([why, kinds]) => `Never occurred: ${kinds.join(", ")} (${why}).`),
-        ...leftOut.map(
-          ([why, kinds]) =>
-            `Left out: ${kinds.join(", ")} (${why ?? `add any with --faults, as in --faults ${kinds[0]}`}).`,
-        ),
-      ];
+export function faultSummary(result: CampaignResult, colours: Colours): string {
+  const injected = Object.entries(result.faults.injected).map(
+    ([kind, runs]) => `${kind} (${formatCount(runs)})`,
+  );
+  const first = injected.length === 0 ? "Injected: none." : `Injected (runs): ${injected.join(", ")}.`;
+  const lines = [first, ...missedFaults(result), ...leftOutFaults(result)];
   return [colours.bold("Fault kinds"), ...lines.map((line) => paragraph(line))].join("\n");
+}
+
+/** Warns of the situations and faults that no run had. Returns an empty string if there are none. */
+export function coverageGaps(result: CampaignResult, colours: Colours): string {
+  const { marks, outcome, missedSituations } = result;
+  const inVerdict = outcome === "incomplete" ? missedSituations : [];
+  const unreached = Object.keys(marks).filter((name) => marks[name] === 0 && !inVerdict.includes(name));
+  const warnings = [
+    ...(unreached.length === 0 ? [] : [`Never reached: ${unreached.join(", ")}.`]),
+    ...missedFaults(result),
+  ];
+  return [
+    ...warnings.map((line) => colours.yellow(paragraph(line))),
+    // A pass says nothing about the kinds that were left out.
+    ...(outcome === "failed" ? [] : leftOutFaults(result)).map((line) => paragraph(line)),
+  ].join("\n");
+}
+
+export const detailsHint = (colours: Colours): string =>
+  colours.dim(paragraph("--details shows what the runs covered."));
+
+function missedFaults({ campaign, faults }: CampaignResult): string[] {
+  const model = faultModelOf(fuzzTargetOf(campaign), campaign);
+  return [...groupBy(faults.missed, (kind) => whyMissed(kind, model))].map(
+    ([why, kinds]) => `Never occurred: ${kinds.join(", ")} (${why}).`,
+  );
+}
+
+function leftOutFaults({ campaign, faults }: CampaignResult): string[] {
+  if (campaign.calm) return ["Left out: every kind of fault, because of --no-faults."];
+  const model = faultModelOf(fuzzTargetOf(campaign), campaign);
+  return [...groupBy(faults.leftOut, (kind) => whyLeftOut(kind, model))].map(
+    ([why, kinds]) =>
+      `Left out: ${kinds.join(", ")} (${why ?? `add any with --faults, as in --faults ${kinds[0]}`}).`,
+  );
 }
 
 /** Returns undefined if `--faults` can add the kind. */

@@ -1,63 +1,103 @@
-/** The terminal report of a fuzzing campaign: its totals, coverage and failures. */
+/** The terminal report of a fuzzing campaign: its verdict, failures, totals and coverage. */
 
 import pc from "picocolors";
 import type { CampaignResult, FailingCase } from "../../../experiments/fuzz/campaign.ts";
 import { fuzzTargetOf } from "../../../models/registry.ts";
 import { designCaveats } from "../../../models/system/design/waivers.ts";
 import type { Campaign } from "../../../models/system/fuzz/case.ts";
+import type { TimelineEntry } from "../../../models/system/fuzz/happening.ts";
 import { describeFailure, rulesOf } from "../../../models/system/fuzz/verdict.ts";
 import { NONDETERMINISM } from "../../../scenarios/cases/determinism.ts";
 import { knownDefectNote } from "../../../scenarios/cases/known-defects.ts";
 import { describeSize, sizeOf } from "../../../scenarios/cases/size.ts";
+import { sum } from "../../../sim/metrics/sum.ts";
 import { formatCount, formatNanos, formatShare } from "../../render/format.ts";
 import { numberColumn, tableOf, textColumn } from "../../render/table-description.ts";
 import { type Colours, paragraph, textTable } from "../../render/text-table.ts";
-import { campaignGaps, campaignVerdict, faultSummary } from "./campaign-verdict.ts";
+import { renderTimeline } from "../inspection/timeline.ts";
+import {
+  campaignGaps,
+  campaignVerdict,
+  coverageGaps,
+  detailsHint,
+  faultSummary,
+} from "./campaign-verdict.ts";
 
 /** The variant of a scenario that a campaign tested. */
 export interface CampaignVariant {
   readonly variant: string;
   /** The command line that fuzzes only this variant. */
   readonly command: string;
-  /** Whether other variants are reported too. The report then has no verdict and no table of situations. */
+  /** Whether other variants are reported too. The report then has no verdict. */
   readonly isOneOfSeveral: boolean;
 }
 
-/**
- * Renders the report. `files` has the `bokisim run` arguments that replay each finding, or undefined where
- * its file could not be written. `pages` has the path of each finding's debugger page.
- */
+/** A finding, with the ways to inspect it. Each is undefined if a file could not be written. */
+export interface ShownFinding {
+  readonly finding: FailingCase;
+  /** The arguments of `bokisim run` that replay it. */
+  readonly replay: string | undefined;
+  /** The path of its debugger page. */
+  readonly page: string | undefined;
+  readonly timeline: readonly TimelineEntry[] | undefined;
+}
+
+interface CampaignStyle {
+  readonly colour: boolean;
+  /** Adds the coverage of situations and faults. */
+  readonly details: boolean;
+  readonly of: CampaignVariant | undefined;
+}
+
+/** A longer timeline would push the replay command off the first screen. */
+const TIMELINE_ROWS_MAX = 10;
+
 export function renderCampaign(
   result: CampaignResult,
-  files: readonly (string | undefined)[],
-  colour: boolean,
-  pages: readonly (string | undefined)[] = [],
-  of?: CampaignVariant,
+  findings: readonly ShownFinding[],
+  { colour, details, of }: CampaignStyle,
 ): string {
   const colours = pc.createColors(colour);
+  const size = ({ finding }: ShownFinding): number =>
+    sum(Object.values(sizeOf(fuzzTargetOf(result.campaign), finding.case)));
+  const failures = findings
+    .toSorted((a, b) => size(a) - size(b))
+    .map((each, i) =>
+      findingText(result.campaign, i === 0 ? each : { ...each, timeline: undefined }, colours),
+    );
+  const totals = facts(result, of, details, colours);
   const sections = [
-    facts(result, of, colours),
-    ...(of?.isOneOfSeveral ? [] : [marksTable(result, colours)]),
-    ...result.findings.map((finding, i) =>
-      findingText(result.campaign, finding, files[i], pages[i], colours),
-    ),
-    faultSummary(result, colours),
+    ...(of?.isOneOfSeveral
+      ? [totals, ...campaignGaps(result, colours), ...failures]
+      : [campaignVerdict(result, colours), ...failures, totals]),
     ...result.warnings.map((warning) => colours.yellow(paragraph(`Warning: ${warning}`))),
-    ...(of?.isOneOfSeveral ? campaignGaps(result, colours) : [campaignVerdict(result, colours)]),
+    ...(details
+      ? [marksTable(result, colours), faultSummary(result, colours)]
+      : [coverageGaps(result, colours)]),
+    details || of?.isOneOfSeveral ? "" : detailsHint(colours),
   ];
-  return `${sections.join("\n\n")}\n`;
+  return `${sections.filter((each) => each !== "").join("\n\n")}\n`;
 }
 
 /** The part of a campaign's result that does not depend on the system. */
 type CampaignTotals = Omit<CampaignResult, "campaign" | "findings" | "failures">;
 
-function facts(result: CampaignResult, of: CampaignVariant | undefined, colours: Colours): string {
+function facts(
+  result: CampaignResult,
+  of: CampaignVariant | undefined,
+  details: boolean,
+  colours: Colours,
+): string {
   const { runs, wallMillis, simulatedNanos, events, settledNanosMax } = result;
   const seconds = Math.max(wallMillis, 1) / 1_000;
   const hoursPerHour = simulatedNanos / 1e9 / seconds;
   const lines = [
     `${formatCount(runs)} runs in ${seconds.toFixed(1)} s: ${(runs / seconds).toFixed(0)} runs/s, ${formatCount(events / seconds)} events/s, ${hoursPerHour.toFixed(1)} simulated hours per hour.`,
-    `After the last fault healed, all pending operations finished within ${formatNanos(settledNanosMax)}.`,
+    ...(details
+      ? [
+          `After the last fault healed, all pending operations finished within ${formatNanos(settledNanosMax)}.`,
+        ]
+      : []),
     ...designCaveats(result.campaign, fuzzTargetOf(result.campaign)),
   ];
   return [
@@ -84,9 +124,7 @@ function marksTable(
 
 function findingText(
   campaign: Campaign,
-  finding: FailingCase,
-  file: string | undefined,
-  page: string | undefined,
+  { finding, replay, page, timeline = [] }: ShownFinding,
   colours: Colours,
 ): string {
   const { name, run, runs } = finding;
@@ -102,7 +140,8 @@ function findingText(
     ...(first === undefined ? [] : [paragraph(describeFailure(first))]),
     ...knownDefectNote(system, finding.case, finding.verdict).map((note) => paragraph(note)),
     paragraph(`First seen in run ${run}. ${extent}`),
-    ...(file === undefined ? [] : [`  replay: bokisim run ${file}`]),
+    ...(timeline.length === 0 ? [] : ["", renderTimeline(timeline, TIMELINE_ROWS_MAX), ""]),
+    ...(replay === undefined ? [] : [`  replay: bokisim run ${replay}`]),
     ...(page === undefined ? [] : [`  debugger: ${page}`]),
   ].join("\n");
 }

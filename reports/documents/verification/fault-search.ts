@@ -11,6 +11,7 @@ import { type Colours, paragraph, textTable } from "../../render/text-table.ts";
 import { formatMeasured } from "../measured.ts";
 import { exceededBudgetText } from "../run/failure-text.ts";
 import { operationTraceText } from "../run/operation-trace.ts";
+import { detailsHint } from "./campaign-verdict.ts";
 
 /**
  * `commands` has the command that replays each finding, or undefined where its file could not be written. A report
@@ -19,64 +20,58 @@ import { operationTraceText } from "../run/operation-trace.ts";
 export function renderFaultSearch(
   result: FaultSearchResult,
   commands: readonly (string | undefined)[],
-  colour: boolean,
-  isOneOfSeveral = false,
+  { colour, details, isOneOfSeveral }: Readonly<Record<"colour" | "details" | "isOneOfSeveral", boolean>>,
 ): string {
   const colours = pc.createColors(colour);
+  const failures = result.findings
+    .map((found, i) => ({ found, command: commands[i] }))
+    .sort((a, b) => faultsIn(a.found.trial) - faultsIn(b.found.trial))
+    .map(({ found, command }) => findingText(found, command, colours));
+  // The table of all variants has their failures, but not the reasons for an incomplete search.
+  const hasVerdict = !isOneOfSeveral || result.outcome === "incomplete" || result.outcome === "untested";
   const sections = [
-    variantsTable(result, colours),
-    faultsTable(result, colours),
+    hasVerdict ? verdict(result, colours) : "",
+    ...failures,
+    totalsText(result, colours),
+    details ? faultsTable(result, colours) : "",
     budgetText(result),
-    ...result.findings.map((found, i) => findingText(found, commands[i], colours)),
-    kindsText(result, colours),
-    [
-      ...operationsText(result),
-      ...(isOneOfSeveral && result.outcome === "passed" ? [] : [verdict(result, colours)]),
-    ].join("\n"),
+    kindsText(result, details, colours),
+    details || isOneOfSeveral ? "" : detailsHint(colours),
   ];
   return `${sections.filter((each) => each !== "").join("\n\n")}\n`;
 }
 
 const isAlone = ({ variants }: FaultSearchResult): boolean => variants.length === 1;
 
-function variantsTable(result: FaultSearchResult, colours: Colours): string {
+function totalsText(result: FaultSearchResult, colours: Colours): string {
   const { variants, scenario, fromNanos, healNanos, wallMillis } = result;
   const runs = variants.reduce((sum, each) => sum + each.runs, 0);
-  const head = [
+  return [
     colours.bold(`${scenario} under faults`),
     paragraph(
       `${formatCount(runs)} runs in ${(wallMillis / 1_000).toFixed(1)} s. Faults are injected between ${formatNanos(fromNanos)} and ${formatNanos(healNanos)}, when all of them heal.`,
     ),
-    ...(result.designCaveats ?? []).map((caveat) => paragraph(caveat)),
+    ...[...operationsText(result), ...(result.designCaveats ?? [])].map((line) => paragraph(line)),
   ].join("\n");
-  if (isAlone(result)) return head;
-  const table = tableOf("Variants", variants, [
-    textColumn("variant", ({ variant }) => variant),
-    numberColumn("runs", (each) => formatCount(each.runs)),
-    numberColumn("failed", ({ failedRuns }) =>
-      failedRuns === 0 ? "none" : { text: formatCount(failedRuns), tone: "bad" },
-    ),
-  ]);
-  return `${head}\n\n${textTable(table, colours)}`;
 }
 
-function faultsTable({ variants }: FaultSearchResult, colours: Colours): string {
+function faultTotals({ variants }: FaultSearchResult): [label: string, { drawn: number; struck: number }][] {
   const all = new Map<string, { drawn: number; struck: number }>();
   for (const [label, { drawn, struck }] of variants.flatMap(({ faults }) => Object.entries(faults))) {
     const sum = all.get(label) ?? { drawn: 0, struck: 0 };
     all.set(label, { drawn: sum.drawn + drawn, struck: sum.struck + struck });
   }
-  const table = tableOf(
-    "Faults",
-    [...all].sort(([a], [b]) => (a < b ? -1 : 1)),
-    [
-      textColumn("fault", ([label]) => label),
-      numberColumn("generated", ([, { drawn }]) => formatCount(drawn)),
-      numberColumn("hit a target", ([, { drawn, struck }]) =>
-        struck === 0 ? { text: "never", tone: "warning" } : formatShare(struck / drawn),
-      ),
-    ],
-  );
+  return [...all].sort(([a], [b]) => (a < b ? -1 : 1));
+}
+
+function faultsTable(result: FaultSearchResult, colours: Colours): string {
+  const table = tableOf("Faults", faultTotals(result), [
+    textColumn("fault", ([label]) => label),
+    numberColumn("generated", ([, { drawn }]) => formatCount(drawn)),
+    numberColumn("hit a target", ([, { drawn, struck }]) =>
+      struck === 0 ? { text: "never", tone: "warning" } : formatShare(struck / drawn),
+    ),
+  ]);
   return textTable(table, colours);
 }
 
@@ -124,10 +119,16 @@ function operationsText({ variants }: FaultSearchResult): string[] {
   ];
 }
 
-function kindsText({ faultKinds: { injected, leftOut } }: FaultSearchResult, colours: Colours): string {
+function kindsText(result: FaultSearchResult, details: boolean, colours: Colours): string {
+  const { injected, leftOut } = result.faultKinds;
+  const harmless = faultTotals(result).flatMap(([label, { struck }]) => (struck === 0 ? label : []));
   return [
-    colours.bold("Fault kinds"),
-    paragraph(`Injected: ${injected.join(", ") || "none"}.`),
+    ...(details
+      ? [colours.bold("Fault kinds"), paragraph(`Injected: ${injected.join(", ") || "none"}.`)]
+      : []),
+    ...(harmless.length === 0
+      ? []
+      : [colours.yellow(paragraph(`Never hit a target: ${harmless.join(", ")}.`))]),
     ...(leftOut.length === 0
       ? []
       : [

@@ -6,6 +6,7 @@ import { sum } from "../../../sim/metrics/sum.ts";
 import { formatCount } from "../../render/format.ts";
 import { numberColumn, tableOf, textColumn } from "../../render/table-description.ts";
 import { type Colours, textTable } from "../../render/text-table.ts";
+import { detailsHint } from "./campaign-verdict.ts";
 
 export interface VariantTotals {
   readonly variant: string;
@@ -25,7 +26,7 @@ export function renderVariants(
   sections: readonly string[],
   variants: readonly VariantTotals[],
   skipped: readonly Skipped[],
-  colour: boolean,
+  { colour, details }: { readonly colour: boolean; readonly details: boolean },
 ): string {
   if (variants.length + skipped.length === 1) return sections[0]!;
   const colours = pc.createColors(colour);
@@ -36,7 +37,8 @@ export function renderVariants(
     numberColumn("failed", ({ failedRuns }) => formatCount(failedRuns)),
     textColumn("outcome", ({ outcome }) => outcome),
   ]);
-  return `${sections.join("\n")}\n${textTable(table, colours)}\n\n${verdict(variants, skipped, colours)}\n`;
+  const hint = details ? "" : `\n${detailsHint(colours)}\n`;
+  return `${verdict(variants, skipped, colours)}\n\n${textTable(table, colours)}\n\n${sections.join("\n")}${hint}`;
 }
 
 function verdict(variants: readonly VariantTotals[], skipped: readonly Skipped[], colours: Colours): string {

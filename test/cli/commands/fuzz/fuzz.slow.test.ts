@@ -33,6 +33,8 @@ describe("bokisim fuzz", () => {
     expect(file).toMatch(/^R1-seed1-run\d+\.yaml$/);
     const path = join("out", "fuzz", file!);
     expect(found.out).toContain(`replay: bokisim run ${path}`);
+    const firstScreen = found.out.split("\n", 20).join("\n");
+    expect(firstScreen).toMatch(/^\d+ of 20 runs failed\.\n.*worker-1\.\d +readPrev from.*replay: /s);
 
     const replayed = await bokisim("run", path);
     expect({ status: replayed.status, err: replayed.err }).toEqual({ status: 1, err: "" });
@@ -50,6 +52,20 @@ describe("bokisim fuzz", () => {
     expect(mended.status).toBe(0);
     expect(mended.out).toMatch(/^No failures\.\n/);
     expect(mended.out).toContain("Not reproduced");
+  });
+
+  test("names everything that no run had, and shows the rest of the coverage only with --details", async () => {
+    const args = ["fuzz", "--runs", "3", "--quiet"];
+    const { marks, faults } = JSON.parse((await bokisim(...args, "--json")).out);
+    const [brief, detailed] = [(await bokisim(...args)).out, (await bokisim(...args, "--details")).out];
+    for (const out of [brief, detailed]) expect(out).toMatch(/^No failures in 3 runs/);
+    const words = new Set(brief.split(/\W+/));
+    expect(Object.keys(marks).filter((name) => words.has(name))).toEqual(
+      Object.keys(marks).filter((name) => marks[name] === 0),
+    );
+    for (const kind of [...faults.missed, ...faults.leftOut]) expect(words).toContain(kind);
+    for (const name of [...Object.keys(marks), ...Object.keys(faults.injected)])
+      expect(detailed).toContain(name);
   });
 
   test("prints the same JSON for one job and for two", async () => {

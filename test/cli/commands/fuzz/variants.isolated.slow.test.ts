@@ -167,11 +167,11 @@ test("the verdict is that of the worst variant, for any reader", async () => {
         });
       } else {
         expect(out.includes("No failures")).toBe(status === 0);
-        const last = out.trimEnd().split("\n").at(-1)!;
+        const [first] = out.split("\n");
         expect(
           variants
             .map(({ name }) => name)
-            .filter((name) => last.includes(name))
+            .filter((name) => first.includes(name))
             .sort(),
         ).toEqual([...failed, ...untested].sort());
       }
