@@ -6,11 +6,12 @@ import { designCaveats } from "../../models/system/design/waivers.ts";
 import { stateEquals } from "../../sim/structures/compare.ts";
 import { standardize } from "../format/deprecated-names.ts";
 import type { Path } from "../format/findings.ts";
-import { type FieldFinding, findingsOf, misspeltOf, overlap, valueAt } from "../format/findings.ts";
+import { type FieldFinding, overlap, valueAt } from "../format/findings.ts";
 import { recordedLoads } from "../format/replay/recorded-load.ts";
 import type { RecordingFiles } from "../format/replay/recording-files.ts";
 import { fitRun } from "../format/replay/run-length.ts";
 import type { AnyScenario } from "../format/scenario.ts";
+import { findingsOf, misspeltOf } from "../format/schema-findings.ts";
 import { unquoteNumbers } from "../format/schemas/quoted-numbers.ts";
 import { weightWarnings } from "../format/weights.ts";
 import type { ScenarioOrigin, ScenarioSyntax } from "./scenario-syntax.ts";
@@ -79,7 +80,7 @@ function checkStandardized(
       remarks: [...remarks, ...weightWarnings(form.format, content), ...warnings],
     };
   }
-  const findings = findingsOf(parsed.error.issues, content, form.format.fieldNamesAt);
+  const findings = findingsOf(parsed.error.issues, content, form.format);
   return { ok: false, findings: [...findings, ...remainingRuleErrors(form, content, from, findings)] };
 }
 

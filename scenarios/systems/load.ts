@@ -10,13 +10,14 @@ import type { NamedTexts } from "../format/files/named-files.ts";
 import { NamedFiles } from "../format/files/named-files.ts";
 import { keyOf, problemAt, readSource, type Source, spanAt } from "../format/files/source.ts";
 import type { Path } from "../format/findings.ts";
-import { type FieldFinding, overlap, unknownAmong, valueAt } from "../format/findings.ts";
+import { type FieldFinding, overlap, valueAt } from "../format/findings.ts";
 import type { Problem } from "../format/input-error.ts";
 import { isRowOf } from "../format/measured/entries.ts";
 import { unusedClockError, unusedMeasurements } from "../format/measured/unused.ts";
 import { ScenarioError, shown, suggestion } from "../format/problems.ts";
 import { RecordingFiles } from "../format/replay/recording-files.ts";
 import type { AnyScenario, RecordingSource, VariantOf } from "../format/scenario.ts";
+import { unknownAmong } from "../format/schema-findings.ts";
 import { unquoteNumbers } from "../format/schemas/quoted-numbers.ts";
 import { type Applied, applySetting, dropOtherAlternatives, readSetting } from "../format/settings.ts";
 import {
@@ -253,9 +254,9 @@ class Loader {
   }
 
   checkBase(content: Record<string, unknown>): AnyScenario | undefined {
-    const names = (path: Path) => syntaxFor(content)?.format.fieldNamesAt(path) ?? [];
-    const empty = this.empty.filter((path) => !isDeprecatedName(syntaxFor(content)?.format, path));
-    for (const finding of unknownAmong(empty, names))
+    const format = syntaxFor(content)?.format;
+    const empty = this.empty.filter((path) => !isDeprecatedName(format, path));
+    for (const finding of format ? unknownAmong(empty, format) : [])
       this.problems.push(this.place(finding, content, this.commandLine));
     const checked = this.check(content);
     if (checked.ok) {

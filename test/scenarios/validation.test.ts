@@ -301,14 +301,14 @@ const MISTAKES: readonly (readonly [from: string, to: string, messages: readonly
   [
     "arrival: { closedLoop: { clients: 32, think: 1ms } }",
     "arrival: { open: {} }",
-    [
-      "18:16  workload.writers.arrival.open: unknown field; allowed here: closedLoop, paced, poisson, constantRate, timetable, file",
-    ],
+    ['18:16  workload.writers.arrival.open: unknown field; did you mean "poisson"?'],
   ],
   [
     "arrival: { closedLoop: { clients: 32, think: 1ms } }",
     "nested: 0%",
-    ["17:5  workload.writers.arrival: is missing; expected a mapping of fields"],
+    [
+      "17:5  workload.writers.arrival: is missing; expected a mapping of fields, such as { closedLoop: { clients: 1 } }",
+    ],
   ],
   [
     "arrival: { closedLoop: { clients: 32, think: 1ms } }",

@@ -3,9 +3,10 @@
 import { largest } from "../../../sim/random/distribution.ts";
 import { FOREVER, type Nanos } from "../../../sim/units.ts";
 import type { OpenedRecording } from "../files/file-access.ts";
-import { type FieldFinding, findingsOf, type Path, valueAt } from "../findings.ts";
+import { type FieldFinding, type Path, valueAt } from "../findings.ts";
 import { InputError } from "../input-error.ts";
 import { RATE, readable, readableCount, TIME } from "../quantity.ts";
+import { findingsOf } from "../schema-findings.ts";
 import type { Format } from "../schemas/json-schema.ts";
 import { type FileFields, fileFields } from "./fields.ts";
 import type { RecordingFiles } from "./recording-files.ts";
@@ -40,7 +41,7 @@ export function recordedLoads(
     const parsed = fileFields.safeParse(written);
     if (!parsed.success) {
       const issues = parsed.error.issues.map((issue) => ({ ...issue, path: [...path, ...issue.path] }));
-      findings.push(...findingsOf(issues, content, format.fieldNamesAt));
+      findings.push(...findingsOf(issues, content, format));
       return undefined;
     }
     try {

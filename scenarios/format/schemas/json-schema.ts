@@ -15,6 +15,7 @@ export interface FieldSchema {
   readonly pattern?: string;
   readonly properties?: Readonly<Record<string, FieldSchema>>;
   readonly required?: readonly string[];
+  readonly minProperties?: number;
   /** False for a tuple that `prefixItems` describes completely. */
   readonly items?: FieldSchema | false;
   readonly prefixItems?: readonly FieldSchema[];

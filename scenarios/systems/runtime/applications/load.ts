@@ -4,10 +4,10 @@ import type { Application } from "../../../../models/applications/application.ts
 import { ownOf } from "../../../../sim/structures/own-property.ts";
 import { isDeprecatedName, type Standardized, standardize } from "../../../format/deprecated-names.ts";
 import { problemAt, readSource, type Source, spanAt } from "../../../format/files/source.ts";
-import type { Path } from "../../../format/findings.ts";
-import { type FieldFinding, findingsOf, unknownAmong } from "../../../format/findings.ts";
+import type { FieldFinding, Path } from "../../../format/findings.ts";
 import type { Problem } from "../../../format/input-error.ts";
 import { ScenarioError } from "../../../format/problems.ts";
+import { findingsOf, unknownAmong } from "../../../format/schema-findings.ts";
 import { unquoteNumbers } from "../../../format/schemas/quoted-numbers.ts";
 import type { ServiceOverrides } from "../services/schema.ts";
 import { compileApplication } from "./compile.ts";
@@ -31,13 +31,12 @@ export interface ReadApplication {
 export function readApplication(text: string, file: string): ReadApplication {
   const { source, problems } = readSource(text, file);
   if (problems.length > 0) throw new ScenarioError(problems);
-  const names = (path: Path) => applicationFormat.fieldNamesAt(path);
   const { content, duplicates, asWritten } = standardize(applicationFormat, source.value);
   const empty = source.empty.filter((path) => !isDeprecatedName(applicationFormat, path));
-  const findings = [...duplicates, ...unknownAmong(empty, names)];
+  const findings = [...duplicates, ...unknownAmong(empty, applicationFormat)];
   const parsed = applicationFields.safeParse(unquoteNumbers(applicationFormat, content));
   if (parsed.success && findings.length === 0) return { fields: parsed.data, source, asWritten };
-  findings.push(...findingsOf(parsed.error?.issues ?? [], content, names).map(asWritten));
+  findings.push(...findingsOf(parsed.error?.issues ?? [], content, applicationFormat).map(asWritten));
   throw new ScenarioError(findings.map((finding) => place(source, finding)));
 }
 
