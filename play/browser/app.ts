@@ -74,6 +74,8 @@ export function App({ data: { examples, hasTour, programs }, player }: Props): C
     ...programs.map((file) => `--load ${file}`),
     "--details",
   ].join(" ");
+  const isBehind = player.isPlaying && frame.ending === undefined && player.pace < 0.7;
+  const activity = player.activity ?? (isBehind ? "The simulator cannot keep up with this speed" : undefined);
   const header = h(
     "header",
     null,
@@ -93,7 +95,12 @@ export function App({ data: { examples, hasTour, programs }, player }: Props): C
           },
           examples.map(({ id, title }) => h("option", { value: id }, title)),
         ),
-    h("span", { class: "quiet summary" }, info.summary),
+    // The notice takes the place of the summary, because a node can be anywhere in the picture.
+    h(
+      "span",
+      { class: "quiet summary" },
+      activity === undefined ? info.summary : h("span", { id: "activity" }, activity),
+    ),
     hasTour && stop === undefined && h("button", { onClick: () => goTo(0) }, "Tour"),
     h("button", { "aria-pressed": isEditing, onClick: () => setEditing(!isEditing) }, "Edit YAML"),
     h("button", { onClick: () => copyLink(player, shown) }, "Copy link"),
@@ -108,7 +115,6 @@ export function App({ data: { examples, hasTour, programs }, player }: Props): C
       "Download scenario",
     ),
   );
-  const isBehind = player.isPlaying && frame.ending === undefined && player.pace < 0.7;
   const chart = (kind: "throughput" | "latency"): ComponentChildren =>
     h(Chart, { kind, operation, shown, previous: player.previous?.[operation] });
   // The examples have spare nodes, which the loader calls unused until the first fault.
@@ -140,9 +146,6 @@ export function App({ data: { examples, hasTour, programs }, player }: Props): C
         "div",
         { class: "card picture" },
         h(Cluster, { player, shown }),
-        player.activity !== undefined
-          ? h("div", { id: "activity", class: "overlay" }, player.activity)
-          : isBehind && h("div", { class: "overlay" }, "The simulator cannot keep up with this speed"),
         h(Transport, { player, shown, operations, operation, choose }),
       ),
       frame.picture !== undefined &&

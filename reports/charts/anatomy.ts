@@ -44,8 +44,8 @@ export function anatomy(result: AnatomyResult): Chart | undefined {
   };
   return {
     name: `anatomy-${result.operation}`,
-    title: `Latency breakdown of ${article(result.operation)} ${result.operation}: ${formatNanos(wholeNanos)} on average`,
-    description: `Mean time of each phase, in order, over ${formatCount(result.sampled)} sampled operations.`,
+    title: `Latency breakdown of ${article(result.operation)} ${result.operation}`,
+    description: `Mean time of each phase, in order, over ${formatCount(result.sampled)} sampled operations. The sample leaves out those that a view change or a retransmission delayed.`,
     columns: { phase: "phase", meanNanos: "mean (ns)", p99Nanos: "p99 (ns)" },
     rows,
     spec: {

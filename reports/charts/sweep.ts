@@ -15,7 +15,7 @@ import type { Chart, Row } from "./common/chart.ts";
 import { legibleNotes } from "./common/marked-series.ts";
 import { compact, intervalLayers, rowEncoding, tooltipFor } from "./common/parts.ts";
 import { type Quantity, readQuantity } from "./common/setting.ts";
-import { distinctSettingWords } from "./common/setting-words.ts";
+import { wordsOf } from "./common/setting-words.ts";
 import { COLOURS_COUNT } from "./common/theme.ts";
 import {
   barChart,
@@ -110,6 +110,15 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
   return positions === undefined ? barChart(chart) : curveChart(chart, { annotations: noteLayers });
 }
 
+/** Plots the throughput, unless the other charts already show it or the sweep is a sensitivity analysis. */
+export function sweepThroughput(result: SweepResult, question: SweepQuestion): Chart | undefined {
+  if (question.metric === "throughput" || result.constants !== undefined) return undefined;
+  const { operation, isPerPoint } = question;
+  const throughput: SweepQuestion = { operation, metric: "throughput", ...(isPerPoint && { isPerPoint }) };
+  const chart = sweepLines(result, throughput) ?? sweepHeatMap(result, throughput);
+  return chart && { ...chart, name: "sweep-throughput" };
+}
+
 /** Writes the labels of marked points, which are more specific than the legend. */
 function noteLayers({ rows, y: { isLog, domain }, encoding: { x, y } }: CurvesDrawing): object[] {
   const noted = rows.map((row): Row => ({ ...row, note: row.label ?? null }));
@@ -139,9 +148,6 @@ function positionsOf(values: readonly string[]): Quantity[] | undefined {
     ? read
     : undefined;
 }
-
-const wordsOf = (fields: readonly { readonly path: string }[]): string[] =>
-  distinctSettingWords(fields.map(({ path }) => path));
 
 /**
  * Plots the two fields with the largest effect, averaged over the others. Returns undefined for a single

@@ -7,7 +7,7 @@ import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { loadCharts } from "../charts/load-sweep.ts";
 import { sensitivityChart } from "../charts/sensitivity.ts";
-import { sweepEffects, sweepHeatMap, sweepLines } from "../charts/sweep.ts";
+import { sweepEffects, sweepHeatMap, sweepLines, sweepThroughput } from "../charts/sweep.ts";
 import { cellSections, matrixCharts } from "../documents/studies/fault-matrix-page.ts";
 import { shownOperations } from "../documents/studies/load-sweep.ts";
 import { sensitivities } from "../documents/studies/sensitivity.ts";
@@ -16,8 +16,8 @@ import { sweepBlocks } from "../documents/studies/sweep-columns.ts";
 import { pointsOverTime } from "../documents/studies/sweep-costs.ts";
 import { csvParts, parquetOf } from "../render/columns.ts";
 import { tableCard } from "../render/html-table.ts";
-import { escaped } from "../render/html-text.ts";
-import { figures, renderPage } from "../render/page.ts";
+import { conclusion, escaped } from "../render/html-text.ts";
+import { answer, figures, renderPage } from "../render/page.ts";
 import { type PictureOptions, writeWithPictures } from "../render/pictures.ts";
 import { resultJson } from "./result-json.ts";
 
@@ -51,7 +51,7 @@ function chartsOf(result: SweepResult, question: SweepQuestion): Chart[] {
         ];
   const cost = costQuestion(result);
   const overTime = cost ? pointsOverTime(result, question.isChosen ? question : cost) : [];
-  return [...overTime, ...charts.filter((chart) => chart !== undefined)];
+  return [...overTime, ...charts, sweepThroughput(result, question)].filter((chart) => chart !== undefined);
 }
 
 export function renderSweepPage(result: SweepResult, question: SweepQuestion): string {
@@ -63,16 +63,17 @@ export function renderSweepPage(result: SweepResult, question: SweepQuestion): s
     seeds.length === 1 ? `seed ${seeds[0]}` : `seeds ${seeds[0]} to ${seeds.at(-1)}`,
     ...(stopped ? [notContinued ? missingRuns(result) : "stopped early"] : []),
   ].join(" · ");
+  const [lead, ...others] = chartsOf(result, question);
   const body = `<header>
 <h1>${escaped(title)}</h1>
-${[...failures, ...sentences, ...caveats].map((sentence) => `<p class="lead">${escaped(sentence)}</p>`).join("\n")}
 <p class="quiet facts">${escaped(facts)}</p>
 ${versionSentences(result)
   .map((sentence) => `<p class="quiet facts">${escaped(sentence)}</p>`)
   .join("\n")}
 </header>
 <main>
-${figures(chartsOf(result, question), charts)}
+${answer(conclusion([...failures, ...sentences, ...caveats]), lead, charts)}
+${figures(others, charts)}
 ${result.faults ? cellSections(result, question.isChosen && question, charts) : tables.map(tableCard).join("\n")}
 </main>
 <footer><p class="quiet facts">${escaped(`${file} · bokisim ${bokisimVersion}`)}</p></footer>`;

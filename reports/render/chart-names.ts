@@ -27,7 +27,7 @@ const NAMES: Readonly<Record<ReportKind, readonly string[]>> = {
   ],
   comparison: ["compared|differences|by-replication", OVER_TIME],
   sweep: [
-    "sweep-(?:lines|heat-map|effects)|fault-matrix",
+    "sweep-(?:lines|heat-map|effects|throughput)|fault-matrix",
     OVER_TIME,
     "load-(?<operation>.+)",
     `(?:load|sensitivity)-(?<operation>.+)-${METRIC}`,

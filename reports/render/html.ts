@@ -4,6 +4,7 @@ import type { ScenarioResult, VariantResult } from "../../experiments/result/res
 import { shownWarnings } from "../../experiments/run/warnings.ts";
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
 import type { Chart } from "../charts/common/chart.ts";
+import { leadingChart, type Topic, topicOf } from "../charts/placement.ts";
 import { comparedCostsTable, costsTable } from "../documents/faults/cost-tables.ts";
 import { factsOf } from "../documents/faults/fault-summary.ts";
 import { faultTables } from "../documents/faults/faults.ts";
@@ -25,10 +26,10 @@ import {
   stationsTable,
   violationsTable,
 } from "../documents/run/variant-tables.ts";
-import { windowTables } from "../documents/run/window-tables.ts";
+import { briefWindowTables, windowTables } from "../documents/run/window-tables.ts";
 import { htmlTable, tableCard } from "./html-table.ts";
-import { card, escaped } from "./html-text.ts";
-import { figures, renderPage } from "./page.ts";
+import { card, escaped, folded, paragraphs } from "./html-text.ts";
+import { answer, figures, renderPage } from "./page.ts";
 
 /** With more variants, only the comparison is charted. Charts for each one could make the page 100 MB. */
 const CHARTED_VARIANTS_MAX = 16;
@@ -40,11 +41,14 @@ const FUNCTIONS_LISTED_MAX = 20;
 /** Renders the page. */
 export function renderHtml(result: ScenarioResult): string {
   const charts: Chart[] = [];
+  const only = result.variants.length === 1 ? result.variants[0] : undefined;
+  const all = only ? variantCharts(result, only) : comparisonCharts(result);
+  const lead = leadingChart(result, all);
+  const others = all.filter((each) => each !== lead);
   const body = `${pageHeader(result)}
 <main>
-${comparisonSection(result, charts)}
-${tableCard(measurementsTable(result))}
-${variantSections(result, charts)}
+${answer(verdictBox(result), lead, charts)}
+${only ? variantBody(result, only, others, charts) : comparisonSection(result, others, charts) + variantSections(result, charts)}
 </main>
 <footer>
 <h2>Reproducing this run</h2>
@@ -66,43 +70,40 @@ function pageHeader(result: ScenarioResult): string {
     ...(result.checked ? ["checked mode"] : []),
   ];
   const given = givenText(result);
-  const { verdict, sentences } = summaryOf(result);
-  const lines = sentences.map(
-    (each) => `<p>${escaped(each).replaceAll(/`([^`]+)`/g, "<code>$1</code>")}</p>`,
-  );
   return `<header>
 <h1>${escaped(result.scenario)}</h1>
 <p class="lead">${escaped(result.summary)}</p>
 <p class="quiet facts">${escaped(facts.join(" · "))}</p>
 ${given === "" ? "" : `<p class="facts">overrides: <code>${escaped(given)}</code></p>`}
 ${result.stopped === undefined ? "" : `<p class="bad">${escaped(stoppedText(result))}</p>`}
-<div class="verdict ${verdict}"><strong>${VERDICT_WORDS[verdict]}</strong><div>${lines.join("\n")}</div></div>
-${result.variants.length === 1 ? warningsList(result.variants[0]!) : ""}
 </header>`;
 }
 
-function comparisonSection(result: ScenarioResult, charts: Chart[]): string {
-  if (result.variants.length < 2) return "";
+function verdictBox(result: ScenarioResult): string {
+  const { verdict, sentences } = summaryOf(result);
+  return `<div class="verdict ${verdict}"><strong>${VERDICT_WORDS[verdict]}</strong><div>${paragraphs(sentences)}</div></div>`;
+}
+
+function comparisonSection(result: ScenarioResult, shown: readonly Chart[], charts: Chart[]): string {
+  if (result.variants.length === 0) return "";
   return [
-    "<h2>Comparison</h2>",
     tableCard(comparedCostsTable(result)),
     tableCard(variantsTable(result, { brief: false })),
     tableCard(variantInstancesTable(result)),
-    figures(comparisonCharts(result), charts),
-    ...cpuTimeTables(result.variants).map((table) => tableCard(table)),
+    tableCard(measurementsTable(result)),
+    figures(shown, charts),
+    folded("CPU time", cpuTimeTables(result.variants).map(tableCard)),
   ].join("\n");
 }
 
 function variantSections(result: ScenarioResult, charts: Chart[]): string {
-  if (result.variants.length === 1)
-    return `<h2>Results</h2>\n${variantBody(result, result.variants[0]!, charts)}`;
   const charted = result.variants.length <= CHARTED_VARIANTS_MAX;
   const sections = result.variants.map((variant) => {
     const settings = settingsText(variant);
     const verdict = verdictOf(result, variant) === "failed" ? ' <strong class="bad">failed</strong>' : "";
     return `<details class="variant"><summary><strong>${escaped(variant.variant)}</strong>${verdict} <span class="quiet">${escaped(settings)}</span></summary>
 <p class="lead">${escaped(variant.bottleneck)}</p>
-${variantBody(result, variant, charted ? charts : undefined)}</details>`;
+${variantBody(result, variant, charted ? variantCharts(result, variant) : [], charts)}</details>`;
   });
   const note = charted
     ? ""
@@ -110,34 +111,63 @@ ${variantBody(result, variant, charted ? charts : undefined)}</details>`;
   return result.variants.length === 0 ? "" : `<h2>Results by variant</h2>\n${note}${sections.join("\n")}`;
 }
 
-/** An application can have dozens of operations, so the windows of the others follow the charts. */
+/** A fault can affect dozens of an application's operations. The windows of the others are folded away. */
 const LEADING_WINDOW_TABLES = 3;
 
-/** Renders one variant and appends its charts to `charts`. Without that list, it renders no charts. */
-function variantBody(result: ScenarioResult, variant: VariantResult, charts: Chart[] | undefined): string {
+/** Renders one variant with the `shown` charts, and appends them to `charts`. */
+function variantBody(
+  result: ScenarioResult,
+  variant: VariantResult,
+  shown: readonly Chart[],
+  charts: Chart[],
+): string {
   const isOnly = result.variants.length === 1;
-  const windows = windowTables(variant).map((table) => tableCard(table));
+  const chartsOn = (topic: Topic): string =>
+    figures(
+      shown.filter((each) => topicOf(each) === topic),
+      charts,
+    );
+  const windows = windowTables(variant).map(tableCard);
+  const leading = Math.min(LEADING_WINDOW_TABLES, briefWindowTables(variant).length);
+  const workloads = workloadTables(variant, { narrow: false }).map(tableCard);
+  const comparesWorkloads = sharesOperations(variant);
   return [
+    tableCard(violationsTable(variant)),
+    operationTraceCard(variant.operationTrace),
+    warningsList(variant),
     isOnly ? tableCard(costsTable(variant.faults, factsOf(variant))) : "",
-    ...windows.slice(0, LEADING_WINDOW_TABLES),
+    ...windows.slice(0, leading),
     tableCard(operationsTable(variant)),
-    ...workloadTables(variant, { narrow: false }).map((table) => tableCard(table)),
+    ...(comparesWorkloads ? workloads : []),
+    tableCard(expectationsTable(variant)),
+    isOnly ? tableCard(measurementsTable(result)) : "",
     tableCard(callsTable([variant])),
     tableCard(asyncCallsTable([variant])),
     tableCard(instancesTable(variant, FUNCTIONS_LISTED_MAX)),
-    tableCard(violationsTable(variant)),
-    operationTraceCard(variant.operationTrace),
-    isOnly ? "" : warningsList(variant),
-    tableCard(expectationsTable(variant)),
-    ...faultTables(variant.faults).map(tableCard),
-    charts === undefined ? "" : figures(variantCharts(result, variant), charts),
-    ...windows.slice(LEADING_WINDOW_TABLES),
-    stationsCard(variant),
-    ...(isOnly ? cpuTimeTables([variant]).map((table) => tableCard(table)) : []),
-    tableCard(poolsTable(result, variant)),
-    tableCard(messagesTable(variant)),
-    `<div class="pairs">${tableCard(cachesTable(variant))}${tableCard(countersTable(variant))}</div>`,
+    chartsOn("main"),
+    folded("Faults in detail", [...faultTables(variant.faults).map(tableCard), chartsOn("faults")]),
+    folded("Operations in detail", [
+      ...windows.slice(leading),
+      ...(comparesWorkloads ? [] : workloads),
+      chartsOn("operations"),
+    ]),
+    folded("Stations, queues and CPU time", [
+      chartsOn("resources"),
+      stationsCard(variant),
+      ...(isOnly ? cpuTimeTables([variant]).map(tableCard) : []),
+      tableCard(poolsTable(result, variant)),
+    ]),
+    folded("Messages, caches and counters", [
+      chartsOn("messages"),
+      ...[messagesTable(variant), cachesTable(variant), countersTable(variant)].map(tableCard),
+    ]),
   ].join("\n");
+}
+
+/** Checks whether two workloads have an operation in common. Otherwise their table repeats that of the operations. */
+function sharesOperations({ workloads = [] }: VariantResult): boolean {
+  const names = workloads.flatMap(({ operations }) => operations.map(({ operation }) => operation));
+  return new Set(names).size < names.length;
 }
 
 const warningsList = (variant: VariantResult): string =>

@@ -31,14 +31,23 @@ export function renderPage(title: string, body: string, charts: readonly Chart[]
  */
 export function figures(shown: readonly Chart[], charts: Chart[]): string {
   if (shown.length === 0) return "";
-  const elements = shown.map((chart) => {
-    const index = charts.push(chart) - 1;
-    const width = chart.isWide === true ? ' class="wide"' : "";
-    return `<figure${width} data-chart="${index}" aria-label="${escaped(chart.title)}"><div class="chart"></div>
+  return `<div class="pairs">${shown.map((chart) => figure(chart, charts)).join("\n")}</div>`;
+}
+
+function figure(chart: Chart, charts: Chart[]): string {
+  const index = charts.push(chart) - 1;
+  const width = chart.isWide === true ? ' class="wide"' : "";
+  return `<figure${width} data-chart="${index}" aria-label="${escaped(chart.title)}"><div class="chart"></div>
 <figcaption>${escaped(chart.description)}</figcaption>
 <details class="data"><summary>Data</summary><div class="rows"></div></details></figure>`;
-  });
-  return `<div class="pairs">${elements.join("\n")}</div>`;
+}
+
+/**
+ * Returns the top of a page: the conclusion, which is HTML, and the chart that supports it. They stand side by side,
+ * so that a long conclusion cannot push the chart off the first screen.
+ */
+export function answer(conclusion: string, chart: Chart | undefined, charts: Chart[]): string {
+  return `<section class="answer">${conclusion}${chart === undefined ? "" : figure(chart, charts)}</section>`;
 }
 
 // Read at import time, because the package could be updated before the pages are written.

@@ -37,7 +37,7 @@ if (!present) {
   console.log(`Browser tests skipped: ${BROWSER_PATH} does not exist (apt-get install chromium).`);
 }
 
-/** The charts that are visible before any section is expanded. */
+/** The charts that are outside the sections of the variants. */
 const shownCharts = (result: ScenarioResult) =>
   result.variants.length === 1 ? variantCharts(result, result.variants[0]!) : comparisonCharts(result);
 
@@ -72,6 +72,15 @@ describe.skipIf(!present)("the page in a browser", () => {
     return { page, troubles };
   }
 
+  /** Opens the collapsed sections that are visible, and waits for their charts. */
+  async function unfold(page: Page, title = "") {
+    for (const summary of await page.locator("details.more > summary:visible", { hasText: title }).all())
+      await summary.click();
+    await expect
+      .poll(() => page.locator("figure:not([data-state]):visible").count(), { timeout: 60_000 })
+      .toBe(0);
+  }
+
   /** Counts the visible charts that are drawn at a usable size. */
   const drawnCharts = (page: Page): Promise<{ drawn: number; all: number }> =>
     page.evaluate(`(() => {
@@ -92,6 +101,7 @@ describe.skipIf(!present)("the page in a browser", () => {
     "draws every chart of %s without an error and without the network",
     async (_, result, scheme) => {
       const { page, troubles } = await open(result, scheme);
+      await unfold(page);
       const count = shownCharts(result).length;
       expect(await drawnCharts(page)).toEqual({ drawn: count, all: count });
       expect(troubles).toEqual([]);
@@ -116,6 +126,7 @@ describe.skipIf(!present)("the page in a browser", () => {
 
   test("shows a tooltip with the number under the pointer", async () => {
     const { page } = await open(quickstartResult());
+    await unfold(page, "Stations");
     const bar = page
       .locator('figure[aria-label^="Utilisation by station"] path[aria-roledescription="bar"]')
       .first();
@@ -144,6 +155,7 @@ describe.skipIf(!present)("the page in a browser", () => {
 
   test("saves a chart as SVG with its font, as CSV, and as a specification that redraws it", async () => {
     const { page, troubles } = await open(quickstartResult(), "dark");
+    await unfold(page, "Messages");
     const saved = async (entry: string): Promise<{ readonly name: string; readonly text: string }> => {
       const menu = page.locator('figure[aria-label^="Messages by kind"] .vega-actions');
       const [download] = await Promise.all([
@@ -176,6 +188,7 @@ describe.skipIf(!present)("the page in a browser", () => {
     const result = namedVariantsResult();
     const { page, troubles } = await open(result);
     await page.locator("details.variant > summary").first().click();
+    await unfold(page);
     const count = variantCharts(result, result.variants[0]!).length;
     await page.waitForFunction(
       `document.querySelectorAll("details.variant[open] figure svg.marks").length === ${count}`,

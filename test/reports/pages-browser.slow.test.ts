@@ -6,7 +6,7 @@ import { existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import { chromium, type Page } from "playwright-core";
+import { type Browser, chromium, type Page } from "playwright-core";
 import { afterAll, describe, expect, test } from "vitest";
 import { explanationHtml } from "../../reports/documents/inspection/explain-page.ts";
 import { spaceTimeHtml } from "../../reports/documents/inspection/space-time-page.ts";
@@ -16,14 +16,17 @@ import { renderSweepPage } from "../../reports/export/sweep-files.ts";
 import { renderHtml } from "../../reports/render/html.ts";
 import type { SpaceTime } from "../../scenarios/tracing/space-time.ts";
 import { EXPLANATION } from "./explanation-fixture.ts";
-import { comparedFaultsResult } from "./faults-fixture.ts";
-import { namedVariantsResult, quantityVariantsResult } from "./fixture.ts";
+import { comparedFaultsResult, faultsResult } from "./faults-fixture.ts";
+import { namedVariantsResult, quantityVariantsResult, quickstartResult } from "./fixture.ts";
 import { capacityOf, capacityVariant, comparisonOf, QUESTION, SWEEP } from "./questions-fixture.ts";
 
 const BROWSER_PATH = "/usr/bin/chromium";
 const present = existsSync(BROWSER_PATH);
 const directory = mkdtempSync(join(tmpdir(), "bokisim-explain-page-"));
 afterAll(() => rmSync(directory, { recursive: true }));
+
+let browser: Browser | undefined;
+afterAll(() => browser?.close());
 
 const DIAGRAM: SpaceTime = {
   format: "bokisim-space-time-1",
@@ -58,12 +61,12 @@ async function opened(
 ) {
   const file = join(directory, "page.html");
   writeFileSync(file, html);
-  const browser = await chromium.launch({
+  browser ??= await chromium.launch({
     executablePath: BROWSER_PATH,
     args: ["--headless", "--no-sandbox", "--disable-gpu", "--disable-background-networking"],
   });
+  const page = await browser.newPage({ viewport: { width, height: 800 }, colorScheme });
   try {
-    const page = await browser.newPage({ viewport: { width, height: 900 }, colorScheme });
     const troubles: string[] = [];
     page.on("console", (message) => {
       if (message.type() === "error" || message.type() === "warning") troubles.push(message.text());
@@ -77,7 +80,7 @@ async function opened(
     await use(page);
     expect(troubles).toEqual([]);
   } finally {
-    await browser.close();
+    await page.close();
   }
 }
 
@@ -123,7 +126,7 @@ const CAPACITY = capacityOf(capacityVariant("A", 2_000, ["request"]), capacityVa
 describe.skipIf(!present)("the pages of experiments", () => {
   test.each([
     ["a comparison", renderComparisonPage(COMPARISON), 3, "append p99 in each", "1.900 ms"],
-    ["a sweep", renderSweepPage(SWEEP, QUESTION), 3, "append p99 by", "2.100 ms ±1.271"],
+    ["a sweep", renderSweepPage(SWEEP, QUESTION), 4, "append p99 by", "2.100 ms ±1.271"],
     ["a capacity search", renderCapacityPage(CAPACITY), 2, "Latency by load", "500.0 us"],
   ] as const)("draw %s offline, with tooltips", (_, html, charts, chart, value) =>
     opened(html, "dark", async (page) => {
@@ -137,6 +140,31 @@ describe.skipIf(!present)("the pages of experiments", () => {
       const tooltip = page.locator("#vg-tooltip-element.visible");
       await tooltip.waitFor();
       expect(await tooltip.textContent()).toContain(value);
+    }),
+  );
+});
+
+describe.skipIf(!present)("the first screen of 1280 by 800 pixels", () => {
+  const wordy = { ...SWEEP, warnings: Array(30).fill("This warning is long enough to need a second line.") };
+  const single = capacityOf(capacityVariant("A", 2_000, ["request"]));
+  test.each([
+    ["a healthy run", renderHtml(quickstartResult()), /append had a throughput/, /^Latency distribution/],
+    ["a crash", renderHtml(faultsResult()), /did not recover/, /^Throughput over time/],
+    ["variants under faults", renderHtml(comparedFaultsResult()), /did not recover/, /over time, by variant/],
+    ["a comparison", renderComparisonPage(COMPARISON), /23% lower/, /^Append p99 is/],
+    ["a sweep with many warnings", renderSweepPage(wordy, QUESTION), /ranges from/, /^append p99 by/],
+    ["two capacities", renderCapacityPage(CAPACITY), /"B"/, /^Highest load/],
+    ["one capacity", renderCapacityPage(single), /highest load is 2\.0+ k\/s/, /^Latency by load/],
+  ] as const)("of %s has the answer and its chart", (_, html, sentence, title) =>
+    opened(html, "light", async (page) => {
+      const [first, figure] = [page.locator("main p").first(), page.locator("figure").first()];
+      expect(await first.textContent()).toMatch(sentence);
+      expect(await figure.getAttribute("aria-label")).toMatch(title);
+      for (const each of [first, figure.locator("svg.marks")]) {
+        const { x, y, width, height } = (await each.boundingBox())!;
+        expect(x + width).toBeLessThanOrEqual(1_280);
+        expect(y + height).toBeLessThanOrEqual(800);
+      }
     }),
   );
 });

@@ -80,6 +80,19 @@ export function distinctSettingWords(paths: readonly string[]): string[] {
   );
 }
 
+/** Names the swept fields of a sweep. */
+export const wordsOf = (fields: readonly { readonly path: string }[]): string[] =>
+  distinctSettingWords(fields.map(({ path }) => path));
+
+const SHORT_PATH_MAX = 20;
+
+/** Labels the swept fields in sentences and tables. A short path stays, because the user has just typed it. */
+export const labelsOf = (fields: readonly { readonly path: string }[]): string[] =>
+  wordsOf(fields).map((words, i) => {
+    const { path } = fields[i]!;
+    return path.length <= Math.max(SHORT_PATH_MAX, words.length) ? path : words;
+  });
+
 const dotted = (path: string): string => path.replaceAll(/\[(\d+)\]/g, ".$1");
 
 /** An index stays with its list, because a bare number would not say what it counts. */

@@ -109,7 +109,8 @@ const isPeer = (other: Extreme, main: Extreme): boolean =>
   (isCustom(main.operation!) && isCustom(other.operation!)) ||
   (isStep(main.operation!) && countOf(other) > 2 * countOf(main));
 
-function differenceSentence({ variants }: ScenarioResult): string[] {
+/** Returns the difference between the variants that the summary states. */
+export function headlineRange({ variants }: ScenarioResult): Range | undefined {
   const widestFirst = (rangesIn: (set: readonly VariantResult[]) => Range[]): Range[] =>
     comparableSets(variants)
       .flatMap(rangesIn)
@@ -126,7 +127,12 @@ function differenceSentence({ variants }: ScenarioResult): string[] {
   const other = widestFirst((set) => names.flatMap((name) => rangesOf(set, Array(set.length).fill(name))))
     .filter((each) => each.metric === "p50" && isClear(each))
     .find((each) => main === undefined || (each.factor > main.factor && isPeer(each.lowest, main.lowest)));
-  const range = other ?? main ?? ofMain[0];
+  return other ?? main ?? ofMain[0];
+}
+
+function differenceSentence(result: ScenarioResult): string[] {
+  const { variants } = result;
+  const range = headlineRange(result);
   if (range === undefined)
     return variants.flatMap((each) => figuresSentence(each, ` in "${each.variant}"`)).slice(0, 2);
   if (range.factor > 1) return [rangeSentence(range)];

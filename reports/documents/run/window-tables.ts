@@ -83,7 +83,7 @@ function tablesOf(
     .map((operation, i) =>
       tableOf(
         `Windows of ${operation}${where}`,
-        rowsOf(windows, operation, changes),
+        rowsOf(windows, operation, changes, variant.faults !== undefined),
         [
           textColumn(`${operation}${where}`, ({ name }) => name, { wrapAt: 32 }),
           figure("throughput", "throughputPerSecond", formatPerSecond),
@@ -104,12 +104,19 @@ const busiestCell = ({ busiest }: Row): string =>
     ? NONE
     : `${busiest.station} ${busiest.utilisation < 0.005 ? "<1" : Math.round(100 * busiest.utilisation)}%`;
 
-function rowsOf(windows: readonly Window[], operation: string, changes: readonly WindowChange[]): Row[] {
+function rowsOf(
+  windows: readonly Window[],
+  operation: string,
+  changes: readonly WindowChange[],
+  hasFaults: boolean,
+): Row[] {
   const rowOf = (name: string, measured: Window["baseline"]): Row[] => {
     const figures = figuresIn(measured, operation);
     return figures === undefined ? [] : [{ ...measured, name, figures }];
   };
   const quoted = [...changes, ...windows.map(({ causes }) => largestChange(windows, operation, causes))];
+  const isOneFault = new Set(windows.flatMap(({ causes }) => causes)).size === 1;
+  const usual = hasFaults ? `without the fault${isOneFault ? "" : "s"}` : "baseline";
   return windows.flatMap((window, i) => {
     const { kind, replications } = window;
     const baselines = replications.map(({ baseline }) => baseline);
@@ -117,8 +124,10 @@ function rowsOf(windows: readonly Window[], operation: string, changes: readonly
     // The time after a fault needs its own baseline only if a sentence may quote it.
     const isQuoted = quoted.some((each) => each?.operation === operation && keyOf(each) === keyOf(window));
     const hasBaseline = i === 0 || (!isShared && (kind === "during" || isQuoted));
+    // The twin run has the period of the next row, and two rows with one period would seem to contradict each other.
+    const time = baselines.every(({ source }) => source === "before") ? timeOf(baselines) : "";
     return [
-      ...(hasBaseline ? rowOf(`baseline${timeOf(baselines)}`, window.baseline) : []),
+      ...(hasBaseline ? rowOf(usual + time, window.baseline) : []),
       ...rowOf(`${nameOf(window, windows[i - 1])}${timeOf(replications)}`, window),
     ];
   });

@@ -6,11 +6,11 @@ import { capacityBars } from "../../charts/capacity.ts";
 import { missedTargets } from "../../charts/capacity-probes.ts";
 import type { Chart } from "../../charts/common/chart.ts";
 import { throughputLatency } from "../../charts/throughput-latency.ts";
-import { htmlTable } from "../../render/html-table.ts";
-import { card, escaped } from "../../render/html-text.ts";
-import { figures, renderPage } from "../../render/page.ts";
+import { tableCard } from "../../render/html-table.ts";
+import { conclusion, escaped } from "../../render/html-text.ts";
+import { answer, figures, renderPage } from "../../render/page.ts";
 import { type PictureOptions, writeWithPictures } from "../../render/pictures.ts";
-import { capacityFacts, capacitySentences, capacityTable, capacityTitle, remarksOn } from "./capacity.ts";
+import { capacityConclusion, capacityFacts, capacityTable, capacityTitle } from "./capacity.ts";
 
 /** Writes `capacity.json`, `capacity.html` and `charts/`, and returns the path of the page. */
 export async function writeCapacity(
@@ -34,8 +34,9 @@ const chartsOf = (result: CapacityResult): Chart[] => {
 export function renderCapacityPage(result: CapacityResult): string {
   const { scenario, variants, file, bokisimVersion, load, precision } = result;
   const charts: Chart[] = [];
-  const table = capacityTable(result);
-  const sentences = [...capacitySentences(result), ...variants.flatMap((each) => remarksOn(each))];
+  const all = chartsOf(result);
+  // A single bar would only repeat the sentence.
+  const lead = all.find(({ name }) => name === "capacity" && variants.length > 1) ?? all[0];
   const varied = load.map(({ path }) => path).join(", ");
   const body = `<header>
 <h1>${escaped(scenario)}</h1>
@@ -43,8 +44,12 @@ export function renderCapacityPage(result: CapacityResult): string {
 <p class="quiet facts">${escaped(`varied: ${varied} · precision ${precision * 100}% · ${capacityFacts(result)}`)}</p>
 </header>
 <main>
-${card(table.title, htmlTable(table) + sentences.map((sentence) => `<p>${escaped(sentence)}</p>`).join("\n"))}
-${figures(chartsOf(result), charts)}
+${answer(conclusion(capacityConclusion(result)), lead, charts)}
+${tableCard(capacityTable(result))}
+${figures(
+  all.filter((each) => each !== lead),
+  charts,
+)}
 </main>
 <footer><p class="quiet facts">${escaped(`${file} · bokisim ${bokisimVersion}`)}</p></footer>`;
   return renderPage(scenario, body, charts);

@@ -16,6 +16,7 @@ import {
   type Cell,
   estimateCell,
   numberColumn,
+  styled,
   type Table,
   tableOf,
   textColumn,
@@ -72,6 +73,19 @@ export function capacitySentences(result: CapacityResult): string[] {
     ...variants.slice(1).flatMap((each) => ratioSentence(result, each) ?? []),
     ...paragraphs(({ limit, searches }) => limit && limitSentences(limit, searches.length).join(" ")),
   ];
+}
+
+/** Returns the paragraphs for a page. A single variant has no bars, so its capacity is stated in words. */
+export function capacityConclusion(result: CapacityResult): string[] {
+  const [only, ...others] = result.variants;
+  const sentences = [...capacitySentences(result), ...result.variants.flatMap((each) => remarksOn(each))];
+  if (only === undefined || others.length > 0) return sentences;
+  const { text, interval } = styled(capacityOf(only));
+  const found =
+    only.perSecond === null
+      ? `Highest load: ${text}.`
+      : `The highest load is ${text}${interval ? ` (95% CI ${interval})` : ""}.`;
+  return sentences.toSpliced(worstFindings(result).length, 0, found);
 }
 
 const worstFindings = ({ variants }: Pick<CapacityResult, "variants">): string[] =>

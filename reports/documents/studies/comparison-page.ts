@@ -7,8 +7,8 @@ import { comparedValues } from "../../charts/compared-values.ts";
 import { byReplication, differences } from "../../charts/differences.ts";
 import { studyOverTime } from "../../charts/over-time.ts";
 import { tableCard } from "../../render/html-table.ts";
-import { escaped } from "../../render/html-text.ts";
-import { figures, renderPage } from "../../render/page.ts";
+import { conclusion, escaped } from "../../render/html-text.ts";
+import { answer, figures, renderPage } from "../../render/page.ts";
 import { type PictureOptions, writeWithPictures } from "../../render/pictures.ts";
 import {
   asReported,
@@ -53,17 +53,16 @@ export function renderComparisonPage(given: ComparisonResult): string {
   const charts: Chart[] = [];
   const files = [...new Set(variants.map(({ file }) => file))].join(", ");
   const title = titleOf(result);
+  const [lead, ...others] = chartsOf(given);
   const body = `<header>
 <h1>${escaped(title)}</h1>
-${verdicts(result)
-  .map((sentence) => `<p class="lead">${escaped(sentence)}</p>`)
-  .join("\n")}
 <p class="quiet facts">${escaped(explanation(result))}</p>
 </header>
 <main>
-${figures(chartsOf(given), charts)}
+${answer(conclusion(verdicts(result)), lead, charts)}
 ${tableCard(metricTable(result))}
 ${tableCard(instanceCostsTable(result))}
+${figures(others, charts)}
 ${otherTables(given).map(tableCard).join("\n")}
 </main>
 <footer><p class="quiet facts">${escaped(`${files} · bokisim ${bokisimVersion}`)}</p></footer>`;

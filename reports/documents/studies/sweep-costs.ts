@@ -6,7 +6,7 @@ import type { SweepPoint } from "../../../experiments/sweep/sweep-types.ts";
 import { VARIANT_FACTOR } from "../../../experiments/sweep/variant-factor.ts";
 import { BASELINE_METRICS, type Metric } from "../../../scenarios/format/metrics.ts";
 import type { Chart } from "../../charts/common/chart.ts";
-import { distinctSettingWords } from "../../charts/common/setting-words.ts";
+import { labelsOf, wordsOf } from "../../charts/common/setting-words.ts";
 import { studyOverTime } from "../../charts/over-time.ts";
 import { SERIES_MAX } from "../../figures/figure.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
@@ -17,7 +17,7 @@ import { findingsAt, valueCellAt } from "./load-sweep.ts";
 export function costTables({ over, points }: SweepResult, question: SweepQuestion): Table[] {
   const table = (title: string, metrics: readonly Metric[]): Table =>
     tableOf(`${question.operation}: ${title}`, points, [
-      ...over.map(({ path }, i) => textColumn(path, ({ values }: SweepPoint) => values[i]!)),
+      ...labelsOf(over).map((label, i) => textColumn(label, ({ values }: SweepPoint) => values[i]!)),
       metrics === HEADLINE_COSTS && textColumn("health", (point) => healthCell(findingsAt(point))),
       ...metrics.map((metric) =>
         numberColumn(metricWords({ metric }).replace(/ (?=\w+( to)? faults)/, "\n"), (point: SweepPoint) =>
@@ -33,7 +33,7 @@ export function costTables({ over, points }: SweepResult, question: SweepQuestio
 
 /** Overlays the points' throughput. If there are too many, it takes evenly spaced ones. */
 export function pointsOverTime({ over, points }: SweepResult, question: SweepQuestion): Chart[] {
-  const words = distinctSettingWords(over.map(({ path }) => path));
+  const words = wordsOf(over);
   const lines = points.flatMap((point) => {
     const timeline = runsAt(point).find((run) => run.timeline)?.timeline;
     const parts = point.values.map((value, i) =>

@@ -16,6 +16,7 @@ import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepPoint, SweepRun } from "../../../experiments/sweep/sweep-types.ts";
 import { hasVariantFactor, VARIANT_FACTOR } from "../../../experiments/sweep/variant-factor.ts";
 import { isLatencyMetric, shownWithDeadline } from "../../../scenarios/format/metrics.ts";
+import { labelsOf } from "../../charts/common/setting-words.ts";
 import { formatTimes, isLargeChange } from "../../render/format.ts";
 import { firstRows, numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
 import { paragraph, shortened, textTable } from "../../render/text-table.ts";
@@ -76,12 +77,14 @@ function matrixSummaryOf(result: SweepResult, question: SweepQuestion): SweepSum
 /** Names a point. A sensitivity analysis names only the constant that differs from its usual value. */
 function whereOf({ constants, over }: SweepResult, point: SweepPoint): string {
   const line = hasVariantFactor({ over }) ? ` with "${shortened(point.values[0]!, 50)}"` : "";
+  // The user did not type the constants, and needs their paths to change them.
+  const names = constants === undefined ? labelsOf(over) : over.map(({ path }) => path);
   const settings = point.values.flatMap((value, i) =>
     over[i]!.path === VARIANT_FACTOR || (constants !== undefined && value === over[i]!.values[1])
       ? []
-      : [`${over[i]!.path}=${shortened(value, 50)}`],
+      : [`${names[i]}=${shortened(value, 50)}`],
   );
-  return settings.length === 0 ? "" : `${line} at ${settings.join(" ")}`;
+  return settings.length === 0 ? "" : `${line} at ${settings.join(", ")}`;
 }
 
 export function sweepSummaryOf(result: SweepResult, question: SweepQuestion): SweepSummary {
@@ -232,7 +235,7 @@ export function missingRuns({ points }: SweepResult): string {
 /** One row for each point: the values of the swept settings, and the metric. */
 function pointsTable({ over, points, seeds }: SweepResult, question: SweepQuestion): Table {
   return tableOf("Points", points, [
-    ...over.map(({ path }, i) => textColumn(path, ({ values }: SweepPoint) => values[i]!)),
+    ...labelsOf(over).map((label, i) => textColumn(label, ({ values }: SweepPoint) => values[i]!)),
     question.isPerPoint === true && textColumn("operation", (point) => operationAt(point, question)),
     points.some((point) =>
       findingsAt(point).some((each) => each.kind === "overload" || hasServiceFinding([each])),
@@ -250,6 +253,7 @@ export function effectSentences(result: SweepResult, question: SweepQuestion): s
   if (result.points.some((point) => caveatAt(point, question)))
     return ["The settings are not ranked, because service did not recover at some points."];
   const format = formatOf(question.metric).value;
+  const labels = labelsOf(effects);
   return effects.map(({ path, levels, range, bySeed }, i) => {
     const sorted = [...levels].sort((a, b) => a.mean - b.mean);
     const [least, most] = [sorted[0]!, sorted.at(-1)!];
@@ -259,7 +263,7 @@ export function effectSentences(result: SweepResult, question: SweepQuestion): s
         ? `a factor of ${formatTimes(factor)}`
         : `a range of ${(100 * range).toFixed(0)}% of the mean`;
     const isVariant = path === VARIANT_FACTOR;
-    const name = isVariant ? "The variant" : path;
+    const name = isVariant ? "The variant" : labels[i]!;
     const rank = i === 0 && range > 0 ? `${name} has the largest effect` : name;
     // Variants can differ by orders of magnitude, so a mean over them is not the value of any one.
     const averaged = !hasVariantFactor(result)

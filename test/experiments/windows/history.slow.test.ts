@@ -125,7 +125,7 @@ function expectQuotedCells(result) {
     const column = { throughput: 1, median: 3, p99: 4, maximum: 5 }[name];
     const pairs = briefWindowTables(result.variants[0]).flatMap(({ rows }) =>
       rows.map((row, i) => [
-        rows.slice(0, i).findLast(([each]) => each.startsWith("baseline"))?.[column],
+        rows.slice(0, i).findLast(([each]) => each.startsWith("without the fault"))?.[column],
         row[column],
       ]),
     );

@@ -137,7 +137,7 @@ describe("the terminal", () => {
     const result = faultsResult({ periods: faults.periods.slice(0, 1) });
     const [{ rows }] = windowTables(result.variants[0]!);
     expect(rows.map(([window, throughput, , , p99]) => [window, throughput, p99])).toEqual([
-      ["baseline", "46.00 k/s", "2.400 ms"],
+      ["without the fault", "46.00 k/s", "2.400 ms"],
       ["crash primary", "0 /s", "–"],
       ["after", "45.00 k/s", "2.400 ms"],
     ]);

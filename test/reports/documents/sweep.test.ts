@@ -52,13 +52,23 @@ describe("the report of a sweep", () => {
     );
   });
 
+  test("shortens long paths, and keeps their labels distinct", () => {
+    const over = ["readers", "writers"].map((name, i) => ({
+      ...SWEEP.over[i],
+      path: `workload.${name}.arrival.closedLoop.clients`,
+    }));
+    const text = renderSweep({ ...SWEEP, over }, QUESTION, false);
+    expect(text).not.toContain("closedLoop");
+    expect(text).toMatch(/clients \(readers\) +clients \(writers\)/);
+  });
+
   test("names the points at which the system is overloaded", () => {
     const shortfall = { offeredPerSecond: 900, servedPerSecond: 500 };
     const points = SWEEP.points.map((point, i) =>
       i === 1 ? { ...point, runs: [{ ...sweptRun(9, "a"), shortfall }, undefined] } : point,
     );
     expect(renderSweep({ ...SWEEP, points }, QUESTION, false).replaceAll(/\s+/g, " ")).toContain(
-      `overloaded at boki.globalCut=${points[1]!.values[0]} cluster.storages=${points[1]!.values[1]}`,
+      `overloaded at boki.globalCut=${points[1]!.values[0]}, cluster.storages=${points[1]!.values[1]}`,
     );
   });
 
@@ -161,7 +171,12 @@ describe("the report of a sweep", () => {
       bokisimVersion: "0",
     });
     const pictures = readdirSync(join(directory, "charts")).sort();
-    expect(pictures).toEqual(["sweep-effects.svg", "sweep-heat-map.svg", "sweep-lines.svg"]);
+    expect(pictures).toEqual([
+      "sweep-effects.svg",
+      "sweep-heat-map.svg",
+      "sweep-lines.svg",
+      "sweep-throughput.svg",
+    ]);
     for (const name of pictures) {
       const svg = readFileSync(join(directory, "charts", name), "utf8");
       expectWellFormed(svg);
