@@ -17,6 +17,11 @@ export const EXAMPLES: readonly Example[] = [
     command: "npx bokisim run crash.yaml",
   },
   {
+    name: "log-property",
+    summary: "test a property of Boki's log under generated faults",
+    command: "npx vitest run log.test.mts",
+  },
+  {
     name: "tested-workflow",
     summary: "test a BokiFlow workflow with a fault at every operation",
     command: "npx vitest run shop.test.mts",

@@ -15,6 +15,7 @@ import {
 import { budgetOf } from "../../../models/boki/fuzz/fault-budget.ts";
 import { BOKI_DEFAULTS, type BokiConfig } from "../../../models/boki/protocol/config.ts";
 import { warnOfUnknownOptions } from "../../../models/system/user-code/option-names.ts";
+import { warnOnce } from "../../../models/system/user-code/warn-once.ts";
 import type {
   DiskRule,
   Fault,
@@ -347,4 +348,11 @@ export function warnOfCaseOptions(options: CaseOptions): void {
   if (faults !== false) warnOfUnknownOptions("cases({ faults })", faults, FAULT_OPTIONS);
   // The type lists only the fields that are safe to fix, but any field of a case takes effect.
   warnOfUnknownOptions<object>("cases({ fixed })", fixed, EMPTY_CASE);
+  // Vitest does not check types, so a misspelt `Mutation.NAME` would make an unsafe design seem to pass.
+  if (fixed && "mutation" in fixed && fixed.mutation === undefined)
+    warnOnce(
+      "undefined mutation",
+      () =>
+        "cases({ fixed }): mutation is undefined, so no bug is injected. Check its spelling, or use Mutation.none",
+    );
 }

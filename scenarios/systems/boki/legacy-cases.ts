@@ -66,8 +66,14 @@ export interface Campaign {
 
 const { firstLayout } = BOKI_CASE_SYNTAX;
 
-const nameOf = (mutation: number): string =>
-  Object.entries<number>(Mutation).find(([, number]) => number === mutation)![0];
+function nameOf(mutation: number): string {
+  const found = Object.entries<number>(Mutation).find(([, number]) => number === mutation);
+  if (found !== undefined) return found[0];
+  const example = Object.hasOwn(Mutation, mutation) ? mutation : "none";
+  throw new TypeError(
+    `the mutation is ${JSON.stringify(mutation)}; expected a value such as Mutation.${example}`,
+  );
+}
 
 /** Converts a case to the current layout. @internal */
 export const present = ({ mutation, ...fields }: Case): LogCase =>
