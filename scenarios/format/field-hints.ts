@@ -57,6 +57,8 @@ const UNLIKELY_SECTIONS = ["costs", "faults", "operationFaults", "reconfigure", 
 const mappingsIn = (format: Format, path: Path): Path[] =>
   [...new Set(format.fieldNamesAt(path))]
     .filter((name) => !UNLIKELY_SECTIONS.includes(name))
+    // Several sections have a `timeout` or a `retry`, and those of a workload are the most common.
+    .sort((a, b) => Number(b === "workload") - Number(a === "workload"))
     .flatMap((name) =>
       [
         [...path, name],

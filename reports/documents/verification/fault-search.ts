@@ -31,6 +31,7 @@ export function renderFaultSearch(
   const hasVerdict = !isOneOfSeveral || result.outcome === "incomplete" || result.outcome === "untested";
   const sections = [
     hasVerdict ? verdict(result, colours) : "",
+    isAlone(result) || isOneOfSeveral ? "" : variantsTable(result, colours),
     ...failures,
     totalsText(result, colours),
     details ? faultsTable(result, colours) : "",
@@ -53,6 +54,17 @@ function totalsText(result: FaultSearchResult, colours: Colours): string {
     ),
     ...[...operationsText(result), ...(result.designCaveats ?? [])].map((line) => paragraph(line)),
   ].join("\n");
+}
+
+function variantsTable({ variants }: FaultSearchResult, colours: Colours): string {
+  const table = tableOf("Variants", variants, [
+    textColumn("variant", ({ variant }) => variant),
+    numberColumn("runs", (each) => formatCount(each.runs)),
+    numberColumn("failed", ({ failedRuns }) =>
+      failedRuns === 0 ? "none" : { text: formatCount(failedRuns), tone: "bad" },
+    ),
+  ]);
+  return textTable(table, colours);
 }
 
 function faultTotals({ variants }: FaultSearchResult): [label: string, { drawn: number; struck: number }][] {

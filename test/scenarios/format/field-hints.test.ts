@@ -25,6 +25,10 @@ test.each([
   ["boki: { replicationFactor: 3 }", '"userlogReplicas"?'],
   ["{ system: corfu, settings: { replicationFactor: 3 } }", '"replicas"?'],
   ["{ system: raft, settings: { servers: 3 } }", '"nodes"?'],
+  [
+    "{ system: nightcore, application: apps/guestbook.yaml, timeout: 1s }",
+    '"timeout" in an entry of workload?',
+  ],
   ["engines: 3", '"engines" in cluster?'],
   ["cluster: { seed: 3 }", '"seed" at the top level?'],
   ["faults: [{ at: 1s, kill: primary }]", '"crash"?'],
