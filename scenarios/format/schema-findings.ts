@@ -3,7 +3,7 @@
 import type { z } from "zod";
 import { expectedForm, unknownFieldHint } from "./field-hints.ts";
 import { type FieldFinding, overlap, type Path, valueAt } from "./findings.ts";
-import { shown } from "./problems.ts";
+import { shown, suggestion } from "./problems.ts";
 import type { Format } from "./schemas/json-schema.ts";
 
 type Issue = z.core.$ZodIssue;
@@ -13,19 +13,23 @@ type Issue = z.core.$ZodIssue;
  * matter: YAML reads `{ engines: 1,000 }` as 1 engine and an empty field "000".
  */
 export function unknownAmong(empty: readonly Path[], format: Format): FieldFinding[] {
-  return empty.flatMap((path) => {
+  return empty.flatMap((path, i) => {
     const name = String(path.at(-1));
     const known = format.fieldNamesAt(path.slice(0, -1));
-    return known.length === 0 || known.includes(name) ? [] : [unknownField(path, format, undefined)];
+    return known.length === 0 || known.includes(name) ? [] : [unknownField(path, format, undefined, i)];
   });
 }
 
-function unknownField(path: Path, format: Format, content: unknown): FieldFinding {
-  return {
-    path,
-    at: "key",
-    message: `unknown field${unknownFieldHint(format, path, valueAt(content, path))}`,
-  };
+/** A hint searches the whole format, which is too slow for a generated file with thousands of unknown fields. */
+const HINTS_MAX = 100;
+
+/** `index` is the field's position among those that are reported together. */
+function unknownField(path: Path, format: Format, content: unknown, index: number): FieldFinding {
+  const hint =
+    index < HINTS_MAX
+      ? unknownFieldHint(format, path, valueAt(content, path))
+      : suggestion(String(path.at(-1)), format.fieldNamesAt(path.slice(0, -1)));
+  return { path, at: "key", message: `unknown field${hint}` };
 }
 
 /** Translates zod's issues into findings. */
@@ -49,7 +53,7 @@ function findingsOfIssue(issue: Issue, base: Path, content: unknown, format: For
   const path = [...base, ...(issue.path as (string | number)[])];
   switch (issue.code) {
     case "unrecognized_keys":
-      return issue.keys.map((key) => unknownField([...path, key], format, content));
+      return issue.keys.map((key, i) => unknownField([...path, key], format, content, i));
     case "invalid_union":
       return findingsOfUnion(issue.errors, path, content, format);
     case "invalid_type": {

@@ -72,11 +72,16 @@ function stemOf(name: string): string {
   return meaningful.join("") || (words.includes("node") ? "node" : words.join(""));
 }
 
+const ROWS = SYNONYMS.map(([fields, words]) => ({
+  meant: fields.split(" "),
+  stems: words.split(" ").map(stemOf),
+}));
+
 /** Returns the `fields` that a name can mean, with the likeliest first. */
 export function meaningsOf(name: string, fields: readonly string[]): string[] {
   const stem = stemOf(name);
-  const synonyms = SYNONYMS.filter(([, words]) => words.split(" ").some((word) => stemOf(word) === stem))
-    .flatMap(([meant]) => meant.split(" "))
+  const synonyms = ROWS.filter(({ stems }) => stems.includes(stem))
+    .flatMap(({ meant }) => meant)
     .filter((field) => fields.includes(field));
   return [...synonyms, ...fields.filter((field) => stemOf(field) === stem)].sort(
     (a, b) => Number(isSameWord(b, name)) - Number(isSameWord(a, name)),
