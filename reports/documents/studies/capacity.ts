@@ -75,10 +75,16 @@ export function capacitySentences(result: CapacityResult): string[] {
   ];
 }
 
+const withRemarks = (result: CapacityResult): string[] => [
+  ...capacitySentences(result),
+  ...result.variants.flatMap((each) => remarksOn(each)),
+  ...(result.stopped === true ? ["Stopped early. Only finished searches are included."] : []),
+];
+
 /** Returns the paragraphs for a page. A single variant has no bars, so its capacity is stated in words. */
 export function capacityConclusion(result: CapacityResult): string[] {
   const [only, ...others] = result.variants;
-  const sentences = [...capacitySentences(result), ...result.variants.flatMap((each) => remarksOn(each))];
+  const sentences = withRemarks(result);
   if (only === undefined || others.length > 0) return sentences;
   const { text, interval } = styled(capacityOf(only));
   const found =
@@ -151,11 +157,7 @@ export function capacityFacts({ variants, effort }: CapacityResult): string {
 export function renderCapacity(result: CapacityResult, colour: boolean): string {
   const colours = pc.createColors(colour);
   const worst = worstFindings(result);
-  const sentences = [
-    ...capacitySentences(result).slice(worst.length),
-    ...result.variants.flatMap((each) => remarksOn(each)),
-    ...(result.stopped === true ? ["Stopped early. Only finished searches are included."] : []),
-  ];
+  const sentences = withRemarks(result).slice(worst.length);
   return [
     colours.bold(`${result.scenario}: ${lowerFirst(capacityTitle(result))}`),
     "",
