@@ -11,8 +11,8 @@ import { recordedLoads } from "../format/replay/recorded-load.ts";
 import type { RecordingFiles } from "../format/replay/recording-files.ts";
 import { fitRun } from "../format/replay/run-length.ts";
 import type { AnyScenario } from "../format/scenario.ts";
-import { findingsOf, misspeltOf } from "../format/schema-findings.ts";
 import { unquoteNumbers } from "../format/schemas/quoted-numbers.ts";
+import { findingsOf, misspeltOf } from "../format/schemas/schema-findings.ts";
 import { weightWarnings } from "../format/weights.ts";
 import type { ScenarioOrigin, ScenarioSyntax } from "./scenario-syntax.ts";
 

@@ -17,8 +17,8 @@ import { unusedClockError, unusedMeasurements } from "../format/measured/unused.
 import { ScenarioError, shown, suggestion } from "../format/problems.ts";
 import { RecordingFiles } from "../format/replay/recording-files.ts";
 import type { AnyScenario, RecordingSource, VariantOf } from "../format/scenario.ts";
-import { unknownAmong } from "../format/schema-findings.ts";
 import { unquoteNumbers } from "../format/schemas/quoted-numbers.ts";
+import { unknownAmong } from "../format/schemas/schema-findings.ts";
 import { type Applied, applySetting, dropOtherAlternatives, readSetting } from "../format/settings.ts";
 import {
   countVariants,

@@ -6,8 +6,8 @@ import type { OpenedRecording } from "../files/file-access.ts";
 import { type FieldFinding, type Path, valueAt } from "../findings.ts";
 import { InputError } from "../input-error.ts";
 import { RATE, readable, readableCount, TIME } from "../quantity.ts";
-import { findingsOf } from "../schema-findings.ts";
 import type { Format } from "../schemas/json-schema.ts";
+import { findingsOf } from "../schemas/schema-findings.ts";
 import { type FileFields, fileFields } from "./fields.ts";
 import type { RecordingFiles } from "./recording-files.ts";
 

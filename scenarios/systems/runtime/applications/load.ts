@@ -7,8 +7,8 @@ import { problemAt, readSource, type Source, spanAt } from "../../../format/file
 import type { FieldFinding, Path } from "../../../format/findings.ts";
 import type { Problem } from "../../../format/input-error.ts";
 import { ScenarioError } from "../../../format/problems.ts";
-import { findingsOf, unknownAmong } from "../../../format/schema-findings.ts";
 import { unquoteNumbers } from "../../../format/schemas/quoted-numbers.ts";
+import { findingsOf, unknownAmong } from "../../../format/schemas/schema-findings.ts";
 import type { ServiceOverrides } from "../services/schema.ts";
 import { compileApplication } from "./compile.ts";
 import { type ApplicationFields, applicationFields, applicationFormat } from "./schema.ts";

@@ -1,10 +1,10 @@
 /** Turns the violations of a format's schema into findings. */
 
 import type { z } from "zod";
+import { type FieldFinding, overlap, type Path, valueAt } from "../findings.ts";
+import { shown, suggestion } from "../problems.ts";
 import { expectedForm, unknownFieldHint } from "./field-hints.ts";
-import { type FieldFinding, overlap, type Path, valueAt } from "./findings.ts";
-import { shown, suggestion } from "./problems.ts";
-import type { Format } from "./schemas/json-schema.ts";
+import type { Format } from "./json-schema.ts";
 
 type Issue = z.core.$ZodIssue;
 

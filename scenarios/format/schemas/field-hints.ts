@@ -1,8 +1,8 @@
 /** Hints for a file that was written without the manual: the field that was meant, and the form of a value. */
 
-import { overlap, type Path } from "./findings.ts";
-import { guess, suggestion } from "./problems.ts";
-import type { FieldSchema, Format } from "./schemas/json-schema.ts";
+import { overlap, type Path } from "../findings.ts";
+import { guess, suggestion } from "../problems.ts";
+import type { FieldSchema, Format } from "./json-schema.ts";
 import { meaningsOf } from "./synonyms.ts";
 
 const FAULT_FORM = "{ at: 1s, for: 2s, crash: NAME }";
