@@ -1,14 +1,15 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# Latency against load of HotelReservation on one worker server, as on slide 58 of the Nightcore talk. The highest
-# loads of each system have no measurement, and show where the model saturates. All variants take several CPU minutes.
+# Latency against load of HotelReservation on one worker server, as on slide 58 of the Nightcore talk. The
+# loads without a measurement show where the model saturates. All variants take several CPU minutes.
 #
 # Nightcore has the artifact's settings, as in published-hotelreservation. Our guesses:
 #
 # - Nightcore's pools have the sizes that the authors' logs show at the highest load of that scenario.
 # - The other systems have the same machines and the same wrk2 connections, and no limit from those pools.
 #
-# The measured values are calibration points: the model was tuned on them (docs/results/calibration.md).
+# The values of Nightcore and RPC servers are calibration points. Those of OpenFaaS were withheld while the model was tuned,
+# and nothing may be tuned on them (docs/results/validation.md).
 name: nightcore-one-server-hotelreservation
 summary: HotelReservation on one server from light load to saturation, beside the Nightcore talk
 system: nightcore
@@ -109,3 +110,25 @@ variants:
     set: { system: rpc, pools: {}, workload.wrk2.arrival.timetable.rate: 4250/s }
   - name: RPC servers, 4,500/s
     set: { system: rpc, pools: {}, workload.wrk2.arrival.timetable.rate: 4500/s }
+  - name: OpenFaaS, 1,000/s
+    set: { system: openfaas, pools: {}, workload.wrk2.arrival.timetable.rate: 1000/s, duration: 5s }
+  - name: OpenFaaS, 1,100/s
+    set: { system: openfaas, pools: {}, workload.wrk2.arrival.timetable.rate: 1100/s, duration: 5s }
+  - name: OpenFaaS, 1,200/s
+    set: { system: openfaas, pools: {}, workload.wrk2.arrival.timetable.rate: 1200/s, duration: 5s }
+  - name: OpenFaaS, 1,300/s
+    set: { system: openfaas, pools: {}, workload.wrk2.arrival.timetable.rate: 1300/s, duration: 5s }
+  - name: OpenFaaS, 1,400/s
+    set: { system: openfaas, pools: {}, workload.wrk2.arrival.timetable.rate: 1400/s, duration: 5s }
+  - name: OpenFaaS, 1,500/s
+    set: { system: openfaas, pools: {}, workload.wrk2.arrival.timetable.rate: 1500/s, duration: 5s }
+  - name: OpenFaaS, 1,600/s
+    set: { system: openfaas, pools: {}, workload.wrk2.arrival.timetable.rate: 1600/s, duration: 5s }
+  - name: OpenFaaS, 1,700/s
+    set: { system: openfaas, pools: {}, workload.wrk2.arrival.timetable.rate: 1700/s, duration: 5s }
+  - name: OpenFaaS, 1,800/s
+    set: { system: openfaas, pools: {}, workload.wrk2.arrival.timetable.rate: 1800/s, duration: 5s }
+  - name: OpenFaaS, 1,900/s
+    set: { system: openfaas, pools: {}, workload.wrk2.arrival.timetable.rate: 1900/s, duration: 5s }
+  - name: OpenFaaS, 2,000/s
+    set: { system: openfaas, pools: {}, workload.wrk2.arrival.timetable.rate: 2000/s, duration: 5s }

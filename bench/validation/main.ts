@@ -23,7 +23,9 @@ import { summaryTable, updatePage } from "./page.ts";
 import { pointsOf } from "./points.ts";
 import { measuredScenarios } from "./runs.ts";
 import { compareWithLinux } from "./scheduler.ts";
-import { accuracyText, TALKS_FILE, talksCsv, talksTable } from "./talks.ts";
+import { TALKS_FILE, talksCsv, talksTable } from "./talks.ts";
+import { THIRD_PARTY_SCENARIOS } from "./third-parties.ts";
+import { accuracyText } from "./withheld.ts";
 
 const PAGE = "docs/results/validation.md";
 
@@ -34,7 +36,7 @@ const { values } = parseArgs({
   },
 });
 
-for (const scenario of [...Object.keys(EXPERIMENTS), ...measuredScenarios()]) {
+for (const scenario of [...Object.keys(EXPERIMENTS), ...measuredScenarios(), ...THIRD_PARTY_SCENARIOS]) {
   const { args, directory } = simulationOf(scenario);
   simulate({ args: [...args, "--jobs", values.jobs], directory }, values.reuse);
 }
@@ -45,7 +47,13 @@ const talks = Object.keys(EXPERIMENTS).flatMap((scenario) =>
 );
 
 const files = {
-  [PAGE]: updatePage(read(PAGE), points, compareWithLinux(), talks),
+  [PAGE]: updatePage(
+    read(PAGE),
+    points,
+    compareWithLinux(),
+    talks,
+    THIRD_PARTY_SCENARIOS.map((scenario) => savedJson(scenario)),
+  ),
   "docs/images/validation.svg": await chartSvg(errorChart(points)),
   [TALKS_FILE]: talksCsv([...talks, ...rows.filter(({ reason }) => reason !== "")]),
   "README.md": fillTables(read("README.md"), { accuracy: () => accuracyText(talks) }),

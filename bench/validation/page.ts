@@ -2,21 +2,26 @@
 
 import { code, fillTables, table } from "../../build/docs/markdown.ts";
 import { formatError } from "../../build/published/agreement.ts";
-import type { MeasurementResult } from "../../experiments/result/result.ts";
+import type { MeasurementResult, ScenarioResult } from "../../experiments/result/result.ts";
 import { isClose } from "../../reports/documents/run/measurements.ts";
 import { MILLISECOND } from "../../sim/units.ts";
 import { GROUPS, isAccurate, METRICS, type Point, type PointSet, SETS } from "./points.ts";
 import { CLOSE_FACTOR, type ComparedClass, factorsOf } from "./scheduler.ts";
 import { talksTable } from "./talks.ts";
+import { thirdPartyTable } from "./third-parties.ts";
+import { type Counted, withheldTable } from "./withheld.ts";
 
 export function updatePage(
   page: string,
   points: readonly Point[],
   linux: readonly ComparedClass[],
-  talks: Parameters<typeof talksTable>[0] = [],
+  talks: readonly Counted[] = [],
+  thirdParties: readonly ScenarioResult[] = [],
 ): string {
   const tables: Readonly<Record<string, () => string>> = {
     talks: () => talksTable(talks),
+    withheld: () => withheldTable(talks),
+    thirdParties: () => thirdPartyTable(thirdParties),
     summary: () => summaryTable(points),
     validation: () => pointTable(points, "validation"),
     calibration: () => pointTable(points, "calibration"),

@@ -3,12 +3,14 @@
 import { readFileSync } from "node:fs";
 import { catalogue } from "../../scenarios/format/catalogue.ts";
 import { SETS, setOf } from "./points.ts";
+import { THIRD_PARTY_SCENARIOS } from "./third-parties.ts";
 
 /**
  * `published-queue` repeats measurements of `queues-compared` without the function runtime, so it would count
  * them twice. `logs-published` covers the uncalibrated logs, which docs/results/studies.md reports.
+ * The measurements of third parties have their own table.
  */
-const EXCLUDED = ["published-queue", "logs-published"];
+const EXCLUDED = ["published-queue", "logs-published", ...THIRD_PARTY_SCENARIOS];
 
 /** Its calibration points are printed on a slide, so they are in its `measuredFile`. */
 const FROM_TALK = "noop";

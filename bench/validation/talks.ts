@@ -1,27 +1,28 @@
-/** Counts how many values of the talks the model matches, for the validation page and the README. */
+/** Counts how many values of the talks the model matches, for the validation page. */
 
 import Papa from "papaparse";
 import { table } from "../../build/docs/markdown.ts";
-import { closeCount, closeOf, type Judged, medianError, percent } from "../../build/published/agreement.ts";
+import { closeShare, medianError, percent } from "../../build/published/agreement.ts";
 import type { ComparedRow } from "../../build/published/talk-comparison.ts";
-import { EXPERIMENTS, type Kind, type TalkRow } from "../../build/published/talk-rows.ts";
+import { EXPERIMENTS, type TalkRow } from "../../build/published/talk-rows.ts";
+import type { Counted } from "./withheld.ts";
 
 export const TALKS_FILE = "docs/results/talks.csv";
 
-type Counted = Judged & Pick<TalkRow, "scenario" | "kind">;
-
-const KINDS = { known: "known set-up", guess: "guessed set-up", calibration: "calibration points" } as const;
+const KINDS = {
+  withheld: "withheld",
+  known: "known set-up",
+  guess: "guessed set-up",
+  calibration: "calibration points",
+} as const;
 
 const ofKind = (rows: readonly Counted[], kind: string): Counted[] => rows.filter((row) => row.kind === kind);
-
-const share = (rows: readonly Judged[]): string =>
-  `${closeOf(rows)} (${percent(closeCount(rows) / rows.length)})`;
 
 export function talksTable(rows: readonly Counted[]): string {
   const cells = (selected: readonly Counted[]): string[] =>
     Object.keys(KINDS).flatMap((kind) => {
       const own = ofKind(selected, kind);
-      return own.length === 0 ? ["", ""] : [share(own), percent(medianError(own))];
+      return own.length === 0 ? ["", ""] : [closeShare(own), percent(medianError(own))];
     });
   const experiments = [...new Set(Object.values(EXPERIMENTS))];
   return table(
@@ -34,16 +35,6 @@ export function talksTable(rows: readonly Counted[]): string {
       ]),
     ],
   );
-}
-
-/** The README's statement of accuracy. */
-export function accuracyText(rows: readonly Counted[]): string {
-  const [known, guess] = (["known", "guess"] satisfies Kind[]).map((kind) => ofKind(rows, kind));
-  return [
-    `**Of the values in the authors' talks that the model was never tuned on, ${share(known!)} are within tolerance**`,
-    `where we know the set-up, with a median error of ${percent(medianError(known!))}. Where we had to guess the set-up, ${share(guess!)} are,`,
-    `with a median error of ${percent(medianError(guess!))}. The tolerance is 10%, or 25% for a tail latency.`,
-  ].join("\n");
 }
 
 /** Lists every value of the talks with its simulated counterpart, or with the reason why it has none. */

@@ -16,6 +16,8 @@ import type { Values } from "./values.ts";
 
 const ONE_SERVER = {
   "nightcore-one-server-write": "SocialNetwork (write)",
+  "nightcore-one-server-mixed": "SocialNetwork (mixed)",
+  "nightcore-one-server-moviereview": "MovieReview",
   "nightcore-one-server-hotelreservation": "HotelReservation",
   "nightcore-one-server-hipstershop": "HipsterShop",
 };
@@ -57,7 +59,7 @@ function claimsTable(): string {
   const lower = (ratios: readonly number[]): string => `up to ${percent(1 - Math.min(...ratios))} lower`;
   const oneServer = (format: (curve: typeof ourCurve) => string): string[] => [
     format(ourCurve),
-    `three of the talk's workloads, whose published curves give ${format(talkCurve)}`,
+    `the talk's five workloads, whose published curves give ${format(talkCurve)}`,
   ];
   return table(
     ["claim", "source", "bokisim gives", "measured on"],
@@ -156,8 +158,11 @@ function featuresTable(): string {
     return `${load === curve.at(-1)!.perSecond ? "at least " : ""}${formatCount(load)}`;
   };
   const rows = variants.map((variant) => {
-    const talk = talkCurve(FEATURES, variant);
-    return [variant, talk.length === 0 ? "" : highest(talk), highest(ourCurve(FEATURES, variant))];
+    const talk =
+      variant === "+ internal fast path"
+        ? talkCurve("nightcore-fast-path", "fast path")
+        : talkCurve(FEATURES, variant);
+    return [variant, highest(talk), highest(ourCurve(FEATURES, variant))];
   });
   return table(["features", "the authors' talk", "simulated"], rows);
 }

@@ -18,6 +18,9 @@ export function medianError(all: readonly Judged[]): number {
   return (errors[(errors.length - 1) >> 1]! + errors[errors.length >> 1]!) / 2;
 }
 
-export const closeCount = (all: readonly Judged[]): number => all.filter(({ isClose }) => isClose).length;
+const closeCount = (all: readonly Judged[]): number => all.filter(({ isClose }) => isClose).length;
 
 export const closeOf = (all: readonly Judged[]): string => `${closeCount(all)} of ${all.length}`;
+
+export const closeShare = (all: readonly Judged[]): string =>
+  `${closeOf(all)} (${percent(closeCount(all) / all.length)})`;

@@ -6,7 +6,7 @@ import Papa from "papaparse";
 import { ROOT, read } from "../docs/markdown.ts";
 
 /** A `duplicate` repeats or follows from other values, and is compared but not counted. */
-export type Kind = "known" | "guess" | "calibration" | "duplicate";
+type Kind = "withheld" | "known" | "guess" | "calibration" | "duplicate";
 
 /** A row of any file. A column that its file lacks is empty. */
 export interface TalkRow {
@@ -62,9 +62,12 @@ export const EXPERIMENTS: Readonly<Record<string, string>> = {
   "nightcore-load-steps": "Nightcore: load steps",
   noop: "Nightcore: no-op calls",
   "nightcore-one-server-write": "Nightcore: one server",
+  "nightcore-one-server-mixed": "Nightcore: one server",
+  "nightcore-one-server-moviereview": "Nightcore: one server",
   "nightcore-one-server-hotelreservation": "Nightcore: one server",
   "nightcore-one-server-hipstershop": "Nightcore: one server",
   "nightcore-ideas": "Nightcore: design features",
+  "nightcore-fast-path": "Nightcore: design features",
   "nightcore-weak-scaling": "Nightcore: weak scaling",
   "nightcore-eight-servers": "Nightcore: eight servers",
   "logbook-append-scaling": "Boki: appends",

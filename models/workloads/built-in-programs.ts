@@ -12,6 +12,7 @@ import { popWaiting, UNSEEN } from "../libraries/queue/queue.ts";
 import { restart } from "../libraries/workflows/restart.ts";
 import { defineFunctions } from "../public/define-functions.ts";
 import { transfer } from "./accounts.ts";
+import { overwrite } from "./counters.ts";
 import { consumeFromLog, produceToLog } from "./log-consumers.ts";
 import { MOVIE } from "./movie.ts";
 import { consumeFromPulsar, consumeFromSqs, produceToPulsar, produceToSqs } from "./queue-clients.ts";
@@ -100,6 +101,12 @@ export const { functions: LIBRARY } = defineFunctions({
     description: "Reads two random accounts in a BokiStore transaction, and moves 1 from one to the other.",
     arguments: { accounts: 200 },
     run: ({ accounts }) => transfer(Math.ceil(accounts)),
+  },
+  "counters.overwrite": {
+    description:
+      "Reads a random counter in a BokiStore transaction, and overwrites it. It does not retry a conflict.",
+    arguments: { counters: 4_000 },
+    run: ({ counters }) => overwrite(Math.ceil(counters)),
   },
   "retwis.login": {
     description: "Looks up a user by name in BokiStore and checks the password.",

@@ -1,6 +1,7 @@
 /** The microbenchmark of the BokiFlow experiments: a workflow that times each of its basic operations. */
 
-import { measured, now } from "../boki/client/log-api.ts";
+import { MILLISECOND } from "../../sim/units.ts";
+import { measured, now, sleep } from "../boki/client/log-api.ts";
 import type { CallOf } from "../functions/call.ts";
 import type { FunctionSteps } from "../functions/requests.ts";
 import { createChain } from "../libraries/workflows/daal.ts";
@@ -48,6 +49,19 @@ export const WORKFLOW_OPERATIONS = {
       yield* timed("condWrite", flow.write(table, key, 1, { is: "equal", value: 1 }));
       yield* timed("read", flow.read(table, key));
       yield* timed("invoke", flow.call("Callee.Run"));
+    },
+  }),
+  "operations.readWrite": workflow({
+    description:
+      "Accesses the ten keys after `first` in the table `items`, and sleeps for 5 ms after each. The first `reads` accesses are reads, and the others write 256 bytes.",
+    arguments: { reads: 5, first: 0 },
+    *run(flow, { reads, first }) {
+      for (let i = 0; i < 10; i++) {
+        const key = Math.floor(first) + 1 + i;
+        if (i < reads) yield* flow.read("items", key);
+        else yield* flow.write("items", key, "x".repeat(256));
+        yield* sleep(5 * MILLISECOND);
+      }
     },
   }),
   "operations.noop": workflow({

@@ -3,7 +3,8 @@
 import fc from "fast-check";
 import Papa from "papaparse";
 import { describe, expect, test } from "vitest";
-import { accuracyText, TALKS_FILE, talksTable } from "../../bench/validation/talks.ts";
+import { TALKS_FILE, talksTable } from "../../bench/validation/talks.ts";
+import { accuracyText, withheldTable } from "../../bench/validation/withheld.ts";
 import { read } from "../../build/docs/markdown.ts";
 import { agreementOf, pointsIn, withAgreement } from "../../build/gallery/agreement.ts";
 import { highestLoad, peakRatios } from "../../build/published/curves.ts";
@@ -13,8 +14,8 @@ const rows = talkRows();
 const listed = Papa.parse(read(TALKS_FILE), { header: true, skipEmptyLines: true }).data;
 
 describe("the list of comparisons (run `npm run validate` if it is stale)", () => {
-  test("has all 540 values, each with a simulated value or a reason", () => {
-    expect(rows).toHaveLength(540);
+  test("has all 740 values, each with a simulated value or a reason", () => {
+    expect(rows).toHaveLength(740);
     const key = (slide, scenario, variant, value, kind) => [slide, scenario, variant, value, kind].join();
     expect(
       listed.map((each) => key(each.slide, each.scenario, each.variant, each.published, each.kind)).sort(),
@@ -40,10 +41,12 @@ describe("the list of comparisons (run `npm run validate` if it is stale)", () =
   test("gives the table of the validation page and the README's statement", () => {
     const counted = listed.map((each) => ({
       ...each,
+      load: each.at,
       difference: Number(each.error),
       isClose: each.within === "yes",
     }));
     expect(read("docs/results/validation.md")).toContain(talksTable(counted));
+    expect(read("docs/results/validation.md")).toContain(withheldTable(counted));
     expect(read("README.md")).toContain(accuracyText(counted));
   });
 });
@@ -62,7 +65,28 @@ test("the table counts each kind separately, and no duplicate", () => {
     row("guess", 0.04),
     row("duplicate", 9),
   ]);
-  expect(table).toContain("| Nightcore: no-op calls | 1 of 3 (33%) | 30% | 1 of 1 (100%) | 4% |  |  |");
+  expect(table).toContain("| Nightcore: no-op calls |  |  | 1 of 3 (33%) | 30% | 1 of 1 (100%) | 4% |  |  |");
+});
+
+test("a withheld value has a high load above three quarters of its own curve", () => {
+  const row = (scenario, variant, load, metric, difference, kind = "withheld") => ({
+    scenario,
+    variant,
+    load,
+    metric,
+    difference,
+    kind,
+    isClose: Math.abs(difference) < 0.1,
+  });
+  const table = withheldTable([
+    row("a", "X", "1500/s", "request.p50", 0.02),
+    row("a", "X", "1600/s", "request.p50", -0.4),
+    row("a", "X, 1,900/s", "", "request.p99", 0),
+    row("a", "X", "2000/s", "request.p50", 9, "calibration"),
+    row("a", "Y", "9000/s", "request.p50", 0.5),
+    row("b", "X", "100/s", "request.p99", 0.3),
+  ]);
+  expect(table).toContain("| X | 1 of 1; 2% |  | 0 of 1; 40% | 1 of 2; 15% |");
 });
 
 test("a curve that is scaled in load and latency has those factors as its ratios", () => {
