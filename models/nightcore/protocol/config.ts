@@ -213,16 +213,18 @@ export const CALLS_PER_CONNECTION: Readonly<Record<NightcoreConfig["front"], num
 
 export const LAUNCH_DELAYS = {
   launchDelayCpp: times(
-    { kind: "lognormal", median: 21 * MILLISECOND, sigma: 0.68 },
+    { kind: "lognormal", median: 14 * MILLISECOND, sigma: 0.81 },
     "Time from requesting a C++ worker until it starts and uses `costs.launchCpp`. `nightcore.launchDelay.cpp` sets it.",
     measured(
-      "887 launches in the authors' logs. They include the CPU time, which the model therefore counts twice.",
+      "887 launches in the authors' logs fit a median of 21 ms and a sigma of 0.68. With `costs.launchCpp`, this delay has the same median and mean.",
     ),
   ),
   launchDelayShared: times(
     { kind: "lognormal", median: 2_400 * MICROSECOND, sigma: 1.3 },
     "Time from requesting a Go, Node.js or Python worker to its handshake. `nightcore.launchDelay` sets it for each language.",
-    measured("1,694 launches in the authors' logs."),
+    measured(
+      "1,694 launches in the authors' logs. They include the 0.1 ms that we assume for `costs.launchShared`.",
+    ),
   ),
 };
 
