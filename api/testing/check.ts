@@ -35,7 +35,11 @@ export function runOnce<Functions extends TestFunctions, Value>(
 ): Promise<Value> {
   return expectingAwait("runOnce", options, async () => {
     expectOptions("runOnce", body, options);
-    const { outcome } = await firstRun({ ...deploymentOf(functions, options), runsOnce: true }, body as Body);
+    const { outcome, wrapperWarnings = [] } = await firstRun(
+      { ...deploymentOf(functions, options), runsOnce: true },
+      body as Body,
+    );
+    for (const warning of wrapperWarnings) console.warn(warning);
     return (outcome as { readonly value: Value }).value;
   });
 }

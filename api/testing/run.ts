@@ -33,9 +33,11 @@ export interface Run {
   readonly warnings: readonly string[];
   /** The source texts of the callbacks that had wrappers, but never ran as their caller. */
   readonly needlessWrappers: readonly string[];
-  /** Whether a fake got a wrapper that it did not call before its own call ended. */
-  readonly storesWrappers: boolean;
+  /** The names of the wrapped callbacks that a fake did not call before its own call ended. */
+  readonly storedWrappers: readonly string[];
   readonly sawWrapper: boolean;
+  /** Unlike `warnings`, these also concern a run without faults. Released tests can cause them, so they are never errors. */
+  readonly wrapperWarnings?: readonly string[];
   readonly hasConcurrentCalls: boolean;
   /** Whether the body passed before a long fault or a late request had had its effect. */
   readonly passedEarly?: boolean;
@@ -76,16 +78,34 @@ export async function runBody(
   const run = await runWith([]);
   const { needlessWrappers, warnings } = run;
   // The caller of `runOnce` may count the body's effects, so a pass is repeated only if the body has met a wrapper.
-  const isDoubtful = hasFailed(run) || (run.storesWrappers && (run.sawWrapper || !deployment.runsOnce));
-  if (!isDoubtful || needlessWrappers.length === 0 || run.inconclusive === "busy") return run;
+  const isDoubtful =
+    hasFailed(run) || (run.storedWrappers.length > 0 && (run.sawWrapper || !deployment.runsOnce));
+  if (!isDoubtful) return withWrapperWarnings(run, body);
+  if (needlessWrappers.length === 0 || run.inconclusive === "busy") return run;
   // The test or the fake may compare a stored callback with the original. The two variants alternate, because state
   // that survives a run, such as the call count of a mock, could also change the verdict of a repetition.
   const agrees = (other: Run): boolean => hasFailed(other) === hasFailed(run);
-  if (agrees(await runWith(needlessWrappers)) || !agrees(await runWith([]))) return run;
+  if (agrees(await runWith(needlessWrappers))) return run;
+  if (!agrees(await runWith([]))) return hasFailed(run) ? run : withWrapperWarnings(run, body);
   const unwrapped = await runWith(needlessWrappers);
   return agrees(unwrapped)
     ? run
     : { ...unwrapped, warnings: [...new Set([...warnings, ...unwrapped.warnings])] };
+}
+
+/** Warns about each stored callback that the body's source names, if no repetition has confirmed the pass. */
+function withWrapperWarnings(run: Run, body: Body): Run {
+  if (run.storedWrappers.length === 0) return run;
+  const source = Function.prototype.toString.call(body);
+  // A name that is called, quoted or used as a key is not compared.
+  const operands = new Set(source.match(/(?<![\w$"'`])[\w$]+(?=\s*[),;\]}]|\s*[=!]==)/g));
+  const warnings = [...new Set(run.storedWrappers)]
+    .filter((name) => operands.has(name))
+    .map(
+      (name) =>
+        `A fake got a wrapper of the callback ${name}, so a comparison with ${name} may pass wrongly. Keep the stored callbacks in the fake, and read them through the object that external(...) returns.`,
+    );
+  return { ...run, wrapperWarnings: warnings };
 }
 
 async function runUntilLearnt(
@@ -160,7 +180,7 @@ function attempt(
       wasPeriodic,
       needsV3: services.needsV3,
       needlessWrappers: [...services.wrappers].flatMap(([source, isNeeded]) => (isNeeded ? [] : source)),
-      storesWrappers: services.stored.size > 0,
+      storedWrappers: [...services.stored].map((wrapper) => (wrapper as Body).name),
       sawWrapper: services.sawWrapper,
       warnings: [...services.warnings],
       hasConcurrentCalls: cluster.hasConcurrentCalls,

@@ -317,6 +317,16 @@ describe("a stored callback", () => {
       cluster.call("f").then(() => runs++),
     );
     expect(runs).toBe(1);
+    expect(warnings()).toEqual([]);
+  });
+
+  test("in a variable outside the fake causes a warning in runOnce", async () => {
+    const stored = [];
+    const bus = external("bus", () => ({ on: async (each) => void stored.push(each) }));
+    const body = (cluster) => tolerant(cluster).then(() => expect(stored).not.toContain(handler));
+    await runOnce({ f: () => bus.on(handler) }, body);
+    expect(warnings()).toContainEqual(expect.stringContaining("a comparison with handler may pass wrongly"));
+    await expect(checkEveryFault({ f: () => bus.on(handler) }, body)).rejects.toThrow("not include");
   });
 
   test.each([(runs) => runs === 2, (runs) => runs >= 2])(
