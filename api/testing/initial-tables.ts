@@ -2,7 +2,7 @@
 
 import { serializedCopy } from "../../models/functions/by-value.ts";
 import { InitialItem } from "../../models/functions/initial-item.ts";
-import type { Item, ItemKey, Tables } from "../../models/stores/items.ts";
+import type { Item, ItemKey, KeyValue, Tables } from "../../models/stores/items.ts";
 import type { TestDeployment } from "./deployment.ts";
 import { isRecord } from "./options.ts";
 import { LIBRARY_ATTRIBUTES } from "./stored-data.ts";
@@ -22,9 +22,15 @@ export function fillTables(tables: Tables, { options, functions }: TestDeploymen
 
 /**
  * The option's key `"7"` can mean a number, and `"a/b"` a partition key with a sort key. Only a request shows which is
- * meant, so this moves the initial items to where the request looks for them.
+ * meant, so this moves the initial items to where the request looks for them. `hasTextSorts` remembers the
+ * type of sort key that requests have used for each table.
  */
-export function resolveKeys(tables: Tables, command: string, { table, key, sort = "" }: ItemKey): void {
+export function resolveKeys(
+  tables: Tables,
+  command: string,
+  { table, key, sort = "" }: ItemKey,
+  hasTextSorts: Map<string, boolean>,
+): void {
   const partitions = tables.get(table);
   if (partitions === undefined || command === "scan") return;
   const move = (name: string, to: string): void => {
@@ -36,4 +42,19 @@ export function resolveKeys(tables: Tables, command: string, { table, key, sort 
   move(sort === "" ? `${key}` : `${key}/${sort}`, sort);
   for (const name of command === "query" ? partitions.keys() : [])
     if (`${name}`.startsWith(`${key}/`)) move(name, name.slice(`${key}/`.length));
+  if (sort !== "") hasTextSorts.set(table, typeof sort === "string");
+  if (command === "query" || sort !== "")
+    resolveSortType(partitions.get(key) ?? new Map(), hasTextSorts.get(table));
+}
+
+/** Gives initial items their table's type of sort key. Until a request shows that type, numerals are numbers. */
+function resolveSortType(partition: Map<KeyValue, Item>, isText = false): void {
+  const initial = [...partition.keys()].filter(
+    (sort) => sort !== "" && partition.get(sort) instanceof InitialItem,
+  );
+  const areNumbers = !isText && initial.every((sort) => `${Number(sort)}` === `${sort}`);
+  for (const sort of initial) {
+    const typed = areNumbers ? Number(sort) : String(sort);
+    if (!partition.has(typed)) partition.set(typed, partition.get(sort)!).delete(sort);
+  }
 }

@@ -54,6 +54,7 @@ export class SimulatedCluster implements Activity {
   readonly waits: Waits;
   /** Whether the body has made a call, outside `withoutFaults`, while an earlier one or its background work was in progress. */
   hasConcurrentCalls = false;
+  private readonly hasTextSorts = new Map<string, boolean>();
   private readonly calls = new Map<number, OutgoingCall>();
   private readonly collectBeyond: ((nanos: Nanos) => void) | undefined;
   private heartbeatsUntilNanos: Nanos;
@@ -116,7 +117,7 @@ export class SimulatedCluster implements Activity {
             : this.faults.laggingAmong(engines),
         onAsk: (store, command, question) => {
           const tables = store === TABLES ? this.store()?.tables : undefined;
-          if (tables !== undefined) resolveKeys(tables, command, question as ItemKey);
+          if (tables !== undefined) resolveKeys(tables, command, question as ItemKey, this.hasTextSorts);
         },
       },
     });

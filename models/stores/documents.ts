@@ -85,7 +85,7 @@ export function valueAt(document: Document, path: string): Value | undefined {
   return at;
 }
 
-function fieldOf(value: Value | undefined, name: string): Value | undefined {
+export function fieldOf(value: Value | undefined, name: string): Value | undefined {
   return isObject(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 }
 

@@ -1,15 +1,22 @@
 /** DynamoDB's data model: tables of items with atomic conditional updates. */
 
 import { InitialItem } from "../functions/initial-item.ts";
+import { oneLine, userCodeError } from "../system/user-code/user-code-error.ts";
+import { compare, fieldOf, fieldsOf, isEqual, sumOf, typeOfValue } from "./attribute-values.ts";
 
 /** An item's attributes by name. Items are immutable, so an update replaces the item. */
 export type Item = Readonly<Record<string, unknown>>;
+
+/** The libraries use only strings as keys, but `ask` also takes numbers. */
+export type KeyValue = string | number;
 
 /** Identifies an item by its partition key and, if the partition has several items, its sort key. */
 export interface ItemKey {
   readonly table: string;
   readonly key: string;
   readonly sort?: string;
+  /** The real Beldi has a copy of its own tables for each function. The limits of this function's copy apply. */
+  readonly tableOwner?: string;
 }
 
 /**
@@ -41,7 +48,7 @@ export interface Update extends ItemKey {
  */
 export interface CommandArguments {
   readonly get: ItemKey;
-  /** Returns all items of a partition. Beldi begins each write with a query, which does not count as a read of the table. */
+  /** Returns all items of a partition, by sort key. Beldi begins each write with a query, which does not count as a read of the table. */
   readonly query: Omit<ItemKey, "sort"> & { readonly beginsWrite?: boolean };
   /** Returns all items of a table. */
   readonly scan: Pick<ItemKey, "table">;
@@ -72,7 +79,7 @@ export function executeOnTables(tables: Tables, command: Command, question: unkn
       return find(tables, question as ItemKey);
     case "query": {
       const { table, key } = question as CommandArguments["query"];
-      return [...(tables.get(table)?.get(key)?.values() ?? [])];
+      return bySortKey(tables.get(table)?.get(key) ?? new Map());
     }
     case "scan":
       return itemsOf(tables, question as CommandArguments["scan"]);
@@ -86,7 +93,16 @@ export function executeOnTables(tables: Tables, command: Command, question: unkn
 }
 
 export function itemsOf(tables: Tables, { table }: CommandArguments["scan"]): Item[] {
-  return [...(tables.get(table)?.values() ?? [])].flatMap((partition) => [...partition.values()]);
+  return [...(tables.get(table)?.values() ?? [])].flatMap(bySortKey);
+}
+
+/** A real table has one type of sort key. If a partition has several, each type stays together. */
+function bySortKey(partition: ReadonlyMap<KeyValue, Item>): Item[] {
+  if (partition.size < 2) return [...partition.values()];
+  const typeName = (sort: KeyValue): string => (sort === "" ? "" : typeOfValue(sort));
+  return [...partition]
+    .sort(([a], [b]) => compare(a, b) ?? compare(typeName(a), typeName(b))!)
+    .map(([, item]) => item);
 }
 
 function find(tables: Tables, { table, key, sort = "" }: ItemKey): Item | undefined {
@@ -100,11 +116,13 @@ function update(tables: Tables, asked: Update): boolean {
   const found = find(tables, asked) ?? {};
   const old = found instanceof InitialItem && usesValue(asked) ? { V: found.V } : found;
   if (!when.every((condition) => holds(condition, old))) return false;
-  const item: Record<string, unknown> = { ...old, ...set };
-  for (const [name, fields] of Object.entries(setFields)) item[name] = { ...(item[name] as Item), ...fields };
+  // An assignment would lose an attribute named `__proto__`, whereas a computed key keeps it.
+  let item: Record<string, unknown> = { ...old, ...set };
+  for (const [name, fields] of Object.entries(setFields))
+    item = { ...item, [name]: { ...mapIn(item, name, asked), ...fields } };
   for (const [name, fields] of Object.entries(addFields))
-    item[name] = increased((item[name] as Item) ?? {}, fields);
-  Object.assign(item, increased(item, add));
+    item = { ...item, [name]: increased(mapIn(item, name, asked), fields, asked) };
+  item = increased(item, add, asked);
   for (const name of remove) delete item[name];
   partitionOf(tables, table, key).set(sort, item);
   return true;
@@ -114,13 +132,36 @@ function update(tables: Tables, asked: Update): boolean {
 const usesValue = ({ set = {}, setFields = {}, addFields = {} }: Update): boolean =>
   "V" in set || "V" in addFields || ["V", "CHANGES", "LOGS"].some((name) => name in setFields);
 
-function increased(item: Item, amounts: Readonly<Record<string, number>>): Item {
-  const sums = Object.entries(amounts).map(([name, amount]) => [
-    name,
-    ((item[name] as number) ?? 0) + amount,
-  ]);
-  return { ...item, ...Object.fromEntries(sums) };
+/** Returns the fields of a map attribute that an update changes. */
+function mapIn(item: Item, name: string, asked: Update): Item {
+  const found = fieldOf(item, name);
+  if (typeOfValue(found) === "map") return fieldsOf(found);
+  // The number that `tablesWith` gives an item is only a placeholder for its contents.
+  if (found === undefined || (name === "V" && found === Number(asked.key))) return {};
+  throw rejected(asked, `change a field of ${name === "V" ? "its value" : `"${name}"`}`, found);
 }
+
+function increased(item: Item, amounts: Readonly<Record<string, number>>, asked: Update): Item {
+  const sums = Object.entries(amounts).map(([name, amount]) => {
+    const found = fieldOf(item, name);
+    const sum = sumOf(found, amount);
+    if (sum === undefined) throw rejected(asked, `add ${describeType(amount)} to "${name}"`, found);
+    return [name, sum];
+  });
+  return sums.length === 0 ? item : { ...item, ...Object.fromEntries(sums) };
+}
+
+function describeType(value: unknown): string {
+  if (value instanceof Set && value.size > 0) return `a set of ${typeOfValue([...value][0])}s`;
+  return value === null ? "null" : `a ${typeOfValue(value)}`;
+}
+
+const rejected = ({ table, key }: Update, action: string, found: unknown): Error =>
+  userCodeError(
+    oneLine(
+      `DynamoDB rejects an update of the item "${key}" in the table "${table}": it cannot ${action}, which is ${describeType(found)}`,
+    ),
+  );
 
 function partitionOf(tables: Tables, table: string, key: string): Map<string, Item> {
   let partitions = tables.get(table);
@@ -132,8 +173,9 @@ function partitionOf(tables: Tables, table: string, key: string): Map<string, It
 }
 
 function holds({ attribute, field, is, value }: Condition, item: Item): boolean {
-  const whole = item[attribute];
-  const found = field === undefined ? whole : (whole as Item | undefined)?.[field];
+  // An `InitialItem` inherits its `V`.
+  const whole = attribute === "V" ? item.V : fieldOf(item, attribute);
+  const found = field === undefined ? whole : fieldOf(whole, field);
   switch (is) {
     case "absent":
       return found === undefined;
@@ -144,22 +186,6 @@ function holds({ attribute, field, is, value }: Condition, item: Item): boolean 
     case "absentOrEqual":
       return found === undefined || isEqual(found, value);
     case "below":
-      return found === undefined || (found as number) < (value as number);
+      return found === undefined || (compare(found, value) ?? 0) < 0;
   }
-}
-
-/** DynamoDB compares maps and lists by their contents. An undefined field counts as absent. */
-function isEqual(a: unknown, b: unknown): boolean {
-  if (a === b) return true;
-  if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return false;
-  if (Object.prototype.toString.call(a) !== Object.prototype.toString.call(b)) return false;
-  const [left, right] = [contentsOf(a), contentsOf(b)];
-  return Object.keys({ ...left, ...right }).every((name) => isEqual(left[name], right[name]));
-}
-
-function contentsOf(value: object): Item {
-  if (value instanceof Date) return { time: value.getTime() };
-  if (value instanceof Map) return Object.fromEntries(value);
-  if (value instanceof Set) return { members: [...value].sort() };
-  return value as Item;
 }

@@ -6,7 +6,7 @@
  * document that another transaction has locked, or that has changed since its snapshot.
  */
 
-import { applyChange, type Change, type Document, type Value } from "./documents.ts";
+import { applyChange, type Change, type Document, fieldOf, type Value } from "./documents.ts";
 
 /** Selects one document by the value of `_id` or of another unique field. */
 export type Where = Readonly<Record<string, string | number>>;
@@ -169,7 +169,7 @@ function insert(
   { collection: name, documents, unique = [], transaction }: MongodbArguments["insert"],
 ): MongodbAnswer | undefined {
   const collection = collectionOf(data, name);
-  const keys = (document: Document) => unique.map((field) => `${field}=${document[field]}`);
+  const keys = (document: Document) => unique.map((field) => `${field}=${fieldOf(document, field)}`);
   for (const document of documents) {
     if (data.locks.has(lockKeyOf(name, idOf(document)))) return onConflict(data, transaction);
     if (collection.documents.has(idOf(document)) || keys(document).some((key) => collection.index.has(key))) {

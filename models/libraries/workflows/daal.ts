@@ -105,7 +105,8 @@ export function* writeRow(
 ): FunctionSteps<boolean> {
   const { table, key, name, change, when } = write;
   const rows = yield* queryRows(ask, write, true);
-  const searched = settings.bug === "looksAtLastRow" ? rows.slice(-1) : rows;
+  const searched =
+    settings.bug === "looksAtLastRow" ? rows.filter(({ NEXTROW }) => NEXTROW === undefined) : rows;
   const before = searched.find(({ LOGS }) => LOGS?.[name] !== undefined);
   if (before !== undefined) return before.LOGS![name]!;
   const absent = { attribute: "MADE", is: "absent" } as const;

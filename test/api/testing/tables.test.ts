@@ -1,6 +1,6 @@
 import { runOnce, workflow } from "bokisim/testing";
 import fc from "fast-check";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 
 const send = ({ ask }, [command, question]) => ask("tables", command, { table: "t", ...question });
 
@@ -112,3 +112,45 @@ test("an unknown comparison of a workflow's write is an error", () =>
       cluster.call("f"),
     ),
   ).rejects.toThrow('no comparison "missing"'));
+
+test.each([
+  ["numbers", [11], [9, 10, 11]],
+  ["text", ["11"], [10, 11, 9]],
+  ["numbers until a request shows their type", [], [9, 10]],
+])("the sort keys of initial items sort as %s", (_, written, order) =>
+  runOnce(
+    { send },
+    async (cluster) => {
+      await cluster.call("send", ["query", { key: "a" }]);
+      for (const sort of written) await cluster.call("send", ["update", { key: "a", sort, set: { n: 11 } }]);
+      expect((await cluster.call("send", ["query", { key: "a" }])).map(({ n }) => n)).toEqual(order);
+    },
+    { tables: { t: { "a/10": { n: 10 }, "a/9": { n: 9 } } } },
+  ),
+);
+
+test.each([
+  [{ add: { text: 1 } }, 'cannot add a number to "text", which is a string'],
+  [{ add: { n: "1" } }, 'cannot add a string to "n"'],
+  [{ addFields: { m: { n: Number.NaN } } }, 'cannot add NaN to "n"'],
+  [{ addFields: { n: 1 } }, 'needs an object with the fields of "n"'],
+  [{ setFields: { text: { n: 1 } } }, 'cannot change a field of "text"'],
+  [{ when: [{ attribute: "n", is: "equal" }] }, "without a value"],
+  [{ when: [{ attribute: "n", is: "below", value: null }] }, "cannot use null"],
+])("the update %j fails the test", async (update, message) => {
+  const body = (cluster) => cluster.call("send", ["update", { key: "a", ...update }]);
+  await expect(runOnce({ send }, body, { tables: { t: { a: { text: "5" } } } })).rejects.toThrow(message);
+});
+
+test.each([
+  [{ set: { n: 1 }, add: { n: 1 } }, "changes the same attribute or field twice"],
+  [{ set: { n: Number.NaN } }, "stores NaN"],
+  [{ key: "" }, "has an empty key"],
+  [{ sort: null }, "has null as a key"],
+  [{ when: [{ attribute: "n", is: "absentOrEqual" }] }, "without a value"],
+])("the update %j causes a warning", async (update, message) => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  await runOnce({ send }, (cluster) => cluster.call("send", ["update", { key: "a", ...update }]));
+  expect(warn.mock.calls.join()).toContain(message);
+});
