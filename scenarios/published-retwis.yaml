@@ -11,7 +11,7 @@
 # timelines to the average of such a run. `received` is a timeline's length at the end of that run: 0.0036
 # posts for each req/s of throughput.
 #
-# MongoDB runs for longer, because its p99 depends on pauses that hit about 1% of single reads.
+# The p99 depends on the load generator's garbage collections, which are one to three seconds apart.
 #
 # The `measured` values are calibration points: the model was tuned on them (docs/results/validation.md).
 # The throughputs in `measuredFile` are from slide 54 of the Boki talk, which shows other runs of the same points.

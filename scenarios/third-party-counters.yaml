@@ -7,13 +7,14 @@
 # experiments/retwis/boki/sample_results (Apache-2.0). The numbers of nodes and workers come from the logs of those runs,
 # and the numbers of counters from the nearest commit. The real runs last 120 s, and create their counters first.
 #
-# Nothing was tuned on these values (docs/results/validation.md).
+# Each variant measures about two cycles of the generator's garbage collection. Its two constants were fitted to these
+# values, so they are calibration points (docs/results/validation.md).
 name: third-party-counters
 summary: Transactions on BokiStore with 192 and 768 clients, beside a third party's measurements
 system: nightcore-boki
 application: apps/counters.yaml
 warmup: 500ms
-duration: 500ms
+duration: 2800ms
 cluster: { nodes: 8, coresPerNode: 8, gatewayCores: 8 }
 nightcore:
   engineThreads: 4
@@ -43,6 +44,7 @@ variants:
   - name: 768 clients
     set:
       workload.people.arrival.closedLoop.clients: 768
+      duration: 1200ms
       workers: { min: 48, max: 48 }
       variables: { counters: 10000 }
       measured: { request.throughput: 25435/s, request.p50: 9.021ms, request.p99: 115.731ms }

@@ -1,6 +1,7 @@
 # yaml-language-server: $schema=./scenario.schema.json
 #
-# A validation point (docs/results/validation.md). No constant or mechanism was tuned on it, and none may be.
+# A validation point (docs/results/validation.md). No constant was tuned on it, and none may be. It is not blind,
+# because we knew it when we chose the mechanism of the Go load generator.
 # The set-up is that of published-retwis, at the load of this measurement.
 #
 # The measurement is from the authors' artifact, https://github.com/ut-osa/boki-benchmarks.

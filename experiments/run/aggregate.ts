@@ -10,6 +10,7 @@ import {
   targetOfAsyncCounter,
   targetOfCounter,
 } from "../../models/system/run/call-counters.ts";
+import { isWaitCounter } from "../../models/system/run/wait-counters.ts";
 import { byPercentile } from "../../scenarios/format/metrics.ts";
 import { estimate } from "../../sim/metrics/statistics.ts";
 import { sum } from "../../sim/metrics/sum.ts";
@@ -172,6 +173,7 @@ export function otherCounters(replications: readonly ReplicationResult[]): Recor
     ([name]) =>
       !name.endsWith(HIT) &&
       !name.endsWith(MISS) &&
+      !isWaitCounter(name) &&
       (targetOfCounter(name) ?? targetOfAsyncCounter(name)) === undefined,
   );
   return Object.fromEntries(others.sort(([a], [b]) => (a < b ? -1 : 1)));

@@ -14,7 +14,7 @@
 
 import type { Address, Machine, Outcome } from "../../../sim/machine.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
-import { emptyFifo, keepOnly, push, take } from "../../../sim/structures/fifo.ts";
+import { emptyFifo, fifoLength, keepOnly, push, take } from "../../../sim/structures/fifo.ts";
 import { FOREVER, MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import { RECONNECT_NANOS } from "../../stores/messages.ts";
 import {
@@ -28,6 +28,7 @@ import {
   wakeLane,
 } from "../../system/load/arrival-scheduler.ts";
 import { callCounter } from "../../system/run/call-counters.ts";
+import { generatorCounter } from "../../system/run/wait-counters.ts";
 import { type Application, RECORDED_DURATION, variableOf } from "../application.ts";
 import { beginAttempt, callInput, nextBackoff } from "../call-policy.ts";
 import { amountOf } from "../execution.ts";
@@ -41,11 +42,12 @@ import {
 } from "../health-checks.ts";
 import type { ApplicationMessage, CallInput, HttpStatus } from "../messages.ts";
 import {
+  beginsCollection,
   bodyDelay,
-  COLLECTION_PER_CLIENT,
+  COLLECTION_NANOS,
+  COLLECTION_RESPONSE_NANOS,
   newDelayedAckState,
   noteRequest,
-  REQUESTS_PER_COLLECTION,
   STALL_INTERVAL,
 } from "./go-generator.ts";
 import { connectionCount, initialConnections, type Load } from "./load.ts";
@@ -55,7 +57,6 @@ import {
   type ClientObservation,
   type ClientState,
   type ClientTimer,
-  COLLECTED,
   COLLECTS,
   type Entry,
   type GeneratedRequest,
@@ -91,8 +92,7 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
       // Numbering from the boot time keeps responses to an earlier incarnation from matching.
       nextRequest: Math.max(0, Math.floor(out.now / MICROSECOND)),
       generated: 0,
-      held: undefined,
-      collectedNanos: Math.max(out.now, startNanos),
+      collection: undefined,
       schedule,
       names: namesOf(application),
       shares: application.mix.map((share) => (sum += share) / total),
@@ -126,8 +126,8 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
   receive(state, from, message, out) {
     switch (message.kind) {
       case "httpResponse":
-        if (state.held === undefined) takeResponse(state, from, message, out);
-        else state.held.push({ from, response: message });
+        if (state.collection === undefined) takeResponse(state, from, message, out);
+        else push(state.collection.unread, { from, response: message });
         return;
       case "healthReply":
         takeHealthReply(state.health!, from, message, out);
@@ -160,24 +160,14 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
       return;
     }
     if (timer === COLLECTS) {
-      pauseForCollection(state, out);
-      return;
-    }
-    if (timer === COLLECTED) {
-      const held = state.held!;
-      state.held = undefined;
-      for (const each of held) {
-        if (typeof each === "number") sendDue(state, each, out);
-        else takeResponse(state, each.from, each.response, out);
-      }
+      continueCollection(state, out);
       return;
     }
     if (timer < 0) {
       reconnect(state, state.servers[-1 - timer]!, out);
       return;
     }
-    if (state.held === undefined) sendDue(state, timer, out);
-    else state.held.push(timer);
+    sendDue(state, timer, out);
   },
 };
 
@@ -199,17 +189,21 @@ function sendDue(state: ClientState, index: number, out: ClientEffects): void {
   send(state, index, generateRequest(state, index, wakeLane(schedule, index, out.now) ?? out.now, out), out);
 }
 
-/** Schedules a Go generator's stop-the-world pause after every `REQUESTS_PER_COLLECTION` requests. */
-function scheduleCollection(state: ClientState, out: ClientEffects): void {
-  if (state.nextRequest % REQUESTS_PER_COLLECTION !== 0) return;
-  out.setTimer(COLLECTS, Math.round(out.sample() * Math.max(0, out.now - state.collectedNanos)));
-  state.collectedNanos = out.now;
+function beginCollection(state: ClientState, out: ClientEffects): void {
+  state.collection ??= { untilNanos: out.now + COLLECTION_NANOS, unread: emptyFifo() };
+  out.setTimer(COLLECTS, COLLECTION_RESPONSE_NANOS);
 }
 
-function pauseForCollection(state: ClientState, out: ClientEffects): void {
-  if (state.held !== undefined) return;
-  state.held = [];
-  out.setTimer(COLLECTED, Math.round(state.connections.length * out.sample(COLLECTION_PER_CLIENT)));
+/** Reads one response, or all of them if the collection has ended. */
+function continueCollection(state: ClientState, out: ClientEffects): void {
+  const { untilNanos, unread } = state.collection!;
+  const waitingShare = fifoLength(unread) / state.connections.length;
+  out.count(generatorCounter(state.config.index), Math.round(waitingShare * COLLECTION_RESPONSE_NANOS));
+  const hasEnded = out.now >= untilNanos;
+  if (hasEnded) state.collection = undefined;
+  else out.setTimer(COLLECTS, COLLECTION_RESPONSE_NANOS);
+  for (let next = take(unread); next !== undefined; next = hasEnded ? take(unread) : undefined)
+    takeResponse(state, next.from, next.response, out);
 }
 
 /** Sends the next request of an open loop, or queues it if every connection is busy. */
@@ -301,7 +295,7 @@ function send(state: ClientState, index: number, drawn: GeneratedRequest, out: C
   const connection = state.connections[index]!;
   if (connection.conversation !== undefined) {
     noteRequest(connection.conversation, out.now);
-    scheduleCollection(state, out);
+    if (beginsCollection(state.generated)) beginCollection(state, out);
   }
   // A Go generator reads its clock after it has woken up, so it does not measure the wake-up.
   const due = connection.conversation === undefined ? drawn.dueNanos : undefined;

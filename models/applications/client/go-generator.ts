@@ -9,15 +9,13 @@
  * request left (Linux 5.1 to 5.18). How often a client stalls therefore depends on its latency. The measured
  * latency ends when the header arrives, so it excludes the stall.
  *
- * Garbage collection. The generator collects every few hundred requests. Clients barely progress during the
- * pause, so responses that arrive then are measured late. Most of a collection runs concurrently, so the
- * pause comes a random time after the request that triggered it. Pausing at that very request would gradually
- * synchronize all the clients.
+ * Garbage collection. The generator keeps every result, so its heap grows throughout a run. We infer that its
+ * collections are rare and long. During one, it reads one response at a time, and the others are measured late.
  */
 
 import { MICROSECOND, MILLISECOND, type Nanos } from "../../../sim/units.ts";
-import { fitted } from "../../system/constants/provenance.ts";
-import { count, defaultsOf, times } from "../../system/settings.ts";
+import { assumed, fitted } from "../../system/constants/provenance.ts";
+import { count, defaultsOf, fraction, time } from "../../system/settings.ts";
 
 /** The delayed-ACK state that the client's Linux kernel keeps for a connection. */
 export interface DelayedAckState {
@@ -58,17 +56,29 @@ export function bodyDelay(conversation: DelayedAckState, now: Nanos): Nanos {
 }
 
 export const GENERATOR_CONSTANTS = {
-  requestsPerCollection: count(
-    400,
-    "Load generator in Go: requests between two garbage collections.",
-    fitted("The tails of Retwis. A `net/http` client was measured at 500 to 720."),
+  collectionResponse: time(
+    160 * MICROSECOND,
+    "Load generator in Go: the time to read one response during a garbage collection.",
+    fitted("`third-party-counters`."),
   ),
-  collectionPerClient: times(
-    { kind: "lognormal", median: 35 * MICROSECOND, sigma: 0.3 },
-    "Load generator in Go: the pause of a collection, for each client.",
-    fitted("The tails of Retwis."),
+  collectionShare: fraction(
+    0.07,
+    "Load generator in Go: the fraction of all responses that it can read during its collections.",
+    fitted("`third-party-counters`."),
+  ),
+  requestsPerCollection: count(
+    16_000,
+    "Load generator in Go: the requests between two collections.",
+    assumed("Real collections are probably rarer and longer. This interval keeps runs short."),
   ),
 };
 
-export const { requestsPerCollection: REQUESTS_PER_COLLECTION, collectionPerClient: COLLECTION_PER_CLIENT } =
-  defaultsOf(GENERATOR_CONSTANTS);
+const { collectionShare, collectionResponse, requestsPerCollection } = defaultsOf(GENERATOR_CONSTANTS);
+
+export const COLLECTION_RESPONSE_NANOS: Nanos = collectionResponse;
+export const COLLECTION_NANOS: Nanos =
+  Math.round(collectionShare * requestsPerCollection) * collectionResponse;
+
+/** Whether the generator begins a collection when it has generated this many requests. */
+export const beginsCollection = (generated: number): boolean =>
+  generated > 0 && generated % requestsPerCollection === 0;

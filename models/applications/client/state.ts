@@ -90,10 +90,8 @@ export interface ClientState extends RetryingCaller {
   nextRequest: number;
   /** How many requests of the load this incarnation has generated. */
   generated: number;
-  /** Inputs that arrived during the generator's garbage collection; undefined outside a collection. */
-  held: Held[] | undefined;
-  /** When the last collection began, or else the load. */
-  collectedNanos: Nanos;
+  /** The Go generator's current garbage collection, with the responses that it has not read yet. */
+  collection: { readonly untilNanos: Nanos; readonly unread: Fifo<Unread> } | undefined;
   readonly schedule: Schedule;
   /** The operation name and the cumulative share of each kind of request. */
   readonly names: readonly string[];
@@ -104,8 +102,10 @@ export interface ClientState extends RetryingCaller {
   isStopped?: true;
 }
 
-/** A response, or a connection whose next request is due. */
-type Held = { readonly from: Address; readonly response: HttpResponse } | number;
+interface Unread {
+  readonly from: Address;
+  readonly response: HttpResponse;
+}
 type HttpResponse = Extract<ApplicationMessage, { kind: "httpResponse" }>;
 
 /** The attempts of a workload's requests, for its history. Each attempt has its own request number. */
@@ -124,7 +124,6 @@ export type ClientObservation =
   | { readonly kind: "attemptSucceeded"; readonly request: number; readonly value: unknown };
 
 export const COLLECTS = "collects";
-export const COLLECTED = "collected";
 export const STOP = "stop";
 /**
  * Timer n >= 0 starts the next request of connection n. Timer n < 0 reconnects to server -1 - n. `STOP` and
@@ -133,7 +132,6 @@ export const STOP = "stop";
 export type ClientTimer =
   | typeof ARRIVAL
   | typeof COLLECTS
-  | typeof COLLECTED
   | typeof HEALTH_CHECK
   | typeof STOP
   | { readonly kind: "timeout" | "backoff" | "probe"; readonly index: number }

@@ -1,11 +1,12 @@
+import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { RequestSpec } from "../../../models/applications/application.ts";
 import { client } from "../../../models/applications/client/client.ts";
-import { REQUESTS_PER_COLLECTION } from "../../../models/applications/client/go-generator.ts";
 import type { Load } from "../../../models/applications/client/load.ts";
 import type { ClientConfig, ClientState } from "../../../models/applications/client/state.ts";
 import type { ApplicationMessage, HttpStatus } from "../../../models/applications/messages.ts";
 import { clientCosts } from "../../../models/boki/deployment/costs.ts";
+import { generatorWaitNanos } from "../../../models/system/run/wait-counters.ts";
 import type { ProcessOptions } from "../../../sim/processes/process.ts";
 import type { Distribution } from "../../../sim/random/distribution.ts";
 import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
@@ -414,23 +415,24 @@ describe("a load generator in Go", () => {
     expect(ended!.timeNanos - begun!.timeNanos).toBe(2 * LATENCY_NANOS + wakeLatency.value);
   });
 
-  test("pauses at a random time between two collections, so that its clients do not synchronize", () => {
-    const { simulation, state } = createTest({
-      load: { ...CLOSED, clients: 64, generator: "go" },
-      service: { kind: "exponential", mean: 1_500 * MICROSECOND },
-    });
-    const places: number[] = [];
-    simulation.followSteps(0, {
-      before() {},
-      after(_, name) {
-        if (name === "collects")
-          places.push((state().nextRequest % REQUESTS_PER_COLLECTION) / REQUESTS_PER_COLLECTION);
-      },
-    });
-    simulation.run(3 * SECOND);
-    expect(places.length).toBeGreaterThan(0.8 * (state().nextRequest / REQUESTS_PER_COLLECTION));
-    const late = places.filter((place) => place > 0.5).length / places.length;
-    expect(late).toBeGreaterThan(0.25);
-    expect(late).toBeLessThan(0.75);
+  test("delays few responses during a collection, loses none, and counts the time that they waited", () => {
+    fc.assert(
+      fc.property(fc.integer({ min: 300, max: 512 }), fc.integer({ min: 1, max: 6 }), (clients, millis) => {
+        const { simulation, results } = createTest({
+          load: { ...CLOSED, clients, generator: "go" },
+          service: { kind: "constant", value: millis * MILLISECOND },
+          stopNanos: 1_500 * MILLISECOND,
+        });
+        simulation.run(2 * SECOND);
+        expect(simulation.recorder.pending()).toEqual([]);
+        // The server and the network take a fixed time, so any further latency is the generator's.
+        const { count, sumNanos } = results()!;
+        const waitedNanos = sumNanos - count * (millis * MILLISECOND + 2 * LATENCY_NANOS);
+        const counted = generatorWaitNanos(Object.fromEntries(simulation.recorder.counts()));
+        expect((counted * clients) / waitedNanos).toBeCloseTo(1, 1);
+        expect(waitedNanos / count).toBeLessThan(0.07 * clients * 160 * MICROSECOND);
+      }),
+      { numRuns: 4, seed: 111 },
+    );
   });
 });
