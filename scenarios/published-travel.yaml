@@ -15,7 +15,7 @@ system: nightcore-boki
 application: apps/travel.yaml
 warmup: 1s
 duration: 20s
-cluster: { nodes: 8, coresPerNode: 8 }
+cluster: { nodes: 8, coresPerNode: 8, dynamodbTableLimits: on }
 nightcore: { engineThreads: 4, gatewayThreads: 2, balancing: roundRobin, rateExponent: 0.8 }
 log: { storages: 3, sequencers: 3 }
 boki:

@@ -13,7 +13,7 @@ system: nightcore-boki
 application: apps/read-write.yaml
 warmup: 300ms
 duration: 3s
-cluster: { nodes: 8, coresPerNode: 8 }
+cluster: { nodes: 8, coresPerNode: 8, dynamodbTableLimits: on }
 nightcore:
   engineThreads: 4
   gatewayThreads: 2

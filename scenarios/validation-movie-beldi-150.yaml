@@ -10,7 +10,7 @@ system: nightcore-boki
 application: apps/movie.yaml
 warmup: 1s
 duration: 20s
-cluster: { nodes: 8, coresPerNode: 8 }
+cluster: { nodes: 8, coresPerNode: 8, dynamodbTableLimits: on }
 nightcore:
   engineThreads: 4
   gatewayThreads: 2

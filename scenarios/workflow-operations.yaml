@@ -15,7 +15,7 @@ system: nightcore-boki
 application: apps/operations.yaml
 warmup: 500ms
 duration: 12s
-cluster: { nodes: 8, coresPerNode: 8 }
+cluster: { nodes: 8, coresPerNode: 8, dynamodbTableLimits: on }
 nightcore: { engineThreads: 4, gatewayThreads: 2, balancing: roundRobin }
 log: { storages: 3, sequencers: 3 }
 boki:

@@ -10,6 +10,7 @@ import { LAMBDA_SETTINGS, OPENFAAS_SETTINGS, RPC_SETTINGS } from "../../models/b
 import { COST_SETTINGS as BASELINE_COSTS } from "../../models/baselines/costs.ts";
 import { COST_SETTINGS as BOKI_COSTS } from "../../models/boki/deployment/costs.ts";
 import { NETWORK_SETTINGS as BOKI_NETWORK } from "../../models/boki/protocol/config.ts";
+import { RETRY_CONSTANTS } from "../../models/functions/throttled-retries.ts";
 import { corfu } from "../../models/logs/corfu/corfu.ts";
 import { erwin } from "../../models/logs/erwin/erwin.ts";
 import { COST_SETTINGS as NIGHTCORE_COSTS } from "../../models/nightcore/deployment/costs.ts";
@@ -58,7 +59,7 @@ const SECTIONS: Readonly<Record<string, Tables>> = {
       { ...GARBAGE_CONSTANTS, ...GENERATOR_CONSTANTS, pollDelay: POLL_DELAY, threadStagger: THREAD_STAGGER },
     ],
   ],
-  "Stores and queues": [["", STORE_CONSTANTS]],
+  "Stores and queues": [["", { ...RETRY_CONSTANTS, ...STORE_CONSTANTS }]],
   "RPC servers, OpenFaaS and Lambda": [
     ["rpc.", RPC_SETTINGS],
     ["openfaas.", OPENFAAS_SETTINGS],

@@ -37,6 +37,8 @@ const LASTING_NANOS: Nanos = 250 * MILLISECOND;
 const PEAK_ABOVE_MEAN_MIN = 0.1;
 /** A pool that is saturated for this fraction of the measured time counts as permanently saturated. */
 const THROUGHOUT = 0.9;
+/** A load generator is the bottleneck if it costs its closed-loop clients this fraction of their time. */
+const GENERATOR_SHARE = 0.1;
 
 /**
  * Describes the bottleneck. If the system did not serve the offered load, the text starts with the shortfall.
@@ -74,6 +76,13 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
   }
   const station = worstStation(limits, WAITING_PER_SERVER_MIN, 0);
   const pool = worstPool(limits);
+  // A load generator that has stalled sends a burst, which briefly saturates stations and pools.
+  const { nanos = 0, ofNanos = 0 } = limits.generatorWait ?? {};
+  if (
+    nanos > GENERATOR_SHARE * ofNanos &&
+    [station, pool].every((each) => !each || lengthOf(each.full) < nanos)
+  )
+    return `The load generator is the bottleneck: its clients wait for its garbage collection ${percent(nanos / ofNanos)} of the time, and the latencies include that wait.`;
   // Calls keep their worker while they wait for a station, so a saturated station also saturates the pool.
   // Blame the pool only if it was saturated for much longer.
   if (pool !== undefined && (station === undefined || lengthOf(pool.full) > 2 * lengthOf(station.full)))

@@ -12,6 +12,8 @@ export interface BottleneckEvidence {
   readonly rejectingLimit?: string | undefined;
   /** See `System.throttlingLimit`. It covers the measured time of the first replication. */
   readonly throttlingLimit?: ThrottlingLimit | undefined;
+  /** The time for which the average client waited for its own load generator, of the first replication's measured time. */
+  readonly generatorWait?: { readonly nanos: Nanos; readonly ofNanos: Nanos };
   /** Aggregated over the measured time and all replications. */
   readonly calls?: readonly CallResult[];
   readonly stations: readonly StationResult[];

@@ -27,7 +27,7 @@ import {
 const AWAITED_SHARE = 0.5;
 /**
  * A throttling limit is the cause if its backoff amounts to this fraction of the pool's busy time. It is below
- * `AWAITED_SHARE`, because the waits double and only a lower bound on them is known.
+ * `AWAITED_SHARE`, because a larger pool would only cause more throttling.
  */
 const BACKOFF_SHARE = 0.1;
 const ABOUT_AS_BUSY = 0.95;
@@ -142,7 +142,7 @@ export function downstreamLimit(
 ): ThrottlingLimit | undefined {
   const busyNanos = meanOrZero(samplesWithin(pool.busy, occupancy.intervalNanos, full)) * lengthOf(full);
   if (limit === undefined || busyNanos === 0) return undefined;
-  return limit.backoffNanos >= BACKOFF_SHARE * busyNanos ? limit : undefined;
+  return limit.backoffNanos(pool) >= BACKOFF_SHARE * busyNanos ? limit : undefined;
 }
 
 /**

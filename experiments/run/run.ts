@@ -1,6 +1,7 @@
 /** Runs every variant and replication of a scenario in parallel, and combines them into one result. */
 
 import { systemOf } from "../../models/registry.ts";
+import { generatorWaitNanos } from "../../models/system/run/wait-counters.ts";
 import { deadlinesOf, type WithDeadline } from "../../scenarios/format/metrics.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { variantsOf } from "../../scenarios/format/variants.ts";
@@ -252,7 +253,8 @@ export function variantResult(
       instances,
       calls,
       rejectingLimit: systemOf(scenario).rejectingLimit?.(counterSums(replications)),
-      throttlingLimit: systemOf(scenario).throttlingLimit?.(first.counters),
+      throttlingLimit: systemOf(scenario).throttlingLimit?.(first.counters, scenario),
+      generatorWait: { nanos: generatorWaitNanos(first.counters), ofNanos: scenario.durationNanos },
       isRecorded: replaysRecording(scenario),
       short,
       backlog,

@@ -5,7 +5,7 @@ import type { AnyMachine } from "../../sim/processes/interpreter.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { RECONNECT_NANOS } from "../stores/messages.ts";
 import { PROCESSORS } from "../system/constants/hardware.ts";
-import { count, counts, defaultsOf, time, type ValuesOf } from "../system/settings.ts";
+import { count, counts, defaultsOf, onOff, time, type ValuesOf } from "../system/settings.ts";
 import type { Application, CallPolicy, RequestSpec } from "./application.ts";
 import type { Load } from "./client/load.ts";
 import type { NetworkConfig } from "./network.ts";
@@ -33,6 +33,10 @@ export const CLUSTER_SETTINGS = {
     min: 1,
     max: 65_536,
   }),
+  dynamodbTableLimits: onOff(
+    false,
+    "Whether each DynamoDB table has the limits of a new on-demand table: 4,000 writes and 12,000 reads per second.",
+  ),
   reconnectWaitNanos: time(
     RECONNECT_NANOS,
     "How long a client, server or function waits before it reopens a broken connection.",

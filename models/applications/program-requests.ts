@@ -6,9 +6,11 @@ import { handleLocally } from "../boki/client/log-client.ts";
 import type { ObserveRequest } from "../functions/observe.ts";
 import type { FunctionRequest } from "../functions/requests.ts";
 import type { TestRequest } from "../functions/test-requests.ts";
+import type { Backoff } from "../functions/throttled-retries.ts";
 import type { Command, Update } from "../stores/items.ts";
 import { expectCommand } from "../stores/validate-command.ts";
 import { testHooksOf } from "../system/operations/monitor.ts";
+import { backoffCounter, programCallCounter } from "../system/run/wait-counters.ts";
 import { guess } from "../system/user-code/suggestion.ts";
 import { expectNumbers, userCodeError } from "../system/user-code/user-code-error.ts";
 import { compute, isLong, type WorkSource, workOf } from "./computing.ts";
@@ -66,6 +68,7 @@ export function issueRequest<Context>(
       const method = lookUp(names.methods, input.program, `${program} calls`, "method");
       const caller = cause === undefined ? execution : { ...execution, ...cause };
       if (cause !== undefined) out.count(RESTARTS_COUNTER);
+      if (!async) out.count(programCallCounter(step.method, input.program));
       host.call(context, caller, task, method, inputBytes, async, out, input.args);
       return undefined;
     }
@@ -99,6 +102,7 @@ export function issueRequest<Context>(
       return undefined;
     }
     case "sleep":
+      if ((request as Partial<Backoff>).isBackoff) out.count(backoffCounter(step.method), request.nanos);
       host.sleep(context, execution, task, request.nanos, out);
       return undefined;
     case "work":

@@ -61,6 +61,8 @@ export function functionsCalled(code: Code, { functions, methods }: Application)
   ];
 }
 
+export const connectionPoolName = (workload: string): string => `connections of ${workload}`;
+
 /** Samples the connections of clients whose load has a fixed number of them. Other loads are skipped. */
 function connectionsOf(simulation: SimulationView): () => ResourcePool[] {
   const clients = simulation.processes.filter(({ role }) => role === "client");
@@ -73,7 +75,7 @@ function connectionsOf(simulation: SimulationView): () => ResourcePool[] {
       const late = connections.map((_, lane) => overdueRequests(schedule, lane, simulation.nowNanos));
       return [
         {
-          name: `connections of ${name.slice("client-".length)}`,
+          name: connectionPoolName(name.slice("client-".length)),
           kind: "connections",
           countMax: connections.length,
           count: connections.length,

@@ -107,7 +107,7 @@ export function addServices(
     return plan.add("store", host, {
       name: `store-${name}`,
       machine: storeMachine(kind),
-      config: storeConfig(spec, application.stores, addresses),
+      config: storeConfig(spec, application.stores, addresses, cluster),
       costs: storeCosts(applicationCosts, kind),
       pools: storePools(kind, host.cores.servers),
     });

@@ -4,7 +4,7 @@
  */
 
 import type { Address, Machine } from "../../sim/machine.ts";
-import { dynamodb } from "../stores/dynamodb.ts";
+import { type DynamodbConfig, dynamodb } from "../stores/dynamodb.ts";
 import { type MongodbConfig, mongodb } from "../stores/mongodb.ts";
 import { mongodbSecondary } from "../stores/mongodb-secondary.ts";
 import { type BrokerConfig, pulsar } from "../stores/pulsar.ts";
@@ -12,6 +12,7 @@ import { bookie } from "../stores/pulsar-bookie.ts";
 import { sqs } from "../stores/sqs.ts";
 import { store } from "../stores/store.ts";
 import type { StoreKind, StoreSpec } from "./application.ts";
+import type { ClusterConfig } from "./deployment.ts";
 import type { ApplicationMessage } from "./messages.ts";
 
 // biome-ignore lint/suspicious/noExplicitAny: each has a state and a configuration of its own.
@@ -36,10 +37,11 @@ export function storeConfig(
   spec: StoreSpec,
   stores: readonly StoreSpec[],
   addresses: readonly Address[],
-): MongodbConfig | BrokerConfig | StoreSpec | undefined {
+  { dynamodbTableLimits }: ClusterConfig,
+): MongodbConfig | BrokerConfig | DynamodbConfig | undefined {
   const { kind } = spec;
   const ofKind = (other: StoreKind) => addresses.filter((_, i) => stores[i]!.kind === other);
   if (kind === "mongodb") return { secondaries: ofKind("mongodbSecondary") };
   if (kind === "pulsar") return { bookies: ofKind("bookkeeper") };
-  return kind === "dynamodb" ? spec : undefined;
+  return kind === "dynamodb" ? { items: spec.items, hasTableLimits: dynamodbTableLimits } : undefined;
 }

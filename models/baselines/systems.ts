@@ -6,7 +6,7 @@ import type { ApplicationScenario } from "../applications/hosting/scenario.ts";
 import { applicationRows, selectService } from "../applications/hosting/service-selector.ts";
 import { deploymentOf, runningApplication } from "../applications/hosting/start.ts";
 import { hostsApplications, storeFaults } from "../applications/hosting/system.ts";
-import { hotKeyLimit } from "../applications/hosting/throttled-keys.ts";
+import { dynamodbLimit } from "../applications/hosting/throttled-keys.ts";
 import { callTimeoutWarnings } from "../applications/hosting/warnings.ts";
 import { RUNTIME_PHASES } from "../nightcore/deployment/phases.ts";
 import type { Running } from "../system/run/running.ts";
@@ -72,7 +72,7 @@ function baseline(
     phases: RUNTIME_PHASES,
     mutations: {},
     warnings: callTimeoutWarnings,
-    throttlingLimit: hotKeyLimit,
+    throttlingLimit: dynamodbLimit,
     explored: exploredBaseline(name, summary),
     start(scenario, options) {
       const { callTimeoutNanos } = scenario.nightcore;

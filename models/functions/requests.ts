@@ -16,6 +16,7 @@ import {
 import type { CallInput } from "../boki/protocol/messages.ts";
 import { warnOfUnknownOptions } from "../system/user-code/option-names.ts";
 import type { CallOf } from "./call.ts";
+import { retryThrottled, THROTTLED } from "./throttled-retries.ts";
 
 /** The client request that caused a call, with its variables. A program's arguments can depend on them. */
 export type Cause = Pick<CallOf, "request" | "variables">;
@@ -139,8 +140,14 @@ export function* ask(
 ): FunctionSteps<unknown> {
   warnOfUnknownOptions("ask", sizes, SIZES);
   const { units = 1, requestBytes = 64, replyBytes = 64 } = sizes;
-  const reply = yield { op: "store", store: name, command, units, requestBytes, replyBytes, question };
-  return outputOf(reply as Reply, `${command} of ${name}`);
+  return yield* askStore({ op: "store", store: name, command, units, requestBytes, replyBytes, question });
+}
+
+/** Sends a request as the store's SDK would, and returns its result. @internal */
+export function* askStore(request: Extract<FunctionRequest, { op: "store" }>): FunctionSteps<unknown> {
+  const what = `${request.command} of ${request.store}`;
+  const reply = (yield request) as Reply;
+  return outputOf(reply.output === THROTTLED ? yield* retryThrottled(request, what) : reply, what);
 }
 
 /** Publishes a message to one of the application's queues and waits for the acknowledgement. */

@@ -6,7 +6,7 @@
 import { COSTS as APPLICATION_COSTS } from "../applications/costs.ts";
 import { applicationRows } from "../applications/hosting/service-selector.ts";
 import { hostsApplications, storeFaults } from "../applications/hosting/system.ts";
-import { hotKeyLimit } from "../applications/hosting/throttled-keys.ts";
+import { dynamodbLimit } from "../applications/hosting/throttled-keys.ts";
 import { callTimeoutWarnings } from "../applications/hosting/warnings.ts";
 import { HISTORY_OBSERVATIONS } from "../boki/client/call-order.ts";
 import { historyLines } from "../boki/client/history-lines.ts";
@@ -56,7 +56,7 @@ export const nightcoreBoki: FuzzTarget<CombinedCase, NightcoreBokiScenario> = {
     otherwise: NIGHTCORE_SCALING.otherwise,
   },
   warnings: (counters) => [...engineAborts(counters), ...callTimeoutWarnings(counters)],
-  throttlingLimit: hotKeyLimit,
+  throttlingLimit: dynamodbLimit,
   presentation: { ...hosting.presentation, picture: COMBINED_PICTURE },
   historyLines,
   historyObservations: HISTORY_OBSERVATIONS,

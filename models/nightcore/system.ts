@@ -8,7 +8,7 @@ import {
   programMethods,
   storeFaults,
 } from "../applications/hosting/system.ts";
-import { hotKeyLimit } from "../applications/hosting/throttled-keys.ts";
+import { dynamodbLimit } from "../applications/hosting/throttled-keys.ts";
 import { callTimeoutWarnings } from "../applications/hosting/warnings.ts";
 import type { FuzzTarget, Scaling, UntimedFault } from "../system/system.ts";
 import { COSTS } from "./deployment/costs.ts";
@@ -78,7 +78,7 @@ export const nightcore: FuzzTarget<RuntimeCase, NightcoreScenario> = {
   start: startNightcore,
   scaling: NIGHTCORE_SCALING,
   warnings: (counters) => [...engineAborts(counters), ...callTimeoutWarnings(counters)],
-  throttlingLimit: hotKeyLimit,
+  throttlingLimit: dynamodbLimit,
   fuzz: NIGHTCORE_FUZZING,
   explored: nightcoreCore,
   presentation: { ...hosting.presentation, picture: RUNTIME_PICTURE },

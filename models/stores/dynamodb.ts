@@ -2,14 +2,13 @@
  * DynamoDB as its clients see it: tables of items with strongly consistent reads and atomic conditional
  * updates.
  *
- * Each request takes an independent random time, and takes effect at the end of that time. Tables never saturate, but a
- * hot key is throttled (hot-keys.ts). The SDK's retries are invisible to function code, so the request waits for them here.
+ * Each request takes an independent random time, and takes effect at the end of that time. A request beyond a
+ * limit (throttling.ts) is rejected, and its sender retries it (models/functions/throttled-retries.ts).
  */
 
 import type { Effects, Machine } from "../../sim/machine.ts";
 import type { Distribution } from "../../sim/random/distribution.ts";
-import type { Nanos } from "../../sim/units.ts";
-import { admit, backoffNanos, createKeyLoad, type KeyLoad } from "./hot-keys.ts";
+import { THROTTLED } from "../functions/throttled-retries.ts";
 import {
   type Command,
   type CommandArguments,
@@ -20,6 +19,7 @@ import {
   tablesWith,
 } from "./items.ts";
 import type { StoreMessage } from "./messages.ts";
+import { type Buckets, createBuckets, type Limit, takeTokens } from "./throttling.ts";
 import { TIMINGS } from "./timings.ts";
 
 /**
@@ -35,9 +35,10 @@ const TIMES: Readonly<Record<Command, Distribution>> = {
 };
 const READS: ReadonlySet<Command> = new Set(["get", "query", "scan"]);
 
-interface DynamodbConfig {
+export interface DynamodbConfig {
+  readonly hasTableLimits?: boolean;
   /** The initial number of items in each table. */
-  readonly items?: Readonly<Record<string, number>>;
+  readonly items?: Readonly<Record<string, number>> | undefined;
 }
 
 type StoreRequestMessage = Extract<StoreMessage, { kind: "storeRequest" }>;
@@ -45,26 +46,26 @@ type StoreRequestMessage = Extract<StoreMessage, { kind: "storeRequest" }>;
 interface Waiting {
   readonly from: number;
   readonly message: StoreRequestMessage;
-  /** How often the request has been throttled. Absent if it never has. */
-  readonly throttles?: number;
 }
 
 export interface DynamodbState {
   readonly tables: Tables;
   /** The names of the tables that have been read. */
   readonly read: Set<string>;
-  /** The requests whose service time or backoff has not elapsed, keyed by timer. */
+  /** The requests whose service time has not elapsed, keyed by timer. */
   readonly waiting: Map<number, Waiting>;
-  readonly load: KeyLoad;
+  readonly buckets: Buckets;
+  readonly hasTableLimits: boolean;
   next: number;
 }
 
 export const dynamodb: Machine<DynamodbConfig, DynamodbState, StoreMessage, number> = {
-  start: ({ items = {} }) => ({
+  start: ({ items = {}, hasTableLimits = false }) => ({
     tables: tablesWith(items),
     read: new Set(),
     waiting: new Map(),
-    load: createKeyLoad(),
+    buckets: createBuckets(),
+    hasTableLimits,
     next: 0,
   }),
 
@@ -84,15 +85,16 @@ export const dynamodb: Machine<DynamodbConfig, DynamodbState, StoreMessage, numb
   },
 
   timeout(state, number, out) {
-    const { from, message, throttles = 0 } = state.waiting.get(number)!;
+    const { from, message } = state.waiting.get(number)!;
     const { command, question } = message;
-    if (isThrottled(state, message, out.now)) {
+    state.waiting.delete(number);
+    const exceeded = takeTokens(state.buckets, limitsOf(state, message), out.now);
+    if (exceeded !== undefined) {
       out.count("dynamodb.throttled");
-      state.waiting.set(number, { from, message, throttles: throttles + 1 });
-      out.setTimer(number, backoffNanos(throttles) + Math.round(out.sample(TIMES[command as Command])));
+      if (exceeded.key === undefined) out.count("dynamodb.tableThrottled");
+      reply(from, message, THROTTLED, out);
       return;
     }
-    state.waiting.delete(number);
     // A plain `store` step has no arguments and only takes time.
     reply(
       from,
@@ -103,11 +105,19 @@ export const dynamodb: Machine<DynamodbConfig, DynamodbState, StoreMessage, numb
   },
 };
 
-/** A scan and a plain `store` step have no key, so they are never throttled. */
-function isThrottled(state: DynamodbState, { command, question }: StoreRequestMessage, now: Nanos): boolean {
-  if (question === undefined || command === "scan") return false;
-  const { table, key } = question as ItemKey;
-  return !admit(state.load, READS.has(command as Command) ? "reads" : "writes", table, key, now);
+/** A scan has no key, and a plain `store` step has no table either. */
+function limitsOf({ hasTableLimits }: DynamodbState, { command, question }: StoreRequestMessage): Limit[] {
+  if (question === undefined) return [];
+  const { table, key, tableOwner } = question as ItemKey;
+  const access = READS.has(command as Command) ? "reads" : "writes";
+  const limits: Limit[] = command === "scan" ? [] : [{ access, table, key }];
+  if (hasTableLimits)
+    limits.push({
+      access,
+      table: tableOwner === undefined ? table : `${table}.${tableOwner}`,
+      key: undefined,
+    });
+  return limits;
 }
 
 /** Executes a command, and reports a successful update to the observers, who check the versions of workflows. */

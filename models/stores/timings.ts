@@ -46,10 +46,15 @@ export const STORE_CONSTANTS = {
     "DynamoDB: the most updates and deletes of one partition key in a second.",
     fromSource("The same, for items of up to 1 KB."),
   ),
-  dynamodbBackoff: time(
-    50 * MILLISECOND,
-    "DynamoDB: the wait before the first retry of a throttled request. It doubles with each retry.",
-    fromSource("The DynamoDB client of the AWS SDK for Go, version 1."),
+  dynamodbTableReads: count(
+    12_000,
+    "DynamoDB: the most reads of one table in a second, with `cluster.dynamodbTableLimits`.",
+    fromSource("The limit of a new on-demand table in the DynamoDB Developer Guide."),
+  ),
+  dynamodbTableWrites: count(
+    4_000,
+    "DynamoDB: the most writes to one table in a second, with `cluster.dynamodbTableLimits`.",
+    fromSource("The same."),
   ),
 
   secondaryWrite: times(

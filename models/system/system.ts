@@ -20,6 +20,7 @@ import type { Case } from "./fuzz/case.ts";
 import type { Fuzzing } from "./fuzz/fuzzing.ts";
 import type { Phases } from "./phases.ts";
 import type { Presentation } from "./presentation.ts";
+import type { PoolTraits } from "./resource-pools.ts";
 import type { BrokenAssumption } from "./run/fault-budget.ts";
 import type { OfferedLoad } from "./run/offered-load.ts";
 import type { Running, RunOptions } from "./run/running.ts";
@@ -86,7 +87,10 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
   /** Names a limit that rejected calls, given the same counters. Rejected calls saturate no station or pool. */
   rejectingLimit?(counters: ReadonlyMap<string, number>): string | undefined;
   /** Names a store's limit that made calls back off, given the counters of one replication. */
-  throttlingLimit?(counters: Readonly<Record<string, number>>): ThrottlingLimit | undefined;
+  throttlingLimit?(
+    counters: Readonly<Record<string, number>>,
+    scenario: Scenario,
+  ): ThrottlingLimit | undefined;
   /**
    * Returns a warning if the measurements behind the scenario do not cover this many requests per second. The
    * text continues the words "The load".
@@ -202,6 +206,6 @@ export interface HistoryObservation {
 export interface ThrottlingLimit {
   /** The subject of a sentence. */
   readonly name: string;
-  /** A lower bound on the sum of all calls' backoff times. */
-  readonly backoffNanos: Nanos;
+  /** Returns the total backoff time of the methods that a pool's members run or wait for. */
+  backoffNanos(pool: PoolTraits): Nanos;
 }

@@ -37,7 +37,7 @@ import {
   valueFrom,
   type WorkflowReply,
 } from "./invocation.ts";
-import { changeOf, conditionsOf, dynamoClient, ownTable, valuesIn } from "./items.ts";
+import { beldiClient, changeOf, conditionsOf, ownTable, valuesIn } from "./items.ts";
 import {
   type Deferred,
   type DeferredCallee,
@@ -53,9 +53,9 @@ const TRANSACTION_TABLE = ownTable("transactions");
 
 export const runOnBeldi: Library = function* (body, invocation, context) {
   const { instance, caller, part, input } = invocation;
-  const ask = dynamoClient(context.store);
+  const { store, method } = context;
   const flow = beldi(invocation, context);
-  yield* registerIntent(ask, context.method, invocation, causeOf(context));
+  yield* registerIntent(store, method, invocation, causeOf(context));
   let outcome: Omit<WorkflowReply, "locked"> = { value: undefined, aborted: false };
   if (part === undefined || part.task === "run") {
     if (part !== undefined) yield* flow.joinTransaction(part.id);
@@ -65,22 +65,22 @@ export const runOnBeldi: Library = function* (body, invocation, context) {
   if (caller !== undefined) {
     const step = { table: LOG_TABLE, key: String(caller.instance), sort: String(caller.step) };
     const isFirst = { attribute: "RET", is: "absent" } as const;
-    yield* ask("update", { ...step, set: { RET: returned }, when: [isFirst] });
+    yield* beldiClient(store, caller.method)("update", { ...step, set: { RET: returned }, when: [isFirst] });
   }
-  yield* ask("delete", { table: INTENT_TABLE, key: String(instance) });
+  yield* beldiClient(store, method)("delete", { table: INTENT_TABLE, key: String(instance) });
   return outputFor(invocation, returned);
 };
 
 /** Records in the intent table that an instance has started. */
 function* registerIntent(
-  ask: ReturnType<typeof dynamoClient>,
+  store: string | undefined,
   method: string,
   invocation: Invocation,
   cause: Cause,
 ): FunctionSteps<void> {
   const isListed = { attribute: "method", is: "present" } as const;
   const intent = { method, invocation, atNanos: yield* now(), cause };
-  yield* ask("update", {
+  yield* beldiClient(store, method)("update", {
     table: INTENT_TABLE,
     key: String(invocation.instance),
     set: intent,
@@ -94,7 +94,7 @@ const distinct = (items: readonly LockedItem[]): LockedItem[] =>
 
 function beldi({ instance, part }: Invocation, context: CallOf) {
   const { method, workflows, store } = context;
-  const ask = dynamoClient(store);
+  const ask = beldiClient(store, method);
   let steps = 0;
   let current: Id | undefined = part?.task === "run" ? part.id : undefined;
   let transactions = 0;
@@ -270,7 +270,7 @@ function beldi({ instance, part }: Invocation, context: CallOf) {
     *callAsync(callee, input) {
       const { number, invocation, returned } = yield* proposeCall(callee, input, undefined, true);
       if (returned !== undefined) return;
-      yield* registerIntent(ask, callee, invocation, causeOf(context));
+      yield* registerIntent(store, callee, invocation, causeOf(context));
       yield* callAsync(callee, inEnvelope(invocation));
       const step = { table: LOG_TABLE, key: String(instance), sort: String(number) };
       const isFirst = { attribute: "RET", is: "absent" } as const;

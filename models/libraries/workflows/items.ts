@@ -3,8 +3,7 @@
  * attributes belong to the library.
  */
 
-import { outputOf, type Reply } from "../../boki/client/log-api.ts";
-import type { FunctionSteps } from "../../functions/requests.ts";
+import { askStore, type FunctionSteps } from "../../functions/requests.ts";
 import type { CommandArguments, Condition, Item } from "../../stores/items.ts";
 import { userCodeError } from "../../system/user-code/user-code-error.ts";
 import type { ItemChange, OnlyIf } from "./api.ts";
@@ -22,7 +21,7 @@ export const dynamoClient = (store: string | undefined): DynamoClient =>
       throw userCodeError(
         "workflows keep their data in DynamoDB, but the application has no such store; add a store of kind dynamodb",
       );
-    const reply = yield {
+    return yield* askStore({
       op: "store",
       store,
       command,
@@ -31,8 +30,7 @@ export const dynamoClient = (store: string | undefined): DynamoClient =>
       replyBytes: 64,
       question,
       isOfLibrary: true,
-    };
-    return outputOf(reply as Reply, `${command} of ${store}`);
+    });
   };
 
 const BELDI = "beldi.";
@@ -40,6 +38,14 @@ const WITHOUT_PREFIX = "without-prefix-";
 
 /** Returns the name of one of Beldi's internal tables. */
 export const ownTable = (name: string): string => `${BELDI}${name}`;
+
+/** Returns a client that uses the internal tables of the function that has `method` (`ItemKey.tableOwner`). */
+export function beldiClient(store: string | undefined, method: string): DynamoClient {
+  const ask = dynamoClient(store);
+  const [tableOwner] = method.split(".");
+  return (command, question) =>
+    ask(command, question.table.startsWith(BELDI) ? { ...question, tableOwner } : question);
+}
 
 /**
  * Returns the wrong table name that the released BokiFlow scans, which is always empty

@@ -99,7 +99,7 @@ describe("temporary saturation", () => {
       describeBottleneck(
         seen({
           occupancy: workers(300, 900, waiting),
-          throttlingLimit: { name: "A hot key", backoffNanos: backoffMillis * MILLISECOND },
+          throttlingLimit: { name: "A hot key", backoffNanos: () => backoffMillis * MILLISECOND },
         }),
       );
     expect(sentenceOf(1_500, 40)).toMatch(
