@@ -6,7 +6,8 @@ export class InitialItem {
   readonly [attribute: string]: unknown;
 
   constructor(attributes: object) {
-    Object.assign(this, attributes);
+    // An assignment would lose an attribute named `__proto__`.
+    Object.defineProperties(this, Object.getOwnPropertyDescriptors({ ...attributes }));
   }
 
   get V(): Record<string, unknown> {

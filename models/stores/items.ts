@@ -121,7 +121,7 @@ function update(tables: Tables, asked: Update): boolean {
   for (const [name, fields] of Object.entries(setFields))
     item = { ...item, [name]: { ...mapIn(item, name, asked), ...fields } };
   for (const [name, fields] of Object.entries(addFields))
-    item = { ...item, [name]: increased(mapIn(item, name, asked), fields, asked) };
+    item = { ...item, [name]: increased(mapIn(item, name, asked), fields ?? {}, asked) };
   item = increased(item, add, asked);
   for (const name of remove) delete item[name];
   partitionOf(tables, table, key).set(sort, item);

@@ -154,3 +154,14 @@ test.each([
   await runOnce({ send }, (cluster) => cluster.call("send", ["update", { key: "a", ...update }]));
   expect(warn.mock.calls.join()).toContain(message);
 });
+
+test.each(["constructor", "__proto__"])("an initial item can have the attribute %s", (name) =>
+  runOnce(
+    { send },
+    async (cluster) => {
+      await cluster.call("send", ["update", { key: "a", add: { [name]: 1 } }]);
+      expect(Object.entries(cluster.table("t").a)).toEqual([[name, 5]]);
+    },
+    { tables: { t: { a: { [name]: 4 } } } },
+  ),
+);
