@@ -57,14 +57,14 @@ export function bodyDelay(conversation: DelayedAckState, now: Nanos): Nanos {
 
 export const GENERATOR_CONSTANTS = {
   collectionResponse: time(
-    160 * MICROSECOND,
+    130 * MICROSECOND,
     "Load generator in Go: the time to read one response during a garbage collection.",
-    fitted("`third-party-counters`."),
+    fitted("`third-party-counters` and `published-retwis`."),
   ),
   collectionShare: fraction(
-    0.07,
+    0.08,
     "Load generator in Go: the fraction of all responses that it can read during its collections.",
-    fitted("`third-party-counters`."),
+    fitted("`third-party-counters` and `published-retwis`."),
   ),
   requestsPerCollection: count(
     16_000,

@@ -430,7 +430,7 @@ describe("a load generator in Go", () => {
         const waitedNanos = sumNanos - count * (millis * MILLISECOND + 2 * LATENCY_NANOS);
         const counted = generatorWaitNanos(Object.fromEntries(simulation.recorder.counts()));
         expect((counted * clients) / waitedNanos).toBeCloseTo(1, 1);
-        expect(waitedNanos / count).toBeLessThan(0.07 * clients * 160 * MICROSECOND);
+        expect(waitedNanos / count).toBeLessThan(0.08 * clients * 130 * MICROSECOND);
       }),
       { numRuns: 4, seed: 111 },
     );
