@@ -13,3 +13,5 @@ functions:
           - run: { program: counters.overwrite, with: { counters: counters } }
 requests:
   overwrite: { call: Counter.Overwrite }
+mixes:
+  overwrites: { overwrite: 100% }

@@ -18,3 +18,5 @@ functions:
           - run: { program: operations.readWrite, with: { reads: reads, first: first } }
 requests:
   access: { call: Accesses.Run }
+mixes:
+  accesses: { access: 100% }

@@ -211,7 +211,7 @@ describe("a run reports", () => {
       system: nightcore-boki
       application: scenarios/apps/operations.yaml
       warmup: 0s
-      duration: 1s
+      duration: 2s # The key's bucket absorbs the first second.
       replications: 1
       cluster: { nodes: 4 }
       workflows: { library: unsafe }
