@@ -33,38 +33,38 @@ variants:
   - name: BokiFlow, 100/s
     set: { workflows.emptyScans: on, workload.wrk2.arrival.constantRate.rate: 100/s, duration: 10s }
   - name: BokiFlow, 200/s
-    set: { workflows.emptyScans: on, workload.wrk2.arrival.constantRate.rate: 200/s, duration: 5s }
+    set: { workflows.emptyScans: on, workload.wrk2.arrival.constantRate.rate: 200/s }
   - name: BokiFlow, 300/s
-    set: { workflows.emptyScans: on, workload.wrk2.arrival.constantRate.rate: 300/s, duration: 5s }
+    set: { workflows.emptyScans: on, workload.wrk2.arrival.constantRate.rate: 300/s }
   - name: BokiFlow, 400/s
-    set: { workflows.emptyScans: on, workload.wrk2.arrival.constantRate.rate: 400/s, duration: 5s }
+    set: { workflows.emptyScans: on, workload.wrk2.arrival.constantRate.rate: 400/s }
   - name: BokiFlow, 500/s
     set: { workflows.emptyScans: on }
   - name: BokiFlow, 600/s
-    set: { workflows.emptyScans: on, workload.wrk2.arrival.constantRate.rate: 600/s, duration: 5s }
+    set: { workflows.emptyScans: on, workload.wrk2.arrival.constantRate.rate: 600/s }
   - name: BokiFlow, 700/s
-    set: { workflows.emptyScans: on, workload.wrk2.arrival.constantRate.rate: 700/s, duration: 5s }
+    set: { workflows.emptyScans: on, workload.wrk2.arrival.constantRate.rate: 700/s }
   - name: Beldi, 100/s
     set: { workflows.library: beldi, workload.wrk2.arrival.constantRate.rate: 100/s, duration: 10s }
   - name: Beldi, 200/s
-    set: { workflows.library: beldi, workload.wrk2.arrival.constantRate.rate: 200/s, duration: 5s }
+    set: { workflows.library: beldi, workload.wrk2.arrival.constantRate.rate: 200/s }
   - name: Beldi, 300/s
-    set: { workflows.library: beldi, workload.wrk2.arrival.constantRate.rate: 300/s, duration: 5s }
+    set: { workflows.library: beldi, workload.wrk2.arrival.constantRate.rate: 300/s }
   - name: Beldi, 400/s
-    set: { workflows.library: beldi, workload.wrk2.arrival.constantRate.rate: 400/s, duration: 5s }
+    set: { workflows.library: beldi, workload.wrk2.arrival.constantRate.rate: 400/s }
   - name: Beldi, 500/s
     set: { workflows.library: beldi }
   - name: unsafe baseline, 100/s
     set: { workflows.library: unsafe, workload.wrk2.arrival.constantRate.rate: 100/s, duration: 10s }
   - name: unsafe baseline, 200/s
-    set: { workflows.library: unsafe, workload.wrk2.arrival.constantRate.rate: 200/s, duration: 5s }
+    set: { workflows.library: unsafe, workload.wrk2.arrival.constantRate.rate: 200/s }
   - name: unsafe baseline, 300/s
-    set: { workflows.library: unsafe, workload.wrk2.arrival.constantRate.rate: 300/s, duration: 5s }
+    set: { workflows.library: unsafe, workload.wrk2.arrival.constantRate.rate: 300/s }
   - name: unsafe baseline, 400/s
-    set: { workflows.library: unsafe, workload.wrk2.arrival.constantRate.rate: 400/s, duration: 5s }
+    set: { workflows.library: unsafe, workload.wrk2.arrival.constantRate.rate: 400/s }
   - name: unsafe baseline, 500/s
     set: { workflows.library: unsafe }
   - name: unsafe baseline, 600/s
-    set: { workflows.library: unsafe, workload.wrk2.arrival.constantRate.rate: 600/s, duration: 5s }
+    set: { workflows.library: unsafe, workload.wrk2.arrival.constantRate.rate: 600/s }
   - name: unsafe baseline, 700/s
-    set: { workflows.library: unsafe, workload.wrk2.arrival.constantRate.rate: 700/s, duration: 5s }
+    set: { workflows.library: unsafe, workload.wrk2.arrival.constantRate.rate: 700/s }
