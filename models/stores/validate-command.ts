@@ -17,7 +17,12 @@ const FIELDS: Readonly<Record<Command, readonly (keyof Update)[]>> = {
 const CONDITION_FIELDS: readonly (keyof Condition)[] = ["attribute", "field", "is", "value"];
 const COMPARISONS: readonly Condition["is"][] = ["absent", "present", "equal", "absentOrEqual", "below"];
 
-export function expectComparison(condition: Pick<Condition, "is" | "value">, who: string): void {
+/** `tolerated` is the comparison that released code may use without a value, to mean that the value is still absent. */
+export function expectComparison(
+  condition: Pick<Condition, "is" | "value">,
+  who: string,
+  tolerated: Condition["is"],
+): void {
   const { is, value } = condition ?? {};
   if (!COMPARISONS.includes(is))
     throw userCodeError(
@@ -26,7 +31,7 @@ export function expectComparison(condition: Pick<Condition, "is" | "value">, who
   if (is === "absent" || is === "present") return;
   if (value === undefined) {
     const problem = `${who} has the comparison "${is}" without a value; to test for a missing value, use "absent"`;
-    if (is !== "absentOrEqual") throw userCodeError(problem);
+    if (is !== tolerated) throw userCodeError(problem);
     warnOnce(problem, () => problem);
   } else if (Number.isNaN(value) || (is === "below" && !isOrdered(value)))
     throw userCodeError(`${who} cannot use ${describeValue(value)} as the value of the comparison "${is}"`);
@@ -81,7 +86,7 @@ export function expectCommand(command: Command, question: Update): void {
       `a condition of ${who}`,
       lacksValue ? () => true : mayMatterInWrite,
     );
-    expectComparison(condition, who);
+    expectComparison(condition, who, "absentOrEqual");
     if (condition.attribute === undefined)
       throw userCodeError(`a condition of ${who} needs the field "attribute"`);
   }

@@ -17,7 +17,7 @@ export function withValidation(flow: Workflow): Workflow {
     write(table, key, value, onlyIf) {
       const callSite = expectItem("write", table, key);
       expectStored(value, callSite);
-      if (onlyIf !== undefined) expectComparison(onlyIf, callSite);
+      if (onlyIf !== undefined) expectComparison(onlyIf, callSite, "equal");
       return flow.write(table, key, value, onlyIf);
     },
     change(table, key, change) {

@@ -165,3 +165,14 @@ test.each(["constructor", "__proto__"])("an initial item can have the attribute 
     { tables: { t: { a: { [name]: 4 } } } },
   ),
 );
+
+test("a workflow's compare-and-set works on a missing item, and warns", async () => {
+  const warn = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+  const swap = workflow(async (flow) => {
+    await flow.write("swapped", "a", 1, { is: "equal", value: await flow.read("swapped", "a") });
+    return await flow.read("swapped", "a");
+  });
+  expect(await runOnce({ swap }, (cluster) => cluster.call("swap"))).toBe(1);
+  expect(warn.mock.calls.join()).toContain("without a value");
+});
