@@ -7,6 +7,7 @@ import type { Outcome, TracedCall } from "../../models/system/operations/trace.t
 import { inSandbox } from "../../scenarios/sandbox/sandbox.ts";
 import { streamFor } from "../../sim/random/streams.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
+import { type RunWithWrappers, withVerifiedWrappers } from "./callback-identity.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
 import { withServices } from "./fakes/services.ts";
@@ -18,9 +19,8 @@ import type { WaitEnds } from "./waits.ts";
 
 export type Body = (cluster: Cluster) => unknown;
 
-export interface Run {
+export interface Run extends RunWithWrappers {
   readonly schedule: Schedule;
-  readonly outcome: Outcome;
   readonly monitor: OperationMonitor;
   /** The time at which the body began. */
   readonly startNanos: Nanos;
@@ -30,14 +30,6 @@ export interface Run {
   readonly wasPeriodic: boolean;
   /** See `Services`. */
   readonly needsV3: boolean;
-  readonly warnings: readonly string[];
-  /** The source texts of the callbacks that had wrappers, but never ran as their caller. */
-  readonly needlessWrappers: readonly string[];
-  /** The names of the wrapped callbacks that a fake did not call before its own call ended. */
-  readonly storedWrappers: readonly string[];
-  readonly sawWrapper: boolean;
-  /** Unlike `warnings`, these also concern a run without faults. Released tests can cause them, so they are never errors. */
-  readonly wrapperWarnings?: readonly string[];
   readonly hasConcurrentCalls: boolean;
   /** Whether the body passed before a long fault or a late request had had its effect. */
   readonly passedEarly?: boolean;
@@ -66,46 +58,17 @@ const REPEATS_MAX = 50;
  * An error of the test is the run's outcome. The run is abandoned if its work exceeds `workMax`
  * during a long fault.
  */
-export async function runBody(
+export function runBody(
   deployment: TestDeployment,
   body: Body,
   schedule: Schedule,
   workMax = Infinity,
 ): Promise<Run> {
-  const runWith = (unwrapped: readonly string[]): Promise<Run> =>
-    runUntilLearnt(deployment, body, schedule, workMax, unwrapped);
-  const hasFailed = ({ outcome }: Run): boolean => "error" in outcome;
-  const run = await runWith([]);
-  const { needlessWrappers, warnings } = run;
-  // The caller of `runOnce` may count the body's effects, so a pass is repeated only if the body has met a wrapper.
-  const isDoubtful =
-    hasFailed(run) || (run.storedWrappers.length > 0 && (run.sawWrapper || !deployment.runsOnce));
-  if (!isDoubtful) return withWrapperWarnings(run, body);
-  if (needlessWrappers.length === 0 || run.inconclusive === "busy") return run;
-  // The test or the fake may compare a stored callback with the original. The two variants alternate, because state
-  // that survives a run, such as the call count of a mock, could also change the verdict of a repetition.
-  const agrees = (other: Run): boolean => hasFailed(other) === hasFailed(run);
-  if (agrees(await runWith(needlessWrappers))) return run;
-  if (!agrees(await runWith([]))) return hasFailed(run) ? run : withWrapperWarnings(run, body);
-  const unwrapped = await runWith(needlessWrappers);
-  return agrees(unwrapped)
-    ? run
-    : { ...unwrapped, warnings: [...new Set([...warnings, ...unwrapped.warnings])] };
-}
-
-/** Warns about each stored callback that the body's source names, if no repetition has confirmed the pass. */
-function withWrapperWarnings(run: Run, body: Body): Run {
-  if (run.storedWrappers.length === 0) return run;
-  const source = Function.prototype.toString.call(body);
-  // A name that is called, quoted or used as a key is not compared.
-  const operands = new Set(source.match(/(?<![\w$"'`])[\w$]+(?=\s*[),;\]}]|\s*[=!]==)/g));
-  const warnings = [...new Set(run.storedWrappers)]
-    .filter((name) => operands.has(name))
-    .map(
-      (name) =>
-        `A fake got a wrapper of the callback ${name}, so a comparison with ${name} may pass wrongly. Keep the stored callbacks in the fake, and read them through the object that external(...) returns.`,
-    );
-  return { ...run, wrapperWarnings: warnings };
+  return withVerifiedWrappers(
+    (unwrapped) => runUntilLearnt(deployment, body, schedule, workMax, unwrapped),
+    body,
+    deployment.runsOnce === true,
+  );
 }
 
 async function runUntilLearnt(
@@ -135,7 +98,8 @@ function attempt(
 ): { run: Run; isStuck: boolean } {
   const cluster = new SimulatedCluster(deployment, schedule);
   const { monitor, running, callErrors, doubts, services, faults } = cluster;
-  services.unwrapped = unwrapped;
+  services.callbacks.unwrapped = unwrapped;
+  services.callbacks.prefersOriginals = deployment.runsOnce === true;
   const scope = new Scope("the test", () => streamFor(schedule.seed, "test"));
   let end: Ending;
   let omission: string | undefined;
@@ -179,9 +143,8 @@ function attempt(
       waits: cluster.waits.ends,
       wasPeriodic,
       needsV3: services.needsV3,
-      needlessWrappers: [...services.wrappers].flatMap(([source, isNeeded]) => (isNeeded ? [] : source)),
-      storedWrappers: [...services.stored].map((wrapper) => (wrapper as Body).name),
-      sawWrapper: services.sawWrapper,
+      wrappers: services.callbacks.uses,
+      sawWrapper: services.callbacks.sawWrapper,
       warnings: [...services.warnings],
       hasConcurrentCalls: cluster.hasConcurrentCalls,
       mayVary,

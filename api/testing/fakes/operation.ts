@@ -17,8 +17,10 @@ import {
 } from "../../../models/system/operations/trace.ts";
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import type { Passer } from "./callbacks.ts";
+import { mayWait, sourceOf } from "./method-source.ts";
 import { type InContext, ONE_WAY_NANOS, type Services } from "./services.ts";
-import { isAsync, isClass, isConnection, isFunction, isThenable, type Method } from "./shapes.ts";
+import { isAsync, isClass, isConnection, isFunction, isThenable, type Method, tagOf } from "./shapes.ts";
 
 /** An SDK has many frames between the user's code and its transport. */
 export const FRAMES = 30;
@@ -26,6 +28,8 @@ export const FRAMES = 30;
 export interface Callee extends ExternalTarget {
   /** The call that a trace shows for a query builder, whose `await` has neither arguments nor a source line. */
   readonly origin?: { readonly given: unknown[]; readonly site: Site } | undefined;
+  /** Returns the method. */
+  current(): unknown;
   call(inputs: unknown[]): unknown;
   /** Returns the value that the function gets for a result, or for an argument of its callback. */
   received(value: unknown, isArgument: boolean): unknown;
@@ -42,25 +46,16 @@ interface Job {
   end(outcome: Outcome): void;
 }
 
-/** For each execution, the wrapper of each callback and the calls that passed it. One wrapper lets a fake unsubscribe it. */
-const callbacks = new WeakMap<Activation, Map<unknown, { readonly wrapper: Method; calls: Operation[] }>>();
-
-export const wrapperOf = (activation: Activation | undefined, callback: unknown): Method | undefined =>
-  callbacks.get(activation!)?.get(callback)?.wrapper;
-
-/** Identifies a callback from one run to the next. */
-const sourceOf = (callback: Method): string => Function.prototype.toString.call(callback);
-
 const outcomeOf = (code: () => unknown): Promise<Outcome> =>
   (async () => await code())().then(
     (value) => ({ value }),
     (error: unknown) => ({ error }),
   );
 
-export class Operation {
+export class Operation implements Passer {
+  readonly activation: Activation;
+  readonly callee: Callee;
   private readonly services: Services;
-  private readonly activation: Activation;
-  private readonly callee: Callee;
   private readonly caller: TracedCall = tracedCall()!;
   private readonly site: Site;
   /** The jobs whose outcomes the caller has not sent. */
@@ -69,6 +64,8 @@ export class Operation {
   private outcome: Outcome | undefined;
   /** Whether the caller has stopped waiting, because it has ended or a request has timed out. */
   private isClosed = false;
+  /** Whether the method has got a callback that it was predicted not to wait for. */
+  private onlyStores = false;
   private reply = (): void => {};
   private wakeCaller = (): void => {};
 
@@ -79,12 +76,16 @@ export class Operation {
     this.site = callee.origin?.site ?? captureSite(FRAMES);
   }
 
+  get isOpen(): boolean {
+    return this.outcome === undefined;
+  }
+
   start(given: unknown[]): Promise<unknown> {
     const { services, callee, activation } = this;
     if (!activation.scope.admits(callee.name)) return new Promise(() => {});
     const inContext = services.callbackContext.getStore();
-    const inputs = this.sent(given);
-    const call = (): unknown => services.runningCall.run(this, () => callee.call(inputs));
+    const inputs = this.sent(given, (callback) => this.passed(callback, given.includes(callback)));
+    const call = (): unknown => this.verified(services.runningCall.run(this, () => callee.call(inputs)));
     const begin = (): void =>
       services.track(async () => {
         const outcome = await outcomeOf(async () =>
@@ -197,38 +198,40 @@ export class Operation {
   };
 
   /** Copies a value for the fake. A part that cannot be copied, such as a signal, is shared. */
-  private sent<Value>(value: Value, hasCallbacks = true): Value {
+  private sent<Value>(value: Value, pass?: (callback: Method) => Method): Value {
     const replace = (part: object): unknown =>
-      this.callee.originalOf(part) ??
-      (hasCallbacks && isFunction(part) && !isClass(part) ? this.wrapped(part) : undefined);
+      this.callee.originalOf(part) ?? (isFunction(part) && !isClass(part) ? pass?.(part) : undefined);
     return detachedCopy(value, () => {}, replace);
   }
 
-  private wrapped(callback: Method): Method {
-    const { unwrapped, wrappers } = this.services;
-    const source = sourceOf(callback);
-    if (unwrapped.includes(source)) return callback;
-    if (!wrappers.has(source)) wrappers.set(source, false);
-    const known =
-      callbacks.get(this.activation) ?? callbacks.set(this.activation, new Map()).get(this.activation)!;
-    const isOpen = (call: Operation): boolean => call.outcome === undefined;
-    const apply = (_: Method, self: unknown, given: unknown[]): unknown => {
-      const { calls } = known.get(callback)!;
-      const call =
-        calls.find((each) => each === this.services.runningCall.getStore()) ?? calls.find(isOpen) ?? this;
-      if (isOpen(call)) this.services.stored.delete(wrapper);
-      return call.invoke(callback, self, given);
-    };
-    const { wrapper = new Proxy(callback, { apply }), calls = [] } = known.get(callback) ?? {};
-    known.set(callback, { wrapper, calls: [...calls.filter(isOpen), this] });
-    this.services.stored.add(wrapper);
-    return wrapper;
+  private passed(callback: Method, isArgument: boolean): Method {
+    const { callbacks, learnt } = this.services;
+    const method = this.callee.current() as Method;
+    this.onlyStores ||= callbacks.prefersOriginals && !learnt.has(this.waits) && !mayWait(method);
+    return this.onlyStores
+      ? callbacks.forStoring(callback, this)
+      : callbacks.forCalling(callback, this, method, isArgument);
   }
 
-  private invoke(callback: Method, self: unknown, given: unknown[]): unknown {
-    const { services, callee } = this;
+  /** The entry of `learnt` that corrects the prediction. */
+  private get waits(): string {
+    return `${this.callee.name}() waits`;
+  }
+
+  /** Repeats the run with wrappers if a method that was predicted not to wait has returned a pending promise. */
+  private verified(result: unknown): unknown {
+    if (!this.onlyStores || tagOf(result) !== "Promise") return result;
+    const pending = Symbol();
+    Promise.race([result, pending]).then(
+      (first) => first === pending && this.services.learnt.set(this.waits, []),
+      () => {},
+    );
+    return result;
+  }
+
+  invoke(callback: Method, self: unknown, given: unknown[]): unknown {
+    const { services, callee, isOpen } = this;
     const name = `${callee.name}(${sourceOf(callback)})`;
-    const isOpen = this.outcome === undefined;
     // The fake needs the result of a synchronous callback, such as a predicate, immediately.
     if (!isOpen || !(isAsync(callback) || services.learnt.has(name)) || !services.usesV3()) {
       const result = Reflect.apply(callback, self, given);
@@ -237,7 +240,7 @@ export class Operation {
       else services.warn(`The callback of ${callee.name}(...)`, "it ran after that call had ended");
       return isOpen ? services.callbackResult((resolve, reject) => result.then(resolve, reject)) : result;
     }
-    services.wrappers.set(sourceOf(callback), true);
+    services.callbacks.noteNeeded(callback);
     const inputs = given.map((each) => callee.received(each, true));
     const inFake = AsyncLocalStorage.snapshot();
     const result = services.callbackResult((resolve, reject) => {
@@ -251,7 +254,6 @@ export class Operation {
               inFake,
               async () => await Reflect.apply(callback, self, inputs),
             ),
-            false,
           ),
         end: (outcome) => ("error" in outcome ? reject(outcome.error) : resolve(outcome.value)),
       });

@@ -8,6 +8,7 @@ import { streamFor } from "../../../sim/random/streams.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
+import { Callbacks } from "./callbacks.ts";
 import { partsIn } from "./shapes.ts";
 import { Watcher } from "./watcher.ts";
 
@@ -25,6 +26,9 @@ export type InContext = <Value>(code: () => Value) => Value;
 let current: Services | undefined;
 /** The fakes and handles of the latest run, which the test may still read when the run has ended. */
 let values = new WeakMap<object, unknown>();
+let callbacks: Callbacks | undefined;
+
+export const latestCallbacks = (): Callbacks | undefined => callbacks;
 
 /** Returns undefined between runs. */
 export const currentServices = (): Services | undefined => current;
@@ -46,6 +50,7 @@ export function noteObtainedEarly(name: string, value: unknown): void {
 export function withServices<Value>(services: Services, code: () => Value): Value {
   current = services;
   values = new WeakMap();
+  ({ callbacks } = services);
   for (const [reference, name] of obtainedEarly) {
     if (reference.deref() === undefined) obtainedEarly.delete(reference);
     services.watcher.watch(reference.deref(), (method) =>
@@ -66,19 +71,12 @@ export function withServices<Value>(services: Services, code: () => Value): Valu
 export class Services {
   readonly scope: Scope;
   readonly learnt: TestDeployment["learnt"];
-  readonly watcher: Watcher = new Watcher();
+  readonly watcher: Watcher = new Watcher((method) => this.callbacks.has(method));
   /** In a fake's code, the operation that has called it. */
   readonly runningCall: AsyncLocalStorage<object> = new AsyncLocalStorage();
   /** In a callback, the fake's context, in which a fake may keep the current transaction. */
   readonly callbackContext: AsyncLocalStorage<InContext> = new AsyncLocalStorage();
-  /** For the source text of each wrapped callback: whether it has run as its caller. */
-  readonly wrappers: Map<string, boolean> = new Map();
-  /** The wrappers that their fake has not called during an operation, and may therefore have stored. */
-  readonly stored: Set<object> = new Set();
-  /** Whether the body has read such a wrapper, or has given a fake a function to compare with one. */
-  sawWrapper = false;
-  /** The source texts of the callbacks that the fakes get as they are. */
-  unwrapped: readonly string[] = [];
+  readonly callbacks: Callbacks = new Callbacks(() => this.runningCall.getStore());
   /** Names the asynchronous calls that are not operations. */
   readonly warnings: Set<string> = new Set();
   /** Whether the run so far differs from that of the same schedule with `isBeforeV3`. */

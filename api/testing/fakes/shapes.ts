@@ -93,15 +93,23 @@ export function partsIn(value: unknown, seen = new Set<unknown>()): object[] {
   return isProxy(value) || methodsOf(value).length > 0 ? [value] : partsIn(Object.values(value), seen);
 }
 
-/** Returns a view of a collection with other elements. A change of the view acts on the collection. */
-export const viewOf = (collection: Collection, map: (each: unknown, key: unknown) => unknown): object =>
+/**
+ * Returns a view of a collection with other elements. A change of the view acts on the collection. `unmap` returns the element
+ * of a set for which the view shows a value.
+ */
+export const viewOf = (
+  collection: Collection,
+  map: (each: unknown, key: unknown) => unknown,
+  unmap: (shown: unknown) => unknown = (shown) => shown,
+): object =>
   // A proxy must show the elements of a frozen target unchanged.
   new Proxy(Array.isArray(collection) && Object.isFrozen(collection) ? [...collection] : collection, {
     get(_, key) {
       const member: unknown = Reflect.get(collection, key);
       if (Array.isArray(collection)) return Object.hasOwn(collection, key) ? map(member, key) : member;
       if (!isFunction(member) || key === "constructor") return member;
-      if (/^(set|add|has|delete|clear)$/.test(String(key))) return member.bind(collection);
+      if (/^(set|add|has|delete|clear)$/.test(String(key)))
+        return (shown: unknown, value: unknown) => member.call(collection, unmap(shown), value);
       const mapped = new Map([...collection.entries()].map(([at, each]) => [at, map(each, at)]));
       return member.bind(tagOf(collection) === "Map" ? mapped : new Set(mapped.values()));
     },

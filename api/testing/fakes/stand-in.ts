@@ -5,8 +5,15 @@ import { runningScope } from "../../../models/async/scope.ts";
 import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
 import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
-import { type Callee, FRAMES, Operation, wrapperOf } from "./operation.ts";
-import { currentServices, noteObtainedEarly, oncePerRun, type Services } from "./services.ts";
+import { mayWait } from "./method-source.ts";
+import { type Callee, FRAMES, Operation } from "./operation.ts";
+import {
+  currentServices,
+  latestCallbacks,
+  noteObtainedEarly,
+  oncePerRun,
+  type Services,
+} from "./services.ts";
 import {
   chainMethodsOf,
   isAsync,
@@ -116,6 +123,7 @@ function memberOf(part: Part, key: string | symbol): unknown {
 function exposed(part: Part, isElement = false): unknown {
   const value = part.current();
   if (!isObject(value) || (isElement && parts.has(value))) return value;
+  if (runningActivation() === undefined && latestCallbacks()?.has(value)) return watchedForBody(part, value);
   if (!isElement && offers(value, isFunction)) return standIn(part);
   const services = runningActivation() && currentServices();
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
@@ -153,14 +161,10 @@ function watched(part: Part, value: unknown, { watcher, learnt }: Services): unk
 /** The body gets the fake's own objects, and may pass them to a function. */
 function watchedForBody({ name }: Part, value: unknown): unknown {
   const services = currentServices();
-  if (services?.stored.size && !services.sawWrapper) {
-    const note = (each: object): undefined => void (services.sawWrapper ||= services.stored.has(each));
-    detachedCopy(value, () => {}, note);
-  }
   services?.watcher.watch(value, (method) =>
     services.warn(`${name}.${method}(...)`, "the body obtained that object; obtain it in the function"),
   );
-  return value;
+  return latestCallbacks()?.forBody(value) ?? value;
 }
 
 /** Copies what an operation gives to its caller, except for the handles in it. */
@@ -214,9 +218,13 @@ function callMethod(part: Part, given: unknown[]): unknown {
       if (isFunction(each) && recorded[i] === inputs[i]) recorded[i] = each;
     return result;
   }
-  const direct = (): unknown =>
-    call(given.map((each) => originalOf(each, part) ?? wrapperOf(activation, each) ?? each));
-  if (activation === undefined && services?.stored.size && given.some(isFunction)) services.sawWrapper = true;
+  // The fake may compare a callback with the wrapper that it has stored.
+  const known = (each: unknown): unknown =>
+    isFunction(each)
+      ? latestCallbacks()?.known(each, service, activation, !mayWait(current() as Method))
+      : undefined;
+  const direct = (): unknown => call(given.map((each) => originalOf(each, part) ?? known(each) ?? each));
+  if (activation === undefined) services?.callbacks.noteArguments(given);
   if (activation === undefined) return callOutsideFunctions(part, direct);
   if (services === undefined)
     throw userCodeError(

@@ -26,6 +26,12 @@ export class Watcher {
   private readonly restorers = new Map<Method, () => void>();
   /** Whether a synchronous method of a fake is running, whose calls are not those of a function. */
   private isInFake = false;
+  private readonly isCallback: (method: Method) => boolean;
+
+  /** A callback that a fake has stored is not watched, because it must keep its identity. */
+  constructor(isCallback: (method: Method) => boolean) {
+    this.isCallback = isCallback;
+  }
 
   /** Calls `listener` when a function makes an asynchronous call through a part of `value`. */
   watch(value: unknown, listener: Listener, seen: Set<unknown> = new Set()): void {
@@ -34,7 +40,7 @@ export class Watcher {
       this.listeners.set(part, listener);
       for (const { holder, key, ...member } of methodsOf(part)) {
         const method: Method = member.value ?? member.get;
-        if (this.restorers.has(method) || isClass(method)) continue;
+        if (this.restorers.has(method) || isClass(method) || this.isCallback(method)) continue;
         const wrapped = this.wrapped(method, String(key), holder);
         const field = member.get === undefined ? "value" : "get";
         Reflect.defineProperty(holder, key, { [field]: wrapped });

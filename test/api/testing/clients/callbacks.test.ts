@@ -320,13 +320,32 @@ describe("a stored callback", () => {
     expect(warnings()).toEqual([]);
   });
 
-  test("in a variable outside the fake causes a warning in runOnce", async () => {
+  test("in a variable outside the fake is found in the only run of runOnce", async () => {
     const stored = [];
     const bus = external("bus", () => ({ on: async (each) => void stored.push(each) }));
     const body = (cluster) => tolerant(cluster).then(() => expect(stored).not.toContain(handler));
+    await expect(runOnce({ f: () => bus.on(handler) }, body)).rejects.toThrow("not include");
+    expect(stored).toHaveLength(1);
+  });
+
+  test("that the fake has also called causes a warning if the test compares its own variable", async () => {
+    const stored = [];
+    const bus = external("bus", () => ({ on: async (each) => each().then(() => stored.push(each)) }));
+    const body = (cluster) => tolerant(cluster).then(() => expect(stored).not.toContain(handler));
     await runOnce({ f: () => bus.on(handler) }, body);
-    expect(warnings()).toContainEqual(expect.stringContaining("a comparison with handler may pass wrongly"));
-    await expect(checkEveryFault({ f: () => bus.on(handler) }, body)).rejects.toThrow("not include");
+    expect(warnings()).toEqual([expect.stringContaining("a comparison with handler may pass wrongly")]);
+  });
+
+  test("runs as its caller if a method waits for it after all", async () => {
+    const jobs = external("jobs", () => {
+      const queue = { add: (job) => job() };
+      return { run: async (job) => queue.add(job), register: async () => {} };
+    });
+    async function f({ sleep }) {
+      const job = async () => sleep("5ms").then(() => 7);
+      return [await jobs.run(job), await jobs.register(job), await db.transaction(job)];
+    }
+    expect(await resultOf(f)).toEqual([7, undefined, 7]);
   });
 
   test.each([(runs) => runs === 2, (runs) => runs >= 2])(

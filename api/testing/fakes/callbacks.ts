@@ -1,0 +1,173 @@
+/**
+ * The callbacks that functions give to fakes in one run. A fake needs a wrapper, so that the callback can run as its caller.
+ * But a fake or a test may also compare a stored callback, so the wrappers must be as few and as invisible as possible.
+ */
+
+import type { Activation } from "../../../models/async/activation.ts";
+import { hasHiddenState } from "../../../models/system/isolation/detached-copy.ts";
+import { callsParameter, sourceOf } from "./method-source.ts";
+import { isAsync, isCollection, isFunction, isObject, type Method, viewOf } from "./shapes.ts";
+
+/** The operation that passes a callback. */
+export interface Passer {
+  readonly activation: Activation;
+  readonly callee: { readonly service: string; readonly name: string };
+  readonly isOpen: boolean;
+  invoke(callback: Method, self: unknown, given: unknown[]): unknown;
+}
+
+/** A wrapper, as the verdict on a run sees it. */
+export interface WrapperUse {
+  /** The callback's source text, which identifies it from one run to the next. */
+  readonly source: string;
+  readonly name: string;
+  /** The method that first got the wrapper. */
+  readonly method: string;
+  /** Whether the callback is an argument of its own or is async, unlike a parser among the options of a query. */
+  readonly mayBeHandler: boolean;
+  /** Whether the fake has called the wrapper during an operation. Otherwise it has probably stored it. */
+  wasCalled: boolean;
+  /** Whether the callback has run as its caller. */
+  isNeeded: boolean;
+}
+
+interface Entry {
+  readonly callback: Method;
+  readonly wrapper: Method;
+  readonly service: string;
+  readonly use: WrapperUse;
+  /** The latest operation that has passed the callback, and the earlier ones that were open then. */
+  calls: Passer[];
+}
+
+export class Callbacks {
+  /** The source texts of the callbacks that the fakes get as they are. */
+  unwrapped: readonly string[] = [];
+  /** Whether a method that does not wait gets the originals. A search needs wrappers, to warn about their later calls. */
+  prefersOriginals = false;
+  /** Whether the body has read a wrapper, or has given a fake a function to compare with one. */
+  sawWrapper = false;
+  private readonly given = new WeakSet<Method>();
+  private readonly byCallback = new Map<unknown, Entry[]>();
+  private readonly byWrapper = new Map<unknown, Entry>();
+  /** For each callback, the services that have got it as it is. */
+  private readonly originals = new Map<Method, Set<string>>();
+  private readonly runningCall: () => unknown;
+
+  constructor(runningCall: () => unknown) {
+    this.runningCall = runningCall;
+  }
+
+  get uses(): WrapperUse[] {
+    return [...this.byWrapper.values()].map(({ use }) => use);
+  }
+
+  /** Whether a value is a callback or a wrapper. In a fake's data, such a function is not a method of the fake. */
+  has(value: unknown): boolean {
+    return this.given.has(value as Method) || this.byWrapper.has(value);
+  }
+
+  /**
+   * Returns the callback itself, unless the service already knows it by a wrapper. A wrapper of another execution would run as
+   * that execution, so only a method that just stores or compares the callback gets one.
+   */
+  known(callback: Method, service: string, activation: Activation | undefined, onlyStores: boolean): Method {
+    if (activation !== undefined) this.given.add(callback);
+    const entries = this.entriesOf(callback, service);
+    const own = entries.find((each) => ownerOf(each) === activation);
+    return (own ?? (onlyStores ? entries[0] : undefined))?.wrapper ?? callback;
+  }
+
+  /** Returns what a method gets if it will not wait for the callback. */
+  forStoring(callback: Method, { callee: { service }, activation }: Passer): Method {
+    const known = this.known(callback, service, activation, true);
+    if (known === callback) this.originals.set(callback, new Set(this.originals.get(callback)).add(service));
+    return known;
+  }
+
+  /** Returns what a method gets if it may wait for the callback. */
+  forCalling(callback: Method, call: Passer, method: Method, isArgument: boolean): Method {
+    const { service } = call.callee;
+    this.given.add(callback);
+    if (this.unwrapped.includes(sourceOf(callback))) return callback;
+    // A method that unsubscribes must get what the fake has stored.
+    if (this.originals.get(callback)?.has(service) && !callsParameter(method)) return callback;
+    // Executions cannot share a wrapper while it may be called, because it would not know its caller.
+    const entries = this.entriesOf(callback, service);
+    const entry =
+      entries.find((each) => ownerOf(each) === call.activation) ??
+      entries.find(({ calls }) => !calls.some(({ isOpen }) => isOpen)) ??
+      this.add(callback, call, isArgument);
+    entry.calls = [...entry.calls.filter(({ isOpen }) => isOpen), call];
+    return entry.wrapper;
+  }
+
+  noteNeeded(callback: Method): void {
+    for (const { use } of this.byCallback.get(callback) ?? []) use.isNeeded = true;
+  }
+
+  /** Notes that the body has called a fake's method with these arguments. */
+  noteArguments(given: unknown[]): void {
+    this.sawWrapper ||= given.some(isFunction) && this.uses.some(({ wasCalled }) => !wasCalled);
+  }
+
+  /** Returns a fake's data with the originals in place of its wrappers. A change of the result acts on the data. */
+  forBody(value: unknown): unknown {
+    if (this.byWrapper.size === 0 || !isObject(value) || !this.containsWrapper(value)) return value;
+    this.sawWrapper = true;
+    if (isFunction(value)) return this.byWrapper.get(value)!.callback;
+    const stored = (element: unknown): unknown =>
+      this.byCallback.get(element)?.find(({ wrapper }) => (value as Set<unknown>).has(wrapper))?.wrapper ??
+      element;
+    if (isCollection(value)) return viewOf(value, (each) => this.forBody(each), stored);
+    // A method cannot reach private fields through a proxy.
+    if (hasHiddenState(value)) return value;
+    // A proxy must show the fields of a frozen target unchanged.
+    return new Proxy(Object.isFrozen(value) ? { ...value } : value, {
+      get: (_, key) => this.forBody(Reflect.get(value, key)),
+    });
+  }
+
+  private containsWrapper(value: unknown, seen = new Set<unknown>()): boolean {
+    if (isFunction(value)) return this.byWrapper.has(value);
+    if (!isObject(value) || seen.has(value) || ArrayBuffer.isView(value)) return false;
+    seen.add(value);
+    const children = isCollection(value)
+      ? [...value.entries()].flat()
+      : Object.values(Object.getOwnPropertyDescriptors(value)).map((each) => each.value);
+    return children.some((each) => this.containsWrapper(each, seen));
+  }
+
+  private entriesOf(callback: Method, service: string): Entry[] {
+    return (this.byCallback.get(callback) ?? []).filter((each) => each.service === service);
+  }
+
+  private add(callback: Method, first: Passer, isArgument: boolean): Entry {
+    const apply = (_: Method, self: unknown, given: unknown[]): unknown => {
+      const { calls } = entry;
+      const call =
+        calls.find((each) => each === this.runningCall()) ?? calls.find(({ isOpen }) => isOpen) ?? first;
+      entry.use.wasCalled ||= call.isOpen;
+      return call.invoke(callback, self, given);
+    };
+    const entry: Entry = {
+      callback,
+      wrapper: new Proxy(callback, { apply }),
+      service: first.callee.service,
+      use: {
+        source: sourceOf(callback),
+        name: callback.name,
+        method: first.callee.name,
+        mayBeHandler: isArgument || isAsync(callback),
+        wasCalled: false,
+        isNeeded: false,
+      },
+      calls: [],
+    };
+    this.byCallback.set(callback, [...(this.byCallback.get(callback) ?? []), entry]);
+    this.byWrapper.set(entry.wrapper, entry);
+    return entry;
+  }
+}
+
+const ownerOf = ({ calls }: Entry): Activation | undefined => calls.at(-1)?.activation;

@@ -1,0 +1,34 @@
+/**
+ * Predicts from a method's source what it does with a callback. A wrapper is the only way to see a callback being called, and
+ * only the original can be compared, so the choice between them must be made before the method runs.
+ */
+
+import type { Method } from "./shapes.ts";
+
+export const sourceOf = (code: Method): string => Function.prototype.toString.call(code);
+
+const implementationOf = (method: Method): Method =>
+  (method as { getMockImplementation?(): Method | undefined }).getMockImplementation?.() ?? method;
+
+/** The expression of a `return` or of an arrow function, and sometimes the code that follows it. */
+const RETURNED = /(?:\breturn\b|=>(?!\s*\{))(?!\s*void\b)([^;]*)/g;
+/** The methods of collections and event emitters, which return no promise, and `Promise.resolve`. */
+const STORING_CALL =
+  /\.(push|unshift|splice|includes|indexOf|filter|add|set|get|has|delete|on|once|off|addListener|removeListener|resolve)\(/g;
+const CALL = /[\w$)\]][(`]|\?\.\(/;
+
+/** Whether a method may wait for something, such as its callback. The caller must verify a "no". */
+export function mayWait(method: Method): boolean {
+  const source = sourceOf(implementationOf(method));
+  return (
+    /\b(await|yield|native code)\b/.test(source) ||
+    [...source.matchAll(RETURNED)].some(([, returned]) => CALL.test(returned!.replace(STORING_CALL, " ")))
+  );
+}
+
+/** Whether a method visibly calls one of its parameters, or a field that it takes out of one. */
+export function callsParameter(method: Method): boolean {
+  const [, parameters = "", body = ""] = /\(([^)]*)\)(.*)/s.exec(sourceOf(implementationOf(method))) ?? [];
+  const called = new Set(body.match(/(?<![\w$.])[\w$]+(?=\()/g));
+  return parameters.split(/[^\w$]+/).some((name) => called.has(name));
+}
