@@ -47,7 +47,7 @@ The others were inferred from reading the source, and the recordings neither con
 finds one of those, it shows what the defect does in the model. The source that was read is commit \`8e8c9ca\` of
 Boki, commit \`f041db0\` of Nightcore, and the libraries in the authors' \`ut-osa/boki-benchmarks\` repository.`,
     "## Boki",
-    `\`defects: [P3, P9]\` in a scenario enables single defects, and \`npx bokisim fuzz --defect P3\` searches for a run
+    `\`defects: [P3, P9]\` in a scenario enables single defects, and \`npx bokisim fuzz --defect P3 --bail\` searches for a run
 that exposes one. \`profile: published\` enables all but P20, which belongs to the authors' later development branch.
 The column *violates* names the [invariants](invariants.md#boki) that the defect can violate when it is enabled alone.
 See also the [fuzzing results](mutations.md#defects-of-boki). Where a defect has several effects, its recording may show

@@ -65,7 +65,7 @@ export const MUTATIONS_PAGE: GeneratedFile = {
 the [invariants](invariants.md): for each one, \`npm run mutations\` generates cases until a run fails, then shrinks
 that case. The generator does not know which mutation is injected. Only a long run adapts to how the system behaves.
 Finding them all shows that the checks can fail. It [does not show](../limitations.md) that they would find every bug.`,
-      `To repeat a row, run \`npx bokisim fuzz --system NAME --mutation ID\`, or \`--defect ID\` for a
+      `To repeat a row, run \`npx bokisim fuzz --system NAME --bail --mutation ID\`, or \`--defect ID\` for a
 [defect](defects.md). A scenario injects a bug of Boki or Nightcore with \`mutation: ID\`. The section of
 \`nightcore-boki\` repeats the bugs of Nightcore and the libraries on the whole stack, and a scenario of that system accepts only
 Nightcore's. Its cases were shrunk for only 100 runs each, and those of the workflow libraries for 400. *Expected* lists the

@@ -2,15 +2,11 @@
 
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import type { Work } from "../runner/workers.ts";
+import type { RunRange } from "./driver.ts";
 import type { Hunt } from "./hunt.ts";
 
 export type CampaignTask =
-  | {
-      readonly kind: "batch";
-      readonly campaign: Campaign;
-      readonly from: number;
-      readonly count: number;
-    }
+  | ({ readonly kind: "batch"; readonly campaign: Campaign } & RunRange)
   | {
       /** Shrinks the case of a run. */
       readonly kind: "shrink";

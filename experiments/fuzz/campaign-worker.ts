@@ -11,7 +11,7 @@ import { hunt } from "./hunt.ts";
 export default onThread<CampaignTask, unknown>((task) => {
   switch (task.kind) {
     case "batch":
-      return runBatch(task.campaign, task.from, task.count);
+      return runBatch(task.campaign, task.from, task.count, task.untilFailure);
     case "shrink": {
       const { campaign, run, failure, attempts } = task;
       const system = fuzzTargetOf(campaign);

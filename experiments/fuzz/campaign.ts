@@ -61,10 +61,11 @@ export interface CampaignResult {
   readonly events: number;
   readonly simulatedNanos: number;
   readonly settledNanosMax: number;
+  /** Without shrinking, so that it gives the rate of the runs. */
   readonly wallMillis: number;
   /** One for each kind of failure, in the order of runs. */
   readonly findings: readonly FailingCase[];
-  /** Stopped by the signal or the time limit before all runs were done. */
+  /** Stopped by `bail`, the signal or the time limit before all runs were done. */
   readonly stopped: boolean;
 }
 
@@ -72,7 +73,6 @@ export async function runCampaign(
   campaign: Campaign,
   options: DriverOptions<FailingCase>,
 ): Promise<CampaignResult> {
-  const startedMillis = performance.now();
   const system = fuzzTargetOf(campaign);
   const marks = Object.fromEntries(Object.keys(system.fuzz.marks).map((name) => [name, 0]));
   const model = faultModelOf(system, campaign);
@@ -88,19 +88,20 @@ export async function runCampaign(
     kind,
     original: caseOf(run),
   });
-  const target: SearchTarget<FailedRun, FailingCase> = {
+  const target: SearchTarget<FailedRun, FailingCase, CaseBatch> = {
     batchSize: 10,
     // The run has killed its process, so this one must not execute the system.
     caseOf: (run) => drawCase(system, campaign, run, false),
-    async runBatch(from, count, workers, taskOptions) {
-      const task: CampaignTask = { kind: "batch", campaign, from, count };
-      const batch = (await workers.perform(CAMPAIGN, task, taskOptions)) as CaseBatch;
+    async runBatch(range, workers, taskOptions) {
+      const task: CampaignTask = { kind: "batch", campaign, ...range };
+      return (await workers.perform(CAMPAIGN, task, taskOptions)) as CaseBatch;
+    },
+    count(batch) {
       for (const name of Object.keys(marks)) marks[name]! += batch.marks[name] ?? 0;
       settledNanosMax = Math.max(settledNanosMax, batch.settledNanosMax);
       succeeded += batch.succeeded;
       activity = mergeActivity(activity, batch.activity);
       for (const kind of FAULT_KINDS) injected[kind] = (injected[kind] ?? 0) + (batch.injected[kind] ?? 0);
-      return batch;
     },
     // Later failures of a run are usually consequences of the first.
     kindsOf: ({ first }) => [kindOf(first)],
@@ -125,7 +126,7 @@ export async function runCampaign(
       return { ...found, ...((await workers.perform(CAMPAIGN, task)) as SmallerCase<Case, CaseVerdict>) };
     },
   };
-  const { totals, findings, stopped } = await driveFuzzing([target], options);
+  const { totals, findings, runningMillis, stopped } = await driveFuzzing([target], options);
   const { runs, failed, events, simulatedNanos } = totals[0]!;
   const failures: Partial<Record<string, number>> = {};
   for (const { first } of failed) failures[first.name] = (failures[first.name] ?? 0) + 1;
@@ -153,7 +154,7 @@ export async function runCampaign(
     events,
     simulatedNanos,
     settledNanosMax,
-    wallMillis: performance.now() - startedMillis,
+    wallMillis: runningMillis,
     findings,
     stopped,
   };

@@ -1,7 +1,7 @@
 /**
  * The fuzz driver. It runs a target's cases in batches on workers, groups the failures by kind, and shrinks
- * the first case of each kind. Unless the search is stopped early, the findings do not depend on the number
- * of workers or on their speed.
+ * the first case of each kind. Unless a signal or the time limit stops the search, the findings do not depend
+ * on the number of workers or on their speed.
  *
  * There are two kinds of target: generated cases of a system (campaign.ts), and a user's scenario under
  * generated faults (scenario-faults/search.ts).
@@ -12,6 +12,7 @@ import { sum } from "../../sim/metrics/sum.ts";
 import { eachOf } from "../runner/each-of.ts";
 import { threads } from "../runner/threads.ts";
 import { type TaskOptions, type Workers, WorkLost } from "../runner/workers.ts";
+import { UntilFailure } from "./until-failure.ts";
 
 /** The outcome of consecutive runs on one worker. Targets extend it with their own statistics. */
 export interface Batch<Failed> {
@@ -34,17 +35,21 @@ export interface FailureGroup<Failed> {
   readonly runs: number;
 }
 
+/** The runs of one batch. */
+export interface RunRange {
+  readonly from: number;
+  readonly count: number;
+  /** Ends the batch after its first failing run. */
+  readonly untilFailure?: true;
+}
+
 /** A numbered sequence of cases. A run's number determines its case. */
-export interface SearchTarget<Failed extends NumberedRun, Found> {
+export interface SearchTarget<Failed extends NumberedRun, Found, Own extends Batch<Failed> = Batch<Failed>> {
   /** Runs per task: enough to amortize messages between threads, and few enough for smooth progress. */
   readonly batchSize: number;
-  /** Executes `count` runs, starting with run `from`. */
-  runBatch(
-    from: number,
-    count: number,
-    workers: Workers,
-    taskOptions: TaskOptions<never>,
-  ): Promise<Batch<Failed>>;
+  runBatch(range: RunRange, workers: Workers, taskOptions: TaskOptions<never>): Promise<Own>;
+  /** Adds a batch to the target's own statistics. With `bail`, the batches after the first failure do not count. */
+  count?(batch: Own): void;
   /** The kinds of failure that a run counts towards. */
   kindsOf(failed: Failed): readonly string[];
   /** The finding for a group's first run, with its case as generated. */
@@ -61,6 +66,8 @@ export interface FuzzProgress {
   readonly failedRuns: number;
   readonly simulatedNanos: number;
   readonly phase: "running" | "shrinking";
+  /** The earliest failing run so far, and its first kind of failure. */
+  readonly firstFailure?: { readonly run: number; readonly kind: string } | undefined;
 }
 
 export interface DriverOptions<Found> {
@@ -71,6 +78,8 @@ export interface DriverOptions<Found> {
   readonly workers?: Workers | undefined;
   /** No batch starts after this much wall time. Default: no limit. */
   readonly timeMillis?: number | undefined;
+  /** Ends the search with its earliest failing run. Among targets that fail in the same run, the first one counts. */
+  readonly bail?: boolean | undefined;
   /** The maximum number of runs spent on shrinking one case. */
   readonly shrinkAttempts: number;
   /** Stops the search. The findings so far are returned without shrinking. */
@@ -87,7 +96,7 @@ export interface DriverResult<Failed, Found> {
   readonly findings: readonly Found[];
   /** Wall time until the last batch ended. Shrinking is not included. */
   readonly runningMillis: number;
-  /** Whether the signal or the time limit left runs undone. */
+  /** Whether `bail`, the signal or the time limit left runs undone. */
   readonly stopped: boolean;
 }
 
@@ -110,11 +119,11 @@ const FINDINGS_MAX = 8;
 const GRACE_MILLIS = 2_000;
 
 /** Fuzzes the targets, interleaving their batches. All targets must have the same batch size. */
-export async function driveFuzzing<Failed extends NumberedRun, Found>(
-  targets: readonly SearchTarget<Failed, Found>[],
+export async function driveFuzzing<Failed extends NumberedRun, Found, Own extends Batch<Failed>>(
+  targets: readonly SearchTarget<Failed, Found, Own>[],
   options: DriverOptions<Found>,
 ): Promise<DriverResult<Failed, Found>> {
-  const { jobs, workers = threads, signal, timeMillis = Number.POSITIVE_INFINITY } = options;
+  const { jobs, workers = threads, signal, bail = false, timeMillis = Number.POSITIVE_INFINITY } = options;
   // The wall clock only decides when the search ends. It never affects a run.
   const startedMillis = performance.now();
   const tallies = targets.map((target) => ({
@@ -124,19 +133,25 @@ export async function driveFuzzing<Failed extends NumberedRun, Found>(
   }));
   type Tally = (typeof tallies)[number];
   const totals = tallies.map(({ total }) => total);
+  let firstFailure: FuzzProgress["firstFailure"];
   const progress = (phase: FuzzProgress["phase"]): FuzzProgress => ({
     runsDone: sum(totals.map(({ runs }) => runs)),
     runs: options.runs * targets.length,
     failedRuns: sum(totals.map(({ failed }) => failed.length)),
     simulatedNanos: sum(totals.map(({ simulatedNanos }) => simulatedNanos)),
     phase,
+    firstFailure,
   });
 
-  function record({ target, total, reportedKinds }: Tally, batch: Batch<Failed>): void {
+  function record({ target, total, reportedKinds }: Tally, batch: Own): void {
+    target.count?.(batch);
     total.runs += batch.runs;
     total.events += batch.events;
     total.simulatedNanos += batch.simulatedNanos;
     total.failed.push(...batch.failed);
+    const [failed] = batch.failed;
+    if (failed !== undefined && failed.run < (firstFailure?.run ?? Number.POSITIVE_INFINITY))
+      firstFailure = { run: failed.run, kind: target.kindsOf(failed)[0]! };
     options.onProgress?.(progress("running"));
     for (const { kind, first } of groupFailures(target, batch.failed)) {
       if (reportedKinds.has(kind)) continue;
@@ -145,23 +160,39 @@ export async function driveFuzzing<Failed extends NumberedRun, Found>(
     }
   }
 
-  async function runBatch(tally: Tally, from: number, count: number, cancel: AbortSignal): Promise<void> {
+  /** Passes on the results in the order of their runs. */
+  async function runBatch(
+    tally: Tally,
+    range: RunRange,
+    cancel: AbortSignal,
+    onBatch: (batch: Own) => void,
+  ): Promise<void> {
+    const { from, count } = range;
     try {
-      record(tally, await tally.target.runBatch(from, count, workers, { signal: cancel }));
+      onBatch(await tally.target.runBatch(range, workers, { signal: cancel }));
     } catch (error) {
       if (!(error instanceof WorkLost)) throw error;
       if (count === 1) throw new CaseLost(from, tally.target.caseOf(from), error.message);
       // Repeats the runs one at a time to find the one that kills its process.
-      for (let run = from; run < from + count; run++) await runBatch(tally, run, 1, cancel);
+      for (let run = from; run < from + count && !cancel.aborted; run++)
+        await runBatch(tally, { ...range, from: run, count: 1 }, cancel, onBatch);
     }
   }
 
-  function* batches(): Generator<{ tally: Tally; from: number; count: number }> {
-    const size = targets[0]!.batchSize;
+  const ordered = bail ? new UntilFailure() : undefined;
+
+  function* batches(): Generator<{ tally: Tally; range: RunRange }> {
+    // Otherwise a failure late in one target's batch would precede an earlier run of the next target.
+    const size = bail && targets.length > 1 ? 1 : targets[0]!.batchSize;
     for (let from = 0; from < options.runs; from += size) {
+      const range: RunRange = {
+        from,
+        count: Math.min(size, options.runs - from),
+        ...(bail && { untilFailure: true }),
+      };
       for (const tally of tallies) {
-        if (performance.now() - startedMillis >= timeMillis) return;
-        yield { tally, from, count: Math.min(size, options.runs - from) };
+        if (ordered?.hasFailure || performance.now() - startedMillis >= timeMillis) return;
+        yield { tally, range };
       }
     }
   }
@@ -174,10 +205,14 @@ export async function driveFuzzing<Failed extends NumberedRun, Found>(
   await eachOf(
     batches(),
     jobs,
-    ({ tally, from, count }, stop) => {
+    ({ tally, range }, stop) => {
       // Adding the same listener again has no effect.
       stop.addEventListener("abort", onStop);
-      return runBatch(tally, from, count, cancel.signal);
+      if (ordered === undefined)
+        return runBatch(tally, range, cancel.signal, (batch) => record(tally, batch));
+      return ordered.run(cancel.signal, (own, add) =>
+        runBatch(tally, range, own, (batch) => add(() => record(tally, batch), batch.failed.length > 0)),
+      );
     },
     signal,
   );

@@ -43,7 +43,7 @@ Examples:
   bokisim fuzz --time 5m --seed 7
   bokisim fuzz quickstart --runs 100
   bokisim fuzz my-shop.yaml --load my-shop.ts
-  bokisim fuzz --mutation readPrevStrict --runs 200
+  bokisim fuzz --mutation readPrevStrict --bail
   bokisim fuzz --profile published --runs 1000
   bokisim fuzz --system nightcore --runs 10000
   bokisim fuzz --system nightcore --mutation B4
@@ -74,6 +74,7 @@ export function addFuzz(program: Command, services: Services, finish: (status: n
     .option("--jobs <number>", JOBS_HELP, parseInteger(1))
     .option("--on [address]", ON_HELP)
     .option("--time <duration>", "stop starting runs after this time, such as 5m", parseDuration)
+    .option("--bail", "stop at the first failing run, and shrink and report only that one")
     .option("--seed <number>", "seed of the campaign (default: the scenario's, or 1)", parseInteger(0))
     .option(
       "--profile <name>",

@@ -11,6 +11,7 @@ export interface FuzzOptions {
   readonly jobs?: number | undefined;
   readonly on?: string | true | undefined;
   readonly time?: number | undefined;
+  readonly bail?: true | undefined;
   /** Defaults to the scenario's seed, or 1. */
   readonly seed?: number | undefined;
   readonly profile?: string | undefined;

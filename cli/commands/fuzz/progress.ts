@@ -17,10 +17,13 @@ export function campaignDisplay(style: ProgressStyle, stream: NodeJS.WriteStream
   if (style === "none") return { update() {}, stop() {} };
   if (style === "lines") {
     let nextMillis = startedMillis + LINE_INTERVAL_MILLIS;
+    let hasShownFailure = false;
     return {
       update(progress) {
         const nowMillis = performance.now();
-        if (nowMillis < nextMillis) return;
+        const isFirstFailure = !hasShownFailure && progress.firstFailure !== undefined;
+        if (nowMillis < nextMillis && !isFirstFailure) return;
+        hasShownFailure ||= isFirstFailure;
         nextMillis = nowMillis + LINE_INTERVAL_MILLIS;
         const { runs, perSecond, hours, failed } = campaignFacts(progress, nowMillis - startedMillis);
         stream.write(`${runs}, ${perSecond}, ${hours}, ${failed}\n`);
@@ -30,7 +33,7 @@ export function campaignDisplay(style: ProgressStyle, stream: NodeJS.WriteStream
   }
   const bar = new SingleBar({
     stream,
-    format: "{bar} {percentage}%  {runs}  {perSecond}  {hours}  {failed}",
+    format: "{bar} {percentage}%  {runs}  {failed}  {perSecond}  {hours}",
     barCompleteChar: "█",
     barIncompleteChar: "░",
     barsize: 24,
@@ -55,13 +58,15 @@ export function campaignDisplay(style: ProgressStyle, stream: NodeJS.WriteStream
 
 /** Formats the figures that both styles show. */
 export function campaignFacts(progress: FuzzProgress, elapsedMillis: number) {
-  const { runsDone, runs, failedRuns, simulatedNanos, phase } = progress;
+  const { runsDone, runs, failedRuns, simulatedNanos, phase, firstFailure } = progress;
   const seconds = Math.max(elapsedMillis, 1) / 1_000;
   const perSecond = runsDone / seconds;
+  // The kind of an exception includes its message, which can have several lines.
+  const first = firstFailure && ` (run ${firstFailure.run}: ${firstFailure.kind.split(/:|\n/)[0]})`;
   return {
     runs: phase === "shrinking" ? "shrinking failing cases" : `${runsDone} of ${runs} runs`,
     perSecond: `${perSecond.toFixed(perSecond < 10 ? 1 : 0)} runs/s`,
     hours: `${(simulatedNanos / 1e9 / seconds).toFixed(1)} simulated hours per hour`,
-    failed: failedRuns === 0 ? "none failed" : `${failedRuns} failed`,
+    failed: failedRuns === 0 ? "none failed" : `${failedRuns} failed${first ?? ""}`,
   };
 }

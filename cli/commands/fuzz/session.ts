@@ -88,6 +88,7 @@ export async function runFuzzSession<Found, Result extends FuzzResult<Found>>(
       jobs,
       workers: cache?.workers ?? workers,
       timeMillis: options.time,
+      bail: options.bail,
       shrinkAttempts: options.shrink,
       signal,
       onProgress: (progress) => display.update(progress),

@@ -32,6 +32,7 @@ interface PartFinding {
 
 interface CombinedResult extends PartResult {
   readonly findings: readonly PartFinding[];
+  /** The results of the parts that ran, which are the first ones. */
   readonly results: readonly PartResult[];
 }
 
@@ -87,12 +88,19 @@ function combinedPlan(
   const within = (part: Part, { findings }: CombinedResult, files: FindingFiles): FindingFiles =>
     files.filter((_, i) => findings[i]!.part === part);
   const jsonOfParts = (result: CombinedResult, files: FindingFiles): PartJson[] =>
-    parts.map((part, i) => part.plan.json(result.results[i]!, within(part, result, files)) as PartJson);
+    result.results.map((each, i) => parts[i]!.plan.json(each, within(parts[i]!, result, files)) as PartJson);
+  const notRun = ({ results }: CombinedResult): SkippedVariant[] => [
+    ...skipped,
+    ...parts
+      .slice(results.length)
+      .flatMap((part) => part.variants)
+      .map(({ name }) => ({ variant: name, reason: "--bail stopped at the failure of an earlier variant" })),
+  ];
   return {
     async run({ timeMillis, onProgress, onFirst, ...options }) {
       const results: PartResult[] = [];
       const latest = new Map<Part, FuzzProgress>();
-      const total = (what: Exclude<keyof FuzzProgress, "phase">): number =>
+      const total = (what: Exclude<keyof FuzzProgress, "phase" | "firstFailure">): number =>
         sum([...latest.values()].map((progress) => progress[what]));
       for (const part of parts) {
         running = part;
@@ -110,14 +118,18 @@ function combinedPlan(
               failedRuns: total("failedRuns"),
               simulatedNanos: total("simulatedNanos"),
               phase: progress.phase,
+              firstFailure: [...latest.values()].find((each) => each.firstFailure)?.firstFailure,
             });
           },
         });
         results.push(result);
+        if (options.bail && result.outcome === "failed") break;
       }
       return {
         results,
-        findings: parts.flatMap((part, i) => results[i]!.findings.map((finding) => ({ part, finding }))),
+        findings: results.flatMap(({ findings }, i) =>
+          findings.map((finding) => ({ part: parts[i]!, finding })),
+        ),
         outcome: worstOutcome([
           ...results.map(({ outcome }) => outcome),
           ...skipped.map(() => "incomplete" as const),
@@ -131,12 +143,12 @@ function combinedPlan(
     lostCaseFile: (error) => running.plan.lostCaseFile(error),
     illustrate: async ({ part, finding }, file) => part.plan.illustrate?.(finding, file),
     json: (result, files) =>
-      combinedJson(jsonOfParts(result, files), result.outcome, skipped, isBaseSearched),
+      combinedJson(jsonOfParts(result, files), result.outcome, notRun(result), isBaseSearched),
     async report(result, replays, { details }) {
       const { renderVariants } = await import("../../../reports/documents/verification/fuzzed-variants.ts");
       const sections = await Promise.all(
-        parts.map((part, i) =>
-          part.plan.report(result.results[i]!, within(part, result, replays), {
+        result.results.map((each, i) =>
+          parts[i]!.plan.report(each, within(parts[i]!, result, replays), {
             details,
             isOneOfSeveral: variants.length + skipped.length > 1,
           }),
@@ -155,7 +167,7 @@ function combinedPlan(
         renderVariants(
           failedFirst.map((render) => render(colour)),
           totals,
-          skipped,
+          notRun(result),
           { colour, details },
         );
     },

@@ -1,17 +1,12 @@
 /** The tasks that a fault search gives to workers. */
 
 import type { Work } from "../../runner/workers.ts";
+import type { RunRange } from "../driver.ts";
 import type { FaultSpace, Trial } from "./fault-space.ts";
 
 export type SearchTask =
   | { readonly kind: "pilot"; readonly space: FaultSpace; readonly seed: number }
-  | {
-      readonly kind: "batch";
-      readonly space: FaultSpace;
-      readonly seed: number;
-      readonly from: number;
-      readonly count: number;
-    }
+  | ({ readonly kind: "batch"; readonly space: FaultSpace; readonly seed: number } & RunRange)
   | {
       readonly kind: "shrink";
       readonly space: FaultSpace;

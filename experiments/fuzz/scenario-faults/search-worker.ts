@@ -10,7 +10,7 @@ export default onThread<SearchTask, unknown>((task) => {
     case "pilot":
       return listSingleFaults(task.space, task.seed);
     case "batch":
-      return runTrials(task.space, task.seed, task.from, task.count);
+      return runTrials(task.space, task.seed, task.from, task.count, task.untilFailure);
     case "shrink":
       return shrinkTrial(task.space, task.trial, task.failure, task.attempts);
   }

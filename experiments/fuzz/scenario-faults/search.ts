@@ -85,7 +85,7 @@ export interface FaultSearchResult {
   readonly events: number;
   readonly wallMillis: number;
   readonly findings: readonly FoundTrial[];
-  /** Stopped by the signal or the time limit before all runs were done. */
+  /** Stopped by `bail`, the signal or the time limit before all runs were done. */
   readonly stopped: boolean;
 }
 
@@ -208,7 +208,7 @@ function coverageOf(
   };
 }
 
-interface VariantTarget extends SearchTarget<FailedTrial, FoundTrial> {
+interface VariantTarget extends SearchTarget<FailedTrial, FoundTrial, TrialBatch> {
   /** The fault counts of all batches so far. */
   readonly faults: TrialBatch["faults"];
   readonly covers: readonly string[];
@@ -249,9 +249,11 @@ function variantTarget(space: FaultSpace, seed: number): VariantTarget {
     // Runs of a scenario take much longer than generated cases.
     batchSize: 4,
     caseOf: (run): LostTrial => ({ space, trial: generateTrial(space, seed, run) }),
-    async runBatch(from, count, workers, taskOptions) {
-      const task: SearchTask = { kind: "batch", space, seed, from, count };
-      const batch = (await workers.perform(FAULT_SEARCH, task, taskOptions)) as TrialBatch;
+    async runBatch(range, workers, taskOptions) {
+      const task: SearchTask = { kind: "batch", space, seed, ...range };
+      return (await workers.perform(FAULT_SEARCH, task, taskOptions)) as TrialBatch;
+    },
+    count(batch) {
       for (const [label, { drawn, struck }] of Object.entries(batch.faults)) {
         const total = (faults[label] ??= { drawn: 0, struck: 0 });
         total.drawn += drawn;
@@ -265,7 +267,6 @@ function variantTarget(space: FaultSpace, seed: number): VariantTarget {
       tried.pairs += batch.pairs;
       seen.succeeded += batch.succeeded;
       seen.requests = bestOf(seen.requests, batch.requests);
-      return batch;
     },
     // Expectations are independent of each other, so a run counts towards all that it misses.
     kindsOf: ({ broken }) => broken.map(kindOf),

@@ -63,7 +63,13 @@ export function runWithinBudget(space: FaultSpace, base: AnyScenario, trial: Tri
   return { ...runWithinBudget(space, base, withoutSurplus(trial, surplus)), avoided: surplus.description };
 }
 
-export function runTrials(space: FaultSpace, seed: number, from: number, count: number): TrialBatch {
+export function runTrials(
+  space: FaultSpace,
+  seed: number,
+  from: number,
+  count: number,
+  untilFailure = false,
+): TrialBatch {
   const base = baseOf(space);
   const failed: FailedTrial[] = [];
   const faults: Record<string, { drawn: number; struck: number }> = {};
@@ -74,7 +80,9 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
   let singles = 0;
   let pairs = 0;
   let requests: RequestCoverage = {};
-  for (let run = from; run < from + count; run++) {
+  let runs = 0;
+  for (let run = from; run < from + count && !(untilFailure && failed.length > 0); run++) {
+    runs++;
     const generated = generateTrial(space, seed, run);
     const planned = triesPair(space, run)
       ? (withSecondFault(space, base, generated, run) ?? timedTrial(space, seed, run))
@@ -98,9 +106,9 @@ export function runTrials(space: FaultSpace, seed: number, from: number, count: 
     ];
     if (broken.length > 0) failed.push({ run, trial, broken });
   }
-  const simulatedNanos = count * (base.warmupNanos + base.durationNanos);
+  const simulatedNanos = runs * (base.warmupNanos + base.durationNanos);
   return {
-    runs: count,
+    runs,
     events,
     simulatedNanos,
     failed,

@@ -23,7 +23,9 @@ export function faultSummary(result: CampaignResult, colours: Colours): string {
 
 /** Warns of the situations and faults that no run had. Returns an empty string if there are none. */
 export function coverageGaps(result: CampaignResult, colours: Colours): string {
-  const { marks, outcome, missedSituations } = result;
+  const { marks, outcome, missedSituations, stopped } = result;
+  // A campaign that ends at a failure has not tried to cover anything.
+  if (outcome === "failed" && stopped) return "";
   const inVerdict = outcome === "incomplete" ? missedSituations : [];
   const unreached = Object.keys(marks).filter((name) => marks[name] === 0 && !inVerdict.includes(name));
   const warnings = [

@@ -42,6 +42,10 @@ export function renderFaultSearch(
   return `${sections.filter((each) => each !== "").join("\n\n")}\n`;
 }
 
+/** Such a search has not tried to cover every fault. */
+const hasEndedAtFailure = ({ outcome, stopped }: FaultSearchResult): boolean =>
+  outcome === "failed" && stopped;
+
 const isAlone = ({ variants }: FaultSearchResult): boolean => variants.length === 1;
 
 function totalsText(result: FaultSearchResult, colours: Colours): string {
@@ -52,7 +56,9 @@ function totalsText(result: FaultSearchResult, colours: Colours): string {
     paragraph(
       `${formatCount(runs)} runs in ${(wallMillis / 1_000).toFixed(1)} s. Faults are injected between ${formatNanos(fromNanos)} and ${formatNanos(healNanos)}, when all of them heal.`,
     ),
-    ...[...operationsText(result), ...(result.designCaveats ?? [])].map((line) => paragraph(line)),
+    ...[...(hasEndedAtFailure(result) ? [] : operationsText(result)), ...(result.designCaveats ?? [])].map(
+      (line) => paragraph(line),
+    ),
   ].join("\n");
 }
 
@@ -132,6 +138,7 @@ function operationsText({ variants }: FaultSearchResult): string[] {
 }
 
 function kindsText(result: FaultSearchResult, details: boolean, colours: Colours): string {
+  if (hasEndedAtFailure(result) && !details) return "";
   const { injected, leftOut } = result.faultKinds;
   const harmless = faultTotals(result).flatMap(([label, { struck }]) => (struck === 0 ? label : []));
   return [

@@ -18,7 +18,7 @@ use({});
 const OUTSIDE_RUNS = {
   output: ["--out", "--json", "--quiet", "--png", "--details", "--step", "--changes-only", "--metric"],
   execution: ["--jobs", "--on", "--cache", "--no-cache", "--renew", "--watch", "--load"],
-  laterRuns: ["--precision", "--max-replications", "--shrink", "capacity --seeds"],
+  laterRuns: ["--bail", "--precision", "--max-replications", "--shrink", "capacity --seeds"],
   evaluation: ["capacity --slo", "spacetime --op", "spacetime --percentile", "spacetime --nodes"],
 };
 

@@ -4,7 +4,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
-import { campaignFacts } from "../../../../cli/commands/fuzz/progress.ts";
+import { campaignDisplay, campaignFacts } from "../../../../cli/commands/fuzz/progress.ts";
 import { command, commandIn } from "../../command.ts";
 
 const QUICKSTART = new URL("../../../../scenarios/quickstart.yaml", import.meta.url).pathname;
@@ -81,6 +81,59 @@ describe("bokisim fuzz", () => {
     );
     expect(one).toMatchObject({ format: "bokisim-campaign-1", runs: 40, failedRuns: 0, findings: [] });
     expect(two).toEqual(one);
+  });
+
+  test("--bail reports the earliest failing run of the whole campaign, for one job and for two", async () => {
+    const json = async (...options) => {
+      const args = [
+        "fuzz",
+        "--system",
+        "raft",
+        "--mutation",
+        "answersBeforeSync",
+        "--shrink",
+        "5",
+        "--runs",
+        "40",
+      ];
+      const { status, out } = await bokisim(...args, "--out", "bail", "--json", "--quiet", ...options);
+      expect(status).toBe(1);
+      return { ...JSON.parse(out), wallMillis: 0 };
+    };
+    const whole = await json();
+    const one = await json("--bail", "--jobs", "1");
+    const [first] = whole.findings;
+    expect(whole.failedRuns).toBeGreaterThan(1);
+    expect(one).toMatchObject({ runs: first.run + 1, failedRuns: 1, stopped: true, findings: [first] });
+    expect(await json("--bail", "--jobs", "2")).toEqual(one);
+  });
+
+  test("--bail skips the variants after the first that fails", async () => {
+    const variants = "[{ name: a }, { name: b, set: { mutation: readPrevStrict } }, { name: c }]";
+    const workload = "[{ name: users, arrival: { poisson: { rate: 500/s } }, mix: { append: 1 } }]";
+    writeFileSync(
+      join(directory, "three.yaml"),
+      `{ name: three, duration: 1s, workload: ${workload}, variants: ${variants} }`,
+    );
+    const args = [
+      "fuzz",
+      "three.yaml",
+      "--bail",
+      "--runs",
+      "10",
+      "--shrink",
+      "1",
+      "--out",
+      "bail",
+      "--quiet",
+    ];
+    expect(JSON.parse((await bokisim(...args, "--json")).out)).toMatchObject({
+      outcome: "failed",
+      failedRuns: 1,
+      variants: [{ variant: "a", runs: 10 }, { variant: "b" }],
+      skippedVariants: [{ variant: "c" }],
+    });
+    expect((await bokisim(...args)).out).toMatch(/^1 of \d+ runs failed .*Failed: "b". Skipped: "c"./);
   });
 
   test("fuzzes the function runtime and replays its findings", async () => {
@@ -217,4 +270,13 @@ test("a campaign's progress shows runs, their rate, simulated time and failures"
     failed: "3 failed",
   });
   expect(campaignFacts({ ...progress, phase: "shrinking" }, 1_000).runs).toBe("shrinking failing cases");
+});
+
+test("the first failure gets a progress line at once", () => {
+  const lines = [];
+  const display = campaignDisplay("lines", { write: (line) => lines.push(line) });
+  const progress = { runsDone: 10, runs: 200, failedRuns: 0, simulatedNanos: 1, phase: "running" };
+  const failed = { ...progress, failedRuns: 1, firstFailure: { run: 14, kind: "exception: one\ntwo" } };
+  for (const each of [progress, failed, failed]) display.update(each);
+  expect(lines).toEqual([expect.stringMatching(/ 1 failed \(run 14: exception\)\n$/)]);
 });
