@@ -4,6 +4,7 @@
 
 import type { Command } from "@commander-js/extra-typings";
 import type { CapacityOptions, CapacityResult } from "../../experiments/capacity/capacity.ts";
+import type { ProbeProgress } from "../../experiments/capacity/options.ts";
 import { formatPerSecond } from "../../reports/render/format.ts";
 import { PRECISION, SEEDS } from "../../scenarios/format/defaults.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
@@ -172,9 +173,9 @@ function progressCallbacks(pace: Pace): Pick<CapacityOptions, "onProbe" | "onCur
   // The curve's runs start after the last search, so their time estimate restarts with every probe.
   let printCurveRun = printProbe;
   return {
-    onProbe: ({ variant, seed, perSecond, held, runsDone, runsExpected }) => {
+    onProbe: ({ variant, seed, perSecond, held, bracket, runsDone, runsExpected }) => {
       printProbe(
-        `${variant}, seed ${seed}: ${formatPerSecond(perSecond)} ${held ? "meets" : "misses"} the target`,
+        `${variant}, seed ${seed}: ${formatPerSecond(perSecond)} ${held ? "meets" : "misses"} the target (${bracketText(bracket)})`,
         {
           runsDone,
           runs: runsExpected,
@@ -189,6 +190,14 @@ function progressCallbacks(pace: Pace): Pick<CapacityOptions, "onProbe" | "onCur
         runs,
       }),
   };
+}
+
+function bracketText(bracket: ProbeProgress["bracket"]): string {
+  if (bracket === undefined) return "steady-state check";
+  const { lowPerSecond, highPerSecond } = bracket;
+  if (lowPerSecond === null) return `capacity below ${formatPerSecond(highPerSecond!)}`;
+  if (highPerSecond === null) return `capacity above ${formatPerSecond(lowPerSecond)}`;
+  return `capacity ${formatPerSecond(lowPerSecond)} to ${formatPerSecond(highPerSecond)}`;
 }
 
 function collect(text: string, previous: readonly string[] | undefined): readonly string[] {

@@ -46,6 +46,11 @@ export interface ProbeProgress {
   readonly seed: number;
   readonly perSecond: number;
   readonly held: boolean;
+  /**
+   * The highest load that has passed in this seed's search and the lowest that has failed, each null until there is
+   * one. Absent if the run checks for steady state.
+   */
+  readonly bracket?: { readonly lowPerSecond: number | null; readonly highPerSecond: number | null };
   /** The number of finished searches, out of `searches`. */
   readonly searchesDone: number;
   readonly searches: number;

@@ -13,6 +13,12 @@ export interface Outcome {
   readonly utilisation: number;
 }
 
+/** The highest factor that has passed, or 0, and the lowest that has failed, or infinity. */
+export interface Bracket {
+  readonly low: number;
+  readonly high: number;
+}
+
 export interface SearchOptions<Probe> {
   /** The search ends when the bracket's width is at most this fraction of its lower end, such as 0.02. */
   readonly precision: number;
@@ -22,6 +28,13 @@ export interface SearchOptions<Probe> {
   readonly start: number;
   /** Whether `start` is an estimate of the result. The search then begins with small steps. */
   readonly isNear?: boolean;
+  /**
+   * Whether `start` is just above the result of a search with a shorter warm-up. The search then begins with a
+   * smaller step, but still jumps if the stations have room.
+   */
+  readonly isResumed?: boolean;
+  /** Called after each probe, with the bracket that includes it. */
+  readonly onProbe?: (probe: Probe, bracket: Bracket) => void;
   /** Whether these failed probes show that no lower load will pass. */
   readonly isHopeless?: (probes: readonly Probe[]) => boolean;
 }
@@ -40,6 +53,8 @@ export type SearchResult<Probe> = {
 const KNEE_UTILISATION = 0.8;
 /** The first step without an estimate, as a ratio of loads. */
 const FIRST_STEP = 1.2;
+/** The first step of a resumed search. Once the stations are busy, a longer warm-up gains only a few percent. */
+const RESUMED_STEP = 1.04;
 /** The longest step. Overloaded runs are expensive, and a pool may be exhausted before any station is busy. */
 const STEP_MAX = 4;
 
@@ -61,7 +76,7 @@ export function probesExpected(precision: number): { readonly first: number; rea
 /** Brackets the capacity with growing steps, bisects the bracket, and returns its geometric mean. */
 export async function searchCapacity<Probe extends Outcome>(
   run: (factor: number) => Promise<Probe>,
-  { precision, spread, start, isNear = false, isHopeless }: SearchOptions<Probe>,
+  { precision, spread, start, isNear = false, isResumed = false, onProbe, isHopeless }: SearchOptions<Probe>,
 ): Promise<SearchResult<Probe>> {
   if (!(precision > 0 && spread > 1)) {
     throw new RangeError(
@@ -76,11 +91,12 @@ export async function searchCapacity<Probe extends Outcome>(
     probes.push(result);
     if (result.held) low = factor;
     else high = factor;
+    onProbe?.(result, { low, high });
     return result;
   };
   // The margin keeps rounding errors from adding a bisection to a bracket that is just narrow enough.
   const narrow = 1 + 0.999 * precision;
-  let step = isNear ? narrow : Math.max(narrow, FIRST_STEP);
+  let step = isNear ? narrow : Math.max(narrow, isResumed ? RESUMED_STEP : FIRST_STEP);
   let last = await probe(Math.min(spread, Math.max(1 / spread, start)));
   while (low === 0 || high === Number.POSITIVE_INFINITY) {
     if (last.held) {

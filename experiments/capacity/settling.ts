@@ -57,6 +57,10 @@ interface UnsettledLoad {
   /** The load factor that showed the transient. */
   readonly factor: number;
   readonly unsettled: Unsettled;
+  /** Whether that load passes after a longer warm-up. */
+  readonly isSlowStart: boolean;
+  /** The run of that load, if it is the one that a search with the suggested warm-up would start with. */
+  readonly probe?: Probe;
 }
 
 /** A variant without its faults, and the means to run it. */
@@ -84,11 +88,15 @@ export function isWarmupFixed(subject: Subject, isAuto: boolean): boolean {
   return isGiven || !accepts(subject, ["warmup=auto"]);
 }
 
-/** Returns the reason why a search did not measure steady state, or undefined if the check finds none. */
+/**
+ * Returns the reason why a search did not measure steady state, or undefined if the check finds none.
+ * `followsSlowStart` means that the search's warm-up was extended to outlast a slow start.
+ */
 export async function checkSettled(
   given: Subject,
   result: SearchResult<Probe>,
   run: RunProbe,
+  followsSlowStart = false,
 ): Promise<UnsettledLoad | undefined> {
   if (result.kind === "always") return undefined;
   const scenario = scenarioOf(given);
@@ -113,9 +121,13 @@ export async function checkSettled(
     (above.held ? await slowStart(check, above, further) : undefined) ??
     (factor <= FACTOR_IF_NONE ? await slowStartAtOtherLoads(check, factor, result.kind) : undefined);
   if (found !== undefined || result.kind !== "found") return found;
+  // A slow start can push the warm-up beyond the time within which any other system is checked for a fast start. The
+  // runs of that check would then be the longest of the search, so they need a sign of change in `above`.
+  const isPastFastStart =
+    followsSlowStart && outlastsCheapWait(check, result.factor / UNDER) && isLevel(above);
   return (
     (await endlessSlowdown(check, result.probes)) ??
-    (above.held ? undefined : await fastStart(check, result.factor))
+    (above.held || isPastFastStart ? undefined : await fastStart(check, result.factor))
   );
 }
 
@@ -220,7 +232,8 @@ function transientIn(
   const endOf = ({ endNanos }: Settling): Nanos =>
     Math.min(waitNanos, WARMUP_MARGIN * (endNanos ?? waitNanos));
   const last = late.reduce((latest, each) => (endOf(each) > endOf(latest) ? each : latest));
-  return unsettledAt("warmup", probe, last, Math.max(2 * warmupNanos, endOf(last)));
+  const found = unsettledAt("warmup", probe, last, Math.max(2 * warmupNanos, endOf(last)));
+  return !withFaults && found.unsettled.nanos === roundedUp(waitNanos) ? { ...found, probe } : found;
 }
 
 /** Doubles the warm-up, up to `longestNanos`, while the load fails and `mayRecover` holds for one of its metrics. */
@@ -250,6 +263,12 @@ function firstWait({ subject: { warmupNanos, fields }, durationNanos }: Check, f
   );
 }
 
+const outlastsCheapWait = (
+  { subject: { warmupNanos, fields }, durationNanos }: Check,
+  factor: number,
+): boolean =>
+  warmupNanos >= Math.max(durationNanos, cheapWaitNanos(totalPerSecond(fields, factor), durationNanos));
+
 async function runAfter(
   { subject, run }: Check,
   waitNanos: Nanos,
@@ -263,13 +282,22 @@ async function runAfter(
 
 const unsettledAt = (
   reason: Unsettled["reason"],
-  { factor, summary }: Probe,
+  { factor, held, summary }: Probe,
   { operation, of }: Pick<Settling, "operation" | "of">,
   nanos: Nanos,
 ): UnsettledLoad => ({
   factor,
   unsettled: { reason, operation, of, perSecond: summary.perSecond, nanos: roundedUp(nanos) },
+  isSlowStart: held,
 });
+
+/** Whether a run kept up with its load, and its median latencies did not change after the search's warm-up. */
+function isLevel({ isBehind, broken, settling }: Probe): boolean {
+  const latencies = settling.filter(({ of }) => of === "p50");
+  // A condition without an operation is about failures or a backlog, which the latency need not show.
+  const isSound = !isBehind && broken.every(({ operation }) => operation !== null);
+  return isSound && latencies.length > 0 && latencies.every(({ endNanos }) => endNanos === 0);
+}
 
 const isDraining = (settling: Settling): boolean => settling.of === "p50" && isStillSettling(settling);
 

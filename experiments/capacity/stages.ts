@@ -6,11 +6,11 @@ import { searchConcurrency } from "./concurrency.ts";
 import { limitOf } from "./fixes.ts";
 import type { CapacityLimit } from "./limit.ts";
 import { totalPerSecond } from "./load.ts";
-import type { CapacityOptions } from "./options.ts";
+import type { CapacityOptions, ProbeProgress } from "./options.ts";
 import { sustainedLoad, withoutOverload } from "./overload.ts";
 import type { Executor, Subject } from "./probe.ts";
 import type { CapacitySearch } from "./result.ts";
-import { probesExpected } from "./search.ts";
+import { type Bracket, probesExpected } from "./search.ts";
 import { isWarmupFixed } from "./settling.ts";
 import { finishedSearches, searchVariant, type VariantSearch } from "./variant-search.ts";
 
@@ -81,13 +81,14 @@ async function searchAll(variants: readonly VariantSearch[], options: CapacityOp
       options,
       {
         searched: () => searchesDone++,
-        probed: ({ held, point }) => {
+        probed: ({ held, point }, bracket) => {
           runsDone++;
           onProbe?.({
             variant: search.subject.variant,
             seed: point.seed,
             perSecond: point.offeredPerSecond,
             held,
+            ...(bracket && { bracket: bracketLoads(search.subject, bracket) }),
             searchesDone,
             searches: variants.length * seeds,
             runsDone,
@@ -98,6 +99,13 @@ async function searchAll(variants: readonly VariantSearch[], options: CapacityOp
       signal,
     );
   await eachOf(variants, searchConcurrency(variants.length, jobs), searchOne, options.signal);
+}
+
+function bracketLoads({ fields }: Subject, { low, high }: Bracket): NonNullable<ProbeProgress["bracket"]> {
+  return {
+    lowPerSecond: low === 0 ? null : totalPerSecond(fields, low),
+    highPerSecond: high === Number.POSITIVE_INFINITY ? null : totalPerSecond(fields, high),
+  };
 }
 
 function summariesOf(search: VariantSearch): CapacitySearch[] {

@@ -8,7 +8,7 @@ import { isConclusive, neverRecovers, persistentFailures } from "./failures.ts";
 import type { CapacityOptions } from "./options.ts";
 import { type Probe, type Subject, scenarioOf } from "./probe.ts";
 import type { PersistentFailures, Unsettled } from "./result.ts";
-import { type SearchResult, searchCapacity, startNear } from "./search.ts";
+import { type Bracket, type SearchOptions, type SearchResult, searchCapacity, startNear } from "./search.ts";
 import { checkSettled, type RunProbe } from "./settling.ts";
 
 /** The search covers loads within this factor of the scenario's load, in both directions. */
@@ -27,8 +27,14 @@ export interface VariantSearch {
 }
 
 export interface SearchProgress {
-  probed(probe: Probe): void;
+  /** A probe that checks for steady state has no bracket. */
+  probed(probe: Probe, bracket?: Bracket): void;
   searched(): void;
+}
+
+interface Start extends Pick<SearchOptions<Probe>, "start" | "isNear" | "isResumed"> {
+  /** A run that the search need not repeat. */
+  readonly known?: Probe | undefined;
 }
 
 /** The first seed finds the warm-up and the approximate capacity. The other seeds start from its result. */
@@ -41,29 +47,37 @@ export async function searchVariant(
   const scenario = scenarioOf(state.subject);
   const failuresIn = (probes: readonly Probe[]) =>
     persistentFailures(scenario, state.subject.conditions, probes);
-  const runWith =
-    (offset: number, signal: AbortSignal): RunProbe =>
+  const checkWith =
+    (signal: AbortSignal): RunProbe =>
     async (subject, request, seedOffset = 0) => {
-      const seed = state.firstSeed + offset + seedOffset;
+      const seed = state.firstSeed + seedOffset;
       const probe = await subject.probe(subject, { ...request, seed }, signal);
       progress.probed(probe);
       return probe;
     };
-  const search = (offset: number, start: number, isNear: boolean, signal: AbortSignal) =>
-    searchCapacity((factor) => runWith(offset, signal)(state.subject, { factor }), {
+  const search = (offset: number, { known, ...start }: Start, signal: AbortSignal) => {
+    const { subject } = state;
+    const seed = state.firstSeed + offset;
+    const run = async (factor: number) =>
+      factor === known?.factor ? known : subject.probe(subject, { factor, seed }, signal);
+    return searchCapacity(run, {
       precision,
       spread: SPREAD,
-      start,
-      isNear,
+      ...start,
+      onProbe(probe, bracket) {
+        if (probe !== known) progress.probed(probe, bracket);
+      },
       isHopeless: (probes) => neverRecovers(probes) || isConclusive(failuresIn(probes)),
     });
+  };
 
-  let first = await search(0, 1, false, signal);
+  let first = await search(0, { start: 1 }, signal);
   const failuresOfFirst = () => (first.kind === "never" ? failuresIn(first.probes) : undefined);
   // Faults explain failures that occur at every load. Without faults, those may be part of the start-up.
   const isChecked = !hasFaults(scenario) || failuresOfFirst() === undefined;
+  let followsSlowStart = false;
   while (isChecked && !state.isWarmupFixed) {
-    const found = await checkSettled(state.subject, first, runWith(0, signal));
+    const found = await checkSettled(state.subject, first, checkWith(signal), followsSlowStart);
     if (found === undefined) break;
     const { factor, unsettled } = found;
     if (
@@ -77,7 +91,8 @@ export async function searchVariant(
       break;
     }
     state.subject = { ...state.subject, warmupNanos: unsettled.nanos };
-    first = await search(0, factor, false, signal);
+    followsSlowStart = found.isSlowStart;
+    first = await search(0, { start: factor, isResumed: followsSlowStart, known: found.probe }, signal);
   }
   const failures = failuresOfFirst();
   if (failures !== undefined) state.failures = failures;
@@ -87,14 +102,14 @@ export async function searchVariant(
   const tasks = Array.from({ length: seeds - 1 }, (_, i) => async (signal: AbortSignal) => {
     const offset = i + 1;
     state.results[offset] = await (first.kind === "found"
-      ? search(offset, startNear(first.factor, offset, precision), true, signal)
-      : search(offset, 1, false, signal));
+      ? search(offset, { start: startNear(first.factor, offset, precision), isNear: true }, signal)
+      : search(offset, { start: 1 }, signal));
     progress.searched();
   });
   // A fixed warm-up stays the same whatever the check finds, so the other seeds need not wait for the check.
   if (isChecked && state.isWarmupFixed) {
     tasks.unshift(async (signal) => {
-      const found = await checkSettled(state.subject, first, runWith(0, signal));
+      const found = await checkSettled(state.subject, first, checkWith(signal));
       if (found !== undefined) state.unsettled = found.unsettled;
     });
   }

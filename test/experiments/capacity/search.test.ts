@@ -19,19 +19,25 @@ describe("the bisection search", () => {
         fc.double({ min: 0.001, max: 0.3, noNaN: true }),
         fc.double({ min: 1, max: 2, noNaN: true }),
         fc.double({ min: 0, max: 1, noNaN: true }),
-        fc.boolean(),
-        async (limit, precision, start, atLimit, isNear) => {
+        fc.constantFrom({}, { isNear: true }, { isResumed: true }),
+        async (limit, precision, start, atLimit, kindOfStart) => {
+          const brackets = [];
           const result = await searchCapacity(upTo(limit, atLimit), {
             precision,
             spread: 128,
             start,
-            isNear,
+            ...kindOfStart,
+            onProbe: (_, bracket) => brackets.push(bracket),
           });
           expect(result.kind).toBe("found");
           if (result.kind !== "found") return;
           expect(result.factor / limit).toBeLessThanOrEqual(1 + precision);
           expect(limit / result.factor).toBeLessThanOrEqual(1 + precision);
           expect(result.probes.length).toBeLessThan(40);
+          expect(brackets.map(({ low, high }) => low <= limit && limit < high)).toEqual(
+            result.probes.map(() => true),
+          );
+          expect(brackets.at(-1).high / brackets.at(-1).low).toBeLessThanOrEqual(1 + precision);
         },
       ),
       { seed: 5 },

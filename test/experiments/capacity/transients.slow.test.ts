@@ -87,3 +87,79 @@ test("noise is not taken for a transient, and costs few runs", async () => {
   );
   expect(searches.reduce((sum, { lateProbes }) => sum + lateProbes, 0) / searches.length).toBeLessThan(3);
 });
+
+/** Systems whose pools grow linearly for `seconds`. Some lose 40% of their capacity at `slowsAt` seconds. */
+const growing = fc.record({
+  steady: fc.constantFrom(1, 3, 10),
+  seconds: fc.integer({ min: 3, max: 9 }),
+  slowsAt: fc.constantFrom(Number.POSITIVE_INFINITY, 4, 8),
+  precision: fc.constantFrom(0.02, 0.05),
+});
+
+/** The probes show when the pools were large enough. With `sign`, they also show a slowdown in that way. */
+async function searchGrowing({ steady, seconds, slowsAt, precision }, perSecond, sign) {
+  const runs = [];
+  const probe = async ({ warmupNanos }, { factor, seed, settlingFromNanos }) => {
+    const at = warmupNanos / SECOND;
+    const held = factor <= steady * Math.min(1, at / seconds) * (at < slowsAt ? 1 : 0.6);
+    const hasSlowed = settlingFromNanos / SECOND < slowsAt && slowsAt <= at;
+    const grownNanos = (factor / steady) * seconds * SECOND;
+    runs.push({ factor, seed, at });
+    return {
+      factor,
+      held,
+      utilisation: (0.8 * factor) / steady,
+      broken: [],
+      settling: [
+        { operation: "append", of: "p50", endNanos: 0 },
+        ...(held ? [{ operation: "f", of: "workers", endNanos: grownNanos }] : []),
+      ],
+      summary: { perSecond: perSecond * factor },
+      point: { operations: [{ operation: "append" }] },
+      ...(hasSlowed && !held && sign),
+    };
+  };
+  const subject = {
+    text,
+    file: "x.yaml",
+    base,
+    settings: [],
+    fields: [{ ...fields[0], perSecond }],
+    conditions: [],
+    warmupNanos: SECOND / 5,
+    probe,
+  };
+  const state = { subject, isWarmupFixed: false, firstSeed: 1, results: [] };
+  const progress = { probed() {}, searched() {} };
+  await searchVariant(state, { precision, seeds: 1, jobs: 1 }, progress, new AbortController().signal);
+  expect(state.unsettled).toBeUndefined();
+  return { factor: state.results[0].factor, warmup: state.subject.warmupNanos / SECOND, runs };
+}
+
+test("growing pools are waited for without repeating a run, or checking lower loads at the end", async () => {
+  const property = fc.asyncProperty(growing, async (system) => {
+    const { factor, warmup, runs } = await searchGrowing({ ...system, slowsAt: Infinity }, 10_000);
+    expect(Math.abs(Math.log(factor / system.steady))).toBeLessThan(0.05 + system.precision);
+    expect(new Set(runs.map((run) => JSON.stringify(run))).size).toBe(runs.length);
+    const lastCheck = runs.slice(runs.findLastIndex(({ at }) => at === warmup) + 1);
+    expect(lastCheck.map((run) => run.factor > factor)).toEqual([true]);
+  });
+  await fc.assert(property, { numRuns: 15, seed: 1 });
+});
+
+test("a slowdown after a slow start is found if it is within the usual wait, or if a run shows it", async () => {
+  const signs = fc.constantFrom(
+    undefined,
+    { isBehind: true },
+    { broken: [{ expression: "failed", operation: null }] },
+    { settling: [{ operation: "append", of: "p50", endNanos: null, isRising: true }] },
+  );
+  const property = fc.asyncProperty(growing, signs, async (system, sign) => {
+    // The usual wait is 10 s. Pools that take 9 s extend the warm-up to 10 s, and so the check to 20 s.
+    const given = sign === undefined ? system : { ...system, seconds: 9, slowsAt: 11 + system.slowsAt };
+    const { factor } = await searchGrowing(given, 10, sign);
+    const steady = system.steady * (Number.isFinite(given.slowsAt) ? 0.6 : 1);
+    expect(Math.abs(Math.log(factor / steady))).toBeLessThan(0.1 + system.precision);
+  });
+  await fc.assert(property, { numRuns: 40, seed: 1 });
+});
