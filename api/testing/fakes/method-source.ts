@@ -3,18 +3,23 @@
  * only the original can be compared, so the choice between them must be made before the method runs.
  */
 
-import type { Method } from "./shapes.ts";
+import { isFunction, type Method } from "./shapes.ts";
 
 export const sourceOf = (code: Method): string => Function.prototype.toString.call(code);
 
-const implementationOf = (method: Method): Method =>
-  (method as { getMockImplementation?(): Method | undefined }).getMockImplementation?.() ?? method;
+function implementationOf(method: Method): Method {
+  const mocked = (method as { getMockImplementation?(): unknown }).getMockImplementation?.();
+  return isFunction(mocked) ? mocked : method;
+}
 
 /** The expression of a `return` or of an arrow function, and sometimes the code that follows it. */
 const RETURNED = /(?:\breturn\b|=>(?!\s*\{))(?!\s*void\b)([^;]*)/g;
-/** The methods of collections and event emitters, which return no promise, and `Promise.resolve`. */
+/**
+ * The methods of collections and event emitters, which return no promise, and `Promise.resolve`. Task queues and caches have
+ * methods of the same names, but those wait for a task or a loader.
+ */
 const STORING_CALL =
-  /\.(push|unshift|splice|includes|indexOf|filter|add|set|get|has|delete|on|once|off|addListener|removeListener|resolve)\(/g;
+  /(?<!queue|cache|pool)\.(push|unshift|splice|includes|indexOf|filter|add|set|get|has|delete|on|once|off|addListener|removeListener|resolve)\(/gi;
 const CALL = /[\w$)\]][(`]|\?\.\(/;
 
 /** Whether a method may wait for something, such as its callback. The caller must verify a "no". */

@@ -336,10 +336,18 @@ describe("a stored callback", () => {
     expect(warnings()).toEqual([expect.stringContaining("a comparison with handler may pass wrongly")]);
   });
 
+  test("does not make runOnce repeat a body if a task queue runs it", async () => {
+    const queue = { add: (job) => job() };
+    const jobs = external("jobs", () => ({ run: async (job) => queue.add(job) }));
+    let runs = 0;
+    await resultOf(({ sleep }) => jobs.run(async () => sleep("5ms").then(() => runs++)));
+    expect(runs).toBe(1);
+  });
+
   test("runs as its caller if a method waits for it after all", async () => {
     const jobs = external("jobs", () => {
-      const queue = { add: (job) => job() };
-      return { run: async (job) => queue.add(job), register: async () => {} };
+      const worker = { add: (job) => job() };
+      return { run: async (job) => worker.add(job), register: async () => {} };
     });
     async function f({ sleep }) {
       const job = async () => sleep("5ms").then(() => 7);
