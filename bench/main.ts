@@ -13,6 +13,7 @@ import { parseArgs } from "node:util";
 import Table from "cli-table3";
 import { install } from "../test/package/installed.ts";
 import { run as boki } from "./boki.ts";
+import { run as capacity } from "./commands/capacity.ts";
 import { run as commands } from "./commands/commands.ts";
 import { run as growth } from "./commands/growth.ts";
 import { run as regression } from "./commands/regression.ts";
@@ -60,6 +61,7 @@ const suites: Record<string, Suite> = {
   explore,
   commands,
   regression,
+  capacity,
   reuse,
   growth,
   play,

@@ -11,7 +11,7 @@ export interface Options {
   readonly quick: boolean;
   /** Further Node executables with which the `echo` suite measures bokisim. */
   readonly otherNodes: readonly string[];
-  /** A folder in which another version is installed, for the suites `commands`, `regression` and `testing`. */
+  /** A folder in which another version is installed, for the suites that compare with one. */
   readonly baseline?: string | undefined;
 }
 

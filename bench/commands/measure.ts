@@ -2,6 +2,7 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { median } from "../suite.ts";
@@ -55,6 +56,12 @@ export async function spentBy(
     residentBytes: maxRSS * 1_024,
     stdout,
   };
+}
+
+/** Returns the prefix that pins commands to one and the same core. It needs Linux. */
+export function onOneCore(): string[] {
+  const core = /Cpus_allowed_list:\s*(\d+)/.exec(readFileSync("/proc/self/status", "utf8"))![1]!;
+  return ["taskset", "-c", core];
 }
 
 export const medianOf = (spent: readonly Spent[], field: keyof Spent): number =>

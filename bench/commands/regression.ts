@@ -3,13 +3,13 @@
  * in the machine's speed affects them equally.
  */
 
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ScenarioResult } from "../../experiments/result/result.ts";
 import { install } from "../../test/package/installed.ts";
 import { median, type Options, type Row, roundsOf } from "../suite.ts";
-import { LAUNCHER, medianOf, type Spent, spentBy } from "./measure.ts";
+import { LAUNCHER, medianOf, onOneCore, type Spent, spentBy } from "./measure.ts";
 
 /** Boki, Nightcore, RPC servers, workflows, objects, and a `defineSystem` system with faults and invariants. */
 const RUNS = [
@@ -46,16 +46,10 @@ export async function run(options: Options): Promise<Row[]> {
 }
 
 async function measure(args: readonly string[], folder: string): Promise<Measured> {
-  const core = /Cpus_allowed_list:\s*(\d+)/.exec(readFileSync("/proc/self/status", "utf8"))![1]!;
   // A new folder has an empty cache. An older baseline has no --no-cache.
   const cwd = mkdtempSync(join(tmpdir(), "bokisim-bench-"));
   // One replication may miss the scenario's expectations, which gives status 1.
-  const spent = await spentBy(
-    [join(folder, LAUNCHER), "run", ...args, ...ONE_RUN],
-    cwd,
-    [0, 1],
-    ["taskset", "-c", core],
-  );
+  const spent = await spentBy([join(folder, LAUNCHER), "run", ...args, ...ONE_RUN], cwd, [0, 1], onOneCore());
   rmSync(cwd, { recursive: true });
   const { variants }: ScenarioResult = JSON.parse(spent.stdout);
   return { ...spent, events: variants.reduce((sum, { events }) => sum + events, 0) };
