@@ -18,9 +18,11 @@ export async function limitOf(
   capacityPerSecond: number,
   signal: AbortSignal,
 ): Promise<CapacityLimit | undefined> {
-  const { subject } = search;
-  const ends = finishedSearches(search).flatMap(({ seed, result }) => {
-    const lowest = result.probes.findLast(({ held }) => !held);
+  const { subject, settledMiss } = search;
+  // Only the first seed is checked for steady state.
+  const searches = finishedSearches(search).slice(0, settledMiss === undefined ? undefined : 1);
+  const ends = searches.flatMap(({ seed, result }) => {
+    const lowest = settledMiss ?? result.probes.findLast(({ held }) => !held);
     if (result.kind !== "found" || lowest === undefined) return [];
     const { perSecond, stoppedAfterNanos: measuredNanos = Number.MAX_VALUE } = lowest.summary;
     return [{ seed, measuredNanos, perSecond, broken: lowest.broken, ...lowest.stations }];

@@ -236,6 +236,22 @@ function transientIn(
   return !withFaults && found.unsettled.nanos === roundedUp(waitNanos) ? { ...found, probe } : found;
 }
 
+/**
+ * Whether this is the check's run just above the capacity, and it still fails after a start-up that outlasted the search's
+ * warm-up. The search's own failing runs were then working off a backlog, which saturates other stations than
+ * the steady load does.
+ */
+export const missesAfterLateStart = (
+  { factor, held, settling }: Probe,
+  result: SearchResult<Probe>,
+  warmupNanos: Nanos,
+): boolean =>
+  result.kind === "found" &&
+  factor === ABOVE * result.factor &&
+  !held &&
+  settling.every(({ of, endNanos }) => of !== "p50" || endNanos !== null) &&
+  settling.some(({ of, endNanos }) => of !== "throughput" && (endNanos ?? 0) > warmupNanos);
+
 /** Doubles the warm-up, up to `longestNanos`, while the load fails and `mayRecover` holds for one of its metrics. */
 async function runUntilSettled(
   check: Check,

@@ -9,7 +9,7 @@ import type { CapacityOptions } from "./options.ts";
 import { type Probe, type Subject, scenarioOf } from "./probe.ts";
 import type { PersistentFailures, Unsettled } from "./result.ts";
 import { type Bracket, type SearchOptions, type SearchResult, searchCapacity, startNear } from "./search.ts";
-import { checkSettled, type RunProbe } from "./settling.ts";
+import { checkSettled, missesAfterLateStart, type RunProbe } from "./settling.ts";
 
 /** The search covers loads within this factor of the scenario's load, in both directions. */
 const SPREAD = 64;
@@ -22,6 +22,8 @@ export interface VariantSearch {
   readonly firstSeed: number;
   /** The finished searches, by their seed's offset from `firstSeed`. */
   readonly results: (SearchResult<Probe> | undefined)[];
+  /** A run just above the capacity that shows the bottleneck, if the searches' failing runs show the start-up. */
+  settledMiss?: Probe | undefined;
   unsettled?: Unsettled;
   failures?: PersistentFailures;
 }
@@ -53,6 +55,13 @@ export async function searchVariant(
       const seed = state.firstSeed + seedOffset;
       const probe = await subject.probe(subject, { ...request, seed }, signal);
       progress.probed(probe);
+      // The check leaves out the faults, which may decide the bottleneck.
+      if (
+        seedOffset === 0 &&
+        !hasFaults(scenario) &&
+        missesAfterLateStart(probe, first, state.subject.warmupNanos)
+      )
+        state.settledMiss = probe;
       return probe;
     };
   const search = (offset: number, { known, ...start }: Start, signal: AbortSignal) => {
@@ -91,6 +100,7 @@ export async function searchVariant(
       break;
     }
     state.subject = { ...state.subject, warmupNanos: unsettled.nanos };
+    state.settledMiss = undefined;
     followsSlowStart = found.isSlowStart;
     first = await search(0, { start: factor, isResumed: followsSlowStart, known: found.probe }, signal);
   }

@@ -1,7 +1,9 @@
 /** The decisions of the steady-state check, on scripted probes. */
 
 import { expect, test } from "vitest";
+import { limitOf } from "../../../experiments/capacity/fixes.ts";
 import { checkSettled } from "../../../experiments/capacity/settling.ts";
+import { searchVariant } from "../../../experiments/capacity/variant-search.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 import { SECOND } from "../../../sim/units.ts";
 
@@ -77,4 +79,30 @@ test("if no load passed, a lower load is checked in case the first one overloads
     settling: factor < 0.1 ? latency(2 * SECOND) : rising,
   });
   expect(await reasonFor(probeAt, steady, { kind: "never", probes: [] })).toBe("warmup");
+});
+
+test.each([
+  [0.5, "the search's run", 1],
+  [1.5, "the check's run", 2],
+])("after a start-up of %s s, the bottleneck comes from %s", async (startUp, _, warmup) => {
+  const probe = async ({ warmupNanos }, { factor }) => ({
+    factor,
+    held: factor < 1.3,
+    utilisation: 0.9,
+    broken: [],
+    findings: [],
+    settling: latency(startUp * SECOND),
+    summary: { perSecond: 10_000 * factor },
+    stations: { full: null, next: null, bottleneck: `after ${warmupNanos / SECOND} s` },
+  });
+  const state = {
+    subject: { ...subject, conditions: [], probe },
+    isWarmupFixed: false,
+    firstSeed: 1,
+    results: [],
+  };
+  const { signal } = new AbortController();
+  await searchVariant(state, { seeds: 3, precision: 0.02, jobs: 1 }, { probed() {}, searched() {} }, signal);
+  expect(state.subject.warmupNanos).toBe(SECOND);
+  expect((await limitOf(state, 13_000, signal)).bottleneck).toBe(`after ${warmup} s`);
 });
