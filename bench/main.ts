@@ -13,6 +13,7 @@ import { parseArgs } from "node:util";
 import Table from "cli-table3";
 import { install } from "../test/package/installed.ts";
 import { run as boki } from "./boki.ts";
+import { run as bail } from "./commands/bail.ts";
 import { run as capacity } from "./commands/capacity.ts";
 import { run as commands } from "./commands/commands.ts";
 import { run as growth } from "./commands/growth.ts";
@@ -62,6 +63,7 @@ const suites: Record<string, Suite> = {
   commands,
   regression,
   capacity,
+  bail,
   reuse,
   growth,
   play,
