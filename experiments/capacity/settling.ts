@@ -237,20 +237,25 @@ function transientIn(
 }
 
 /**
- * Whether this is the check's run just above the capacity, and it still fails after a start-up that outlasted the search's
- * warm-up. The search's own failing runs were then working off a backlog, which saturates other stations than
- * the steady load does.
+ * Whether this is the check's run just above the capacity, and it still fails after growing worker pools have left a backlog
+ * that outlasted the search's warm-up. The search's own failing runs were then working off that backlog, which saturates
+ * other stations than the steady load does.
  */
-export const missesAfterLateStart = (
-  { factor, held, settling }: Probe,
-  result: SearchResult<Probe>,
-  warmupNanos: Nanos,
-): boolean =>
-  result.kind === "found" &&
-  factor === ABOVE * result.factor &&
-  !held &&
-  settling.every(({ of, endNanos }) => of !== "p50" || endNanos !== null) &&
-  settling.some(({ of, endNanos }) => of !== "throughput" && (endNanos ?? 0) > warmupNanos);
+export function missesAfterLateStart(probe: Probe, result: SearchResult<Probe>, warmupNanos: Nanos): boolean {
+  const { factor, held, settling } = probe;
+  if (result.kind !== "found" || factor !== ABOVE * result.factor || held) return false;
+  const latencies = settling.filter(({ of }) => of === "p50");
+  const early = result.probes.findLast((each) => !each.held);
+  const slowest = ({ point }: Probe): number => Math.max(...point.operations.map(({ p50Nanos }) => p50Nanos));
+  return (
+    settling.some(({ of }) => of === "workers") &&
+    latencies.every(({ endNanos }) => endNanos !== null) &&
+    latencies.some(({ endNanos }) => endNanos! > warmupNanos) &&
+    // The latency of an overloaded system can level off too, but at a higher value.
+    early !== undefined &&
+    slowest(probe) < slowest(early)
+  );
+}
 
 /** Doubles the warm-up, up to `longestNanos`, while the load fails and `mayRecover` holds for one of its metrics. */
 async function runUntilSettled(

@@ -82,16 +82,20 @@ test("if no load passed, a lower load is checked in case the first one overloads
 });
 
 test.each([
-  [0.5, "the search's run", 1],
-  [1.5, "the check's run", 2],
-])("after a start-up of %s s, the bottleneck comes from %s", async (startUp, _, warmup) => {
+  ["ends within the warm-up", { startUp: 0.5, grows: true, change: -1 }, 1],
+  ["leaves a backlog", { startUp: 1.5, grows: true, change: -1 }, 2],
+  ["ends in an overload", { startUp: 1.5, grows: true, change: 1 }, 1],
+  ["adds no workers", { startUp: 1.5, grows: false, change: -1 }, 1],
+])("the bottleneck after a start-up that %s", async (_, { startUp, grows, change }, warmup) => {
+  const pools = grows ? [{ operation: "f", of: "workers", endNanos: SECOND / 2, isRising: false }] : [];
   const probe = async ({ warmupNanos }, { factor }) => ({
     factor,
     held: factor < 1.3,
     utilisation: 0.9,
     broken: [],
     findings: [],
-    settling: latency(startUp * SECOND),
+    settling: [...latency(startUp * SECOND), ...pools],
+    point: { operations: [{ p50Nanos: 10 * SECOND + change * warmupNanos }] },
     summary: { perSecond: 10_000 * factor },
     stations: { full: null, next: null, bottleneck: `after ${warmupNanos / SECOND} s` },
   });
