@@ -88,15 +88,11 @@ export function isWarmupFixed(subject: Subject, isAuto: boolean): boolean {
   return isGiven || !accepts(subject, ["warmup=auto"]);
 }
 
-/**
- * Returns the reason why a search did not measure steady state, or undefined if the check finds none.
- * `followsSlowStart` means that the search's warm-up was extended to outlast a slow start.
- */
+/** Returns the reason why a search did not measure steady state, or undefined if the check finds none. */
 export async function checkSettled(
   given: Subject,
   result: SearchResult<Probe>,
   run: RunProbe,
-  followsSlowStart = false,
 ): Promise<UnsettledLoad | undefined> {
   if (result.kind === "always") return undefined;
   const scenario = scenarioOf(given);
@@ -121,13 +117,9 @@ export async function checkSettled(
     (above.held ? await slowStart(check, above, further) : undefined) ??
     (factor <= FACTOR_IF_NONE ? await slowStartAtOtherLoads(check, factor, result.kind) : undefined);
   if (found !== undefined || result.kind !== "found") return found;
-  // A slow start can push the warm-up beyond the time within which any other system is checked for a fast start. The
-  // runs of that check would then be the longest of the search, so they need a sign of change in `above`.
-  const isPastFastStart =
-    followsSlowStart && outlastsCheapWait(check, result.factor / UNDER) && isLevel(above);
   return (
     (await endlessSlowdown(check, result.probes)) ??
-    (above.held || isPastFastStart ? undefined : await fastStart(check, result.factor))
+    (above.held ? undefined : await fastStart(check, result.factor))
   );
 }
 
@@ -284,12 +276,6 @@ function firstWait({ subject: { warmupNanos, fields }, durationNanos }: Check, f
   );
 }
 
-const outlastsCheapWait = (
-  { subject: { warmupNanos, fields }, durationNanos }: Check,
-  factor: number,
-): boolean =>
-  warmupNanos >= Math.max(durationNanos, cheapWaitNanos(totalPerSecond(fields, factor), durationNanos));
-
 async function runAfter(
   { subject, run }: Check,
   waitNanos: Nanos,
@@ -311,14 +297,6 @@ const unsettledAt = (
   unsettled: { reason, operation, of, perSecond: summary.perSecond, nanos: roundedUp(nanos) },
   isSlowStart: held,
 });
-
-/** Whether a run kept up with its load, and its median latencies did not change after the search's warm-up. */
-function isLevel({ isBehind, broken, settling }: Probe): boolean {
-  const latencies = settling.filter(({ of }) => of === "p50");
-  // A condition without an operation is about failures or a backlog, which the latency need not show.
-  const isSound = !isBehind && broken.every(({ operation }) => operation !== null);
-  return isSound && latencies.length > 0 && latencies.every(({ endNanos }) => endNanos === 0);
-}
 
 const isDraining = (settling: Settling): boolean => settling.of === "p50" && isStillSettling(settling);
 

@@ -84,9 +84,8 @@ export async function searchVariant(
   const failuresOfFirst = () => (first.kind === "never" ? failuresIn(first.probes) : undefined);
   // Faults explain failures that occur at every load. Without faults, those may be part of the start-up.
   const isChecked = !hasFaults(scenario) || failuresOfFirst() === undefined;
-  let followsSlowStart = false;
   while (isChecked && !state.isWarmupFixed) {
-    const found = await checkSettled(state.subject, first, checkWith(signal), followsSlowStart);
+    const found = await checkSettled(state.subject, first, checkWith(signal));
     if (found === undefined) break;
     const { factor, unsettled } = found;
     if (
@@ -101,8 +100,7 @@ export async function searchVariant(
     }
     state.subject = { ...state.subject, warmupNanos: unsettled.nanos };
     state.settledMiss = undefined;
-    followsSlowStart = found.isSlowStart;
-    first = await search(0, { start: factor, isResumed: followsSlowStart, known: found.probe }, signal);
+    first = await search(0, { start: factor, isResumed: found.isSlowStart, known: found.probe }, signal);
   }
   const failures = failuresOfFirst();
   if (failures !== undefined) state.failures = failures;

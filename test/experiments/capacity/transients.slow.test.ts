@@ -136,27 +136,27 @@ async function searchGrowing({ steady, seconds, slowsAt, precision }, perSecond,
   return { factor: state.results[0].factor, warmup: state.subject.warmupNanos / SECOND, runs };
 }
 
-test("growing pools are waited for without repeating a run, or checking lower loads at the end", async () => {
+test("growing pools are waited for without repeating a run, and the last check tries both sides", async () => {
   const property = fc.asyncProperty(growing, async (system) => {
     const { factor, warmup, runs } = await searchGrowing({ ...system, slowsAt: Infinity }, 10_000);
     expect(Math.abs(Math.log(factor / system.steady))).toBeLessThan(0.05 + system.precision);
     expect(new Set(runs.map((run) => JSON.stringify(run))).size).toBe(runs.length);
     const lastCheck = runs.slice(runs.findLastIndex(({ at }) => at === warmup) + 1);
-    expect(lastCheck.map((run) => run.factor > factor)).toEqual([true]);
+    expect(lastCheck.map((run) => run.factor > factor)).toEqual([true, false]);
   });
   await fc.assert(property, { numRuns: 15, seed: 1 });
 });
 
-test("a slowdown after a slow start is found if it is within the usual wait, or if a run shows it", async () => {
+test("a slowdown after a slow start is found, even if no run shows a sign of it", async () => {
   const signs = fc.constantFrom(
     undefined,
     { isBehind: true },
     { broken: [{ expression: "failed", operation: null }] },
     { settling: [{ operation: "append", of: "p50", endNanos: null, isRising: true }] },
   );
-  const property = fc.asyncProperty(growing, signs, async (system, sign) => {
+  const property = fc.asyncProperty(growing, signs, fc.boolean(), async (system, sign, isLate) => {
     // The usual wait is 10 s. Pools that take 9 s extend the warm-up to 10 s, and so the check to 20 s.
-    const given = sign === undefined ? system : { ...system, seconds: 9, slowsAt: 11 + system.slowsAt };
+    const given = isLate ? { ...system, seconds: 9, slowsAt: 11 + system.slowsAt } : system;
     const { factor } = await searchGrowing(given, 10, sign);
     const steady = system.steady * (Number.isFinite(given.slowsAt) ? 0.6 : 1);
     expect(Math.abs(Math.log(factor / steady))).toBeLessThan(0.1 + system.precision);
