@@ -15,11 +15,11 @@ function implementationOf(method: Method): Method {
 /** The expression of a `return` or of an arrow function, and sometimes the code that follows it. */
 const RETURNED = /(?:\breturn\b|=>(?!\s*\{))(?!\s*void\b)([^;]*)/g;
 /**
- * The methods of collections and event emitters, which return no promise, and `Promise.resolve`. Task queues and caches have
- * methods of the same names, but those wait for a task or a loader.
+ * Calls that never wait for a callback: lookups, removals, listeners and `Promise.resolve`. `add`, `push`, `set` and a `get`
+ * with two arguments are left out, because a task queue or a cache waits in those.
  */
 const STORING_CALL =
-  /(?<!queue|cache|pool)\.(push|unshift|splice|includes|indexOf|filter|add|set|get|has|delete|on|once|off|addListener|removeListener|resolve)\(/gi;
+  /\.(splice|includes|indexOf|filter|has|delete|on|once|off|addListener|removeListener|resolve)\(|\.get\((?=[^,()]*\))/g;
 const CALL = /[\w$)\]][(`]|\?\.\(/;
 
 /** Whether a method may wait for something, such as its callback. The caller must verify a "no". */

@@ -94,8 +94,8 @@ export function partsIn(value: unknown, seen = new Set<unknown>()): object[] {
 }
 
 /**
- * Returns a view of a collection with other elements. A change of the view acts on the collection. `unmap` returns the element
- * of a set for which the view shows a value.
+ * Returns a view of a collection with other elements. A change of the view acts on the collection. `unmap` is the inverse of
+ * `map`, so that a set's `has` and `delete` accept the mapped elements.
  */
 export const viewOf = (
   collection: Collection,

@@ -337,8 +337,8 @@ describe("a stored callback", () => {
   });
 
   test("does not make runOnce repeat a body if a task queue runs it", async () => {
-    const queue = { add: (job) => job() };
-    const jobs = external("jobs", () => ({ run: async (job) => queue.add(job) }));
+    const scheduler = { add: (job) => job() };
+    const jobs = external("jobs", () => ({ run: async (job) => scheduler.add(job) }));
     let runs = 0;
     await resultOf(({ sleep }) => jobs.run(async () => sleep("5ms").then(() => runs++)));
     expect(runs).toBe(1);
@@ -346,8 +346,8 @@ describe("a stored callback", () => {
 
   test("runs as its caller if a method waits for it after all", async () => {
     const jobs = external("jobs", () => {
-      const worker = { add: (job) => job() };
-      return { run: async (job) => worker.add(job), register: async () => {} };
+      const worker = { once: (job) => job() };
+      return { run: async (job) => worker.once(job), register: async () => {} };
     });
     async function f({ sleep }) {
       const job = async () => sleep("5ms").then(() => 7);
