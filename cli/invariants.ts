@@ -1,6 +1,7 @@
 /** Exit status of commands that aggregate many runs. A violated invariant casts doubt on their numbers. */
 
 import type { Violated } from "../experiments/result/result.ts";
+import { plural } from "../sim/counts.ts";
 import { EXIT_FAILED, EXIT_OK } from "./exit-codes.ts";
 import { printToStderr } from "./output.ts";
 
@@ -8,7 +9,7 @@ import { printToStderr } from "./output.ts";
 export function invariantStatus(runs: readonly (Violated | undefined)[]): number {
   const names = [...new Set(runs.flatMap((each) => each?.violated ?? []))].sort();
   if (names.length === 0) return EXIT_OK;
-  const what = names.length === 1 ? "invariant" : "invariants";
+  const what = plural(names.length, "invariant");
   printToStderr(`${what} violated: ${names.join(", ")}. Use "bokisim run" for details.\n`);
   return EXIT_FAILED;
 }

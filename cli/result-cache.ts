@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import type { WorkerPool } from "../experiments/runner/queue/queue.ts";
 import type { CacheOptions, ResultCache } from "../experiments/runner/result-cache.ts";
+import { plural } from "../sim/counts.ts";
 import { programFiles } from "./load-programs.ts";
 import { DEFAULT_PARENT, printStatus } from "./output.ts";
 import type { Pace } from "./run-lines.ts";
@@ -75,6 +76,6 @@ export function printReuse(cache: ResultCache | undefined, { quiet }: WorkersCho
   }
   const { reused, results } = cache.counts();
   if (reused === 0) return;
-  const runs = results === 1 ? "run" : "runs";
+  const runs = plural(results, "run");
   printStatus(`Reused ${reused} of ${results} ${runs} from ${cache.directory()} (--no-cache repeats them).`);
 }

@@ -2,6 +2,7 @@
 
 import { formatProblems } from "../scenarios/format/problems.ts";
 import type { AnyScenario, VariantOf } from "../scenarios/format/scenario.ts";
+import { plural } from "../sim/counts.ts";
 import { printToStderr } from "./output.ts";
 
 export interface UnusedInput {
@@ -49,5 +50,5 @@ export function printRemarks(scenarios: readonly AnyScenario[], quiet = false): 
 function variantList(variants: readonly { readonly variant: string }[]): string {
   const named = variants.slice(0, NAMED_VARIANTS_MAX).map(({ variant }) => `"${variant}"`);
   const more = variants.length - named.length;
-  return `variant${variants.length === 1 ? "" : "s"} ${named.join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+  return `${plural(variants.length, "variant")} ${named.join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }

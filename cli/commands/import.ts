@@ -16,6 +16,7 @@ import {
   SCENARIO_FILE,
   SELF_TIMES,
 } from "../../scenarios/import/options.ts";
+import { counted } from "../../sim/counts.ts";
 import { EXIT_INTERRUPTED, EXIT_OK } from "../exit-codes.ts";
 import { withInterrupt } from "../interrupt.ts";
 import { prepareDirectory, print, printJson, printReport, printToStderr } from "../output.ts";
@@ -113,7 +114,7 @@ function recordingPaths(paths: readonly string[], { fit, rate, sampled }: Option
       ? `there are ${groups.length} recordings. Give one for each path, in the same order.`
       : "all paths form one recording. Give one value, or add --fit if each path is a recording.";
     throw new InputError(
-      `${rate ? "--rate" : "--sampled"} has ${values.length === 1 ? "1 value" : `${values.length} values`}, but ${advice}`,
+      `${rate ? "--rate" : "--sampled"} has ${counted(values.length, "value")}, but ${advice}`,
     );
   }
   return groups;

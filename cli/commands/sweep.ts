@@ -12,6 +12,7 @@ import type { SweepProgress } from "../../experiments/sweep/sweep-types.ts";
 import { resultJson } from "../../reports/export/result-json.ts";
 import { MATRIX_SEEDS, SEEDS, SENSITIVITY } from "../../scenarios/format/defaults.ts";
 import { InputError } from "../../scenarios/format/input-error.ts";
+import { plural } from "../../sim/counts.ts";
 import { EXIT_INTERRUPTED, EXPERIMENT_EXIT_CODES_HELP } from "../exit-codes.ts";
 import { interruptSignal, withInterrupt } from "../interrupt.ts";
 import { invariantStatus } from "../invariants.ts";
@@ -205,7 +206,7 @@ async function sweep(services: Services, name: string, options: Options): Promis
         signal,
         onDamaged: (lines) =>
           printToStderr(
-            `${journal}: cannot read ${lines.length === 1 ? "line" : "lines"} ${lines.join(", ")}. The affected runs will be repeated.\n`,
+            `${journal}: cannot read ${plural(lines.length, "line")} ${lines.join(", ")}. The affected runs will be repeated.\n`,
           ),
         onStale: () =>
           printToStderr(

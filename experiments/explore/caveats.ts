@@ -6,7 +6,7 @@ import { designCaveats } from "../../models/system/design/waivers.ts";
 import type { Workload } from "../../models/system/explore/declaration.ts";
 import { predicatesOf } from "../../models/system/invariant-forms.ts";
 import { oneLine } from "../../models/system/user-code/user-code-error.ts";
-import { readableCount } from "../../scenarios/format/quantity.ts";
+import { counted } from "../../sim/counts.ts";
 import type { Coverage, SearchResult } from "../../sim/explore/result.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import type { Spelling } from "./choices.ts";
@@ -129,7 +129,7 @@ function brokenAssumptions(
 
 const isEmpty = ({ clients, operations }: Partial<Workload>): boolean => clients === 0 || operations === 0;
 
-const statesText = (count: number): string => `${readableCount(count)} state${count === 1 ? "" : "s"}`;
+const statesText = (count: number): string => counted(count, "state");
 
 export function assumptionsOf(
   { system, subject, definition, bounds }: ExplorePlan,

@@ -4,6 +4,7 @@ import { uncalledDecisionWarnings } from "../../models/system/design/calls.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { UNDECIDED_CHECKS } from "../../models/system/invariants.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
+import { countedPlain } from "../../sim/counts.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 
 export interface Activity {
@@ -54,7 +55,7 @@ export function activityWarnings(system: FuzzTarget, campaign: Campaign, activit
     warnings.push(`These operations never succeeded in any run: ${neverSucceeded.join(", ")}.`);
   if (undecidedRuns > 0)
     warnings.push(
-      `The search for a serial order of the workflows gave up in ${undecidedRuns} ${undecidedRuns === 1 ? "run" : "runs"}, where that invariant is undecided.`,
+      `The search for a serial order of the workflows gave up in ${countedPlain(undecidedRuns, "run")}, where that invariant is undecided.`,
     );
   return warnings;
 }

@@ -7,7 +7,7 @@
  */
 
 import type { Imported } from "../../scenarios/import/import-traces.ts";
-import { counted, quantile } from "../../scenarios/import/numbers.ts";
+import { quantile } from "../../scenarios/import/numbers.ts";
 import { CALL_NANOS } from "../../scenarios/import/overhead.ts";
 import { coreRulesOf } from "../../scenarios/import/resources/core-rules.ts";
 import {
@@ -21,6 +21,7 @@ import {
 } from "../../scenarios/import/resources/limits.ts";
 import { NO_LIMIT, StationModel } from "../../scenarios/import/resources/station-model.ts";
 import { nodeOf } from "../../scenarios/import/resources/stations.ts";
+import { countedPlain } from "../../sim/counts.ts";
 import { mean, sum } from "../../sim/metrics/sum.ts";
 import { checkInterrupt, type SimulatedRecording, simulateRecordings } from "./simulate.ts";
 
@@ -110,7 +111,7 @@ export async function fitResources(given: Imported, { signal, onStage }: FitOpti
       const limits = [shared, ...separate.filter(({ model }) => !isService(model))];
       if (serviceError(services, limits) >= scoreOf(best)) continue;
       if (losesTie(services, shared, best.limits)) continue;
-      onStage?.(`Fitting a shared node with ${counted(shared.servers, "core")}`);
+      onStage?.(`Fitting a shared node with ${countedPlain(shared.servers, "core")}`);
       const tried = await settle(limits);
       if (scoreOf(tried) < scoreOf(best)) best = tried;
     }

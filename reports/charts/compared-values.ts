@@ -3,6 +3,7 @@
  */
 
 import type { ComparisonResult } from "../../experiments/compare/comparison.ts";
+import { counted } from "../../sim/counts.ts";
 import { failuresLabel, isMisleading } from "../documents/failure-rates.ts";
 import { formatOf, isFaultCost } from "../documents/metrics.ts";
 import { differenceText } from "../documents/studies/changes.ts";
@@ -40,7 +41,7 @@ export function comparedValues(result: ComparisonResult): Chart {
   return barChart({
     name: "compared",
     title: chartTitle(result),
-    description: `Means over ${seeds.length} replication${seeds.length === 1 ? "" : "s"}${withIntervals(points)}. Labels give the difference from ${variants[0]!.variant} and its 95% confidence interval.${points.some(({ isPale }) => isPale) ? " A pale bar omits operations that did not succeed." : ""}`,
+    description: `Means over ${counted(seeds.length, "replication")}${withIntervals(points)}. Labels give the difference from ${variants[0]!.variant} and its 95% confidence interval.${points.some(({ isPale }) => isPale) ? " A pale bar omits operations that did not succeed." : ""}`,
     isWide: true,
     points,
     y: { ...meanAxis(metric, seeds.length), scale: "linear", extent: wholeIntervals(points) },

@@ -5,6 +5,7 @@ import { measuredAt, type SweepQuestion } from "../../experiments/sweep/question
 import type { SweepResult } from "../../experiments/sweep/result.ts";
 import type { SweepPoint } from "../../experiments/sweep/sweep-types.ts";
 import { hasVariantFactor, VARIANT_FACTOR } from "../../experiments/sweep/variant-factor.ts";
+import { counted } from "../../sim/counts.ts";
 import { failuresLabel, isMisleading } from "../documents/failure-rates.ts";
 import { formatOf, metricName as titleOf } from "../documents/metrics.ts";
 import { caveatAt, failuresAt, shownAt } from "../documents/studies/load-sweep.ts";
@@ -93,7 +94,7 @@ export function sweepLines(result: SweepResult, question: SweepQuestion): Chart 
   const chart: FigureChart = {
     name: "sweep-lines",
     title: `${titleOf(question)} by ${words[place]}`,
-    description: `Means over ${seeds.length} seed${seeds.length === 1 ? "" : "s"}${withIntervals(points)}.`,
+    description: `Means over ${counted(seeds.length, "seed")}${withIntervals(points)}.`,
     points,
     x: { title: words[place]!, dimension: positions?.[0]?.dimension ?? "number", isSetting: true },
     // The very wide interval of one variant must not stretch the axis for all.

@@ -10,6 +10,7 @@ import {
   type ServiceFinding,
   slowdownFactorOf,
 } from "../../experiments/run/health.ts";
+import { counted } from "../../sim/counts.ts";
 import {
   formatAvailability,
   formatBytes,
@@ -168,7 +169,7 @@ function asyncFailuresSentence(finding: AsyncFailuresFinding, where: string): st
     lost > 0 && `${was(lost)} lost to a crash, a broken connection or a timeout`,
     retrying > 0 && `${was(retrying)} still being retried when the run ended, and may yet succeed`,
   ].filter((each) => each !== false);
-  return `${formatShare(unsuccessfulShareOf(finding))} of ${formatCount(total)} asynchronous ${total === 1 ? "call" : "calls"} to ${namesOf(targets)} ${verb}${where}: ${outcomes.join("; ")}. Their callers saw no error.`;
+  return `${formatShare(unsuccessfulShareOf(finding))} of ${counted(total, "asynchronous call")} to ${namesOf(targets)} ${verb}${where}: ${outcomes.join("; ")}. Their callers saw no error.`;
 }
 
 function notRecoveredSentence(finding: ServiceFinding, where: string): string {

@@ -4,9 +4,6 @@ import { canonical } from "../../histories/canonical.ts";
 import type { Clock, Operation } from "../../histories/history.ts";
 import { formatCount, nanosUnit } from "../render/format.ts";
 
-export const counted = (count: number, noun: string): string =>
-  `${formatCount(count)} ${noun}${count === 1 ? "" : "s"}`;
-
 /** Escapes line breaks and tabs, so that a key or a name from a history cannot pose as a line of output. */
 export const oneLine = (text: string): string =>
   text.replaceAll(/[\t\n\r]/g, (character) => JSON.stringify(character).slice(1, -1));

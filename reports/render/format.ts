@@ -1,6 +1,9 @@
 /** Formats times, rates, sizes, percentages and estimates with suitable units. */
 
 import type { Estimate } from "../../experiments/result/result.ts";
+import { formatCount } from "../../sim/counts.ts";
+
+export { formatCount };
 
 /** A display unit. The displayed number is the value divided by `size`. */
 export interface Unit {
@@ -112,9 +115,6 @@ export function formatFactor(share: number): string {
 /** Formats a relative change as a signed percentage such as `+7.5%`, or as a factor if it is large. */
 export const formatDifference = (share: number): string =>
   isLargeChange(share) ? formatFactor(share) : `${share >= 0 ? "+" : ""}${formatShare(share)}`;
-/** Formats a count, such as `12,345,678`. It avoids `toLocaleString`, whose first call takes 15 ms. */
-export const formatCount = (count: number): string =>
-  String(Math.round(count)).replaceAll(/\B(?=(\d{3})+$)/g, ",");
 /** Formats a unitless number, such as a queue length, with three significant digits. */
 export const formatNumber = (value: number): string => value.toFixed(Math.min(3, decimalsOf(value, 3)));
 

@@ -2,6 +2,7 @@
 
 import type { ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
 import { shownWarnings } from "../../experiments/run/warnings.ts";
+import { counted } from "../../sim/counts.ts";
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
 import type { Chart } from "../charts/common/chart.ts";
 import { leadingChart, type Topic, topicOf } from "../charts/placement.ts";
@@ -63,7 +64,7 @@ function pageHeader(result: ScenarioResult): string {
   const facts = [
     ...onlyVariant(result),
     `seed ${result.seed}`,
-    `${replications} replication${replications === 1 ? "" : "s"}`,
+    counted(replications, "replication"),
     measuredText(result),
     ...(result.variants.length > 1 ? [`${result.variants.length} variants`] : []),
     result.invariantsChecked ? "invariants checked" : "invariant checks off",

@@ -4,6 +4,7 @@ import pc from "picocolors";
 import type { ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
 import { shownWarnings } from "../../experiments/run/warnings.ts";
 import { showable } from "../../scenarios/format/characters.ts";
+import { counted } from "../../sim/counts.ts";
 import { comparedCostsTable, costsTable } from "../documents/faults/cost-tables.ts";
 import { factsOf } from "../documents/faults/fault-summary.ts";
 import { faultTables } from "../documents/faults/faults.ts";
@@ -96,7 +97,7 @@ function header(result: ScenarioResult, colours: Colours): string {
     showable(result.file),
     ...onlyVariant(result),
     `seed ${result.seed}`,
-    `${replications} replication${replications === 1 ? "" : "s"}`,
+    counted(replications, "replication"),
     measuredText(result),
     ...(result.checked ? ["checked mode"] : []),
   ];

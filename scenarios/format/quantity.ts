@@ -230,9 +230,7 @@ export function readable(kind: QuantityKind, value: number): string {
   return `${Number((value / factor).toPrecision(3))} ${unit}`;
 }
 
-/** Formats a count with thousands separators: `12,345`. */
-export const readableCount = (count: number): string =>
-  String(Math.round(count)).replaceAll(/\B(?=(\d{3})+$)/g, ",");
+export { formatCount as readableCount } from "../../sim/counts.ts";
 
 /** Parses a fraction from 0 to 1, written as `95%` or 0.95. */
 export function parseShare(found: unknown): Parsed<number> {

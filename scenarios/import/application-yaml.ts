@@ -1,11 +1,12 @@
 /** Writes an inferred application as a YAML file that is meant to be read and edited. */
 
+import { countedPlain } from "../../sim/counts.ts";
 import { sum } from "../../sim/metrics/sum.ts";
 import { coldStartTimes } from "./behaviour/cold-starts.ts";
 import { lengthOf } from "./executions.ts";
 import { flatSteps, hasParallelSteps, type InferredApplication, type InferredFunction } from "./model.ts";
 import { printable } from "./names.ts";
-import { counted, distributionText, rateText, shareText } from "./numbers.ts";
+import { distributionText, rateText, shareText } from "./numbers.ts";
 import type { ImportOptions } from "./options.ts";
 import { SYSTEM_TRAITS } from "./options.ts";
 import { knownLanguage } from "./overhead.ts";
@@ -50,7 +51,7 @@ export function applicationYaml(
   ]);
   const lines = [
     `# yaml-language-server: $schema=${options.schemas}/application.schema.json`,
-    `# Imported from ${counted(traces, "trace")}. Payload sizes are not recorded, and keep their defaults.`,
+    `# Imported from ${countedPlain(traces, "trace")}. Payload sizes are not recorded, and keep their defaults.`,
     "#",
     "# Each method starts with its self time: its span's duration minus its calls. Traces do not show how much",
     "# of that was computing (`cpu`, which can understate capacity) or waiting (`sleep`, which can overstate it).",
@@ -63,7 +64,7 @@ export function applicationYaml(
         ]
       : []),
     `name: ${options.name}`,
-    `summary: ${counted(functions.length, "service")}, imported from ${counted(traces, "trace")}`,
+    `summary: ${countedPlain(functions.length, "service")}, imported from ${countedPlain(traces, "trace")}`,
     "# `run` and `capacity` warn about higher loads than these.",
     `recorded: { rates: [${rates.map(rateText).join(", ")}], resources: ${SYSTEM_TRAITS[options.system].limitsPer === undefined ? "assumed" : resources.basis} }`,
     ...section("variables", [
@@ -100,7 +101,7 @@ export function applicationYaml(
     "  recorded:",
     ...requests.map(
       ({ name, traces: { length } }) =>
-        `    ${name}: ${shareText(length / traces)} # ${counted(length, "trace")}`,
+        `    ${name}: ${shareText(length / traces)} # ${countedPlain(length, "trace")}`,
     ),
   ];
   return { text: `${lines.join("\n")}\n`, hasTransport: writer.hasTransport };
@@ -123,7 +124,7 @@ function functionYaml(
     const { operation, copy, variant, traces, executions } = method.recorded;
     const reason = copy > 0 ? ", called recursively" : variant > 0 ? ", for some of its callers" : "";
     return [
-      `# ${printable(operation) || "Unnamed"}${reason}: ${counted(executions.length, "call")} in ${counted(traces.size, "trace")}`,
+      `# ${printable(operation) || "Unnamed"}${reason}: ${countedPlain(executions.length, "call")} in ${countedPlain(traces.size, "trace")}`,
       `${method.name}:`,
       ...indented(section("steps", writer.method(`${name}.${method.name}`, method, cpuShare))),
     ];
@@ -149,7 +150,7 @@ function functionYaml(
     ...indented(recordedMemoryLines(methods)),
     ...(coldStarts.length === 0
       ? []
-      : [`  coldStart: ${distributionText(coldStarts)} # ${counted(coldStarts.length, "cold start")}`]),
+      : [`  coldStart: ${distributionText(coldStarts)} # ${countedPlain(coldStarts.length, "cold start")}`]),
     ...(selfTime === "cpu" && cpuShare === 0
       ? [
           `  # Self time is \`sleep\`, because ${inferred.isStateMachine ? "this is a Step Functions state machine" : "the recorded calls cannot all have been computing"}.`,

@@ -1,5 +1,6 @@
 /** Turns recordings into an application and a scenario (docs/guides/import.md). */
 
+import { countedPlain } from "../../sim/counts.ts";
 import { VALUES_MAX } from "../format/files/source.ts";
 import { offsetOfValue } from "../format/files/value-count.ts";
 import { InputError } from "../format/input-error.ts";
@@ -7,7 +8,6 @@ import { readableCount } from "../format/quantity.ts";
 import { applicationYaml } from "./application-yaml.ts";
 import { flatSteps, type InferredApplication, inferApplication } from "./model.ts";
 import { dashed, Namespace } from "./names.ts";
-import { counted } from "./numbers.ts";
 import type { ImportOptions } from "./options.ts";
 import type { Recording } from "./recording.ts";
 import { orderedForFit } from "./recording-checks.ts";
@@ -64,6 +64,6 @@ function tooLarge({ functions, requests }: InferredApplication): InputError {
     .sort((a, b) => b.steps - a.steps);
   const largest = sizes.slice(0, 3).map(({ service, steps }) => `${service} (${readableCount(steps)})`);
   return new InputError(
-    `The application would exceed the limit of ${readableCount(VALUES_MAX)} values in a file, so nothing was written. It has ${counted(requests.length, "request")}, and the services with the most steps are ${largest.join(", ")}. Import the traces of fewer requests, or leave out the database spans of these services.`,
+    `The application would exceed the limit of ${readableCount(VALUES_MAX)} values in a file, so nothing was written. It has ${countedPlain(requests.length, "request")}, and the services with the most steps are ${largest.join(", ")}. Import the traces of fewer requests, or leave out the database spans of these services.`,
   );
 }

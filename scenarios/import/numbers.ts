@@ -155,8 +155,6 @@ export function countsText(counts: readonly number[]): string {
   return `{ quantiles: { ${points.join(", ")} } }`;
 }
 
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
-
 /** The critical value of the Kolmogorov-Smirnov test at a level of 0.1%. */
 const KS_CRITICAL = 1.95;
 

@@ -1,12 +1,13 @@
 /** Decides whether recordings can be fitted together, and warns about those that support little. */
 
+import { countedPlain } from "../../sim/counts.ts";
 import { groupBy } from "../../sim/structures/group-by.ts";
 import { InputError } from "../format/input-error.ts";
 import type { Rejection } from "./behaviour/rejections.ts";
 import { descendantsOf, operationKey } from "./executions.ts";
 import { isNotable, type MissingCause } from "./missing-work.ts";
 import { printable } from "./names.ts";
-import { counted, rateText, shareText } from "./numbers.ts";
+import { rateText, shareText } from "./numbers.ts";
 import type { Recording } from "./recording.ts";
 
 const FIT_TRACES_MIN = 30;
@@ -28,7 +29,7 @@ export function orderedForFit(recordings: readonly Recording[]): Recording[] {
     const succeeded = requests.filter(({ failed }) => !failed).length;
     if (succeeded < FIT_TRACES_MIN) {
       throw new InputError(
-        `${name} has ${counted(succeeded, "successful trace")}, but a fit needs at least ${FIT_TRACES_MIN} in each recording. With --fit, each path is one recording, so put the files of one load in one folder.`,
+        `${name} has ${countedPlain(succeeded, "successful trace")}, but a fit needs at least ${FIT_TRACES_MIN} in each recording. With --fit, each path is one recording, so put the files of one load in one folder.`,
       );
     }
     if (perSecond === undefined) {
@@ -117,7 +118,7 @@ function rejectionWarnings({ name, rejections }: Recording): string[] {
         const reason = status < 400 ? "throttled" : `status ${status}${status === 429 ? ", throttled" : ""}`;
         return `${group.length} to ${printable(service)} (${reason})`;
       });
-    const count = counted(own.length, `rejected ${treatment === "wait" ? "call" : "request"}`);
+    const count = countedPlain(own.length, `rejected ${treatment === "wait" ? "call" : "request"}`);
     return `${name} has ${count}: ${parts.join(", ")}${groups.length > parts.length ? " and others" : ""}. ${TREATMENTS[treatment]}`;
   });
 }

@@ -1,5 +1,6 @@
 /** Reads a recording: the traces of an application at one load. */
 
+import { countedPlain } from "../../sim/counts.ts";
 import { mean, sum } from "../../sim/metrics/sum.ts";
 import { InputError } from "../format/input-error.ts";
 import { type Failures, findFailures } from "./behaviour/failures.ts";
@@ -9,7 +10,7 @@ import { lengthOf, type RecordedRequest, requestOf } from "./executions.ts";
 import { readTraceFiles, type SkippedFile } from "./files.ts";
 import { withoutFragments } from "./methods.ts";
 import { type MissingWork, measureMissingWork } from "./missing-work.ts";
-import { ascending, counted, quantile } from "./numbers.ts";
+import { ascending, quantile } from "./numbers.ts";
 import { RATE_MAX, RATE_MIN, type StatedLoad } from "./options.ts";
 import { type Arrivals, estimateArrivals } from "./rate.ts";
 import { type Span, Tally } from "./span.ts";
@@ -110,7 +111,7 @@ function pathRatesOf(
 
 function noTraces(name: string, { skipped, notes }: Tallies, files: readonly SkippedFile[]): InputError {
   const reasons = [
-    ...[...skipped.counts].map(([description, count]) => `${counted(count, "trace")}: ${description}`),
+    ...[...skipped.counts].map(([description, count]) => `${countedPlain(count, "trace")}: ${description}`),
     ...[...notes.counts].map(([description, count]) => `${description}: ${count}`),
     ...files.slice(0, REASONS_SHOWN_MAX).map(({ file, reason }) => `${file}: ${reason}`),
   ];

@@ -1,8 +1,9 @@
 /** Writes a scenario that runs an imported application at its lowest recorded load. */
 
+import { countedPlain } from "../../sim/counts.ts";
 import { sum } from "../../sim/metrics/sum.ts";
 import type { InferredApplication } from "./model.ts";
-import { counted, rateText } from "./numbers.ts";
+import { rateText } from "./numbers.ts";
 import { APPLICATION_FILE, type ImportOptions, SYSTEM_TRAITS } from "./options.ts";
 import { ampleServers, NODE_CORES_DEFAULT, type Resources } from "./resources/resources.ts";
 
@@ -93,7 +94,7 @@ export function scenarioYaml(
     ampleServers(size.busySeconds * (rates.at(-1) ?? rate)) > RPC_CONNECTIONS_DEFAULT;
   const lines = [
     `# yaml-language-server: $schema=${schemas}/scenario.schema.json`,
-    `# Runs the application that was imported from ${counted(application.traces, "trace")}.`,
+    `# Runs the application that was imported from ${countedPlain(application.traces, "trace")}.`,
     `name: ${name}`,
     system === "rpc"
       ? "# Services call each other directly. For cold starts, choose lambda, openfaas or nightcore and add `instances`."

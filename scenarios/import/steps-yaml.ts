@@ -1,17 +1,10 @@
 /** Writes the steps of an imported method as lines of YAML. */
 
+import { countedPlain } from "../../sim/counts.ts";
 import type { Call, Execution } from "./executions.ts";
 import type { InferredApplication, InferredMethod } from "./model.ts";
 import { dashed, Namespace, printable } from "./names.ts";
-import {
-  counted,
-  countsText,
-  distributionText,
-  median,
-  shareText,
-  timeText,
-  variableText,
-} from "./numbers.ts";
+import { countsText, distributionText, median, shareText, timeText, variableText } from "./numbers.ts";
 import { CALL_NANOS, PUBLISH_NANOS, STORE_NANOS } from "./overhead.ts";
 import type { Step } from "./steps.ts";
 import type { Times } from "./times.ts";
@@ -113,7 +106,7 @@ export class StepWriter {
         return [
           ...(isFixed ? [] : [`- sample: { ${times}: ${countsText(counts)} }`]),
           "- repeat:",
-          `    times: ${times} # ${counted(counts.length, "loop")}`,
+          `    times: ${times} # ${countedPlain(counts.length, "loop")}`,
           ...indented(indented(section("steps", this.lines(step.steps)))),
         ];
       }
@@ -126,7 +119,10 @@ export class StepWriter {
             ...this.lines(steps),
           ]);
         });
-        return [`- parallel: # seen ${counted(step.durations.length, "time")}`, ...indented(indented(lanes))];
+        return [
+          `- parallel: # seen ${countedPlain(step.durations.length, "time")}`,
+          ...indented(indented(lanes)),
+        ];
       }
     }
   }
@@ -135,7 +131,7 @@ export class StepWriter {
     const first = calls[0]!;
     const target = this.application.targetOf(first);
     const { nanos: waits, isPaced } = this.times.of(calls);
-    const basis = counted(calls.length, "call");
+    const basis = countedPlain(calls.length, "call");
     switch (first.kind) {
       case "callAsync":
         return [`- callAsync: ${target}`];
@@ -154,7 +150,7 @@ export class StepWriter {
         const comment = {
           untraced: `${basis} to ${printable(target)}, which is not traced`,
           rejected: `${basis} that ${printable(target)} rejected`,
-          state: `${counted(calls.length, "wait")} in the state ${printable(target)}`,
+          state: `${countedPlain(calls.length, "wait")} in the state ${printable(target)}`,
         }[first.cause];
         return [`- sleep: ${durationText(waits, isPaced)} # ${comment}`];
       }

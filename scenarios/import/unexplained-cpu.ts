@@ -4,10 +4,11 @@
  * long until the cores are saturated. The times stay `cpu`, because some functions do compute for seconds.
  */
 
+import { countedPlain } from "../../sim/counts.ts";
 import { sum } from "../../sim/metrics/sum.ts";
 import { MILLISECOND } from "../../sim/units.ts";
 import type { InferredApplication } from "./model.ts";
-import { counted, median, timeText } from "./numbers.ts";
+import { median, timeText } from "./numbers.ts";
 import type { Resources } from "./resources/resources.ts";
 import { selfNanos } from "./steps.ts";
 
@@ -54,7 +55,7 @@ export function findUnexplainedCpu(
 }
 
 const amountText = ({ calls, longCalls, cpuNanos }: UnexplainedCpu): string =>
-  `${timeText(cpuNanos)} ${longCalls === calls ? "per call" : `in ${longCalls} of ${counted(calls, "call")}`}`;
+  `${timeText(cpuNanos)} ${longCalls === calls ? "per call" : `in ${longCalls} of ${countedPlain(calls, "call")}`}`;
 
 export function unexplainedCpuWarnings(found: readonly UnexplainedCpu[]): string[] {
   if (found.length === 0) return [];

@@ -3,6 +3,7 @@
  * it confirms a counterexample independently. The event queue never runs: the schedule selects each input.
  */
 
+import { counted } from "../counts.ts";
 import { timerKey, timerName, timerOf } from "../events/timer-key.ts";
 import { type Address, CLOSED, type TimerValue } from "../machine.ts";
 import type { Process } from "../processes/process.ts";
@@ -290,8 +291,7 @@ export class Replay {
     const { disk } = host;
     const log = disk === undefined ? { writes: [], durable: 0 } : this.out.writeLogOf(disk);
     const pending = log.writes.length - log.durable;
-    if (keptWrites > pending)
-      throw new ScheduleMismatch(`the host has ${pending} pending write${pending === 1 ? "" : "s"}`);
+    if (keptWrites > pending) throw new ScheduleMismatch(`the host has ${counted(pending, "pending write")}`);
     this.disconnect(this.simulation.processes.filter((each) => each.host === host && each.up));
     this.afterCrash = () => {
       this.afterCrash = undefined;

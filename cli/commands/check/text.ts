@@ -5,7 +5,6 @@ import type { Explanation, PossibleState } from "../../../histories/explain.ts";
 import type { Clock, Format, History, Operation } from "../../../histories/history.ts";
 import {
   callText,
-  counted,
   hasOutput,
   LINES_MAX,
   more,
@@ -14,6 +13,7 @@ import {
   timeFormat,
 } from "../../../reports/histories/text.ts";
 import { formatCount } from "../../../reports/render/format.ts";
+import { counted, plural } from "../../../sim/counts.ts";
 import { type Checked, type CheckerOutcome, isCheckerOutcome, type LinearizabilityOutcome } from "./file.ts";
 import { anomaliesText } from "./verdict.ts";
 
@@ -122,7 +122,7 @@ function keysText(keys: readonly (string | undefined)[]): string {
   const shown = oneLine(keys.slice(0, KEYS_MAX).join(", "));
   return keys.length > KEYS_MAX
     ? `keys ${shown} and ${keys.length - KEYS_MAX} more`
-    : `${keys.length === 1 ? "key" : "keys"} ${shown}`;
+    : `${plural(keys.length, "key")} ${shown}`;
 }
 
 function explanationText(what: string, explanation: Explanation, clock: Clock): string {

@@ -10,6 +10,7 @@ import type { Job } from "bullmq";
 import { recordingsOf } from "../../../models/system/replay/recording-store.ts";
 import { QUEUED } from "../../../scenarios/format/defaults.ts";
 import { InputError } from "../../../scenarios/format/input-error.ts";
+import { counted } from "../../../sim/counts.ts";
 import { createSpotCheck } from "../spot-check.ts";
 import type { TaskOptions, Work, Workers } from "../workers.ts";
 import { WorkLost } from "../workers.ts";
@@ -281,7 +282,7 @@ function describeWorkers(workers: readonly WorkerInfo[]): string {
   const jobs = workers.reduce((sum, each) => sum + each.jobs, 0);
   const named = workers.map((each) => `${each.host} ${each.jobs}`).sort();
   const shown = named.length > 8 ? [...named.slice(0, 8), `${named.length - 8} more`] : named;
-  return `${workers.length} ${workers.length === 1 ? "worker" : "workers"}, ${jobs} at a time: ${shown.join(", ")}`;
+  return `${counted(workers.length, "worker")}, ${jobs} at a time: ${shown.join(", ")}`;
 }
 
 /** Explains why a live worker cannot serve this command. Returns undefined if there is no such worker. */

@@ -1,5 +1,6 @@
 /** The cells of records and cuts, with the sentences that explain how a record gets its seqnum. */
 
+import { countedPlain } from "../../../sim/counts.ts";
 import type { PictureCell } from "../../system/picture.ts";
 import { type MetalogEntry, vectorAt } from "../metalog/entry.ts";
 import { formatSeqnum, join } from "../protocol/identifiers.ts";
@@ -19,8 +20,6 @@ const cutId = ({ logspace, position }: MetalogEntry): string => `cut ${position}
 
 export const recordId = ({ logspace, view }: LogSnapshot, { shard, counter }: ShardRecord): string =>
   `record ${counter} of engine ${view.engines[shard]} in log ${logspace}`;
-
-export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 export function recordCell(log: LogSnapshot, record: ShardRecord, style: PictureCell["style"]): PictureCell {
   const cut = cutOf(log, record);
@@ -51,7 +50,7 @@ function describeRecord(log: LogSnapshot, record: ShardRecord, cut: MetalogEntry
     return `${name} has no seqnum yet. ${raises}, but no node knows yet that a quorum has that cut.`;
   return (
     `${name} has seqnum ${position} (${formatSeqnum(join(log.logspace, position))}). ${raises}, and so orders it. ` +
-    `Earlier cuts order ${counted(cut.startSeqnum, "record")}, and this cut puts ${position - cut.startSeqnum} before it.`
+    `Earlier cuts order ${countedPlain(cut.startSeqnum, "record")}, and this cut puts ${position - cut.startSeqnum} before it.`
   );
 }
 
@@ -82,7 +81,7 @@ export function cutCell(log: LogSnapshot, entry: MetalogEntry): PictureCell {
     style: position < log.committed ? "filled" : "outlined",
     description:
       trim === undefined
-        ? `Cut ${position} is (${counts}). It orders ${counted(total, "further record")}, as ${seqnums}: ${added}.`
+        ? `Cut ${position} is (${counts}). It orders ${countedPlain(total, "further record")}, as ${seqnums}: ${added}.`
         : `Entry ${position} trims LogBook ${trim.logBook}, and orders no record.`,
   };
 }

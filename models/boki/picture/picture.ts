@@ -3,6 +3,7 @@
  * store it, a cut in the metalog orders it, and the engines index it under its seqnum.
  */
 
+import { countedPlain } from "../../../sim/counts.ts";
 import type { LiveProcess } from "../../system/invariant-forms.ts";
 import { type Picture, type PictureCell, type PictureRow, picture } from "../../system/picture.ts";
 import { engine } from "../engine/engine.ts";
@@ -14,7 +15,7 @@ import { belongsTo, type ViewGate } from "../protocol/view-gate.ts";
 import { type SequencerState, sequencer } from "../sequencer/sequencer.ts";
 import type { StorageState } from "../storage/state.ts";
 import { storage } from "../storage/storage.ts";
-import { counted, cutCell, recordCell, shardName } from "./cells.ts";
+import { cutCell, recordCell, shardName } from "./cells.ts";
 import {
   countAfter,
   issuedCount,
@@ -123,7 +124,7 @@ function sequencerNote({ nodes, view }: LogSnapshot, id: NodeId, isPrimary: bool
   else if (!belongsTo(node, "sequencers", view)) notes.push("restarted without its metalog");
   else if (node.view?.viewId !== view.viewId) notes.push("has not installed this view");
   else if (node.phase !== "normal") notes.push("sealed");
-  if (lag > 0) notes.push(`${counted(lag, "cut")} behind`);
+  if (lag > 0) notes.push(`${countedPlain(lag, "cut")} behind`);
   return notes.join(", ");
 }
 
@@ -179,7 +180,7 @@ function indexRow(
   const lag = (records.at(-1)?.position ?? -1) + 1 - indexed;
   const notes = [
     ...(node.aborted === undefined ? [] : ["aborted"]),
-    ...(lag > records.length ? [`${counted(lag, "record")} behind`] : []),
+    ...(lag > records.length ? [`${countedPlain(lag, "record")} behind`] : []),
     ...(reads > 0 ? [`${reads === 1 ? "a read waits" : `${reads} reads wait`} for cut ${awaited}`] : []),
   ];
   return {
@@ -220,7 +221,7 @@ function sealedRow(log: LogSnapshot): PictureRow[] {
         ...discarded.map((record) => recordCell(log, record, "crossed")),
       ],
       markers: [{ after: ordered.length }],
-      note: `sealed at position ${end.final}, with ${counted(total, "record")} to append again`,
+      note: `sealed at position ${end.final}, with ${countedPlain(total, "record")} to append again`,
     },
   ];
 }

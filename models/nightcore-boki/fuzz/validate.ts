@@ -1,5 +1,6 @@
 /** Finds the inconsistencies of a case that was edited or shrunk. */
 
+import { countedPlain } from "../../../sim/counts.ts";
 import { readPart } from "../../boki/deployment/role-selectors.ts";
 import { BOKI_FUZZING } from "../../boki/fuzz/fuzzing.ts";
 import { WORKFLOW_OPERATIONS } from "../../libraries/workflows/fuzz-operations.ts";
@@ -48,7 +49,7 @@ function isRole(words: string, functions: readonly string[]): boolean {
 function problemIn({ operations, logBook }: ProgramLoad, functions: number): string | undefined {
   const depth = depthOf(operations);
   if (depth > functions)
-    return `these calls are nested ${depth} deep, but the case has only ${functions} ${functions === 1 ? "function" : "functions"}; list one for each depth`;
+    return `these calls are nested ${depth} deep, but the case has only ${countedPlain(functions, "function")}; list one for each depth`;
   for (const operation of flattened(operations)) {
     const problem = logBook === LIBRARY_LOGBOOK ? besideLibraries(operation) : withoutLibraries(operation);
     if (problem !== undefined) return problem;

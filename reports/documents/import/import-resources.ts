@@ -2,7 +2,8 @@
 
 import type { ResourceSummary } from "../../../experiments/import/resource-summary.ts";
 import type { ImportSummary } from "../../../experiments/import/summary.ts";
-import { counted, rateText } from "../../../scenarios/import/numbers.ts";
+import { rateText } from "../../../scenarios/import/numbers.ts";
+import { countedPlain } from "../../../sim/counts.ts";
 import { formatDifference } from "../../render/format.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
 
@@ -35,13 +36,13 @@ function limitText({ basis, cores, workers, concurrency, atLeast }: ResourceSumm
   switch (basis) {
     case "fitted":
     case "assumed":
-      if (cores !== null) return `${basis}: ${counted(cores, "core")}`;
-      if (workers !== null) return `${basis}: ${counted(workers, "worker")}`;
+      if (cores !== null) return `${basis}: ${countedPlain(cores, "core")}`;
+      if (workers !== null) return `${basis}: ${countedPlain(workers, "worker")}`;
       return `${basis}: ${concurrency === null ? "none" : `concurrency ${concurrency}`}`;
     case "shared":
       return "shares the node's cores";
     case "bounded":
-      return `not reached: at least ${counted(atLeast!, "call")} at a time`;
+      return `not reached: at least ${countedPlain(atLeast!, "call")} at a time`;
     case "unexplained":
       return "none fitted, although it slowed down";
   }

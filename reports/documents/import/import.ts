@@ -9,7 +9,8 @@ import type {
   Latencies,
 } from "../../../experiments/import/summary.ts";
 import { isNotable } from "../../../scenarios/import/missing-work.ts";
-import { counted, rateText, shareText, timeText } from "../../../scenarios/import/numbers.ts";
+import { rateText, shareText, timeText } from "../../../scenarios/import/numbers.ts";
+import { countedPlain } from "../../../sim/counts.ts";
 import { sum } from "../../../sim/metrics/sum.ts";
 import { formatCount, formatDifference, formatNanos, formatShare } from "../../render/format.ts";
 import { firstRows, numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
@@ -40,10 +41,10 @@ export function renderImport(summary: ImportSummary, colour: boolean): string {
   } = summary;
   const skipped = sum(skippedTraces.map(({ count }) => count));
   const parts = [
-    counted(functions.length, "function"),
-    ...(stores.length > 0 ? [counted(stores.length, "store")] : []),
-    ...(queues.length > 0 ? [counted(queues.length, "queue")] : []),
-    counted(requests.length, "request"),
+    countedPlain(functions.length, "function"),
+    ...(stores.length > 0 ? [countedPlain(stores.length, "store")] : []),
+    ...(queues.length > 0 ? [countedPlain(queues.length, "queue")] : []),
+    countedPlain(requests.length, "request"),
   ];
   const shown = (table: Table, rows: number): string =>
     textTable(firstRows(table, rows, "the output of --json"), colours);
@@ -53,13 +54,13 @@ export function renderImport(summary: ImportSummary, colour: boolean): string {
   const sections = [
     [
       colours.bold(
-        `Imported ${skipped > 0 ? `${traces} of ` : ""}${counted(traces + skipped, "trace")}${verdict(summary)}.${cpuDoubt(summary)}`,
+        `Imported ${skipped > 0 ? `${traces} of ` : ""}${countedPlain(traces + skipped, "trace")}${verdict(summary)}.${cpuDoubt(summary)}`,
       ),
-      paragraph(`${parts.join(", ")}, from ${counted(files.length, "file")}.`),
+      paragraph(`${parts.join(", ")}, from ${countedPlain(files.length, "file")}.`),
       ...summary.warnings.map((text) => colours.yellow(paragraph(`Warning: ${text}`))),
     ].join("\n"),
     list("Skipped", [
-      ...skippedTraces.map(({ description, count }) => `${counted(count, "trace")}: ${description}`),
+      ...skippedTraces.map(({ description, count }) => `${countedPlain(count, "trace")}: ${description}`),
       ...skippedFiles.slice(0, ROWS_MAX).map(({ file, reason }) => `${file}: ${reason}`),
       ...(skippedFiles.length > ROWS_MAX
         ? [`and ${skippedFiles.length - ROWS_MAX} more files, which --json lists`]
@@ -97,7 +98,7 @@ function verdict({ recordings, resources, system, missingWork }: ImportSummary):
   const fitted = resources.filter(({ basis }) => basis === "fitted").length;
   return fitted === 0
     ? `, but found no limit at ${rates(recordings)}, so the resources are assumed`
-    : ` and fitted ${counted(fitted, "limit")} to the recordings at ${rates(recordings)}`;
+    : ` and fitted ${countedPlain(fitted, "limit")} to the recordings at ${rates(recordings)}`;
 }
 
 function cpuDoubt({ unexplainedCpu: [largest] }: ImportSummary): string {
@@ -185,7 +186,7 @@ function caveats(summary: ImportSummary): string[] {
     requests.some(({ recorded }) => recorded.p50Nanos! < SHORT_NANOS) &&
       "Simulated latencies are measured at the client, which adds about 0.2 ms to a server's span.",
     few > 0 &&
-      `Fewer than ${TRACES_MIN} traces support ${counted(few, "request")}, so rare paths and slow calls are probably missing.`,
+      `Fewer than ${TRACES_MIN} traces support ${countedPlain(few, "request")}, so rare paths and slow calls are probably missing.`,
     ...new Set(recordings.flatMap(({ rateSource }) => RATE_NOTES[rateSource])),
     recordings.some(({ arrival }) => arrival === "constantRate") &&
       "The written scenario has Poisson arrivals, which queue more than evenly spaced ones.",

@@ -2,6 +2,7 @@
 
 import pc from "picocolors";
 import type { ExplainedPiece, Explanation, OperationGroup } from "../../../scenarios/tracing/explanation.ts";
+import { countedPlain } from "../../../sim/counts.ts";
 import { formatCount, formatNanos, formatShare } from "../../render/format.ts";
 import { numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
 import { paragraph, textTable } from "../../render/text-table.ts";
@@ -97,7 +98,7 @@ export function explainedTable(explanation: Explanation, by: By, rowsMax?: numbe
       numberColumn("difference", ({ differenceNanos }) => signed(differenceNanos)),
       numberColumn("share of difference", ({ share }) => shareText(share)),
     ],
-    { notes: omitted === 0 ? [] : [`and ${omitted} smaller difference${omitted === 1 ? "" : "s"}`] },
+    { notes: omitted === 0 ? [] : [`and ${countedPlain(omitted, "smaller difference")}`] },
   );
 }
 

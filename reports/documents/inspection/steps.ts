@@ -11,6 +11,7 @@ import {
   scheduleStepAt,
   shownNumber,
 } from "../../../scenarios/tracing/step-log.ts";
+import { counted } from "../../../sim/counts.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { formatCount, formatDuration } from "../../render/format.ts";
 import type { Colours } from "../../render/text-table.ts";
@@ -75,7 +76,7 @@ export function scheduleLines(log: StepLog, colours: Colours): string[] {
       const lost = step.input.kind === "crash" ? step.input.lostWrites.length : 0;
       const parts = [
         describe(step)[0],
-        ...(lost === 0 ? [] : [`loses ${formatCount(lost)} unsynced write${lost === 1 ? "" : "s"}`]),
+        ...(lost === 0 ? [] : [`loses ${counted(lost, "unsynced write")}`]),
         ...step.operations.map(operationText),
       ];
       return {
@@ -127,9 +128,7 @@ function summaryLines(log: StepLog, shown: number, colours: Colours): string[] {
   const part = shown === steps.length || schedule !== undefined ? "" : `${formatCount(shown)} of `;
   const origin = schedule === undefined ? `${system}, seed ${seed}` : system;
   return [
-    colours.bold(
-      showable(`${title} (${origin}): ${part}${formatCount(length)} step${length === 1 ? "" : "s"}`),
-    ),
+    colours.bold(showable(`${title} (${origin}): ${part}${counted(length, "step")}`)),
     ...mismatchLines(log, colours),
     ...violationLines(log, colours),
     ...(truncated === undefined ? [] : [colours.yellow(truncated.reason)]),

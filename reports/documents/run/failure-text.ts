@@ -1,7 +1,7 @@
 /** Summarises a failed run: the number of failed expectations and of invariant violations, and any excess of faults. */
 
 import type { ScenarioResult } from "../../../experiments/result/result.ts";
-import { formatCount } from "../../render/format.ts";
+import { counted } from "../../../sim/counts.ts";
 
 export function failureText({ variants }: ScenarioResult): string {
   const expectations = variants.flatMap((variant) => variant.expectations);
@@ -16,12 +16,8 @@ export function failureText({ variants }: ScenarioResult): string {
     0,
   );
   const parts = [
-    ...(failed > 0
-      ? [`${failed} of ${expectations.length} expectation${expectations.length === 1 ? "" : "s"} failed`]
-      : []),
-    ...(violations > 0
-      ? [`${formatCount(violations)} invariant violation${violations === 1 ? "" : "s"}`]
-      : []),
+    ...(failed > 0 ? [`${failed} of ${counted(expectations.length, "expectation")} failed`] : []),
+    ...(violations > 0 ? [counted(violations, "invariant violation")] : []),
   ];
   const exceeded = variants.flatMap(({ variant, violations }) => {
     const first = violations.find(({ exceededBudget }) => exceededBudget !== undefined);

@@ -1,7 +1,8 @@
 /** Describes the bottleneck that a capacity search found, and the setting that removes it. */
 
 import type { BrokenCondition, BusyStation, CapacityLimit } from "../../../experiments/capacity/limit.ts";
-import { formatCount, formatPerSecond, formatShare } from "../../render/format.ts";
+import { counted } from "../../../sim/counts.ts";
+import { formatPerSecond, formatShare } from "../../render/format.ts";
 import { backlogClause } from "../findings.ts";
 import { formatMeasured } from "../measured.ts";
 
@@ -83,7 +84,6 @@ function conditionText({ expression, operation, value, place, unit }: BrokenCond
 
 const UNITS = { threads: "thread", cores: "core", disk: "disk", nic: "network interface" } as const;
 
-const serversText = ({ kind, servers }: BusyStation): string =>
-  `${formatCount(servers)} ${UNITS[kind]}${servers === 1 ? "" : "s"}`;
+const serversText = ({ kind, servers }: BusyStation): string => counted(servers, UNITS[kind]);
 
 const percent = (share: number): string => `${(100 * share).toFixed(0)}%`;

@@ -11,6 +11,7 @@ import type { PersistentFailures, Unsettled } from "../../../experiments/capacit
 import type { Estimate } from "../../../experiments/result/result.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { formatQuantity, TIME } from "../../../scenarios/format/quantity.ts";
+import { counted, plural } from "../../../sim/counts.ts";
 import { estimatePerSecond, formatDuration, formatPerSecond, formatShare } from "../../render/format.ts";
 import {
   type Cell,
@@ -151,7 +152,7 @@ export function capacityFacts({ variants, effort }: CapacityResult): string {
     formatDuration(each),
   );
   const after = range.length === 0 ? "" : ` Measured after ${range.join(" to ")} of warm-up.`;
-  return `Loads are in calls per second. The search used ${seeds} seed${seeds === 1 ? "" : "s"} and ${runs} runs.${interval}${after}`;
+  return `Loads are in calls per second. The search used ${counted(seeds, "seed")} and ${runs} runs.${interval}${after}`;
 }
 
 export function renderCapacity(result: CapacityResult, colour: boolean): string {
@@ -257,4 +258,4 @@ function measuredText([search]: readonly CapacitySearch[]): string {
 }
 
 const seedsOf = (searches: readonly CapacitySearch[]): string =>
-  `seed${searches.length === 1 ? "" : "s"} ${searches.map(({ seed }) => seed).join(", ")}`;
+  `${plural(searches.length, "seed")} ${searches.map(({ seed }) => seed).join(", ")}`;

@@ -9,6 +9,7 @@ import { isLoadBacklog } from "../../../experiments/run/health.ts";
 import { jointName } from "../../../experiments/run/operation-order.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { BASELINE_METRICS, isLatencyMetric, type Metric } from "../../../scenarios/format/metrics.ts";
+import { counted } from "../../../sim/counts.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import type { ShownEstimate } from "../../render/format.ts";
 import {
@@ -305,7 +306,7 @@ export function explanation({
   variants,
   warmup,
 }: ComparisonResult): string {
-  const count = `${seeds.length} replication${seeds.length === 1 ? "" : "s"}`;
+  const count = counted(seeds.length, "replication");
   const wanted = `±${Number((100 * precision).toPrecision(2))}%`;
   const are = variants.length === 2 ? "confidence interval (CI) is" : "confidence intervals (CI) are";
   const wide = `${variants.length === 2 ? "the confidence interval (CI) is" : "some confidence intervals (CI) are"} still wider than ${wanted}`;

@@ -16,6 +16,7 @@ import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepPoint, SweepRun } from "../../../experiments/sweep/sweep-types.ts";
 import { hasVariantFactor, VARIANT_FACTOR } from "../../../experiments/sweep/variant-factor.ts";
 import { isLatencyMetric, shownWithDeadline } from "../../../scenarios/format/metrics.ts";
+import { counted, countedPlain } from "../../../sim/counts.ts";
 import { labelsOf } from "../../charts/common/setting-words.ts";
 import { formatTimes, isLargeChange } from "../../render/format.ts";
 import { firstRows, numberColumn, type Table, tableOf, textColumn } from "../../render/table-description.ts";
@@ -218,7 +219,7 @@ export function renderSweep(result: SweepResult, question: SweepQuestion, colour
 function factsOf(result: SweepResult): string {
   const { points, seeds, resumed, stopped, notContinued } = result;
   const facts = [
-    `${points.length} point${points.length === 1 ? "" : "s"}, ${seeds.length} seed${seeds.length === 1 ? "" : "s"} each`,
+    `${countedPlain(points.length, "point")}, ${counted(seeds.length, "seed")} each`,
     ...(resumed > 0 ? [resumed === 1 ? "1 saved run was reused" : `${resumed} saved runs were reused`] : []),
     ...(stopped
       ? [notContinued ? missingRuns(result) : "stopped early; run the same command to continue"]

@@ -10,6 +10,7 @@ import { describeFailure, rulesOf } from "../../../models/system/fuzz/verdict.ts
 import { NONDETERMINISM } from "../../../scenarios/cases/determinism.ts";
 import { knownDefectNote } from "../../../scenarios/cases/known-defects.ts";
 import { describeSize, sizeOf } from "../../../scenarios/cases/size.ts";
+import { counted } from "../../../sim/counts.ts";
 import { sum } from "../../../sim/metrics/sum.ts";
 import { formatCount, formatNanos, formatShare } from "../../render/format.ts";
 import { numberColumn, tableOf, textColumn } from "../../render/table-description.ts";
@@ -134,7 +135,7 @@ function findingText(
   const extent =
     name === NONDETERMINISM
       ? `Only a sample of runs is repeated, and ${formatCount(runs)} of them differed. The case is not shrunk: ${size}.`
-      : `It is the first failure in ${formatCount(runs)} run${runs === 1 ? "" : "s"}. Smallest case: ${size}.`;
+      : `It is the first failure in ${counted(runs, "run")}. Smallest case: ${size}.`;
   return [
     `${colours.red(name)} ${rulesOf(system)[name]}`,
     ...(first === undefined ? [] : [paragraph(describeFailure(first))]),

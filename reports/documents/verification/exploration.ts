@@ -5,8 +5,9 @@ import type { Spelling } from "../../../experiments/explore/choices.ts";
 import { BOUND_OF } from "../../../experiments/explore/left-out.ts";
 import type { ConfirmedCounterexample, ExplorationResult } from "../../../experiments/explore/result.ts";
 import type { StepLog } from "../../../scenarios/tracing/step-log.ts";
+import { counted } from "../../../sim/counts.ts";
 import type { Progress, Reduction } from "../../../sim/explore/result.ts";
-import { formatBytes, formatCount } from "../../render/format.ts";
+import { formatBytes } from "../../render/format.ts";
 import { type Colours, paragraph } from "../../render/text-table.ts";
 import { scheduleLines } from "../inspection/steps.ts";
 
@@ -197,6 +198,3 @@ function leftOutTexts({ faults }: ExplorationResult, spell: Spelling): string[] 
 
 const reductionText = (name: string, { applied, detail }: Reduction): string =>
   `${name} ${applied ? "applied" : "not applied"}: ${detail}`;
-
-const counted = (count: number, noun: string): string =>
-  `${formatCount(count)} ${noun}${count === 1 ? "" : "s"}`;

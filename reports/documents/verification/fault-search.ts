@@ -5,6 +5,7 @@ import type { TrialFailure } from "../../../experiments/fuzz/scenario-faults/eva
 import type { Trial } from "../../../experiments/fuzz/scenario-faults/fault-space.ts";
 import type { FaultSearchResult, FoundTrial } from "../../../experiments/fuzz/scenario-faults/search.ts";
 import { showable } from "../../../scenarios/format/characters.ts";
+import { counted } from "../../../sim/counts.ts";
 import { formatCount, formatNanos, formatShare } from "../../render/format.ts";
 import { numberColumn, tableOf, textColumn } from "../../render/table-description.ts";
 import { type Colours, paragraph, textTable } from "../../render/text-table.ts";
@@ -99,7 +100,7 @@ function budgetText({ variants }: FaultSearchResult): string {
   if (limited.length === 0) return "";
   const runs = limited.reduce((sum, each) => sum + each.runs, 0);
   return paragraph(
-    `In ${formatCount(runs)} run${runs === 1 ? "" : "s"}, the search left out faults that would have exceeded the fault budget. For example, ${limited[0]!.example}.`,
+    `In ${counted(runs, "run")}, the search left out faults that would have exceeded the fault budget. For example, ${limited[0]!.example}.`,
   );
 }
 
@@ -127,10 +128,7 @@ function operationsText({ variants }: FaultSearchResult): string[] {
   ) as [number, number, number];
   if (listed === 0) return [];
   const what = "single faults at the operations of sample calls";
-  if (singles === listed)
-    return [
-      `Tried all ${formatCount(listed)} ${what}, and ${formatCount(pairs)} pair${pairs === 1 ? "" : "s"}.`,
-    ];
+  if (singles === listed) return [`Tried all ${formatCount(listed)} ${what}, and ${counted(pairs, "pair")}.`];
   const runs = 2 * Math.max(...variants.map((each) => each.operationFaults.listed));
   return [
     `Tried only ${formatCount(singles)} of ${formatCount(listed)} ${what}. To try all, use --runs ${runs}.`,

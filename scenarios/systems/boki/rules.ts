@@ -1,6 +1,7 @@
 /** Cross-field validation rules for Boki scenarios. */
 
 import { AUX_BYTES_MAX } from "../../../models/boki/protocol/config.ts";
+import { counted } from "../../../sim/counts.ts";
 import { largest } from "../../../sim/random/distribution.ts";
 import { expectationErrors, timesNeedWarmup, workloadNamesDiffer } from "../../format/common-rules.ts";
 import type { FieldFinding, Path } from "../../format/findings.ts";
@@ -124,7 +125,7 @@ function workloadFits(fields: ScenarioFields, workload: Workload, path: Path): F
   // An unbounded distribution is allowed. Samples over the limit fail during the run, as they do in Boki's
   // client library.
   if (tagsMost > 0 && Number.isFinite(recordBytes) && appendBytes > limit) {
-    const size = `${formatQuantity(SIZE, recordBytes)} and ${tagsMost} ${tagsMost === 1 ? "tag" : "tags"} of ${BYTES_PER_TAG}B are ${formatQuantity(SIZE, appendBytes)}`;
+    const size = `${formatQuantity(SIZE, recordBytes)} and ${counted(tagsMost, "tag")} of ${BYTES_PER_TAG}B are ${formatQuantity(SIZE, appendBytes)}`;
     const message = `${size}, which exceeds the append limit of ${formatQuantity(SIZE, limit)} (boki.appendSizeLimit)`;
     add("recordSize", message, [...path, "tagsPerRecord"], ["boki", "appendSizeLimit"]);
   }

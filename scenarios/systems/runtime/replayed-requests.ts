@@ -2,6 +2,7 @@
 
 import { type Application, RECORDED_DURATION } from "../../../models/applications/application.ts";
 import type { Replay } from "../../../models/system/replay/replay.ts";
+import { countedPlain } from "../../../sim/counts.ts";
 import type { FieldFinding } from "../../format/findings.ts";
 import { readable, TIME } from "../../format/quantity.ts";
 import type { RecordedLoad } from "../../format/replay/recorded-load.ts";
@@ -72,7 +73,7 @@ function sharedApplicationWarnings({ path, recording, calls }: RecordedLoad): Fi
   const replayed = recording.functions!.filter((_, name) => calls[name]! > 0);
   const applications = new Set(replayed.map(({ application }) => application)).size;
   if (applications === replayed.length) return [];
-  const message = `the ${replayed.length} functions belong to ${applications} application${applications === 1 ? "" : "s"}. Azure keeps instances and measures memory per application, but here each function has separate instances with its whole application's memory, so cold starts and memory are higher than on Azure`;
+  const message = `the ${replayed.length} functions belong to ${countedPlain(applications, "application")}. Azure keeps instances and measures memory per application, but here each function has separate instances with its whole application's memory, so cold starts and memory are higher than on Azure`;
   return [{ path, message }];
 }
 
