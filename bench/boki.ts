@@ -15,9 +15,10 @@ import { BOKI_DEFAULTS, CLUSTER_DEFAULTS, NETWORK_DEFAULTS } from "../models/bok
 import type { Observation } from "../models/boki/protocol/observations.ts";
 import type { WorkloadConfig } from "../models/boki/workload/config.ts";
 import { DISK_DEFAULTS } from "../models/system/constants/hardware.ts";
+import { median } from "../sim/metrics/sum.ts";
 import { createViolations } from "../sim/metrics/violations.ts";
 import { MICROSECOND, MILLISECOND, type Nanos, SECOND } from "../sim/units.ts";
-import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
+import { cpuSecondsOf, type Options, type Row, roundsOf } from "./suite.ts";
 
 export const PUBLISHED = {
   ...BOKI_DEFAULTS,

@@ -13,7 +13,8 @@ import { abd } from "../models/teaching/abd.ts";
 import { paxos } from "../models/teaching/paxos.ts";
 import type { SearchOptions, SearchResult } from "../sim/explore/result.ts";
 import { search } from "../sim/explore/search.ts";
-import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
+import { median } from "../sim/metrics/sum.ts";
+import { cpuSecondsOf, type Options, type Row, roundsOf } from "./suite.ts";
 
 const PAXOS_STATES = 1_194_428;
 const STATES_PER_SECOND_MIN = 400_000;

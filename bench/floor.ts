@@ -6,8 +6,9 @@
  */
 
 import { EventQueue } from "../sim/events/event-queue.ts";
+import { median } from "../sim/metrics/sum.ts";
 import { exponential, uniform } from "./generator.ts";
-import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
+import { cpuSecondsOf, type Options, type Row, roundsOf } from "./suite.ts";
 
 const FLOOR_RATIO = 0.2;
 const DELAYS = 2 ** 17;

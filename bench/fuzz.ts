@@ -5,7 +5,8 @@
 
 import { runBatch } from "../experiments/fuzz/batch.ts";
 import type { Campaign } from "../models/system/fuzz/case.ts";
-import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
+import { median } from "../sim/metrics/sum.ts";
+import { cpuSecondsOf, type Options, type Row, roundsOf } from "./suite.ts";
 
 const GENERAL: Campaign = { system: "boki", seed: 1, mutation: "none", calm: false, given: {} };
 const NINE_NODES_GIVEN = {

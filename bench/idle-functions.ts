@@ -5,7 +5,8 @@
 
 import { runReplication } from "../experiments/replication/replication.ts";
 import { loadAny } from "../scenarios/systems/load.ts";
-import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
+import { median } from "../sim/metrics/sum.ts";
+import { cpuSecondsOf, type Options, type Row, roundsOf } from "./suite.ts";
 
 const BUSY = 50;
 const SHORT_SECONDS = 1;

@@ -10,11 +10,12 @@ import { buildReplication } from "../experiments/replication/build.ts";
 import { START_UP_NANOS } from "../models/boki/deployment/cluster.ts";
 import { CLUSTER_DEFAULTS } from "../models/boki/protocol/config.ts";
 import { variantsOf } from "../scenarios/format/variants.ts";
+import { median } from "../sim/metrics/sum.ts";
 import type { Simulation } from "../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../sim/units.ts";
 import { deploy, PUBLISHED, producers } from "./boki.ts";
 import { deployClusters, WARM_NANOS } from "./nodes.ts";
-import { cpuSecondsOf, median, type Options, type Row } from "./suite.ts";
+import { cpuSecondsOf, type Options, type Row } from "./suite.ts";
 import { Tape } from "./tape.ts";
 
 /** A simulation that has not started yet, and the interval to measure. */

@@ -11,9 +11,10 @@ import { check } from "../histories/check.ts";
 import type { Operation } from "../histories/history.ts";
 import type { Model } from "../histories/model.ts";
 import { MODELS } from "../histories/models/models.ts";
+import { median } from "../sim/metrics/sum.ts";
 import { generateHistory, type HistoryShape } from "./histories.ts";
 import { wgl } from "./peers.ts";
-import { type Contender, cpuSecondsOf, median, type Options, type Round, type Row } from "./suite.ts";
+import { type Contender, cpuSecondsOf, type Options, type Round, type Row } from "./suite.ts";
 
 const CONCURRENCIES = [2, 5, 10, 20, 50];
 const LENGTHS = [1_000, 10_000, 100_000];

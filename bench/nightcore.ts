@@ -9,8 +9,9 @@ import { NETWORK_DEFAULTS } from "../models/applications/network.ts";
 import { createNightcore } from "../models/nightcore/deployment/cluster.ts";
 import { START_UP_NANOS } from "../models/nightcore/deployment/start-up.ts";
 import { NIGHTCORE_DEFAULTS } from "../models/nightcore/protocol/config.ts";
+import { median } from "../sim/metrics/sum.ts";
 import { SECOND } from "../sim/units.ts";
-import { cpuSecondsOf, median, type Options, type Row, roundsOf } from "./suite.ts";
+import { cpuSecondsOf, type Options, type Row, roundsOf } from "./suite.ts";
 
 const REQUESTS_PER_SECOND = 3_000;
 const SERVICES = 6;

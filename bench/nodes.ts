@@ -14,9 +14,10 @@ import { spawnSync } from "node:child_process";
 import { createDeployments, type Deployment, START_UP_NANOS } from "../models/boki/deployment/cluster.ts";
 import { CLUSTER_DEFAULTS, NETWORK_DEFAULTS } from "../models/boki/protocol/config.ts";
 import { DISK_DEFAULTS } from "../models/system/constants/hardware.ts";
+import { median } from "../sim/metrics/sum.ts";
 import { MILLISECOND } from "../sim/units.ts";
 import { appendsOf, PUBLISHED, producers } from "./boki.ts";
-import { cpuSecondsOf, median, type Options, type Row } from "./suite.ts";
+import { cpuSecondsOf, type Options, type Row } from "./suite.ts";
 
 interface Size {
   readonly clusters: number;

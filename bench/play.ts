@@ -9,7 +9,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { type Browser, chromium, type Page } from "playwright-core";
-import { median, type Options, type Row, roundsOf } from "./suite.ts";
+import { median } from "../sim/metrics/sum.ts";
+import { type Options, type Row, roundsOf } from "./suite.ts";
 
 const BROWSER_PATH = "/usr/bin/chromium";
 const COMMAND = join(import.meta.dirname, "../cli/bokisim.ts");

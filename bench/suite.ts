@@ -6,6 +6,8 @@
  * differences above 20%.
  */
 
+import { median } from "../sim/metrics/sum.ts";
+
 export interface Options {
   /** Runs fewer and shorter rounds. The results are too noisy to quote. */
   readonly quick: boolean;
@@ -99,10 +101,4 @@ export function cpuSecondsOf(work: () => void): number {
   work();
   const { user, system } = process.cpuUsage(before);
   return (user + system) / 1e6;
-}
-
-export function median(values: readonly number[]): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  const middle = sorted.length >> 1;
-  return sorted.length % 2 === 1 ? sorted[middle]! : (sorted[middle - 1]! + sorted[middle]!) / 2;
 }

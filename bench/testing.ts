@@ -8,7 +8,8 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Testing from "../api/testing.ts";
-import { median, type Options, type Row, roundsOf } from "./suite.ts";
+import { median } from "../sim/metrics/sum.ts";
+import { type Options, type Row, roundsOf } from "./suite.ts";
 
 const READS = 10_000;
 

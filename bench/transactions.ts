@@ -6,8 +6,9 @@
 import { readText } from "../histories/format/read.ts";
 import { listAppend, rwRegister } from "../histories/transactions/checkers.ts";
 import type { MicroOperation, Transaction } from "../histories/transactions/transaction.ts";
+import { median } from "../sim/metrics/sum.ts";
 import { type RandomStream, streamFor } from "../sim/random/streams.ts";
-import { cpuSecondsOf, median, type Options, type Row } from "./suite.ts";
+import { cpuSecondsOf, type Options, type Row } from "./suite.ts";
 
 const CLIENTS = 20;
 const STEPS_MAX = 4;

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import type { Readable } from "node:stream";
 import { text } from "node:stream/consumers";
-import { median } from "../suite.ts";
+import { median } from "../../sim/metrics/sum.ts";
 
 /** The path of the command in a folder in which bokisim is installed. */
 export const LAUNCHER = "node_modules/bokisim/cli/launch.cjs";

@@ -7,8 +7,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { ScenarioResult } from "../../experiments/result/result.ts";
+import { median } from "../../sim/metrics/sum.ts";
 import { install } from "../../test/package/installed.ts";
-import { median, type Options, type Row, roundsOf } from "../suite.ts";
+import { type Options, type Row, roundsOf } from "../suite.ts";
 import { LAUNCHER, medianOf, onOneCore, type Spent, spentBy } from "./measure.ts";
 
 /** Boki, Nightcore, RPC servers, workflows, objects, and a `defineSystem` system with faults and invariants. */

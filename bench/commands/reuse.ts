@@ -5,8 +5,9 @@ import { on, once } from "node:events";
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import { median } from "../../sim/metrics/sum.ts";
 import { install } from "../../test/package/installed.ts";
-import { median, type Options, type Row } from "../suite.ts";
+import type { Options, Row } from "../suite.ts";
 import { LAUNCHER, spentBy } from "./measure.ts";
 
 const FILE = "pauses.yaml";

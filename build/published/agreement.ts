@@ -1,5 +1,7 @@
 /** Summarises how well simulated values agree with measured ones. */
 
+import { median } from "../../sim/metrics/sum.ts";
+
 export interface Judged {
   /** The relative error. */
   readonly difference: number;
@@ -13,10 +15,8 @@ export const formatError = (error: number): string =>
   Math.round(100 * error) === 0 ? "0%" : `${error > 0 ? "+" : ""}${percent(error)}`;
 
 /** Returns the median of the errors without their signs. */
-export function medianError(all: readonly Judged[]): number {
-  const errors = all.map(({ difference }) => Math.abs(difference)).sort((a, b) => a - b);
-  return (errors[(errors.length - 1) >> 1]! + errors[errors.length >> 1]!) / 2;
-}
+export const medianError = (all: readonly Judged[]): number =>
+  median(all.map(({ difference }) => Math.abs(difference)));
 
 const closeCount = (all: readonly Judged[]): number => all.filter(({ isClose }) => isClose).length;
 

@@ -34,8 +34,6 @@ export function quantile(sorted: ArrayLike<number>, probability: number): number
   return low + (at - Math.floor(at)) * (sorted[Math.ceil(at)]! - low);
 }
 
-export const median = (values: readonly number[]): number => quantile(ascending(values), 0.5);
-
 export interface Interval {
   readonly start: number;
   readonly end: number;

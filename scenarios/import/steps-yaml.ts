@@ -1,10 +1,11 @@
 /** Writes the steps of an imported method as lines of YAML. */
 
 import { countedPlain } from "../../sim/counts.ts";
+import { median } from "../../sim/metrics/sum.ts";
 import type { Call, Execution } from "./executions.ts";
 import type { InferredApplication, InferredMethod } from "./model.ts";
 import { dashed, Namespace, printable } from "./names.ts";
-import { countsText, distributionText, median, shareText, timeText, variableText } from "./numbers.ts";
+import { countsText, distributionText, shareText, timeText, variableText } from "./numbers.ts";
 import { CALL_NANOS, PUBLISH_NANOS, STORE_NANOS } from "./overhead.ts";
 import type { Step } from "./steps.ts";
 import type { Times } from "./times.ts";

@@ -5,10 +5,10 @@
  */
 
 import { countedPlain } from "../../sim/counts.ts";
-import { sum } from "../../sim/metrics/sum.ts";
+import { median, sum } from "../../sim/metrics/sum.ts";
 import { MILLISECOND } from "../../sim/units.ts";
 import type { InferredApplication } from "./model.ts";
-import { median, timeText } from "./numbers.ts";
+import { timeText } from "./numbers.ts";
 import type { Resources } from "./resources/resources.ts";
 import { selfNanos } from "./steps.ts";
 

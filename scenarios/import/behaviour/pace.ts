@@ -3,10 +3,10 @@
  * independent times that are multiplied by one factor for each request, its pace.
  */
 
-import { mean, sum } from "../../../sim/metrics/sum.ts";
+import { mean, median, sum } from "../../../sim/metrics/sum.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
-import { ascending, median, quantile } from "../numbers.ts";
+import { ascending, quantile } from "../numbers.ts";
 
 /** A recorded time. `site` identifies the step of the application that will stand for it. */
 export interface Timing<Site> {

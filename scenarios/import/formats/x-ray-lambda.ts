@@ -6,9 +6,9 @@
  * This stage sees the spans of all files, because a trace may be spread over several.
  */
 
+import { median } from "../../../sim/metrics/sum.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import { MILLISECOND } from "../../../sim/units.ts";
-import { median } from "../numbers.ts";
 import { type AwsRole, type ColdStart, type Span, spanKey, type Tally } from "../span.ts";
 
 /** The Lambda service rounds its times to milliseconds. */
