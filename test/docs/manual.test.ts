@@ -18,3 +18,12 @@ test("the functions that the walk through a metalog cut names exist", () => {
   for (const [, file, name] of rows)
     expect(readFileSync(join("models/boki", file), "utf8"), file).toContain(`function ${name}(`);
 });
+
+test("the limitations have at most 25 entries, and each links to its evidence", () => {
+  const blocks = readFileSync("docs/limitations.md", "utf8").split(/\n\n|\n(?=- )/);
+  // Every list item is an entry, and so is a paragraph that starts in bold.
+  const entries = blocks.filter((block) => /^(- |\*\*)/.test(block));
+  expect(entries.length).toBeGreaterThan(0);
+  expect(entries.length).toBeLessThanOrEqual(25);
+  expect(entries.filter((entry) => !/\]\(.+?\)/.test(entry))).toEqual([]);
+});
