@@ -1,5 +1,5 @@
 /**
- * The page that lists where the released code of Boki, its libraries and Nightcore departs from the design.
+ * The page that lists where the released code of Boki, its libraries and Nightcore departs from the intended profile.
  */
 
 import type { DefectId } from "../../models/boki/protocol/defects.ts";
@@ -70,7 +70,7 @@ only some of them.`,
     "## Nightcore",
     `Each difference is a field under \`nightcore:\`, so a scenario can change one at a time. Boki was released with its
 own copy of the runtime, which \`system: nightcore-boki\` uses. That system also defaults to \`membership: zookeeper\`
-as designed. The [model](../models/nightcore.md#design-and-release) explains the consequences.`,
+in the intended profile. The [model](../models/nightcore.md#profiles) explains the consequences.`,
     `The recordings reproduce the released values of \`growthThrottle\`, \`limitAtLeastOne\`, \`failureHandling\`,
 \`workerLost\`, \`sendChecked\` and \`callTimeout\`, Nightcore's \`callerChecked\` and \`nodesLeave\`, and \`gatewayLost\` in
 Boki's copy. The other values were inferred from the source.`,
