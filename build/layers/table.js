@@ -29,7 +29,7 @@ export const LAYERS = {
   "scenarios/systems/standard": { generic: true },
   experiments: {
     generic: true,
-    order: `runner < inputs < result < faults < windows < replication < bottlenecks < reuse < run
+    order: `runner < inputs < result < warnings < faults < windows < replication < bottlenecks < reuse < run
       < compare < capacity < sweep < explain < explore < import < fuzz < library.ts < queue-worker.ts`,
     complete: true,
   },

@@ -1,34 +1,9 @@
 /** The reservations about a variant or point that comparisons and sweeps keep from its runs. */
 
 import { isLatencyMetric, type OperationMetric } from "../../scenarios/format/metrics.ts";
-import { groupBy } from "../../sim/structures/group-by.ts";
 import type { OperationFailures, RunFigures } from "../result/result.ts";
 import { combinedFailures, missingShare } from "../run/failures.ts";
 import { isStep, isWholeRequest, mainOperations } from "../run/operation-order.ts";
-
-/** A count, a time or a percentage. Digits within a name, such as `node-2` or `p99`, are not figures. */
-const FIGURE = /(?<![\w.-])\d[\d,.]*(?: ?(?:[num]?s|min|h)\b)?/g;
-/** The words and endings that depend on whether a count is 1. */
-const GRAMMATICAL_NUMBER = /\b(?:was|were|its|their)\b|e?s\b/g;
-
-const SOME_RUNS = / \(In \d+ of \d+ runs\.\)$/;
-
-/** Returns a key that is the same for warnings that differ only in their figures. @internal */
-export const warningKey = (warning: string): string =>
-  warning.replace(SOME_RUNS, "").replaceAll(FIGURE, "").replaceAll(GRAMMATICAL_NUMBER, "");
-
-/**
- * Returns each warning of the runs once, with the figures of the first run that raised it. One that few of many
- * runs raised may be noise, so it has their number. @internal
- */
-export function distinctWarnings(runs: readonly Pick<RunFigures, "warnings">[], runsMin = 1): string[] {
-  const all = runs.flatMap(({ warnings = [] }) => warnings);
-  return [...groupBy(all, warningKey).values()]
-    .filter(({ length }) => length >= runsMin)
-    .map(({ 0: first, length }) =>
-      length < runs.length ? `${first} (In ${length} of ${runs.length} runs.)` : first!,
-    );
-}
 
 /** Warns if a latency that the user named is a whole request in some variants and one step in others. @internal */
 export function intervalWarnings(

@@ -7,8 +7,9 @@ import { findNamed } from "../../scenarios/format/variants.ts";
 import { BOKISIM_VERSION } from "../../scenarios/version.ts";
 import type { ReplicationSummary, ScenarioResult, VariantResult } from "../result/result.ts";
 import { lacksMetric, replicationSummary } from "../run/metrics.ts";
-import { shownWarnings } from "../run/warnings.ts";
-import { intervalWarnings, warningKey } from "./caveats.ts";
+import { groupWarnings } from "../warnings/merge.ts";
+import { shownWarnings, storeWarnings, warningsIn } from "../warnings/stored.ts";
+import { intervalWarnings } from "./caveats.ts";
 import {
   ComparisonError,
   type ComparisonResult,
@@ -61,8 +62,7 @@ export function compareResults(saved: readonly ResultFile[], options: SavedOptio
   const variants = summarise(results, primary, metric).map((summary, i): ComparedVariant => {
     const { name, file, result, variant } = sides[i]!;
     // Some warnings concern the whole result, so no single replication has them.
-    const known = summary.warnings ?? [];
-    const more = shownWarnings(variant).filter((each) => !known.map(warningKey).includes(warningKey(each)));
+    const groups = groupWarnings([warningsIn(summary), shownWarnings(variant)]);
     return {
       variant: name,
       file,
@@ -71,7 +71,7 @@ export function compareResults(saved: readonly ResultFile[], options: SavedOptio
       ...(variant.variedSettings && { variedSettings: variant.variedSettings }),
       ...summary,
       ...(summary.faultCosts && timelineIn(variant, result.warmupNanos)),
-      ...(more.length > 0 && { warnings: [...known, ...more] }),
+      ...storeWarnings(groups.map(([first]) => first!.warning)),
     };
   });
   const warnings = requested ? intervalWarnings(results, requested) : [];

@@ -1,5 +1,6 @@
 /** Turns the replications of a comparison's variants into estimates and paired differences. */
 
+import type { WarningDetail } from "../../models/system/run/warning.ts";
 import {
   COST_METRICS,
   FAULT_METRICS,
@@ -22,7 +23,9 @@ import { assess, type Finding, hasStoppedServing } from "../run/health.ts";
 import { figuresOf } from "../run/instances.ts";
 import { isLowerBound, measureRun } from "../run/metrics.ts";
 import { violatedIn } from "../run/violated.ts";
-import { distinctWarnings, worstFailures } from "./caveats.ts";
+import { distinctWarnings } from "../warnings/merge.ts";
+import { storeWarnings } from "../warnings/stored.ts";
+import { worstFailures } from "./caveats.ts";
 import { costliestOperation, hasCosts, leadingMetric, serviceOf } from "./fault-costs.ts";
 
 export type ComparedMetric = Metric;
@@ -88,6 +91,8 @@ export interface ComparedVariant extends Violated, VariedSettings {
   readonly requestFailures?: OperationFailures;
   /** Each warning of the runs, with the figures of the first run that raised it. Absent if there are none. */
   readonly warnings?: readonly string[];
+  /** The kind and subject of each of the `warnings`. Absent if there are none, and in earlier versions. */
+  readonly warningDetails?: readonly WarningDetail[];
   /** The fewest completions of the compared operation in any replication. Absent in results before 0.10.0. */
   readonly samplesMin?: number;
   /** The cold starts and memory cost of all functions. Absent if no function has instance settings. */
@@ -136,7 +141,6 @@ export function summarise(
   const costs = hasOutage || hasCosts(results.flat()) ? faultCostsOf(results, primary, alike) : [];
   return results.map((runs, which) => {
     const own = primary[which]!;
-    const warnings = distinctWarnings(runs);
     return {
       compared:
         which === 0
@@ -145,7 +149,7 @@ export function summarise(
       ...(costs.length > 0 && { faultCosts: costs.map((values) => values[which]!) }),
       digests: runs.flatMap(({ digests }) => digests),
       ...findingsIn(runs),
-      ...(warnings.length > 0 && { warnings }),
+      ...storeWarnings(distinctWarnings(runs)),
       ...instancesIn(runs),
       ...overloadedIn(runs),
       ...unsuccessfulIn(runs, own),

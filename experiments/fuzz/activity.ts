@@ -3,6 +3,7 @@
 import { uncalledDecisionWarnings } from "../../models/system/design/calls.ts";
 import type { Campaign } from "../../models/system/fuzz/case.ts";
 import { UNDECIDED_CHECKS } from "../../models/system/invariants.ts";
+import { textsOf } from "../../models/system/run/warning.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import { countedPlain } from "../../sim/counts.ts";
 import type { Simulation } from "../../sim/simulation.ts";
@@ -50,7 +51,7 @@ export function failedWritesIn({ fuzz: { writes } }: FuzzTarget, { tried, succee
 export function activityWarnings(system: FuzzTarget, campaign: Campaign, activity: Activity): string[] {
   const { tried, succeeded, decisions, undecidedRuns } = activity;
   const neverSucceeded = tried.filter((name) => !succeeded.includes(name));
-  const warnings = uncalledDecisionWarnings(campaign, system, decisions);
+  const warnings = textsOf(uncalledDecisionWarnings(campaign, system, decisions));
   if (neverSucceeded.length > 0 && succeeded.length > 0)
     warnings.push(`These operations never succeeded in any run: ${neverSucceeded.join(", ")}.`);
   if (undecidedRuns > 0)

@@ -133,7 +133,7 @@ export function measure(run: WatchedReplication, stoppedAfterNanos: Nanos | unde
     overdue: countsOf(overdue.map(({ name }) => name)).map(([operation, count]) => ({ operation, count })),
     pendingAges: agesOf(simulation, waiting),
     ...unfinished(unanswered, killed),
-    userCodeWarnings: running.userCodeWarnings?.() ?? [],
+    warnings: running.userCodeWarnings?.() ?? [],
     ...(scenario.operationFaults && { firedOperationFaults: firedIn(scenario, monitor!) }),
     history: collector?.lines(startUpNanos),
     ...(callLines && { callHistory: callLines(startUpNanos) }),

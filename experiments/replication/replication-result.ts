@@ -3,6 +3,7 @@
 import type { OperationsExplanation } from "../../models/system/operations/explanation.ts";
 import type { PoolTraits } from "../../models/system/resource-pools.ts";
 import type { RequestKindStatus } from "../../models/system/run/progress.ts";
+import type { Warning } from "../../models/system/run/warning.ts";
 import type { ByPercentile } from "../../scenarios/format/metrics.ts";
 import type { Trace } from "../../scenarios/tracing/trace.ts";
 import type { Nanos } from "../../sim/units.ts";
@@ -124,8 +125,8 @@ export interface ReplicationResult {
   readonly pendingAges?: readonly { readonly operation: string; readonly agesNanos: readonly Nanos[] }[];
   /** Only with `findsBlocked`, and only if there are any. */
   readonly blocked?: BlockedOperations;
-  /** Warnings about probable bugs in user code. Absent in replications of earlier versions. */
-  readonly userCodeWarnings?: readonly string[];
+  /** Warnings about probable bugs in user code, and about checks that decided nothing. */
+  readonly warnings: readonly Warning[];
   /** Only if the scenario sets `progressWithin`. */
   readonly requestStatuses?: readonly RequestKindStatus[];
   /** Whether each of the scenario's `operationFaults` was injected. Absent if it has none. */

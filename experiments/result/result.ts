@@ -4,6 +4,7 @@
  */
 
 import type { OperationsExplanation } from "../../models/system/operations/explanation.ts";
+import type { WarningDetail } from "../../models/system/run/warning.ts";
 import type { ByPercentile, ByStoredPercentile, Percentile } from "../../scenarios/format/metrics.ts";
 import type { MeasuredValue, ScenarioSource } from "../../scenarios/format/scenario.ts";
 import type { Impact, PartialOutage } from "./impact.ts";
@@ -564,6 +565,8 @@ export interface RunFigures extends RunHealth {
   readonly operations: readonly OperationFigures[];
   /** The run's warnings, except those that `failures` repeats. Absent if there are none, and in earlier versions. */
   readonly warnings?: readonly string[];
+  /** The kind and subject of each of the `warnings`. Absent if there are none, and in earlier versions. */
+  readonly warningDetails?: readonly WarningDetail[];
   /** The counts for each deadline of `success` that the run measured. Absent if it measured none. */
   readonly deadlines?: readonly DeadlineResult[];
 }
@@ -663,6 +666,8 @@ export interface VariantResult extends VariedSettings {
    * end.
    */
   readonly warnings: readonly string[];
+  /** The kind and subject of each of the `warnings`. Absent if there are none, and in earlier versions. */
+  readonly warningDetails?: readonly WarningDetail[];
 }
 
 /** The results of a scenario, by variant: the content of `result.json`. Times are in nanoseconds. */

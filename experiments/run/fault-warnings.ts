@@ -4,6 +4,8 @@
  * outage that TCP prevents.
  */
 
+import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
+import { type Warning, warning } from "../../models/system/run/warning.ts";
 import { formatQuantity, readable, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { sum } from "../../sim/metrics/sum.ts";
@@ -21,7 +23,7 @@ export function unfiredFaultWarnings(
     readonly faults?: ReplicationFaults | undefined;
     readonly firedOperationFaults?: readonly boolean[];
   }[],
-): string[] {
+): Warning[] {
   const runs = replications.flatMap(({ faults }) => faults ?? []);
   return [
     ...scenario.faults.labels.flatMap((_, index) => faultWarnings(scenario, index, runs)),
@@ -29,7 +31,11 @@ export function unfiredFaultWarnings(
     ...(scenario.operationFaults ?? []).flatMap(({ kind, when, operation, method, call }, index) => {
       const unfired = replications.filter((each) => !each.firedOperationFaults?.[index]).length;
       if (unfired === 0) return [];
-      return `"${kind} ${when} operation ${operation} of ${method}#${call}" never fired${inSome(unfired, replications.length)}: that request was not made before ${time(operationFaultsEnd(scenario))}, when faults end.`;
+      return neverFired(
+        `"${kind} ${when} operation ${operation} of ${method}#${call}"`,
+        inSome(unfired, replications.length),
+        `that request was not made before ${time(operationFaultsEnd(scenario))}, when faults end.`,
+      );
     }),
   ];
 }
@@ -38,7 +44,7 @@ export function unfiredFaultWarnings(
 export function blockedWarnings(
   scenario: AnyScenario,
   replications: readonly { readonly blocked?: BlockedOperations }[],
-): string[] {
+): Warning[] {
   const found = replications.flatMap(({ blocked }) => blocked ?? []);
   if (found.length === 0) return [];
   const labels = new Set(
@@ -46,39 +52,43 @@ export function blockedWarnings(
   );
   const counts = sumsByName(found.map((each) => each.counts));
   // The total for `request` includes the request types, and the operations that those requests wait for.
-  const shown = [...counts].filter(([operation]) => operation === "request" || !counts.has("request"));
+  const shown = [...counts].filter(([operation]) => operation === ALL_REQUESTS || !counts.has(ALL_REQUESTS));
   const amounts = shown.map(([operation, count]) => amountOf(count, operation));
   const followed = readable(TIME, Math.min(...found.map(({ followedNanos }) => followedNanos)));
+  const names = [...labels].join(" and ");
   return [
-    `${[...labels].join(" and ")} dropped messages that were never sent again: ${amounts.join(" and ")} still had no response ${followed} after the run ended${inSome(found.length, replications.length)}. To model lost packets, which TCP retransmits, use \`packetLoss\`. Otherwise, set a timeout.`,
+    warning(
+      "droppedMessages",
+      names,
+      `${names} dropped messages that were never sent again: ${amounts.join(" and ")} still had no response ${followed} after the run ended${inSome(found.length, replications.length)}. To model lost packets, which TCP retransmits, use \`packetLoss\`. Otherwise, set a timeout.`,
+    ),
   ];
 }
 
-/** If a warning says that a fault never fired, returns its first clause, which names the fault. */
-export const unfiredFaultIn = (warning: string): string | undefined =>
-  /^(".*"(?: at \S+)? never fired(?: in \d+ of \d+ replications)?): /.exec(warning)?.[1];
-
-function faultWarnings(scenario: AnyScenario, index: number, runs: readonly ReplicationFaults[]): string[] {
+function faultWarnings(scenario: AnyScenario, index: number, runs: readonly ReplicationFaults[]): Warning[] {
   const { plan, labels } = scenario.faults;
   const timed = plan.timed[index];
   const name = `"${labels[index]}"${timed === undefined ? "" : ` at ${time(timed.atNanos)}`}`;
   const counts = runs.flatMap(({ occurrences }) => occurrences?.[index] ?? []);
   const totalOf = (field: "due" | "targetless") => sum(counts.map((each) => each[field]));
   const neverDue = counts.filter(({ due }) => due === 0).length;
-  const warnings: string[] = [];
+  const warnings: Warning[] = [];
   if (neverDue > 0)
-    warnings.push(`${name} never fired${inSome(neverDue, counts.length)}: ${whyNeverDue(scenario, index)}`);
+    warnings.push(neverFired(name, inSome(neverDue, counts.length), whyNeverDue(scenario, index)));
   const [due, targetless] = [totalOf("due"), totalOf("targetless")];
   if (targetless === 0) return warnings;
-  const what =
-    timed !== undefined
-      ? `never fired${inSome(targetless, counts.length)}`
-      : targetless === due
-        ? "never fired"
-        : `did not fire in ${targetless} of its ${due} occurrences`;
   const fault = (timed ?? plan.repeated![index - plan.timed.length]!).fault;
   const lacking = fault.kind === "disk" ? "no process with a disk" : "no process";
-  return [...warnings, `${name} ${what}: ${lacking} matched its target at that time.`];
+  const reason = `${lacking} matched its target at that time.`;
+  if (timed !== undefined) return [...warnings, neverFired(name, inSome(targetless, counts.length), reason)];
+  if (targetless === due) return [...warnings, neverFired(name, "", reason)];
+  const text = `${name} did not fire in ${targetless} of its ${due} occurrences: ${reason}`;
+  return [...warnings, warning("skippedOccurrences", name, text)];
+}
+
+function neverFired(name: string, where: string, reason: string): Warning {
+  const summary = `${name} never fired${where}`;
+  return { ...warning("unfiredFault", name, `${summary}: ${reason}`), summary };
 }
 
 function whyNeverDue({ faults: { plan }, warmupNanos, durationNanos }: AnyScenario, index: number): string {
@@ -94,7 +104,7 @@ function whyNeverDue({ faults: { plan }, warmupNanos, durationNanos }: AnyScenar
   return `its first occurrence is due one \`every\` interval after ${time(repeated.fromNanos)}, which was not before ${limit}. Shorten \`every\`, or use \`at\`.`;
 }
 
-function reconfigurationWarnings(scenario: AnyScenario, runs: readonly ReplicationFaults[]): string[] {
+function reconfigurationWarnings(scenario: AnyScenario, runs: readonly ReplicationFaults[]): Warning[] {
   return reconfigurationsOf(scenario).flatMap(({ atNanos }) => {
     const ignored = runs.filter(
       ({ viewChanges }) =>
@@ -102,7 +112,11 @@ function reconfigurationWarnings(scenario: AnyScenario, runs: readonly Replicati
     ).length;
     if (ignored === 0) return [];
     return [
-      `The reconfiguration at ${time(atNanos)} caused no view change of its own${inSome(ignored, runs.length)}. Another view change was in progress, too few nodes were reachable, or the run ended first.`,
+      warning(
+        "ignoredReconfiguration",
+        time(atNanos),
+        `The reconfiguration at ${time(atNanos)} caused no view change of its own${inSome(ignored, runs.length)}. Another view change was in progress, too few nodes were reachable, or the run ended first.`,
+      ),
     ];
   });
 }

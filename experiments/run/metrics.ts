@@ -18,14 +18,14 @@ import type {
   ServiceResult,
   VariantResult,
 } from "../result/result.ts";
+import { shownWarnings, storeWarnings } from "../warnings/stored.ts";
 import { healthOf } from "./health.ts";
 import { runTotalsOf } from "./instances.ts";
-import { shownWarnings } from "./warnings.ts";
 
 /** Returns the figures of a variant that has one replication. */
 export const figuresOfRun = (variant: VariantResult): RunFigures => ({
   ...healthOf(variant),
-  ...(shownWarnings(variant).length > 0 && { warnings: shownWarnings(variant) }),
+  ...storeWarnings(shownWarnings(variant)),
   operations: variant.operations.map((each) => ({
     operation: each.operation,
     count: each.count,

@@ -2,6 +2,7 @@
 
 import { systemOf } from "../../models/registry.ts";
 import { generatorWaitNanos } from "../../models/system/run/wait-counters.ts";
+import { warning } from "../../models/system/run/warning.ts";
 import { deadlinesOf, type WithDeadline } from "../../scenarios/format/metrics.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { variantsOf } from "../../scenarios/format/variants.ts";
@@ -24,6 +25,7 @@ import {
 import type { ReplicationResult } from "../replication/replication-result.ts";
 import type { ReplicationSummary, ScenarioResult, SettledSeries, VariantResult } from "../result/result.ts";
 import { codeVersion } from "../runner/code-version.ts";
+import { storeWarnings, warningsIn } from "../warnings/stored.ts";
 import { windowsIn } from "../windows/combine.ts";
 import {
   anatomyResults,
@@ -146,7 +148,10 @@ export async function runScenario(
         ...result,
         ...varied[which],
         ...(own.length > 1 && { runs: summarised }),
-        warnings: [...shared, ...result.warnings],
+        ...storeWarnings([
+          ...shared.map((text) => warning("inertSetting", text, text)),
+          ...warningsIn(result),
+        ]),
       },
     ];
   });
@@ -280,10 +285,13 @@ export function variantResult(
     expectations,
     violations: replications.flatMap(({ violations }) => violations),
     violationCounts: violationCounts(replications),
-    warnings: [
-      ...(scenario.remarks ?? []).map(({ path, message }) => `${path} ${message}`),
-      ...(scenario.designCaveats ?? []),
-      ...ignored.map((given) => `${given} has no effect here: the variant sets this field itself.`),
+    warnings: [],
+    ...storeWarnings([
+      ...(scenario.remarks ?? []).map(({ path, message }) => warning("field", path, `${path} ${message}`)),
+      ...(scenario.designCaveats ?? []).map((text) => warning("design", text, text)),
+      ...ignored.map((given) =>
+        warning("ignoredOverride", given, `${given} has no effect here: the variant sets this field itself.`),
+      ),
       ...sampleWarnings(scenario.expectations, operations, expectations),
       ...undecidedWarnings(scenario.expectations, failures, deadlines),
       ...omittedWaitWarnings(operations, main),
@@ -291,7 +299,7 @@ export function variantResult(
       ...unfiredFaultWarnings(scenario, replications),
       ...blockedWarnings(scenario, replications),
       ...warningsOf(scenario, replications),
-    ],
+    ]),
   };
   const { measuredValues } = scenario;
   return measuredValues

@@ -1,6 +1,7 @@
 /** Warnings about figures whose samples are too few, or omit most of the time that clients wait. */
 
 import { ALL_REQUESTS } from "../../models/system/run/operation-names.ts";
+import { type Warning, warning } from "../../models/system/run/warning.ts";
 import { isPercentile, shownMetric } from "../../scenarios/format/metrics.ts";
 import { readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import type { Expectation } from "../../scenarios/format/scenario.ts";
@@ -47,7 +48,7 @@ export function sampleWarnings(
   expectations: readonly Expectation[],
   operations: readonly OperationResult[],
   verdicts: readonly ExpectationResult[] = [],
-): string[] {
+): Warning[] {
   return expectations.flatMap((expectation, i) => {
     const { expression, operation, metric, comparison, value } = expectation;
     // A short run can show that requests fail, but not that they rarely do.
@@ -57,11 +58,19 @@ export function sampleWarnings(
     const lacking = lackingSamples(expectation, operations);
     if (lacking !== undefined) {
       const what = metric === "success" ? "this bound" : `a ${shownMetric(metric)}`;
-      return `The verdict on "${expression}" is unreliable: ${what} needs ${readableCount(lacking.needed)} samples, and ${operation} has ${readableCount(lacking.count)}. Increase duration or replications.`;
+      return warning(
+        "fewSamples",
+        expression,
+        `The verdict on "${expression}" is unreliable: ${what} needs ${readableCount(lacking.needed)} samples, and ${operation} has ${readableCount(lacking.count)}. Increase duration or replications.`,
+      );
     }
     const { maxNanos } = result.pooled;
     if (metric === "max" && comparison.startsWith("<") && result.maxNanos.mean < value && maxNanos > value) {
-      return `"${expression}" holds for the mean of the replications' maxima, but the slowest ${operation} took ${readable(TIME, maxNanos)}.`;
+      return warning(
+        "meanOfMaxima",
+        expression,
+        `"${expression}" holds for the mean of the replications' maxima, but the slowest ${operation} took ${readable(TIME, maxNanos)}.`,
+      );
     }
     return [];
   });
@@ -97,7 +106,7 @@ const OMITTED_NANOS_MIN: Nanos = 2 * MILLISECOND;
 export function omittedWaitWarnings(
   operations: readonly OperationResult[],
   main: string | undefined,
-): string[] {
+): Warning[] {
   const completed = operations.filter(({ count }) => count > 0);
   const steps = completed.filter(({ operation }) => isStep(operation));
   const requests = completed.filter(({ operation }) => isWholeRequest(operation));
@@ -118,7 +127,11 @@ export function omittedWaitWarnings(
       if (slowest === undefined) return [];
       const partNanos = nanosOf(slowest);
       if (wholeNanos - partNanos <= Math.max(partNanos, OMITTED_NANOS_MIN)) return [];
-      return `The latency of ${slowest.operation} omits most of the time that clients wait: its ${metric} is ${readable(TIME, partNanos)}, and that of ${request.operation} is ${readable(TIME, wholeNanos)}.`;
+      return warning(
+        "omittedWait",
+        `${slowest.operation} in ${request.operation}`,
+        `The latency of ${slowest.operation} omits most of the time that clients wait: its ${metric} is ${readable(TIME, partNanos)}, and that of ${request.operation} is ${readable(TIME, wholeNanos)}.`,
+      );
     });
     return warnings.slice(0, 1);
   });
@@ -129,7 +142,7 @@ export function undecidedWarnings(
   expectations: readonly Expectation[],
   failures: readonly OperationFailures[],
   deadlines: readonly DeadlineResult[],
-): string[] {
+): Warning[] {
   return expectations.flatMap(({ expression, operation, deadlineNanos }) => {
     const counts = deadlines.find(
       (each) => each.operation === operation && each.deadlineNanos === deadlineNanos,
@@ -139,7 +152,11 @@ export function undecidedWarnings(
     const undecided = own.total - own.backlog - counts.met - counts.missed;
     if (undecided <= 0) return [];
     return [
-      `"${expression}" leaves out ${readableCount(undecided)} of the unanswered requests, because they were younger than the deadline when the run ended. Increase duration.`,
+      warning(
+        "undecidedDeadline",
+        expression,
+        `"${expression}" leaves out ${readableCount(undecided)} of the unanswered requests, because they were younger than the deadline when the run ended. Increase duration.`,
+      ),
     ];
   });
 }

@@ -3,6 +3,7 @@
  * (docs/guides/experiments.md, "Warm-up").
  */
 
+import { type Warning, warning } from "../../models/system/run/warning.ts";
 import { formatQuantity, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario, VariantOf } from "../../scenarios/format/scenario.ts";
 import { variantsOf } from "../../scenarios/format/variants.ts";
@@ -122,12 +123,16 @@ export function unsteadyWarnings(
   variant: string,
   { durationNanos }: Pick<AnyScenario, "durationNanos">,
   found: readonly SettledSeries[],
-): string[] {
+): Warning[] {
   const named = { p50: "median latency", throughput: "throughput", workers: "worker pool" };
   return found.flatMap(({ variant: whose, operation, of, endNanos }) =>
     whose === variant && endNanos === null
       ? [
-          `the ${named[of]} of ${operation} never became steady in a pilot run of at least ${formatQuantity(TIME, durationNanos)}. Half the duration was used as warm-up, and the results do not describe a steady state.`,
+          warning(
+            "unsteadyPilot",
+            `${operation}.${of}`,
+            `the ${named[of]} of ${operation} never became steady in a pilot run of at least ${formatQuantity(TIME, durationNanos)}. Half the duration was used as warm-up, and the results do not describe a steady state.`,
+          ),
         ]
       : [],
   );

@@ -3,13 +3,14 @@
  */
 
 import { systemOf } from "../../models/registry.ts";
-import { COLLECT_OPERATION } from "../../models/system/run/operation-names.ts";
+import { ALL_REQUESTS, COLLECT_OPERATION, isKindOfRequest } from "../../models/system/run/operation-names.ts";
+import { type Warning, type WarningKind, warning } from "../../models/system/run/warning.ts";
 import { readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
 import { mean, sum } from "../../sim/metrics/sum.ts";
 import { replaysRecording } from "../inputs/system-queries.ts";
 import type { ReplicationResult } from "../replication/replication-result.ts";
-import type { VariantResult } from "../result/result.ts";
+import { mergeReplications, withShare } from "../warnings/merge.ts";
 import { counterSums, sumsByName } from "./aggregate.ts";
 
 /** In a steady run, the two halves of the measured time differ in median latency by at most this fraction. */
@@ -19,19 +20,17 @@ const DRIFT_ERRORS_MIN = 3;
 const DRIFT_COMPLETIONS_MIN = 100;
 /** With more operations than this, the threshold rises so that false warnings are no more likely. */
 const DRIFT_TESTS = 10;
-/** The operation that covers all requests of an application. A single request type is `request NAME`. */
-const ALL_REQUESTS = "request";
 const COLD_BEGINNING = " If the cold starts at the beginning are not of interest, increase warmup.";
 
 /** Returns warnings about conditions that make the results unreliable. */
-export function warningsOf(scenario: AnyScenario, replications: readonly ReplicationResult[]): string[] {
+export function warningsOf(scenario: AnyScenario, replications: readonly ReplicationResult[]): Warning[] {
   const { warmupNanos } = scenario;
-  // A warning about user code counts only if every replication raised it. Otherwise the case was merely rare.
-  const [first, ...others] = replications.map(({ userCodeWarnings = [] }) => userCodeWarnings);
   const shouldBeSteady = replications[0]!.faults === undefined && !replaysRecording(scenario);
   return [
-    ...first!.filter((warning) => others.every((each) => each.includes(warning))),
-    ...(shouldBeSteady ? driftOf(replications[0]!.series, warmupNanos) : []),
+    ...mergeReplications(replications.map(({ warnings }) => warnings)),
+    ...(shouldBeSteady
+      ? mergeReplications(replications.map(({ series }) => driftOf(series, warmupNanos)))
+      : []),
     ...undeliveredOf(replications),
     ...(systemOf(scenario).warnings?.(counterSums(replications)) ?? []),
     ...unfinishedOf(replications),
@@ -44,7 +43,7 @@ export function warningsOf(scenario: AnyScenario, replications: readonly Replica
 function driftOf(
   { intervalNanos, operations, instances }: ReplicationResult["series"],
   warmupNanos: number,
-): string[] {
+): Warning[] {
   const from = Math.ceil(warmupNanos / intervalNanos);
   // With hundreds of operations, a few would exceed a fixed number of standard errors by chance.
   const errorsMin = Math.sqrt(
@@ -66,12 +65,15 @@ function driftOf(
   });
   const allDrift = drifting.some(({ operation }) => operation === ALL_REQUESTS);
   return drifting
-    .filter(({ operation }) => !allDrift || !operation.startsWith(`${ALL_REQUESTS} `))
-    .map(
-      ({ operation, before, after }) =>
+    .filter(({ operation }) => !allDrift || !isKindOfRequest(operation))
+    .map(({ operation, before, after }) =>
+      warning(
+        after > before ? "risingLatency" : "fallingLatency",
+        operation,
         `${operation} did not reach a steady state: its median latency ${after > before ? "rose" : "fell"} from ` +
-        `${readable(TIME, before)} in the first half of the run to ${readable(TIME, after)} in the second.` +
-        (instances !== undefined && after < before ? COLD_BEGINNING : ""),
+          `${readable(TIME, before)} in the first half of the run to ${readable(TIME, after)} in the second.` +
+          (instances !== undefined && after < before ? COLD_BEGINNING : ""),
+      ),
     );
 }
 
@@ -82,62 +84,74 @@ const UNDELIVERED_MIN = 100;
 const UNDELIVERED_SHARE_MIN = 0.1;
 
 /** Warns of lagging consumers. They mostly wait for responses, so no station appears saturated. */
-function undeliveredOf(replications: readonly ReplicationResult[]): string[] {
-  const [pushed, delivered] = ["push", "delivery"].map((name) =>
-    sum(replications.map(({ operations }) => operations.find((each) => each.operation === name)?.count ?? 0)),
-  ) as [number, number];
-  const isBehind = pushed - delivered >= Math.max(UNDELIVERED_MIN, UNDELIVERED_SHARE_MIN * pushed);
-  if (delivered === 0 || !isBehind) return [];
+function undeliveredOf(replications: readonly ReplicationResult[]): Warning[] {
+  const countOf = (name: string, { operations }: ReplicationResult): number =>
+    operations.find(({ operation }) => operation === name)?.count ?? 0;
+  // Each replication is judged alone, because healthy ones would dilute the backlog of another.
+  const lagging = replications.filter((each) => {
+    const [pushed, delivered] = [countOf("push", each), countOf("delivery", each)];
+    return delivered > 0 && pushed - delivered >= Math.max(UNDELIVERED_MIN, UNDELIVERED_SHARE_MIN * pushed);
+  });
+  if (lagging.length === 0) return [];
+  const total = (name: string): string => readableCount(sum(lagging.map((each) => countOf(name, each))));
+  const text = `Consumers fell behind: ${total("push")} messages were pushed and ${total("delivery")} delivered. The delivery latency covers only the delivered messages.`;
   return [
-    `Consumers fell behind: ${readableCount(pushed)} messages were pushed and ${readableCount(delivered)} delivered. The delivery latency covers only the delivered messages.`,
+    withShare(
+      warning("laggingConsumers", "delivery", text),
+      lagging.length,
+      replications.length,
+      "replications",
+    ),
   ];
 }
 
-function unfinishedOf(replications: readonly ReplicationResult[]): string[] {
+function unfinishedOf(replications: readonly ReplicationResult[]): Warning[] {
   const sums = (list: "stuck" | "lost") =>
     sumsByName(
       replications.map((each) =>
         Object.fromEntries(each[list].map(({ operation, count }) => [operation, count])),
       ),
     );
-  const counters = counterSums(replications);
-  // An abort is a regular response, so it does not make the results unreliable.
-  const withoutAborts = (counts: ReadonlyMap<string, number>) =>
-    new Map([...counts].map(([name, count]) => [name, count - (counters.get(`aborted.${name}`) ?? 0)]));
   const ended = (how: "unknown" | "failed") =>
     sumsByName(
-      replications.map(({ operations }) =>
-        Object.fromEntries(operations.map((each) => [each.operation, each[how]])),
+      replications.map(({ operations, counters }) =>
+        Object.fromEntries(
+          operations.map(({ operation, [how]: count }) => {
+            // An abort is a regular response, so it does not make the results unreliable.
+            const aborted = how === "failed" ? (counters[`aborted.${operation}`] ?? 0) : 0;
+            return [operation, Math.max(0, count - aborted)];
+          }),
+        ),
       ),
     );
-  const lines = (counts: ReadonlyMap<string, number>, describe: (amount: string, isOne: boolean) => string) =>
+  const lines = (
+    kind: WarningKind,
+    counts: ReadonlyMap<string, number>,
+    describe: (amount: string, isOne: boolean) => string,
+  ) =>
     [...counts].flatMap(([operation, count]) => {
       // The total for `request` already includes the individual request types.
-      const isCovered = operation.startsWith(`${ALL_REQUESTS} `) && (counts.get(ALL_REQUESTS) ?? 0) > 0;
-      return count <= 0 || isCovered ? [] : [describe(amountOf(count, operation), count === 1)];
+      const isCovered = isKindOfRequest(operation) && (counts.get(ALL_REQUESTS) ?? 0) > 0;
+      return count <= 0 || isCovered
+        ? []
+        : [warning(kind, operation, describe(amountOf(count, operation), count === 1))];
     });
   return [
     ...lines(
+      "stuckOperations",
       sums("stuck"),
       (them) => `${them} had been waiting for a response for more than 1 s when the run ended.`,
     ),
     ...lines(
+      "lostOperations",
       sums("lost"),
       (them, isOne) =>
         `${them} ${isOne ? "was in flight when a fault killed its function" : "were in flight when a fault killed their functions"}.`,
     ),
-    ...lines(ended("unknown"), (them) => `${them} ended without a known result.`),
-    ...lines(withoutAborts(ended("failed")), (them) => `${them} failed.`),
+    ...lines("failureCount", ended("unknown"), (them) => `${them} ended without a known result.`),
+    ...lines("failureCount", ended("failed"), (them) => `${them} failed.`),
   ];
 }
-
-/** Whether a warning of `unfinishedOf` only counts operations that failed or have an unknown outcome. */
-const isFailureCount = (warning: string): boolean =>
-  /^\d[\d,]* [^.:]*(?:\.\S[^.:]*)* (?:failed|ended without a known result)\.$/.test(warning);
-
-/** Returns a variant's warnings, without the failure counts that the summary and the tables already show. */
-export const shownWarnings = ({ warnings }: Pick<VariantResult, "warnings">): string[] =>
-  warnings.filter((warning) => !isFailureCount(warning));
 
 /** Formats a count of operations: `7 appends`, `1 readPrev operation`, `574 calls of writers`. */
 export const amountOf = (count: number, operation: string): string =>

@@ -79,6 +79,17 @@ const run = z.object({
   digest: z.string(),
   main: z.string().exactOptional(),
   warnings: texts.exactOptional(),
+  warningDetails: z
+    .array(
+      z.object({
+        kind: z.string(),
+        subject: z.string(),
+        text: z.string(),
+        summary: z.string().exactOptional(),
+      }),
+    )
+    .readonly()
+    .exactOptional(),
   violated: texts.exactOptional(),
   failures: z
     .array(

@@ -25,6 +25,7 @@ import {
 import type { StartRate } from "../instances/token-bucket.ts";
 import { instanceSections } from "../instances/usage.ts";
 import type { ResultSections } from "../system/run/result-sections.ts";
+import { type Warning, warning } from "../system/run/warning.ts";
 import { type BaselineConfig, type LambdaConfig, methodsOf } from "./config.ts";
 import { blackBoxCosts, costsOf, httpCosts } from "./costs.ts";
 import { type ProxyState, proxy } from "./proxy.ts";
@@ -137,19 +138,23 @@ function slowedTo(costs: CostModel<ApplicationMessage>, cores = 1): CostModel<Ap
 }
 
 /** Names the limits that caused failed or late calls. No station's utilization shows them. */
-export function throttlingWarnings(counters: ReadonlyMap<string, number>): string[] {
+export function throttlingWarnings(counters: ReadonlyMap<string, number>): Warning[] {
   return [...concurrencyWarnings(counters), ...instanceWarnings(counters)];
 }
 
-function instanceWarnings(counters: ReadonlyMap<string, number>): string[] {
+function instanceWarnings(counters: ReadonlyMap<string, number>): Warning[] {
   const throttled = counters.get("proxy.noInstance") ?? 0;
   if (throttled === 0) return [];
   return [
-    `Lambda throttled ${throttled} calls because a function had reached maxInstances or the scaling rate of 1,000 new instances per 10 s. With instances.overflow: queue, such calls wait instead.`,
+    warning(
+      "instanceLimit",
+      "",
+      `Lambda throttled ${throttled} calls because a function had reached maxInstances or the scaling rate of 1,000 new instances per 10 s. With instances.overflow: queue, such calls wait instead.`,
+    ),
   ];
 }
 
-function concurrencyWarnings(counters: ReadonlyMap<string, number>): string[] {
+function concurrencyWarnings(counters: ReadonlyMap<string, number>): Warning[] {
   const rejected = counters.get("proxy.throttled") ?? 0;
   const retries = counters.get("proxy.asyncRetry") ?? 0;
   const effects = [
@@ -158,6 +163,10 @@ function concurrencyWarnings(counters: ReadonlyMap<string, number>): string[] {
   ];
   if (effects.length === 0) return [];
   return [
-    `Lambda reached its concurrency limit and ${effects.join(" and ")}. All functions share the limit, including those that wait for a nested call. lambda.concurrency sets it.`,
+    warning(
+      "concurrencyLimit",
+      "",
+      `Lambda reached its concurrency limit and ${effects.join(" and ")}. All functions share the limit, including those that wait for a nested call. lambda.concurrency sets it.`,
+    ),
   ];
 }

@@ -10,6 +10,7 @@ import {
 } from "../applications/hosting/system.ts";
 import { dynamodbLimit } from "../applications/hosting/throttled-keys.ts";
 import { callTimeoutWarnings } from "../applications/hosting/warnings.ts";
+import { type Warning, warning } from "../system/run/warning.ts";
 import type { FuzzTarget, Scaling, UntimedFault } from "../system/system.ts";
 import { COSTS } from "./deployment/costs.ts";
 import { RUNTIME_PHASES } from "./deployment/phases.ts";
@@ -54,11 +55,17 @@ export function methodsCrashedBy({ application }: ApplicationScenario, { crash }
 }
 
 /** Warns about engines that aborted without a fault, as the released code does in some situations. */
-export function engineAborts(counters: ReadonlyMap<string, number>): string[] {
+export function engineAborts(counters: ReadonlyMap<string, number>): Warning[] {
   return Object.entries(CRASH_CAUSES).flatMap(([cause, text]) => {
     const count = counters.get(crashCounter(cause as CrashCause)) ?? 0;
     if (count === 0) return [];
-    return [`An engine aborted ${count === 1 ? "once" : `${count} times`} because ${text}.`];
+    return [
+      warning(
+        "engineAbort",
+        cause,
+        `An engine aborted ${count === 1 ? "once" : `${count} times`} because ${text}.`,
+      ),
+    ];
   });
 }
 

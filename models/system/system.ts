@@ -24,6 +24,7 @@ import type { PoolTraits } from "./resource-pools.ts";
 import type { BrokenAssumption } from "./run/fault-budget.ts";
 import type { OfferedLoad } from "./run/offered-load.ts";
 import type { Running, RunOptions } from "./run/running.ts";
+import type { Warning } from "./run/warning.ts";
 import type { Scenario, SettingValues } from "./scenario.ts";
 import type { Settings } from "./settings.ts";
 
@@ -82,8 +83,8 @@ export interface System<S extends Scenario = Scenario, C extends Case = Case> {
   scalingSteps?(scenario: S, station: string | undefined): readonly ScalingStep[];
   /** Returns the reconfigurations that an operator requests. Results treat them like faults. */
   reconfigurations?(scenario: S): readonly { readonly atNanos: Nanos }[];
-  /** Returns warnings about a variant, given its counters summed over all replications. */
-  warnings?(counters: ReadonlyMap<string, number>): readonly string[];
+  /** Returns warnings about a variant, given its counters summed over all replications. @internal */
+  warnings?(counters: ReadonlyMap<string, number>): readonly Warning[];
   /** Names a limit that rejected calls, given the same counters. Rejected calls saturate no station or pool. */
   rejectingLimit?(counters: ReadonlyMap<string, number>): string | undefined;
   /** Names a store's limit that made calls back off, given the counters of one replication. */

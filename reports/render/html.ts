@@ -1,7 +1,8 @@
 /** Renders a run's report as a self-contained HTML page with tables and interactive charts. */
 
 import type { ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
-import { shownWarnings } from "../../experiments/run/warnings.ts";
+import { shownWarnings } from "../../experiments/warnings/stored.ts";
+import { textsOf } from "../../models/system/run/warning.ts";
 import { counted } from "../../sim/counts.ts";
 import { comparisonCharts, variantCharts } from "../charts/all.ts";
 import type { Chart } from "../charts/common/chart.ts";
@@ -174,7 +175,7 @@ function sharesOperations({ workloads = [] }: VariantResult): boolean {
 const warningsList = (variant: VariantResult): string =>
   card(
     "Warnings",
-    shownWarnings(variant)
+    textsOf(shownWarnings(variant))
       .map((warning) => `<p class="bad">${escaped(warning)}</p>`)
       .join(""),
   );

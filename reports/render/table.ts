@@ -2,7 +2,7 @@
 
 import pc from "picocolors";
 import type { ScenarioResult, VariantResult } from "../../experiments/result/result.ts";
-import { shownWarnings } from "../../experiments/run/warnings.ts";
+import { shownWarnings } from "../../experiments/warnings/stored.ts";
 import { showable } from "../../scenarios/format/characters.ts";
 import { counted } from "../../sim/counts.ts";
 import { comparedCostsTable, costsTable } from "../documents/faults/cost-tables.ts";
@@ -186,7 +186,7 @@ function failures(result: ScenarioResult, details: boolean, colours: Colours): s
           paragraph(`${invariant} violated ${times}${where}: ${rule}. ${first}: ${message}`),
         );
       }),
-      ...shownWarnings(variant).map((warning) => colours.yellow(paragraph(`warning${where}: ${warning}`))),
+      ...shownWarnings(variant).map(({ text }) => colours.yellow(paragraph(`warning${where}: ${text}`))),
     ];
   });
   const shown = details ? lines : lines.slice(0, FAILURES_SHOWN_MAX);

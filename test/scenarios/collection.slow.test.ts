@@ -42,11 +42,7 @@ test.each([
   ["workflows", TRAVEL, ["collection.workflows=on", "collection.collectors=3"]],
 ])("collection shrinks the log of %s, and fails no request", (_, common, own) => {
   const result = run([...common, ...own]);
-  expect([result.violations, result.userCodeWarnings, operationOf(result, "request").failed]).toEqual([
-    [],
-    [],
-    0,
-  ]);
+  expect([result.violations, result.warnings, operationOf(result, "request").failed]).toEqual([[], [], 0]);
   expect(finalSize(result)).toBeLessThan(finalSize(run([...common, "collection.objects=off"])) / 2);
 });
 
@@ -91,8 +87,8 @@ test("checked mode has the same digest", () => {
 });
 
 test("a run warns if the records of a library that is not collected block the trim", () => {
-  expect(run([...TRAVEL, "duration=500ms"]).userCodeWarnings).toEqual([
-    expect.stringMatching(/could not trim past a record/),
+  expect(run([...TRAVEL, "duration=500ms"]).warnings).toMatchObject([
+    { kind: "uncollectedRecord", text: expect.stringMatching(/could not trim past a record/) },
   ]);
 });
 

@@ -8,6 +8,7 @@ import type { ReplicationResult } from "../../experiments/replication/replicatio
 import { unfiredFaultWarnings } from "../../experiments/run/fault-warnings.ts";
 import { runtimePool } from "../../models/applications/hosting/start.ts";
 import { NIGHTCORE_DEFAULTS, RELEASED } from "../../models/nightcore/protocol/config.ts";
+import { textsOf } from "../../models/system/run/warning.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import type { RuntimeScenario } from "../../scenarios/systems/runtime/scenario.ts";
@@ -350,7 +351,7 @@ describe("a run of an application", () => {
     const scenario = load(GUESTS, [...set, "faults=[{at: 10ms, crash: any running worker}]"]);
     const replication = run(scenario);
     expect(replication.faults!.periods).toEqual([]);
-    expect(unfiredFaultWarnings(scenario, [replication])).toEqual([
+    expect(textsOf(unfiredFaultWarnings(scenario, [replication]))).toEqual([
       expect.stringContaining('"crash any running worker" at 10ms never fired'),
     ]);
     const found = run(load(GUESTS, ["faults=[{at: 10ms, crash: gateway}]"]));

@@ -6,6 +6,7 @@ import { TAG_ALL } from "../../boki/protocol/identifiers.ts";
 import type { CollectionSettings } from "../../functions/collection-settings.ts";
 import { COLLECT_PROGRAM, type RoleMemory, rolesOf } from "../../libraries/collection/round.ts";
 import { COLLECT_OPERATION } from "../../system/run/operation-names.ts";
+import { type Warning, warning } from "../../system/run/warning.ts";
 import { clientsOf } from "../client/control.ts";
 import type { ClientsConfig } from "../deployment.ts";
 import { addBackgroundFunction, type CalledApplication } from "./background-function.ts";
@@ -40,7 +41,7 @@ export function withCollectors(
 }
 
 /** Returns a warning for each kind of record that keeps the log from being trimmed, and that no collector can replace. */
-export function blockedTrims(simulation: Simulation): string[] {
+export function blockedTrims(simulation: Simulation): Warning[] {
   const memories = clientsOf(simulation).flatMap(
     ([, { memory }]) => (memory as RoleMemory | undefined) ?? [],
   );
@@ -48,13 +49,16 @@ export function blockedTrims(simulation: Simulation): string[] {
     .flatMap(({ streams }) => [...(streams?.values() ?? [])])
     .find((each) => each.isTooLarge);
   const tag = memories.find(({ role }) => role === "controller")?.blockingTag;
-  const reasons = [
-    large &&
-      `the object "${large.name}", whose checkpoint does not fit in a record. Split the object, or raise boki.appendSizeLimit`,
-    tag !== undefined &&
-      `a record with ${tag === TAG_ALL ? "no tag" : `the tag ${tag}`}, which no collected library wrote. The application must trim its own tags and vacuum its queues, and collection must be on for each library that it uses`,
-  ];
-  return reasons.flatMap((reason) =>
-    reason ? `At the end of the run, garbage collection could not trim past ${reason}.` : [],
-  );
+  const blocked = "At the end of the run, garbage collection could not trim past";
+  const warnings: Warning[] = [];
+  if (large !== undefined) {
+    const text = `${blocked} the object "${large.name}", whose checkpoint does not fit in a record. Split the object, or raise boki.appendSizeLimit.`;
+    warnings.push(warning("oversizedCheckpoint", large.name, text));
+  }
+  if (tag !== undefined) {
+    const text = `${blocked} a record with ${tag === TAG_ALL ? "no tag" : `the tag ${tag}`}, which no collected library wrote. The application must trim its own tags and vacuum its queues, and collection must be on for each library that it uses.`;
+    // The tag is only that of the oldest such record, which depends on the seed.
+    warnings.push(warning("uncollectedRecord", "", text));
+  }
+  return warnings;
 }

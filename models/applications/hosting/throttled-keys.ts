@@ -6,6 +6,7 @@ import type { DynamodbState } from "../../stores/dynamodb.ts";
 import { perSecondOf } from "../../stores/throttling.ts";
 import type { PoolTraits } from "../../system/resource-pools.ts";
 import { backoffCounter, programCallCounter } from "../../system/run/wait-counters.ts";
+import { type Warning, warning } from "../../system/run/warning.ts";
 import type { ThrottlingLimit } from "../../system/system.ts";
 import type { Application, Code } from "../application.ts";
 import { connectionPoolName } from "../resource-pools.ts";
@@ -15,7 +16,7 @@ import type { ApplicationScenario } from "./scenario.ts";
 export function throttledKeys(
   simulation: Pick<Simulation, "processes" | "stateOf">,
   { stores }: Pick<Application, "stores">,
-): string[] {
+): Warning[] {
   return stores.flatMap(({ name, kind }) => {
     if (kind !== "dynamodb") return [];
     const { address, up } = simulation.processes.find((each) => each.name === `store-${name}`)!;
@@ -25,9 +26,18 @@ export function throttledKeys(
       const { table, key, access } = limit;
       const rate = `${perSecondOf(limit).toLocaleString("en-US")} ${access} per second`;
       const cause = `the table "${table}" of "${name}", which exceeded ${rate}. The SDK retries such requests with backoff.`;
+      const subject = `${access} of ${name}/${table}`;
       return key === undefined
-        ? `DynamoDB throttled ${cause} The limit is that of a new on-demand table (cluster.dynamodbTableLimits).`
-        : `DynamoDB throttled the key "${key}" in ${cause} Spread them over more keys.`;
+        ? warning(
+            "throttledTable",
+            subject,
+            `DynamoDB throttled ${cause} The limit is that of a new on-demand table (cluster.dynamodbTableLimits).`,
+          )
+        : warning(
+            "throttledKey",
+            `${subject}/${key}`,
+            `DynamoDB throttled the key "${key}" in ${cause} Spread them over more keys.`,
+          );
     });
   });
 }

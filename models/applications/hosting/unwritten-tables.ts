@@ -9,6 +9,7 @@ import { isMadeUp } from "../../libraries/workflows/items.ts";
 import type { DynamodbState } from "../../stores/dynamodb.ts";
 import type { Item } from "../../stores/items.ts";
 import type { MongodbState } from "../../stores/mongodb.ts";
+import { type Warning, warning } from "../../system/run/warning.ts";
 import { guess } from "../../system/user-code/suggestion.ts";
 import type { Application } from "../application.ts";
 
@@ -23,7 +24,7 @@ interface Tables {
 export function tablesNeverWritten(
   simulation: Pick<Simulation, "processes" | "stateOf">,
   { stores }: Pick<Application, "stores">,
-): string[] {
+): Warning[] {
   return stores.flatMap(({ name, kind }) => {
     if (kind !== "dynamodb" && kind !== "mongodb") return [];
     const { address, boots, up } = simulation.processes.find((each) => each.name === `store-${name}`)!;
@@ -34,9 +35,12 @@ export function tablesNeverWritten(
       kind === "dynamodb" ? tablesOf(state as DynamodbState) : collectionsOf(state as MongodbState);
     return read
       .filter((table) => !written.includes(table))
-      .map(
-        (table) =>
+      .map((table) =>
+        warning(
+          "unwrittenTable",
+          `${name}/${table}`,
           `Functions read the ${noun} "${table}" of "${name}", but nothing was ever written to it${guess(table, written) || "."}`,
+        ),
       );
   });
 }

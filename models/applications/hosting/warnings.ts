@@ -1,14 +1,19 @@
 /** Warnings about the results of an application, on every runtime. */
 
+import { type Warning, warning } from "../../system/run/warning.ts";
 import type { Application } from "../application.ts";
 
 /** Names the one timeout that applies without being written in a step or a workload. */
-export function callTimeoutWarnings(counters: ReadonlyMap<string, number>): string[] {
+export function callTimeoutWarnings(counters: ReadonlyMap<string, number>): Warning[] {
   // A call from a web server or a consumer times out there and at the gateway.
   const calls = Math.max(counters.get("frontEnd.callTimeout") ?? 0, counters.get("gateway.timeout") ?? 0);
   if (calls === 0) return [];
   return [
-    `nightcore.callTimeout expired for ${calls} ${calls === 1 ? "call" : "calls"}. An abandoned call keeps running if it has started. Set nightcore.callTimeout to 0s for no timeout.`,
+    warning(
+      "callTimeout",
+      "",
+      `nightcore.callTimeout expired for ${calls} ${calls === 1 ? "call" : "calls"}. An abandoned call keeps running if it has started. Set nightcore.callTimeout to 0s for no timeout.`,
+    ),
   ];
 }
 

@@ -8,6 +8,7 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { describeWait } from "../../system/fuzz/settling.ts";
 import type { ProgressReport, RequestKindStatus, Stall } from "../../system/run/progress.ts";
+import { warning } from "../../system/run/warning.ts";
 import { awaitedRequests, sendProbe } from "../client/control.ts";
 import { declaredMeasures, requestKinds } from "../hosting/measured-operations.ts";
 import { hasRestarter, RESTART_OPERATION } from "../hosting/restarter.ts";
@@ -61,7 +62,16 @@ export function checkProgress(
   return {
     stall,
     requests: open.map((each) => ({ ...each, hasSucceeded: successesOf(simulation, each.kind) > 0 })),
-    warnings: isOn && !heals ? ["Progress was not checked, because a fault never ends. Set `heal`."] : [],
+    warnings:
+      isOn && !heals
+        ? [
+            warning(
+              "uncheckedProgress",
+              "",
+              "Progress was not checked, because a fault never ends. Set `heal`.",
+            ),
+          ]
+        : [],
   };
 }
 

@@ -5,6 +5,7 @@ import { type Nanos, SECOND } from "../../../sim/units.ts";
 import type { AnyDefinition } from "../definition.ts";
 import { describeWait, pendingIn, settle, staysSettled } from "../fuzz/settling.ts";
 import { predicatesOf } from "../invariant-forms.ts";
+import { type Warning, warning } from "../run/warning.ts";
 import { HAS_SETTLED } from "./checker.ts";
 import type { SystemDeployment } from "./deployment.ts";
 
@@ -43,7 +44,7 @@ export function settleRun(
   { simulation, stopLoad, unsettled }: SystemDeployment,
   quietNanos: Nanos,
   periods: readonly FaultPeriod[],
-): string[] {
+): Warning[] {
   const { nowNanos: endNanos, events } = simulation;
   const heals = Number.isFinite(quietNanos);
   const waitNanos = heals ? Math.max(0, quietNanos - endNanos) : 0;
@@ -64,9 +65,12 @@ export function settleRun(
   const conditions = unsettled();
   if (simulation.nowNanos >= quietNanos) {
     const wait = describeWait(simulation.nowNanos - quietNanos);
-    return conditions.includes(HAS_SETTLED) ? [`${HAS_SETTLED} was still false ${wait}.`] : [];
+    return conditions.includes(HAS_SETTLED)
+      ? [warning("unsettled", "", `${HAS_SETTLED} was still false ${wait}.`)]
+      : [];
   }
-  return conditions.length === 0
-    ? []
-    : [`Liveness is undecided, because a fault had not ended. Still false: ${conditions.join(", ")}.`];
+  if (conditions.length === 0) return [];
+  const names = conditions.join(", ");
+  const text = `Liveness is undecided, because a fault had not ended. Still false: ${names}.`;
+  return [warning("undecidedLiveness", names, text)];
 }

@@ -1,5 +1,6 @@
 /** Finds the decisions of a design that a run never calls, and therefore does not test. */
 
+import { type Warning, warning } from "../run/warning.ts";
 import { type Designed, type DesignTarget, designOf } from "./designs.ts";
 import { callsOf, decisionsIn } from "./guard.ts";
 
@@ -15,10 +16,13 @@ export const uncalledDecisionWarnings = (
   subject: Designed,
   { decisions = [] }: DesignTarget,
   called: readonly string[],
-): string[] =>
+): Warning[] =>
   decisionsIn(designOf(subject))
     .filter((name) => decisions.includes(name) && !called.includes(name))
-    .map(
-      (name) =>
+    .map((name) =>
+      warning(
+        "uncalledDecision",
+        name,
         `The decision ${name} of the design "${subject.design}" was never called, so this result does not test it.`,
+      ),
     );

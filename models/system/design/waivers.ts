@@ -25,5 +25,3 @@ export function designCaveats(subject: Designed, target: DesignTarget): string[]
       : [`${design} has decisions that ${target.name} does not use: ${unused.join(", ")}.`]),
   ];
 }
-
-export const isDesignCaveat = (sentence: string): boolean => sentence.startsWith('The design "');

@@ -1,6 +1,7 @@
 /** The check that a deployment still serves its clients after a run (docs/guides/fuzzing.md, "Progress"). */
 
 import type { Nanos } from "../../../sim/units.ts";
+import type { Warning } from "./warning.ts";
 
 /** A lack of progress is reported as a violation with this name and rule. */
 export const PROGRESS = "progress";
@@ -45,5 +46,5 @@ export interface ProgressReport {
   /** The first lack of progress, if any. */
   readonly stall: Stall | undefined;
   readonly requests: readonly RequestKindStatus[];
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Warning[];
 }

@@ -10,6 +10,7 @@ import type { BackgroundWork } from "./background-work.ts";
 import type { DescribeCall } from "./call-messages.ts";
 import type { ProgramInProgress, ProgressReport } from "./progress.ts";
 import type { ResultSections } from "./result-sections.ts";
+import type { Warning } from "./warning.ts";
 
 export interface RunOptions {
   readonly seed: number;
@@ -38,9 +39,9 @@ export interface Running {
   readonly invariants?: InvariantMonitor | undefined;
   /**
    * Called after the measurement and before the final checks. Stops the load, continues the simulation until
-   * the system has settled, and returns warnings.
+   * the system has settled, and returns warnings. @internal
    */
-  settle?(periods: readonly FaultPeriod[]): readonly string[];
+  settle?(periods: readonly FaultPeriod[]): readonly Warning[];
   /** Called after the measurement. Stops the clients from beginning new operations. */
   stopLoad?(): void;
   readonly sections?: ResultSections;
@@ -82,6 +83,6 @@ export interface Running {
   finalCounts?(): ReadonlyMap<string, number>;
   /** Called at the end of a run that did not recover from a fault. Returns the reason and the remedy, if known. */
   diagnose?(): string | undefined;
-  /** Called at the end of the run. Returns a sentence for each likely error in the user's function code. */
-  userCodeWarnings?(): readonly string[];
+  /** Called at the end of the run. Warns of each likely error in the user's function code. @internal */
+  userCodeWarnings?(): readonly Warning[];
 }

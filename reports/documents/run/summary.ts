@@ -6,8 +6,8 @@ import {
   VALIDATED_UTILISATION_MAX,
 } from "../../../experiments/bottlenecks/validated-load.ts";
 import type { ScenarioResult, VariantResult } from "../../../experiments/result/result.ts";
-import { unfiredFaultIn } from "../../../experiments/run/fault-warnings.ts";
 import { assess, healthOf, isOverloaded } from "../../../experiments/run/health.ts";
+import { warningsIn } from "../../../experiments/warnings/stored.ts";
 import { expectationCaveats, failureSentences, failuresOf, MISSING_SHARE_MAX } from "../failure-rates.ts";
 import { factsOf, faultSentences, untouchedFaults } from "../faults/fault-summary.ts";
 import { describedFaults, findingSentences } from "../findings.ts";
@@ -53,7 +53,7 @@ export function verdictOf(
 export function qualificationsOf(variants: readonly VariantResult[]): string[] {
   const expectations = variants.flatMap((variant) => variant.expectations);
   const [unfired, ...moreUnfired] = new Set(
-    variants.flatMap(({ warnings }) => warnings.flatMap((warning) => unfiredFaultIn(warning) ?? [])),
+    variants.flatMap(warningsIn).flatMap(({ kind, summary }) => (kind === "unfiredFault" ? summary! : [])),
   );
   return [
     expectations.some(({ missingShare = 0 }) => missingShare > MISSING_SHARE_MAX) &&

@@ -8,6 +8,7 @@ import { missingShare } from "../../../experiments/run/failures.ts";
 import { isLoadBacklog } from "../../../experiments/run/health.ts";
 import { jointName } from "../../../experiments/run/operation-order.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
+import { warningsIn } from "../../../experiments/warnings/stored.ts";
 import { BASELINE_METRICS, isLatencyMetric, type Metric } from "../../../scenarios/format/metrics.ts";
 import { counted } from "../../../sim/counts.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
@@ -166,7 +167,7 @@ export function verdicts(result: ComparisonResult): string[] {
   const assessed = result.variants.map((each) => ({
     findings: each.findings ?? [],
     failures: failuresIn(each),
-    warnings: each.warnings ?? [],
+    warnings: warningsIn(each),
     where: ` with "${each.variant}"`,
   }));
   const { before, after } = studyFindings(assessed, result.metric.metric);

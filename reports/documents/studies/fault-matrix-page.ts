@@ -1,9 +1,10 @@
 /** The parts of a fault matrix's page: the heat map, and the timeline and command of each cell. */
 
-import { distinctWarnings } from "../../../experiments/compare/caveats.ts";
 import { type ChosenMetric, faultCells, worstFirst } from "../../../experiments/sweep/fault-cells.ts";
 import { runsAt } from "../../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
+import { distinctWarnings } from "../../../experiments/warnings/merge.ts";
+import { textsOf } from "../../../models/system/run/warning.ts";
 import type { Chart } from "../../charts/common/chart.ts";
 import { runOverTime } from "../../charts/over-time.ts";
 import { drawMatrix } from "../../figures/draw/matrix.ts";
@@ -43,7 +44,7 @@ export function cellSections(result: SweepResult, chosen: ChosenMetric | undefin
         [{ findings: findingsAt(point), where: "" }],
         ["notRecovered", "outage", "backlog", "asyncFailures"],
       ),
-      ...distinctWarnings(runsAt(point)),
+      ...textsOf(distinctWarnings(runsAt(point))),
     ];
     const lines = cellLines(cell, chosen).filter((each) => each !== "" && each !== "–");
     return `<details class="variant" id="${anchorOf(result, cell)}">

@@ -1,6 +1,5 @@
 /** The sentences and tables of a fault matrix. */
 
-import { distinctWarnings } from "../../../experiments/compare/caveats.ts";
 import { assess, type Finding } from "../../../experiments/run/health.ts";
 import { jointName } from "../../../experiments/run/operation-order.ts";
 import {
@@ -14,6 +13,7 @@ import { MATRIX_KINDS } from "../../../experiments/sweep/fault-kinds.ts";
 import { measuredAt, runsAt } from "../../../experiments/sweep/question.ts";
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepRun } from "../../../experiments/sweep/sweep-types.ts";
+import { distinctWarnings } from "../../../experiments/warnings/merge.ts";
 import type { Metric } from "../../../scenarios/format/metrics.ts";
 import { groupBy } from "../../../sim/structures/group-by.ts";
 import { formatDuration, listed, nanosUnit, onOneLine } from "../../render/format.ts";

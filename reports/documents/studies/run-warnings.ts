@@ -1,33 +1,33 @@
 /** Presents the warnings that a comparison or a sweep kept from its runs. */
 
-import { warningKey } from "../../../experiments/compare/caveats.ts";
-import { isDesignCaveat } from "../../../models/system/design/waivers.ts";
-import { groupBy } from "../../../sim/structures/group-by.ts";
+import { groupWarnings, type Raised } from "../../../experiments/warnings/merge.ts";
+import { textsOf, type Warning } from "../../../models/system/run/warning.ts";
 
 const SENTENCES_MAX = 6;
 
 /**
  * Returns one sentence for each warning, with the figures of the first variant or point that has it. `where` is a
- * phrase such as ` with "small"`. Warnings that mention the reported operation come first.
+ * phrase such as ` with "small"`. Warnings whose subject names the reported operation come first.
  */
 export function warningSentences(
-  all: readonly { readonly warnings: readonly string[]; readonly where: string }[],
+  all: readonly { readonly warnings: readonly Warning[]; readonly where: string }[],
   operation: string,
 ): string[] {
   // A waived invariant is never left out, and its sentence already names the design.
-  const ofDesigns = new Set(all.flatMap(({ warnings }) => warnings.filter(isDesignCaveat)));
-  const raised = all.flatMap(({ warnings, where }) =>
-    warnings.filter((each) => !ofDesigns.has(each)).map((warning) => ({ warning, where })),
-  );
-  const relevance = (warning: string): number => Number(warning.includes(operation));
-  raised.sort((a, b) => relevance(b.warning) - relevance(a.warning));
-  const sentences = [...groupBy(raised, ({ warning }) => warningKey(warning)).values()].map((alike) => {
-    const { warning, where } = alike[0]!;
+  const isOfDesign = ({ kind }: Warning): boolean => kind === "design";
+  const ofDesigns = new Set(all.flatMap(({ warnings }) => textsOf(warnings.filter(isOfDesign))));
+  const groups = groupWarnings(all.map(({ warnings }) => warnings.filter((each) => !isOfDesign(each))));
+  const relevance = ([first]: readonly Raised[]): number =>
+    Number(first!.warning.subject.includes(operation));
+  groups.sort((a, b) => relevance(b) - relevance(a));
+  const sentences = groups.map((alike) => {
+    const { text } = alike[0]!.warning;
+    const whereOf = (i: number): string => all[alike[i]!.index]!.where;
     const isEverywhere = alike.length === all.length;
-    if (isEverywhere && alike.every((each) => each.warning === warning)) return `Warning: ${warning}`;
+    if (isEverywhere && alike.every(({ warning }) => warning.text === text)) return `Warning: ${text}`;
     const more = alike.length - 1;
-    const others = more === 1 ? alike[1]!.where : ` in ${isEverywhere ? "all others" : `${more} others`}`;
-    return `Warning${where}${more === 0 ? "" : ` (and similarly${others})`}: ${warning}`;
+    const others = more === 1 ? whereOf(1) : ` in ${isEverywhere ? "all others" : `${more} others`}`;
+    return `Warning${whereOf(0)}${more === 0 ? "" : ` (and similarly${others})`}: ${text}`;
   });
   const more = sentences.length - SENTENCES_MAX;
   return [

@@ -1,7 +1,7 @@
 /** The terminal report of a sweep. */
 
 import pc from "picocolors";
-import { distinctWarnings, intervalWarnings } from "../../../experiments/compare/caveats.ts";
+import { intervalWarnings } from "../../../experiments/compare/caveats.ts";
 import { shortRunWarnings } from "../../../experiments/run/sample-warnings.ts";
 import { effectsOf } from "../../../experiments/sweep/effects.ts";
 import { faultCells, isHarmful, worstFirst } from "../../../experiments/sweep/fault-cells.ts";
@@ -15,6 +15,7 @@ import {
 import type { SweepResult } from "../../../experiments/sweep/result.ts";
 import type { SweepPoint, SweepRun } from "../../../experiments/sweep/sweep-types.ts";
 import { hasVariantFactor, VARIANT_FACTOR } from "../../../experiments/sweep/variant-factor.ts";
+import { distinctWarnings } from "../../../experiments/warnings/merge.ts";
 import { isLatencyMetric, shownWithDeadline } from "../../../scenarios/format/metrics.ts";
 import { counted, countedPlain } from "../../../sim/counts.ts";
 import { labelsOf } from "../../charts/common/setting-words.ts";

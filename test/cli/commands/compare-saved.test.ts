@@ -70,7 +70,8 @@ test("two saved results give the same figures as a comparison of the two variant
     seeds,
     precise,
     variants: variants.map(
-      ({ variant, file, code, settings, variedSettings, warnings, timeline, ...rest }) => rest,
+      ({ variant, file, code, settings, variedSettings, warnings, warningDetails, timeline, ...rest }) =>
+        rest,
     ),
   });
   const property = fc.asyncProperty(study, async ({ seed, count, arrival, faults, metric }) => {

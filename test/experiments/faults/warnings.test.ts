@@ -3,12 +3,13 @@
 import { describe, expect, test } from "vitest";
 import { runReplication } from "../../../experiments/replication/replication.ts";
 import { unfiredFaultWarnings } from "../../../experiments/run/fault-warnings.ts";
+import { textsOf } from "../../../models/system/run/warning.ts";
 import { loadAny } from "../../../scenarios/systems/load.ts";
 
 function run(text: string, seeds = [1]) {
   const scenario = loadAny(`name: t\nwarmup: 20ms\n${text}`, "t.yaml", { set: [] });
   const replications = seeds.map((seed) => runReplication({ scenario, seed, replication: 0, mode: "fast" }));
-  return { replications, warnings: unfiredFaultWarnings(scenario, replications) };
+  return { replications, warnings: textsOf(unfiredFaultWarnings(scenario, replications)) };
 }
 
 const LOAD = "workload: [{ name: w, arrival: { constantRate: { rate: 200/s } } }]";

@@ -340,8 +340,8 @@ test("the check changes no measurement, and `run` makes it only on request", () 
     operations: measured.operations,
   });
   expect(resultWith("heal: 1s\nprogressWithin: off").violations).toEqual([]);
-  expect(resultWith("progressWithin: 2s").userCodeWarnings).toEqual([
-    expect.stringContaining("a fault never ends"),
+  expect(resultWith("progressWithin: 2s").warnings).toMatchObject([
+    { kind: "uncheckedProgress", text: expect.stringContaining("a fault never ends") },
   ]);
 });
 

@@ -7,6 +7,7 @@ import { throttledKeys } from "../../../models/applications/hosting/throttled-ke
 import { ask } from "../../../models/functions/requests.ts";
 import { THROTTLED } from "../../../models/functions/throttled-retries.ts";
 import { dynamodb } from "../../../models/stores/dynamodb.ts";
+import { textsOf } from "../../../models/system/run/warning.ts";
 import { MILLISECOND, SECOND } from "../../../sim/units.ts";
 
 /** Executes each burst at one instant. Returns the number of requests that each got through, and the warnings. */
@@ -28,7 +29,10 @@ function execute(bursts, hasTableLimits, startMillis) {
     return replies.filter((value) => value !== THROTTLED).length;
   });
   const simulation = { processes: [{ name: "store-data", up: true }], stateOf: () => state };
-  return { admitted, warnings: throttledKeys(simulation, { stores: [{ name: "data", kind: "dynamodb" }] }) };
+  return {
+    admitted,
+    warnings: textsOf(throttledKeys(simulation, { stores: [{ name: "data", kind: "dynamodb" }] })),
+  };
 }
 
 test("each limit admits what a bucket of one second would, whenever the load begins, and is named if it ran out", () => {

@@ -230,10 +230,10 @@ describe("run", () => {
   test("waits for a fault that outlasts the run, and only warns if the fault never ends", () => {
     const paused = (length) =>
       run({ invariants: { applied } }, `check: on\nfaults: [{ at: 80ms, ${length} pause: server-1 }]`);
-    expect(paused("for: 5s,")).toMatchObject({ violations: [], userCodeWarnings: [] });
+    expect(paused("for: 5s,")).toMatchObject({ violations: [], warnings: [] });
     expect(paused("")).toMatchObject({
       violations: [],
-      userCodeWarnings: [expect.stringContaining("applied")],
+      warnings: [{ kind: "undecidedLiveness", text: expect.stringContaining("applied") }],
     });
   });
 });

@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { distinctWarnings } from "../../../experiments/compare/caveats.ts";
+import { distinctWarnings } from "../../../experiments/warnings/merge.ts";
+import { textsOf } from "../../../models/system/run/warning.ts";
 import { comparedValues } from "../../../reports/charts/compared-values.ts";
 import { renderComparison, verdicts } from "../../../reports/documents/studies/comparison.ts";
 import { writeComparison } from "../../../reports/documents/studies/comparison-page.ts";
@@ -35,12 +36,12 @@ test("the chart marks a variant that lost requests, and its title does not rank 
   expect(chart.title).not.toContain("lower");
 });
 
-test("a warning that differs only in its figures appears once for all runs and variants", () => {
+test("an old result's warning that differs only in its figures appears once for all runs and variants", () => {
   const runs = [
     { warnings: ["1 append was in flight for 990 ms.", "call w1 drifted."] },
     { warnings: ["1,200 appends were in flight for 1.2 s.", "call w2 drifted."] },
   ];
-  const warnings = distinctWarnings(runs);
+  const warnings = textsOf(distinctWarnings(runs));
   expect(warnings).toHaveLength(3);
   const result = comparisonOf({ mean: -0.23, low: -0.27, high: -0.19 });
   const shown = verdicts({ ...result, variants: result.variants.map((each) => ({ ...each, warnings })) });

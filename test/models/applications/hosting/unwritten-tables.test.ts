@@ -5,6 +5,7 @@ import { runScenario } from "../../../../experiments/run/run.ts";
 import { tablesNeverWritten } from "../../../../models/applications/hosting/unwritten-tables.ts";
 import { executeOnTables, tablesWith, type Update } from "../../../../models/stores/items.ts";
 import { executeCommand, noData } from "../../../../models/stores/mongodb-data.ts";
+import { textsOf } from "../../../../models/system/run/warning.ts";
 import { loadAny } from "../../../../scenarios/systems/load.ts";
 
 type Simulated = Parameters<typeof tablesNeverWritten>[0];
@@ -14,7 +15,7 @@ function said(kind: "dynamodb" | "mongodb", state: unknown, boots = 1): string[]
     { name: "store-data", address: 0, boots, up: state !== undefined },
   ] as unknown as Simulated["processes"];
   const stores = [{ name: "data", kind }] as unknown as Parameters<typeof tablesNeverWritten>[1]["stores"];
-  return tablesNeverWritten({ processes, stateOf: () => state }, { stores });
+  return textsOf(tablesNeverWritten({ processes, stateOf: () => state }, { stores }));
 }
 
 function tables(read: readonly string[], ...updates: readonly Update[]) {
