@@ -100,5 +100,5 @@ function profileTable(settings: Settings, profiles: Readonly<Record<string, obje
         plain(description),
       ];
     });
-  return table(["field", "design", ...Object.keys(profiles), "meaning"], rows);
+  return table(["field", "intended", ...Object.keys(profiles), "meaning"], rows);
 }
