@@ -84,9 +84,10 @@ export class Simulation extends UncheckedSimulation {
     return super.addProcess(options);
   }
 
-  override addSleepers(options: ProcessOptions & { readonly host: Host }, count: number): Address {
+  /** @deprecated Use `addProcess` with `startsLate`. */
+  addSleepers(options: ProcessOptions & { readonly host: Host }, count: number): Address {
     warnOfUnknownOptions("addSleepers", options, PROCESS);
-    return super.addSleepers(options, count);
+    return this.addLazyProcesses(options, count);
   }
 
   override trace(options?: TraceOptions): Tracer {

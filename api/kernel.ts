@@ -53,6 +53,7 @@ export { createViolations, type Violation, type Violations } from "../sim/metric
 export type { Endpoint } from "../sim/network/link.ts";
 export type { Distance, LinkProfile, Network, Routing } from "../sim/network/network.ts";
 export type { Corrupt, MessageCount } from "../sim/network/transport.ts";
+export type { StepFollower } from "../sim/processes/hooks.ts";
 export type { Mode } from "../sim/processes/interpreter.ts";
 export type { CrashOptions } from "../sim/processes/lifecycle.ts";
 export type { Host, HostOptions, Pool, Process, ProcessOptions } from "../sim/processes/process.ts";
@@ -67,7 +68,7 @@ export { exp, log, pow } from "../sim/random/deterministic-math.ts";
 export type { Distribution } from "../sim/random/distribution.ts";
 export { compile as samplerOf, meanOf, type Sampler } from "../sim/random/sampling.ts";
 export { type RandomState, type RandomStream, streamFor } from "../sim/random/streams.ts";
-export type { Control, StepFollower } from "../sim/simulation.ts";
+export type { Control } from "../sim/simulation.ts";
 export type { SimulationOptions } from "../sim/simulation-options.ts";
 export { restoreSimulation, type Snapshot, saveSimulation } from "../sim/snapshot.ts";
 export { stateDifference, stateDigest, stateEquals } from "../sim/structures/compare.ts";

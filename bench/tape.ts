@@ -153,10 +153,10 @@ function call(out: Effects, what: number, a: number, b: number, c: number, thing
 
 /** Wraps the state machine of every process, including processes that start later. */
 function replaceMachines(simulation: Simulation, by: (bound: BoundMachine) => BoundMachine): void {
-  for (const process of simulation.processes) if (!process.asleep) process.bound = by(process.bound);
+  for (const process of simulation.processes) if (!process.isLazy) process.bound = by(process.bound);
   const prepare = simulation.prepare.bind(simulation);
-  simulation.prepare = (sleeper) => {
-    const process = prepare(sleeper);
+  simulation.prepare = (lazy) => {
+    const process = prepare(lazy);
     process.bound = by(process.bound);
     return process;
   };

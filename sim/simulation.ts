@@ -5,6 +5,10 @@
  * Hot code, guarded by `npm run bench -- --only phold` (no cost model) and `--only boki` (with hosts and
  * costs). An event is a few integers and at most one reference. The event loop runs steps without a cost
  * model directly, and passes the others to sim/hosts/executor.ts.
+ *
+ * This file has the clock and the event loop. Most other methods delegate: crashes and pauses to
+ * processes/lifecycle.ts, callbacks for debuggers to processes/hooks.ts, the warm-up and the time series to
+ * metrics/periods.ts, and the detection of endless runs to events/watchdog.ts.
  */
 
 import { EventQueue } from "./events/event-queue.ts";
@@ -25,18 +29,19 @@ import {
   WAKE_THREAD,
 } from "./events/events.ts";
 import { PROCESSES_MIN, Prefetcher } from "./events/prefetch.ts";
-import { SAMPLE_MASK, StallDetector } from "./events/stall-detector.ts";
 import { TieShuffler } from "./events/ties.ts";
 import type { TimerEntry } from "./events/timer-entry.ts";
-import { timerName, timerOf } from "./events/timer-key.ts";
+import { timerOf } from "./events/timer-key.ts";
 import { Timers } from "./events/timers.ts";
+import { SAMPLE_MASK, Watchdog } from "./events/watchdog.ts";
 import { readingAt } from "./faults/clock.ts";
 import { Executor } from "./hosts/executor.ts";
 import { JOB_HAND_OFF, JOB_MESSAGE, jobOf } from "./hosts/jobs.ts";
 import { type SeriesOfStation, StationReport, type StationRow } from "./hosts/station-report.ts";
 import { SnapshotRegistry, type Snapshottable } from "./keepers.ts";
-import type { Address, Tagged, TimerName } from "./machine.ts";
+import type { Address, Tagged } from "./machine.ts";
 import { Digest } from "./metrics/digest.ts";
+import { Periods } from "./metrics/periods.ts";
 import { Recorder } from "./metrics/recorder.ts";
 import { Network } from "./network/network.ts";
 import { RESEND, type Resend } from "./network/resends.ts";
@@ -44,8 +49,9 @@ import { type Connection, RETRANSMIT } from "./network/retransmissions.ts";
 import { type Corrupt, type MessageCount, Transport } from "./network/transport.ts";
 import { Watches } from "./network/watches.ts";
 import { InstantEffects, StepEffects } from "./processes/effects.ts";
+import { Hooks, type LifecycleFollower, type StepFollower } from "./processes/hooks.ts";
 import type { Mode } from "./processes/interpreter.ts";
-import { LazyProcesses, standInFor } from "./processes/lazy-processes.ts";
+import { LazyProcesses } from "./processes/lazy-processes.ts";
 import { type CrashOptions, Lifecycle } from "./processes/lifecycle.ts";
 import { Names } from "./processes/names.ts";
 import { OutOfBandSteps } from "./processes/out-of-band.ts";
@@ -57,8 +63,8 @@ import {
   type Process,
   type ProcessOptions,
 } from "./processes/process.ts";
-import { handling, StallError } from "./processes/step-errors.ts";
-import { hookInputs, type StepHook } from "./processes/step-hooks.ts";
+import { registerSelfCrashes, scheduleSelfCrash } from "./processes/self-crashes.ts";
+import type { StepHook } from "./processes/step-hooks.ts";
 import { type RandomState, streamFor } from "./random/streams.ts";
 import type { SimulationOptions } from "./simulation-options.ts";
 import { frozenValue } from "./structures/settled.ts";
@@ -75,30 +81,8 @@ export type { Host } from "./processes/process.ts";
  */
 export type Control = (simulation: Simulation, argument: unknown) => void;
 
-/** The controls behind `Effects.crash`. */
-const CRASH_ITSELF = "crash itself";
-const RESTART = "restart";
 /** The control behind `interrupt`. */
 const INTERRUPT = "interrupt";
-
-/** A process that has crashed itself. `boots` identifies the incarnation. */
-interface EndedProcess {
-  readonly address: Address;
-  readonly boots: number;
-  readonly restartNanos: Nanos;
-}
-
-/**
- * Callbacks around every step of a process. `name` is the message kind or the timer, and `from` the sender of
- * a message.
- */
-export interface StepFollower {
-  readonly before: () => void;
-  readonly after: (kind: "message" | "timer", name: TimerName, from: Address | undefined) => void;
-}
-
-/** Called after processes have started or crashed together. */
-type LifecycleFollower = (event: "start" | "crash", addresses: readonly Address[]) => void;
 
 /**
  * A discrete-event simulation of processes on hosts that exchange messages, on a virtual clock in
@@ -143,7 +127,11 @@ export class Simulation {
   /** The attached tracer, if `trace` was called. */
   tracer: Tracer | undefined = undefined;
   /** @internal */
-  stepHook: StepHook | undefined = undefined;
+  readonly hooks: Hooks = new Hooks(this.processes);
+  /** @internal */
+  readonly periods: Periods;
+  /** @internal */
+  readonly watchdog: Watchdog;
   /** Steps see this object as `Effects.interceptor`. The kernel does not use it. @internal */
   interceptor: object | undefined = undefined;
 
@@ -154,21 +142,12 @@ export class Simulation {
   private readonly lifecycle: Lifecycle;
   private readonly prefetcher: Prefetcher;
   private readonly lazyProcesses: LazyProcesses;
-  private readonly eventsAllowed: number;
-  private eventsMax: number;
-  private readonly stalls = new StallDetector();
   private readonly names = new Names();
   private readonly hostNames = new Set<string>();
   private readonly snapshotRegistry = new SnapshotRegistry();
   /** @internal */
   readonly stationReport: StationReport = new StationReport(this.processes);
   private readonly controls = new Map<string, Control>();
-  private readonly crashFollowers: { address: Address; follower(state: unknown): void }[] = [];
-  private readonly lifecycleFollowers: LifecycleFollower[] = [];
-  private readonly seriesIntervalNanos: Nanos;
-  private readonly seriesFromNanos: Nanos;
-  /** The width of a series interval, as a multiple of `seriesIntervalNanos`. @internal */
-  seriesSteps = 1;
   /** Each process's current incarnation, or `DOWN`, by address. */
   private readonly incarnations: number[] = [];
 
@@ -179,15 +158,13 @@ export class Simulation {
     this.mode = options.mode;
     this.checked = options.mode === "checked";
     this.observer = options.observer;
-    this.seriesIntervalNanos = seriesIntervalNanos;
-    this.seriesFromNanos = options.seriesFromNanos ?? 0;
     this.recorder = new Recorder({
       history: options.history ?? false,
       completions: options.completions ?? false,
       seriesIntervalNanos,
       warmupNanos,
     });
-    this.network = new Network(this.seed, options.routing, (sleeper) => this.wake(sleeper));
+    this.network = new Network(this.seed, options.routing, (address) => this.wake(address));
     this.transport = new Transport(
       queue,
       this.network,
@@ -214,114 +191,21 @@ export class Simulation {
     this.prefetcher = new Prefetcher(queue, processes);
     this.late = { instant: new InstantEffects(this), step: new StepEffects(this) };
     this.lifecycle = new Lifecycle(this, incarnations, this.executor, this.instant, this.step, this.late);
-    this.eventsAllowed = options.eventsMax ?? Number.POSITIVE_INFINITY;
-    this.eventsMax = this.eventsAllowed;
+    this.watchdog = new Watchdog(this, options.eventsMax ?? Number.POSITIVE_INFINITY);
     this.shuffler =
       options.shuffleTies === true ? new TieShuffler(queue, streamFor(this.seed, "ties")) : undefined;
-    this.registerControl("interval", () => this.closeInterval());
     this.registerControl(RESEND, (_, each) => this.transport.resend(each as Resend, this.nowNanos));
     this.registerControl(RETRANSMIT, (_, each) => this.transport.retransmissions.expire(each as Connection));
-    this.registerControl("warm", () => this.resetCounts());
-    this.registerControl(CRASH_ITSELF, (_, ended) => this.endItself(ended as EndedProcess));
-    this.registerControl(RESTART, (_, ended) => {
-      const { address, boots } = ended as EndedProcess;
-      if (!this.isUp(address) && this.processes[address]!.boots === boots) this.boot(address);
-    });
-    if (warmupNanos > 0) this.at(warmupNanos, "warm", undefined);
-    if (seriesIntervalNanos > 0)
-      this.at(options.seriesFromNanos ?? seriesIntervalNanos, "interval", undefined);
-  }
-
-  // ---- Building -------------------------------------------------------------------------------------------
-
-  addHost(options: HostOptions): Host {
-    if (this.hostNames.has(options.name)) throw new Error(`two hosts are named ${options.name}`);
-    this.hostNames.add(options.name);
-    const host = createHost(options, this.hosts.length, this.seed);
-    this.hosts.push(host);
-    if (host.nic.out.nanosPerByte > 0) this.network.limitLines();
-    return host;
-  }
-
-  /**
-   * Adds a process and returns its address. It boots when `start` is called. Addresses count from 0 in the
-   * order of these calls. Names must be unique, because they select the random streams.
-   */
-  addProcess<Config>(options: ProcessOptions<Config>): Address {
-    const { name } = options;
-    const address = this.processes.length;
-    this.names.add(name, address);
-    const host = options.host ?? this.addHost({ name, cores: 1 });
-    this.processes.push(
-      options.startsLate === true
-        ? this.lazyProcesses.create(options, address, host)
-        : createProcess(options, address, host, this.seed, this.mode),
-    );
-    this.incarnations.push(DOWN);
-    return address;
-  }
-
-  /**
-   * Adds `count` lazy processes, named `options.name` followed by 1, 2 and so on. Returns the first address.
-   * @internal
-   */
-  addSleepers(options: ProcessOptions & { readonly host: Host }, count: number): Address {
-    const first = this.processes.length;
-    this.names.addRow(options.name, count, first);
-    for (let i = 0; i < count; i++) {
-      this.processes.push(this.lazyProcesses.create(options, first + i, options.host, i + 1));
-      this.incarnations.push(DOWN);
-    }
-    return first;
-  }
-
-  /**
-   * Returns a process, first creating it in full if it is lazy. A lazy process that is up runs its `start`
-   * now. @internal
-   */
-  wake(address: Address): Process {
-    const process = this.processes[address]!;
-    if (!process.asleep) return process;
-    const awake = this.prepare(process);
-    this.lifecycle.startLate(awake);
-    return awake;
-  }
-
-  /** Replaces a lazy process with a full one, without starting it. @internal */
-  prepare(sleeper: Process): Process {
-    const process = this.lazyProcesses.awaken(sleeper);
-    if (this.stepHook !== undefined) hookInputs(process, this.stepHook);
-    this.stationReport.awaken(process);
-    this.processes[process.address] = process;
-    return process;
-  }
-
-  addressOf(name: string): Address {
-    const address = this.names.addressOf(name);
-    if (address === undefined) throw new Error(`no process is named ${name}`);
-    return address;
-  }
-
-  /** @internal */
-  findAddress(name: string): Address | undefined {
-    return this.names.addressOf(name);
-  }
-
-  /** @internal */
-  hasHost(name: string): boolean {
-    return this.hostNames.has(name);
-  }
-
-  /** Boots every process that is down, in address order. */
-  start(): void {
-    this.bootAll(this.processes.filter((process) => !process.up).map(({ address }) => address));
+    registerSelfCrashes(this);
+    this.periods = new Periods(this, options);
   }
 
   // ---- Running --------------------------------------------------------------------------------------------
 
   /** Executes every event up to and including `untilNanos`, and advances the clock to that time. */
   run(untilNanos: Nanos): void {
-    const { queue, digest, processes, incarnations, instant, executor, shuffler, eventsMax, tracer } = this;
+    const { queue, digest, processes, incarnations, instant, executor, shuffler, watchdog, tracer } = this;
+    const { eventsMax } = watchdog;
     const prefetches = processes.length >= PROCESSES_MIN;
     let untilPrefetch = 1;
     this.step.renewObserve();
@@ -336,8 +220,8 @@ export class Simulation {
       const meta = queue.metas[slot]!;
       const payload = queue.payloads[slot];
       this.nowNanos = time;
-      if (time === before && (++this.ties & SAMPLE_MASK) === 0) this.checkProgress(slot);
-      if (this.events++ >= eventsMax) throw this.tooManyEvents(slot);
+      if (time === before && (++this.ties & SAMPLE_MASK) === 0) watchdog.checkProgress(slot);
+      if (this.events++ >= eventsMax) throw watchdog.tooManyEvents(slot);
       digest.event(time, meta, target, source);
       const trace = tracer === undefined ? 0 : tracer.comes(slot, time);
       switch (typeOf(meta)) {
@@ -416,86 +300,6 @@ export class Simulation {
     this.queue.push(this.nowNanos, 0, 0, metaOf(CONTROL, 0, 0, 0), [INTERRUPT, undefined]);
   }
 
-  /** Throws if time has stopped advancing. With `eventsMax`, that limit decides instead. */
-  private checkProgress(slot: number): void {
-    const isStalled = this.stalls.sample(this.nowNanos, this.events, this.queue.size + this.processes.length);
-    if (isStalled && this.eventsMax === Number.POSITIVE_INFINITY) throw this.stallError(slot);
-  }
-
-  private tooManyEvents(slot: number): RangeError {
-    return this.stalls.eventsAt(this.nowNanos, this.events) > this.eventsMax / 2
-      ? this.stallError(slot)
-      : new RangeError(`the run has more than ${this.eventsMax} events`);
-  }
-
-  /** Describes a stall by the event in `slot`, which is almost certainly part of the loop. */
-  private stallError(slot: number): StallError {
-    const { queue, nowNanos } = this;
-    const type = typeOf(queue.metas[slot]!);
-    const payload = queue.payloads[slot];
-    const process = this.processes[queue.targets[slot]!]?.name;
-    let latest = "";
-    if (type === DELIVER)
-      latest = ` The latest is in ${handling(process, "message", (payload as Tagged).kind)}.`;
-    if (type === TIMER)
-      latest = ` The latest is in ${handling(process, "timer", (payload as TimerEntry).name)}.`;
-    return new StallError(
-      `simulated time is not advancing: more than ${this.stalls.eventsAt(nowNanos, this.events) - 1} events happen at ${nowNanos / 1e6} ms.${latest} Look for a loop of timers, messages or restarts with no delay.`,
-    );
-  }
-
-  /**
-   * Attaches a tracer, which records the cause and the timing of every later step. Call it at most once,
-   * outside `run`. Tracing does not affect the run.
-   */
-  trace(options: TraceOptions = {}): Tracer {
-    if (this.tracer !== undefined) throw new Error("the simulation already has a tracer");
-    const tracer = new Tracer(options);
-    this.tracer = tracer;
-    this.transport.tracer = tracer;
-    this.timers.tracer = tracer;
-    this.executor.tracer = tracer;
-    this.transport.retransmissions.tracer = tracer;
-    this.network.moments = tracer.link;
-    if (this.shuffler !== undefined) this.shuffler.tracer = tracer;
-    return tracer;
-  }
-
-  /**
-   * Calls the follower before and after every later step of a process. The callbacks must not change
-   * anything.
-   */
-  followSteps(address: Address, { before, after }: StepFollower): void {
-    hookInputs(this.wake(address), {
-      step(_, trigger, out, run) {
-        before();
-        run(out);
-        if (trigger.kind === "message") after("message", trigger.message.kind, trigger.from);
-        else if (trigger.kind === "timer") after("timer", timerName(trigger.timer), undefined);
-      },
-    });
-  }
-
-  /**
-   * Like `followSteps`, for all processes, and including their starts and crashes. Call it at most once, after
-   * adding the processes. Lazy processes stay lazy. @internal
-   */
-  followAllSteps(hook: StepHook): void {
-    if (this.stepHook !== undefined) throw new Error("the simulation already has a step hook");
-    this.stepHook = hook;
-    for (const process of this.processes) if (!process.asleep) hookInputs(process, hook);
-  }
-
-  /** Passes the last state of each of these processes to the follower when it crashes. @internal */
-  followCrashes(addresses: readonly Address[], follower: (state: unknown) => void): void {
-    for (const address of addresses) this.crashFollowers.push({ address, follower });
-  }
-
-  /** Calls the follower after every later start or crash. It must not change anything. @internal */
-  followLifecycle(follower: LifecycleFollower): void {
-    this.lifecycleFollowers.push(follower);
-  }
-
   registerControl(name: string, control: Control): void {
     this.controls.set(name, control);
   }
@@ -521,6 +325,91 @@ export class Simulation {
     return control;
   }
 
+  // ---- Building -------------------------------------------------------------------------------------------
+
+  addHost(options: HostOptions): Host {
+    if (this.hostNames.has(options.name)) throw new Error(`two hosts are named ${options.name}`);
+    this.hostNames.add(options.name);
+    const host = createHost(options, this.hosts.length, this.seed);
+    this.hosts.push(host);
+    if (host.nic.out.nanosPerByte > 0) this.network.limitLines();
+    return host;
+  }
+
+  /**
+   * Adds a process and returns its address. It boots when `start` is called. Addresses count from 0 in the
+   * order of these calls. Names must be unique, because they select the random streams.
+   */
+  addProcess<Config>(options: ProcessOptions<Config>): Address {
+    const { name } = options;
+    const address = this.processes.length;
+    this.names.add(name, address);
+    const host = options.host ?? this.addHost({ name, cores: 1 });
+    this.processes.push(
+      options.startsLate === true
+        ? this.lazyProcesses.create(options, address, host)
+        : createProcess(options, address, host, this.seed, this.mode),
+    );
+    this.incarnations.push(DOWN);
+    return address;
+  }
+
+  /**
+   * Adds `count` lazy processes, named `options.name` followed by 1, 2 and so on. Returns the first address.
+   * @internal
+   */
+  addLazyProcesses(options: ProcessOptions & { readonly host: Host }, count: number): Address {
+    const first = this.processes.length;
+    this.names.addRow(options.name, count, first);
+    for (let i = 0; i < count; i++) {
+      this.processes.push(this.lazyProcesses.create(options, first + i, options.host, i + 1));
+      this.incarnations.push(DOWN);
+    }
+    return first;
+  }
+
+  /**
+   * Returns a process, first creating it in full if it is lazy. A lazy process that is up runs its `start`
+   * now. @internal
+   */
+  wake(address: Address): Process {
+    const process = this.processes[address]!;
+    if (!process.isLazy) return process;
+    const full = this.prepare(process);
+    this.lifecycle.startLate(full);
+    return full;
+  }
+
+  /** Replaces a lazy process with a full one, without starting it. @internal */
+  prepare(lazy: Process): Process {
+    const process = this.lazyProcesses.materialize(lazy);
+    this.hooks.attach(process);
+    this.stationReport.addStarting(process);
+    this.processes[process.address] = process;
+    return process;
+  }
+
+  addressOf(name: string): Address {
+    const address = this.names.addressOf(name);
+    if (address === undefined) throw new Error(`no process is named ${name}`);
+    return address;
+  }
+
+  /** @internal */
+  findAddress(name: string): Address | undefined {
+    return this.names.addressOf(name);
+  }
+
+  /** @internal */
+  hasHost(name: string): boolean {
+    return this.hostNames.has(name);
+  }
+
+  /** Boots every process that is down, in address order. */
+  start(): void {
+    this.bootAll(this.processes.filter((process) => !process.up).map(({ address }) => address));
+  }
+
   // ---- Lifecycle and faults (docs/reference/kernel.md) ----------------------------------------------------
 
   /** Whether the process is up. A paused process is up. */
@@ -533,35 +422,12 @@ export class Simulation {
    * sent are not.
    */
   crash(address: Address, options: CrashOptions = {}): void {
-    const process = this.processes[address]!;
-    if (this.stepHook === undefined) this.crashNow(process, options);
-    else this.stepHook.crash(process, () => this.crashNow(process, options));
-  }
-
-  private crashNow(process: Process, options: CrashOptions): void {
-    const wereUp = this.lifecycleFollowers.length === 0 ? [] : this.processes.filter(({ up }) => up);
-    const followed = this.crashFollowers.filter(({ address }) => this.isUp(address));
-    const states = followed.map(({ address }) => this.stateOf(address));
-    this.lifecycle.crash(process, options);
-    for (const [i, { address, follower }] of followed.entries()) if (!this.isUp(address)) follower(states[i]);
-    const crashed = wereUp.map((each) => each.address).filter((each) => !this.isUp(each));
-    for (const follower of this.lifecycleFollowers) follower("crash", crashed);
+    this.lifecycle.crash(this.processes[address]!, options);
   }
 
   /** Boots processes that are down. Their disks keep whatever survived the crash. */
   boot(...addresses: readonly Address[]): void {
     this.bootAll(addresses);
-  }
-
-  /** Adds an observer to the one in the options. @internal */
-  addObserver(added: NonNullable<SimulationOptions["observer"]>): void {
-    const { observer } = this;
-    this.observer = (at, observation, nowNanos) => {
-      observer?.(at, observation, nowNanos);
-      added(at, observation, nowNanos);
-    };
-    for (const effects of [this.instant, this.step, this.late.instant, this.late.step])
-      effects.renewObserve();
   }
 
   /** Returns the time on a process's clock, which a fault may skew. @internal */
@@ -578,7 +444,7 @@ export class Simulation {
   /** Like `boot`, for more addresses than fit in an argument list. @internal */
   bootAll(addresses: readonly Address[]): void {
     this.lifecycle.boot(addresses.map((address) => this.processes[address]!));
-    for (const follower of this.lifecycleFollowers) follower("start", addresses);
+    this.hooks.afterStart(addresses);
   }
 
   /** Pauses a process until `resume`, and holds its inputs. It has no effect on a process that is down. */
@@ -604,14 +470,8 @@ export class Simulation {
   }
 
   /** Implements `Effects.crash`. The current step completes first. @internal */
-  crashItself({ address, boots }: Process, restartNanos: Nanos): void {
-    this.at(this.nowNanos, CRASH_ITSELF, { address, boots, restartNanos } satisfies EndedProcess);
-  }
-
-  private endItself({ address, boots, restartNanos }: EndedProcess): void {
-    if (!this.isUp(address) || this.processes[address]!.boots !== boots) return;
-    this.crash(address);
-    this.at(this.nowNanos + restartNanos, RESTART, { address, boots });
+  crashItself(process: Process, restartNanos: Nanos): void {
+    scheduleSelfCrash(this, process, restartNanos);
   }
 
   /** Implements `Effects.setParallelism`. @internal */
@@ -642,17 +502,58 @@ export class Simulation {
     }
   }
 
+  // ---- Observing ------------------------------------------------------------------------------------------
+
+  /**
+   * Attaches a tracer, which records the cause and the timing of every later step. Call it at most once,
+   * outside `run`. Tracing does not affect the run.
+   */
+  trace(options: TraceOptions = {}): Tracer {
+    if (this.tracer !== undefined) throw new Error("the simulation already has a tracer");
+    const tracer = new Tracer(options);
+    this.tracer = tracer;
+    this.transport.tracer = tracer;
+    this.timers.tracer = tracer;
+    this.executor.tracer = tracer;
+    this.transport.retransmissions.tracer = tracer;
+    this.network.moments = tracer.link;
+    if (this.shuffler !== undefined) this.shuffler.tracer = tracer;
+    return tracer;
+  }
+
+  /**
+   * Calls the follower before and after every later step of a process. The callbacks must not change
+   * anything.
+   */
+  followSteps(address: Address, follower: StepFollower): void {
+    this.hooks.followSteps(this.wake(address), follower);
+  }
+
+  /**
+   * Like `followSteps`, for all processes, and including their starts and crashes. Call it at most once, after
+   * adding the processes. Lazy processes stay lazy. @internal
+   */
+  followAllSteps(hook: StepHook): void {
+    this.hooks.followAllSteps(hook);
+  }
+
+  /** Calls the follower after every later start or crash. It must not change anything. @internal */
+  followLifecycle(follower: LifecycleFollower): void {
+    this.hooks.followLifecycle(follower);
+  }
+
+  /** Adds an observer to the one in the options. @internal */
+  addObserver(added: NonNullable<SimulationOptions["observer"]>): void {
+    const { observer } = this;
+    this.observer = (at, observation, nowNanos) => {
+      observer?.(at, observation, nowNanos);
+      added(at, observation, nowNanos);
+    };
+    for (const effects of [this.instant, this.step, this.late.instant, this.late.step])
+      effects.renewObserve();
+  }
+
   // ---- Results --------------------------------------------------------------------------------------------
-
-  /** Makes the option `eventsMax` count from now. @internal */
-  renewEventLimit(): void {
-    this.eventsMax = this.events + this.eventsAllowed;
-  }
-
-  /** Whether `run` has thrown because of `eventsMax`. @internal */
-  get isOutOfEvents(): boolean {
-    return this.events > this.eventsMax;
-  }
 
   /** The number of messages that a fault dropped, or whose receiver had crashed or restarted. */
   get lostMessages(): number {
@@ -686,48 +587,12 @@ export class Simulation {
     return this.executor.wasSlowedSince(this.processes[address]!, nanos);
   }
 
-  private resetCounts(): void {
-    const now = this.nowNanos;
-    this.stationReport.beforeReset(now);
-    let before: Process | undefined;
-    for (const each of this.processes) {
-      const process = standInFor(each);
-      if (process === before) continue;
-      for (const thread of process.threads) thread.resetCounts(now);
-      process.quota?.resetCounts(now);
-      before = process;
-    }
-    for (const { cores, cpuAccount, nic, disk } of this.hosts) {
-      cores.resetCounts(now);
-      cpuAccount?.resetCounts(now);
-      nic.out.resetCounts(now);
-      nic.in.resetCounts(now);
-      disk?.resetCounts(now);
-    }
-    this.transport.resetCounts();
-    this.recorder.resetCounters();
-  }
-
-  /** Stops extending the time series, for a run that continues after its measurement. @internal */
-  endSeries(): void {
-    this.registerControl("interval", () => {});
-  }
-
-  private closeInterval(): void {
-    const interval = this.seriesIntervalNanos;
-    if ((this.nowNanos - this.seriesFromNanos) % (interval * this.seriesSteps) === 0) {
-      this.recorder.closeInterval();
-      this.stationReport.closeInterval(this.nowNanos);
-    }
-    this.at(this.nowNanos + interval, "interval", undefined);
-  }
+  // ---- Snapshots, see sim/snapshot.ts ---------------------------------------------------------------------
 
   /** Includes an object's state in this simulation's snapshots. Call it before restoring one, too. */
   keep(name: string, keeper: Snapshottable): void {
     this.snapshotRegistry.add(name, keeper);
   }
-
-  // ---- Snapshots, see sim/snapshot.ts ---------------------------------------------------------------------
 
   /** @internal */
   saveOwn(): object {

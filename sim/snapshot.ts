@@ -33,7 +33,7 @@ export interface Snapshot {
 
 interface SavedProcess {
   /** Whether this is an unstarted lazy process, whose runtime fields below are meaningless. */
-  asleep: boolean;
+  isLazy: boolean;
   state: unknown;
   up: boolean;
   boots: number;
@@ -118,7 +118,7 @@ export function restoreSimulation(simulation: Simulation, snapshot: Snapshot): v
   simulation.restoreOwn(content.own);
   content.processes.forEach((saved, index) => {
     const process = processes[index]!;
-    restoreProcess(process.asleep && !saved.asleep ? simulation.prepare(process) : process, saved);
+    restoreProcess(process.isLazy && !saved.isLazy ? simulation.prepare(process) : process, saved);
   });
   content.hosts.forEach(({ cores, lines, disk, neighbours, sharing }, index) => {
     const host = hosts[index]!;
@@ -141,9 +141,9 @@ export function restoreSimulation(simulation: Simulation, snapshot: Snapshot): v
 }
 
 function saveProcess(process: Process): SavedProcess {
-  const { asleep, up, boots, speed, timerTurn, clock } = process;
+  const { isLazy, up, boots, speed, timerTurn, clock } = process;
   return {
-    asleep,
+    isLazy,
     state: process.cell[0],
     up,
     boots,
@@ -168,7 +168,7 @@ function restoreProcess(process: Process, saved: SavedProcess): void {
     process.threads[at]!.restore(thread);
   });
   if (saved.quota !== undefined) process.quota?.restore(saved.quota);
-  if (saved.asleep) return;
+  if (saved.isLazy) return;
   process.timerTurn = timerTurn;
   process.held.splice(0, process.held.length, ...saved.held);
   process.suspended.splice(0, process.suspended.length, ...saved.suspended);

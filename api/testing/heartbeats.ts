@@ -23,7 +23,7 @@ export function suspendHeartbeats(simulation: Simulation): (() => void) | undefi
   const { processes, timers } = simulation;
   const suspended: { process: Process; key: string; leftNanos: Nanos }[] = [];
   for (const process of processes)
-    for (const key of process.asleep ? [] : [PING, CHECK]) {
+    for (const key of process.isLazy ? [] : [PING, CHECK]) {
       const timer = timers.find(process, key);
       if (timer !== undefined)
         suspended.push({ process, key, leftNanos: Math.max(0, timer.atNanos - simulation.nowNanos) });

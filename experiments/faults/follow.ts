@@ -37,7 +37,7 @@ export function follow({ running, killed }: EndedRun, pending: Pending, effort: 
   const { simulation, loopingSince } = running;
   const fromNanos = simulation.nowNanos;
   const eventsMax = simulation.events + Math.max(effort.events, simulation.events);
-  simulation.endSeries();
+  simulation.periods.endSeries();
   let waiting = pending;
   for (let stepNanos = MILLISECOND; waiting.length > 0; stepNanos = Math.min(STEP_NANOS_MAX, 2 * stepNanos)) {
     const followedNanos = simulation.nowNanos - fromNanos;

@@ -64,7 +64,7 @@ export function buildReplication(spec: ReplicationSpec, withFaults = hasFaults(s
     }),
   );
   const running = { ...deployed, phases: system.phases };
-  running.simulation.seriesSteps = Math.max(1, intervalNanos / STEP_NANOS_MAX);
+  running.simulation.periods.seriesSteps = Math.max(1, intervalNanos / STEP_NANOS_MAX);
   const plan = installZones(running.simulation, scenario.zones, scenario.faults.plan);
   const faultLog = installLiveFaults(running.simulation, shiftPlan(plan, running.startUpNanos), {
     resolve: (part) => running.holdersOf(part),

@@ -116,16 +116,16 @@ export function startReplication(
       runner.run(startUpNanos + Math.min(nextNanos, untilNanos));
       if (nextNanos > untilNanos) return;
       if (isSampled) endSlice();
-      else occupancy.look();
+      else occupancy.sample();
       isSampled = !isSampled;
     }
   }
 
   function endSlice(): void {
-    pools?.look();
-    instances?.look();
-    logSize?.look();
-    background.look(simulation.nowNanos - startUpNanos);
+    pools?.sample();
+    instances?.sample();
+    logSize?.sample();
+    background.sample(simulation.nowNanos - startUpNanos);
     report({ simulatedNanos: simulation.nowNanos - startUpNanos, events: simulation.events });
     const measuredNanos = simulation.nowNanos - startUpNanos - warmupNanos;
     const mayStop = slice < SLICES && measuredNanos >= MEASURED_SHARE_MIN * durationNanos;

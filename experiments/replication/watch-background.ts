@@ -31,13 +31,13 @@ const LOAD_MIN = 0.2;
 /** The same limit for a run with faults, in which a backlog may begin shortly before the end. */
 const LOAD_WITH_FAULTS_MIN = 0.04;
 
-/** Returns a sampler. Call `look` at the end of each slice, with the time since the start of the warm-up. */
+/** Returns a sampler. Call `sample` at the end of each slice, with the time since the start of the warm-up. */
 export function watchBackground(
   { simulation, backgroundWork }: Running,
   { warmupNanos, durationNanos }: { readonly warmupNanos: Nanos; readonly durationNanos: Nanos },
   sliceNanos: Nanos,
   withFaults: boolean,
-): { look(nanos: Nanos): void; series(demandNanosMin?: Nanos): BackgroundSeries } {
+): { sample(nanos: Nanos): void; series(demandNanosMin?: Nanos): BackgroundSeries } {
   // A late fault leaves little time to observe, so a run with faults samples every slice.
   const stride = withFaults ? 1 : Math.max(1, Math.floor(durationNanos / sliceNanos / SAMPLES));
   const backlogNanosMin = (withFaults ? LOAD_WITH_FAULTS_MIN : LOAD_MIN) * durationNanos;
@@ -47,7 +47,7 @@ export function watchBackground(
   let slices = 0;
   let fromNanos = warmupNanos;
 
-  function look(nanos: Nanos): void {
+  function sample(nanos: Nanos): void {
     // The kernel resets its counters when the warm-up ends.
     if (nanos <= warmupNanos) return;
     if (slices === 0) {
@@ -66,9 +66,9 @@ export function watchBackground(
         values.push(work.demandNanos());
         continue;
       }
-      const sample = work.sample();
-      values.push(sample.waiting);
-      if (sample.started !== undefined) started.push(sample.started);
+      const current = work.sample();
+      values.push(current.waiting);
+      if (current.started !== undefined) started.push(current.started);
     }
   }
 
@@ -97,7 +97,7 @@ export function watchBackground(
     return { fromNanos, intervalNanos: stride * sliceNanos, queues, servers };
   }
 
-  return { look, series };
+  return { sample, series };
 }
 
 /**

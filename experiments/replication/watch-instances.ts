@@ -21,7 +21,7 @@ export interface InstanceWatcher {
   /** Simulates up to `untilNanos`. It pauses at the end of the warm-up, to read the totals there. */
   run(untilNanos: Nanos): void;
   /** Ends an interval of the series. */
-  look(): void;
+  sample(): void;
   totals(): InstanceTotals[];
   readonly series: InstanceSeries;
 }
@@ -46,7 +46,7 @@ export function watchInstances(
       }
       simulation.run(untilNanos);
     },
-    look() {
+    sample() {
       const current = read();
       const meanOf = (seconds: (usage: InstanceUsage) => number): number => {
         const added = current.reduce((sum, usage, fn) => sum + seconds(usage) - seconds(previous[fn]!), 0);

@@ -9,5 +9,5 @@ export function watchLogSize(
   intervalNanos: Nanos,
 ): Sampler<LogSizeSeries> | undefined {
   const bytes: (number | null)[] = [];
-  return logSize && { look: () => void bytes.push(logSize()), series: { intervalNanos, bytes } };
+  return logSize && { sample: () => void bytes.push(logSize()), series: { intervalNanos, bytes } };
 }

@@ -7,7 +7,7 @@ import type { OccupancySeries } from "./replication-result.ts";
 
 export interface Sampler<Series> {
   /** Adds one sample to the series. */
-  look(): void;
+  sample(): void;
   readonly series: Series;
 }
 
@@ -24,7 +24,7 @@ export function watchPools(
     waiting: [] as number[],
     ...(pools.sizes()[0]?.target !== undefined && { target: [] as number[] }),
   }));
-  const look = (): void => {
+  const sample = (): void => {
     pools.sizes().forEach(({ workers, running, waiting, target = 0 }, fn) => {
       const seen = functions[fn]!;
       seen.workers.push(workers);
@@ -33,15 +33,15 @@ export function watchPools(
       seen.target?.push(target);
     });
   };
-  look();
-  return { look, series: { intervalNanos, functions } };
+  sample();
+  return { sample, series: { intervalNanos, functions } };
 }
 
 /** Returns a sampler for all resource pools in which calls can wait. */
 export function watchOccupancy({ resourcePools }: Running, intervalNanos: Nanos): Sampler<OccupancySeries> {
   const seen = new Map<string, OccupancySeries["pools"][number]>();
   const series: OccupancySeries = { intervalNanos, pools: [] };
-  const look = (): void => {
+  const sample = (): void => {
     for (const pool of resourcePools?.() ?? []) {
       const { name, count, busy, waiting, started } = pool;
       let one = seen.get(name);
@@ -56,5 +56,5 @@ export function watchOccupancy({ resourcePools }: Running, intervalNanos: Nanos)
       if (started !== undefined) one.started?.push(started);
     }
   };
-  return { look, series };
+  return { sample, series };
 }

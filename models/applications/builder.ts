@@ -33,7 +33,7 @@ export interface Builder {
    * Adds `count` processes that start on demand, each with `connections` connections. A number is appended to
    * each name.
    */
-  addSleepers(role: string, host: Host, options: RoleOptions, count: number, connections: number): void;
+  addLazyProcesses(role: string, host: Host, options: RoleOptions, count: number, connections: number): void;
 }
 
 export type RoleOptions = Omit<ProcessOptions, "role" | "host" | "wakeLatency" | "cpuJitter">;
@@ -121,10 +121,10 @@ export function createBuilder(
       endpoints.push({ role, host: host.index, ...NO_CONNECTIONS, first: endpoints.length });
       return simulation.addProcess({ ...options, programs, role, host });
     },
-    addSleepers(role, host, options, count, connections) {
+    addLazyProcesses(role, host, options, count, connections) {
       const all = { role, host: host.index, connections, index: 0, first: endpoints.length };
       for (let i = 0; i < count; i++) endpoints.push(all);
-      simulation.addSleepers(completed(role, host, options), count);
+      simulation.addLazyProcesses(completed(role, host, options), count);
     },
   };
 }

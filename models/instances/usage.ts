@@ -27,9 +27,11 @@ export function instanceSections<State>(
       ofCrashed = structuredClone(saved as Totals[]);
     },
   });
-  simulation.followCrashes(holders, (state) => {
-    const pool = poolOf(state as State);
-    if (pool !== undefined) addCrashed(ofCrashed, pool, simulation.nowNanos);
+  simulation.followLifecycle((_event, _addresses, lastStates) => {
+    for (const address of holders.filter((each) => lastStates.has(each))) {
+      const pool = poolOf(lastStates.get(address) as State);
+      if (pool !== undefined) addCrashed(ofCrashed, pool, simulation.nowNanos);
+    }
   });
 
   function usage(nowNanos: Nanos): InstanceUsage[] {

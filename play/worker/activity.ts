@@ -119,13 +119,13 @@ export class Activity {
     return this.topology.members.map((addresses) => {
       const usages = new Map<string, Usage>();
       for (const address of addresses) {
-        const { pools, poolStart, poolStations, threads, costs, asleep } = processes[address]!;
+        const { pools, poolStart, poolStations, threads, costs, isLazy } = processes[address]!;
         if (costs === undefined) continue;
         for (const [i, { name, threads: servers }] of pools.entries()) {
           const usage = usages.get(name) ?? { busyNanos: 0, servers: 0 };
           usages.set(name, usage);
           usage.servers += servers;
-          if (asleep) continue;
+          if (isLazy) continue;
           for (const station of threads.slice(poolStart[i], poolStart[i]! + poolStations[i]!))
             usage.busyNanos += station.counts(nowNanos).busyNanos;
         }
@@ -135,5 +135,5 @@ export class Activity {
   }
 }
 
-export const queuedAt = ({ asleep, held, threads }: Process): number =>
-  asleep ? 0 : threads.reduce((sum, { waiting }) => sum + waiting, held.length);
+export const queuedAt = ({ isLazy, held, threads }: Process): number =>
+  isLazy ? 0 : threads.reduce((sum, { waiting }) => sum + waiting, held.length);

@@ -221,7 +221,7 @@ export function planOf({ faults, healNanos, staysDown }: Case, startUpNanos: Nan
 /** Endless retries can reach the event limit before the time limit. The message then says what was awaited. */
 function whileSettling({ simulation, unsettled }: Deployed, quietNanos: Nanos): string {
   const conditions =
-    simulation.isOutOfEvents && simulation.nowNanos > quietNanos ? (unsettled?.() ?? []) : [];
+    simulation.watchdog.isOutOfEvents && simulation.nowNanos > quietNanos ? (unsettled?.() ?? []) : [];
   if (conditions.length === 0) return "";
   return `; still false ${describeWait(simulation.nowNanos - quietNanos)}: ${conditions.join(", ")}`;
 }

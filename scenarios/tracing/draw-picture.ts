@@ -47,8 +47,8 @@ export function drawPicture(picture: Picture, simulation: Simulation): DrawnPict
     }
     const up = new Map(roles.map((role) => [role, [] as LiveProcess<unknown>[]]));
     const down = new Map(roles.map((role) => [role, [] as Omit<LiveProcess<never>, "state">[]]));
-    for (const { role, name, address, asleep } of simulation.processes) {
-      if (asleep || !up.has(role)) continue;
+    for (const { role, name, address, isLazy } of simulation.processes) {
+      if (isLazy || !up.has(role)) continue;
       const state = simulation.stateOf(address);
       if (!simulation.isUp(address)) down.get(role)!.push({ name, address });
       // Processes that start together are all up before the first of them has a state.

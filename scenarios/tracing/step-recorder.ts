@@ -135,10 +135,10 @@ export class StepRecorder implements StepHook {
       .map((process) => ({ address: process.address, ...pendingTimers(process) }));
     const lostWritesOf = effects?.watchDisk(host.disk);
     run();
-    const stopped = wereUp.filter(({ address }) => !processes[address]!.up && !processes[address]!.asleep);
+    const stopped = wereUp.filter(({ address }) => !processes[address]!.up && !processes[address]!.isLazy);
     const lost = lostWritesOf?.() ?? [];
     // A power loss also undoes the writes of a process that was already down.
-    if (stopped.length === 0 && !processes[crashed]!.asleep) {
+    if (stopped.length === 0 && !processes[crashed]!.isLazy) {
       stopped.push({ address: crashed, lostSyncs: [], lostTimers: [] });
     }
     for (const [i, { address, lostSyncs, lostTimers }] of stopped.entries()) {

@@ -146,7 +146,7 @@ export class StationReport {
   private discover(): readonly Servers[] {
     for (; this.looked < this.processes.length; this.looked++) {
       const process = this.processes[this.looked]!;
-      const { host, role, costs, asleep } = process;
+      const { host, role, costs, isLazy } = process;
       if (costs === undefined) continue;
       if (!this.known.has(host)) {
         this.known.add(host);
@@ -156,7 +156,7 @@ export class StationReport {
         const isShared = false;
         this.add({ sortKey: place, station, role, kind: "cores", stations, isShared, followed: undefined });
       }
-      if (!asleep) for (const each of serversOf(process)) this.add(each);
+      if (!isLazy) for (const each of serversOf(process)) this.add(each);
     }
     return this.servers;
   }
@@ -174,9 +174,9 @@ export class StationReport {
   }
 
   /**
-   * Registers the threads of a lazy process that is about to start. The process is still marked as asleep.
+   * Registers the threads of a lazy process that is about to start. The process is still marked as lazy.
    */
-  awaken(process: Process): void {
+  addStarting(process: Process): void {
     if (process.costs === undefined) return;
     this.discover();
     for (const servers of serversOf(process)) {
@@ -197,7 +197,7 @@ export class StationReport {
     for (let address = 0; address < processes.length; ) {
       const process = processes[address]!;
       let count = 1;
-      if (process.asleep && process.costs !== undefined) {
+      if (process.isLazy && process.costs !== undefined) {
         const pools = serversOf(process);
         if (pools.every(({ station, role }) => isPooled?.(station, role))) count = this.alikeFrom(address);
         for (const servers of pools) yield [servers, count];

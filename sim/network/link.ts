@@ -58,5 +58,5 @@ export interface Endpoint {
    * Whether this is a lazy process that has not started. It shares all fields but its identity with similar
    * processes. @internal
    */
-  readonly asleep: boolean;
+  readonly isLazy: boolean;
 }

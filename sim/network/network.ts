@@ -84,7 +84,7 @@ export const LOST = -1;
 export class Network {
   private readonly seed: string;
   private readonly routing: Routing;
-  private readonly wake: (sleeper: Address) => void;
+  private readonly wake: (address: Address) => void;
   private readonly rules: LinkRules;
   /**
    * Whether any fault rule is active, or a connection still waits for a retransmission. While this and
@@ -105,7 +105,7 @@ export class Network {
   private readonly incoming = new Map<Address, Link[]>();
 
   /** @internal */
-  constructor(seed: string, routing: Routing, wake: (sleeper: Address) => void) {
+  constructor(seed: string, routing: Routing, wake: (address: Address) => void) {
     this.seed = seed;
     this.routing = routing;
     this.wake = wake;
@@ -115,12 +115,12 @@ export class Network {
   /** @internal */
   link(from: Endpoint, to: Endpoint): Link {
     if (from.datagrams !== undefined) {
-      if (to.asleep) this.wake(to.address);
+      if (to.isLazy) this.wake(to.address);
       return from.datagrams;
     }
     const known = from.links.get(to.address);
     if (known !== undefined) return known;
-    if (to.asleep) this.wake(to.address);
+    if (to.isLazy) this.wake(to.address);
     const profile = this.profileOf(from, to);
     const stream = streamFor(this.seed, `link ${pairName(from, to)}`);
     // Both ends derive the owner of a pinned connection from the pair, regardless of which sends first.

@@ -32,7 +32,7 @@ class LazyProcess {
     return this.number === 0 ? this.stem : this.stem + this.number;
   }
 
-  get asleep(): boolean {
+  get isLazy(): boolean {
     return true;
   }
 }
@@ -114,11 +114,11 @@ export class LazyProcesses {
   }
 
   /** Returns the full process for a lazy one, with the fault state that it has accumulated. */
-  awaken(sleeper: Process): Process {
-    const { options, name, address, host, up, boots, speed, clock } = sleeper;
+  materialize(lazy: Process): Process {
+    const { options, name, address, host, up, boots, speed, clock } = lazy;
     const process = createProcess({ ...options, name }, address, host, this.seed, this.mode);
     Object.assign(process, { up, boots, speed, clock });
-    for (const [i, thread] of process.threads.entries()) thread.countWith(sleeper.threads[i]!);
+    for (const [i, thread] of process.threads.entries()) thread.countWith(lazy.threads[i]!);
     return process;
   }
 }

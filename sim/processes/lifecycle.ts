@@ -31,9 +31,9 @@ import type { InputId } from "../trace/records.ts";
 import type { Tracer } from "../trace/tracer.ts";
 import type { Nanos } from "../units.ts";
 import type { InstantEffects, StepEffects } from "./effects.ts";
+import type { Hooks } from "./hooks.ts";
 import type { HeldInput, Process } from "./process.ts";
 import { expectFinished, withStep } from "./step-errors.ts";
-import type { StepHook } from "./step-hooks.ts";
 
 /** The scope of a crash. */
 export interface CrashOptions {
@@ -56,7 +56,7 @@ interface World {
   readonly transport: Transport;
   readonly timers: Timers;
   readonly tracer: Tracer | undefined;
-  readonly stepHook: StepHook | undefined;
+  readonly hooks: Hooks;
   wake(address: Address): Process;
 }
 
@@ -99,7 +99,7 @@ export class Lifecycle {
     }
     for (const process of processes) {
       const { nowNanos, tracer, transport } = this.world;
-      if (process.asleep) {
+      if (process.isLazy) {
         // Count the step as an eager start would, because step numbers determine the choice of connections.
         if (process.costs === undefined) transport.stepNumber++;
         continue;
@@ -113,13 +113,13 @@ export class Lifecycle {
 
   /**
    * Starts a lazy process during the step that needs it; a tracer attributes its effects to that step. Each
-   * incarnation that it slept through consumes the random number that its start would have used.
+   * incarnation in which it stayed lazy consumes the random number that its start would have used.
    */
   startLate(process: Process): void {
     const { transport } = this.world;
-    const slept = process.up ? process.boots - 1 : process.boots;
+    const skipped = process.up ? process.boots - 1 : process.boots;
     if (process.costs !== undefined)
-      for (let incarnation = 0; incarnation < slept; incarnation++) cpuFactor(process);
+      for (let incarnation = 0; incarnation < skipped; incarnation++) cpuFactor(process);
     if (!process.up) return;
     const { stepNumber } = transport;
     this.runStart(process, this.late.instant, this.late.step);
@@ -132,7 +132,8 @@ export class Lifecycle {
    */
   private runStart(process: Process, instant: InstantEffects, step: StepEffects): Nanos {
     const { machine, config } = process.options;
-    const { nowNanos, checked, stepHook } = this.world;
+    const { nowNanos, checked, hooks } = this.world;
+    const { stepHook } = hooks;
     const out = process.costs === undefined ? instant : step;
     out.enter(process, nowNanos);
     if (out === step) {
@@ -158,17 +159,26 @@ export class Lifecycle {
   }
 
   crash(process: Process, { wholeHost = false, disk = "kept" }: CrashOptions): void {
+    const { hooks, processes } = this.world;
     if (!wholeHost && disk === "kept") {
-      this.stop(this.world.wake(process.address), false);
+      hooks.aroundCrash(process, [process], () => this.stop(this.world.wake(process.address), false));
       return;
     }
     const { host } = process;
-    for (const each of this.world.processes) {
-      if (each.host !== host) continue;
-      if (each.asleep && !this.isMissed(each)) this.stopAsleep(each);
+    const victims = processes.filter((each) => each.host === host);
+    hooks.aroundCrash(process, victims, () => {
+      this.stopWithHost(victims);
+      host.disk?.crash(this.world.nowNanos, disk === "kept");
+    });
+  }
+
+  private stopWithHost(victims: readonly Process[]): void {
+    for (const { address } of victims) {
+      // Stopping an earlier victim can replace a lazy process with a full one.
+      const each = this.world.processes[address]!;
+      if (each.isLazy && !this.isMissed(each)) this.stopLazy(each);
       else this.stop(this.world.wake(each.address), true);
     }
-    host.disk?.crash(this.world.nowNanos, disk === "kept");
   }
 
   /** Whether any watcher would detect this process's power loss. */
@@ -180,7 +190,7 @@ export class Lifecycle {
   }
 
   /** Crashes a lazy process without starting it, since it has no state to lose. */
-  private stopAsleep(process: Process): void {
+  private stopLazy(process: Process): void {
     if (!process.up) return;
     process.up = false;
     this.incarnations[process.address] = DOWN;

@@ -323,7 +323,7 @@ export function createProcess(
     name,
     role: options.role,
     options,
-    asleep: false,
+    isLazy: false,
   };
 }
 

@@ -10,7 +10,10 @@ export function countLostAsyncCalls<State>(
   holders: readonly Address[],
   openIn: (state: State) => readonly string[],
 ): void {
-  simulation.followCrashes(holders, (state) => {
-    for (const callee of openIn(state as State)) simulation.recorder.count(asyncCounter("lost", callee), 1);
+  simulation.followLifecycle((_event, _addresses, lastStates) => {
+    for (const address of holders.filter((each) => lastStates.has(each))) {
+      for (const callee of openIn(lastStates.get(address) as State))
+        simulation.recorder.count(asyncCounter("lost", callee), 1);
+    }
   });
 }

@@ -44,7 +44,7 @@ export function stopped(
   scenario: ApplicationScenario,
   { simulation, programs, resourcePools }: Deployed,
 ): Stopped {
-  simulation.endSeries();
+  simulation.periods.endSeries();
   stopLoad(simulation);
   const awaited = awaitedRequests(simulation);
   const isAnswered = (kind: string): boolean => successesOf(simulation, kind) > 0;

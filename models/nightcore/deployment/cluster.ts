@@ -236,7 +236,7 @@ function addNode(
     };
     const options = sharedLog?.worker(common) ?? common;
     const named = { ...options, name: `worker-${node}.${name}.` };
-    plan.addSleepers("worker", host, named, processes[fn]!.length, connections);
+    plan.addLazyProcesses("worker", host, named, processes[fn]!.length, connections);
   }
   return { engine: engineAddress, launchers, processes };
 }

@@ -53,7 +53,7 @@ export function settleRun(
     pendingIn(simulation, periods).length === 0 &&
     unsettled().length === 0;
   stopLoad();
-  simulation.endSeries();
+  simulation.periods.endSeries();
   const limits = {
     settleNanos: waitNanos + settleNanosOf(system),
     settleEvents: events + Math.max(EVENTS_MIN, heals ? BACKLOG_FACTOR * events : 0),

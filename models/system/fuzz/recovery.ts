@@ -79,7 +79,7 @@ function pursue(
 ): string | undefined {
   const fromNanos = simulation.nowNanos;
   const untilNanos = fromNanos + withinNanos;
-  simulation.renewEventLimit();
+  simulation.watchdog.renewEventLimit();
   let attempts = 0;
   let problem: string | undefined;
   do {
@@ -93,7 +93,7 @@ function pursue(
     if (failure !== undefined && attempts === 2 && isExcused()) break;
   } while (wait(simulation, fromNanos, untilNanos) && !(probe && isOver(simulation, untilNanos)));
   const tried = attempts > 1 && probe !== undefined ? ` and ${attempts} attempts` : "";
-  const cutShort = simulation.isOutOfEvents ? ", when the run reached its event limit" : "";
+  const cutShort = simulation.watchdog.isOutOfEvents ? ", when the run reached its event limit" : "";
   return `${problem} (after ${describeNanos(simulation.nowNanos - fromNanos)} without faults${tried}${cutShort})`;
 }
 
@@ -118,8 +118,8 @@ function attempt(simulation: Simulation, probe: Probe, untilNanos: Nanos): strin
   return undefined;
 }
 
-const isOver = ({ nowNanos, isOutOfEvents }: Simulation, untilNanos: Nanos): boolean =>
-  nowNanos >= untilNanos || isOutOfEvents;
+const isOver = ({ nowNanos, watchdog }: Simulation, untilNanos: Nanos): boolean =>
+  nowNanos >= untilNanos || watchdog.isOutOfEvents;
 
 /** Runs until the next poll. Returns false if no time or no events are left. */
 function wait(simulation: Simulation, fromNanos: Nanos, untilNanos: Nanos): boolean {
@@ -137,7 +137,7 @@ function advance(simulation: Simulation, untilNanos: Nanos): void {
   try {
     simulation.run(untilNanos);
   } catch (error) {
-    if (!simulation.isOutOfEvents) throw error;
+    if (!simulation.watchdog.isOutOfEvents) throw error;
   }
 }
 
@@ -145,7 +145,7 @@ function advance(simulation: Simulation, untilNanos: Nanos): void {
 export function usuallySucceeds(simulation: Simulation, probe: Probe, withinNanos: Nanos): boolean {
   let { successes, failures } = TRIAL;
   while (successes > 0 && failures > 0) {
-    simulation.renewEventLimit();
+    simulation.watchdog.renewEventLimit();
     if (attempt(simulation, probe, simulation.nowNanos + withinNanos) === undefined) successes--;
     else if (--failures > 0) advance(simulation, simulation.nowNanos + TRIAL.pauseNanos);
   }

@@ -6,8 +6,8 @@ import type { Nanos } from "../../../sim/units.ts";
 /** Returns how long the oldest input that waits for a thread, a core or a CPU quota has waited, or 0. */
 export function backlogNanosOf({ processes, nowNanos }: Simulation): Nanos {
   let oldestNanos = nowNanos;
-  for (const { asleep, threads, cores, suspended } of processes) {
-    if (asleep) continue;
+  for (const { isLazy, threads, cores, suspended } of processes) {
+    if (isLazy) continue;
     for (const station of [...threads, cores]) {
       for (const queue of station.queues.keys())
         oldestNanos = Math.min(oldestNanos, station.awaitedSinceNanos(queue));

@@ -89,7 +89,7 @@ function observe(scenario: AnyScenario, seed: number, stopsAtFault = false) {
     started.advance(millis * 1e6);
   const { simulation } = started.running;
   const targets = simulation.processes.filter(
-    ({ role, asleep }) => role !== "client" && role !== "zookeeper" && !asleep,
+    ({ role, isLazy }) => role !== "client" && role !== "zookeeper" && !isLazy,
   );
   return {
     events,

@@ -73,7 +73,7 @@ test("totals exclude the warm-up, even if it ends within an interval, and the se
   const watcher = watchInstances(running, 3 * SECOND, 5 * SECOND);
   for (const seconds of [5, 10]) {
     watcher.run(seconds * SECOND);
-    watcher.look();
+    watcher.sample();
   }
   expect(watcher.totals()).toMatchObject([
     { calls: 7, coldCalls: 0, busyGibSeconds: 3.5, idleGibSeconds: 10.5 },

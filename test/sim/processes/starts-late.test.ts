@@ -118,7 +118,7 @@ describe("a lazy process", () => {
     expect(late.map((each) => simulation.isUp(each))).toEqual([false, false, false]);
     simulation.boot(...late);
     simulation.run(200);
-    expect(late.map((each) => simulation.processes[each]!.asleep)).toEqual([true, false, true]);
+    expect(late.map((each) => simulation.processes[each]!.isLazy)).toEqual([true, false, true]);
     expect([starts, kindsOf(simulation, watcher)]).toEqual([[100], ["timer write"]]);
   });
 });
@@ -131,7 +131,7 @@ describe("a range of lazy processes", () => {
     const simulation = simulate({ link: link({ kind: "constant", value: 10 }) });
     const host = simulation.addHost({ name: "host", cores: 2 });
     const options = { role: "late", machine: logging({}), config: undefined, host, costs };
-    if (inOne) simulation.addSleepers({ ...options, name: "late." }, 12);
+    if (inOne) simulation.addLazyProcesses({ ...options, name: "late." }, 12);
     else for (let i = 1; i <= 12; i++) simulation.addProcess({ ...options, name: `late.${i}` });
     add(simulation, "caller", logging({ start: (out) => out.send(4, note("wake up")) }));
     simulation.start();
@@ -162,8 +162,8 @@ describe("a range of lazy processes", () => {
     const simulation = withRow(true);
     const options = { role: "late", machine: logging({}), config: undefined, host: simulation.hosts[0]! };
     expect(() => add(simulation, "late.12", logging({}))).toThrow("two processes are named late.12");
-    expect(() => simulation.addSleepers({ ...options, name: "late." }, 2)).toThrow("named late.1");
+    expect(() => simulation.addLazyProcesses({ ...options, name: "late." }, 2)).toThrow("named late.1");
     add(simulation, "other 3", logging({}));
-    expect(() => simulation.addSleepers({ ...options, name: "other " }, 3)).toThrow("named other 3");
+    expect(() => simulation.addLazyProcesses({ ...options, name: "other " }, 3)).toThrow("named other 3");
   });
 });
