@@ -146,15 +146,15 @@ test("a journal", async () => {
 
 const FOUND = new URL("../experiments/fuzz/found/", import.meta.url);
 
-test.each([
-  "index-that-forgot-and-did-not-know.yaml",
-  "runtime-output-of-a-worker-that-died-before-its-word-came.yaml",
-])("the case %s", async (name) => {
-  const { case: whole } = parse(readFileSync(new URL(name, FOUND), "utf8"));
-  const file = inside("case.yaml");
-  const property = fc.asyncProperty(damaged(whole), async (text) => {
-    writeFileSync(file, stringify({ case: JSON.parse(text) }));
-    await expectTold(file, "run", file);
-  });
-  await fc.assert(property, { numRuns: 200, seed: 1 });
-});
+test.each(["restarted-engine-with-a-stale-session.yaml", "nightcore-output-file-of-a-crashed-worker.yaml"])(
+  "the case %s",
+  async (name) => {
+    const { case: whole } = parse(readFileSync(new URL(name, FOUND), "utf8"));
+    const file = inside("case.yaml");
+    const property = fc.asyncProperty(damaged(whole), async (text) => {
+      writeFileSync(file, stringify({ case: JSON.parse(text) }));
+      await expectTold(file, "run", file);
+    });
+    await fc.assert(property, { numRuns: 200, seed: 1 });
+  },
+);

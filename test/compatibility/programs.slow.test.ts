@@ -96,7 +96,7 @@ describe("a released command line is accepted", () => {
   );
 });
 
-/** test/cli/cli.slow.test.ts covers status 70, an internal error, by injecting one. */
+/** test/cli/exit-status.slow.test.ts covers status 70, an internal error, by injecting one. */
 describe("exit status", () => {
   test("0: success, also in a checkout", async () => {
     const bokisimOfCheckout = (args) => node([manifest.bin.bokisim, ...args]);

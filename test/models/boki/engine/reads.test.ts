@@ -6,8 +6,10 @@ import { join } from "../../../../models/boki/protocol/identifiers.ts";
 import type { BokiMessage } from "../../../../models/boki/protocol/messages.ts";
 import type { ViewSpec } from "../../../../models/boki/protocol/view.ts";
 import { MILLISECOND, SECOND } from "../../../../sim/units.ts";
+import { brokenBy, run } from "../deployment.ts";
 import { takeKind, takeSent } from "../fake-effects.ts";
 import { cutsOf, engineAt, recordOf, storageAt } from "../nodes.ts";
+import { callsOf } from "../programs.ts";
 import {
   CALL,
   type EngineNode,
@@ -394,4 +396,17 @@ describe("auxiliary data", () => {
       expect(node.results()[0]!.aux !== undefined).toBe(fits);
     }
   });
+});
+
+test("a blocking read that first waited for the index still expires at its limit", () => {
+  // The read follows the call's own append, so it waits for the index before it blocks. No other call
+  // appends.
+  const calls = callsOf("appendAndWait", { tag: 1 }, { count: 1 });
+  const result = run({ calls, boki: { blockingReadLimitNanos: 2 * MILLISECOND }, nanos: 20 * MILLISECOND });
+  expect(brokenBy(result)).toEqual([]);
+  const [read] = result.deployment.simulation.recorder
+    .results()
+    .filter(({ name }) => name === "readNextBlock");
+  expect(read?.count).toBe(1);
+  expect(read?.maxNanos).toBeLessThan(4 * MILLISECOND);
 });

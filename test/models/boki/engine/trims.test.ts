@@ -1,8 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { defectsOf } from "../../../../models/boki/protocol/defects.ts";
 import { join } from "../../../../models/boki/protocol/identifiers.ts";
+import { Mutation } from "../../../../models/boki/protocol/mutations.ts";
+import { brokenBy, run } from "../deployment.ts";
 import { takeKind, takeSent } from "../fake-effects.ts";
 import { sequencerAt } from "../nodes.ts";
+import { scenario } from "../scenarios.ts";
 import { CALL, installed, LOG, WORKERS } from "./node.ts";
 
 const TRIM = { kind: "trim", call: CALL, client: 4, tag: 2, seqnum: join(LOG, 30) } as const;
@@ -76,4 +79,11 @@ describe("a trim", () => {
     node.repair();
     expect(takeSent(node.out)).toEqual([first]);
   });
+});
+
+test("a log whose records were all collected before it was retired still accepts trims", () => {
+  const name = "view changes while the log is trimmed";
+  const result = run(scenario(name, { seed: 4, mutation: Mutation.frozenPrimaryCommits }));
+  expect(result.abort).toBeUndefined();
+  expect(brokenBy(result)).toEqual([]);
 });

@@ -1,14 +1,5 @@
-# abort: no role gives up.
-#
-# abort, at 41.001 ms: storage 1 gives up: storage of log 1 is at 2, the end is at 0
-# abort, at 41.277 ms: engine 1 gives up: producer of log 1 is at 2, the end is at 0
-# abort, at 41.450 ms: sequencer 1 gives up: primary of log 1 is 2 entries ahead of its end
-# It breaks S1, L1, I1 as well.
-#
-# Found by `bokisim fuzz --seed 77`, run 2631: 4 faults, 133 operations, 5 nodes; made small: 2 faults, 2 operations, 5
-# nodes.
-# It has been put right: `bokisim run` and the name of this file finds nothing any more. Times are in nanoseconds, from the
-# moment the cluster is up.
+# Boki S1, L1 and I1. A restarted sequencer accepted ZooKeeper's messages to its previous incarnation, and reported an
+# empty metalog to a seal. Committed entries were lost, and three roles aborted.
 
 case:
   seed: 1

@@ -1,11 +1,5 @@
-# I1: every call from outside is answered, and answered once.
-#
-# I1, at 112491.987 ms: a client's request, made at 1.014938 s, has no end after 112.5 s in which nothing was wrong
-#
-# Found by `bokisim fuzz --system nightcore --seed 44`, run 26100: 1 fault, 29 requests, 3 functions, 2 nodes; made
-# small: 1 fault, 24 requests, 1 function, 1 node.
-# It has been put right: `bokisim run` and the name of this file finds nothing any more. Times are in nanoseconds, from the
-# moment the deployment is up.
+# Nightcore I1. A client restarted and sent a request before the gateway was notified of its crash. The gateway confused
+# the two incarnations, and never answered.
 
 case:
   system: nightcore

@@ -1,12 +1,5 @@
-# I1: an index at a metalog position holds the records of all entries before it and no others.
-#
-# I1, at 6.444 ms: the index of engine 1 for log 1 is at metalog position 2, before which 2 records are ordered; it has
-# indexed 2
-#
-# Found by `bokisim fuzz --seed 77`, run 7394: 5 faults, 158 operations, 10 nodes; made small: 2 faults, 2 operations, 5
-# nodes.
-# It has been put right: `bokisim run` and the name of this file finds nothing any more. Times are in nanoseconds, from the
-# moment the cluster is up.
+# Boki I1. A restarted engine accepted ZooKeeper's messages to its previous incarnation, and acted as a member although
+# it had lost its index.
 
 case:
   seed: 2

@@ -1,3 +1,5 @@
+/** The help, output and exit status of the commands, with fake services instead of simulations. */
+
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

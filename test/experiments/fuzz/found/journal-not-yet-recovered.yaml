@@ -1,16 +1,5 @@
-# D1: an acknowledged record is readable, unchanged, from every storage node that was to keep it and has not failed.
-#
-# D1, at 25.721 ms: no storage node has 0000000100000000, where record 0 of engine 1 (LogBook 2, tags [2, 3, 4], data
-# 38654705664) was acknowledged
-# D1, at 25.721 ms: no storage node has 0000000100000001, where record 1 of engine 1 (LogBook 2, tags [2], data
-# 38654705665) was acknowledged
-# D1, at 25.721 ms: no storage node has 0000000100000002, where record 2 of engine 1 (LogBook 1, tags [2, 3], data
-# 34359738368) was acknowledged
-#
-# Found by `bokisim fuzz --seed 77`, run 3773: 10 faults, 89 operations, 6 nodes; made small: 4 faults, 3 operations, 3
-# nodes.
-# It has been put right: `bokisim run` and the name of this file finds nothing any more. Times are in nanoseconds, from the
-# moment the cluster is up.
+# Boki D1. After a power loss, three acknowledged records counted as lost while they were only in the journal of a
+# storage node that had not recovered them yet.
 
 case:
   seed: 745002038

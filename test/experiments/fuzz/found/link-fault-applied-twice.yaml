@@ -1,11 +1,5 @@
-# L1: every operation completes, and no process gives up.
-#
-# L1, at 2016.220 ms: append of worker-1.2, begun at 1.202685 s, has no result
-#
-# Found by `bokisim fuzz --seed 33`, run 21574: 8 faults, 87 operations, 11 nodes; made small: 1 fault, 2 operations, 8
-# nodes.
-# It has been put right: `bokisim run` and the name of this file finds nothing any more. Times are in nanoseconds, from the
-# moment the cluster is up.
+# Boki L1. An append never completed. A link fault acted twice on a message whose sender and receiver were both on both
+# sides of the fault.
 
 case:
   seed: 2

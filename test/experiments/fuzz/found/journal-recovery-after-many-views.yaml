@@ -1,16 +1,5 @@
-# D1: an acknowledged record is readable, unchanged, from every storage node that was to keep it and has not failed.
-#
-# D1, at 24.355 ms: no storage node has 0000000100000000, where record 0 of engine 1 (LogBook 1, tags [], data
-# 42949672960) was acknowledged
-# D1, at 24.355 ms: no storage node has 0000000100000001, where record 1 of engine 1 (LogBook 1, tags [], data
-# 38654705664) was acknowledged
-# D1, at 24.355 ms: no storage node has 0000000100000002, where record 2 of engine 1 (LogBook 1, tags [], data
-# 42949672961) was acknowledged
-#
-# Found by `bokisim fuzz --seed 34`, run 17251: 7 faults, 110 operations, 12 nodes; made small: 4 faults, 3 operations,
-# 4 nodes.
-# It has been put right: `bokisim run` and the name of this file finds nothing any more. Times are in nanoseconds, from the
-# moment the cluster is up.
+# Boki D1. A storage node was down during four quick view changes. No sequencer still had the metalog that it needed to
+# recover its journal, so acknowledged records were lost.
 
 case:
   seed: 2

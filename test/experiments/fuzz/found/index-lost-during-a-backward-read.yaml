@@ -1,11 +1,5 @@
-# L1: every operation completes, and no process gives up.
-#
-# L1, at 2108.162 ms: readPrev of worker-2.2, begun at 1.208563 s, has no result. It has to go back over 27 views, in most of which
-# one of the two engines of the index is engine-1, which has lost it; and it began anew wherever it met engine-1.
-#
-# Found by `bokisim fuzz --seed 2027`, run 3870: 10 nodes; made small: 1 fault that comes again and again, 1 operation, 5 nodes.
-# It has been put right: `bokisim run` and the name of this file finds nothing any more. Times are in nanoseconds, from the
-# moment the cluster is up.
+# Boki L1. A backward read over 27 views never completed. It restarted whenever it reached an engine that had lost the
+# index, instead of trying the next replica of that index.
 
 case:
   seed: 350062070

@@ -1,11 +1,5 @@
-# L3: the records of an earlier view stay readable: an engine has their index, or rebuilds it for a read.
-#
-# L3, at 102.000 ms: every replica of the index of view 0 is lost and none was rebuilt, so reads that search this view
-# and its 0 records cannot complete
-#
-# Found by `bokisim fuzz --seed 29747753`, run 0: 19 faults, 152 operations, 10 nodes; shrunk to 1 fault, 3 operations,
-# 4 nodes.
-# Replay it by passing this file to `bokisim run`. Times are in nanoseconds since the deployment came up.
+# Boki L3, reported wrongly. An index replica that a partition kept from ZooKeeper had not created its index yet, and
+# the checker counted it as lost.
 
 format: bokisim-case-2
 case:

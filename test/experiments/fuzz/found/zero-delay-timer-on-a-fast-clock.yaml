@@ -1,11 +1,4 @@
-# exception: no role reaches a state that its author held to be impossible.
-#
-# exception, at 4.369 ms: the run has more than 200000 events (simulation.ts:226)
-#
-# Found by `bokisim fuzz --seed 34`, run 11017: 4 faults, 58 operations, 12 nodes; made small: 1 fault, 5 operations, 6
-# nodes.
-# It has been put right: `bokisim run` and the name of this file finds nothing any more. Times are in nanoseconds, from the
-# moment the cluster is up.
+# The run exceeded its event limit, because a timer on a fast clock expired without any delay.
 
 case:
   seed: 2

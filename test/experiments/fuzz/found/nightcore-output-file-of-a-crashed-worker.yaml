@@ -1,11 +1,5 @@
-# I12: a payload is in a file if it does not fit a message, and the file does not outlive its call.
-#
-# I12, at 18064.364 ms: node 1: the output file of call 1, made at 1.004608 s, is still there
-#
-# Found by `bokisim fuzz --system nightcore --seed 41`, run 5511: 2 faults, 77 requests, 1 function, 1 node; made small:
-# 1 fault, 5 requests, 1 function, 1 node.
-# It has been put right: `bokisim run` and the name of this file finds nothing any more. Times are in nanoseconds, from the
-# moment the deployment is up.
+# Nightcore I12. A worker wrote a call's output file and crashed before the engine received its completion message. The
+# file was never removed.
 
 case:
   system: nightcore

@@ -1,11 +1,5 @@
-# L1: every operation completes, and no process gives up.
-#
-# L1, at 2067.052 ms: append of worker-1.2, begun at 1.201546 s, has no result
-#
-# Found by `bokisim fuzz --seed 77`, run 2652: 5 faults, 141 operations, 10 nodes; made small: 2 faults, 3 operations, 3
-# nodes.
-# It has been put right: `bokisim run` and the name of this file finds nothing any more. Times are in nanoseconds, from the
-# moment the cluster is up.
+# Boki L1. An append never completed, because a storage node did not restart its repair timer when its journal had
+# synced the record.
 
 case:
   seed: 42660465

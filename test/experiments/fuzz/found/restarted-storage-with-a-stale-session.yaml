@@ -1,12 +1,5 @@
-# D1: an acknowledged record is readable, unchanged, from every storage node that was to keep it and has not failed.
-#
-# D1, at 47.448 ms: storage node 3 has no record at 0000000100000000, where record 0 of engine 1 (LogBook 1, tags [],
-# data 47244640256) was acknowledged
-#
-# Found by `bokisim fuzz --seed 77`, run 4685: 8 faults, 115 operations, 11 nodes; made small: 2 faults, 1 operation, 6
-# nodes.
-# It has been put right: `bokisim run` and the name of this file finds nothing any more. Times are in nanoseconds, from the
-# moment the cluster is up.
+# Boki D1. A restarted storage node accepted ZooKeeper's messages to its previous incarnation, and acted as a member
+# although it had lost an acknowledged record.
 
 case:
   seed: 1
