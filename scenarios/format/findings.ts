@@ -10,6 +10,8 @@ export interface FieldFinding {
   /** Points to the field's name instead of its value. */
   readonly at?: "key";
   readonly message: string;
+  /** For an unknown field, the field of the same mapping that was probably meant. */
+  readonly meant?: string | undefined;
 }
 
 /** Whether one path is a prefix of the other. */

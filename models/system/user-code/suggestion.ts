@@ -37,7 +37,8 @@ const sortedWords = (name: string): string =>
     .sort()
     .join(" ");
 
-function nearest(found: string, names: readonly string[]): string | undefined {
+/** Returns the name that `found` is probably a typo of. */
+export function nearest(found: string, names: readonly string[]): string | undefined {
   if (names.length === 0 || found.length > 60) return undefined;
   const lower = found.toLowerCase();
   const same = names.find((name) => name.toLowerCase() === lower);

@@ -1,7 +1,8 @@
 /** Hints for a file that was written without the manual: the field that was meant, and the form of a value. */
 
-import { overlap, type Path } from "../findings.ts";
-import { guess, suggestion } from "../problems.ts";
+import { nearest } from "../../../models/system/user-code/suggestion.ts";
+import { type FieldFinding, overlap, type Path } from "../findings.ts";
+import { suggestion } from "../problems.ts";
 import type { FieldSchema, Format } from "./json-schema.ts";
 import { meaningsOf } from "./synonyms.ts";
 
@@ -11,22 +12,37 @@ const KIND_FIELDS = ["type", "kind", "action", "fault", "mode", "pattern", "dist
 const TARGET_FIELDS = ["target", "targets", "node", "nodes", "process", "of"];
 const LEVELS_BELOW = 3;
 
-/** Returns the end of the error for the unknown field at `path`, which has the value `found`. */
-export function unknownFieldHint(format: Format, path: Path, found: unknown): string {
+interface FieldHint extends Pick<FieldFinding, "meant"> {
+  /** The end of the error message. */
+  readonly hint: string;
+}
+
+/** Explains the unknown field at `path`, which has the value `found`. */
+export function unknownFieldHint(format: Format, path: Path, found: unknown): FieldHint {
   const [parent, name] = [path.slice(0, -1), String(path.at(-1))];
   const known = format.fieldNamesAt(parent);
   if (known.includes("crash") && known.includes("at")) {
-    // Both `restart: engine-1` and `restart: 2s` are natural guesses.
-    if (name === "restart")
-      return `; a crashed process restarts when its fault ends, as in ${FAULT_FORM}; did you mean "${/^\d/.test(String(found)) ? "for" : "crash"}"?`;
-    if (TARGET_FIELDS.includes(name)) return `; the target follows the kind of fault, as in ${FAULT_FORM}`;
+    if (name === "restart") {
+      // Both `restart: engine-1` and `restart: 2s` are natural guesses.
+      const meant = /^\d/.test(String(found)) ? "for" : "crash";
+      const hint = `; a crashed process restarts when its fault ends, as in ${FAULT_FORM}; did you mean "${meant}"?`;
+      return { hint, meant };
+    }
+    if (TARGET_FIELDS.includes(name))
+      return { hint: `; the target follows the kind of fault, as in ${FAULT_FORM}` };
   }
   const [kind] = KIND_FIELDS.includes(name) && typeof found === "string" ? meaningsOf(found, known) : [];
   if (kind !== undefined)
-    return `; the kind is the name of a field, as in ${fieldExample(format, parent, kind)}`;
-  const [meant] = meaningsOf(name, known);
-  if (meant !== undefined) return `; did you mean "${meant}"?`;
-  return guess(name, known) || elsewhere(format, parent, name) || suggestion(name, known);
+    return { hint: `; the kind is the name of a field, as in ${fieldExample(format, parent, kind)}` };
+  const meant = meaningsOf(name, known)[0] ?? nearest(name, known);
+  if (meant !== undefined) return { hint: `; did you mean "${meant}"?`, meant };
+  return { hint: elsewhere(format, parent, name) || suggestion(name, known) };
+}
+
+/** A faster `unknownFieldHint`, which looks only for a typo. */
+export function typoHint(format: Format, path: Path): FieldHint {
+  const [name, known] = [String(path.at(-1)), format.fieldNamesAt(path.slice(0, -1))];
+  return { hint: suggestion(name, known), meant: nearest(name, known) };
 }
 
 /** Looks for a misplaced field: inside the mapping, then around it, then in the file's other sections. */

@@ -2,8 +2,8 @@
 
 import type { z } from "zod";
 import { type FieldFinding, overlap, type Path, valueAt } from "../findings.ts";
-import { shown, suggestion } from "../problems.ts";
-import { expectedForm, unknownFieldHint } from "./field-hints.ts";
+import { shown } from "../problems.ts";
+import { expectedForm, typoHint, unknownFieldHint } from "./field-hints.ts";
 import type { Format } from "./json-schema.ts";
 
 type Issue = z.core.$ZodIssue;
@@ -25,11 +25,9 @@ const HINTS_MAX = 100;
 
 /** `index` is the field's position among those that are reported together. */
 function unknownField(path: Path, format: Format, content: unknown, index: number): FieldFinding {
-  const hint =
-    index < HINTS_MAX
-      ? unknownFieldHint(format, path, valueAt(content, path))
-      : suggestion(String(path.at(-1)), format.fieldNamesAt(path.slice(0, -1)));
-  return { path, at: "key", message: `unknown field${hint}` };
+  const { hint, meant } =
+    index < HINTS_MAX ? unknownFieldHint(format, path, valueAt(content, path)) : typoHint(format, path);
+  return { path, at: "key", message: `unknown field${hint}`, meant };
 }
 
 /** Translates zod's issues into findings. */
@@ -43,8 +41,7 @@ export function findingsOf(issues: readonly Issue[], content: unknown, format: F
  * Returns the absent field that an unknown field is probably a misspelling of, so that it is not also
  * reported as missing.
  */
-export function misspeltOf({ path, at, message }: FieldFinding, content: unknown): Path | undefined {
-  const name = at === "key" ? /did you mean "(\w+)"\?$/.exec(message)?.[1] : undefined;
+export function misspeltOf({ path, meant: name }: FieldFinding, content: unknown): Path | undefined {
   const meant = name === undefined ? undefined : [...path.slice(0, -1), name];
   return meant !== undefined && valueAt(content, meant) === undefined ? meant : undefined;
 }

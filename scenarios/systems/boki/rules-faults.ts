@@ -17,7 +17,7 @@ import { zoneErrors } from "../../format/faults/zone-rules.ts";
 import type { ZonesFields } from "../../format/faults/zone-schema.ts";
 import { zoneNames, zoneWith } from "../../format/faults/zones.ts";
 import type { FieldFinding, Path } from "../../format/findings.ts";
-import { suggestion } from "../../format/problems.ts";
+import { guess } from "../../format/problems.ts";
 import type { ScenarioFields } from "./schema.ts";
 
 type Names = ReturnType<typeof processNames>;
@@ -69,8 +69,7 @@ function whyMissing(
   const all = [...Object.values(byRole).flat(), ...hostsAndZones];
   const unknown = names?.find((name) => !all.includes(name) && !isWorkerName(name, cluster));
   if (unknown !== undefined) {
-    const near = suggestion(unknown, [...all, ...SELECTOR_WORDS]);
-    const known = near.includes("did you mean") ? near : `; ${knownNames(byRole, cluster)}`;
+    const known = guess(unknown, [...all, ...SELECTOR_WORDS]) || `; ${knownNames(byRole, cluster)}`;
     return `there is no process "${unknown}"${known}`;
   }
   const nodes = byRole.engine!.length + byRole.storage!.length + byRole.sequencer!.length;
