@@ -3,7 +3,12 @@
  */
 
 import { systemOf } from "../../models/registry.ts";
-import { ALL_REQUESTS, COLLECT_OPERATION, isKindOfRequest } from "../../models/system/run/operation-names.ts";
+import {
+  ALL_REQUESTS,
+  COLLECT_OPERATION,
+  isHandler,
+  isKindOfRequest,
+} from "../../models/system/run/operation-names.ts";
 import { type Warning, type WarningKind, warning } from "../../models/system/run/warning.ts";
 import { readable, readableCount, TIME } from "../../scenarios/format/quantity.ts";
 import type { AnyScenario } from "../../scenarios/format/scenario.ts";
@@ -146,7 +151,7 @@ function unfinishedOf(replications: readonly ReplicationResult[]): Warning[] {
       "lostOperations",
       sums("lost"),
       (them, isOne) =>
-        `${them} ${isOne ? "was in flight when a fault killed its function" : "were in flight when a fault killed their functions"}.`,
+        `${them} ${isOne ? "was in flight when a fault killed its caller" : "were in flight when a fault killed their callers"}.`,
     ),
     ...lines("failureCount", ended("unknown"), (them) => `${them} ended without a known result.`),
     ...lines("failureCount", ended("failed"), (them) => `${them} failed.`),
@@ -161,10 +166,13 @@ export function nounOf(operation: string, isPlural = true): string {
   const [kind = "", ...rest] = operation.split(" ");
   const ending = isPlural ? "s" : "";
   const name = rest.join(" ");
-  if (name !== "") return kind === "call" ? `call${ending} of ${name}` : `${name} ${kind}${ending}`;
-  if (kind === "push") return isPlural ? "pushes" : kind;
-  if (kind === "delivery") return isPlural ? "deliveries" : kind;
-  return ["append", "trim", "request", "pop"].includes(kind) ? kind + ending : `${kind} operation${ending}`;
+  if (kind === "call" && name !== "") return `call${ending} of ${name}`;
+  if (isKindOfRequest(operation) || isHandler(operation)) return `${name} ${kind}${ending}`;
+  if (operation === "push") return isPlural ? "pushes" : kind;
+  if (operation === "delivery") return isPlural ? "deliveries" : kind;
+  return ["append", "trim", "pop", ALL_REQUESTS, COLLECT_OPERATION].includes(operation)
+    ? operation + ending
+    : `${operation} operation${ending}`;
 }
 
 function variance(values: readonly number[]): number {

@@ -69,7 +69,7 @@ faults: [{ at: 100ms, crash: storage-1 }, { at: 200ms, crash: worker-1.4 }]
   const { variants } = await runScenario(loadAny(text, "dead.yaml"), { jobs: 1, checked: false });
   expect(variants[0]!.warnings).toEqual([
     "5 appends had been waiting for a response for more than 1 s when the run ended.",
-    "1 append was in flight when a fault killed its function.",
+    "1 append was in flight when a fault killed its caller.",
   ]);
 });
 
@@ -120,7 +120,7 @@ test("an operation whose step was running at a crash counts as lost, not as unan
     "faults: [{ at: 200ms, crash: engine-1 }]",
   ]);
   expect(warnings.filter((each) => /append.* (unanswered|killed)/.test(each))).toEqual([
-    "2 appends were in flight when a fault killed their functions.",
+    "2 appends were in flight when a fault killed their callers.",
   ]);
   expect(faultSentences(faults, 50e6).join()).toContain("did not succeed 2 times");
 });
