@@ -94,6 +94,9 @@ export interface ScenarioFile {
     readonly extraPerSecond: readonly number[];
     /** The names of the measurements that were given for this load in particular. */
     readonly atLoad: readonly string[];
+    readonly loads: readonly MeasuredLoad[];
+    /** Warnings about the text of `measuredFile`. Each starts with the file's name. */
+    readonly fileWarnings: readonly string[];
   };
   /** Warnings about fields that are valid but probably unintended. */
   readonly remarks?: readonly Problem[];
@@ -163,6 +166,11 @@ export interface MeasuredValue extends MeasuredMetric {
   /** The part of the run that was measured, counted from the start of the warm-up. */
   readonly period?: { readonly fromNanos: Nanos; readonly untilNanos: Nanos };
 }
+
+/** A load that has a measurement. A rate is of the wrong kind for closed-loop clients, and vice versa. @internal */
+export type MeasuredLoad = ({ readonly perSecond: number } | { readonly clients: number }) & {
+  readonly isOfWrongKind: boolean;
+};
 
 /** @internal */
 export type MeasuredPart = Pick<ScenarioFile, "measurements" | "measuredValues" | "measuredAnywhere">;

@@ -13,7 +13,7 @@ import type { Path } from "../format/findings.ts";
 import { type FieldFinding, overlap, valueAt } from "../format/findings.ts";
 import type { Problem } from "../format/input-error.ts";
 import { isRowOf } from "../format/measured/entries.ts";
-import { unusedClockError, unusedMeasurements } from "../format/measured/unused.ts";
+import { measuredFileWarnings, unusedClockError, unusedMeasurements } from "../format/measured/unused.ts";
 import { ScenarioError, shown, suggestion } from "../format/problems.ts";
 import { RecordingFiles } from "../format/replay/recording-files.ts";
 import type { AnyScenario, RecordingSource, VariantOf } from "../format/scenario.ts";
@@ -343,7 +343,10 @@ class Loader {
     const names = scenarios
       .flatMap(({ written }, i) => written.measuredVariant ?? all[i]?.name ?? [])
       .map(String);
-    const ofValues = isAsWritten ? unusedMeasurements(scenarios, names, content) : [];
+    const ofValues = [
+      ...measuredFileWarnings(scenarios),
+      ...(isAsWritten ? unusedMeasurements(scenarios, names, content) : []),
+    ];
     const unused = [
       ...this.clocks.flatMap(({ operation, variant, place }) => {
         const finding = unusedClockError(operation, scenarios);

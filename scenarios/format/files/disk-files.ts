@@ -1,6 +1,7 @@
 /** The loader's file access in Node. */
 
 import { basename } from "node:path";
+import type { ParseError } from "papaparse";
 import libraries from "../../recordings/libraries.cjs";
 import { isBuiltIn } from "../catalogue.ts";
 import { openRecording } from "../replay/open-recording.ts";
@@ -17,16 +18,12 @@ export const fileAccess: FileAccess = {
     return readTextFileSync(path);
   },
   isBuiltIn,
-  csvRows(text, delimiter) {
-    const { data } = libraries
-      .csv()
-      .parse<string[]>(text.replaceAll(/\r\n?/g, "\n"), { delimiter, newline: "\n" });
-    let next = 1;
-    return data.map((cells) => {
-      const line = next;
-      next += cells.join("").split("\n").length;
-      return { cells, line };
-    });
+  csvCells(row, delimiter) {
+    const { Parser } = libraries.csv();
+    // Papa Parse accepts spaces after a closing quote only before a line break.
+    const { data, errors } = new Parser({ delimiter, newline: "\n" }).parse(`${row}\n`, 0, false);
+    const has = (code: string): boolean => errors.some((error: ParseError) => error.code === code);
+    return { cells: data[0], isOpen: has("MissingQuotes"), isMalformed: has("InvalidQuotes") };
   },
   readRecording: openRecording,
 };

@@ -16,10 +16,18 @@ export interface FileAccess {
   readText(path: string): string;
   /** Whether a scenario is one that ships with bokisim. */
   isBuiltIn(file: string, text: string): boolean;
-  /** Splits delimited text into rows. `line` is the line on which a row starts. */
-  csvRows(text: string, delimiter: string): { readonly cells: readonly string[]; readonly line: number }[];
+  /** Splits the text of one CSV row into cells. */
+  csvCells(row: string, delimiter: string): CsvCells;
   /** Throws an `InputError` if the file cannot be read as a recording. */
   readRecording(fields: FileFields, scenarioFile: string): OpenedRecording;
+}
+
+export interface CsvCells {
+  readonly cells: readonly string[];
+  /** Whether the text ends within a quoted cell. */
+  readonly isOpen: boolean;
+  /** Whether a quoted cell has a quote that is neither doubled nor at the cell's end. */
+  readonly isMalformed: boolean;
 }
 
 export interface OpenedRecording

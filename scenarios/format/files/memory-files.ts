@@ -18,7 +18,7 @@ export const fileAccess: FileAccess = {
     throw Object.assign(new Error(`there is no file ${path}`), { code: "ENOENT" });
   },
   isBuiltIn: () => false,
-  csvRows() {
+  csvCells() {
     throw new InputError("a page cannot read a `measuredFile`; remove the field, or use `bokisim run`");
   },
   readRecording({ path }) {

@@ -1,12 +1,12 @@
 /** Reads the values of `measured` and of the CSV file that `measuredFile` names (docs/reference/measured.md). */
 
-import { fileAccess } from "#file-access";
 import { foundMessage, wrong } from "../fields.ts";
 import type { NamedFiles } from "../files/named-files.ts";
 import type { FieldFinding, Path } from "../findings.ts";
-import { guess } from "../problems.ts";
 import { type Parsed, parseQuantity, RATE, TIME } from "../quantity.ts";
 import type { MeasuredValue } from "../scenario.ts";
+import type { Column } from "./columns.ts";
+import { type Row, readRows } from "./file-rows.ts";
 import {
   type Measurable,
   measuredName,
@@ -69,9 +69,6 @@ export function inlineEntries(
   return { entries, findings };
 }
 
-const COLUMNS = ["metric", "value", "variant", "load", "from", "until"] as const;
-type Row = Readonly<Record<(typeof COLUMNS)[number], string>> & { readonly line: number };
-
 /** More errors than this usually have one cause, such as a missing unit. */
 const ERRORS_SHOWN = 3;
 
@@ -80,8 +77,8 @@ export const isRowOf = (row: string, variant: string): boolean =>
   variant === row || variant.startsWith(`${row}, `);
 
 /**
- * Returns the file's entries for one variant, and all names in its `variant` column. With `skipsUnknown`, a row whose
- * metric the scenario lacks is no error.
+ * Returns the file's entries for one variant, all names in its `variant` column, and the warnings about its text. With
+ * `skipsUnknown`, a row whose metric the scenario lacks is no error.
  */
 export function fileEntries(
   name: string,
@@ -89,14 +86,14 @@ export function fileEntries(
   variant: string | undefined,
   measurable: Measurable,
   skipsUnknown = false,
-): ReadEntries & { readonly variants: readonly string[] } {
+): ReadEntries & { readonly variants: readonly string[]; readonly warnings: readonly string[] } {
   const path = ["measuredFile"];
   const read = named.read(name, readRows, "measured");
   if (!read.ok || !read.content.ok) {
     const message = read.ok ? `${name} ${(read.content as { reason: string }).reason}` : read.reason;
-    return { entries: [], variants: [], findings: [{ path, message }] };
+    return { entries: [], variants: [], warnings: [], findings: [{ path, message }] };
   }
-  const rows = read.content.value;
+  const { rows, warnings } = read.content.value;
   const entries: Entry[] = [];
   const errors: string[] = [];
   const lines = new Map<string, number>();
@@ -120,53 +117,15 @@ export function fileEntries(
   return {
     entries,
     variants: [...new Set(rows.flatMap((row) => row.variant || []))],
+    warnings: warnings.map((warning) => `${name} ${warning}`),
     findings: errors.length === 0 ? [] : [{ path, message: shown }],
   };
-}
-
-/** Matches the delimiter next to the `metric` column header. Auto-detection can be misled by lines above the header. */
-const SEPARATOR = /^(?!#).*?(?:\bmetric"? *([,;\t])|([,;\t]) *"?metric"? *$)/im;
-/** A spreadsheet's error, such as `#N/A`, is not a comment. */
-const COMMENT = /^#(?![A-Z/0]+[!?]?$)/;
-
-/** The reason continues the file's name. */
-function readRows(text: string): Parsed<Row[]> {
-  const [, after, before] = SEPARATOR.exec(text) ?? [];
-  const filled = fileAccess
-    .csvRows(text, after ?? before ?? ",")
-    .map(({ cells, line }) => ({ cells: cells.map((cell) => cell.trim()), line }))
-    .filter(({ cells }) => cells.some((cell) => cell !== "") && !COMMENT.test(cells[0]!));
-  const start = filled.findIndex(({ cells }) => cells.some((cell) => cell.toLowerCase() === "metric"));
-  const [header, ...rest] = filled.slice(Math.max(0, start));
-  const titles = header?.cells.map((cell) => cell.toLowerCase()) ?? [];
-  const missing = COLUMNS.slice(0, 2).find((column) => !titles.includes(column));
-  if (missing !== undefined)
-    return wrong(`has no column "${missing}"; a row must name the columns, as in "load,metric,value"`);
-  // Other columns are the user's notes, but a misspelt `load` would apply its rows to every load.
-  const absent = COLUMNS.filter((column) => !titles.includes(column));
-  const misspelt = titles.find((title) => absent.some((column) => title.startsWith(column)));
-  if (misspelt !== undefined)
-    return wrong(
-      `has the column "${misspelt}"${guess(misspelt, absent) || `; the columns that bokisim reads are ${COLUMNS.join(", ")}`}`,
-    );
-  if (rest.length === 0) return wrong("has no values");
-  const wide = rest.find(({ cells }) => cells.slice(titles.length).some((cell) => cell !== ""));
-  if (wide !== undefined)
-    return wrong(`has more cells than columns in line ${wide.line}; quote a cell that contains a separator`);
-  const rowOf = ({ cells, line }: (typeof rest)[number]): Row => ({
-    ...(Object.fromEntries(COLUMNS.map((column) => [column, cells[titles.indexOf(column)] ?? ""])) as Omit<
-      Row,
-      "line"
-    >),
-    line,
-  });
-  return { ok: true, value: rest.map(rowOf) };
 }
 
 function entryOf(row: Row, measurable: Measurable): Parsed<Entry> {
   const name = parseMeasuredName(row.metric, measurable);
   if (!name.ok) return wrong(`found the metric "${row.metric}"; ${name.reason}`);
-  const inColumn = (column: (typeof COLUMNS)[number], reason: string): ReturnType<typeof wrong> =>
+  const inColumn = (column: Column, reason: string): ReturnType<typeof wrong> =>
     wrong(`${column}: ${foundMessage(row[column], reason)}`);
   const value = parseMeasuredValue(name.value, row.value);
   if (!value.ok) return inColumn("value", value.reason);

@@ -53,6 +53,12 @@ export function parseMeasuredName(text: string, measurable: Measurable): Parsed<
   return reason === undefined ? { ok: true, value: named } : wrong(reason);
 }
 
+/** Whether a text has the form of a measurement's name, whatever the scenario's operations are. */
+export function hasMetricName(text: string): boolean {
+  const metric = NAME.exec(withPlainMetric(text))?.[2] ?? "";
+  return isMetric(metric) || isInstanceMetric(metric) || isRuntimeMetric(metric);
+}
+
 const isRuntimeMetric = (name: string): name is (typeof RUNTIME_METRICS)[number] =>
   RUNTIME_METRICS.some((each) => each === name);
 

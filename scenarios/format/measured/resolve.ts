@@ -7,7 +7,7 @@ import type { NamedFiles } from "../files/named-files.ts";
 import type { FieldFinding } from "../findings.ts";
 import { isPercentile } from "../metrics.ts";
 import { suggestion } from "../problems.ts";
-import type { MeasuredPart, MeasuredValue, Measurement } from "../scenario.ts";
+import type { MeasuredLoad, MeasuredPart, MeasuredValue, Measurement } from "../scenario.ts";
 import type { CommonFields } from "../schema-common.ts";
 import { type Entry, fileEntries, inlineEntries, type Load } from "./entries.ts";
 import { type Measurable, measuredName } from "./names.ts";
@@ -77,6 +77,8 @@ export function resolveMeasured(
           variants: file?.variants ?? [],
           extraPerSecond: extraRates(entries, rateOf(arrivals)),
           atLoad: [...applying.values()].filter(({ load }) => load).map(measuredName),
+          loads: measuredLoads(entries, arrivals),
+          fileWarnings: file?.warnings ?? [],
         },
       }),
     },
@@ -94,10 +96,29 @@ const rateOf = (arrivals: readonly Arrival[]): number =>
     }),
   );
 
+const clientsOf = (arrivals: readonly Arrival[]): number =>
+  sum(arrivals.map(({ closedLoop }) => closedLoop?.clients ?? 0));
+
 const hasLoad = (arrivals: readonly Arrival[], load: Load): boolean =>
   "clients" in load
-    ? sum(arrivals.map(({ closedLoop }) => closedLoop?.clients ?? 0)) === load.clients
+    ? clientsOf(arrivals) === load.clients
     : Math.abs(rateOf(arrivals) / load.perSecond - 1) <= RATE_TOLERANCE;
+
+/**
+ * Returns each load of the entries, and whether it is of the wrong kind for these workloads. Another load of the right
+ * kind is no mistake, because a sweep or an override can reach it.
+ */
+function measuredLoads(entries: readonly Entry[], arrivals: readonly Arrival[]): MeasuredLoad[] {
+  const loads = new Map(entries.flatMap(({ load }) => (load ? [[JSON.stringify(load), load] as const] : [])));
+  const isOfWrongKind = (load: Load): boolean =>
+    "clients" in load
+      ? clientsOf(arrivals) === 0 || hasLoad(arrivals, { perSecond: load.clients })
+      : !(rateOf(arrivals) > 0);
+  return [...loads.values()].map((load) => ({
+    ...load,
+    isOfWrongKind: !hasLoad(arrivals, load) && isOfWrongKind(load),
+  }));
+}
 
 function extraRates(entries: readonly Entry[], ownPerSecond: number): number[] {
   if (Number.isNaN(ownPerSecond)) return [];

@@ -165,6 +165,8 @@ describe("errors", () => {
       "rate,metric,value\n1k/s,append.p50,1ms\n2k/s,append.p50,2ms",
       "m.csv:3: line 2 already has this measurement",
     ],
+    ["load (rps),metric,value\n1000,append.p50,1ms", 'has the column "load (rps)"; did you mean "load"'],
+    ['metric,value,note,load\nappend.p50,1ms,"warm" cache,2k/s', "has a stray quote in line 2"],
     ["metric,value\nappend.p50,1,5ms", "more cells than columns in line 2"],
     ['metric,value,note\nappend.p50,1ms,"two\nlines"\n\nappend.p99,3,', "m.csv:5: value: found"],
     ["load,metric,value\n#N/A,append.p50,1ms", 'm.csv:2: load: found "#N/A"'],
@@ -198,6 +200,110 @@ describe("warnings", () => {
     const text = `${BASE}measured: { append.p50: { 2k/s: 1ms } }`;
     expect(remarks(text)).toEqual([expect.stringContaining("no value for the scenario's own load")]);
     expect(remarks(text, "", ["workload.writers.arrival.poisson.rate=3k/s"])).toEqual([]);
+  });
+
+  const FILE = `${BASE}measuredFile: m.csv\n`;
+
+  test.each([
+    ["load,metric,value\n1k/s,append.p50,1ms\n1000,append.p90,2ms", "closed-loop clients"],
+    ["rate,metric,value\n5k/s,append.p50,1ms", 'name it "load"'],
+    ['metric,value,note\nappend.p50,1ms,"warm" cache\nappend.p90,2ms,', "stray quote in line 2"],
+    ['metric,value,note\nappend.p50,1ms,"\nappend.p90,2ms,"', "line 3 was read as part of a cell"],
+    ["append.p90,2ms\nmetric,value\nappend.p50,1ms", "above its header, in line 1"],
+    ["run,metric,value\n#1,append.p90,2ms\n2,append.p50,1ms", "start with #, in line 2"],
+    ["metric,value,value\nappend.p50,1ms,2ms", 'a second column "value"'],
+  ])("report what %j loses", (csv, message) => {
+    expect(remarks(FILE, csv)).toEqual([expect.stringContaining(message)]);
+  });
+
+  test("about a file's text do not depend on the overrides", () => {
+    const csv = "rate,metric,value\n5k/s,append.p50,1ms";
+    expect(remarks(FILE, csv, ["workload.writers.arrival.poisson.rate=3k/s"])).toHaveLength(1);
+  });
+
+  test("name a column that holds conditions, and no column of notes", () => {
+    const column = (meant: string | undefined, titles: string[], cells: string[]) =>
+      fc.record({
+        meant: fc.constant(meant),
+        title: fc.constantFrom(...titles),
+        cells: fc.array(fc.constantFrom(...cells), { minLength: 2, maxLength: 2 }),
+      });
+    const columns = fc.oneof(
+      column("load", ["rate", "x", "Offered", "laod", "traffic", ""], ["5k/s", "200/s", "60/min", "300 rps"]),
+      column(
+        "load",
+        ["RPS", "clients", "target_qps", "Load level", "rate (req/s)", "laod"],
+        ["64", "1.5k", "2000"],
+      ),
+      column("variant", ["varient", "variant name", "Variant_ID"], ["A", "staging"]),
+      column("from", ["start", "from time", "form"], ["1s", "250ms"]),
+      column("until", ["end", "to"], ["2s", "30"]),
+      column(
+        undefined,
+        ["loadgen", "load generator", "loader", "from_host", "until fixed", "rate"],
+        ["wrk2", "k6", "n/a"],
+      ),
+      column(undefined, ["run", "samples", "slide", "loadavg", "stddev", "iterate"], ["3", "0.7", "2ms"]),
+    );
+    const property = fc.property(columns, fc.boolean(), ({ meant, title, cells }, isFirst) => {
+      const rows = [
+        ["metric,value", title],
+        ["append.p50,1ms", cells[0]],
+        ["append.p90,2ms", cells[1]],
+      ];
+      const csv = rows.map((row) => (isFirst ? row.toReversed() : row).join(",")).join("\n");
+      expect(remarks(FILE, csv)).toEqual(meant ? [expect.stringContaining(`name it "${meant}"`)] : []);
+    });
+    fc.assert(property, { seed: 113, numRuns: 200 });
+  });
+
+  test("name a misspelling of `measuredVariant`, and no other variant", () => {
+    const edits = {
+      upper: (name: string) => name.toUpperCase(),
+      spacing: (name: string) => `${name.slice(0, 3)} ${name.slice(3)}`,
+      period: (name: string) => `${name}.`,
+      dropped: (name: string) => name.slice(0, 2) + name.slice(3),
+      doubled: (name: string) => name.slice(0, 3) + name.slice(2),
+      swapped: (name: string) => name[0]! + name[2] + name[1] + name.slice(3),
+    };
+    const families = [
+      ["Staging", "Production", "Staging 2"],
+      ["staging-eu", "staging-us", "staging"],
+      ["cluster10", "cluster11", "cluster100"],
+      ["region_a", "region_b", "region_a+"],
+    ];
+    const names = fc.constantFrom(...families).chain((all) => fc.shuffledSubarray(all, { minLength: 3 }));
+    const property = fc.property(names, fc.option(fc.constantFrom(...Object.values(edits))), (all, edit) => {
+      const typo = edit?.(all[0]!);
+      const rows = [...all, ...(typo ? [typo] : [])].map((name) => `${name},append.p50,1ms`);
+      const found = remarks(
+        `${FILE}measuredVariant: ${all[0]}`,
+        ["variant,metric,value", ...rows].join("\n"),
+      );
+      expect(found).toEqual(
+        typo ? [expect.stringMatching(`variant "${typo.replace("+", "\\+")}", .*did you mean`)] : [],
+      );
+    });
+    fc.assert(property, { seed: 113, numRuns: 120 });
+  });
+
+  test("say that `measuredVariant` selects no row", () => {
+    const csv = "variant,metric,value\n,append.p50,1ms\nproduction,append.p90,2ms";
+    expect(remarks(`${FILE}measuredVariant: prod`, csv)).toEqual([
+      expect.stringContaining("it has: production"),
+    ]);
+  });
+
+  test("name a load of the wrong kind, unless some variant has that kind", () => {
+    const closed = "{ name: writers, arrival: { closedLoop: { clients: 8 } }, mix: { append: 100% } }";
+    const csv = "load,metric,value\n,append.p50,1ms\n16,append.p90,2ms\n2k/s,append.p99,3ms";
+    expect(remarks(FILE, csv)).toEqual([expect.stringContaining("the load 16,")]);
+    expect(remarks(FILE.replace(WRITERS, closed), csv)).toEqual([
+      expect.stringContaining("no constant open-loop rate"),
+    ]);
+    expect(
+      remarks(`${FILE}variants: [{ name: a }, { name: b, set: { workload: [${closed}] } }]`, csv),
+    ).toEqual([]);
   });
 
   test("accept a clockError whose measurements are for another load", () => {
