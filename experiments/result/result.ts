@@ -470,8 +470,10 @@ export interface MeasurementResult {
 
 /** A `MeasuredValue` and its simulated counterpart. */
 export interface MeasuredValueResult extends MeasuredValue {
-  /** Null if the run has no such value. For a period, it is the median of the first replication's intervals. */
+  /** Null if the run has no such value. For a period, it comes from the first replication's time series. */
   readonly simulated: number | null;
+  /** Present if `simulated` is null because the period has too few samples for its percentile. */
+  readonly tooFewSamples?: true;
 }
 
 export interface ViolationResult {

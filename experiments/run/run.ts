@@ -303,6 +303,13 @@ export function variantResult(
   };
   const { measuredValues } = scenario;
   return measuredValues
-    ? { ...result, measuredValues: measuredValueResults(measuredValues, result) }
+    ? {
+        ...result,
+        measuredValues: measuredValueResults(
+          measuredValues,
+          result,
+          scenario.warmupNanos + scenario.durationNanos,
+        ),
+      }
     : result;
 }

@@ -1,4 +1,4 @@
-/** Compares published measurements of the real system with a run's results. */
+/** Compares measurements of the real system with a run's results. */
 
 import type { Estimate, ScenarioResult, VariantResult } from "../../../experiments/result/result.ts";
 import { pooledMeasurement } from "../../../experiments/run/latency.ts";
@@ -18,6 +18,7 @@ import {
 import {
   type Cell,
   estimateCell,
+  firstRows,
   numberColumn,
   type Table,
   tableOf,
@@ -31,6 +32,8 @@ export interface Comparison extends MeasuredValue {
   /** See `differenceOf`. Undefined if `simulated` is. */
   readonly difference: number | undefined;
   readonly hasClockError: boolean;
+  /** See `MeasuredValueResult`. */
+  readonly tooFewSamples?: true;
 }
 
 /** Returns the relative error: 0.1 means 10% higher than measured. It is infinite if only the measurement is 0. */
@@ -95,12 +98,17 @@ function labelOf({ operation, period, hasClockError, ...rest }: Comparison): str
   return `${operation === undefined ? "" : `${operation} `}${metric}${when ?? ""}${hasClockError ? ", measured across two clocks" : ""}`;
 }
 
-function simulatedCell({ metric, simulated, period }: Comparison): Cell {
-  if (simulated === undefined) return { text: isPercentile(metric) && !period ? TOO_FEW : "no data" };
+function simulatedCell({ metric, simulated, period, tooFewSamples }: Comparison): Cell {
+  if (simulated === undefined)
+    return { text: tooFewSamples || (isPercentile(metric) && !period) ? TOO_FEW : "no data" };
   return unitOfMeasured(metric) === "nanos"
     ? estimateCell(estimateNanos(simulated))
     : { text: formatMeasuredValue(metric, simulated.mean) };
 }
+
+/** A file may have a row for every interval of a long recording. The summary still counts all rows. */
+const ROWS_SHOWN_MAX = 200;
+const PERIOD_NOTE = "A period uses only the first replication, so a longer period gives it more samples.";
 
 /** Compares the values measured on the real system with the simulated ones. */
 export function measurementsTable(result: ScenarioResult): Table {
@@ -108,8 +116,12 @@ export function measurementsTable(result: ScenarioResult): Table {
     comparisonsOf(variant).map((each) => ({ ...each, variant: variant.variant })),
   );
   const summary = measurementSummary(result);
-  return tableOf(
-    "Published and simulated",
+  const notes = [
+    ...(summary === "" ? [] : [`${summary}.`]),
+    ...(rows.some(({ tooFewSamples }) => tooFewSamples) ? [PERIOD_NOTE] : []),
+  ];
+  const table = tableOf(
+    "Measured and simulated",
     rows,
     [
       result.variants.length > 1 &&
@@ -118,7 +130,7 @@ export function measurementsTable(result: ScenarioResult): Table {
         result.variants.some(({ measuredValues }) => measuredValues) ? "metric" : "latency",
         labelOf,
       ),
-      numberColumn("published", ({ metric, value }) => formatMeasuredValue(metric, value)),
+      numberColumn("measured", ({ metric, value }) => formatMeasuredValue(metric, value)),
       numberColumn("simulated", simulatedCell),
       numberColumn("difference", ({ metric, difference }) =>
         difference === undefined
@@ -129,8 +141,9 @@ export function measurementsTable(result: ScenarioResult): Table {
             },
       ),
     ],
-    { notes: summary === "" ? [] : [`${summary}.`] },
+    { notes },
   );
+  return firstRows(table, ROWS_SHOWN_MAX, "result.json");
 }
 
 /**

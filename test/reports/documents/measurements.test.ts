@@ -27,7 +27,7 @@ function measured(): ScenarioResult {
   };
 }
 
-describe("published measurements", () => {
+describe("measurements", () => {
   test("are hollow markers on the distributions at their percentiles", async () => {
     const [only] = measured().variants;
     const operation = only!.operations[0]!.operation;
@@ -59,13 +59,29 @@ describe("published measurements", () => {
 
   test("appear in the terminal and on the page only if there are any", () => {
     const table = renderTable(measured(), { colour: false, details: false });
-    expect(table).toMatch(/published +simulated/);
+    expect(table).toMatch(/measured +simulated/);
     expect(table).toMatch(/request p99 +8\.000 ms +5\.000 ms ±0\.020 +−37\.5%/);
-    expect(renderHtml(measured())).toContain("Published and simulated");
-    expect(renderHtml(quickstartResult())).not.toContain("Published and simulated");
+    expect(renderHtml(measured())).toContain("Measured and simulated");
+    expect(renderHtml(quickstartResult())).not.toContain("Measured and simulated");
     expect(renderTable(quickstartResult(), { colour: false, details: false })).not.toMatch(
-      /published +simulated/,
+      /measured +simulated/,
     );
+  });
+
+  test("of a very long file fill a shortened table, whose summary counts them all", () => {
+    const result = measured();
+    const measuredValues = Array.from({ length: 200_000 }, (_, i) => ({
+      operation: "request",
+      metric: "throughput" as const,
+      value: 100,
+      period: { fromNanos: i, untilNanos: i + 1e9 },
+      simulated: i % 2 ? 100 : 200,
+    }));
+    const long = { ...result, variants: [{ ...result.variants[0]!, measurements: [], measuredValues }] };
+    const text = renderTable(long, { colour: false, details: false });
+    expect(text.split("\n").length).toBeLessThan(300);
+    expect(text).toContain("and 199800 more, in result.json");
+    expect(text).toContain("100000 of 200000 throughputs");
   });
 
   test("are hollow markers on the percentile chart, and on one chart for all variants", async () => {
