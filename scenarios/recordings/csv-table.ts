@@ -119,6 +119,7 @@ function scanRows(
   let rest = "";
   let wasComplete = true;
   let commentedRow: number | undefined;
+  let quotedRow: { readonly quoteLine: number; readonly line: number } | undefined;
   const skipped = new Map<string, number>(headerLine > 1 ? [["title line", headerLine - 1]] : []);
   for (let { lines: chunk, isUnterminated } of lineChunks(source)) {
     // Lines up to the header are cut off as text, because a title may contain an unmatched quote.
@@ -141,20 +142,51 @@ function scanRows(
         }
         if (visit(cells, line) === true) return;
       }
-      line++;
-      if (quoted) for (const cell of cells) if (cell.includes("\n")) line += cell.split("\n").length - 1;
+      if (quoted && cells.some((cell) => cell.includes("\n"))) {
+        const lines = cells.join(separator).split("\n");
+        const index = indexOfQuotedRow(lines, layout);
+        if (index > 0) quotedRow ??= { quoteLine: line, line: line + index };
+        line += lines.length;
+      } else line++;
     }
     rest = text.slice(meta.cursor);
     if (rest.length > ROW_LENGTH_MAX) break;
   }
   if (rest !== "") rejectQuote(table, line);
   for (const [kind, count] of skipped) table.skipped.set(kind, count);
+  if (quotedRow !== undefined) {
+    warn(
+      table,
+      `a quote on line ${quotedRow.quoteLine} closes on a later line, so line ${quotedRow.line} was read as part of a cell and not as a row. If the quote is a stray one, remove it.`,
+    );
+  }
   if (commentedRow !== undefined) {
     warn(
       table,
       `complete rows that start with # were skipped as comments, first on line ${commentedRow}. Remove the # if they are data.`,
     );
   }
+}
+
+/**
+ * Two stray quotes make a valid cell of all the rows between them. Given the lines of one row, returns the index of
+ * the first later line that looks like a row, or -1. Every row has a time, so it has a digit where the first line does.
+ */
+function indexOfQuotedRow(lines: readonly string[], { header, separator }: Layout): number {
+  const rows = lines.map((line) => line.split(separator));
+  const hasNumber = (cell: string): boolean => /^\W*([a-z]{3,9},? )?\d/i.test(cell);
+  // The row's own time may follow a cell of several lines. A comment has no time.
+  const isComment = lines[0]!.startsWith("#");
+  const own = isComment ? 0 : rows.findIndex((cells) => cells.some(hasNumber));
+  if (own < 0) return -1;
+  const width = Math.min(header.length, rows[own]!.length);
+  const isNumeric = (column: number): boolean => isComment || own > 0 || hasNumber(rows[0]![column] ?? "");
+  return rows.findIndex(
+    (cells, index) =>
+      index > own &&
+      cells.length >= width &&
+      cells.some((cell, column) => hasNumber(cell) && isNumeric(column)),
+  );
 }
 
 function rejectQuote(table: Table, line: number): never {

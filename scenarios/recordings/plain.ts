@@ -4,6 +4,7 @@ import { shown } from "../format/problems.ts";
 import { readable, TIME } from "../format/quantity.ts";
 import { findPlainColumns, keyOf, parseHeader } from "./columns.ts";
 import { quoted } from "./describe.ts";
+import { jmeterRows } from "./jmeter.ts";
 import { checkLongFormat } from "./long-format.ts";
 import { metricColumns } from "./metric-columns.ts";
 import { type NumberReader, numberReader } from "./numbers.ts";
@@ -45,9 +46,12 @@ export function readPlain(table: Table, options: RecordingOptions): Traffic {
   }[format]();
 
   const rows = new Rows(table.file);
+  const jmeter = format === "calls" ? jmeterRows(table, columns, numbers, options) : undefined;
   let missing = 0;
+  let row = 0;
   table.scan([columns.time, columns.date, columns.request, ...valueColumns], (cells, line) => {
     const atNanos = times.read(cells, line);
+    if (jmeter?.isSkipped[row++] === 1) return;
     for (const value of values) {
       const text = value.column < 0 ? "" : textAt(cells, value.column);
       const name = rows.indexOf(columns.request < 0 ? value.name : nameAt(cells, columns.request));
@@ -57,7 +61,12 @@ export function readPlain(table: Table, options: RecordingOptions): Traffic {
       } else rows.add(atNanos, name, readValue(text, line, value.column));
     }
   });
-  if (rows.length === 0) reject(table.file, undefined, "the file has a header but no rows");
+  if (rows.length === 0)
+    reject(
+      table.file,
+      undefined,
+      row > 0 ? "the file has only empty transactions" : "the file has a header but no rows",
+    );
   const sorted = rows.sorted();
   startAt(sorted.atNanos, sorted.atNanos[0]!);
   const { notation, isRelative } = times.finish();
@@ -91,7 +100,13 @@ export function readPlain(table: Table, options: RecordingOptions): Traffic {
         `spread over the times' resolution of ${readable(TIME, resolutionNanos)} (\`resolution: 0s\` keeps the times)`,
       );
     const calls = { atNanos, name, durationNanos: value };
-    return { format, names, spanNanos: atNanos.at(-1)!, calls, reading: reading(...notes) };
+    return {
+      format,
+      names,
+      spanNanos: atNanos.at(-1)!,
+      calls,
+      reading: reading(...(jmeter?.notes ?? []), ...notes),
+    };
   }
 
   // CloudWatch has no value for an interval in which a function was not called.
