@@ -1,5 +1,6 @@
 /** Finds the spans in a file's text: one JSON document, JSON Lines, or documents as `jq` prints them. */
 
+import { counted } from "../../sim/counts.ts";
 import { jaegerSpans } from "./formats/jaeger.ts";
 import { otlpSpans } from "./formats/otlp.ts";
 import { xRaySpans } from "./formats/x-ray.ts";
@@ -26,6 +27,7 @@ const FOREIGN: readonly (readonly [RegExp, string])[] = [
 export function spansOfText(text: string, budget: MemoryBudget): FoundSpans {
   if (text.trim() === "") return { spans: [], problem: "empty" };
   const found: Span[][] = [];
+  let invalidSegments = 0;
   const read = (json: string): boolean => {
     budget.requireText(text.length, json.length);
     let document: unknown;
@@ -34,7 +36,7 @@ export function spansOfText(text: string, budget: MemoryBudget): FoundSpans {
     } catch {
       return false;
     }
-    found.push(spansOfDocument(document));
+    found.push(spansOfDocument(document, () => invalidSegments++));
     budget.addSpans(found.at(-1)!.length);
     return true;
   };
@@ -60,14 +62,19 @@ export function spansOfText(text: string, budget: MemoryBudget): FoundSpans {
     return { spans, problem: foreign ?? problem };
   }
   // A collector that is still running leaves an incomplete last line.
-  if (invalid.length === 0) return { spans };
   const places = invalid.length === 1 ? "" : ` and in ${invalid.length - 1} more places`;
-  return { spans, problem: `invalid JSON at line ${invalid[0]}${places}; the rest was read` };
+  const where = [
+    ...(invalid.length > 0 ? [`at line ${invalid[0]}${places}`] : []),
+    ...(invalidSegments > 0 ? [`in ${counted(invalidSegments, "X-Ray segment")}`] : []),
+  ];
+  return where.length === 0
+    ? { spans }
+    : { spans, problem: `invalid JSON ${where.join(" and ")}; the rest was read` };
 }
 
 /** `jq -s` puts the documents in a list. */
-function spansOfDocument(document: unknown): Span[] {
+function spansOfDocument(document: unknown, onInvalidSegment: () => void): Span[] {
   const read = (each: unknown) =>
-    otlpSpans(each) ?? jaegerSpans(each) ?? zipkinSpans(each) ?? xRaySpans(each);
+    otlpSpans(each) ?? jaegerSpans(each) ?? zipkinSpans(each) ?? xRaySpans(each, onInvalidSegment);
   return read(document) ?? (Array.isArray(document) ? document.flatMap((each) => read(each) ?? []) : []);
 }

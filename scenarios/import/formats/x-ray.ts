@@ -27,13 +27,13 @@ const INIT = /^(Initialization|Init|Restore)$/;
 /** X-Ray links a sender and a receiver in both directions. The receiver's link has the type `parent`. */
 const LINK_TYPE = "aws.xray.reserved.reference_type";
 
-/** Returns undefined if the document is not from X-Ray. */
-export function xRaySpans(document: unknown): Span[] | undefined {
+/** Returns undefined if the document is not from X-Ray. Calls `onInvalid` for each segment that is not valid JSON. */
+export function xRaySpans(document: unknown, onInvalid: () => void): Span[] | undefined {
   const top = objectOf(document);
   const stored = listOf(top.Traces ?? [top]).flatMap(({ Segments }) => listOf(Segments));
-  const segments = (stored.length > 0 ? stored.map(({ Document }) => parsed(Document)) : [top]).filter(
-    (segment) => "trace_id" in segment && "id" in segment && "start_time" in segment,
-  );
+  const segments = (
+    stored.length > 0 ? stored.map(({ Document }) => parsed(Document, onInvalid)) : [top]
+  ).filter((segment) => "trace_id" in segment && "id" in segment && "start_time" in segment);
   if (segments.length === 0) return undefined;
   return segments.flatMap((segment) => {
     const isDetached = segment.type === "subsegment";
@@ -47,10 +47,11 @@ export function xRaySpans(document: unknown): Span[] | undefined {
   });
 }
 
-function parsed(document: unknown): Segment {
+function parsed(document: unknown, onInvalid: () => void): Segment {
   try {
     return objectOf(typeof document === "string" ? JSON.parse(document) : document);
   } catch {
+    onInvalid();
     return {};
   }
 }

@@ -2,6 +2,7 @@ import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { InputError } from "../../../scenarios/format/input-error.ts";
+import { spansOfText } from "../../../scenarios/import/documents.ts";
 import { call, importFiles, jaeger, LIBRARY, otlp, query, records, server, span, zipkin } from "./fixture.ts";
 
 const library = records(LIBRARY);
@@ -327,4 +328,21 @@ test("writes a valid application for arbitrary spans", async () => {
     },
   );
   await fc.assert(property, { numRuns: 20 });
+});
+
+test("reports an X-Ray segment that is not valid JSON", () => {
+  const segment = {
+    trace_id: "1-5f84c7a1-0123456789abcdef01234567",
+    name: "front",
+    start_time: 1,
+    end_time: 2,
+  };
+  const Segments = [JSON.stringify({ ...segment, id: "53995c3f42cd8ad8" }), '{"id":'].map((Document) => ({
+    Document,
+  }));
+  const { problem, spans } = spansOfText(JSON.stringify({ Traces: [{ Segments }] }), {
+    requireText() {},
+    addSpans() {},
+  });
+  expect([spans.length, problem]).toEqual([1, expect.stringContaining("in 1 X-Ray segment")]);
 });
