@@ -10,6 +10,7 @@ import { type Nanos, SECOND } from "../../sim/units.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./callback-identity.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
+import type { Bypass } from "./fakes/callbacks.ts";
 import { withServices } from "./fakes/services.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
 import type { Schedule } from "./schedule.ts";
@@ -65,7 +66,7 @@ export function runBody(
   workMax = Infinity,
 ): Promise<Run> {
   return withVerifiedWrappers(
-    (unwrapped) => runUntilLearnt(deployment, body, schedule, workMax, unwrapped),
+    (bypass) => runUntilLearnt(deployment, body, schedule, workMax, bypass),
     body,
     deployment.runsOnce === true,
   );
@@ -76,12 +77,12 @@ async function runUntilLearnt(
   body: Body,
   schedule: Schedule,
   workMax: number,
-  unwrapped: readonly string[],
+  bypass: Bypass,
 ): Promise<Run> {
   let mayRelease = hasAbandoned();
   for (let repeats = 0; repeats < REPEATS_MAX; repeats++) {
     const known = deployment.learnt.size;
-    const { run, isStuck } = await inSandbox(() => attempt(deployment, body, schedule, workMax, unwrapped));
+    const { run, isStuck } = await inSandbox(() => attempt(deployment, body, schedule, workMax, bypass));
     if (isStuck) await releaseAbandoned();
     if (isStuck && mayRelease) mayRelease = false;
     else if (deployment.learnt.size === known) return run;
@@ -94,17 +95,22 @@ function attempt(
   body: Body,
   schedule: Schedule,
   workMax: number,
-  unwrapped: readonly string[],
+  bypass: Bypass,
 ): { run: Run; isStuck: boolean } {
   const cluster = new SimulatedCluster(deployment, schedule);
   const { monitor, running, callErrors, doubts, services, faults } = cluster;
-  services.callbacks.unwrapped = unwrapped;
+  services.callbacks.bypass = bypass;
   services.callbacks.prefersOriginals = deployment.runsOnce === true;
   const scope = new Scope("the test", () => streamFor(schedule.seed, "test"));
   let end: Ending;
   let omission: string | undefined;
+  let interruptedFake = true;
   try {
-    end = withServices(services, () => execute(cluster, scope, body, workMax));
+    end = withServices(services, () => {
+      const ending = execute(cluster, scope, body, workMax);
+      interruptedFake = services.runningMethods > 0;
+      return ending;
+    });
     omission = omissionIn(monitor.trace!.executions, deployment);
     if (omission !== undefined && !("error" in end.outcome))
       end = failedWith(new Error("a workflow is not deterministic"));
@@ -145,6 +151,7 @@ function attempt(
       needsV3: services.needsV3,
       wrappers: services.callbacks.uses,
       sawWrapper: services.callbacks.sawWrapper,
+      interruptedFake,
       warnings: [...services.warnings],
       hasConcurrentCalls: cluster.hasConcurrentCalls,
       mayVary,

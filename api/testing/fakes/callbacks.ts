@@ -5,7 +5,7 @@
 
 import type { Activation } from "../../../models/async/activation.ts";
 import { hasHiddenState } from "../../../models/system/isolation/detached-copy.ts";
-import { callsParameter, sourceOf } from "./method-source.ts";
+import { callsAndKeeps, callsParameter, sourceOf } from "./method-source.ts";
 import { isAsync, isCollection, isFunction, isObject, type Method, viewOf } from "./shapes.ts";
 
 /** The operation that passes a callback. */
@@ -14,6 +14,8 @@ export interface Passer {
   readonly callee: { readonly service: string; readonly name: string };
   readonly isOpen: boolean;
   invoke(callback: Method, self: unknown, given: unknown[]): unknown;
+  /** Runs a callback as the original would run, except that it fails when the run ends. */
+  invokeInFake(callback: Method, self: unknown, given: unknown[]): unknown;
 }
 
 /** A wrapper, as the verdict on a run sees it. */
@@ -29,7 +31,23 @@ export interface WrapperUse {
   wasCalled: boolean;
   /** Whether the callback has run as its caller. */
   isNeeded: boolean;
+  /** Whether a method has visibly both called and stored it. */
+  isKept: boolean;
+  /** Whether a method may have stored it out of sight. */
+  mayBeKept: boolean;
 }
+
+export const mayBeStored = (use: WrapperUse): boolean => !use.wasCalled || use.isKept || use.mayBeKept;
+
+/** The callbacks that run in the fake, instead of as their caller. */
+export interface Bypass {
+  /** Their source texts. */
+  readonly sources: readonly string[];
+  /** A fake gets either the callback itself, or a wrapper that differs from it only in its identity. */
+  readonly passes: "originals" | "wrappers";
+}
+
+export const NO_BYPASS: Bypass = { sources: [], passes: "originals" };
 
 interface Entry {
   readonly callback: Method;
@@ -41,8 +59,7 @@ interface Entry {
 }
 
 export class Callbacks {
-  /** The source texts of the callbacks that the fakes get as they are. */
-  unwrapped: readonly string[] = [];
+  bypass: Bypass = NO_BYPASS;
   /** Whether a method that does not wait gets the originals. A search needs wrappers, to warn about their later calls. */
   prefersOriginals = false;
   /** Whether the body has read a wrapper, or has given a fake a function to compare with one. */
@@ -89,7 +106,7 @@ export class Callbacks {
   forCalling(callback: Method, call: Passer, method: Method, isArgument: boolean): Method {
     const { service } = call.callee;
     this.given.add(callback);
-    if (this.unwrapped.includes(sourceOf(callback))) return callback;
+    if (this.bypass.passes === "originals" && this.isBypassed(callback)) return callback;
     // A method that unsubscribes must get what the fake has stored.
     if (this.originals.get(callback)?.has(service) && !callsParameter(method)) return callback;
     // Executions cannot share a wrapper while it may be called, because it would not know its caller.
@@ -98,6 +115,10 @@ export class Callbacks {
       entries.find((each) => ownerOf(each) === call.activation) ??
       entries.find(({ calls }) => !calls.some(({ isOpen }) => isOpen)) ??
       this.add(callback, call, isArgument);
+    entry.use.isKept ||= callsAndKeeps(method);
+    // A helper may store the callback. But an anonymous one is nearly always the body of a transaction, to
+    // which the test has no reference.
+    entry.use.mayBeKept ||= callback.name !== "" && !callsParameter(method);
     entry.calls = [...entry.calls.filter(({ isOpen }) => isOpen), call];
     return entry.wrapper;
   }
@@ -108,7 +129,7 @@ export class Callbacks {
 
   /** Notes that the body has called a fake's method with these arguments. */
   noteArguments(given: unknown[]): void {
-    this.sawWrapper ||= given.some(isFunction) && this.uses.some(({ wasCalled }) => !wasCalled);
+    this.sawWrapper ||= given.some(isFunction) && this.uses.some(mayBeStored);
   }
 
   /** Returns a fake's data with the originals in place of its wrappers. A change of the result acts on the data. */
@@ -138,6 +159,10 @@ export class Callbacks {
     return children.some((each) => this.containsWrapper(each, seen));
   }
 
+  private isBypassed(callback: Method): boolean {
+    return this.bypass.sources.includes(sourceOf(callback));
+  }
+
   private entriesOf(callback: Method, service: string): Entry[] {
     return (this.byCallback.get(callback) ?? []).filter((each) => each.service === service);
   }
@@ -148,7 +173,9 @@ export class Callbacks {
       const call =
         calls.find((each) => each === this.runningCall()) ?? calls.find(({ isOpen }) => isOpen) ?? first;
       entry.use.wasCalled ||= call.isOpen;
-      return call.invoke(callback, self, given);
+      return this.isBypassed(callback)
+        ? call.invokeInFake(callback, self, given)
+        : call.invoke(callback, self, given);
     };
     const entry: Entry = {
       callback,
@@ -161,6 +188,8 @@ export class Callbacks {
         mayBeHandler: isArgument || isAsync(callback),
         wasCalled: false,
         isNeeded: false,
+        isKept: false,
+        mayBeKept: false,
       },
       calls: [],
     };

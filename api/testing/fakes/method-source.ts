@@ -31,9 +31,20 @@ export function mayWait(method: Method): boolean {
   );
 }
 
-/** Whether a method visibly calls one of its parameters, or a field that it takes out of one. */
-export function callsParameter(method: Method): boolean {
-  const [, parameters = "", body = ""] = /\(([^)]*)\)(.*)/s.exec(sourceOf(implementationOf(method))) ?? [];
-  const called = new Set(body.match(/(?<![\w$.])[\w$]+(?=\()/g));
-  return parameters.split(/[^\w$]+/).some((name) => called.has(name));
+/** Returns, for each parameter that a method visibly calls, whether the method also uses it in another way. */
+function calledParameters(method: Method): boolean[] {
+  const [, parameters = "", body = ""] =
+    /^(?:[^(]*\(|async )?([^)]*?)(?:\)|=>)(.*)/s.exec(sourceOf(implementationOf(method))) ?? [];
+  const called = new Set(body.match(/(?<![\w$.])[\w$]+(?=(\?\.)?\()/g));
+  const mentioned = new Set(body.match(/(?<![\w$.])[\w$]+(?![\w$(]|\?\.\()/g));
+  return parameters
+    .split(/[^\w$]+/)
+    .filter((name) => called.has(name))
+    .map((name) => mentioned.has(name));
 }
+
+/** Whether a method visibly calls one of its parameters, or a field that it takes out of one. */
+export const callsParameter = (method: Method): boolean => calledParameters(method).length > 0;
+
+/** Whether a method visibly calls a parameter, and also stores it or passes it on. */
+export const callsAndKeeps = (method: Method): boolean => calledParameters(method).includes(true);

@@ -229,6 +229,14 @@ export class Operation implements Passer {
     return result;
   }
 
+  invokeInFake(callback: Method, self: unknown, given: unknown[]): unknown {
+    const result = Reflect.apply(callback, self, given);
+    if (!this.isOpen || tagOf(result) !== "Promise") return result;
+    return this.services.callbackResult((resolve, reject) =>
+      (result as Promise<unknown>).then(resolve, reject),
+    );
+  }
+
   invoke(callback: Method, self: unknown, given: unknown[]): unknown {
     const { services, callee, isOpen } = this;
     const name = `${callee.name}(${sourceOf(callback)})`;

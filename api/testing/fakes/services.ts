@@ -84,9 +84,11 @@ export class Services {
   private readonly isBeforeV3: boolean;
   /** For each service that functions have called: whether they have called an async method. */
   readonly hasOperations: Map<string, boolean> = new Map();
+  /** The number of the fakes' methods that have begun and not ended. */
+  runningMethods = 0;
   private readonly simulation: Simulation;
   private readonly wakeUps = new Set<Nanos>();
-  private open = 0;
+  private requestsInFlight = 0;
   private readonly rejections: ((error: Error) => void)[] = [];
   private isOver = false;
 
@@ -105,7 +107,7 @@ export class Services {
 
   /** Whether a method is still running. One that hangs without a timer will have no further effect. */
   get isBusy(): boolean {
-    return this.open > 0 && this.scope.timers.nextNanos !== undefined;
+    return this.runningMethods + this.requestsInFlight > 0 && this.scope.timers.nextNanos !== undefined;
   }
 
   /** Whether the run has the behaviour that `Schedule.isBeforeV3` turns off. Call it only where that matters. */
@@ -147,8 +149,8 @@ export class Services {
 
   /** Counts the services as busy while a method runs. */
   track(method: () => Promise<void>): void {
-    this.open++;
-    void method().then(() => this.open--);
+    this.runningMethods++;
+    void method().then(() => this.runningMethods--);
   }
 
   /** Sends a request. When it has arrived, `arrive` gets the function that sends the reply. */
@@ -156,9 +158,9 @@ export class Services {
     const { simulation, scope } = this;
     const sentNanos = simulation.nowNanos;
     let dueNanos: Nanos | undefined;
-    this.open++;
+    this.requestsInFlight++;
     scope.timers.add(sentNanos + afterNanos + ONE_WAY_NANOS, () => {
-      this.open--;
+      this.requestsInFlight--;
       arrive(() => void (dueNanos ??= simulation.nowNanos + ONE_WAY_NANOS));
     });
     this.schedule();

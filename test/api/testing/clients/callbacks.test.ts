@@ -336,6 +336,91 @@ describe("a stored callback", () => {
     expect(warnings()).toEqual([expect.stringContaining("a comparison with handler may pass wrongly")]);
   });
 
+  describe("that the fake calls and stores in a variable of the test", () => {
+    let subscribers = [];
+    const bus = external("bus", () => {
+      subscribers = [];
+      return {
+        async watch(each) {
+          await each(0);
+          subscribers.push(each);
+        },
+      };
+    });
+    const watch = { f: () => bus.watch(handler) };
+
+    test.each([runOnce, checkEveryFault])("is found, with a warning that it gets no faults", async (run) => {
+      await run(
+        watch,
+        async (cluster) => {
+          await cluster.call("f");
+          expect(subscribers).toContain(handler);
+        },
+        run === runOnce ? {} : { faults: [], strict: true },
+      );
+      expect(warnings()).toEqual([expect.stringContaining("The callback of bus.watch(...) gets no faults")]);
+    });
+
+    test("fails a search that expects its absence", async () => {
+      const body = (cluster) => tolerant(cluster).then(() => expect(subscribers).not.toContain(handler));
+      await expect(checkEveryFault(watch, body)).rejects.toThrow("not include");
+    });
+
+    test("still gets faults if the test does not compare it", async () => {
+      let writes = 0;
+      const counter = external("counter", () => {
+        writes = 0;
+        return { add: async () => void writes++ };
+      });
+      const retrying = async () => counter.add().catch(() => counter.add());
+      const body = (cluster) => tolerant(cluster).then(() => expect(writes).toBeLessThan(2));
+      await expect(
+        checkEveryFault({ f: () => bus.watch(retrying) }, body, { faults: ["timeout"] }),
+      ).rejects.toThrow("less than 2");
+    });
+
+    test("does not fail a strict search if it calls another fake", async () => {
+      const audit = external("audit", () => ({ note: async () => {} }));
+      const noting = async () => audit.note();
+      async function body(cluster) {
+        const isDone = await cluster.call("f").then(
+          () => true,
+          () => false,
+        );
+        if (isDone) expect(subscribers).toContain(noting);
+      }
+      await checkEveryFault({ f: () => bus.watch(noting) }, body, { strict: true });
+    });
+
+    test("causes a warning in runOnce if it has no name", async () => {
+      const [anonymous] = [async () => {}];
+      const body = (cluster) => tolerant(cluster).then(() => expect(subscribers).not.toContain(anonymous));
+      await runOnce({ f: () => bus.watch(anonymous) }, body);
+      expect(warnings()).toEqual([expect.stringContaining("may pass wrongly")]);
+    });
+  });
+
+  test.each([false, true])("never leaves a shared lock held, if the test fails: %s", async (fails) => {
+    let held = 0;
+    async function locked(job) {
+      held++;
+      try {
+        return await job();
+      } finally {
+        held--;
+      }
+    }
+    const lock = external("lock", () => ({ run: async (job) => await locked(job) }));
+    const work = async () => void (await new Promise((resolve) => setTimeout(resolve, 500)));
+    async function body(cluster) {
+      await Promise.race([tolerant(cluster), cluster.sleep("100ms")]);
+      expect(fails).toBe(false);
+    }
+    const search = checkEveryFault({ f: () => lock.run(work) }, body, { faults: [], runs: 2 });
+    await (fails ? expect(search).rejects.toThrow("expected true") : search);
+    expect(held).toBe(0);
+  });
+
   test("does not make runOnce repeat a body if a task queue runs it", async () => {
     const scheduler = { add: (job) => job() };
     const jobs = external("jobs", () => ({ run: async (job) => scheduler.add(job) }));

@@ -50,13 +50,23 @@ const WAITING = {
   before: (p, effect) => `async (${p}) => { await delay(); ${effect}; }`,
   after: (p, effect) => `async (${p}) => { ${effect}; return delay(); }`,
 };
-const FORMS = { ...IMMEDIATE, ...WAITING, calls: (p, effect) => `async (${p}) => { await h(); ${effect}; }` };
+const CALLING = {
+  callsFirst: (p, effect) => `async (${p}) => { await h(); ${effect}; }`,
+  callsLast: (p, effect) => `async function (${p}) { ${effect}; return await h?.(); }`,
+  callsInMock: (p, effect) => `vi.fn(async (${p}) => { ${effect}; await Promise.all([h(), h()]); })`,
+  helperCalls: (p, effect) => `async (${p}) => { await Reflect.apply(h, undefined, []); ${effect}; }`,
+};
+const FORMS = { ...IMMEDIATE, ...WAITING, ...CALLING };
 
 const CALLBACKS = {
   async: () => async function handler() {},
   sync: () => function handler() {},
   anonymous: () => async () => {},
   mock: () => vi.fn(async () => {}),
+  slow: () =>
+    async function handler() {
+      await delay();
+    },
 };
 
 const keyOf = (table) => fc.constantFrom(...Object.keys(table));
@@ -123,12 +133,14 @@ test("a test that compares a stored callback gets the verdict that it gets witho
         (error) => (error.name === "AssertionError" ? false : Promise.reject(error)),
       );
 
-      // The manual states these two limits of a variable that the test shares with the fake.
+      // `runOnce` does not repeat a body that has passed, so it can only warn about a variable that holds a wrapper.
       const waits = [program.on, program.off].some((form) => !(form in IMMEDIATE));
-      if (program.read === "variable" && program.on === "calls") return;
       if (program.read === "variable" && waits && !program.isSearch && passes && !isRight) {
+        // The manual states that it misses these comparisons in a helper.
         const isUnnoticed =
-          program.callback === "anonymous" || (program.callback === "sync" && program.isOption);
+          program.callback === "anonymous" ||
+          (program.callback === "sync" && program.isOption) ||
+          program.on === "helperCalls";
         if (!isUnnoticed) expect(warn).toHaveBeenCalledWith(expect.stringContaining("may pass wrongly"));
       } else expect(passes).toBe(isRight);
       if (!waits) expect(warn).not.toHaveBeenCalledWith(expect.stringContaining("wrapper"));
