@@ -20,6 +20,13 @@ export interface SaturatedPeriod {
 }
 
 /**
+ * Returns the index of the first sample after the warm-up. The sampling interval grows with the warm-up, so a short measurement
+ * after a long warm-up can have too few samples to show any saturation. The last samples of the warm-up then count too.
+ */
+export const firstMeasured = (intervalNanos: Nanos, warmupNanos: Nanos, samples: number): number =>
+  Math.max(0, Math.min(Math.ceil(warmupNanos / intervalNanos), samples - SATURATED_INTERVALS_MIN));
+
+/**
  * Returns the saturated period with the most queueing after the warm-up, or undefined if none is long enough.
  */
 export function worstPeriod(
@@ -29,7 +36,7 @@ export function worstPeriod(
   isFull: (interval: number) => boolean,
 ): SaturatedPeriod | undefined {
   let worst: SaturatedPeriod | undefined;
-  let from = Math.ceil(warmupNanos / intervalNanos);
+  let from = firstMeasured(intervalNanos, warmupNanos, waiting.length);
   for (let i = from; i <= waiting.length; i++) {
     if (i < waiting.length && isFull(i)) continue;
     const begin = from;

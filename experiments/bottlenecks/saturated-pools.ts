@@ -13,6 +13,7 @@ import type { OccupancySeries } from "../replication/replication-result.ts";
 import type { StationResult } from "../result/result.ts";
 import type { BottleneckEvidence } from "./evidence.ts";
 import {
+  firstMeasured,
   lengthOf,
   SATURATION,
   type SaturatedPeriod,
@@ -182,8 +183,8 @@ export function busiestBounded(
   limits: BottleneckEvidence,
 ): { readonly pool: PoolSamples; readonly share: number } | undefined {
   const { intervalNanos, pools } = limits.occupancy;
-  const first = Math.ceil(limits.warmupNanos / intervalNanos);
   const bounded = pools.filter(isAtBound).map((pool) => {
+    const first = firstMeasured(intervalNanos, limits.warmupNanos, pool.busy.length);
     const busy = pool.busy.filter((_, sample) => sample >= first && !isDisturbed(sample, limits));
     return { pool, share: meanOrZero(busy) / Math.max(1, ...pool.count) };
   });

@@ -205,6 +205,16 @@ describe("a run reports", () => {
     );
   });
 
+  test.each([
+    ["3s", "20ms"],
+    ["4s", "60ms"],
+  ])("too few workers after a warm-up of %s, if it measures only %s", async (warmup, duration) => {
+    const text = scenario("{ poisson: { rate: 900/s } }", ", cluster: { engines: 1, workersPerEngine: 1 }");
+    expect(
+      await bottleneckOf(text.replace("warmup: 50ms", `warmup: ${warmup}`).replace("400ms", duration)),
+    ).toMatch(/Function workers (are|were) the bottleneck/);
+  });
+
   test("a hot key in DynamoDB, and not the workers that wait for it", async () => {
     const text = `
       name: x
