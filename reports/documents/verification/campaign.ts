@@ -135,7 +135,7 @@ function findingText(
   const extent =
     name === NONDETERMINISM
       ? `Only a sample of runs is repeated, and ${formatCount(runs)} of them differed. The case is not shrunk: ${size}.`
-      : `It is the first failure in ${counted(runs, "run")}. Smallest case: ${size}.`;
+      : `${counted(runs, "run")} first failed this way. Smallest case: ${size}.`;
   return [
     `${colours.red(name)} ${rulesOf(system)[name]}`,
     ...(first === undefined ? [] : [paragraph(describeFailure(first))]),
