@@ -232,6 +232,11 @@ export class Disk {
     return this.queue.counts(nowNanos);
   }
 
+  /** See `QueueMeter.backlogNanos`. @internal */
+  backlogNanos(nowNanos: Nanos): number {
+    return this.queue.backlogNanos(nowNanos);
+  }
+
   /** @internal */
   resetCounts(nowNanos: Nanos): void {
     this.queue.resetCounts(nowNanos);

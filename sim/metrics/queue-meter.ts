@@ -17,6 +17,10 @@ class SortedTimes {
     return this.head < this.times.length ? this.times[this.head]! : Number.POSITIVE_INFINITY;
   }
 
+  get last(): number {
+    return this.head < this.times.length ? this.times[this.times.length - 1]! : Number.NEGATIVE_INFINITY;
+  }
+
   /** Searches from the back, because times arrive almost in order. */
   insert(nanos: number): void {
     if (this.head >= 64 && 2 * this.head >= this.times.length) {
@@ -53,6 +57,8 @@ export class QueueMeter {
   private length = 0;
   private lengthMax = 0;
   private areaNanos = 0;
+  /** The longest wait since the queue was last empty. */
+  private waitNanosMax = 0;
   private countedUntilNanos = 0;
 
   /** Records that a job waits from `fromNanos`, which must not be in the past, until `untilNanos`. */
@@ -60,6 +66,7 @@ export class QueueMeter {
     // Bookings have fractional times, so a shorter wait is a rounding error.
     if (untilNanos - fromNanos < 1) return;
     this.advance(nowNanos);
+    this.waitNanosMax = Math.max(this.backlogNanos(nowNanos), untilNanos - fromNanos);
     this.starts.insert(fromNanos);
     this.ends.insert(untilNanos);
   }
@@ -67,6 +74,7 @@ export class QueueMeter {
   /** Extends all unfinished waits, because the device has stalled. */
   postpone(nowNanos: number, byNanos: number): void {
     this.advance(nowNanos);
+    this.waitNanosMax += byNanos;
     this.ends.replace(this.ends.pending().map((nanos) => nanos + byNanos));
   }
 
@@ -81,6 +89,11 @@ export class QueueMeter {
   counts(nowNanos: number): QueueCounts {
     this.advance(nowNanos);
     return { areaNanos: this.areaNanos, lengthMax: this.lengthMax };
+  }
+
+  /** Returns an upper bound on the whole wait of any job that is still waiting, or 0 if none is. */
+  backlogNanos(nowNanos: number): number {
+    return this.ends.last > nowNanos ? this.waitNanosMax : 0;
   }
 
   resetCounts(nowNanos: number): void {
@@ -109,11 +122,11 @@ export class QueueMeter {
   }
 
   save(): object {
-    const { length, lengthMax, areaNanos, countedUntilNanos } = this;
+    const { length, lengthMax, areaNanos, waitNanosMax, countedUntilNanos } = this;
     return {
       starts: this.starts.pending(),
       ends: this.ends.pending(),
-      numbers: { length, lengthMax, areaNanos, countedUntilNanos },
+      numbers: { length, lengthMax, areaNanos, waitNanosMax, countedUntilNanos },
     };
   }
 

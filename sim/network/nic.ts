@@ -124,6 +124,11 @@ export class Line {
     return this.queue?.counts(nowNanos) ?? { areaNanos: 0, lengthMax: 0 };
   }
 
+  /** See `QueueMeter.backlogNanos`. @internal */
+  backlogNanos(nowNanos: Nanos): number {
+    return this.queue?.backlogNanos(nowNanos) ?? 0;
+  }
+
   resetCounts(nowNanos: Nanos): void {
     this.queue?.resetCounts(nowNanos);
     const { words, at } = this;

@@ -3,8 +3,8 @@
 import type { Simulation } from "../../../sim/simulation.ts";
 import type { Nanos } from "../../../sim/units.ts";
 
-/** Returns how long the oldest input that waits for a thread, a core or a CPU quota has waited, or 0. */
-export function backlogNanosOf({ processes, nowNanos }: Simulation): Nanos {
+/** Returns the longest current wait for a thread, a core, a CPU quota, a disk or a network interface, or 0. */
+export function backlogNanosOf({ processes, hosts, nowNanos }: Simulation): Nanos {
   let oldestNanos = nowNanos;
   for (const { isLazy, threads, cores, suspended } of processes) {
     if (isLazy) continue;
@@ -14,5 +14,9 @@ export function backlogNanosOf({ processes, nowNanos }: Simulation): Nanos {
     }
     for (const { arrivalNanos } of suspended) oldestNanos = Math.min(oldestNanos, arrivalNanos);
   }
-  return nowNanos - oldestNanos;
+  let longestNanos = nowNanos - oldestNanos;
+  for (const { disk, nic } of hosts)
+    for (const device of [disk, nic.out, nic.in])
+      longestNanos = Math.max(longestNanos, Math.ceil(device?.backlogNanos(nowNanos) ?? 0));
+  return longestNanos;
 }

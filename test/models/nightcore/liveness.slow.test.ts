@@ -250,3 +250,27 @@ describe("the log's deadlines follow its settings", () => {
     expect(run.violatedAt(11)).toEqual(["log L1"]);
   });
 });
+
+describe("a call that waits for an overloaded device violates nothing", () => {
+  const TIMES = Array.from({ length: 60 }, (_, i) => 3 * (i + 1));
+  const burst = { name: "burst", stop: "1s", arrival: { constantRate: { rate: "40/s" } } };
+
+  test.each([
+    ["nightcore", []],
+    ["nightcore-boki", [{ log: { operation: "append" } }]],
+  ])("on %s, with a slow network interface", (system, steps) => {
+    const run = start({
+      system,
+      duration: "180s",
+      functions: { Front: running([{ work: { compute: 1 } }, ...steps]) },
+      requests: { front: { call: { to: "Front.Run", input: "1MiB" } } },
+      network: { bandwidth: "10Mbps" },
+      nightcore: { callTimeout: "0s" },
+      workload: [burst],
+    });
+    expect(TIMES.slice(0, 8).flatMap(run.violatedAt)).toEqual([]);
+    expect(run.clientWaits()).toBe(true);
+    expect(TIMES.slice(8).flatMap(run.violatedAt)).toEqual([]);
+    expect(run.clientWaits()).toBe(false);
+  });
+});
