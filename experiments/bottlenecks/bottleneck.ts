@@ -86,9 +86,7 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
   // Calls keep their worker while they wait for a station, so a saturated station also saturates the pool.
   // Blame the pool only if it was saturated for much longer.
   if (pool !== undefined && (station === undefined || lengthOf(pool.full) > 2 * lengthOf(station.full)))
-    return limits.short?.servedPerSecond === 0 && station === undefined
-      ? "No call finished, so the full pools do not show a bottleneck."
-      : causeSentences(pool, limits);
+    return isStalled(limits) && station === undefined ? STALLED : causeSentences(pool, limits);
   if (station !== undefined) return stationSentence(station);
   if (backlog !== undefined) return `The bottleneck is the backlog for ${backlog.place}.`;
   // Rejected calls form no queue, so no pool appears saturated.
@@ -104,6 +102,10 @@ function bottleneckSentence(limits: BottleneckEvidence): string {
   if (limits.throttlingLimit !== undefined) return throttlingSentence(limits.throttlingLimit);
   return briefSaturationSentence(limits) ?? noBottleneckSentence(limits);
 }
+
+const isStalled = (limits: BottleneckEvidence): boolean =>
+  limits.isStalled === true || limits.short?.servedPerSecond === 0;
+const STALLED = "No call finished, so the full pools do not show a bottleneck.";
 
 /** Describes a station that was saturated for a part of the run. Few clients cannot form a long queue. */
 function briefSaturationSentence(limits: BottleneckEvidence): string | undefined {
@@ -122,6 +124,7 @@ function noBottleneckSentence(limits: BottleneckEvidence): string {
   const busiest = maxBy(stations, ({ utilisation }) => utilisation.mean);
   const bounded = busiestBounded(limits);
   if (bounded !== undefined && bounded.share >= Math.max(NEAR_SATURATION, busiest?.utilisation.mean ?? 0)) {
+    if (isStalled(limits)) return STALLED;
     const { name, count } = bounded.pool;
     return `No bottleneck. Close to saturation: the ${name}, at ${(bounded.share * 100).toFixed(0)}% utilisation with a maximum of ${readableCount(Math.max(...count))}.`;
   }

@@ -29,6 +29,8 @@ export interface BottleneckEvidence {
   readonly instances?: InstancesResult | undefined;
   /** Set if the load is recorded, so that a mean over the run says little about its peaks. */
   readonly isRecorded?: boolean;
+  /** Set if no operation succeeded. Closed-loop clients then stop sending, so `short` does not show it. */
+  readonly isStalled?: boolean;
   /** Set if work piled up. */
   readonly backlog?: BacklogResult | undefined;
   /** Set if fewer requests were served than offered. */

@@ -261,6 +261,7 @@ export function variantResult(
       throttlingLimit: systemOf(scenario).throttlingLimit?.(first.counters, scenario),
       generatorWait: { nanos: generatorWaitNanos(first.counters), ofNanos: scenario.durationNanos },
       isRecorded: replaysRecording(scenario),
+      isStalled: operations.every(({ count }) => count === 0),
       short,
       backlog,
     }),

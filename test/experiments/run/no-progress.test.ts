@@ -32,4 +32,5 @@ workload: [{ name: w, arrival: ${arrival}, mix: { append: 1 } }]`;
   const summary = summaryOf({ ...scenario, variants: [variant] }).sentences.join(" ");
   expect(summary).toMatch(/no request (made progress|finished)/i);
   expect(summary).not.toMatch(/overloaded|(is|are) the bottleneck/);
+  expect(variant.bottleneck).not.toMatch(/(is|are|were) the bottleneck|saturation/);
 });
