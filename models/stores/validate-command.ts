@@ -39,11 +39,7 @@ export function expectComparison(
 
 /** The parameters of UpdateItem and DeleteItem and of their conditions in AWS's API, as `spellingOf` returns them. */
 const AWS_NAMES =
-  /^(tablename|key|item|expected|attributeupdates|conditionaloperator|(condition|update)expression|expressionattribute(names|values)|return(values|valuesonconditioncheckfailure)|comparisonoperator|attributevaluelist)$/;
-
-/** The names that other clients and query languages give to a write's conditions and changes. */
-const CLAUSE_NAMES =
-  /^\$?((only)?(if|when)\w*|unless|where|filters?|guards?|(pre)?cond\w*|expect\w*|checks?|match|(un)?set(s|fields?)?|add\w*fields?|adds?|(inc|dec)(r|rement)?|append|push|put|patch|merge|update[sd]?|changes?|remove\w*|delete\w*|values?|fields?|attr(ibute)?s?|data)$/;
+  /^(tablename|key|item|expected|attributeupdates|conditionaloperator|(condition|update)expression|expressionattribute(names|values)|return(values|consumedcapacity|itemcollectionmetrics|valuesonconditioncheckfailure)|comparisonoperator|attributevaluelist)$/;
 
 const spellingOf = (name: string): string => name.toLowerCase().replaceAll(/[-_]/g, "");
 
@@ -53,16 +49,8 @@ const isScalar = (value: unknown): boolean =>
 /** Judges an unknown field. `absent` has the known fields that were not given. */
 type MayMatter = (name: string, value: unknown, absent: readonly string[]) => boolean;
 
-const isCondition = (value: unknown): boolean =>
-  !isScalar(value) && COMPARISONS.includes((value as Condition).is);
-
-/** Released code may spread a request or a trace context into a command, so an object alone is no reason for an error. */
-function mayMatterInWrite(name: string, value: unknown, absent: readonly string[]): boolean {
-  const spelling = spellingOf(name);
-  if (AWS_NAMES.test(spelling)) return !(spelling.startsWith("return") && value === "NONE");
-  if (guess(name, absent) !== "") return true;
-  return !isScalar(value) && (CLAUSE_NAMES.test(spelling) || [value].flat().some(isCondition));
-}
+const mayMatterInWrite: MayMatter = (name, value, absent) =>
+  !isScalar(value) || AWS_NAMES.test(spellingOf(name)) || guess(name, absent) !== "";
 
 /** Warns about each unknown field, or throws if it may be meant as a condition or a change. */
 function checkFields(given: object, known: readonly string[], who: string, mayMatter: MayMatter): void {

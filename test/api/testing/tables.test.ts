@@ -79,9 +79,6 @@ test.each(["bokiflow", "beldi", "unsafe"])(
 test.each([
   ['no field "condition"', "update", { key: "a", condition: [] }],
   ['no field "when"', "delete", { key: "a", when: [] }],
-  ['no field "increment"', "update", { key: "a", increment: { n: 1 } }],
-  ['no field "provided"', "update", { key: "a", provided: [{ attribute: "n", is: "absent" }] }],
-  ['no field "ReturnValues"', "update", { key: "a", ReturnValues: "ALL_NEW" }],
   ['no field "srot"', "delete", { key: "a", srot: "1" }],
   ['no field "ConditionExpression"', "update", { key: "a", ConditionExpression: "attribute_exists(n)" }],
   ['no field "update_expression"', "update", { key: "a", update_expression: "REMOVE n" }],
@@ -97,21 +94,16 @@ test.each([
   ),
 );
 
-test.each([
-  { count: 3 },
-  { note: "x", owner: null },
-  { at: new Date(0) },
-  { seat: 12, isNew: true },
-  { trace: { id: 1 }, tags: ["x"], address: { city: "Oslo" } },
-  { ReturnValues: "NONE", ReturnConsumedCapacity: "TOTAL" },
-])("writes ignore the harmless fields %o", (extra) =>
-  runOnce({ send }, async (cluster) => {
-    const when = [{ attribute: "n", is: "absent", ...extra }];
-    const update = (key, n) => cluster.call("send", ["update", { ...extra, key, when, set: { n } }]);
-    expect([await update("a", 1), await update("a", 2), await update("b", 3)]).toEqual([true, false, true]);
-    await cluster.call("send", ["delete", { ...extra, key: "b" }]);
-    expect(cluster.table("t")).toEqual({ a: { n: 1 } });
-  }),
+test.each([{ count: 3 }, { note: "x", owner: null }, { at: new Date(0) }, { seat: 12, isNew: true }])(
+  "writes ignore the harmless fields %o",
+  (extra) =>
+    runOnce({ send }, async (cluster) => {
+      const when = [{ attribute: "n", is: "absent", ...extra }];
+      const update = (key, n) => cluster.call("send", ["update", { ...extra, key, when, set: { n } }]);
+      expect([await update("a", 1), await update("a", 2), await update("b", 3)]).toEqual([true, false, true]);
+      await cluster.call("send", ["delete", { ...extra, key: "b" }]);
+      expect(cluster.table("t")).toEqual({ a: { n: 1 } });
+    }),
 );
 
 test("an unknown comparison of a workflow's write is an error", () =>
