@@ -9,6 +9,7 @@ import { invocationIn, TransactionAborted } from "../libraries/workflows/invocat
 import { workflow } from "../libraries/workflows/workflow.ts";
 import { showValue } from "../system/operations/show-value.ts";
 import { detailsMember, isBug, isError, withDetails } from "../system/user-code/error-details.ts";
+import { isClass } from "../system/user-code/members.ts";
 import { isSteps } from "../system/user-code/missing-yield.ts";
 import { atSite, sourceLineOf } from "../system/user-code/source-line.ts";
 import { isMisuse, userCodeError } from "../system/user-code/user-code-error.ts";
@@ -33,9 +34,11 @@ export interface AsyncWorkflow<Input = Data, Output = unknown> extends FunctionP
   readonly signature?: (input: Input) => Output;
 }
 
-/** Whether a definition is meant as a `Handler`. A generator function is a program that lacks its object. */
+/** Whether a definition is meant as a `Handler`. A generator function is a program that lacks its object, and a class one that lacks `new`. */
 export const isHandler = (definition: unknown): definition is Handler =>
-  typeof definition === "function" && !/Generator/.test(Object.prototype.toString.call(definition));
+  typeof definition === "function" &&
+  !isClass(definition) &&
+  !/Generator/.test(Object.prototype.toString.call(definition));
 
 export const asyncProgram = (handler: Handler): FunctionProgram => ({
   description: "An async function.",

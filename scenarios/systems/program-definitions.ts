@@ -7,6 +7,7 @@ import { standardFunctions, standardSystem } from "../../models/public/standardi
 import { useSystem } from "../../models/registry.ts";
 import { warnOfUnknownBreaks } from "../../models/system/defined/invariant-errors.ts";
 import { useDesign } from "../../models/system/design/designs.ts";
+import { classWithoutNew, isClass } from "../../models/system/user-code/members.ts";
 import type { Definition } from "../programs/programs.ts";
 
 export interface DefinitionOptions {
@@ -21,7 +22,8 @@ export function definitionOf(exported: unknown, { warns, programHash }: Definiti
     const name = `design ${exported.name}`;
     return {
       names: [name],
-      register: () => useDesign({ ...standardDesign(exported), programHash: () => programHash?.(name) }),
+      register: () =>
+        useDesign({ ...standardDesign(exported, !warns), programHash: () => programHash?.(name) }),
     };
   }
   if (typeof exported === "object" && exported !== null && "functions" in exported) {
@@ -35,6 +37,7 @@ export function definitionOf(exported: unknown, { warns, programHash }: Definiti
   return {
     names: [`system ${system?.name}`],
     register() {
+      if (isClass(exported)) throw new TypeError(`the default export is ${classWithoutNew(exported)}`);
       if (typeof system !== "object" || system === null)
         throw new TypeError("the default export is not a system; create one with defineSystem({ ... })");
       const definition = standardSystem(system, !warns);

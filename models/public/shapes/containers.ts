@@ -1,8 +1,19 @@
 /** The shapes of lists, of tables by name, and of objects with fixed fields. */
 
+import { inheritedNames } from "../../system/user-code/members.ts";
 import { warnOfMisspeltFields } from "../../system/user-code/option-names.ts";
 import { suggestion } from "../../system/user-code/suggestion.ts";
-import { conform, DefinitionError, type Fields, type Place, type Shape, subjectOf, tagOf } from "./shape.ts";
+import {
+  conform,
+  DefinitionError,
+  type Fields,
+  mismatch,
+  type Place,
+  type Shape,
+  subjectOf,
+  tagOf,
+  warn,
+} from "./shape.ts";
 
 type Values = Readonly<Record<string, unknown>>;
 
@@ -28,12 +39,37 @@ export const tableOf = (expected: string, entry: Shape): Shape => ({
   matches: (value) => isObject(value) || (Array.isArray(value) && value.length === 0),
   read: (table: Values, at) =>
     Object.fromEntries(
-      Object.entries(table).map(([name, each]) => [name, conform(entry, each, fieldOf(at, table, name))]),
+      [...Object.keys(table), ...inheritedEntries(table, entry, at)].map((name) => [
+        name,
+        conform(entry, table[name], fieldOf(at, table, name)),
+      ]),
     ),
 });
 
+/**
+ * Returns the names of the entries that a table inherits, such as the getters of a class. A class can also have
+ * helpers, so a member that is not certain to be an entry is left out, with a warning.
+ */
+function inheritedEntries(table: Values, entry: Shape, at: Place): string[] {
+  if (Array.isArray(table)) return [];
+  const hasFields = Object.keys(table).length > 0;
+  return inheritedNames(table).filter((name) => {
+    const [value, place] = [table[name], fieldOf(at, table, name)];
+    const problem = !entry.matches(value)
+      ? mismatch(entry, value, place)
+      : !NAME.test(name)
+        ? `${subjectOf(place)} has an invalid name`
+        : typeof value === "function" && hasFields
+          ? `${subjectOf(place)} is a method, whereas other entries are fields`
+          : undefined;
+    if (problem !== undefined)
+      warn(place, () => `${problem}, so it is ignored. Make a helper private, with #.`);
+    return problem === undefined;
+  });
+}
+
 /** These names appear in paths and expectations. */
-const NAME = /^[A-Za-z][\w-]*$/;
+export const NAME: RegExp = /^[A-Za-z][\w-]*$/;
 
 /** A table whose keys a scenario or a command line can name. */
 export function namedTableOf(expected: string, entry: Shape): Shape {

@@ -2,6 +2,7 @@
 
 import type { CostModel, IdleCosts, Tagged } from "../../../sim/machine.ts";
 import type { AnyMachine } from "../../../sim/processes/interpreter.ts";
+import { isInstance } from "../../system/user-code/members.ts";
 import type { ProcessSpec } from "../define-system.ts";
 import { type Callback, callback, finished, method } from "./callbacks.ts";
 import { isObject, listOf, objectOf } from "./containers.ts";
@@ -29,16 +30,17 @@ function isComplete(value: unknown): boolean {
 
 /**
  * Runs for every message, so it avoids the generality of `callback`. It passes `this` on, because the overrides
- * are merged with the default costs.
+ * are merged with the default costs. The methods of a class need their instance instead.
  */
 const cost = (result: Shape): Shape =>
   optional(
     whenUsed({
       ...method(`a function that returns ${result.expected}`),
-      read(given: Callback, { owner, path }) {
+      read(given: Callback, { owner, path, holder }) {
         const at: Place = { owner, path: `${path}()` };
+        const instance = isInstance(holder!) ? holder : undefined;
         return function (this: unknown, first: unknown, second: unknown): unknown {
-          const value = given.call(this, first, second);
+          const value = given.call(instance ?? this, first, second);
           return typeof value === "number" && value >= 0 ? value : conform(result, value, at);
         };
       },

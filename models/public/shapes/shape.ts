@@ -6,6 +6,7 @@
 
 import { ContractError } from "../../../sim/processes/step-errors.ts";
 import { typeOf } from "../../../sim/structures/plain-data.ts";
+import { classWithoutNew, isClass } from "../../system/user-code/members.ts";
 import { guess } from "../../system/user-code/suggestion.ts";
 import { oneLine } from "../../system/user-code/user-code-error.ts";
 import { warnOnce } from "../../system/user-code/warn-once.ts";
@@ -55,7 +56,7 @@ export function conform<Value>(shape: Shape, value: Value, at: Place): Value {
 
 export const subjectOf = ({ owner, path }: Place): string => (path === "" ? owner : `${owner}: ${path}`);
 
-function mismatch({ expected, words = [] }: Shape, value: unknown, at: Place): string {
+export function mismatch({ expected, words = [] }: Shape, value: unknown, at: Place): string {
   const hint = typeof value === "string" ? guess(value, words) : "";
   return at.path.endsWith("()")
     ? `${subjectOf(at)} must return ${expected}, but it returned ${describe(value)}${hint}`
@@ -69,6 +70,7 @@ function describe(value: unknown, isNested = false): string {
   if (typeof value === "string")
     return JSON.stringify(value.length > TEXT_MAX ? `${value.slice(0, TEXT_MAX)}...` : value);
   if (typeof value === "bigint") return `${value}n`;
+  if (isClass(value) && !isNested) return classWithoutNew(value);
   if (typeof value === "function") {
     const kind = value.constructor?.name;
     return kind?.startsWith("Async")
@@ -93,7 +95,7 @@ function describe(value: unknown, isNested = false): string {
 /** Returns the built-in class of a value, such as `Object`, `Map` or `Promise`. */
 export const tagOf = (value: unknown): string => Object.prototype.toString.call(value).slice(8, -1);
 
-function warn(at: Place, message: () => string): void {
+export function warn(at: Place, message: () => string): void {
   if (at.isQuiet !== true) warnOnce(`shape ${subjectOf(at)}`, message);
 }
 

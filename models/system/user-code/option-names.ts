@@ -3,6 +3,7 @@
  * typo. An unknown option is not an error: a program may keep its own fields in the same object.
  */
 
+import { inheritedNames } from "./members.ts";
 import { guess, suggestion } from "./suggestion.ts";
 import { warnOnce } from "./warn-once.ts";
 
@@ -36,8 +37,11 @@ export function warnOfMisspeltFields(
   fields: object | undefined,
   known: readonly string[],
 ): void {
-  for (const [name, value] of Object.entries(fields ?? {})) {
-    const hint = value === undefined || known.includes(name) ? "" : guess(name, known);
+  const own = Object.entries(fields ?? {}).flatMap(([name, value]) => (value === undefined ? [] : name));
+  const inherited =
+    typeof fields === "object" && fields !== null && !Array.isArray(fields) ? inheritedNames(fields) : [];
+  for (const name of [...own, ...inherited]) {
+    const hint = known.includes(name) ? "" : guess(name, known);
     if (hint !== "") warnOnce(`${owner} ${name}`, () => `${owner} has no field "${name}"${hint}`);
   }
 }
