@@ -7,7 +7,7 @@
  */
 
 import { type LogEntry, LogError, OperationError, readNext } from "../boki/client/log-api.ts";
-import type { Seqnum, Tag } from "../boki/protocol/identifiers.ts";
+import { type Seqnum, TAG_ALL, type Tag } from "../boki/protocol/identifiers.ts";
 import { currentCollection } from "../functions/collection-settings.ts";
 import type { FunctionSteps as Steps } from "../functions/requests.ts";
 import { injected } from "./collection-mutations.ts";
@@ -22,8 +22,19 @@ export const collectorOf = (name: string): number => idOf(name) % currentCollect
 export const collectorTags = (names: readonly string[]): Tag[] =>
   [...new Set(names.map(collectorOf))].map(collectorTag);
 
-/** Marks a record as one that the controller understands. It never trims past any other record. */
-export const collectable = <Value extends object>(value: Value): Value => ({ ...value, isCollectable: true });
+const COLLECTABLE = "bokisim.collectable";
+
+/**
+ * Marks a record as one that the controller understands. It never trims past any other record. The mark names the
+ * record's first tag, so that it does not apply to a copy that the application appends under a tag of its own.
+ */
+export const collectable = <Value extends object>(value: Value, tags: readonly Tag[]): Value => ({
+  ...value,
+  [COLLECTABLE]: tags[0] ?? TAG_ALL,
+});
+
+export const isCollectable = ({ record: { value, tags } }: LogEntry): boolean =>
+  Object(value)[COLLECTABLE] === (tags[0] ?? TAG_ALL);
 
 /** The announcement of a trim. */
 export interface TrimMarker {

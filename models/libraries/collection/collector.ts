@@ -56,7 +56,7 @@ export function* collect(collector: number, memory: CollectorMemory, round: Roun
   const { reported } = memory;
   if (reported && (safe <= reported.safe || nowNanos - reported.atNanos < settings.reportEveryNanos))
     return { streams, reported };
-  yield* append([], CONTROL_RECORD_BYTES, collectable<Report>({ collector, safe }));
+  yield* append([], CONTROL_RECORD_BYTES, collectable<Report>({ collector, safe }, []));
   return { streams, reported: { safe, atNanos: nowNanos } };
 }
 

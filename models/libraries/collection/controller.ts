@@ -98,7 +98,11 @@ function summarize(memory: ControllerMemory, { entries, bound, nowNanos }: Round
 
 function* announceAndTrim(marker: TrimMarker): Steps<void> {
   // The seqnums are close together, so each difference takes about a byte.
-  const seqnum = yield* append([MARKERS], CONTROL_RECORD_BYTES + marker.aborted.length, collectable(marker));
+  const seqnum = yield* append(
+    [MARKERS],
+    CONTROL_RECORD_BYTES + marker.aborted.length,
+    collectable(marker, [MARKERS]),
+  );
   // If another controller has got further, this marker would understate the trim.
   for (const { record } of yield* readStream(MARKERS))
     if ((record.value as TrimMarker).bound > marker.bound) return;

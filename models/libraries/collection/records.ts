@@ -4,6 +4,7 @@ import type { Bytes, Nanos } from "../../../sim/units.ts";
 import type { LogEntry } from "../../boki/client/log-api.ts";
 import type { Seqnum } from "../../boki/protocol/identifiers.ts";
 import type { CollectionSettings } from "../../functions/collection-settings.ts";
+import { isCollectable } from "../collected-log.ts";
 import type { ObjectsRecord } from "../objects/records.ts";
 import type { LockCheckpoint, LockRecord } from "../workflows/locks.ts";
 import type { Intent } from "../workflows/steps.ts";
@@ -20,8 +21,8 @@ export const CONTROL_RECORD_BYTES: Bytes = 32;
 type CollectedValue = ObjectsRecord | LockRecord | LockCheckpoint | { readonly intent: Intent } | Report;
 
 /** Returns undefined for a record of the application itself, or of a library that is not collected. */
-export const collectedValueOf = ({ record: { value } }: LogEntry): CollectedValue | undefined =>
-  Object(value).isCollectable === true ? (value as CollectedValue) : undefined;
+export const collectedValueOf = (entry: LogEntry): CollectedValue | undefined =>
+  isCollectable(entry) ? (entry.record.value as CollectedValue) : undefined;
 
 export interface Round {
   readonly settings: CollectionSettings;

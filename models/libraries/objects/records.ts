@@ -119,7 +119,7 @@ export function encoded<Kind extends ObjectsRecord>(
   const tags = tagsOf(record);
   if (!currentCollection()?.objects) return { record, tags, dataBytes };
   const objects = record.store === "begin" || record.store === "abort" ? [] : objectsOf(record);
-  return { record: collectable(record), tags: [...tags, ...collectorTags(objects)], dataBytes };
+  return { record: collectable(record, tags), tags: [...tags, ...collectorTags(objects)], dataBytes };
 }
 
 /** Builds the decoded form of a record that this client has just appended, without reading it back. */

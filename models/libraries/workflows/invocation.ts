@@ -120,7 +120,8 @@ export function valueFrom(callee: string, { value, error, details }: WorkflowRep
   return value;
 }
 
-const ENVELOPE = "workflowCall";
+/** A reserved name, because the input of an external call can have any ordinary field. */
+const ENVELOPE = "bokisim.workflowCall";
 
 export const inEnvelope = (invocation: Invocation): unknown => ({ [ENVELOPE]: invocation });
 

@@ -17,7 +17,7 @@ import type { WorkflowBug } from "../../functions/workflow-mutations.ts";
 import { userCodeError } from "../../system/user-code/user-code-error.ts";
 import { collectable, currentTrim } from "../collected-log.ts";
 import { injected } from "../collection-mutations.ts";
-import { expectSame, type Id, type Invocation, type WorkflowReply } from "./invocation.ts";
+import { expectSame, type Id, type Invocation, idOf, type WorkflowReply } from "./invocation.ts";
 import { jsonLengthOf } from "./recorded-result.ts";
 
 /** The kinds of log stream. The kind is the low 3 bits of a tag. */
@@ -26,10 +26,11 @@ const STREAMS = { intents: 1, steps: 2, lock: 3, transaction: 4, end: 5 } as con
 export const tagOf = (stream: keyof typeof STREAMS, id: Id): Tag => id * 8 + STREAMS[stream];
 /**
  * The intent streams, which record the start and end of instances. `CALLED` is for synchronous callees and is
- * never read. `ROOTS` is for external and asynchronous calls.
+ * never read. `ROOTS` is for external and asynchronous calls. Their IDs are hashes, because applications use
+ * small tags in the same LogBook.
  */
-export const CALLED = tagOf("intents", 0);
-export const ROOTS = tagOf("intents", 1);
+export const CALLED = tagOf("intents", idOf("called"));
+export const ROOTS = tagOf("intents", idOf("roots"));
 
 /** The content of a step record. */
 export type WorkflowStep =
@@ -116,7 +117,7 @@ export function* appendRecord(
 ): FunctionSteps<Seqnum> {
   const bytes = RECORD_BYTES + (content === undefined ? 0 : Math.ceil(jsonLengthOf(content) * COMPRESSION));
   try {
-    return yield* append(tags, bytes, currentCollection()?.workflows ? collectable(record) : record);
+    return yield* append(tags, bytes, currentCollection()?.workflows ? collectable(record, tags) : record);
   } catch (error) {
     if (!(error instanceof LogError) || error.outcome !== "badArguments") throw error;
     throw userCodeError(
