@@ -237,7 +237,7 @@ export interface SeriesResult {
 /** The size of the live log: the stored records that are not trimmed, without their replicas. */
 export interface LogSizeSeries {
   readonly intervalNanos: number;
-  /** The size at the end of each interval. It is null, because unknown, once a storage node has crashed. */
+  /** The size at the end of each interval. Only a result of an earlier release has null, for an unknown size. */
   readonly bytes: readonly (number | null)[];
 }
 
