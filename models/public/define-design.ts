@@ -23,10 +23,8 @@ const FIELDS: readonly string[] = ["name", "waives", ...DECISION_NAMES];
  */
 export function defineDesign(design: Design): Design {
   const hasClass = isClass(design) || isInstance(Object(design));
-  return {
-    ...(hasClass ? { ...membersOf(design), [ORIGINAL]: design } : design),
-    [SITE]: captureSite(),
-  } as Design;
+  const members = hasClass ? { ...membersOf(design), [ORIGINAL]: design } : design;
+  return Object.assign({ ...members } as Design, { [SITE]: captureSite() });
 }
 
 /** Copies by name, because a spread drops methods and getters. The other members are data and helpers. */

@@ -120,6 +120,17 @@ test("any other class without new is an error that says so", () => {
     expect(mistake).toThrow("the class Thing; create an instance with new");
 });
 
+test("only a design with neither a decision nor a waiver is said to be empty", () => {
+  const caveatsOf = (members) => {
+    register(defineDesign({ name: "mine", ...members }));
+    return load(COMBINED).designCaveats.filter((each) => each.includes("built-in rules")).length;
+  };
+  expect([{}, { waives: [] }, { waives: ["A3"] }, { cutDelay: () => 0 }].map(caveatsOf)).toEqual([
+    1, 1, 0, 0,
+  ]);
+  expect(load(COMBINED, ["design=none"]).designCaveats ?? []).toEqual([]);
+});
+
 test("a misspelt method causes a warning", () => {
   const inherited = () => 1;
   register(defineDesign(instanceLike({ name: "mine", cutDealy: () => 0 }, inherited)));
