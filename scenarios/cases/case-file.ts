@@ -13,7 +13,7 @@ import type { CaseVerdict } from "../../models/system/fuzz/verdict.ts";
 import type { FuzzTarget } from "../../models/system/system.ts";
 import { DEFAULT_SYSTEM } from "../format/defaults.ts";
 import { standardize } from "../format/deprecated-names.ts";
-import { keyOf, problemAt, readSource } from "../format/files/source.ts";
+import { problemAt, readSource, spanAt } from "../format/files/source.ts";
 import { yamlText } from "../format/files/yaml-text.ts";
 import type { Path } from "../format/findings.ts";
 import type { Problem } from "../format/input-error.ts";
@@ -23,6 +23,7 @@ import { formatOf } from "../format/zod-format.ts";
 import { BOKISIM_VERSION } from "../version.ts";
 import type { CaseSyntax } from "./case-fields.ts";
 import { caseFields, expectedFields } from "./case-fields.ts";
+import { CASE_MESSAGES, caseFindings } from "./case-findings.ts";
 import { SCHEDULE_FORMAT } from "./case-text.ts";
 import { downgradedPath, upgraded } from "./layout.ts";
 
@@ -97,10 +98,11 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
   const system = systems.find(name);
   const layout =
     format === undefined && system !== undefined ? systems.syntaxOf(system).firstLayout : undefined;
-  const problemOf = (path: Path, message: string): Problem => {
+  const problemOf = (path: Path, message: string, key?: string): Problem => {
     const place =
       layout === undefined || path[0] !== "case" ? path : ["case", ...downgradedPath(path.slice(1), layout)];
-    return problemAt(source, nearestSpan(place), place.join("."), message);
+    const span = key === undefined ? spanAt(source, place) : spanAt(source, [...place, key], "key");
+    return problemAt(source, span, place.join("."), message);
   };
   const errorAt = (path: Path, message: string) => new ScenarioError([problemOf(path, message)]);
   if (format === SCHEDULE_FORMAT)
@@ -132,10 +134,12 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
     throw new ScenarioError(duplicates.map(({ path, message }) => problemOf(path, message)));
   const fields = z.strictObject({ case: caseFields(system, syntax), expected: expectedFields.optional() });
   const whole = unquoteNumbers(formatOf(fields), content);
-  const parsed = fields.safeParse(whole);
+  const parsed = fields.safeParse(whole, CASE_MESSAGES);
   if (!parsed.success) {
     throw new ScenarioError(
-      parsed.error.issues.map((issue) => problemOf(writtenPath(issue.path as Path), messageOf(issue, whole))),
+      caseFindings(parsed.error.issues, whole).map(({ path, message, key }) =>
+        problemOf(writtenPath(path), message, key),
+      ),
     );
   }
   const subject = { ...system.fuzz.empty, ...parsed.data.case } as Case;
@@ -144,14 +148,6 @@ export function readCase(text: string, file: string, systems: Systems): CaseFile
   const wrong = system.fuzz.validate(subject) ?? unknownTargetIn(subject, system.fuzz.namesIn(subject));
   if (wrong !== undefined) throw errorAt(writtenPath(["case", ...wrong.path]), wrong.message);
   return { system, case: subject, expected: parsed.data.expected };
-
-  function nearestSpan(path: Path) {
-    for (let length = path.length; length >= 0; length--) {
-      const place = source.positions.get(keyOf(path.slice(0, length)));
-      if (place !== undefined) return place.value;
-    }
-    return { start: 0, end: 0 };
-  }
 }
 
 /** Returns an error for the first fault that targets an unknown process. */
@@ -165,22 +161,4 @@ function unknownTargetIn({ faults }: Case, there: readonly string[]): CaseError 
     }
   }
   return undefined;
-}
-
-/** Describes a validation error in a case file. @internal */
-export function messageOf(issue: z.core.$ZodIssue, content: unknown): string {
-  const found = (issue.path as (string | number)[]).reduce<unknown>(
-    (value, step) => (value as Record<string | number, unknown> | undefined)?.[step],
-    content,
-  );
-  switch (issue.code) {
-    case "unrecognized_keys":
-      return `unknown field ${issue.keys.map((key) => `"${key}"`).join(", ")}`;
-    case "invalid_value":
-      return `found ${shown(found)}; allowed: ${issue.values.map(String).join(", ")}`;
-    case "custom":
-      return `found ${shown(found)}, ${issue.message}`;
-    default:
-      return `found ${shown(found)}: ${issue.message}`;
-  }
 }

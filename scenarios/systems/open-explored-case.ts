@@ -8,7 +8,8 @@ import { defaultsOf, type Setting, type Settings } from "../../models/system/set
 import type { System } from "../../models/system/system.ts";
 import type { Schedule } from "../../sim/explore/schedule.ts";
 import { count, distribution, expectedFields, population } from "../cases/case-fields.ts";
-import { type Expected, messageOf } from "../cases/case-file.ts";
+import type { Expected } from "../cases/case-file.ts";
+import { CASE_MESSAGES, caseFindings } from "../cases/case-findings.ts";
 import { SCHEDULE_FORMAT } from "../cases/case-text.ts";
 import type { ExploredCase } from "../cases/explored-case.ts";
 import { problemAt, readSource, spanAt } from "../format/files/source.ts";
@@ -58,7 +59,9 @@ const checkedStep = z.looseObject({}).superRefine((value, context) => {
   const kinds = Object.keys(STEPS);
   const kind = kinds.find((each) => each in value);
   if (kind === undefined) context.addIssue(`but a step needs one of the fields ${kinds.join(", ")}`);
-  else for (const issue of STEPS[kind]!.safeParse(value).error?.issues ?? []) context.addIssue({ ...issue });
+  else
+    for (const issue of STEPS[kind]!.safeParse(value, CASE_MESSAGES).error?.issues ?? [])
+      context.addIssue({ ...issue });
 });
 
 /** `--set` can give tables and distributions, which generated fuzz cases never have. */
@@ -100,8 +103,13 @@ function fileFields({ settings, operations, mutations = {} }: AnyDefinition, ste
 export function openExploredCase(text: string, file: string): ExploredCaseFile {
   const { source, problems } = readSource(text, file);
   if (problems.length > 0) throw new ScenarioError(problems);
-  const problemOf = (path: Path, message: string): Problem =>
-    problemAt(source, spanAt(source, path), path.join("."), message);
+  const problemOf = (path: Path, message: string, key?: string): Problem =>
+    problemAt(
+      source,
+      key === undefined ? spanAt(source, path) : spanAt(source, [...path, key], "key"),
+      path.join("."),
+      message,
+    );
   const invalid = (path: Path, message: string) => new ScenarioError([problemOf(path, message)]);
   const content = (source.value ?? {}) as { format?: unknown; case?: { system?: unknown } };
   if (content.format !== SCHEDULE_FORMAT)
@@ -119,10 +127,12 @@ export function openExploredCase(text: string, file: string): ExploredCaseFile {
   const definition = system.explored;
   // Only the union of the steps reveals their fields in a schema.
   const unquoted = unquoteNumbers(formatOf(fileFields(definition, z.union(Object.values(STEPS)))), content);
-  const parsed = fileFields(definition, checkedStep).safeParse(unquoted);
+  const parsed = fileFields(definition, checkedStep).safeParse(unquoted, CASE_MESSAGES);
   if (!parsed.success) {
     throw new ScenarioError(
-      parsed.error.issues.map((issue) => problemOf(issue.path as Path, messageOf(issue, unquoted))),
+      caseFindings(parsed.error.issues, unquoted).map(({ path, message, key }) =>
+        problemOf(path, message, key),
+      ),
     );
   }
   const { mutation, workload, crashRoles, startChoices, steps, cycle, ending } = parsed.data.case;

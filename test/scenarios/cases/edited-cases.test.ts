@@ -61,7 +61,7 @@ const withWorkflow = (method, input) =>
 const calling = (...steps) => ({ op: "call", steps });
 
 test.each([
-  ["Program.Run", { stpes: [] }, "input.steps"],
+  ["Program.Run", { stpes: [] }, 'input: unknown field "stpes"; did you mean "steps"?'],
   ["Program.Run", { steps: [{ op: "read", table: "plain" }] }, "needs a key"],
   ["Program.Run", { steps: [calling(calling(calling()))] }, "only 2 deep"],
   ["Saga.Run", undefined, "input"],
