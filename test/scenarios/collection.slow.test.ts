@@ -75,10 +75,116 @@ test("the live size equals that of the records on the disks", () => {
   );
 });
 
-test("the live size is unknown after the crash of a storage node", () => {
-  const { bytes } = run([FEW, "duration=400ms", "faults=[{ at: 200ms, for: 10ms, crash: storage-1 }]"]).series
-    .logSize;
-  expect([bytes[90] > 0, bytes.at(-1)]).toEqual([true, null]);
+test("after crashes of storage nodes, the live size is that of the distinct records that no disk has trimmed", () => {
+  const crash = fc.record({
+    at: fc.integer({ min: 50, max: 700 }),
+    length: fc.constantFrom("", "for: 10ms,", "for: 300ms,"),
+    host: fc.constantFrom("", ", host: off"),
+  });
+  const varied = fc.tuple(
+    fc.array(crash, { minLength: 1, maxLength: 2 }),
+    fc.integer({ min: 2, max: 3 }),
+    fc.constantFrom("on", "off"),
+  );
+  fc.assert(
+    fc.property(varied, ([crashes, replicas, objects]) => {
+      const faults = crashes.map(
+        ({ at, length, host }, i) => `{ at: ${at}ms, ${length} crash: { of: storage-${i + 1}${host} } }`,
+      );
+      const set = [`boki.userlogReplicas=${replicas}`, `collection.objects=${objects}`, `faults=[${faults}]`];
+      const started = startReplication(
+        specOf([FEW, "check=off", "duration=1500ms", "log.storages=5", ...set]),
+      );
+      const { measured } = started.finish();
+      const rows = started.running.simulation.processes
+        .filter(({ role }) => role === "storage")
+        .flatMap(({ host }) => host.disk.entries())
+        .filter(([table, , row]) => table.startsWith("log ") && row !== undefined);
+      const live = new Map(rows.map(([table, key, row]) => [`${table} ${key}`, row]));
+      for (const [table, key, { kind }] of rows) if (kind === "collected") live.delete(`${table} ${key}`);
+      const bytes = [...live.values()].reduce(
+        (sum, { dataBytes, tags }) => sum + dataBytes + 8 * tags.length,
+        0,
+      );
+      expect(measured.series.logSize.bytes).not.toContain(null);
+      expect(finalSize(measured)).toBe(bytes);
+    }),
+    { seed: 1, numRuns: 10 },
+  );
+});
+
+const kindsOf = ({ warnings }) => warnings.map(({ kind }) => kind);
+const peakIn = ({ series }, from, to) => Math.max(...series.logSize.bytes.slice(from, to));
+
+test("the log stays bounded if rounds fail more often than its records become old enough", () => {
+  const failure = fc.constantFrom(
+    "for: 150ms, pause: service Collector",
+    "for: 40ms, crash: worker-1.Collector.1",
+    "for: 40ms, crash: clients",
+  );
+  const waiting = fc.constantFrom(
+    [FEW, "workload.0.arrival.poisson.rate=20/s", "collection.checkpointAfter=1s"],
+    [FEW, "workload.0.arrival.poisson.rate=50/s", "collection.snapshotLifetime=1s"],
+    [
+      ...TRAVEL,
+      "workload.0.arrival.poisson.rate=8/s",
+      "collection.workflows=on",
+      "collection.executionLifetime=1s",
+    ],
+  );
+  fc.assert(
+    fc.property(failure, waiting, fc.integer({ min: 500, max: 800 }), (fault, own, millis) => {
+      const set = [...own, "check=off", "duration=8s", "nightcore.callTimeout=100ms"];
+      const result = run([...set, `faults=[{ every: ${millis}ms, ${fault} }]`]);
+      expect([operationOf(result, "request").failed, kindsOf(result)]).toEqual([0, []]);
+      // Without trims, the log would be twice as large as in the first half.
+      expect(peakIn(result, 180)).toBeLessThan(1.5 * peakIn(result, 0, 100));
+    }),
+    { seed: 1, numRuns: 9, endOnFailure: true },
+  );
+});
+
+test("a controller recovers although it cannot read the live log within one call", () => {
+  const set = [
+    "check=off",
+    "duration=7s",
+    "collection.snapshotLifetime=2s",
+    "collection.checkpointAfter=1s",
+    FEW,
+  ];
+  const fault = "faults=[{ at: 3s, for: 100ms, pause: service Collector }]";
+  const result = run([...set, "nightcore.callTimeout=30ms", fault]);
+  expect(peakIn(result, 190)).toBeLessThan(peakIn(result, 0, 160));
+});
+
+test("a run warns if, and only if, the live log has not shrunk for long", () => {
+  const stop = fc.constantFrom("pause: service Collector", "crash: service Collector");
+  const outage = fc.constantFrom(
+    "at: 0s",
+    "at: 1s",
+    "at: 2800ms",
+    "at: 500ms, for: 1500ms",
+    "at: 1s, for: 10ms",
+  );
+  fc.assert(
+    fc.property(stop, outage, fc.constantFrom("0s", "100ms"), (fault, when, timeout) => {
+      const set = [
+        FEW,
+        "duration=3s",
+        "workload.0.arrival.poisson.rate=50/s",
+        `nightcore.callTimeout=${timeout}`,
+      ];
+      const result = run([...set, "check=off", `faults=[{ ${when}, ${fault} }]`]);
+      const { bytes } = result.series.logSize;
+      const hasShrunkLately = bytes.some((each, i) => i > bytes.length / 2 && each < bytes[i - 1]);
+      expect(kindsOf(result)).toEqual(hasShrunkLately ? [] : ["stalledTrim"]);
+    }),
+    { seed: 1, numRuns: 12, endOnFailure: true },
+  );
+});
+
+test("an empty log is no stall", () => {
+  expect(kindsOf(run([FEW, "duration=3s", "workload.0.arrival.poisson.rate=0.001/s"]))).toEqual([]);
 });
 
 test("checked mode has the same digest", () => {

@@ -51,6 +51,7 @@ import {
   STALL_INTERVAL,
 } from "./go-generator.ts";
 import { connectionCount, initialConnections, type Load } from "./load.ts";
+import { keepMemory, loseMemory } from "./memory.ts";
 import {
   type ClientConfig,
   type ClientEffects,
@@ -97,6 +98,7 @@ export const client: Machine<ClientConfig, ClientState, ApplicationMessage, Clie
       names: namesOf(application),
       shares: application.mix.map((share) => (sum += share) / total),
     };
+    if (out.now > startNanos) loseMemory(state);
     for (const server of state.servers) out.watch(server);
     const count = initialConnections(load);
     for (let i = 0; i < count; i++) {
@@ -383,7 +385,7 @@ function takeResponse(
   if (status === 200 && output !== exchange) out.count("client.strangeOutput");
   if (status === 200 && isWorkload(state.config))
     out.observe?.({ kind: "attemptSucceeded", request: exchange, value } satisfies ClientObservation);
-  if (state.config.initialMemory !== undefined) state.memory = value;
+  if (status === 200 && state.config.initialMemory !== undefined) keepMemory(state, value, out.now);
   endAttempt(state, index, outcomeOf(status), status, out);
 }
 
@@ -426,7 +428,7 @@ function endAttempt(
     }
   }
   connection.request = NOTHING;
-  if (outcome !== "ok" && state.memory !== undefined) state.memory = undefined;
+  if (outcome !== "ok") loseMemory(state);
   out.complete(connection.operation, outcome, status);
   if (outcome === "failed" && status !== undefined) out.count(`client.http${status}`);
   if (connection.named !== 0) out.complete(connection.named, outcome, status);

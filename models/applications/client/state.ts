@@ -24,7 +24,10 @@ export interface ClientConfig {
   readonly load: Load;
   /** The name under which all requests are measured. Default: `request`. */
   readonly operation?: string;
-  /** Passes each result to the next request. This is the input of the first request, and of one after a failure. */
+  /**
+   * Passes each result to the next request. This is the input of the first request. After a failure or a restart of
+   * the client it is the input again, with `hasFailed: true`.
+   */
   readonly initialMemory?: object;
   /** Indexed by kind of request. Two entries have the same servers in the same order, or none in common. */
   readonly entries: readonly Entry[];
@@ -96,8 +99,10 @@ export interface ClientState extends RetryingCaller {
   /** The operation name and the cumulative share of each kind of request. */
   readonly names: readonly string[];
   readonly shares: readonly number[];
-  /** Only with `initialMemory`: the result of the latest request, if it succeeded. */
+  /** Only with `initialMemory`: the input of the next request. */
   memory?: unknown;
+  /** The highest `progress` in those results, and when it rose or was negative. It outlasts a failure. */
+  progress?: { readonly value: number; readonly atNanos: Nanos };
   /** Set by `STOP`. The client then sends only probes. */
   isStopped?: true;
 }

@@ -1,7 +1,7 @@
 /** Adds the log's garbage collectors and their controller to an application, and reports what blocks them. */
 
 import type { Simulation } from "../../../sim/simulation.ts";
-import type { Nanos } from "../../../sim/units.ts";
+import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { TAG_ALL } from "../../boki/protocol/identifiers.ts";
 import type { CollectionSettings } from "../../functions/collection-settings.ts";
 import { COLLECT_PROGRAM, type RoleMemory, rolesOf } from "../../libraries/collection/round.ts";
@@ -19,14 +19,15 @@ export const COLLECTOR_CLIENT = "collector-";
 export function withCollectors(
   called: CalledApplication,
   settings: CollectionSettings | undefined,
-  stopNanos?: Nanos,
+  { callTimeoutNanos = 0, stopNanos }: { readonly callTimeoutNanos?: Nanos; readonly stopNanos?: Nanos } = {},
 ): CalledApplication {
   if (settings === undefined) return called;
   const callers = rolesOf(settings).map(
-    (initialMemory, i): ClientsConfig => ({
+    (memory, i): ClientsConfig => ({
       name: COLLECTOR_CLIENT + i,
       load: { kind: "closedLoop", clients: 1, think: { kind: "constant", value: settings.everyNanos } },
-      initialMemory,
+      // The rest of the timeout is for the checkpoints or the trim that follow.
+      initialMemory: callTimeoutNanos > 0 ? { ...memory, readNanos: callTimeoutNanos / 2 } : memory,
       ...(stopNanos !== undefined && { stopNanos }),
     }),
   );
@@ -40,8 +41,9 @@ export function withCollectors(
   });
 }
 
-/** Returns a warning for each kind of record that keeps the log from being trimmed, and that no collector can replace. */
-export function blockedTrims(simulation: Simulation): Warning[] {
+/** Returns a warning for each kind of record that blocks the trim, or else one if the trim has stalled anyway. */
+export function blockedTrims(simulation: Simulation, settings: CollectionSettings | undefined): Warning[] {
+  if (settings === undefined) return [];
   const memories = clientsOf(simulation).flatMap(
     ([, { memory }]) => (memory as RoleMemory | undefined) ?? [],
   );
@@ -60,5 +62,30 @@ export function blockedTrims(simulation: Simulation): Warning[] {
     // The tag is only that of the oldest such record, which depends on the seed.
     warnings.push(warning("uncollectedRecord", "", text));
   }
-  return warnings;
+  return warnings.length > 0 ? warnings : stalledTrim(simulation, settings);
+}
+
+/** Each wait of a cycle can end just after a round. */
+const SPARE_ROUNDS = 4;
+/** With shorter settings, the duration of the rounds themselves would look like a stall. */
+const STALL_MIN: Nanos = SECOND;
+
+/** A healthy bound moves once in each cycle of a checkpoint, a report and the snapshots' lifetime. */
+function stalledTrim(simulation: Simulation, settings: CollectionSettings): Warning[] {
+  const [, controller] =
+    clientsOf(simulation).find(
+      ([, { config }]) => (config.initialMemory as RoleMemory | undefined)?.role === "controller",
+    ) ?? [];
+  if (controller === undefined || controller.isStopped) return [];
+  const { config, progress, bornNanos } = controller;
+  const endNanos = Math.min(simulation.nowNanos, config.stopNanos ?? Infinity);
+  const stalledNanos = endNanos - (progress?.atNanos ?? Math.max(bornNanos, config.startNanos));
+  const { everyNanos, checkpointAfterNanos, reportEveryNanos, snapshotLifetimeNanos, workflows } = settings;
+  const cycleNanos =
+    checkpointAfterNanos + reportEveryNanos + snapshotLifetimeNanos + SPARE_ROUNDS * everyNanos;
+  if (stalledNanos <= Math.max(STALL_MIN, 2 * cycleNanos) + (workflows ? settings.executionLifetimeNanos : 0))
+    return [];
+  const causes = `The rounds of the function ${COLLECTOR} may be failing or too slow${workflows ? ", or a workflow may be unfinished" : ""}.`;
+  const text = `Garbage collection has not trimmed the log in the last ${(stalledNanos / SECOND).toFixed(1)} s of the run. ${causes}`;
+  return [warning("stalledTrim", "", text)];
 }

@@ -90,7 +90,7 @@ export function runningApplication(
     userCodeWarnings: () => [
       ...tablesNeverWritten(simulation, application),
       ...throttledKeys(simulation, application),
-      ...blockedTrims(simulation),
+      ...blockedTrims(simulation, scenario.collection),
     ],
   };
 }

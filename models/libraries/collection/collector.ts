@@ -44,7 +44,7 @@ const keyOf = ({ kind, name }: Pick<Stream, "kind" | "name">): string => `${kind
 export function* collect(collector: number, memory: CollectorMemory, round: Round): Steps<CollectorMemory> {
   const { settings, entries, end, nowNanos } = round;
   const streams = new Map(memory.streams);
-  for (const entry of entries) noteRecord(streams, collector, entry, nowNanos);
+  for (const entry of entries) noteRecord(streams, collector, entry, round.seenAt(entry.seqnum));
 
   const due = [...streams.values()].filter((each) => isDue(each, round)).sort((a, b) => a.safe - b.safe);
   for (let i = 0; i < Math.min(due.length, CHECKPOINTS_PER_ROUND_MAX); i += CONCURRENT_CHECKPOINTS) {
@@ -60,7 +60,12 @@ export function* collect(collector: number, memory: CollectorMemory, round: Roun
   return { streams, reported: { safe, atNanos: nowNanos } };
 }
 
-function noteRecord(streams: Map<string, Stream>, collector: number, entry: LogEntry, nowNanos: Nanos): void {
+function noteRecord(
+  streams: Map<string, Stream>,
+  collector: number,
+  entry: LogEntry,
+  seenNanos: Nanos,
+): void {
   const value = collectedValueOf(entry);
   if (value === undefined || !("item" in value || "writes" in value || "object" in value)) return;
   const kind = "item" in value ? "lock" : "object";
@@ -68,11 +73,11 @@ function noteRecord(streams: Map<string, Stream>, collector: number, entry: LogE
     if (collectorOf(name) !== collector) continue;
     const key = keyOf({ kind, name });
     const known = streams.get(key);
-    const fresh = { kind, name, previous: -1, records: 0, sinceNanos: nowNanos } as const;
+    const fresh = { kind, name, previous: -1, records: 0, sinceNanos: seenNanos } as const;
     if (!("reflects" in value))
       streams.set(key, { ...fresh, safe: entry.seqnum, ...known, records: (known?.records ?? 0) + 1 });
     else if (known === undefined || value.reflects > known.safe)
-      streams.set(key, { ...fresh, safe: value.reflects });
+      streams.set(key, { ...fresh, safe: value.reflects, previous: known?.safe ?? -1 });
   }
 }
 

@@ -71,7 +71,7 @@ export function* control(memory: ControllerMemory, round: Round): Steps<Controll
 }
 
 /** Adds the round's records to a copy of the summary, and drops those that are trimmed. */
-function summarize(memory: ControllerMemory, { entries, bound, nowNanos }: Round): Summary {
+function summarize(memory: ControllerMemory, { entries, bound, seenAt }: Round): Summary {
   const isLive = ({ seqnum }: { readonly seqnum: Seqnum }): boolean => seqnum >= bound;
   const reports = memory.reports?.filter(isLive) ?? [];
   const commits = memory.commits?.filter(isLive) ?? [];
@@ -83,13 +83,13 @@ function summarize(memory: ControllerMemory, { entries, bound, nowNanos }: Round
     if (value === undefined) {
       for (const tag of record.tags.length > 0 ? record.tags : [TAG_ALL])
         if (!others.has(tag)) others.set(tag, seqnum);
-    } else if ("collector" in value) reports.push({ ...value, seqnum, seenNanos: nowNanos });
+    } else if ("collector" in value) reports.push({ ...value, seqnum, seenNanos: seenAt(seqnum) });
     else if ("store" in value && value.store === "commit") commits.push({ ...entry, begun: value.begun });
     else if ("intent" in value) {
       const { instance, begun, hasEnded } = value.intent;
       const known = workflows.get(instance);
       if (begun && !known) workflows.set(instance, { origin: begun.invocation.origin ?? seqnum });
-      if (hasEnded && known) workflows.set(instance, { endedNanos: nowNanos, ...known });
+      if (hasEnded && known) workflows.set(instance, { endedNanos: seenAt(seqnum), ...known });
     }
   }
   for (const [instance, { origin }] of workflows) if (origin < bound) workflows.delete(instance);

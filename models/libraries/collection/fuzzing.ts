@@ -77,7 +77,8 @@ function* collectOnce({ topology, initial }: { topology: CollectedLog; initial: 
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
     const hasTimedOut = error instanceof LogError && error.outcome === "timedOut";
-    yield* remember({ timeouts: timeouts + Number(hasTimedOut) } satisfies Memory);
+    const lost: RoleMemory = { ...initial, hasFailed: true };
+    yield* remember({ role: lost, timeouts: timeouts + Number(hasTimedOut) } satisfies Memory);
   }
 }
 

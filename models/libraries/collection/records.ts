@@ -15,10 +15,22 @@ export interface Report {
   readonly safe: Seqnum;
 }
 
+/** The records below `sighted` existed at `atNanos` (recovery.ts). */
+export interface Sighting {
+  readonly sighted: Seqnum;
+  readonly atNanos: Nanos;
+}
+
 export const CONTROL_RECORD_BYTES: Bytes = 32;
 
 /** Omits the records that hold no trim back, such as a workflow's steps. */
-type CollectedValue = ObjectsRecord | LockRecord | LockCheckpoint | { readonly intent: Intent } | Report;
+type CollectedValue =
+  | ObjectsRecord
+  | LockRecord
+  | LockCheckpoint
+  | { readonly intent: Intent }
+  | Report
+  | Sighting;
 
 /** Returns undefined for a record of the application itself, or of a library that is not collected. */
 export const collectedValueOf = (entry: LogEntry): CollectedValue | undefined =>
@@ -32,4 +44,6 @@ export interface Round {
   /** The log is trimmed below this seqnum. */
   readonly bound: Seqnum;
   readonly nowNanos: Nanos;
+  /** When one of `entries` was first seen. That is now, except after a failure. */
+  seenAt(seqnum: Seqnum): Nanos;
 }

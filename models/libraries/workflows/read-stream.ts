@@ -13,7 +13,7 @@ const SEQUENTIAL_RECORDS_MAX = 64;
 const CONCURRENT_READS_MAX = 16;
 
 /** Both ends are inclusive. */
-interface Range {
+export interface Range {
   readonly from: Seqnum;
   readonly to: Seqnum;
 }
@@ -30,18 +30,25 @@ export function* readStream(tag: Tag, start: Seqnum = 0): FunctionSteps<readonly
   }
   const to = (yield* checkTail(tag))?.seqnum ?? 0;
   let ranges: readonly Range[] = from <= to ? [{ from, to }] : [];
-  while (ranges.length > 0) {
-    const found = yield* all(ranges.map((range) => readNext(tag, range.from)));
-    const unread: Range[] = [];
-    for (const [i, { to }] of ranges.entries()) {
-      const entry = found[i];
-      if (entry === undefined || entry.seqnum > to) continue;
-      entries.push(entry);
-      if (entry.seqnum < to) unread.push({ from: entry.seqnum + 1, to });
-    }
-    ranges = withWidestSplit(unread);
-  }
+  while (ranges.length > 0) ranges = yield* readFirstOfEach(tag, ranges, entries);
   return entries.sort((one, other) => one.seqnum - other.seqnum);
+}
+
+/** Adds the first record of each range to `entries`, and returns the ranges that remain to be read. */
+export function* readFirstOfEach(
+  tag: Tag,
+  ranges: readonly Range[],
+  entries: LogEntry[],
+): FunctionSteps<readonly Range[]> {
+  const found = yield* all(ranges.map((range) => readNext(tag, range.from)));
+  const unread: Range[] = [];
+  for (const [i, { to }] of ranges.entries()) {
+    const entry = found[i];
+    if (entry === undefined || entry.seqnum > to) continue;
+    entries.push(entry);
+    if (entry.seqnum < to) unread.push({ from: entry.seqnum + 1, to });
+  }
+  return withWidestSplit(unread);
 }
 
 /** Seqnums jump at a view change, so ranges are split as reads become free and not evenly at the start. */

@@ -72,7 +72,10 @@ export function deploy(subject: CombinedCase, run: CaseRun): Deployed {
   const collection = fuzzedCollection(settings, subject.mutation);
   const loadEndNanos = Math.max(...subject.requests.map((load) => load.atNanos + lengthOf(load)));
   const stopNanos = loadEndNanos + COLLECTION_PAUSES * settings.collectEvery;
-  const { application, clients } = withCollectors(applicationOf(subject, workflows), collection, stopNanos);
+  const { application, clients } = withCollectors(applicationOf(subject, workflows), collection, {
+    callTimeoutNanos: settings.callTimeoutNanos,
+    stopNanos,
+  });
   const functions = application.functions.map(({ name }) => name);
   const settleNanos = settleNanosOf(subject, workflows, settings.engineCache);
   const reference = createReference();

@@ -52,6 +52,7 @@ export type WarningKind =
   | "unwrittenTable"
   | "oversizedCheckpoint"
   | "uncollectedRecord"
+  | "stalledTrim"
   // The checks.
   | "uncalledDecision"
   | "unsettled"

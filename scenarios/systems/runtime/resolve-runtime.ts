@@ -69,7 +69,8 @@ export function resolveRuntime(
     workflows,
   );
   const collection = collectionOf(fields, applications[0]!);
-  const { application, clients } = withCollectors(restarted, collection);
+  const nightcore = resolveNightcore(fields);
+  const { application, clients } = withCollectors(restarted, collection, nightcore);
   const operationFaults = resolveOperationFaults(fields);
   return {
     system,
@@ -91,7 +92,7 @@ export function resolveRuntime(
     written,
     application,
     cluster,
-    nightcore: resolveNightcore(fields),
+    nightcore,
     workflows,
     ...(collection && { collection }),
     log: resolveLog(fields),

@@ -29,12 +29,17 @@ export function collectorsIn(world, settings) {
   function* round(role) {
     memories[role] = yield* withCollection(settings, runRound(memories[role]));
   }
+  /** `readNanos` limits the reads of each round until the role has recovered. */
+  function fail(role, readNanos) {
+    memories[role] = { ...rolesOf(settings)[role], hasFailed: true, readNanos };
+  }
   return {
     memories,
+    fail,
     /** Starts a round of a random role. It may overlap with an earlier one, or follow the loss of its memory. */
     startOne(draw) {
       const role = draw(memories.length);
-      if (draw(8) === 0) memories[role] = rolesOf(settings)[role];
+      if (draw(8) === 0) fail(role, role % 2 === 0 ? 50 : undefined);
       return world.begin(round(role));
     },
     /** Runs rounds of all roles to their end, the controller last. */

@@ -160,6 +160,45 @@ test.each([200, 1_000])(
   },
 );
 
+test("roles that keep failing trim an idle object's records, but not before a snapshot's lifetime has ended", () => {
+  const varied = fc.record({
+    collectors: fc.integer({ min: 1, max: 3 }),
+    checkpointAfterNanos: fc.constantFrom(0, 1_500),
+    snapshotLifetimeNanos: fc.constantFrom(1_000, 3_000),
+  });
+  const pattern = fc.record({
+    period: fc.integer({ min: 1, max: 6 }),
+    stride: fc.integer({ min: 1, max: 2 }),
+  });
+  fc.assert(
+    fc.property(varied, pattern, (settings, { period, stride }) => {
+      const options = { keepsAux: () => false, crashes: () => false };
+      const { world, run, collectors } = collected({ ...EAGER, ...settings }, options);
+      let rounds = 0;
+      function runUntil(time) {
+        while (world.boundaries() < time) {
+          if (rounds++ % period === 0)
+            for (let role = 0; role <= settings.collectors; role += stride) collectors.fail(role);
+          collectors.run();
+        }
+      }
+      run(openObjects().write("a", ONE_MORE));
+      runUntil(500);
+      const snapshots = Array.from({ length: 40 }, () => run(openObjects().snapshot()));
+      const taken = world.boundaries();
+      run(openObjects().write("a", ONE_MORE));
+      while (world.boundaries() < taken + settings.snapshotLifetimeNanos - 500) {
+        expect(run(snapshots.pop().get("a"))).toEqual({ n: 1 });
+        runUntil(world.boundaries() + 100);
+      }
+      runUntil(taken + 4 * (settings.checkpointAfterNanos + settings.snapshotLifetimeNanos));
+      expect(world.live().filter(({ value }) => "writes" in value)).toEqual([]);
+      expect(run(openObjects().get("a"))).toEqual({ n: 2 });
+    }),
+    { seed: 1, numRuns: 40 },
+  );
+});
+
 test("an object gets a checkpoint at its 32nd record", () => {
   const { world, run, collectors } = collected({ ...EAGER, checkpointAfterNanos: Infinity });
   for (let i = 0; i < 70; i++) {
