@@ -153,7 +153,9 @@ test("a controller recovers although it cannot read the live log within one call
     FEW,
   ];
   const fault = "faults=[{ at: 3s, for: 100ms, pause: service Collector }]";
-  const result = run([...set, "nightcore.callTimeout=30ms", fault]);
+  const result = run([...set, "nightcore.callTimeout=15ms", fault]);
+  // A controller that read it all at once would time out in every later round.
+  expect(operationOf(result, "collection round").unknown).toBeLessThan(20);
   expect(peakIn(result, 190)).toBeLessThan(peakIn(result, 0, 160));
 });
 
