@@ -6,6 +6,7 @@ import { parse } from "node:path";
 import { type Designed, programHashOf } from "../../models/system/design/designs.ts";
 import { designCaveats } from "../../models/system/design/waivers.ts";
 import { type CaseVerdict, describeFailure, rulesOf } from "../../models/system/fuzz/verdict.ts";
+import { undecidedWarnings } from "../../models/system/invariants.ts";
 import type { System } from "../../models/system/system.ts";
 import { formatDuration } from "../../reports/render/format.ts";
 import type { Expected } from "../../scenarios/cases/case-file.ts";
@@ -63,13 +64,20 @@ export async function replay(text: string, file: string, options: ReplayOptions)
     determinism.runCheckingDeterminism(system, subject, { repeats }),
   );
   const tracing = request && traceCase(system, subject, nameOf(file), request);
-  const { verdict: ofOneRun, timeline, periods } = runWithTimeline(system, subject, tracing ?? {});
+  const {
+    verdict: ofOneRun,
+    timeline,
+    periods,
+    simulation,
+  } = runWithTimeline(system, subject, tracing ?? {});
   const verdict = determinism.withNondeterminism(ofOneRun, nondeterminism);
   const { occurrenceWarnings } = await import("../../scenarios/cases/plan-warnings.ts");
   const { knownDefectNote } = await import("../../scenarios/cases/known-defects.ts");
   // A fault that never occurred matters only if the case seems to have survived it.
   for (const warning of occurrenceWarnings(system, subject, periods, verdict.failures.length === 0))
     printToStderr(`${file}: warning: ${warning}\n`);
+  for (const { text } of undecidedWarnings(simulation.recorder.counts()))
+    printToStderr(`${file}: warning: ${text}\n`);
   if (request?.window !== undefined && request.window.fromNanos >= verdict.simulatedNanos) {
     const length = formatDuration(verdict.simulatedNanos);
     throw new InputError(`--trace-window starts after the end of the case, which lasts ${length}`);

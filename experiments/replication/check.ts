@@ -2,10 +2,9 @@
 
 import { systemOf } from "../../models/registry.ts";
 import { uncalledDecisionWarnings } from "../../models/system/design/calls.ts";
-import { UNDECIDED_CHECKS } from "../../models/system/invariants.ts";
+import { undecidedWarnings } from "../../models/system/invariants.ts";
 import { describeBroken } from "../../models/system/run/fault-budget.ts";
 import { PROGRESS, PROGRESS_RULE } from "../../models/system/run/progress.ts";
-import { warning } from "../../models/system/run/warning.ts";
 import type { Nanos } from "../../sim/units.ts";
 import { watchBlocked } from "../faults/blocked-operations.ts";
 import { explainRun } from "../faults/operation-faults.ts";
@@ -34,14 +33,7 @@ export function checkReplication(run: WatchedReplication, measured: Measured): R
     ...(running.settle?.(periods) ?? []),
   ];
   invariants?.finish(simulation.nowNanos);
-  if (simulation.recorder.counts().has(UNDECIDED_CHECKS))
-    warnings.push(
-      warning(
-        "undecidedSerialOrder",
-        "",
-        "The search for a serial order of the workflows gave up, so that invariant is undecided.",
-      ),
-    );
+  warnings.push(...undecidedWarnings(simulation.recorder.counts()));
   // The invariants do not cover the progress check, in which a call that loops would count as unanswered.
   const violations = (invariants?.violations ?? []).map((each) => ({
     ...each,

@@ -11,11 +11,18 @@ import { createViolations, type Violation } from "../../sim/metrics/violations.t
 import type { Nanos } from "../../sim/units.ts";
 import { deployedDesign } from "./design/designs.ts";
 import { waivedIn } from "./design/waivers.ts";
+import { type Warning, warning } from "./run/warning.ts";
 import { suggestion } from "./user-code/suggestion.ts";
 import { oneLine, userCodeError } from "./user-code/user-code-error.ts";
 
 /** The counter of the checks that gave up without a verdict. */
 export const UNDECIDED_CHECKS = "check.undecided";
+
+/** Returns a warning if a check has given up in the run that has these counters. @internal */
+export function undecidedWarnings(counts: ReadonlyMap<string, number>): Warning[] {
+  const text = "The search for a serial order of the workflows gave up, so that invariant is undecided.";
+  return counts.has(UNDECIDED_CHECKS) ? [warning("undecidedSerialOrder", "", text)] : [];
+}
 
 export type Observer = (at: Address, observation: Observed, nowNanos: Nanos) => void;
 

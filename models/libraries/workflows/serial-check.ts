@@ -38,7 +38,9 @@ export function checkPrograms(
   reportViolation: ReportViolation,
 ): SearchResult["verdict"][] {
   const finished = new Map(valuesOf<Finished>(tables, FINISHED_TABLE));
-  return Array.from({ length: GROUPS }, (_, group) => {
+  // A hand-written case can name any group, or none.
+  const groups = new Set([...Array(GROUPS).keys(), ...Array.from(finished.values(), ({ group }) => group)]);
+  return Array.from(groups, (group) => {
     const own = (["plain", "locked", "own"] as const).map((kind) => tableOf(kind, group));
     const final = new Map(
       own.flatMap((table) =>
