@@ -21,7 +21,7 @@ import {
   INLINE_BYTES_MAX,
   type NightcoreMessage,
 } from "../protocol/messages.ts";
-import { Bug } from "../protocol/mutations.ts";
+import { Mutation } from "../protocol/mutations.ts";
 import type { DropReason, FileDirection, Observation } from "../protocol/observations.ts";
 import { arrive, becomeFree, type Drop } from "./dispatcher.ts";
 import { microsOf } from "./estimator.ts";
@@ -192,13 +192,13 @@ export function takeDone(
   const dispatcher = state.dispatchers[record.fn]!;
   const { mutation } = state.config;
   let tracedOk = ok;
-  if (mutation === Bug.successAsFailure) tracedOk = false;
+  if (mutation === Mutation.successAsFailure) tracedOk = false;
   traceEnd(state, record, tracedOk, processingNanos, out.now);
   observeEnd(state, record, ok, out);
   countAsyncEnd(state, record, ok ? "succeeded" : "failed", out);
   worker!.recordIndex = NO_RECORD;
   dispatcher.running--;
-  if (mutation === Bug.neverCountedDown) dispatcher.running++;
+  if (mutation === Mutation.neverCountedDown) dispatcher.running++;
   becomeFree(state, dispatcher, client, dropCall, out);
   answer(state, record, ok, output, processingNanos, out);
   freeRecord(state, recordIndex);
@@ -249,7 +249,7 @@ function notifiesCaller({ config }: EngineState, reason: DropReason): boolean {
     case "rejected":
       return true;
     case "queueingLimit":
-      if (config.mutation === Bug.dropSilent) return false;
+      if (config.mutation === Mutation.dropSilent) return false;
       return droppedCalls === "fail";
   }
 }
@@ -320,7 +320,7 @@ function answerCaller(
   const caller = state.workers[client];
   if (caller === undefined) {
     let { callerChecked } = settings;
-    if (state.config.mutation === Bug.callerUnchecked) callerChecked = false;
+    if (state.config.mutation === Mutation.callerUnchecked) callerChecked = false;
     if (!callerChecked) {
       crash(state, "callerGone", `call ${call} ended, but its caller, worker ${client}, is gone`, out);
       return;
@@ -331,7 +331,7 @@ function answerCaller(
   }
   const returned = { kind: "returned", client, call, ok, output, sentNanos: out.now } as const;
   writeTo(caller, returned, out);
-  if (state.config.mutation === Bug.resultUncompared) writeTo(caller, returned, out);
+  if (state.config.mutation === Mutation.resultUncompared) writeTo(caller, returned, out);
   out.observe?.({ kind: "resultForwarded", node, fn, call, to: client, ok } satisfies Observation);
 }
 

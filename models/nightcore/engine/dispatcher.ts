@@ -20,7 +20,7 @@ import { designOf } from "../../system/design/designs.ts";
 import { precondition } from "../../system/precondition.ts";
 import { dropHead, headOf, pendingCount, pushPending } from "../gateway/pending-calls.ts";
 import type { ClientId } from "../protocol/messages.ts";
-import { Bug } from "../protocol/mutations.ts";
+import { Mutation } from "../protocol/mutations.ts";
 import type { DropReason, Observation } from "../protocol/observations.ts";
 import { limitOf, littlesLaw, mayGrowNow } from "./concurrency.ts";
 import { microsOf, readAverage } from "./estimator.ts";
@@ -69,7 +69,7 @@ export function currentLimit(state: EngineState, dispatcher: Dispatcher): number
     minWorkers: min,
     maxWorkers: max,
   });
-  if (mutation === Bug.clampLost && known) limit = Math.max(min, running);
+  if (mutation === Mutation.clampLost && known) limit = Math.max(min, running);
   return limitAtLeastOne ? Math.max(1, limit) : limit;
 }
 
@@ -90,7 +90,7 @@ export function arrive(state: EngineState, recordIndex: number, drop: Drop, out:
   const { pending, idle } = dispatcher;
   const limit = currentLimit(state, dispatcher);
   observeLimit(state, dispatcher, limit, out);
-  if (state.config.mutation === Bug.rateLate) traceRate(state, dispatcher, out.now);
+  if (state.config.mutation === Mutation.rateLate) traceRate(state, dispatcher, out.now);
   if (dispatcher.running >= limit) {
     enqueue(state, dispatcher, recordIndex, out);
   } else if (idle.length === 0) {
@@ -132,7 +132,7 @@ function assignNextCall(
   out: EngineEffects,
 ): void {
   const { settings, mutation } = state.config;
-  if (mutation === Bug.freedIdle) return void dispatcher.idle.push(client);
+  if (mutation === Mutation.freedIdle) return void dispatcher.idle.push(client);
   if (settings.limitOnDrain) {
     dispatcher.idle.push(client);
     drain(state, dispatcher, drop, out);
@@ -168,7 +168,8 @@ function dispatch(
   const worker = state.workers[client]!;
   precondition(worker.recordIndex === NO_RECORD, "the worker is idle", state.config.mutation);
   worker.calls++;
-  if (state.config.mutation === Bug.newWorkerTwice && worker.calls === 1) dispatcher.idle.unshift(client);
+  if (state.config.mutation === Mutation.newWorkerTwice && worker.calls === 1)
+    dispatcher.idle.unshift(client);
   record.client = client;
   record.dispatchedMicros = microsOf(out.now);
   worker.recordIndex = recordIndex;

@@ -11,7 +11,7 @@
 
 import type { Address } from "../../../sim/machine.ts";
 import type { ClientId } from "../protocol/messages.ts";
-import { Bug } from "../protocol/mutations.ts";
+import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { dropCall, failRunning } from "./calls.ts";
 import { currentLimit, drain } from "./dispatcher.ts";
@@ -91,7 +91,7 @@ function loseLauncher(state: EngineState, fn: number, out: EngineEffects): void 
   state.launchers[fn] = undefined;
   out.count("engine.launcherLost");
   if (state.instances !== undefined) loseInstances(state, fn, dropCall, out);
-  if (state.config.mutation === Bug.requestKept) return;
+  if (state.config.mutation === Mutation.requestKept) return;
   if (state.config.settings.failureHandling) state.dispatchers[fn]!.requested.clear();
 }
 
@@ -99,7 +99,7 @@ function loseWorker(state: EngineState, client: ClientId, worker: Worker, out: E
   const { fn, recordIndex } = worker;
   const { node, settings } = state.config;
   const dispatcher = state.dispatchers[fn]!;
-  if (state.config.mutation === Bug.zombieWorker && worker.calls === 0) return;
+  if (state.config.mutation === Mutation.zombieWorker && worker.calls === 0) return;
   state.workers[client] = undefined;
   dispatcher.workers--;
   out.count("engine.workerLost");
@@ -152,7 +152,7 @@ function failLostCall(
   recordIndex: number,
   out: EngineEffects,
 ): void {
-  if (state.config.mutation === Bug.deadWorkerRuns) return void freeRecord(state, recordIndex);
+  if (state.config.mutation === Mutation.deadWorkerRuns) return void freeRecord(state, recordIndex);
   failRunning(state, dispatcher, recordIndex, out);
 }
 

@@ -6,7 +6,7 @@
 
 import type { Nanos } from "../../../sim/units.ts";
 import type { CallOutput, ClientId, EngineToWorker } from "../protocol/messages.ts";
-import { Bug } from "../protocol/mutations.ts";
+import { Mutation } from "../protocol/mutations.ts";
 import type { CallRecord, EngineEffects, EngineState } from "./state.ts";
 
 export function dispatchMessage(
@@ -15,7 +15,7 @@ export function dispatchMessage(
   { call, method, input, inputBytes, caller, async, session }: CallRecord,
   sentNanos: Nanos,
 ): EngineToWorker {
-  if (state.config.mutation === Bug.messageNotCleared) input = previousInput(state, input);
+  if (state.config.mutation === Mutation.messageNotCleared) input = previousInput(state, input);
   const from =
     state.config.settings.nestedPipes && caller !== 0 && !async ? state.workers[caller] : undefined;
   const message = { kind: "dispatch", client, call, method, input, inputBytes, sentNanos } as const;

@@ -13,7 +13,7 @@
 import type { Nanos } from "../../../sim/units.ts";
 import type { CallInput } from "../../applications/messages.ts";
 import { type AsyncEvent, asyncCounter } from "../../system/run/call-counters.ts";
-import { Bug } from "../protocol/mutations.ts";
+import { Mutation } from "../protocol/mutations.ts";
 import { addArrival, addSample, microsOf } from "./estimator.ts";
 import {
   type CallRecord,
@@ -57,7 +57,7 @@ export function traceArrival(state: EngineState, arrived: NewCall, now: Nanos): 
 }
 
 function countArrival(state: EngineState, { fn }: NewCall, now: Nanos): void {
-  if (state.config.mutation === Bug.rateLate) return;
+  if (state.config.mutation === Mutation.rateLate) return;
   traceRate(state, state.dispatchers[fn]!, now);
 }
 
@@ -65,7 +65,7 @@ function countArrival(state: EngineState, { fn }: NewCall, now: Nanos): void {
 export function traceRate({ config }: EngineState, { rate }: Dispatcher, now: Nanos): void {
   const { settings, mutation } = config;
   let gapMicrosMin = 1;
-  if (mutation === Bug.zeroGap) gapMicrosMin = 0;
+  if (mutation === Mutation.zeroGap) gapMicrosMin = 0;
   addArrival(rate, microsOf(now), settings, gapMicrosMin);
 }
 
@@ -138,7 +138,7 @@ export function traceEnd(
     // The record may hold another call by now, if the caller did not wait for this one.
     if (parent.call === record.parent) {
       parent.childQueueingMicros += queueingMicros;
-      if (state.config.mutation === Bug.queueingTwice) parent.childQueueingMicros += queueingMicros;
+      if (state.config.mutation === Mutation.queueingTwice) parent.childQueueingMicros += queueingMicros;
     }
   }
   if (ok) feed(state, record, finishedMicros, queueingMicros, handlerNanos);

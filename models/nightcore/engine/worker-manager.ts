@@ -13,7 +13,7 @@ import type { Address } from "../../../sim/machine.ts";
 import { pendingCount } from "../gateway/pending-calls.ts";
 import { CHANNELS_PER_PROCESS } from "../protocol/config.ts";
 import { CLIENT_MAX, type ClientId, type EngineToWorker } from "../protocol/messages.ts";
-import { Bug } from "../protocol/mutations.ts";
+import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import {
   crash,
@@ -72,7 +72,7 @@ export function requestWorker(
 
 /** Allocates the next worker ID. */
 function nextClient(state: EngineState): ClientId {
-  if (state.config.mutation === Bug.numberReused && freedClient(state) > 0) return freedClient(state);
+  if (state.config.mutation === Mutation.numberReused && freedClient(state) > 0) return freedClient(state);
   return state.workers.push(undefined) - 1;
 }
 
@@ -214,7 +214,7 @@ export function expireLaunches(state: EngineState, out: EngineEffects): void {
     const { requested } = dispatcher;
     for (const [client, sinceNanos] of requested) {
       if (sinceNanos + state.config.settings.launchTimeoutNanos > out.now) continue;
-      if (state.config.mutation === Bug.requestKept) continue;
+      if (state.config.mutation === Mutation.requestKept) continue;
       requested.delete(client);
       out.count("engine.launchFailed");
     }

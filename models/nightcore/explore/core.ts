@@ -9,7 +9,7 @@ import { createRuntimeChecker } from "../invariants/invariants.ts";
 import { RUNTIME_INVARIANTS } from "../invariants/violations.ts";
 import { NIGHTCORE_DEFAULTS, NIGHTCORE_SETTINGS, type NightcoreConfig } from "../protocol/config.ts";
 import { INLINE_BYTES_MAX } from "../protocol/messages.ts";
-import { BUGS, Bug, type BugName } from "../protocol/mutations.ts";
+import { BUGS, Mutation, type MutationName } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { APPLICATION_ASSUMPTIONS, addRuntime, CALLS, FUNCTIONS, OWN_OUTPUT } from "./application.ts";
 
@@ -30,7 +30,7 @@ const UNTIMED: NightcoreConfig = {
 const { I11: _queueingTime, I13: _limit, I14: _growth, ...INVARIANTS } = RUNTIME_INVARIANTS;
 
 /** These bugs show only once time passes, or once the measured averages have lowered the concurrency limit. */
-const NEEDS_TIME: readonly BugName[] = [
+const NEEDS_TIME: readonly MutationName[] = [
   "throttleInverted",
   "arrivalOvertakes",
   "limitMayBeZero",
@@ -58,7 +58,7 @@ export const nightcoreCore: AnyDefinition = defineSystem({
   },
   build(deployment) {
     const { nodes, workers, language, payloadSize, maxRunningPerNode, balancing } = deployment.settings;
-    const mutation = Bug[(deployment.mutation ?? "none") as BugName];
+    const mutation = Mutation[(deployment.mutation ?? "none") as MutationName];
     const nightcore = { ...UNTIMED, maxRunningPerNode, balancing };
     return addRuntime(deployment, { nodes, workers, language, payloadBytes: payloadSize }, (config) => {
       const { simulation, gateway } = createNightcore({ ...config, nightcore, mutation });
@@ -88,7 +88,7 @@ export const nightcoreCore: AnyDefinition = defineSystem({
     };
   },
   mutations: Object.fromEntries(
-    Object.entries(BUGS).filter(([name]) => !NEEDS_TIME.includes(name as BugName)),
+    Object.entries(BUGS).filter(([name]) => !NEEDS_TIME.includes(name as MutationName)),
   ),
   // While an engine or a worker is down, launchers can restart without limit, so the states never run out.
   mayCrash: () => ({ gateway: 1 }),

@@ -10,7 +10,7 @@ import { createNightcore } from "../deployment/cluster.ts";
 import { selectProcesses } from "../deployment/role-selectors.ts";
 import { QUIET_NANOS } from "../invariants/deadlines.ts";
 import { createRuntimeInvariants } from "../invariants/invariants.ts";
-import { Bug, SWITCHED } from "../protocol/mutations.ts";
+import { Mutation, SWITCHED } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { applicationOf, CASE_NETWORK, CASE_SETTINGS, clientsOf, type RuntimeCase } from "./case.ts";
 import { createRuntimeMarks } from "./marks.ts";
@@ -28,7 +28,7 @@ const SLOW_MAX = 8;
 
 export function deploy(subject: RuntimeCase, { quietNanos, history, fail, periods }: CaseRun): Deployed {
   const { seed, shuffleTies, population, costs } = subject;
-  const mutation = Bug[subject.mutation as keyof typeof Bug];
+  const mutation = Mutation[subject.mutation as keyof typeof Mutation];
   const settings = { ...CASE_SETTINGS, ...subject.settings };
   const functions = subject.functions.map(({ name }) => name);
   const invariants = createRuntimeInvariants({

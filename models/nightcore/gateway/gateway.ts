@@ -33,7 +33,7 @@ import type { Designed } from "../../system/design/designs.ts";
 import { asyncCounter } from "../../system/run/call-counters.ts";
 import type { NightcoreConfig } from "../protocol/config.ts";
 import { type CallOutput, callIdOf, type NightcoreMessage } from "../protocol/messages.ts";
-import { Bug } from "../protocol/mutations.ts";
+import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import {
   anyConnection,
@@ -184,7 +184,7 @@ function takeRequest(state: GatewayState, client: Address, request: Request, out
   const { target: method, async = false, bornNanos } = request;
   out.observe?.({ kind: "externalReceived", call, method, async } satisfies Observation);
   const incarnation = incarnationOf(state, client, bornNanos, out);
-  if (config.mutation === Bug.sharedContext) shareContext(state, client, request);
+  if (config.mutation === Mutation.sharedContext) shareContext(state, client, request);
   const open: OpenCall = {
     number: call,
     client,
@@ -224,7 +224,7 @@ function hasRoom({ nodes, running, config }: GatewayState): boolean {
   const nodeCount = nodes.listed.length;
   const { maxRunningPerNode, admitOneMore } = config.settings;
   let limit = maxRunningPerNode * nodeCount + (admitOneMore ? 1 : 0);
-  if (config.mutation === Bug.admissionOffByOne) limit++;
+  if (config.mutation === Mutation.admissionOffByOne) limit++;
   return nodeCount > 0 && (maxRunningPerNode === 0 || running < limit);
 }
 
@@ -248,7 +248,7 @@ function dispatch(state: GatewayState, open: OpenCall, out: GatewayEffects): boo
   const { failureHandling, sendChecked } = config.settings;
   // In Boki's copy, every thread has its own connections to every node.
   let searches = failureHandling || !sendChecked;
-  if (config.mutation === Bug.failedSendCounts) searches = false;
+  if (config.mutation === Mutation.failedSendCounts) searches = false;
   if (connection === undefined && searches) connection = anyConnection(node);
   node.inFlight++;
   if (connection === undefined) out.count("gateway.noConnection");
@@ -268,7 +268,7 @@ function dispatch(state: GatewayState, open: OpenCall, out: GatewayEffects): boo
   } satisfies Observation);
   if (connection === undefined) return true;
   const sent = { kind: "externalCall", call, connection, method, input, inputBytes, async } as const;
-  if (config.mutation === Bug.bufferNotCleared) resendPrevious(state, node.engine, sent, out);
+  if (config.mutation === Mutation.bufferNotCleared) resendPrevious(state, node.engine, sent, out);
   out.send(node.engine, sent, connection);
   return true;
 }
@@ -294,7 +294,7 @@ function takeReply(
     overheadNanos: out.now - open.dispatchedNanos - processingNanos,
   } satisfies Observation);
   end(state, open, ok ? 200 : 500, output, out);
-  if (state.config.mutation === Bug.drainIgnoresLimit) return void admitTwo(state, out);
+  if (state.config.mutation === Mutation.drainIgnoresLimit) return void admitTwo(state, out);
   if (state.config.settings.drainAll) admitAll(state, out);
   else if (hasRoom(state)) admit(state, out);
 }
@@ -482,7 +482,7 @@ function loseNode(state: GatewayState, nodeIndex: number, out: GatewayEffects): 
 }
 
 function unlistNode({ nodes, config }: GatewayState, nodeIndex: number): void {
-  if (config.mutation === Bug.deadNodeListed) return;
+  if (config.mutation === Mutation.deadNodeListed) return;
   unlist(nodes, nodeIndex);
 }
 

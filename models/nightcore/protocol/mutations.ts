@@ -2,7 +2,7 @@
  * Bugs that can be injected, one at a time, to prove that the checkers detect them (docs/models/nightcore.md,
  * "Bugs"). Most of them were in the release or in its history. Number 0 is none.
  *
- * In a role file, a bug is one line of the form `if (mutation === Bug.name) ...`, and deleting that line
+ * In a role file, a bug is one line of the form `if (mutation === Mutation.name) ...`, and deleting that line
  * leaves the correct behaviour. Bugs that are also design options set the options listed in `SWITCHED`
  * instead.
  */
@@ -40,20 +40,22 @@ export const BUGS = {
   rateLate: { number: 25, description: "an arrival updates the rate only after the concurrency limit has been computed", breaks: ["I13"] },
 } as const satisfies Readonly<Record<string, NumberedBug<RuntimeFailure>>>;
 
-export const Bug = numbersOf(BUGS);
+export const Mutation = numbersOf(BUGS);
 
-export type BugName = keyof typeof Bug;
+export type MutationName = keyof typeof Mutation;
 
 /** Parses a bug given as `4`, `B4` or `deadWorkerRuns`. Returns undefined if there is no such bug. */
 export function bugNumber(written: unknown): number | undefined {
   const text = String(written);
-  const number = Object.hasOwn(Bug, text) ? Bug[text as BugName] : Number(/^B?(\d+)$/.exec(text)?.[1]);
-  return Object.values<number>(Bug).includes(number) ? number : undefined;
+  const number = Object.hasOwn(Mutation, text)
+    ? Mutation[text as MutationName]
+    : Number(/^B?(\d+)$/.exec(text)?.[1]);
+  return Object.values<number>(Mutation).includes(number) ? number : undefined;
 }
 
 /** The bugs that are injected by overriding settings, with their overrides. */
 export const SWITCHED: Readonly<Record<number, Partial<NightcoreConfig>>> = {
-  [Bug.throttleInverted]: { growthThrottle: "shipped" },
-  [Bug.arrivalOvertakes]: { fifo: false, limitOnDrain: false },
-  [Bug.limitMayBeZero]: { limitAtLeastOne: false },
+  [Mutation.throttleInverted]: { growthThrottle: "shipped" },
+  [Mutation.arrivalOvertakes]: { fifo: false, limitOnDrain: false },
+  [Mutation.limitMayBeZero]: { limitAtLeastOne: false },
 };

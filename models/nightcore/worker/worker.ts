@@ -39,7 +39,7 @@ import {
   INLINE_BYTES_MAX,
   type NightcoreMessage,
 } from "../protocol/messages.ts";
-import { Bug } from "../protocol/mutations.ts";
+import { Mutation } from "../protocol/mutations.ts";
 import type { Observation } from "../protocol/observations.ts";
 import { startSession, takeLogAnswer, takeLogTimer } from "./log.ts";
 import {
@@ -418,7 +418,7 @@ function takeReturned(state: WorkerState, message: Returned, out: WorkerEffects)
  * compare call IDs, which `resultUncompared` reproduces.
  */
 function openCallIndex({ language, config }: WorkerState, open: readonly OpenCall[], call: CallId): number {
-  if (config.mutation === Bug.resultUncompared && language === "cpp") return open.length - 1;
+  if (config.mutation === Mutation.resultUncompared && language === "cpp") return open.length - 1;
   for (let i = 0; i < open.length; i++) if (open[i]!.call === call) return i;
   return -1;
 }

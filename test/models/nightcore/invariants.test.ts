@@ -8,7 +8,7 @@ import { createRuntimeInvariants } from "../../../models/nightcore/invariants/in
 import { RUNTIME_INVARIANTS } from "../../../models/nightcore/invariants/violations.ts";
 import { NIGHTCORE_DEFAULTS } from "../../../models/nightcore/protocol/config.ts";
 import { callIdOf } from "../../../models/nightcore/protocol/messages.ts";
-import type { BugName } from "../../../models/nightcore/protocol/mutations.ts";
+import type { MutationName } from "../../../models/nightcore/protocol/mutations.ts";
 import type { Observation } from "../../../models/nightcore/protocol/observations.ts";
 import { nightcore as RUNTIME } from "../../../models/nightcore/system.ts";
 import { drawCase } from "../../../scenarios/cases/generate-case.ts";
@@ -31,7 +31,7 @@ const SHOWN_BY = {
   I12: ["bufferNotCleared", 1],
   I13: ["successAsFailure", 0],
   I14: ["throttleInverted", 7],
-} as const satisfies Partial<Record<keyof typeof RUNTIME_INVARIANTS, readonly [BugName, number]>>;
+} as const satisfies Partial<Record<keyof typeof RUNTIME_INVARIANTS, readonly [MutationName, number]>>;
 
 describe("an invariant is violated with a bug, and holds in the same run without it", () => {
   test.each(Object.entries(SHOWN_BY))("%s by %s", (invariant, [bug, run]) => {

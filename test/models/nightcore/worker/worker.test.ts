@@ -1,7 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Code, Instruction, Language } from "../../../../models/applications/application.ts";
 import { callIdOf } from "../../../../models/nightcore/protocol/messages.ts";
-import { Bug } from "../../../../models/nightcore/protocol/mutations.ts";
+import { Mutation } from "../../../../models/nightcore/protocol/mutations.ts";
 import { NESTED_PIPE_NANOS } from "../../../../models/nightcore/worker/requests.ts";
 import { RECONNECT_NANOS } from "../../../../models/stores/messages.ts";
 import {
@@ -175,7 +175,7 @@ describe("a worker and its engine", () => {
 
   test("with the C++ library that does not compare call IDs, accepts any result (B16)", () => {
     const results = (language: Language) => {
-      const fake = alone(language, [code(call(1), call(1))], { mutation: Bug.resultUncompared });
+      const fake = alone(language, [code(call(1), call(1))], { mutation: Mutation.resultUncompared });
       dispatch(fake, 3, 9);
       returned(fake, 3, 0);
       returned(fake, 3, 0, { request: 8 });
