@@ -205,12 +205,12 @@ function discardAppends(state: EngineState, producer: ProducerState, out: Engine
  * because either the record or the entry may have been lost. Returns whether the producer needs another tick.
  */
 export function repairAppends(state: EngineState, producer: ProducerState, out: EngineEffects): boolean {
-  const { pending, end, complete, lastLook, applier } = producer;
+  const { pending, end, complete, atLastRepair, applier } = producer;
   if (complete) return false;
   // The counters are in ascending order, so the oldest appends come first.
   const overdue = numbersOf(pending)
     .slice(0, thresholdsOf(state.config).batch)
-    .filter((counter) => counter < lastLook);
+    .filter((counter) => counter < atLastRepair);
   const isDue =
     end === undefined &&
     overdue.length > 0 &&
@@ -219,7 +219,7 @@ export function repairAppends(state: EngineState, producer: ProducerState, out: 
     out.count("engine.recordSentAgain");
     replicate(state, producer, find(pending, counter)!.record, out);
   }
-  producer.lastLook = producer.nextCounter;
+  producer.atLastRepair = producer.nextCounter;
   if (isDue || end !== undefined) fetchEntries(state, applier.logspace, applier.metalogPosition, out);
   return pending.count > 0 || end !== undefined;
 }
@@ -227,10 +227,10 @@ export function repairAppends(state: EngineState, producer: ProducerState, out: 
 /**
  * Whether the producer still needs to fetch entries, because its log was finalized or an append is overdue.
  */
-export function lacksEntries({ pending, end, complete, lastLook }: ProducerState): boolean {
+export function lacksEntries({ pending, end, complete, atLastRepair }: ProducerState): boolean {
   if (complete) return false;
   if (end !== undefined) return true;
-  return pending.count > 0 && numbersOf(pending)[0]! < lastLook;
+  return pending.count > 0 && numbersOf(pending)[0]! < atLastRepair;
 }
 
 // ---- A restarted engine in the release (P8) ---------------------------------------------------------------

@@ -48,7 +48,7 @@ export interface ProducerState {
   /** Keyed and sorted by the counter in the localid. */
   pending: InFlight<PendingAppend>;
   /** The value of `nextCounter` at the previous repair tick. Pending appends below it are overdue. */
-  lastLook: number;
+  atLastRepair: number;
   readonly backoff: Backoff;
   /** The log's final position and tail, once the view is finalized. */
   end: FinalLog | undefined;
@@ -82,7 +82,7 @@ export function createProducer(
     shard,
     nextCounter: 0,
     pending: createInFlight(),
-    lastLook: 0,
+    atLastRepair: 0,
     backoff: createBackoff(),
     end: undefined,
     complete: false,

@@ -37,7 +37,7 @@ export function startRebuild(state: EngineState, logspace: LogspaceId, out: Engi
   if (!indexRebuild || defects.noRetransmission) return;
   if (mutation === Mutation.indexNeverRebuilt) return;
   const index = createIndex(logspace, id, sharedLists, mutation, defects);
-  state.rebuilds.set(logspace, { index, end, requestedEnd: 0, lastLook: -1, queries: new Map() });
+  state.rebuilds.set(logspace, { index, end, requestedEnd: 0, atLastRepair: -1, queries: new Map() });
   continueRebuild(state, logspace, [], [], out);
 }
 
@@ -75,8 +75,8 @@ export function continueRebuild(
 /** Repeats the request of each rebuild that has not advanced since the previous repair tick. */
 export function repairRebuilds(state: EngineState, out: EngineEffects): void {
   for (const rebuild of state.rebuilds.values()) {
-    if (rebuild.lastLook === rebuild.index.indexedSeqnum) requestBatch(state, rebuild, out);
-    rebuild.lastLook = rebuild.index.indexedSeqnum;
+    if (rebuild.atLastRepair === rebuild.index.indexedSeqnum) requestBatch(state, rebuild, out);
+    rebuild.atLastRepair = rebuild.index.indexedSeqnum;
   }
 }
 

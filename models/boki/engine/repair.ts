@@ -36,11 +36,11 @@ export function repair(state: EngineState, out: EngineEffects): void {
  * waiting for.
  */
 function repairIndex(state: EngineState, index: IndexState, out: EngineEffects): void {
-  const { lastLook, applier, indexedMetalog, cuts } = index;
+  const { atLastRepair, applier, indexedMetalog, cuts } = index;
   const { metalogPosition, logspace } = applier;
-  if (lastLook.indexedMetalog === indexedMetalog) {
+  if (atLastRepair.indexedMetalog === indexedMetalog) {
     if (cuts.length > 0) fetchIndexData(state, index, out);
-    if (lastLook.metalogPosition === metalogPosition) fetchEntries(state, logspace, metalogPosition, out);
+    if (atLastRepair.metalogPosition === metalogPosition) fetchEntries(state, logspace, metalogPosition, out);
   }
-  index.lastLook = { metalogPosition, indexedMetalog };
+  index.atLastRepair = { metalogPosition, indexedMetalog };
 }

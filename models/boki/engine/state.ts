@@ -108,7 +108,7 @@ export interface Rebuild {
   /** The position after the batch that was requested last. */
   requestedEnd: number;
   /** The number of indexed records at the previous repair tick. */
-  lastLook: number;
+  atLastRepair: number;
   /** The queries that wait for the index, by origin and operation. */
   readonly queries: Map<string, ReadQuery>;
 }

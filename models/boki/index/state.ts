@@ -56,7 +56,7 @@ export interface IndexState {
   /** Whether all entries up to the final position are indexed. */
   complete: boolean;
   /** The applied and indexed positions at the previous repair tick. */
-  lastLook: { readonly metalogPosition: number; readonly indexedMetalog: number };
+  atLastRepair: { readonly metalogPosition: number; readonly indexedMetalog: number };
 }
 
 export function createIndex(
@@ -84,7 +84,7 @@ export function createIndex(
     blocked: [],
     end: undefined,
     complete: false,
-    lastLook: { metalogPosition: -1, indexedMetalog: -1 },
+    atLastRepair: { metalogPosition: -1, indexedMetalog: -1 },
   };
 }
 

@@ -76,7 +76,7 @@ export interface PrimaryState extends Designed {
   /** The retransmission backoff for each backup. */
   backoffs: Backoff[];
   /** The acknowledged positions and the metalog position at the previous repair tick. */
-  lastLook: { readonly acked: readonly number[]; readonly metalogPosition: number };
+  atLastRepair: { readonly acked: readonly number[]; readonly metalogPosition: number };
 }
 
 /** The sequencer settings that a primary needs. */
@@ -115,7 +115,7 @@ export function createPrimary(
     replicatedPosition: 0,
     window: metalogWindow(),
     backoffs: backups.map(createBackoff),
-    lastLook: { acked: [], metalogPosition: 0 },
+    atLastRepair: { acked: [], metalogPosition: 0 },
     ...designMember({ design }),
   };
 }
@@ -284,10 +284,10 @@ export function resendToBackups(
   out: Effects<BokiMessage>,
   batch: number = THRESHOLDS.batch,
 ): void {
-  const { acked, lastLook, metalogPosition, window } = state;
+  const { acked, atLastRepair, metalogPosition, window } = state;
   state.backups.forEach((backup, i) => {
     const position = acked[i]!;
-    const isStuck = position === lastLook.acked[i] && position < lastLook.metalogPosition;
+    const isStuck = position === atLastRepair.acked[i] && position < atLastRepair.metalogPosition;
     const address = directory.sequencer[backup];
     if (!isStuck || address === undefined) return;
     if (!isRetransmissionDue(state.backoffs[i]!, position, backoffMax)) return;
@@ -296,7 +296,7 @@ export function resendToBackups(
       out.send(address, { kind: "metalogReplicate", entry });
     }
   });
-  state.lastLook = { acked: [...acked], metalogPosition };
+  state.atLastRepair = { acked: [...acked], metalogPosition };
 }
 
 function commit(

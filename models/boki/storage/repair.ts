@@ -26,7 +26,7 @@ export function repair(state: StorageState, out: StorageEffects): void {
 /** Repairs one log. Returns whether the log needs another tick. */
 function repairLog(state: StorageState, log: LogStorageState, out: StorageEffects): boolean {
   if (log.complete) return false;
-  const { applier, counts, lastLook } = log;
+  const { applier, counts, atLastRepair } = log;
   const { logspace, metalogPosition, progress } = applier;
   if (log.end !== undefined) {
     fetchEntries(state, logspace, metalogPosition, out);
@@ -34,16 +34,16 @@ function repairLog(state: StorageState, log: LogStorageState, out: StorageEffect
   }
   const waits = isWaiting(log);
   const isUnordered = counts.some((count, i) => count > progress[i]!);
-  if (lastLook.counts.some((count, i) => count > progress[i]!)) {
+  if (atLastRepair.counts.some((count, i) => count > progress[i]!)) {
     if (isRetransmissionDue(log.backoff, metalogPosition, state.config.retransmitBackoffMax)) {
       out.count("storage.reportedAgain");
       markDirty(state, logspace, out);
       fetchEntries(state, logspace, metalogPosition, out);
     }
-  } else if (waits && lastLook.waited && lastLook.metalogPosition === metalogPosition) {
+  } else if (waits && atLastRepair.waited && atLastRepair.metalogPosition === metalogPosition) {
     fetchEntries(state, logspace, metalogPosition, out);
   }
-  log.lastLook = { counts: [...counts], metalogPosition, waited: waits };
+  log.atLastRepair = { counts: [...counts], metalogPosition, waited: waits };
   return waits || isUnordered;
 }
 

@@ -123,7 +123,7 @@ export interface LogStorageState {
   /** Whether the log is complete, fully flushed and removed from memory. */
   retired: boolean;
   /** The log's state at the previous repair tick. */
-  lastLook: RepairSnapshot;
+  atLastRepair: RepairSnapshot;
   readonly backoff: Backoff;
 }
 
@@ -173,7 +173,7 @@ export function createLogStorage(
     end: undefined,
     complete: false,
     retired: false,
-    lastLook: { counts: none(), metalogPosition: 0, waited: false },
+    atLastRepair: { counts: none(), metalogPosition: 0, waited: false },
     backoff: createBackoff(),
   };
 }
