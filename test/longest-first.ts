@@ -18,6 +18,7 @@ const LONG = [
   "cli/cache.slow",
   "models/system/fault-model.slow",
   "models/nightcore-boki/fuzz/campaign.slow",
+  "scenarios/collection.slow",
   "docs/contributing.slow",
   "validation/accuracy.slow",
   "docs/readme",

@@ -2,8 +2,10 @@
 
 import { clientsOf, fire } from "../../models/applications/client/control.ts";
 import { type ClientTimer, STOP } from "../../models/applications/client/state.ts";
+import type { LogEntry } from "../../models/boki/client/log-api.ts";
 import type { Observation } from "../../models/boki/protocol/observations.ts";
 import type { CollectionSettings } from "../../models/functions/collection-settings.ts";
+import { isCollectable } from "../../models/libraries/collected-log.ts";
 import { COLLECT_OPERATION } from "../../models/system/run/operation-names.ts";
 import type { Simulation } from "../../sim/simulation.ts";
 import type { Nanos } from "../../sim/units.ts";
@@ -50,12 +52,13 @@ export function collectOnDemand(
   });
   simulation.addObserver((_, observed) => {
     const seen = observed as Observation;
-    if (seen.kind === "appendIssued" && !isOfCollection(Object(seen.record.value))) wake(simulation.nowNanos);
+    if (seen.kind === "appendIssued" && !isOfCollection(seen.record)) wake(simulation.nowNanos);
   });
   fireAll(STOP);
   return wake;
 }
 
-/** Whether a record is a checkpoint, a report or the marker of a trim. */
-const isOfCollection = (value: object): boolean =>
-  ["reflects", "safe", "horizon"].some((name) => name in value);
+/** Whether a record is a checkpoint, a report, a sighting or the marker of a trim. */
+const isOfCollection = (record: LogEntry["record"]): boolean =>
+  isCollectable({ record }) &&
+  ["reflects", "safe", "sighted", "horizon"].some((name) => name in Object(record.value));

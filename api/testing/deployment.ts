@@ -6,6 +6,7 @@ import type { NightcoreBokiScenario } from "../../models/nightcore-boki/start.ts
 import { defineFunctions } from "../../models/public/define-functions.ts";
 import { DefinitionError } from "../../models/public/shapes/shape.ts";
 import { standardFunctions } from "../../models/public/standardize.ts";
+import { isInstance } from "../../models/system/user-code/members.ts";
 import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import type { TimedFault } from "../../sim/faults/fault.ts";
@@ -58,7 +59,12 @@ export function deploymentOf(given: TestFunctions, options: TestOptions): TestDe
   };
 }
 
-function checked(given: TestFunctions): Functions {
+function checked(passed: TestFunctions): Functions {
+  // An instance of a class has its functions in its prototype, and its other fields are data.
+  const given =
+    typeof passed === "object" && isInstance(passed ?? {})
+      ? (defineFunctions(passed).functions as TestFunctions)
+      : passed;
   const names = Object.keys(given ?? {});
   if (typeof given !== "object" || names.length === 0)
     throw new TypeError("the first argument must be an object of functions by name, such as { order }");

@@ -33,7 +33,7 @@ export const collectable = <Value extends object>(value: Value, tags: readonly T
   [COLLECTABLE]: tags[0] ?? TAG_ALL,
 });
 
-export const isCollectable = ({ record: { value, tags } }: LogEntry): boolean =>
+export const isCollectable = ({ record: { value, tags } }: Pick<LogEntry, "record">): boolean =>
   Object(value)[COLLECTABLE] === (tags[0] ?? TAG_ALL);
 
 /** The announcement of a trim. */

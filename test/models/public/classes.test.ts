@@ -226,3 +226,13 @@ test("the async methods and the programs of an instance are functions", async ()
     expect([await cluster.call("price", 2), await cluster.call("order", 2)]).toEqual([7, 3]);
   });
 });
+
+test("a function test takes an instance of a class", () => {
+  class Prices {
+    _tax = 1;
+    async price(_, input) {
+      return input + this._tax;
+    }
+  }
+  return runOnce(new Prices(), async (cluster) => expect(await cluster.call("price", 2)).toBe(3));
+});
