@@ -1,13 +1,11 @@
 /** Says in one line how a file was read, so that the user can see a wrong reading. */
 
-import { readable, readableCount, TIME } from "../format/quantity.ts";
+import { counted } from "../../sim/counts.ts";
+import { readable, TIME } from "../format/quantity.ts";
 import type { Traffic } from "./recording.ts";
 import type { Table } from "./table.ts";
 
 const IGNORED_SHOWN_MAX = 20;
-
-const counted = (count: number, noun: string): string =>
-  `${readableCount(count)} ${noun}${Math.round(count) === 1 ? "" : "s"}`;
 
 export const quoted = (header: string | undefined): string => `\`${header}\``;
 

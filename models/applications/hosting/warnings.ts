@@ -1,5 +1,6 @@
 /** Warnings about the results of an application, on every runtime. */
 
+import { countedPlain } from "../../../sim/counts.ts";
 import { type Warning, warning } from "../../system/run/warning.ts";
 import type { Application } from "../application.ts";
 
@@ -12,7 +13,7 @@ export function callTimeoutWarnings(counters: ReadonlyMap<string, number>): Warn
     warning(
       "callTimeout",
       "",
-      `nightcore.callTimeout expired for ${calls} ${calls === 1 ? "call" : "calls"}. An abandoned call keeps running if it has started. Set nightcore.callTimeout to 0s for no timeout.`,
+      `nightcore.callTimeout expired for ${countedPlain(calls, "call")}. An abandoned call keeps running if it has started. Set nightcore.callTimeout to 0s for no timeout.`,
     ),
   ];
 }

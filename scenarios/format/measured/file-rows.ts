@@ -1,5 +1,6 @@
 /** Finds the header and the rows in the text of a `measuredFile`, and reports each line that may be a lost row. */
 
+import { plural } from "../../../sim/counts.ts";
 import { wrong } from "../fields.ts";
 import type { Parsed } from "../quantity.ts";
 import { COLUMNS, type Column, misspeltColumn, otherColumnWarnings } from "./columns.ts";
@@ -105,5 +106,5 @@ function lostRowWarnings(all: readonly CsvRow[], header: CsvRow, titles: readonl
 function linesOf(rows: readonly CsvRow[]): string {
   const shown = rows.slice(0, LINES_SHOWN).map(({ line }) => line);
   const more = rows.length > shown.length ? ` and ${rows.length - shown.length} more` : "";
-  return `line${rows.length === 1 ? "" : "s"} ${shown.join(", ")}${more}`;
+  return `${plural(rows.length, "line")} ${shown.join(", ")}${more}`;
 }
