@@ -93,6 +93,8 @@ export class Operation implements Passer {
         );
         if ("error" in outcome && !this.callbackErrors.has(outcome.error)) services.noteError(outcome.error);
         this.outcome = outcome;
+        // The end of the run has failed the callbacks, so they must not start now.
+        if (services.isOver) return;
         // The method has not waited for these callbacks at all, so they are background work of the fake.
         const background = this.jobs.filter(({ atNanos }) => atNanos === services.scope.nowNanos);
         for (const job of background) void outcomeOf(job.runInFake).then(job.end);

@@ -90,7 +90,7 @@ export class Services {
   private readonly wakeUps = new Set<Nanos>();
   private requestsInFlight = 0;
   private readonly rejections: ((error: Error) => void)[] = [];
-  private isOver = false;
+  isOver = false;
 
   constructor(simulation: Simulation, learnt: Services["learnt"], isBeforeV3: boolean) {
     this.learnt = learnt;
