@@ -2,6 +2,8 @@
 
 import type { Outcome } from "../../models/system/operations/trace.ts";
 import { type Bypass, mayBeStored, NO_BYPASS, type WrapperUse } from "./fakes/callbacks.ts";
+import { sourceOf } from "./fakes/method-source.ts";
+import type { Method } from "./fakes/shapes.ts";
 
 export interface RunWithWrappers {
   readonly outcome: Outcome;
@@ -26,8 +28,11 @@ export async function withVerifiedWrappers<Run extends RunWithWrappers>(
 ): Promise<Run> {
   const run = await runWith(NO_BYPASS);
   const { wrappers, sawWrapper } = run;
-  // The caller of `runOnce` may count the body's effects, so a pass is repeated only if the body has met a wrapper.
-  const mayRepeatPass = wrappers.some(mayBeStored) && (sawWrapper || !runsOnce);
+  // The caller of `runOnce` may count the body's effects, so a pass is repeated only if the body has met a wrapper, or
+  // visibly compares its callback.
+  const stored = wrappers.filter(mayBeStored);
+  const mayRepeatPass =
+    stored.length > 0 && (!runsOnce || sawWrapper || stored.some(({ name }) => comparedIn(body).has(name)));
   if (!hasFailed(run) && !mayRepeatPass) return sawWrapper ? run : withWarnings(run, body);
   if (run.inconclusive === "busy") return run;
 
@@ -85,14 +90,21 @@ function replacing<Run extends RunWithWrappers>(
   };
 }
 
+/** Returns the names that the source of a body passes to a matcher, a lookup or `===`. */
+const comparedIn = (body: object): Set<string> =>
+  new Set(
+    sourceOf(body as Method).match(
+      /(?<=\.(toContain|toBe|toEqual|includes|indexOf|has)\(\[?|[=!]== ?)[\w$]+/g,
+    ),
+  );
+
 /** Warns about each wrapper that the body may have compared, in a run whose pass no repetition has confirmed. */
 function withWarnings<Run extends RunWithWrappers>(run: Run, body: object): Run {
   if (run.wrappers.length === 0) return run;
-  const source = Function.prototype.toString.call(body);
-  const namesIn = (pattern: RegExp): Set<string> => new Set(source.match(pattern));
+  const source = sourceOf(body as Method);
   // A name that is called, quoted or used as a key is not compared.
-  const operands = namesIn(/(?<![\w$"'`])[\w$]+(?=\s*[),;\]}]|\s*[=!]==)/g);
-  const compared = namesIn(/(?<=\.(toContain|toBe|toEqual|includes|indexOf|has)\(\[?|[=!]== ?)[\w$]+/g);
+  const operands = new Set(source.match(/(?<![\w$"'`])[\w$]+(?=\s*[),;\]}]|\s*[=!]==)/g));
+  const compared = comparedIn(body);
   const looksForMember = /\.(toContain|includes|indexOf|has)\([A-Za-z_$][\w$]*\)/.test(source);
   const isSuspect = ({ name, wasCalled, isKept, mayBeHandler }: WrapperUse): boolean => {
     if (wasCalled && !isKept) return compared.has(name);

@@ -92,6 +92,13 @@ describe("a callback", () => {
     });
   });
 
+  test("does not start when the run has ended", async () => {
+    const feed = external("feed", () => ({ watch: async (each) => void (await each()) }));
+    const unsettled = (cluster) => cluster.call("f").catch(() => {});
+    await checkEveryFault({ f: () => feed.watch(async () => {}) }, unsettled, { faults: "all" });
+    expect(warnings()).not.toContainEqual(expect.stringContaining("ran after that call had ended"));
+  });
+
   test("can make the body wait for its lock", async () => {
     const locked = external("locked", () => {
       const mutex = new Mutex();
@@ -361,9 +368,9 @@ describe("a stored callback", () => {
       expect(warnings()).toEqual([expect.stringContaining("The callback of bus.watch(...) gets no faults")]);
     });
 
-    test("fails a search that expects its absence", async () => {
+    test.each([runOnce, checkEveryFault])("fails a test that expects its absence", async (run) => {
       const body = (cluster) => tolerant(cluster).then(() => expect(subscribers).not.toContain(handler));
-      await expect(checkEveryFault(watch, body)).rejects.toThrow("not include");
+      await expect(run(watch, body)).rejects.toThrow("not include");
     });
 
     test("still gets faults if the test does not compare it", async () => {

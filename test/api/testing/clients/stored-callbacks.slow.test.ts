@@ -133,7 +133,7 @@ test("a test that compares a stored callback gets the verdict that it gets witho
         (error) => (error.name === "AssertionError" ? false : Promise.reject(error)),
       );
 
-      // `runOnce` does not repeat a body that has passed, so it can only warn about a variable that holds a wrapper.
+      // `runOnce` does not repeat a passing body for a comparison in a helper, so it can only warn.
       const waits = [program.on, program.off].some((form) => !(form in IMMEDIATE));
       if (program.read === "variable" && waits && !program.isSearch && passes && !isRight) {
         // The manual states that it misses these comparisons in a helper.
