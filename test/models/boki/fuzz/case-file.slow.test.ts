@@ -47,13 +47,16 @@ describe("an error in a case file is reported with its location", () => {
   };
   test.each([
     ["case:\n  sede: 1\n", 'my.yaml:2:3  case: unknown field "sede"'],
-    ["case:\n  seed: -1\n", "my.yaml:2:9  case.seed: found -1: "],
-    ["case:\n  mutation: nope\n", 'my.yaml:2:13  case.mutation: found "nope"; allowed: none, cutUsesMax'],
+    ["case:\n  seed: -1\n", "my.yaml:2:9  case.seed: found -1; expected at least 0"],
+    [
+      "case:\n  mutation: nope\n",
+      'my.yaml:2:13  case.mutation: found "nope"; not an allowed value; did you mean "none"?',
+    ],
     ["case:\n  cluster: { engines: 1 }\n", "at least as many nodes"],
     ["case:\n  calls:\n    - operations: [{ op: jump }]\n", "my.yaml:3:"],
     [
       "case:\n  faults:\n    timed:\n      - { atNanos: 1, fault: { kind: pause, of: { names: [sotrage-1] } } }\n",
-      'my.yaml:4:30  case.faults.timed.0.fault: no process is named "sotrage-1"; did you mean "storage-1"?',
+      'my.yaml:4:23  case.faults.timed.0.fault: no process is named "sotrage-1"; did you mean "storage-1"?',
     ],
     [
       "case:\n  faults:\n    repeated:\n      - fromNanos: 1\n        everyNanos: { kind: constant, value: 9 }\n" +
