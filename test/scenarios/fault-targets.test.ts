@@ -169,6 +169,19 @@ describe("a process that never fails", () => {
     expect((await replicate(scenario)).violations ?? []).toEqual([]);
   });
 
+  test.each([
+    ["boki-flow", "log-1"],
+    ["beldi", "store-1"],
+    ["boki-store", "log-1"],
+    ["boki-queue", "log-1"],
+  ])("of %s may restart before the workload starts, but not afterwards", async (system, target) => {
+    const text = log(`system: ${system}`).replace("name: w,", "name: w, start: 30ms,");
+    const scenario = load(text, `{ at: 10ms, for: 10ms, crash: ${target} }`, "check=on");
+    expect(scenario.remarks).toMatchObject([{ path: "faults.0.crash" }]);
+    expect((await replicate(scenario)).violations ?? []).toEqual([]);
+    expect(() => load(text, `{ at: 31ms, for: 10ms, crash: ${target} }`)).toThrow(/cannot crash/);
+  });
+
   test("survives a crash of all nodes, unlike the log that Beldi does not use", () => {
     const others = ["worker-1", "worker-2", "restarter-1"];
     expect(struckBy(log("system: boki-flow"), "{ at: 30ms, crash: nodes }")).toEqual([others]);

@@ -7,6 +7,7 @@
  */
 
 import { largest } from "../../../sim/random/distribution.ts";
+import type { Nanos } from "../../../sim/units.ts";
 import type { FaultFields } from "../../format/faults/resolve.ts";
 import { endOf, unmodelledCrash } from "../../format/faults/rules.ts";
 import type { ZonesFields } from "../../format/faults/zone-schema.ts";
@@ -24,11 +25,16 @@ interface CrashRead {
 /** Whether a crash ends during the run or its final checks, after its target may have stored something. */
 export function losesData(
   { at, for: length }: FaultFields,
-  fields: Pick<CommonFields, "warmup" | "duration" | "heal" | "check">,
+  fields: Pick<CommonFields, "warmup" | "duration" | "heal" | "check"> & {
+    readonly workload: readonly { readonly start: Nanos }[];
+  },
 ): boolean {
   if (at === undefined) return true;
   const ends = [length && at + largest(length), fields.heal].filter((each) => each !== undefined);
-  return at > 0 && ends.some((nanos) => fields.check || nanos <= endOf(fields));
+  return (
+    fields.workload.some(({ start }) => at > start) &&
+    ends.some((nanos) => fields.check || nanos <= endOf(fields))
+  );
 }
 
 /** Completes a crash whose target `selectorAmong` has resolved. */
