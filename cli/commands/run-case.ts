@@ -98,7 +98,7 @@ export async function replay(text: string, file: string, options: ReplayOptions)
       renderTimeline(timeline),
       "",
       `digest ${verdict.digest}`,
-      ...reproductionLines(reproduced, expected, wasNondeterministic),
+      ...reproductionLines(reproduced, verdict, expected, wasNondeterministic),
     ];
     await print(`${lines.join("\n")}\n`);
   }
@@ -138,12 +138,16 @@ export function printCaseCaveats(
   for (const caveat of designCaveats(subject, system)) printToStderr(`${caveat}\n`);
 }
 
-export const isReproduced = ({ digest, counts }: CaseVerdict, expected: Expected): boolean =>
-  digest === expected.digest && Object.keys(counts).sort().join() === [...expected.failures].sort().join();
+export const isReproduced = (verdict: CaseVerdict, expected: Expected): boolean =>
+  verdict.digest === expected.digest && hasSameFailures(verdict, expected);
+
+const hasSameFailures = ({ counts }: CaseVerdict, expected: Expected): boolean =>
+  Object.keys(counts).sort().join() === [...expected.failures].sort().join();
 
 /** Says whether the outcome is the one that the file records. Returns no line if the file records none. */
 export function reproductionLines(
   reproduced: boolean | undefined,
+  verdict: CaseVerdict,
   expected: Expected | undefined,
   wasNondeterministic = false,
 ): string[] {
@@ -152,6 +156,13 @@ export function reproductionLines(
     const same = wasNondeterministic ? "nondeterministic," : "same digest and same failures";
     return [`Reproduced: ${same} as in the file.`];
   }
+  // A change to the model or the case changes the digest, even if the recorded bug is still there.
+  const isSameBug =
+    !wasNondeterministic && expected.failures.length > 0 && hasSameFailures(verdict, expected);
+  if (isSameBug && verdict.digest !== expected.digest)
+    return [
+      `Same failures as in the file, but the run differs: version ${expected.version} recorded digest ${expected.digest}.`,
+    ];
   const was = expected.failures.join(", ") || "no failures";
   return [`Not reproduced: version ${expected.version} recorded digest ${expected.digest} and ${was}.`];
 }

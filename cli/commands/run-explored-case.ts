@@ -49,7 +49,7 @@ export async function runExplored(
     };
     await printJson(`${JSON.stringify(result, undefined, 2)}\n`);
   } else {
-    const lines = [`digest ${digest}`, ...reproductionLines(reproduced, expected)];
+    const lines = [`digest ${digest}`, ...reproductionLines(reproduced, verdict, expected)];
     if (mismatch !== undefined)
       lines.push('If the system has changed, run "bokisim explore" again to check its other schedules.');
     const log = steps();

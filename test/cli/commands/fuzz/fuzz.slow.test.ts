@@ -52,6 +52,12 @@ describe("bokisim fuzz", () => {
     expect(mended.status).toBe(0);
     expect(mended.out).toMatch(/^No failures\.\n/);
     expect(mended.out).toContain("Not reproduced");
+
+    // Another version's digest does not mean that the bug is gone.
+    writeFileSync(join(directory, "older.yaml"), text.replace(/digest: "?\w+"?/, "digest: abcdef0123456789"));
+    const older = await bokisim("run", "older.yaml");
+    expect(older.status).toBe(1);
+    expect(older.out).toContain("Same failures as in the file, but the run differs");
   });
 
   test("names everything that no run had, and shows the rest of the coverage only with --details", async () => {
