@@ -14,7 +14,7 @@ export interface Release {
   readonly version: string;
   /** The commit or installation with which the benchmark compares this one. */
   readonly baseline: string | undefined;
-  /** The versions that already have each record. */
+  /** The versions whose declarations and overrides are already stored. */
   readonly recorded: { readonly types: readonly string[]; readonly overrides: readonly string[] };
 }
 

@@ -33,7 +33,7 @@ export function groupWarnings(lists: readonly (readonly Warning[])[]): Raised[][
   return [...groupBy(keyed, ({ key }) => key).values()];
 }
 
-/** A warning that few of many runs raised may be noise, so it states their number. */
+/** Adds the number of runs that raised a warning to its text, because a warning from only a few runs may be noise. */
 export const withShare = (warning: Warning, count: number, total: number, noun: string): Warning =>
   count < total ? { ...warning, text: `${warning.text} (In ${count} of ${total} ${noun}.)` } : warning;
 

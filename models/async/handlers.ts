@@ -34,7 +34,7 @@ export interface AsyncWorkflow<Input = Data, Output = unknown> extends FunctionP
   readonly signature?: (input: Input) => Output;
 }
 
-/** Whether a definition is meant as a `Handler`. A generator function is a program that lacks its object, and a class one that lacks `new`. */
+/** Whether a definition is meant as a `Handler`. A bare generator function and a class are mistakes, which get their own errors. */
 export const isHandler = (definition: unknown): definition is Handler =>
   typeof definition === "function" &&
   !isClass(definition) &&

@@ -41,7 +41,7 @@ export const mayBeStored = (use: WrapperUse): boolean => !use.wasCalled || use.i
 
 /** The callbacks that run in the fake, instead of as their caller. */
 export interface Bypass {
-  /** Their source texts. */
+  /** The source texts of those callbacks, which identify them from one run to the next. */
   readonly sources: readonly string[];
   /** A fake gets either the callback itself, or a wrapper that differs from it only in its identity. */
   readonly passes: "originals" | "wrappers";

@@ -11,14 +11,16 @@ import type { StorageState } from "../storage/state.ts";
 
 type Storage = Simulation["processes"][number];
 
-/** What is known of one physical log's positions. Those below `end` that are in neither list are trimmed. */
+/** The latest count of one physical log's records. A position below `end` is trimmed unless it is in `stored` or `absent`. */
 interface Table {
   readonly name: string;
-  /** The nodes that have stored a part of it. */
+  /** The nodes that have stored a part of this log. */
   readonly holders: Set<Storage>;
   /** The number of positions that are known to be ordered. */
   ordered: number;
+  /** The first position that has not been counted. */
   end: number;
+  /** The positions whose records are on a disk. */
   stored: number[];
   storedBytes: Bytes;
   /** The positions that no disk has: their records are not flushed yet, or are lost. */
@@ -74,7 +76,7 @@ function recount(table: Table, mayHaveShrunk: boolean): Bytes {
   const open = mayHaveShrunk ? [...table.stored, ...table.absent] : table.absent;
   if (mayHaveShrunk) [table.stored, table.storedBytes] = [[], 0];
   table.absent = [];
-  // All holders may have crashed before they were asked for the last positions.
+  // `ordered` can be too low if all holders crashed after the previous sample, so the disks are checked beyond it.
   while (table.end < table.ordered || contentAt(table, table.end) !== undefined) open.push(table.end++);
   for (const position of open) {
     const content = contentAt(table, position);

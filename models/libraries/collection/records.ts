@@ -44,6 +44,6 @@ export interface Round {
   /** The log is trimmed below this seqnum. */
   readonly bound: Seqnum;
   readonly nowNanos: Nanos;
-  /** When one of `entries` was first seen. That is now, except after a failure. */
+  /** Returns when the role first saw a record of `entries`. That is the current time, unless the role has recovered from a failure. */
   seenAt(seqnum: Seqnum): Nanos;
 }
