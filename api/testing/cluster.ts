@@ -104,7 +104,8 @@ export function clusterOf(simulated: SimulatedCluster, scope: Scope): Cluster {
     }),
 
     inject: member("inject", (_, fault) => {
-      const { faults } = simulated;
+      const { faults, services } = simulated;
+      services.callbacks.sharesOriginals = false;
       if (fault?.outage !== undefined)
         return faults.outages.add(injectedOutage(fault, deployment.options, scope.nowNanos));
       try {

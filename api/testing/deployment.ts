@@ -11,6 +11,7 @@ import { ScenarioError } from "../../scenarios/format/problems.ts";
 import { loadAny } from "../../scenarios/systems/load.ts";
 import type { TimedFault } from "../../sim/faults/fault.ts";
 import { TEST_COLLECTION } from "./collection-rounds.ts";
+import type { TestMemory } from "./fakes/identity/verdict.ts";
 import type { InjectedFault, TestFunctions, TestOptions } from "./types.ts";
 
 /** The DynamoDB store that workflows and `cluster.table` use. */
@@ -24,9 +25,7 @@ const ONLY_METHOD = ".Run";
 /** A name such as `Money.Charge` is a method, as in an application. Any other name is a function of its own. */
 export const methodOf = (name: string): string => (name.includes(".") ? name : name + ONLY_METHOD);
 
-export interface TestDeployment {
-  /** Set for `runOnce`, which repeats the body only if it must. */
-  readonly runsOnce?: true;
+export interface TestDeployment extends TestMemory {
   readonly functions: Functions;
   readonly options: TestOptions;
   readonly scenario: NightcoreBokiScenario;

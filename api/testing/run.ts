@@ -7,10 +7,10 @@ import type { Outcome, TracedCall } from "../../models/system/operations/trace.t
 import { inSandbox } from "../../scenarios/sandbox/sandbox.ts";
 import { streamFor } from "../../sim/random/streams.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
-import { type RunWithWrappers, withVerifiedWrappers } from "./callback-identity.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
-import type { Bypass } from "./fakes/callbacks.ts";
+import type { Bypass } from "./fakes/identity/callbacks.ts";
+import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
 import { withServices } from "./fakes/services.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
 import type { Schedule } from "./schedule.ts";
@@ -68,7 +68,7 @@ export function runBody(
   return withVerifiedWrappers(
     (bypass) => runUntilLearnt(deployment, body, schedule, workMax, bypass),
     body,
-    deployment.runsOnce === true,
+    deployment,
   );
 }
 
@@ -101,6 +101,12 @@ function attempt(
   const { monitor, running, callErrors, doubts, services, faults } = cluster;
   services.callbacks.bypass = bypass;
   services.callbacks.prefersOriginals = deployment.runsOnce === true;
+  // The requests of a callback can get faults only if it has a wrapper.
+  services.callbacks.sharesOriginals =
+    deployment.runsOnce === true &&
+    deployment.options.replay === undefined &&
+    !/\binject\b/.test(String(body));
+  services.stored.begin(body, deployment);
   const scope = new Scope("the test", () => streamFor(schedule.seed, "test"));
   let end: Ending;
   let omission: string | undefined;
@@ -180,6 +186,7 @@ function omissionIn(executions: readonly TracedCall[], { nameOf }: TestDeploymen
 
 function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: number): Ending {
   const { simulation, startUpNanos, invariants } = cluster.running;
+  const { services } = cluster;
   let end: Outcome | undefined;
   scope.start(
     () => body(clusterOf(cluster, scope)),
@@ -191,7 +198,7 @@ function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: n
   );
   for (let turns = 0; ; turns++) {
     scope.nowNanos = simulation.nowNanos;
-    scope.run();
+    services.stored.inBody(() => scope.run());
     const work = simulation.events + EVENTS_PER_TURN * turns;
     const isInLongFault = simulation.nowNanos < cluster.faults.longEndNanos;
     if (end !== undefined) {
@@ -206,7 +213,6 @@ function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: n
     }
     if (isInLongFault && work > workMax) return { outcome: { value: undefined }, work, inconclusive: "busy" };
     // The body may wait for a fake, whose lock a rollback or a late commit is about to release.
-    const { services } = cluster;
     const nextNanos =
       scope.timers.nextNanos ?? (services.isBusy ? services.scope.timers.nextNanos! + 1 : undefined);
     if (nextNanos === undefined) scope.failAsStuck();

@@ -63,8 +63,16 @@ const activations = new WeakMap<Scope, Activation>();
 /** Returns undefined unless the running code is that of a function. The body of a test is not. */
 export const runningActivation = (): Activation | undefined => activations.get(runningScope()!);
 
+/** Carries the operations of a function's callback to the function, while a test's fake runs that callback on its own loop. */
+export interface Relay {
+  /** Whether the running code is such a callback. */
+  accepts(): boolean;
+  run(operation: () => unknown): Promise<unknown>;
+}
+
 export class Activation {
   readonly scope: Scope;
+  readonly relays: Set<Relay> = new Set();
   /** The continuation of each open request. */
   private readonly open = new Map<number, (result: RequestResult) => void>();
   private start: AnyRequest["start"][number][] = [];

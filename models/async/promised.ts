@@ -14,6 +14,9 @@ const IMMEDIATELY: Scheduler = (start) => start(() => {});
 
 type Method = (...given: unknown[]) => unknown;
 
+/** The methods that return a handle without a request. */
+const SYNCHRONOUS = ["openObjects", "openMongodb"];
+
 /** Stands for a stack trace, which would cost as much as the rest of an operation. */
 const NO_SITE: Site = {};
 
@@ -27,7 +30,7 @@ export function promised<Api>(activation: Activation, api: object, prefix = "", 
 }
 
 function operationOf(activation: Activation, name: string, method: Method, schedule: Scheduler): Method {
-  const { scope } = activation;
+  const { scope, relays } = activation;
   const asHandle = (value: unknown): unknown => (isInterface(value) ? promised(activation, value) : value);
   const asArgument = (value: unknown): unknown => {
     if (value instanceof Promise) throw userCodeError(`${name}(...) got a promise; add the missing "await"`);
@@ -40,9 +43,11 @@ function operationOf(activation: Activation, name: string, method: Method, sched
     if (isMisuse(error)) scope.fail(error);
     return error;
   };
-  return (...given) => {
+  return function operation(...given): unknown {
     const site = isLocating() ? captureSite() : NO_SITE;
-    if (!scope.admits(name)) return new Promise(() => {});
+    const relay = relays.size === 0 ? undefined : [...relays].find((each) => each.accepts());
+    if (relay !== undefined && !SYNCHRONOUS.includes(name)) return relay.run(() => operation(...given));
+    if (relay === undefined && !scope.admits(name)) return new Promise(() => {});
     let result: unknown;
     try {
       result = method(...given.map(asArgument));

@@ -35,6 +35,6 @@ export function external<Fake extends object>(name: string, create: () => Fake):
   } catch {
     // `create` may use a variable that has no value until the test runs. A real mistake is thrown again then.
   }
-  const part = { service: name, name, current, isIndirect: false, isOrdered: false };
+  const part = { service: name, name, create, current, isIndirect: false, isOrdered: false };
   return standIn({ ...part, owner: () => undefined, hasRun: () => hasRun }, isCallable) as Fake;
 }

@@ -4,7 +4,8 @@
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import { type Activation, awaiting } from "../../../models/async/activation.ts";
+import { type Activation, awaiting, type Relay } from "../../../models/async/activation.ts";
+import { runningScope } from "../../../models/async/scope.ts";
 import { OperationError, sleep } from "../../../models/boki/client/log-api.ts";
 import type { FunctionSteps } from "../../../models/functions/requests.ts";
 import { askTest, type ExternalTarget, type TestRequest } from "../../../models/functions/test-requests.ts";
@@ -17,8 +18,9 @@ import {
 } from "../../../models/system/operations/trace.ts";
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import type { Passer } from "./callbacks.ts";
-import { mayWait, sourceOf } from "./method-source.ts";
+import type { Passer } from "./identity/callbacks.ts";
+import { mayWait, sourceOf, variablesAssigned } from "./identity/method-source.ts";
+import { reachOf } from "./identity/reach.ts";
 import { type InContext, ONE_WAY_NANOS, type Services } from "./services.ts";
 import { isAsync, isClass, isConnection, isFunction, isThenable, type Method, tagOf } from "./shapes.ts";
 
@@ -28,6 +30,10 @@ export const FRAMES = 30;
 export interface Callee extends ExternalTarget {
   /** The call that a trace shows for a query builder, whose `await` has neither arguments nor a source line. */
   readonly origin?: { readonly given: unknown[]; readonly site: Site } | undefined;
+  /** The function that creates the fake. */
+  readonly create: () => unknown;
+  /** Returns the object that has the method. */
+  owner(): unknown;
   /** Returns the method. */
   current(): unknown;
   call(inputs: unknown[]): unknown;
@@ -66,6 +72,7 @@ export class Operation implements Passer {
   private isClosed = false;
   /** Whether the method has got a callback that it was predicted not to wait for. */
   private onlyStores = false;
+  private hasCallback = false;
   private reply = (): void => {};
   private wakeCaller = (): void => {};
 
@@ -84,7 +91,7 @@ export class Operation implements Passer {
     const { services, callee, activation } = this;
     if (!activation.scope.admits(callee.name)) return new Promise(() => {});
     const inContext = services.callbackContext.getStore();
-    const inputs = this.sent(given, (callback) => this.passed(callback, given.includes(callback)));
+    const inputs = this.sent(given, (callback) => this.passed(callback, given.indexOf(callback)));
     const call = (): unknown => this.verified(services.runningCall.run(this, () => callee.call(inputs)));
     const begin = (): void =>
       services.track(async () => {
@@ -93,6 +100,8 @@ export class Operation implements Passer {
         );
         if ("error" in outcome && !this.callbackErrors.has(outcome.error)) services.noteError(outcome.error);
         this.outcome = outcome;
+        activation.relays.delete(this.relay);
+        if (this.hasCallback) services.stored.noteEnded();
         // The end of the run has failed the callbacks, so they must not start now.
         if (services.isOver) return;
         // The method has not waited for these callbacks at all, so they are background work of the fake.
@@ -206,14 +215,36 @@ export class Operation implements Passer {
     return detachedCopy(value, () => {}, replace);
   }
 
-  private passed(callback: Method, isArgument: boolean): Method {
+  /** `index` is -1 unless the callback is an argument of its own. */
+  private passed(callback: Method, index: number): Method {
     const { callbacks, learnt } = this.services;
     const method = this.callee.current() as Method;
     this.onlyStores ||= callbacks.prefersOriginals && !learnt.has(this.waits) && !mayWait(method);
-    return this.onlyStores
-      ? callbacks.forStoring(callback, this)
-      : callbacks.forCalling(callback, this, method, isArgument);
+    const isShared =
+      callbacks.sharesOriginals && !callbacks.isWrapped(callback) && this.assignsOutside(method, index);
+    const passed =
+      this.onlyStores || isShared
+        ? callbacks.forStoring(callback, this)
+        : callbacks.forCalling(callback, this, method);
+    this.hasCallback = true;
+    this.services.stored.reclaim(passed);
+    if (passed === callback || callbacks.isBypassed(callback)) this.activation.relays.add(this.relay);
+    return passed;
   }
+
+  /** Whether a method assigns an argument to a variable outside its fake, in which nothing could replace a wrapper. */
+  private assignsOutside(method: Method, index: number): boolean {
+    const assigned = variablesAssigned(method, index);
+    if (assigned.length === 0) return false;
+    const { variables } = reachOf([this.callee.create], new Set(), this.services.stored.isClosed);
+    return assigned.some((name) => variables.has(name));
+  }
+
+  /** Lets a callback that runs in the fake use the context, by running each such operation as a callback of its own. */
+  private readonly relay: Relay = {
+    accepts: () => runningScope() === this.services.scope && !this.services.isOver,
+    run: (operation) => this.asCaller(operation, operation),
+  };
 
   /** The entry of `learnt` that corrects the prediction. */
   private get waits(): string {
@@ -253,18 +284,24 @@ export class Operation implements Passer {
     services.callbacks.noteNeeded(callback);
     const inputs = given.map((each) => callee.received(each, true));
     const inFake = AsyncLocalStorage.snapshot();
+    return this.asCaller(
+      async () =>
+        this.sent(
+          await services.callbackContext.run(inFake, async () => await Reflect.apply(callback, self, inputs)),
+        ),
+      () => this.invoke(callback, self, given),
+    );
+  }
+
+  /** Asks the caller to run some code. `runInFake` runs instead if the method does not wait for the result. */
+  private asCaller(run: () => unknown, runInFake: () => unknown): Promise<unknown> {
+    const { services } = this;
     const result = services.callbackResult((resolve, reject) => {
       this.jobs.push({
         atNanos: services.scope.nowNanos,
         isStarted: false,
-        runInFake: () => this.invoke(callback, self, given),
-        run: async () =>
-          this.sent(
-            await services.callbackContext.run(
-              inFake,
-              async () => await Reflect.apply(callback, self, inputs),
-            ),
-          ),
+        run,
+        runInFake,
         end: (outcome) => ("error" in outcome ? reject(outcome.error) : resolve(outcome.value)),
       });
     });

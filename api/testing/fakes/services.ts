@@ -8,7 +8,8 @@ import { streamFor } from "../../../sim/random/streams.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
-import { Callbacks } from "./callbacks.ts";
+import { Callbacks } from "./identity/callbacks.ts";
+import { StoredWrappers } from "./identity/stored-wrappers.ts";
 import { partsIn } from "./shapes.ts";
 import { Watcher } from "./watcher.ts";
 
@@ -77,6 +78,7 @@ export class Services {
   /** In a callback, the fake's context, in which a fake may keep the current transaction. */
   readonly callbackContext: AsyncLocalStorage<InContext> = new AsyncLocalStorage();
   readonly callbacks: Callbacks = new Callbacks(() => this.runningCall.getStore());
+  readonly stored: StoredWrappers = new StoredWrappers(this.callbacks, this);
   /** Names the asynchronous calls that are not operations. */
   readonly warnings: Set<string> = new Set();
   /** Whether the run so far differs from that of the same schedule with `isBeforeV3`. */
@@ -100,6 +102,7 @@ export class Services {
     simulation.registerControl(RUN, () => {
       this.wakeUps.delete(simulation.nowNanos);
       this.scope.nowNanos = simulation.nowNanos;
+      this.stored.isOutdated = true;
       this.scope.run();
       this.schedule();
     });
@@ -143,6 +146,7 @@ export class Services {
     this.isOver = true;
     if (this.rejections.length > 0) this.scope.unwind(this.rejections);
     this.watcher.restore();
+    this.stored.end();
     this.runningCall.disable();
     this.callbackContext.disable();
   }

@@ -5,7 +5,7 @@ import { runningScope } from "../../../models/async/scope.ts";
 import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
 import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
-import { mayWait } from "./method-source.ts";
+import { mayWait } from "./identity/method-source.ts";
 import { type Callee, FRAMES, Operation } from "./operation.ts";
 import {
   currentServices,
@@ -37,9 +37,9 @@ import {
 import { type Snapshot, snapshotOf } from "./snapshot.ts";
 
 /** A fake, or one of its methods or groups of methods. Code may keep its stand-in from one run to the next. */
-interface Part extends Pick<Callee, "service" | "name" | "isIndirect" | "isOrdered" | "origin"> {
+interface Part
+  extends Pick<Callee, "service" | "name" | "create" | "owner" | "isIndirect" | "isOrdered" | "origin"> {
   current(): unknown;
-  owner(): unknown;
   /** Called before the fake uses this part. */
   readonly flush?: Snapshot["flush"];
   /** Whether a run has used the fake. Until then, a module can only be setting up its clients. */
@@ -224,12 +224,17 @@ function callMethod(part: Part, given: unknown[]): unknown {
       ? latestCallbacks()?.known(each, service, activation, !mayWait(current() as Method))
       : undefined;
   const direct = (): unknown => call(given.map((each) => originalOf(each, part) ?? known(each) ?? each));
-  if (activation === undefined) services?.callbacks.noteArguments(given);
-  if (activation === undefined) return callOutsideFunctions(part, direct);
+  if (activation === undefined) {
+    services?.callbacks.noteArguments(given);
+    const wrapped = given.find((each) => isFunction(each) && services?.callbacks.isWrapped(each));
+    const passes = wrapped === undefined ? undefined : known(wrapped) === wrapped ? "original" : "wrapper";
+    return callOutsideFunctions(part, () => (services ? services.stored.inFake(direct, passes) : direct()));
+  }
   if (services === undefined)
     throw userCodeError(
       `${name}(...) belongs to external(...), which works only in runOnce and checkEveryFault`,
     );
+  services.stored.isOutdated = true;
   if (part.isIndirect && !services.usesV3()) return direct();
   const { learnt, hasOperations } = services;
   const chained = `${name}() is chained`;

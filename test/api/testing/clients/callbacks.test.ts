@@ -335,12 +335,30 @@ describe("a stored callback", () => {
     expect(stored).toHaveLength(1);
   });
 
-  test("that the fake has also called causes a warning if the test compares its own variable", async () => {
+  test("that the fake has also called is found in the only run of runOnce, and afterwards", async () => {
     const stored = [];
     const bus = external("bus", () => ({ on: async (each) => each().then(() => stored.push(each)) }));
-    const body = (cluster) => tolerant(cluster).then(() => expect(stored).not.toContain(handler));
+    const body = (cluster) => tolerant(cluster).then(() => expect(stored).toContain(handler));
     await runOnce({ f: () => bus.on(handler) }, body);
-    expect(warnings()).toEqual([expect.stringContaining("a comparison with handler may pass wrongly")]);
+    expect(stored).toEqual([handler]);
+  });
+
+  test("is found after the body has used up the budget for finding it", async () => {
+    let stored = [];
+    const bus = external("bus", () => {
+      stored = [];
+      return {
+        on: async (each) => each().then(() => void (stored = [...stored, each])),
+        copy: async () => void (stored = [...stored]),
+      };
+    });
+    const isStored = () => stored.includes(handler);
+    async function body(cluster) {
+      await cluster.call("on");
+      for (let i = 0; i < 600; i++) await bus.copy();
+      expect(isStored()).toBe(false);
+    }
+    await expect(runOnce({ on: () => bus.on(handler) }, body)).rejects.toThrow("expected true to be false");
   });
 
   describe("that the fake calls and stores in a variable of the test", () => {
@@ -356,7 +374,7 @@ describe("a stored callback", () => {
     });
     const watch = { f: () => bus.watch(handler) };
 
-    test.each([runOnce, checkEveryFault])("is found, with a warning that it gets no faults", async (run) => {
+    test.each([runOnce, checkEveryFault])("is found", async (run) => {
       await run(
         watch,
         async (cluster) => {
@@ -365,7 +383,7 @@ describe("a stored callback", () => {
         },
         run === runOnce ? {} : { faults: [], strict: true },
       );
-      expect(warnings()).toEqual([expect.stringContaining("The callback of bus.watch(...) gets no faults")]);
+      expect(warnings()).toEqual([]);
     });
 
     test.each([runOnce, checkEveryFault])("fails a test that expects its absence", async (run) => {
@@ -373,14 +391,18 @@ describe("a stored callback", () => {
       await expect(run(watch, body)).rejects.toThrow("not include");
     });
 
-    test("still gets faults if the test does not compare it", async () => {
+    test.each([false, true])("still gets faults, if the test compares it: %s", async (compares) => {
       let writes = 0;
       const counter = external("counter", () => {
         writes = 0;
         return { add: async () => void writes++ };
       });
       const retrying = async () => counter.add().catch(() => counter.add());
-      const body = (cluster) => tolerant(cluster).then(() => expect(writes).toBeLessThan(2));
+      async function body(cluster) {
+        await tolerant(cluster);
+        if (compares) for (const each of subscribers) expect(each).toBe(retrying);
+        expect(writes).toBeLessThan(2);
+      }
       await expect(
         checkEveryFault({ f: () => bus.watch(retrying) }, body, { faults: ["timeout"] }),
       ).rejects.toThrow("less than 2");
@@ -399,11 +421,129 @@ describe("a stored callback", () => {
       await checkEveryFault({ f: () => bus.watch(noting) }, body, { strict: true });
     });
 
-    test("causes a warning in runOnce if it has no name", async () => {
+    test("is found by runOnce if it has no name", async () => {
       const [anonymous] = [async () => {}];
       const body = (cluster) => tolerant(cluster).then(() => expect(subscribers).not.toContain(anonymous));
-      await runOnce({ f: () => bus.watch(anonymous) }, body);
-      expect(warnings()).toEqual([expect.stringContaining("may pass wrongly")]);
+      await expect(runOnce({ f: () => bus.watch(anonymous) }, body)).rejects.toThrow("not include");
+    });
+
+    test("still causes a search's warning if the fake calls it later", async () => {
+      const feed = external("feed", () => ({ publish: async () => subscribers[0]?.() }));
+      async function body(cluster) {
+        await cluster.call("watch");
+        expect(subscribers).toEqual([handler]);
+        await cluster.call("publish");
+      }
+      await checkEveryFault({ watch: watch.f, publish: () => feed.publish() }, body, { faults: [] });
+      expect(warnings()).toEqual([expect.stringContaining("it ran after that call had ended")]);
+    });
+  });
+
+  test("causes a warning if it is stored too deep to be found", async () => {
+    const stored = [];
+    let add = (each) => stored.push(each);
+    for (let i = 0; i < 100; i++) {
+      const inner = add;
+      add = (each) => inner(each);
+    }
+    const bus = external("bus", () => ({ on: async (each) => add(each) }));
+    await runOnce({ f: () => bus.on(handler) }, (cluster) => tolerant(cluster).then(() => [handler]));
+    expect(warnings()).toEqual([expect.stringContaining("could not find where the fake stores it")]);
+  });
+
+  test("can be removed from a list that the body has copied", async () => {
+    let stored = [];
+    const bus = external("bus", () => ({
+      on: async (each) => void (await stored.push(each)),
+      off: async (each) => void (await (stored = stored.filter((other) => other !== each))),
+    }));
+    let runs = 0;
+    await runOnce({ on: () => bus.on(handler), off: () => bus.off(handler) }, async (cluster) => {
+      runs++;
+      await cluster.call("on");
+      stored = [...stored];
+      await cluster.call("off");
+    });
+    expect([runs, stored]).toEqual([1, []]);
+  });
+
+  test("in a set is visited once by loops of the fake and of the body that outlast a turn", async () => {
+    const stored = new Set();
+    const visits = [];
+    const delay = () => new Promise((resolve) => setTimeout(resolve, 5));
+    const bus = external("bus", () => ({
+      on: async (each) => delay().then(() => void stored.add(each)),
+      async publish() {
+        for (const each of stored) await delay().then(() => visits.push(each.name));
+      },
+    }));
+    const other = async () => {};
+    const f = () => Promise.all([bus.on(handler), bus.on(other)]).then(() => bus.publish());
+    await runOnce({ f }, async (cluster) => {
+      const call = cluster.call("f");
+      while (visits.length < 2) await cluster.sleep("1ms");
+      await call;
+      for (const each of stored) await delay().then(() => visits.push(each));
+    });
+    expect(visits).toEqual(["handler", "other", handler, other]);
+    expect([stored, Reflect.ownKeys(stored)]).toEqual([new Set([handler, other]), []]);
+  });
+
+  describe("that the fake assigns to a variable of the test", () => {
+    let current: unknown;
+    const keep = (each) => void (current = each);
+    const bus = external("bus", () => {
+      current = undefined;
+      return {
+        async watch(each) {
+          await each();
+          current = each;
+        },
+        watchInHelper: async (each) => each().then(() => keep(each)),
+      };
+    });
+    let given: unknown;
+    const functions = (method) => ({
+      f: workflow((flow) => {
+        given = async () => flow.write("t", 1, 5).then(() => flow.transaction(() => flow.write("t", 2, 6)));
+        return bus[method](given);
+      }),
+      store: ({ openObjects }) => {
+        given = async () => openObjects().write("o", { change: "set", path: "n", value: 1 });
+        return bus[method](given);
+      },
+    });
+
+    test.each(["f", "store"])("can use its context in the only run of runOnce: %s", async (name) => {
+      let runs = 0;
+      await runOnce(functions("watch"), (cluster) => cluster.call(name).then(() => runs++));
+      expect([runs, current === given, warnings()]).toEqual([1, true, []]);
+    });
+
+    test("can use flow under every fault, with a warning", async () => {
+      async function body(cluster) {
+        current = undefined;
+        await tolerant(cluster);
+        if (current !== undefined)
+          expect([current === given, cluster.table("t")]).toEqual([true, { 1: 5, 2: 6 }]);
+      }
+      await checkEveryFault(functions("watchInHelper"), body, { faults: ["crash"], runs: 30 });
+      expect(warnings()).toContainEqual(
+        expect.stringContaining("callback of bus.watchInHelper(...) gets no faults"),
+      );
+    });
+
+    test("keeps its wrapper if the body injects a fault", async () => {
+      async function body(cluster) {
+        cluster.inject({ outage: "db", for: "1s" });
+        await expect(cluster.call("f")).rejects.toThrow("timeout");
+      }
+      await runOnce({ f: () => bus.watch(async () => db.count(Boolean)) }, body);
+    });
+
+    test("causes a warning if its wrapper outlives runOnce", async () => {
+      await runOnce({ f: () => bus.watchInHelper(handler) }, tolerant);
+      expect(warnings()).toEqual([expect.stringContaining("has left a wrapper of the callback handler")]);
     });
   });
 

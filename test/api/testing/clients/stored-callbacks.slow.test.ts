@@ -12,6 +12,29 @@ afterEach(() => void vi.restoreAllMocks());
 
 const delay = () => new Promise((resolve) => setTimeout(resolve, 1));
 
+class Registry {
+  #all = new Set();
+  #latest: unknown;
+  put = (h) => this.#all.add(h);
+  drop(h) {
+    this.#all.delete(h);
+  }
+  holds(h) {
+    return this.#all.has(h);
+  }
+  get latest() {
+    return this.#latest;
+  }
+  set latest(h) {
+    this.#latest = h;
+  }
+}
+
+function closureStore() {
+  let state = [];
+  return { read: () => state, write: (next) => void (state = next) };
+}
+
 /** Each kind of container, with the source texts that add `h` to `s`, remove it and find it. */
 const CONTAINERS = {
   array: [() => [], "s.push(h)", "s.includes(h) && s.splice(s.indexOf(h), 1).length", "s.includes(h)"],
@@ -35,6 +58,34 @@ const CONTAINERS = {
     "s.all[0] = h",
     "s.all[0] === h && (s.all[0] = 0)",
     "s.all[0] === h",
+  ],
+  keys: [() => new Map(), "s.set(h, 1)", "s.delete(h)", "s.get(h) === 1"],
+  weak: [() => new WeakSet(), "s.add(h)", "s.delete(h)", "s.has(h)"],
+  recorder: [() => vi.fn(), "s(h)", "s.mockClear()", "s.mock.calls.some(([each]) => each === h)"],
+  hidden: [() => new Registry(), "s.put(h)", "s.drop(h)", "s.holds(h)"],
+  closure: [
+    closureStore,
+    "s.write([...s.read(), h])",
+    "s.write(s.read().filter((each) => each !== h))",
+    "s.read().includes(h)",
+  ],
+  behindTable: [
+    () => ({ rows: Array.from({ length: 9_000 }, (_, id) => ({ id, tags: [] })), in: { all: [] } }),
+    "s.in.all.push({ h })",
+    "s.in.all = s.in.all.filter((each) => each.h !== h)",
+    "s.in.all.some((each) => each.h === h)",
+  ],
+};
+
+/** Nothing can replace a wrapper in these. */
+const FIXED = {
+  variable: [() => ({}), "current = h", "current = current === h ? undefined : current", "current === h"],
+  private: [() => new Registry(), "s.latest = h", "s.latest === h && (s.latest = 0)", "s.latest === h"],
+  frozen: [
+    () => ({ all: [] }),
+    "s.all = Object.freeze([...s.all, h])",
+    "s.all = Object.freeze(s.all.filter((each) => each !== h))",
+    "s.all.includes(h)",
   ],
 };
 
@@ -63,6 +114,12 @@ const CALLBACKS = {
   sync: () => function handler() {},
   anonymous: () => async () => {},
   mock: () => vi.fn(async () => {}),
+  context: (caller) => async () => caller.context.sleep("1ms"),
+  namedWithContext: (caller) =>
+    async function handler() {
+      await caller.context.append([1], 8);
+      await caller.context.sleep("1ms");
+    },
   slow: () =>
     async function handler() {
       await delay();
@@ -71,7 +128,7 @@ const CALLBACKS = {
 
 const keyOf = (table) => fc.constantFrom(...Object.keys(table));
 const programs = fc.record({
-  container: keyOf(CONTAINERS),
+  container: keyOf({ ...CONTAINERS, ...FIXED }),
   on: keyOf(FORMS),
   off: keyOf({ ...IMMEDIATE, ...WAITING }),
   callback: keyOf(CALLBACKS),
@@ -82,47 +139,80 @@ const programs = fc.record({
     maxLength: 3,
   }),
   read: fc.constantFrom("variable", "field", "method"),
+  /** Whether the body makes the fake copy its list after each call. */
+  copies: fc.boolean(),
   claim: fc.boolean(),
   isSearch: fc.boolean(),
 });
 
 /** Returns the function, and a helper that tells whether the first handler is stored. */
 function build(program, wrap) {
-  const [container, add, remove, find] = CONTAINERS[program.container];
-  const handlers = [CALLBACKS[program.callback](), CALLBACKS[program.callback]()];
+  const [container, add, remove, find] = { ...CONTAINERS, ...FIXED }[program.container];
+  const caller = {};
+  const handlers = [CALLBACKS[program.callback](caller), CALLBACKS[program.callback](caller)];
   const parameter = program.isOption ? "{ h }" : "h";
-  let variable: unknown;
-  const bus = wrap(() => {
-    variable = container();
-    const [on, off] = [FORMS[program.on](parameter, add), FORMS[program.off](parameter, remove)];
-    const source = `return { on: ${on}, off: ${off}, has: (h) => ${find}, field: s }`;
-    return new Function("s", "delay", "vi", source)(variable, delay, vi);
-  });
-  const isIn = new Function("s", "h", `return ${find}`);
+  const [on, off] = [
+    FORMS[program.on](parameter, `(additions++, ${add})`),
+    FORMS[program.off](parameter, remove),
+  ];
+  const source = `
+    let s, current, additions;
+    function create() {
+      [s, current, additions] = [container(), undefined, 0];
+      async function copy() { await delay(); if (s.all) s.all = s.all.map((each) => (each?.h ? { ...each } : each)); }
+      return { on: ${on}, off: ${off}, copy, has: (h) => ${find}, field: s, get current() { return current; } };
+    }
+    return [create, (h) => ${find}, (s, current, h) => ${find}, () => additions];`;
+  const [create, isInVariable, isIn, additions] = new Function("container", "delay", "vi", source)(
+    container,
+    delay,
+    vi,
+  );
+  const bus = wrap(create);
+  const isStored = {
+    method: () => bus.has(handlers[0]),
+    field: () => isIn(bus.field, bus.current, handlers[0]),
+    variable: () => isInVariable(handlers[0]),
+  }[program.read];
   return {
-    async f(_, call) {
+    async f(context, call) {
+      caller.context = context;
       for (const [method, i] of program.calls[call])
         await bus[method](program.isOption ? { h: handlers[i] } : handlers[i]);
     },
-    isStored: () =>
-      program.read === "method"
-        ? bus.has(handlers[0])
-        : isIn(program.read === "field" ? bus.field : variable, handlers[0]),
+    isStored,
+    additions,
+    bus,
   };
+}
+
+const sampling = {
+  seed: Number(process.env.STORED_SEED ?? 110),
+  numRuns: Number(process.env.STORED_RUNS ?? 400),
+};
+
+async function isStoredWithoutSimulation(program) {
+  const { f, isStored } = build(program, (create) => create());
+  for (const i of program.calls.keys()) await f({ sleep: delay, append: delay }, i);
+  return isStored();
+}
+
+function simulated(program) {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+  warn.mockClear();
+  return { warn, ...build(program, (create) => external("bus", create)) };
 }
 
 test("a test that compares a stored callback gets the verdict that it gets without a simulation", () =>
   fc.assert(
     fc.asyncProperty(programs, async (program) => {
-      const plain = build(program, (create) => create());
-      for (const i of program.calls.keys()) await plain.f(undefined, i);
-      const isRight = plain.isStored() === program.claim;
-
-      const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
-      warn.mockClear();
-      const { f, isStored } = build(program, (create) => external("bus", create));
+      const isRight = (await isStoredWithoutSimulation(program)) === program.claim;
+      const { f, isStored, warn, bus } = simulated(program);
       const body = async (cluster) => {
-        for (const i of program.calls.keys()) await cluster.call("f", i);
+        for (const i of program.calls.keys()) {
+          await cluster.call("f", i);
+          if (program.copies) await bus.copy();
+        }
         expect(isStored()).toBe(program.claim);
       };
       const passes = await (program.isSearch
@@ -132,18 +222,49 @@ test("a test that compares a stored callback gets the verdict that it gets witho
         () => true,
         (error) => (error.name === "AssertionError" ? false : Promise.reject(error)),
       );
-
-      // `runOnce` does not repeat a passing body for a comparison in a helper, so it can only warn.
-      const waits = [program.on, program.off].some((form) => !(form in IMMEDIATE));
-      if (program.read === "variable" && waits && !program.isSearch && passes && !isRight) {
-        // The manual states that it misses these comparisons in a helper.
-        const isUnnoticed =
-          program.callback === "anonymous" ||
-          (program.callback === "sync" && program.isOption) ||
-          program.on === "helperCalls";
-        if (!isUnnoticed) expect(warn).toHaveBeenCalledWith(expect.stringContaining("may pass wrongly"));
-      } else expect(passes).toBe(isRight);
-      if (!waits) expect(warn).not.toHaveBeenCalledWith(expect.stringContaining("wrapper"));
+      expect(passes).toBe(isRight);
+      // A scan cannot finish the table, so it warns about a callback that the fake has never stored.
+      if (program.container in CONTAINERS && program.container !== "behindTable")
+        expect(warn).not.toHaveBeenCalledWith(expect.stringContaining("wrapper"));
     }),
-    { seed: Number(process.env.STORED_SEED ?? 110), numRuns: Number(process.env.STORED_RUNS ?? 250) },
+    sampling,
+  ));
+
+test("a comparison after runOnce is right, and the body has run once", () =>
+  fc.assert(
+    fc.asyncProperty(programs, async (program) => {
+      const expected = await isStoredWithoutSimulation(program);
+      const { f, isStored, warn, bus } = simulated(program);
+      let runs = 0;
+      await runOnce({ f }, async (cluster) => {
+        for (const i of program.calls.keys()) {
+          await cluster.call("f", i);
+          if (program.copies) await bus.copy();
+        }
+        runs++;
+      });
+      // A function that returns a promise without being declared async is learnt in a run of its own.
+      if (![program.on, program.off].includes("promise")) expect(runs).toBe(1);
+      if (program.container in FIXED && isStored() !== expected)
+        expect(warn).toHaveBeenCalledWith(expect.stringContaining("has left a wrapper"));
+      else expect(isStored()).toBe(expected);
+    }),
+    sampling,
+  ));
+
+test("under faults, a callback is found by its identity whenever the fake has stored it", () =>
+  fc.assert(
+    fc.asyncProperty(programs, async (drawn) => {
+      const program = { ...drawn, calls: [[["on", 0]]] };
+      const { f, isStored, additions, bus } = simulated(program);
+      async function body(cluster) {
+        // The first use creates the fake, which resets the variables.
+        expect(bus.current).toBeUndefined();
+        await cluster.call("f", 0).catch(() => {});
+        await cluster.settle();
+        expect(isStored()).toBe(additions() > 0);
+      }
+      await checkEveryFault({ f }, body, { faults: ["crash", "timeout", "late"], runs: 24 });
+    }),
+    { ...sampling, numRuns: sampling.numRuns / 10 },
   ));

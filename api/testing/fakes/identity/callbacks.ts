@@ -3,15 +3,21 @@
  * But a fake or a test may also compare a stored callback, so the wrappers must be as few and as invisible as possible.
  */
 
-import type { Activation } from "../../../models/async/activation.ts";
-import { hasHiddenState } from "../../../models/system/isolation/detached-copy.ts";
+import type { Activation } from "../../../../models/async/activation.ts";
+import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
+import { isCollection, isFunction, isObject, type Method, viewOf } from "../shapes.ts";
 import { callsAndKeeps, callsParameter, sourceOf } from "./method-source.ts";
-import { isAsync, isCollection, isFunction, isObject, type Method, viewOf } from "./shapes.ts";
 
 /** The operation that passes a callback. */
 export interface Passer {
   readonly activation: Activation;
-  readonly callee: { readonly service: string; readonly name: string };
+  readonly callee: {
+    readonly service: string;
+    readonly name: string;
+    /** The function that creates the fake. */
+    readonly create: () => unknown;
+    owner(): unknown;
+  };
   readonly isOpen: boolean;
   invoke(callback: Method, self: unknown, given: unknown[]): unknown;
   /** Runs a callback as the original would run, except that it fails when the run ends. */
@@ -25,19 +31,26 @@ export interface WrapperUse {
   readonly name: string;
   /** The method that first got the wrapper. */
   readonly method: string;
-  /** Whether the callback is an argument of its own or is async, unlike a parser among the options of a query. */
-  readonly mayBeHandler: boolean;
   /** Whether the fake has called the wrapper during an operation. Otherwise it has probably stored it. */
   wasCalled: boolean;
   /** Whether the callback has run as its caller. */
   isNeeded: boolean;
-  /** Whether a method has visibly both called and stored it. */
+  /** Whether a method has visibly both called and stored it, or it was found where it cannot be replaced. */
   isKept: boolean;
   /** Whether a method may have stored it out of sight. */
   mayBeKept: boolean;
+  /** Whether `StoredWrappers` has found it in a fake's data. */
+  isLocated: boolean;
+  /** Whether the body can reach both the callback and a place in which the wrapper has not been replaced. */
+  isComparable: boolean;
+  /** Whether the body may refer to the callback, and no scan could tell where the wrapper is. */
+  isLost: boolean;
+  /** Whether a variable outside the fake still leads to the wrapper after the run. */
+  outlivesRun: boolean;
 }
 
-export const mayBeStored = (use: WrapperUse): boolean => !use.wasCalled || use.isKept || use.mayBeKept;
+export const seemsStored = (use: WrapperUse): boolean => !use.wasCalled || use.isKept;
+export const mayBeStored = (use: WrapperUse): boolean => seemsStored(use) || use.mayBeKept;
 
 /** The callbacks that run in the fake, instead of as their caller. */
 export interface Bypass {
@@ -49,11 +62,20 @@ export interface Bypass {
 
 export const NO_BYPASS: Bypass = { sources: [], passes: "originals" };
 
-interface Entry {
+/** A wrapper that a fake may have stored. */
+export interface Storage {
   readonly callback: Method;
   readonly wrapper: Method;
-  readonly service: string;
   readonly use: WrapperUse;
+  /** The methods that have got the wrapper, and their objects. */
+  readonly roots: Set<unknown>;
+  readonly create: () => unknown;
+}
+
+interface Entry extends Storage {
+  readonly service: string;
+  /** Whether every method that has got the wrapper visibly does nothing but call it. */
+  isOnlyCalled: boolean;
   /** The latest operation that has passed the callback, and the earlier ones that were open then. */
   calls: Passer[];
 }
@@ -62,8 +84,12 @@ export class Callbacks {
   bypass: Bypass = NO_BYPASS;
   /** Whether a method that does not wait gets the originals. A search needs wrappers, to warn about their later calls. */
   prefersOriginals = false;
+  /** Whether a method gets the original of a callback that it assigns to a variable of the test, even if it calls it. */
+  sharesOriginals = false;
   /** Whether the body has read a wrapper, or has given a fake a function to compare with one. */
   sawWrapper = false;
+  /** After the run, the wrappers whose callbacks have taken their places. */
+  retired: ReadonlySet<Method> = new Set();
   private readonly given = new WeakSet<Method>();
   private readonly byCallback = new Map<unknown, Entry[]>();
   private readonly byWrapper = new Map<unknown, Entry>();
@@ -77,6 +103,10 @@ export class Callbacks {
 
   get uses(): WrapperUse[] {
     return [...this.byWrapper.values()].map(({ use }) => use);
+  }
+
+  get storages(): Storage[] {
+    return [...this.byWrapper.values()].filter(({ use, isOnlyCalled }) => mayBeStored(use) || !isOnlyCalled);
   }
 
   /** Whether a value is a callback or a wrapper. In a fake's data, such a function is not a method of the fake. */
@@ -103,7 +133,7 @@ export class Callbacks {
   }
 
   /** Returns what a method gets if it may wait for the callback. */
-  forCalling(callback: Method, call: Passer, method: Method, isArgument: boolean): Method {
+  forCalling(callback: Method, call: Passer, method: Method): Method {
     const { service } = call.callee;
     this.given.add(callback);
     if (this.bypass.passes === "originals" && this.isBypassed(callback)) return callback;
@@ -114,7 +144,9 @@ export class Callbacks {
     const entry =
       entries.find((each) => ownerOf(each) === call.activation) ??
       entries.find(({ calls }) => !calls.some(({ isOpen }) => isOpen)) ??
-      this.add(callback, call, isArgument);
+      this.add(callback, call);
+    entry.roots.add(method).add(call.callee.owner());
+    entry.isOnlyCalled &&= callsParameter(method) && !callsAndKeeps(method);
     entry.use.isKept ||= callsAndKeeps(method);
     // A helper may store the callback. But an anonymous one is nearly always the body of a transaction, to
     // which the test has no reference.
@@ -159,15 +191,21 @@ export class Callbacks {
     return children.some((each) => this.containsWrapper(each, seen));
   }
 
-  private isBypassed(callback: Method): boolean {
+  isWrapped(callback: Method): boolean {
+    return this.byCallback.has(callback);
+  }
+
+  isBypassed(callback: Method): boolean {
     return this.bypass.sources.includes(sourceOf(callback));
   }
 
   private entriesOf(callback: Method, service: string): Entry[] {
-    return (this.byCallback.get(callback) ?? []).filter((each) => each.service === service);
+    return (this.byCallback.get(callback) ?? []).filter(
+      (each) => each.service === service && !this.retired.has(each.wrapper),
+    );
   }
 
-  private add(callback: Method, first: Passer, isArgument: boolean): Entry {
+  private add(callback: Method, first: Passer): Entry {
     const apply = (_: Method, self: unknown, given: unknown[]): unknown => {
       const { calls } = entry;
       const call =
@@ -185,12 +223,18 @@ export class Callbacks {
         source: sourceOf(callback),
         name: callback.name,
         method: first.callee.name,
-        mayBeHandler: isArgument || isAsync(callback),
         wasCalled: false,
         isNeeded: false,
         isKept: false,
         mayBeKept: false,
+        isLocated: false,
+        isComparable: false,
+        isLost: false,
+        outlivesRun: false,
       },
+      roots: new Set(),
+      create: first.callee.create,
+      isOnlyCalled: true,
       calls: [],
     };
     this.byCallback.set(callback, [...(this.byCallback.get(callback) ?? []), entry]);

@@ -1,9 +1,9 @@
 /** Keeps the wrappers that fakes get for callbacks from deciding the verdict of a test that compares callbacks. */
 
-import type { Outcome } from "../../models/system/operations/trace.ts";
-import { type Bypass, mayBeStored, NO_BYPASS, type WrapperUse } from "./fakes/callbacks.ts";
-import { sourceOf } from "./fakes/method-source.ts";
-import type { Method } from "./fakes/shapes.ts";
+import type { Outcome } from "../../../../models/system/operations/trace.ts";
+import type { Method } from "../shapes.ts";
+import { type Bypass, mayBeStored, NO_BYPASS, type WrapperUse } from "./callbacks.ts";
+import { sourceOf } from "./method-source.ts";
 
 export interface RunWithWrappers {
   readonly outcome: Outcome;
@@ -20,21 +20,44 @@ export interface RunWithWrappers {
 
 const hasFailed = ({ outcome }: RunWithWrappers): boolean => "error" in outcome;
 
+/** What lasts for all runs of a test. */
+export interface TestMemory {
+  /** Set for `runOnce`, which repeats the body only if it must. */
+  readonly runsOnce?: true;
+  /** Whether the identity of a wrapper has decided the verdict of a run. */
+  comparesCallbacks?: true;
+  /** For the source text of each callback, whether the body can reach that callback. */
+  isKnownToBody?: Map<string, boolean>;
+}
+
 /** Makes a run. If the identity of its wrappers has decided its verdict, returns a run with the original callbacks instead. */
 export async function withVerifiedWrappers<Run extends RunWithWrappers>(
   runWith: (bypass: Bypass) => Promise<Run>,
   body: object,
-  runsOnce: boolean,
+  test: TestMemory,
 ): Promise<Run> {
   const run = await runWith(NO_BYPASS);
+  const replacement = await replacementOf(run, runWith, body, test);
+  if (replacement !== undefined) test.comparesCallbacks = true;
+  return replacement ?? (test.runsOnce ? withWarnings(run) : run);
+}
+
+async function replacementOf<Run extends RunWithWrappers>(
+  run: Run,
+  runWith: (bypass: Bypass) => Promise<Run>,
+  body: object,
+  { runsOnce, comparesCallbacks }: TestMemory,
+): Promise<Run | undefined> {
   const { wrappers, sawWrapper } = run;
-  // The caller of `runOnce` may count the body's effects, so a pass is repeated only if the body has met a wrapper, or
-  // visibly compares its callback.
-  const stored = wrappers.filter(mayBeStored);
-  const mayRepeatPass =
-    stored.length > 0 && (!runsOnce || sawWrapper || stored.some(({ name }) => comparedIn(body).has(name)));
-  if (!hasFailed(run) && !mayRepeatPass) return sawWrapper ? run : withWarnings(run, body);
-  if (run.inconclusive === "busy") return run;
+  // The caller of `runOnce` may count the body's effects, so a pass is repeated only if the body may have compared a wrapper.
+  const mayRepeatPass = wrappers
+    .filter(mayBeStored)
+    .some(
+      ({ name, isLocated, isComparable }) =>
+        !runsOnce || sawWrapper || isComparable || (!isLocated && comparedIn(body).has(name)),
+    );
+  if (!hasFailed(run) && !mayRepeatPass) return undefined;
+  if (run.inconclusive === "busy") return undefined;
 
   const sourcesOf = (uses: readonly WrapperUse[]): string[] => uses.map(({ source }) => source);
   const needed = sourcesOf(wrappers.filter(({ isNeeded }) => isNeeded));
@@ -47,7 +70,6 @@ export async function withVerifiedWrappers<Run extends RunWithWrappers>(
   if (hasFailed(run) && needed.length > kept.length) trials.push(wrappers.filter(({ isNeeded }) => isNeeded));
 
   const agrees = (other: Run): boolean => hasFailed(other) === hasFailed(run);
-  let isConfirmed = true;
   for (const demoted of trials) {
     const sources = [...needless, ...sourcesOf(demoted)];
     const withOriginals = (): Promise<Run> => runWith({ sources, passes: "originals" });
@@ -57,20 +79,22 @@ export async function withVerifiedWrappers<Run extends RunWithWrappers>(
       // The verdict may need the callbacks to run as their callers. Nothing can fail an original at the end of a run, so an
       // interrupted one would also leave its transaction open in a database that all runs share.
       const first = await control();
-      if (!agrees(first) || first.interruptedFake) {
-        isConfirmed = false;
+      if (first.interruptedFake) continue;
+      if (!agrees(first)) {
+        // Without the callbacks' requests, the faults strike elsewhere. That must not blame a test for comparing a wrapper.
+        const isSuspect = hasFailed(run) && comparesCallbacks && demoted.some((use) => use.isComparable);
+        if (isSuspect) return replacing(run, await withOriginals(), demoted);
         continue;
       }
     }
     if (agrees(await withOriginals())) continue;
     // The two variants alternate, because state that survives a run, such as the call count of a mock, could also change
     // the verdict of a repetition.
-    isConfirmed = false;
     if (!agrees(await control())) continue;
     const unwrapped = await withOriginals();
     if (!agrees(unwrapped)) return replacing(run, unwrapped, demoted);
   }
-  return hasFailed(run) || isConfirmed ? run : withWarnings(run, body);
+  return undefined;
 }
 
 /** Adds the warnings of a run to the one that replaces it, in which the `demoted` callbacks have run in the fake. */
@@ -98,24 +122,15 @@ const comparedIn = (body: object): Set<string> =>
     ),
   );
 
-/** Warns about each wrapper that the body may have compared, in a run whose pass no repetition has confirmed. */
-function withWarnings<Run extends RunWithWrappers>(run: Run, body: object): Run {
-  if (run.wrappers.length === 0) return run;
-  const source = sourceOf(body as Method);
-  // A name that is called, quoted or used as a key is not compared.
-  const operands = new Set(source.match(/(?<![\w$"'`])[\w$]+(?=\s*[),;\]}]|\s*[=!]==)/g));
-  const compared = comparedIn(body);
-  const looksForMember = /\.(toContain|includes|indexOf|has)\([A-Za-z_$][\w$]*\)/.test(source);
-  const isSuspect = ({ name, wasCalled, isKept, mayBeHandler }: WrapperUse): boolean => {
-    if (wasCalled && !isKept) return compared.has(name);
-    // A helper or an alias can compare any handler that has a name. A factory can return one that has none.
-    return name === "" ? mayBeHandler && looksForMember : mayBeHandler || operands.has(name);
-  };
-  const warnings = run.wrappers
-    .filter(isSuspect)
-    .map(
-      ({ name, method }) =>
-        `${method}(...) got a wrapper of ${name === "" ? "its callback" : `the callback ${name}`}. If the fake stores it in a variable of the test, a comparison with ${name || "that callback"} may pass wrongly. Read stored callbacks through the object that external(...) returns.`,
-    );
+/** Warns about the wrappers that the test may see, although no repetition has checked their effect. */
+function withWarnings<Run extends RunWithWrappers>(run: Run): Run {
+  const warnings = run.wrappers.flatMap(({ name, method, outlivesRun, isLost }) => {
+    if (!outlivesRun && !isLost) return [];
+    const wrapper = `a wrapper of ${name === "" ? "its callback" : `the callback ${name}`}`;
+    const problem = outlivesRun
+      ? `${method}(...) has left ${wrapper} in a variable of the test, so a comparison after the run can be wrong`
+      : `${method}(...) got ${wrapper}, and bokisim could not find where the fake stores it, so a comparison can be wrong`;
+    return `${problem}. Read stored callbacks through the object that external(...) returns.`;
+  });
   return { ...run, wrapperWarnings: [...new Set(warnings)] };
 }

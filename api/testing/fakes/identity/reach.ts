@@ -1,0 +1,186 @@
+/**
+ * Finds the places in which some code can reach given functions. A closure can see its whole module and every library, so the
+ * scan follows only the variables and the methods that the code names.
+ */
+
+import { EventEmitter } from "node:events";
+import { types } from "node:util";
+import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
+import { isFunction, isObject, type Method } from "../shapes.ts";
+import { internalsOf, lacksInspector } from "./internals.ts";
+import { declaredIn, implementationOf, namesIn, operandsIn, sourceOf } from "./method-source.ts";
+
+export interface Reach {
+  /** The objects and collections that contain a target, and in which it can be replaced. */
+  readonly holders: Set<object>;
+  /** The targets in variables, private fields and frozen objects, in which they cannot be replaced. */
+  readonly fixed: Set<Method>;
+  /** All targets that were found. */
+  readonly found: Set<Method>;
+  /** The names of the closures' variables that the code uses. */
+  readonly variables: Set<string>;
+  /** Whether the scan has followed every reference. */
+  isComplete: boolean;
+  /** One unit takes about as long as visiting a small object. */
+  work: number;
+}
+
+interface Step {
+  /** The number of elements, if the step visits a collection. */
+  readonly size: number;
+  run(): void;
+}
+
+/** The nearest places come first, so this limit only cuts off the depths of a library or of a large table. */
+const WORK_MAX = 20_000;
+const WORK_OF_INSPECTION = 300;
+const CHARACTERS_PER_WORK = 20;
+
+function sizeOf(value: object): number {
+  if (types.isMap(value) || types.isSet(value)) return value.size;
+  return !types.isProxy(value) && Array.isArray(value) ? value.length : 0;
+}
+
+/** A variable that has no value yet throws when it is read. */
+function memberOf(holder: object, key: PropertyKey): PropertyDescriptor | undefined {
+  try {
+    return Reflect.getOwnPropertyDescriptor(holder, key);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Scans from `roots`, but never enters an object for which `isClosed` holds. It reads the closure of a getter instead of calling it. */
+export function reachOf(
+  roots: unknown[],
+  targets: ReadonlySet<Method>,
+  isClosed: (value: object) => boolean,
+  budget = Infinity,
+): Reach {
+  const reach: Reach = {
+    holders: new Set(),
+    fixed: new Set(),
+    found: new Set(),
+    variables: new Set(),
+    isComplete: false,
+    work: 0,
+  };
+  /** The steps that the current one has found. */
+  let next: Step[] = [];
+  const seen = new Set<unknown>([globalThis]);
+  const opened = new Set<Method>();
+  const names = new Set<string>();
+  /** The functions in properties that no code has named so far. */
+  const unnamed = new Map<PropertyKey, Set<Method>>();
+
+  /** `holder` is undefined if the reference cannot be changed. */
+  function meet(value: unknown, holder?: object): void {
+    reach.work++;
+    if (isFunction(value) && targets.has(value)) {
+      reach.found.add(value);
+      if (holder === undefined) reach.fixed.add(value);
+      else reach.holders.add(holder);
+    } else if (isObject(value) && !seen.has(value) && !isClosed(value)) {
+      seen.add(value);
+      const size = sizeOf(value);
+      if (size < WORK_MAX) next.push({ size, run: () => visit(value) });
+    }
+  }
+
+  function follow(value: unknown): void {
+    if (!isFunction(value) || targets.has(value) || opened.has(value) || isClosed(value)) return;
+    opened.add(value);
+    next.push({ size: 1, run: () => open(value) });
+  }
+
+  function inspect(value: object): ReturnType<typeof internalsOf>["scopes"] {
+    reach.work += WORK_OF_INSPECTION;
+    const { scopes, others } = internalsOf(value);
+    for (const each of others) {
+      meet(each);
+      follow(each);
+    }
+    return scopes;
+  }
+
+  function open(code: Method): void {
+    if (!types.isProxy(code) && Object.hasOwn(code, "getMockImplementation")) {
+      meet((code as { mock?: { calls?: unknown } }).mock?.calls);
+      follow(implementationOf(code));
+      return;
+    }
+    const source = sourceOf(code);
+    if (source.includes("[native code]") && !types.isProxy(code) && !/^bound /.test(code.name)) return;
+    const scopes = inspect(code);
+    const [operands, declared] = [operandsIn(source), declaredIn(source)];
+    reach.work += source.length / CHARACTERS_PER_WORK;
+    for (const name of namesIn(source)) {
+      if (!names.has(name)) unnamed.get(name)?.forEach(follow);
+      names.add(name);
+      const scope = scopes.find(({ object }) => name in object);
+      const member = scope && memberOf(scope.object, name);
+      // Users' own globals are enumerable, as are the timers, which lead into the simulator.
+      if (scope?.description === "Global" && (!member?.enumerable || isFunction(member.value))) continue;
+      if (member === undefined) continue;
+      if (!declared.has(name)) reach.variables.add(name);
+      // Code that only calls a function cannot tell it from its wrapper.
+      if (operands.has(name) || !targets.has(member.value)) meet(member.value);
+      follow(member.value);
+    }
+  }
+
+  function visit(value: object): void {
+    if (types.isProxy(value)) return void inspect(value);
+    if (ArrayBuffer.isView(value) || types.isPromise(value)) return;
+    const collection = Object.isExtensible(value) ? value : undefined;
+    if (types.isMap(value) || types.isSet(value))
+      (types.isMap(value) ? Map : Set).prototype.forEach.call(value, (each: unknown, key: unknown) => {
+        meet(each, collection);
+        meet(key, collection);
+      });
+    if (types.isWeakMap(value) || types.isWeakSet(value))
+      for (const target of targets) if (value.has(target)) meet(target, collection);
+    const isModule = types.isModuleNamespaceObject(value);
+    for (const key of Reflect.ownKeys(value)) {
+      const member = memberOf(value, key) ?? {};
+      meet(member.value, member.writable && !isModule ? value : undefined);
+      const code: unknown = member.value ?? member.get;
+      if (!isFunction(code) || key === "constructor") continue;
+      if (names.has(key as string)) follow(code);
+      else unnamed.set(key, (unnamed.get(key) ?? new Set<Method>()).add(code));
+    }
+    if (!isFunction(value) && !Object.hasOwn(value, "constructor") && hasHiddenState(value)) inspect(value);
+    const prototype = Reflect.getPrototypeOf(value);
+    const type = prototype && memberOf(prototype, "constructor")?.value;
+    // The methods of the platform keep nothing in closures.
+    if (
+      !isFunction(type) ||
+      (type !== (EventEmitter as unknown) && !sourceOf(type).includes("[native code]"))
+    )
+      meet(prototype);
+  }
+
+  for (const root of roots) {
+    follow(root);
+    meet(root);
+  }
+  let workMax = Math.min(WORK_MAX, budget);
+  // A step's level grows with the branching on its path, so a chain of helpers comes before a table or a library.
+  const levels: Step[][] = [];
+  for (let level = 0; reach.work < workMax; ) {
+    for (const step of next)
+      (levels[level + Math.ceil(Math.log2(next.length + step.size))] ??= []).push(step);
+    next = [];
+    level = levels.findIndex((steps) => steps?.length > 0);
+    if (level < 0) return { ...reach, isComplete: !lacksInspector() };
+    try {
+      levels[level]!.pop()!.run();
+    } catch {
+      // An exotic object, such as one whose prototype is a proxy, must not fail the test.
+    }
+    // A further place of a target is rarely much deeper than its first.
+    if (targets.size > 0 && reach.found.size === targets.size)
+      workMax = Math.min(workMax, 2 * reach.work + 8 * WORK_OF_INSPECTION);
+  }
+  return reach;
+}
