@@ -164,8 +164,10 @@ export class StoredWrappers {
     );
     for (const { wrapper, use } of stuck) use.outlivesRun = fixed.has(wrapper);
 
-    const lost = this.callbacks.storages.filter(
-      ({ use }) => this.wasCutOff && !use.isLocated && seemsStored(use),
+    const lost = this.callbacks.storages.filter(({ use, wrapper }) =>
+      lacksInspector()
+        ? !this.replaceable.has(wrapper)
+        : this.wasCutOff && !use.isLocated && seemsStored(use),
     );
     const { found } = this.scan(
       [this.body],
