@@ -20,7 +20,7 @@ export interface RunWithWrappers {
 
 const hasFailed = ({ outcome }: RunWithWrappers): boolean => "error" in outcome;
 
-/** What lasts for all runs of a test. */
+/** State that all runs of one test share. */
 export interface TestMemory {
   /** Set for `runOnce`, which repeats the body only if it must. */
   readonly runsOnce?: true;
