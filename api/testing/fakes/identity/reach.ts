@@ -21,7 +21,7 @@ export interface Reach {
   readonly variables: Set<string>;
   /** Whether the scan has followed every reference. */
   isComplete: boolean;
-  /** One unit takes about as long as visiting a small object. */
+  /** The scan's cost. One unit is about the time to read one property. */
   work: number;
 }
 
@@ -65,7 +65,7 @@ export function reachOf(
     isComplete: false,
     work: 0,
   };
-  /** The steps that the current one has found. */
+  /** The steps that the current step has added to the scan. */
   let next: Step[] = [];
   const seen = new Set<unknown>([globalThis]);
   const opened = new Set<Method>();
@@ -178,7 +178,7 @@ export function reachOf(
     } catch {
       // An exotic object, such as one whose prototype is a proxy, must not fail the test.
     }
-    // A further place of a target is rarely much deeper than its first.
+    // The scan ends soon after it has found every target, because other references are rarely much deeper.
     if (targets.size > 0 && reach.found.size === targets.size)
       workMax = Math.min(workMax, 2 * reach.work + 8 * WORK_OF_INSPECTION);
   }

@@ -3,7 +3,7 @@
 import { types } from "node:util";
 import { isFunction, type Method } from "../shapes.ts";
 
-/** For each wrapper, its callback. */
+/** Maps each wrapper to its original callback. */
 export type Originals = ReadonlyMap<unknown, Method>;
 
 type Keyed = Map<unknown, unknown> & Set<unknown>;
@@ -62,7 +62,7 @@ function translateKeys(holder: Keyed, originals: Originals): () => void {
 
 /** Returns the function that puts the wrappers back. Until then, code may add, remove and reorder elements. */
 export function replaceForNow(holder: object, originals: Originals): () => void {
-  // A callback can have several wrappers, and can also occur as it is.
+  // One holder can contain several wrappers of a callback, and also the original.
   const previous = new Map<unknown, unknown[]>();
   changeValues(holder, (value) => {
     const shown = originals.get(value) ?? value;
@@ -76,7 +76,7 @@ export function replaceForNow(holder: object, originals: Originals): () => void 
   };
 }
 
-/** Call it only when no loop over the holder is in progress. */
+/** Replaces the wrappers permanently. This reinserts keys, so no loop over the holder may be in progress. */
 export function replaceForGood(holder: object, originals: Originals): void {
   const shown = (value: unknown): unknown => originals.get(value) ?? value;
   changeValues(holder, shown);

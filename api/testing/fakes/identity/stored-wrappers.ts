@@ -16,7 +16,7 @@ import type { TestMemory } from "./verdict.ts";
  */
 const BUDGETS = { once: 200_000, search: 10_000, afterOperation: 4_000 } as const;
 
-/** The body may still have a list that the fake has replaced. */
+/** The number of holders that stay tracked after a fake has dropped them, because the body may still refer to them. */
 const DROPPED_MAX = 20;
 
 export class StoredWrappers {
@@ -27,10 +27,10 @@ export class StoredWrappers {
   private readonly callbacks: Callbacks;
   readonly isClosed: (value: object) => boolean;
   private holders = new Set<object>();
-  /** The wrappers that a scan has found, and only in holders. */
+  /** The wrappers that scans have found only in writable places. */
   private readonly replaceable = new Set<Method>();
   private readonly originals = new Map<Method, Method>();
-  /** Undefined while the wrappers are in place. */
+  /** The functions that put the wrappers back. It is undefined while the wrappers are in place. */
   private undo: (() => void)[] | undefined;
   private isBodyRunning = false;
   private body: object | undefined;
@@ -110,7 +110,7 @@ export class StoredWrappers {
     }
   }
 
-  /** Call it before a fake gets a wrapper again. The body may have copied a list while that had the original in its place. */
+  /** Puts a wrapper back into lists that the body copied while they held the original, before a fake compares it. */
   reclaim(wrapper: Method): void {
     const storage =
       this.replaceable.has(wrapper) && this.callbacks.storages.find((each) => each.wrapper === wrapper);
@@ -124,7 +124,7 @@ export class StoredWrappers {
     }
   }
 
-  /** Call it when a method that has got a callback ends. Earlier scans of a search may have been spent on a large table. */
+  /** Refills the scan budget after a method has received a callback, because a large table may have used it up. */
   noteEnded(): void {
     if (!this.test.runsOnce) this.budget = Math.max(this.budget, BUDGETS.afterOperation);
   }

@@ -77,7 +77,7 @@ const CONTAINERS = {
   ],
 };
 
-/** Nothing can replace a wrapper in these. */
+/** The containers in which bokisim cannot replace a wrapper. */
 const FIXED = {
   variable: [() => ({}), "current = h", "current = current === h ? undefined : current", "current === h"],
   private: [() => new Registry(), "s.latest = h", "s.latest === h && (s.latest = 0)", "s.latest === h"],
