@@ -19,7 +19,7 @@ import {
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { Passer } from "./identity/callbacks.ts";
-import { mayWait, sourceOf, variablesAssigned } from "./identity/method-source.ts";
+import { type Handling, handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
 import { reachOf } from "./identity/reach.ts";
 import { type InContext, ONE_WAY_NANOS, type Services } from "./services.ts";
 import { isAsync, isClass, isConnection, isFunction, isThenable, type Method, tagOf } from "./shapes.ts";
@@ -91,7 +91,7 @@ export class Operation implements Passer {
     const { services, callee, activation } = this;
     if (!activation.scope.admits(callee.name)) return new Promise(() => {});
     const inContext = services.callbackContext.getStore();
-    const inputs = this.sent(given, (callback) => this.passed(callback, given.indexOf(callback)));
+    const inputs = this.sent(given, (callback) => this.passed(callback, given));
     const call = (): unknown => this.verified(services.runningCall.run(this, () => callee.call(inputs)));
     const begin = (): void =>
       services.track(async () => {
@@ -215,26 +215,25 @@ export class Operation implements Passer {
     return detachedCopy(value, () => {}, replace);
   }
 
-  /** `index` is -1 unless the callback is an argument of its own. */
-  private passed(callback: Method, index: number): Method {
+  private passed(callback: Method, given: unknown[]): Method {
     const { callbacks, learnt } = this.services;
     const method = this.callee.current() as Method;
     this.onlyStores ||= callbacks.prefersOriginals && !learnt.has(this.waits) && !mayWait(method);
+    const handling = handlingOf(method, given, callback);
     const isShared =
-      callbacks.sharesOriginals && !callbacks.isWrapped(callback) && this.assignsOutside(method, index);
+      callbacks.sharesOriginals && !callbacks.isWrapped(callback) && this.assignsOutside(handling);
     const passed =
       this.onlyStores || isShared
         ? callbacks.forStoring(callback, this)
-        : callbacks.forCalling(callback, this, method);
+        : callbacks.forCalling(callback, this, method, handling);
     this.hasCallback = true;
     this.services.stored.reclaim(passed);
     if (passed === callback || callbacks.isBypassed(callback)) this.activation.relays.add(this.relay);
     return passed;
   }
 
-  /** Whether a method assigns an argument to a variable outside its fake, in which nothing could replace a wrapper. */
-  private assignsOutside(method: Method, index: number): boolean {
-    const assigned = variablesAssigned(method, index);
+  /** Whether a method assigns a callback to a variable outside its fake, in which nothing could replace a wrapper. */
+  private assignsOutside({ variables: assigned }: Handling): boolean {
     if (assigned.length === 0) return false;
     const { variables } = reachOf([this.callee.create], new Set(), this.services.stored.isClosed);
     return assigned.some((name) => variables.has(name));

@@ -6,7 +6,7 @@
 import type { Activation } from "../../../../models/async/activation.ts";
 import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
 import { isCollection, isFunction, isObject, type Method, viewOf } from "../shapes.ts";
-import { callsAndKeeps, callsParameter, sourceOf } from "./method-source.ts";
+import { callsParameter, type Handling, sourceOf } from "./method-source.ts";
 
 /** The operation that passes a callback. */
 export interface Passer {
@@ -49,8 +49,7 @@ export interface WrapperUse {
   outlivesRun: boolean;
 }
 
-export const seemsStored = (use: WrapperUse): boolean => !use.wasCalled || use.isKept;
-export const mayBeStored = (use: WrapperUse): boolean => seemsStored(use) || use.mayBeKept;
+export const mayBeStored = (use: WrapperUse): boolean => !use.wasCalled || use.isKept || use.mayBeKept;
 
 /** The callbacks that run in the fake, instead of as their caller. */
 export interface Bypass {
@@ -90,6 +89,8 @@ export class Callbacks {
   sawWrapper = false;
   /** After the run, the wrappers whose callbacks have taken their places. */
   retired: ReadonlySet<Method> = new Set();
+  /** For each callback of the test, the run that has first wrapped it. */
+  firstRuns: WeakMap<Method, Callbacks> = new WeakMap();
   private readonly given = new WeakSet<Method>();
   private readonly byCallback = new Map<unknown, Entry[]>();
   private readonly byWrapper = new Map<unknown, Entry>();
@@ -133,7 +134,7 @@ export class Callbacks {
   }
 
   /** Returns what a method gets if it may wait for the callback. */
-  forCalling(callback: Method, call: Passer, method: Method): Method {
+  forCalling(callback: Method, call: Passer, method: Method, { calls, keeps }: Handling): Method {
     const { service } = call.callee;
     this.given.add(callback);
     if (this.bypass.passes === "originals" && this.isBypassed(callback)) return callback;
@@ -143,14 +144,16 @@ export class Callbacks {
     const entries = this.entriesOf(callback, service);
     const entry =
       entries.find((each) => ownerOf(each) === call.activation) ??
-      entries.find(({ calls }) => !calls.some(({ isOpen }) => isOpen)) ??
+      entries.find((each) => !each.calls.some(({ isOpen }) => isOpen)) ??
       this.add(callback, call);
     entry.roots.add(method).add(call.callee.owner());
-    entry.isOnlyCalled &&= callsParameter(method) && !callsAndKeeps(method);
-    entry.use.isKept ||= callsAndKeeps(method);
-    // A helper may store the callback. But an anonymous one is nearly always the body of a transaction, to
-    // which the test has no reference.
-    entry.use.mayBeKept ||= callback.name !== "" && !callsParameter(method);
+    entry.isOnlyCalled &&= calls && !keeps;
+    entry.use.isKept ||= calls && keeps;
+    // A helper may store the callback. But an anonymous one that is new in each run is nearly always the body of a
+    // transaction, to which the test has no reference.
+    entry.use.mayBeKept ||=
+      !calls && (callback.name !== "" || (this.firstRuns.get(callback) ?? this) !== this);
+    if (!this.firstRuns.has(callback)) this.firstRuns.set(callback, this);
     entry.calls = [...entry.calls.filter(({ isOpen }) => isOpen), call];
     return entry.wrapper;
   }

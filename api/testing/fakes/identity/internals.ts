@@ -1,6 +1,7 @@
 /**
  * Reads the references that JavaScript hides: a closure's variables, private fields and the target of a proxy or a bound function.
- * It uses an inspector session inside this thread, which opens no port and does not enable the debugger.
+ * It uses an inspector session inside this thread, which opens no port and does not enable the debugger. Without the debugger,
+ * it can change a private field but not a variable.
  */
 
 import type { Runtime, Session } from "node:inspector";
@@ -10,7 +11,8 @@ import { runInThisContext } from "node:vm";
 export interface Internals {
   /** Copies of a function's scopes, innermost first. */
   readonly scopes: readonly { readonly description: string; readonly object: object }[];
-  readonly others: readonly unknown[];
+  /** The private fields and the internal slots, each with its name. */
+  readonly others: readonly (readonly [string, unknown])[];
 }
 
 const NONE: Internals = { scopes: [], others: [] };
@@ -28,21 +30,26 @@ function post<Reply>(session: Session, method: string, parameters: object): Repl
   return reply as Reply;
 }
 
-function connect(): NonNullable<typeof connection> | null {
+/** Evaluates an expression, in which the box is `bokisimBox`. */
+function evaluate(session: Session, parameters: Runtime.EvaluateParameterType): Runtime.EvaluateReturnType {
   // Jest gives each test file its own global object, but the inspector evaluates in the main one.
   const main = runInThisContext("globalThis");
+  main.bokisimBox = box;
+  try {
+    return post(session, "Runtime.evaluate", parameters);
+  } finally {
+    delete main.bokisimBox;
+  }
+}
+
+function connect(): NonNullable<typeof connection> | null {
   try {
     // A static import would fail if Node.js is built without the inspector.
     const session: Session = new (createRequire(process.execPath)("node:inspector").Session)();
     session.connect();
-    main.bokisimBox = box;
-    const expression = "bokisimBox";
-    const { result } = post<Runtime.EvaluateReturnType>(session, "Runtime.evaluate", { expression });
-    return { session, boxId: result.objectId! };
+    return { session, boxId: evaluate(session, { expression: "bokisimBox" }).result.objectId! };
   } catch {
     return null;
-  } finally {
-    delete main.bokisimBox;
   }
 }
 
@@ -75,7 +82,19 @@ export function internalsOf(value: object): Internals {
     [scopes, ...others].map((each) => (each?.value?.objectId ? { objectId: each.value.objectId } : {})),
   );
   post(session, "Runtime.releaseObjectGroup", { objectGroup });
-  const internals = box.value as Internals;
+  const read = box.value as Pick<Internals, "scopes"> & { readonly others: unknown[] };
   box.value = undefined;
-  return internals;
+  return { scopes: read.scopes, others: others.map(({ name }, i) => [name, read.others[i]]) };
+}
+
+/** Assigns a value to a private field, such as `#handler`. It has no effect if a class and its base class both declare the name. */
+export function setPrivateField(owner: object, name: string, value: unknown): void {
+  box.value = [owner, value];
+  // Only the REPL mode lets code outside a class use its private fields.
+  const parameters = {
+    expression: `void (bokisimBox.value[0].${name} = bokisimBox.value[1])`,
+    replMode: true,
+  };
+  evaluate(connection!.session, parameters);
+  box.value = undefined;
 }

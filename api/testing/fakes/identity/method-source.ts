@@ -3,7 +3,7 @@
  * only the original can be compared, so the choice between them must be made before the method runs.
  */
 
-import { isFunction, type Method } from "../shapes.ts";
+import { isFunction, isObject, type Method } from "../shapes.ts";
 
 export const sourceOf = (code: Method): string => Function.prototype.toString.call(code);
 
@@ -41,38 +41,52 @@ export const operandsIn = (source: string): Set<string> =>
 export const declaredIn = (source: string): Set<string> =>
   namesIn(String(source.match(/\b(let|var)\s[^;]*/g) ?? ""));
 
-function piecesOf(method: Method): { readonly parameters: string[]; readonly body: string } {
+function piecesOf(method: Method): { readonly parameters: string; readonly body: string } {
   const [, parameters = "", body = ""] =
     /^(?:[^(]*\(|async )?([^)]*?)(?:\)|=>)(.*)/s.exec(sourceOf(implementationOf(method))) ?? [];
-  return { parameters: [...namesIn(parameters)], body };
+  return { parameters, body };
 }
 
-/** Returns, for each parameter that a method visibly calls, whether the method also uses it in another way. */
-function calledParameters(method: Method): boolean[] {
-  const { parameters, body } = piecesOf(method);
-  const called = new Set(body.match(/(?<![\w$.])[\w$]+(?=(\?\.)?\()/g));
-  const operands = operandsIn(body);
-  return parameters.filter((name) => called.has(name)).map((name) => operands.has(name));
-}
-
-/** Returns the variables to which a method assigns its parameter at `index`, if that is a plain name. */
-export function variablesAssigned(method: Method, index: number): string[] {
-  const source = sourceOf(implementationOf(method));
-  const parameter = /^(?:[^(]*\(|async )?([\w$,\s]*?)\s*(?:\)|=>)/
-    .exec(source)?.[1]
-    ?.split(/\s*,\s*/)
-    [index]?.trim();
-  return [
-    ...source.matchAll(
-      /(?<![\w$.#]|\b(?:const|let|var) )([\w$]+) ?(?:\?\?|\|\|)?= ?([\w$]+)\s*(?=[;,)}]|$)/g,
-    ),
-  ]
-    .filter(([, , value]) => value === parameter)
-    .map(([, variable]) => variable!);
-}
+const calledIn = (source: string): Set<string> => new Set(source.match(/(?<![\w$.])[\w$]+(?=(\?\.)?\()/g));
 
 /** Whether a method visibly calls one of its parameters, or a field that it takes out of one. */
-export const callsParameter = (method: Method): boolean => calledParameters(method).length > 0;
+export function callsParameter(method: Method): boolean {
+  const { parameters, body } = piecesOf(method);
+  const called = calledIn(body);
+  return [...namesIn(parameters)].some((name) => called.has(name));
+}
 
-/** Whether a method visibly calls a parameter, and also stores it or passes it on. */
-export const callsAndKeeps = (method: Method): boolean => calledParameters(method).includes(true);
+/** Returns the name under which a method receives a callback: a parameter, or a field that it takes out of one. */
+function nameOf(callback: Method, given: readonly unknown[], parameters: string): string | undefined {
+  if (given.includes(callback)) {
+    const flat = parameters.replace(/\{[^}]*\}|\[[^\]]*\]/g, "");
+    return /^\s*([\w$]+)/.exec(flat.split(",")[given.indexOf(callback)] ?? "")?.[1];
+  }
+  const field = [...parameters.matchAll(/(?<=\{[^}]*)([\w$]+)(?:: ?([\w$]+))?/g)].find(([, key]) =>
+    given.some((each) => isObject(each) && Reflect.getOwnPropertyDescriptor(each, key!)?.value === callback),
+  );
+  return field?.[2] ?? field?.[1];
+}
+
+/** The ways in which a method visibly uses one callback. */
+export interface Handling {
+  readonly calls: boolean;
+  /** Whether the method does anything else with the callback, such as storing it or passing it on. */
+  readonly keeps: boolean;
+  /** The variables to which the method assigns the callback. */
+  readonly variables: readonly string[];
+}
+
+const ASSIGNMENT = /(?<![\w$.#]|\b(?:const|let|var) )([\w$]+) ?(?:\?\?|\|\|)?= ?([\w$]+)\s*(?=[;,)}]|$)/g;
+
+export function handlingOf(method: Method, given: readonly unknown[], callback: Method): Handling {
+  const { parameters, body } = piecesOf(method);
+  const name = nameOf(callback, given, parameters) ?? "";
+  return {
+    calls: calledIn(body).has(name),
+    keeps: operandsIn(body).has(name),
+    variables: [...body.matchAll(ASSIGNMENT)]
+      .filter(([, , value]) => value === name)
+      .map(([, each]) => each!),
+  };
+}

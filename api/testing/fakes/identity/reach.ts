@@ -13,8 +13,10 @@ import { declaredIn, implementationOf, namesIn, operandsIn, sourceOf } from "./m
 export interface Reach {
   /** The objects and collections that contain a target, and in which it can be replaced. */
   readonly holders: Set<object>;
-  /** The targets in variables, private fields and frozen objects, in which they cannot be replaced. */
+  /** The targets in variables, private fields and frozen objects, in which they cannot be replaced during a run. */
   readonly fixed: Set<Method>;
+  /** The private fields that contain a target. */
+  readonly fields: { readonly owner: object; readonly name: string; readonly target: Method }[];
   /** All targets that were found. */
   readonly found: Set<Method>;
   /** The names of the closures' variables that the code uses. */
@@ -50,16 +52,21 @@ function memberOf(holder: object, key: PropertyKey): PropertyDescriptor | undefi
   }
 }
 
-/** Scans from `roots`, but never enters an object for which `isClosed` holds. It reads the closure of a getter instead of calling it. */
+/**
+ * Scans from `roots`, but never enters an object for which `isClosed` holds. It reads the closure of a getter instead of calling
+ * it. It follows the methods with the names in `methods` even if no code names them.
+ */
 export function reachOf(
   roots: unknown[],
   targets: ReadonlySet<Method>,
   isClosed: (value: object) => boolean,
   budget = Infinity,
+  methods: readonly string[] = [],
 ): Reach {
   const reach: Reach = {
     holders: new Set(),
     fixed: new Set(),
+    fields: [],
     found: new Set(),
     variables: new Set(),
     isComplete: false,
@@ -69,7 +76,7 @@ export function reachOf(
   let next: Step[] = [];
   const seen = new Set<unknown>([globalThis]);
   const opened = new Set<Method>();
-  const names = new Set<string>();
+  const names = new Set(methods);
   /** The functions in properties that no code has named so far. */
   const unnamed = new Map<PropertyKey, Set<Method>>();
 
@@ -96,7 +103,9 @@ export function reachOf(
   function inspect(value: object): ReturnType<typeof internalsOf>["scopes"] {
     reach.work += WORK_OF_INSPECTION;
     const { scopes, others } = internalsOf(value);
-    for (const each of others) {
+    for (const [name, each] of others) {
+      if (name.startsWith("#") && isFunction(each) && targets.has(each))
+        reach.fields.push({ owner: value, name, target: each });
       meet(each);
       follow(each);
     }

@@ -4,8 +4,8 @@
  */
 
 import { type Method, tagOf } from "../shapes.ts";
-import { type Callbacks, type Storage, seemsStored } from "./callbacks.ts";
-import { lacksInspector } from "./internals.ts";
+import { type Callbacks, mayBeStored, type Storage } from "./callbacks.ts";
+import { lacksInspector, setPrivateField } from "./internals.ts";
 import { type Reach, reachOf } from "./reach.ts";
 import { replaceForGood, replaceForNow } from "./replace.ts";
 import type { TestMemory } from "./verdict.ts";
@@ -27,6 +27,7 @@ export class StoredWrappers {
   private readonly callbacks: Callbacks;
   readonly isClosed: (value: object) => boolean;
   private holders = new Set<object>();
+  private fields: Reach["fields"] = [];
   /** The wrappers that scans have found only in writable places. */
   private readonly replaceable = new Set<Method>();
   private readonly originals = new Map<Method, Method>();
@@ -57,6 +58,7 @@ export class StoredWrappers {
   begin(body: object, test: TestMemory): void {
     this.body = body;
     this.test = test;
+    this.callbacks.firstRuns = test.firstRuns ??= new WeakMap();
     this.budget = test.runsOnce ? BUDGETS.once : BUDGETS.search;
   }
 
@@ -131,11 +133,26 @@ export class StoredWrappers {
 
   /** Leaves the originals in place for the assertions that follow the run. */
   end(): void {
-    if (this.test.runsOnce) this.noteRemaining();
-    else
-      this.locate(this.callbacks.storages.filter((each) => seemsStored(each.use) || this.mayCompare(each)));
+    const { runsOnce } = this.test;
+    if (runsOnce) this.budget = BUDGETS.once;
+    const stuck = this.locate(
+      this.callbacks.storages.filter((each) => mayBeStored(each.use) || this.mayCompare(each)),
+    );
+    const remaining = this.replaceInFields(stuck);
+    if (runsOnce) this.noteRemaining(remaining);
     for (const holder of this.changeable) replaceForGood(holder, this.originals);
     this.callbacks.retired = this.replaceable;
+  }
+
+  /** Returns the wrappers that are still stuck. Writing a private field is too slow to do at each turn of the body. */
+  private replaceInFields(stuck: Storage[]): Storage[] {
+    if (stuck.length === 0 || this.fields.length === 0) return stuck;
+    for (const { owner, name, target } of this.fields)
+      setPrivateField(owner, name, this.originals.get(target));
+    this.budget = Math.max(this.budget, BUDGETS.search);
+    const { fixed } = this.scanFakes(stuck);
+    for (const { wrapper } of stuck) if (!fixed.has(wrapper)) this.replaceable.add(wrapper);
+    return stuck.filter(({ wrapper }) => fixed.has(wrapper));
   }
 
   /** Spares a search the work for the callbacks to which its body has no reference, such as those of transactions. */
@@ -154,20 +171,17 @@ export class StoredWrappers {
   }
 
   /** Marks the wrappers that a test may still see. Only `runOnce` needs this, because it avoids repeating its body. */
-  private noteRemaining(): void {
-    this.budget = BUDGETS.once;
-    const stuck = this.locate(this.callbacks.storages);
-    // The variables that `create` can see were declared outside the fake.
+  private noteRemaining(stuck: Storage[]): void {
+    // The variables that `create` can see were declared outside the fake. It may also return a fake that already exists.
     const { fixed } = this.scan(
       stuck.map(({ create }) => create),
       stuck.map(({ wrapper }) => wrapper),
+      stuck.flatMap(({ use }) => use.method.split(".").slice(-1)),
     );
     for (const { wrapper, use } of stuck) use.outlivesRun = fixed.has(wrapper);
 
     const lost = this.callbacks.storages.filter(({ use, wrapper }) =>
-      lacksInspector()
-        ? !this.replaceable.has(wrapper)
-        : this.wasCutOff && !use.isLocated && seemsStored(use),
+      lacksInspector() ? !this.replaceable.has(wrapper) : this.wasCutOff && !use.isLocated,
     );
     const { found } = this.scan(
       [this.body],
@@ -185,10 +199,8 @@ export class StoredWrappers {
       this.hasSkipped = true;
       return [];
     }
-    const { holders, found, fixed, isComplete } = this.scan(
-      storages.flatMap(({ roots }) => [...roots]),
-      storages.map(({ wrapper }) => wrapper),
-    );
+    const { holders, fields, found, fixed, isComplete } = this.scanFakes(storages);
+    this.fields = fields;
     this.wasCutOff ||= !isComplete;
     const wasMissed = this.hasSkipped && [...holders].some((holder) => !this.holders.has(holder));
     const dropped = [...this.holders].filter((holder) => !holders.has(holder));
@@ -209,8 +221,16 @@ export class StoredWrappers {
     return stuck;
   }
 
-  private scan(roots: unknown[], targets: Method[]): Reach {
-    const reach = reachOf(targets.length > 0 ? roots : [], new Set(targets), this.isClosed, this.budget);
+  private scanFakes(storages: Storage[]): Reach {
+    return this.scan(
+      storages.flatMap(({ roots }) => [...roots]),
+      storages.map(({ wrapper }) => wrapper),
+    );
+  }
+
+  private scan(roots: unknown[], targets: Method[], methods: string[] = []): Reach {
+    const { isClosed, budget } = this;
+    const reach = reachOf(targets.length > 0 ? roots : [], new Set(targets), isClosed, budget, methods);
     this.budget -= reach.work;
     return reach;
   }

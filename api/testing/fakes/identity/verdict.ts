@@ -2,7 +2,7 @@
 
 import type { Outcome } from "../../../../models/system/operations/trace.ts";
 import type { Method } from "../shapes.ts";
-import { type Bypass, mayBeStored, NO_BYPASS, type WrapperUse } from "./callbacks.ts";
+import { type Bypass, type Callbacks, mayBeStored, NO_BYPASS, type WrapperUse } from "./callbacks.ts";
 import { sourceOf } from "./method-source.ts";
 
 export interface RunWithWrappers {
@@ -28,6 +28,8 @@ export interface TestMemory {
   comparesCallbacks?: true;
   /** For the source text of each callback, whether the body can reach that callback. */
   isKnownToBody?: Map<string, boolean>;
+  /** See `Callbacks.firstRuns`. */
+  firstRuns?: Callbacks["firstRuns"];
 }
 
 /** Makes a run. If the identity of its wrappers has decided its verdict, returns a run with the original callbacks instead. */

@@ -439,16 +439,52 @@ describe("a stored callback", () => {
     });
   });
 
-  test("causes a warning if it is stored too deep to be found", async () => {
+  test.each([
+    ["is only stored", handler, (each) => each],
+    ["is also called", handler, (each) => each()],
+    ["has no name", [async () => {}][0], (each) => each()],
+  ])("causes a warning if it is too deep to be found, and %s", async (_, callback, use) => {
     const stored = [];
-    let add = (each) => stored.push(each);
+    let add = (each) => stored.push(each) && use(each);
     for (let i = 0; i < 100; i++) {
       const inner = add;
       add = (each) => inner(each);
     }
     const bus = external("bus", () => ({ on: async (each) => add(each) }));
-    await runOnce({ f: () => bus.on(handler) }, (cluster) => tolerant(cluster).then(() => [handler]));
+    await runOnce({ f: () => bus.on(callback) }, (cluster) => tolerant(cluster).then(() => [callback]));
     expect(warnings()).toEqual([expect.stringContaining("could not find where the fake stores it")]);
+  });
+
+  describe("in a private field", () => {
+    class Base {
+      #handler: unknown;
+      async on(each) {
+        await each();
+        this.#handler = each;
+      }
+      has(each) {
+        return this.#handler === each;
+      }
+    }
+
+    test("is the original after the run, also for a method of the stand-in", async () => {
+      const fake = new Base();
+      const bus = external("bus", () => fake);
+      await runOnce({ f: () => bus.on(handler) }, tolerant);
+      expect([fake.has(handler), bus.has(handler), warnings()]).toEqual([true, true, []]);
+    });
+
+    test("causes a warning if a subclass declares a field of the same name", async () => {
+      class Derived extends Base {
+        #handler = 1;
+        own = () => this.#handler;
+      }
+      const fake = new Derived();
+      const bus = external("bus", () => fake);
+      await runOnce({ f: () => bus.on(handler) }, tolerant);
+      expect([fake.own(), bus.has(handler)]).toEqual([1, true]);
+      expect(warnings()).toEqual([expect.stringContaining("has left a wrapper")]);
+    });
   });
 
   test("can be removed from a list that the body has copied", async () => {

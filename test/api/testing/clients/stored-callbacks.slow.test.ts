@@ -63,6 +63,7 @@ const CONTAINERS = {
   weak: [() => new WeakSet(), "s.add(h)", "s.delete(h)", "s.has(h)"],
   recorder: [() => vi.fn(), "s(h)", "s.mockClear()", "s.mock.calls.some(([each]) => each === h)"],
   hidden: [() => new Registry(), "s.put(h)", "s.drop(h)", "s.holds(h)"],
+  private: [() => new Registry(), "s.latest = h", "s.latest === h && (s.latest = 0)", "s.latest === h"],
   closure: [
     closureStore,
     "s.write([...s.read(), h])",
@@ -80,7 +81,7 @@ const CONTAINERS = {
 /** The containers in which bokisim cannot replace a wrapper. */
 const FIXED = {
   variable: [() => ({}), "current = h", "current = current === h ? undefined : current", "current === h"],
-  private: [() => new Registry(), "s.latest = h", "s.latest === h && (s.latest = 0)", "s.latest === h"],
+  setter: [closureStore, "s.write(h)", "s.read() === h && s.write(0)", "s.read() === h"],
   frozen: [
     () => ({ all: [] }),
     "s.all = Object.freeze([...s.all, h])",
@@ -106,6 +107,8 @@ const CALLING = {
   callsLast: (p, effect) => `async function (${p}) { ${effect}; return await h?.(); }`,
   callsInMock: (p, effect) => `vi.fn(async (${p}) => { ${effect}; await Promise.all([h(), h()]); })`,
   helperCalls: (p, effect) => `async (${p}) => { await Reflect.apply(h, undefined, []); ${effect}; }`,
+  callsAnother: (p, effect) =>
+    `async (${p}, log) => { log?.(); await Promise.resolve().then(h); ${effect}; }`,
 };
 const FORMS = { ...IMMEDIATE, ...WAITING, ...CALLING };
 
@@ -132,7 +135,7 @@ const programs = fc.record({
   on: keyOf(FORMS),
   off: keyOf({ ...IMMEDIATE, ...WAITING }),
   callback: keyOf(CALLBACKS),
-  isOption: fc.boolean(),
+  parameter: fc.constantFrom("h", "h", "{ h }", "{ id, handler: h }"),
   /** The steps of each call of the function. */
   calls: fc.array(fc.array(fc.tuple(fc.constantFrom("on", "on", "off"), fc.nat(1)), { maxLength: 3 }), {
     minLength: 1,
@@ -143,6 +146,9 @@ const programs = fc.record({
   copies: fc.boolean(),
   claim: fc.boolean(),
   isSearch: fc.boolean(),
+  /** Whether the fake of `runOnce` already exists, so that the function which returns it names none of its variables. */
+  isPrebuilt: fc.boolean(),
+  injects: fc.boolean(),
 });
 
 /** Returns the function, and a helper that tells whether the first handler is stored. */
@@ -150,7 +156,7 @@ function build(program, wrap) {
   const [container, add, remove, find] = { ...CONTAINERS, ...FIXED }[program.container];
   const caller = {};
   const handlers = [CALLBACKS[program.callback](caller), CALLBACKS[program.callback](caller)];
-  const parameter = program.isOption ? "{ h }" : "h";
+  const { parameter } = program;
   const [on, off] = [
     FORMS[program.on](parameter, `(additions++, ${add})`),
     FORMS[program.off](parameter, remove),
@@ -168,7 +174,8 @@ function build(program, wrap) {
     delay,
     vi,
   );
-  const bus = wrap(create);
+  const prebuilt = program.isPrebuilt && !program.isSearch && create();
+  const bus = wrap(prebuilt ? () => prebuilt : create);
   const isStored = {
     method: () => bus.has(handlers[0]),
     field: () => isIn(bus.field, bus.current, handlers[0]),
@@ -178,7 +185,7 @@ function build(program, wrap) {
     async f(context, call) {
       caller.context = context;
       for (const [method, i] of program.calls[call])
-        await bus[method](program.isOption ? { h: handlers[i] } : handlers[i]);
+        await bus[method](parameter === "h" ? handlers[i] : { h: handlers[i], handler: handlers[i] });
     },
     isStored,
     additions,
@@ -237,6 +244,7 @@ test("a comparison after runOnce is right, and the body has run once", () =>
       const { f, isStored, warn, bus } = simulated(program);
       let runs = 0;
       await runOnce({ f }, async (cluster) => {
+        if (program.injects) cluster.inject({ outage: "bus", at: "1000s", for: "1s" });
         for (const i of program.calls.keys()) {
           await cluster.call("f", i);
           if (program.copies) await bus.copy();
@@ -252,10 +260,24 @@ test("a comparison after runOnce is right, and the body has run once", () =>
     sampling,
   ));
 
+test("a comparison after a search is right", () =>
+  fc.assert(
+    fc.asyncProperty(programs, async (program) => {
+      const expected = await isStoredWithoutSimulation(program);
+      const { f, isStored } = simulated({ ...program, isSearch: true });
+      async function body(cluster) {
+        for (const i of program.calls.keys()) await cluster.call("f", i);
+      }
+      await checkEveryFault({ f }, body, { faults: [], runs: 2 });
+      expect(isStored()).toBe(expected);
+    }),
+    sampling,
+  ));
+
 test("under faults, a callback is found by its identity whenever the fake has stored it", () =>
   fc.assert(
     fc.asyncProperty(programs, async (drawn) => {
-      const program = { ...drawn, calls: [[["on", 0]]] };
+      const program = { ...drawn, isSearch: true, calls: [[["on", 0]]] };
       const { f, isStored, additions, bus } = simulated(program);
       async function body(cluster) {
         // The first use creates the fake, which resets the variables.
