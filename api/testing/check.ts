@@ -3,6 +3,7 @@
 import { deploymentOf, methodOf, type TestDeployment } from "./deployment.ts";
 import { expectingAwait, reportDoubt, reportWarning } from "./doubts.ts";
 import { differenceOf, failureOf } from "./failure.ts";
+import { disableDebuggerSoon } from "./fakes/identity/breakpoints.ts";
 import { faultSpaceOf } from "./fault-space.ts";
 import { type FurtherRun, furtherRuns, interleaving, retryPairs, type TriedFault } from "./further-runs.ts";
 import { judgedByWaiting } from "./long-wait.ts";
@@ -36,9 +37,9 @@ export function runOnce<Functions extends TestFunctions, Value>(
   return expectingAwait("runOnce", options, async () => {
     expectOptions("runOnce", body, options);
     const { outcome, wrapperWarnings = [] } = await firstRun(
-      { ...deploymentOf(functions, options), runsOnce: true },
+      { ...deploymentOf(functions, options), runsOnce: true, handlers: Object.values(functions) },
       body as Body,
-    );
+    ).finally(disableDebuggerSoon);
     for (const warning of wrapperWarnings) console.warn(warning);
     return (outcome as { readonly value: Value }).value;
   });
@@ -170,6 +171,8 @@ const hasReturnedLate = ({ monitor }: Run, name: string, { message }: Error): bo
   monitor.trace!.executions.findLast(({ method }) => method === methodOf(name))?.hasReturned === true;
 
 function expectRepeatable(first: Run, second: Run): void {
+  // If only one run has given a fake the original callbacks, its trace lacks their operations.
+  if (first.wrapperWarnings?.length !== second.wrapperWarnings?.length) return;
   const difference = differenceOf(first, second, differOnlyInIds);
   if (difference !== undefined) throw new Error(`two runs of the test without faults differ:\n${difference}`);
   const inIds = differenceOf(first, second);

@@ -104,8 +104,7 @@ export function clusterOf(simulated: SimulatedCluster, scope: Scope): Cluster {
     }),
 
     inject: member("inject", (_, fault) => {
-      const { faults, services } = simulated;
-      services.callbacks.sharesOriginals = false;
+      const { faults } = simulated;
       if (fault?.outage !== undefined)
         return faults.outages.add(injectedOutage(fault, deployment.options, scope.nowNanos));
       try {

@@ -101,12 +101,8 @@ function attempt(
   const { monitor, running, callErrors, doubts, services, faults } = cluster;
   services.callbacks.bypass = bypass;
   services.callbacks.prefersOriginals = deployment.runsOnce === true;
-  // The requests of a callback can get faults only if it has a wrapper.
-  services.callbacks.sharesOriginals =
-    deployment.runsOnce === true &&
-    deployment.options.replay === undefined &&
-    !/\binject\b/.test(String(body));
-  services.stored.begin(body, deployment);
+  const followsSearch = deployment.options.replay !== undefined && !schedule.isBeforeV3;
+  services.stored.begin(body, deployment, followsSearch);
   const scope = new Scope("the test", () => streamFor(schedule.seed, "test"));
   let end: Ending;
   let omission: string | undefined;

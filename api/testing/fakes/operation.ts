@@ -19,8 +19,7 @@ import {
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import type { Passer } from "./identity/callbacks.ts";
-import { type Handling, handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
-import { reachOf } from "./identity/reach.ts";
+import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
 import { type InContext, ONE_WAY_NANOS, type Services } from "./services.ts";
 import { isAsync, isClass, isConnection, isFunction, isThenable, type Method, tagOf } from "./shapes.ts";
 
@@ -220,23 +219,14 @@ export class Operation implements Passer {
     const method = this.callee.current() as Method;
     this.onlyStores ||= callbacks.prefersOriginals && !learnt.has(this.waits) && !mayWait(method);
     const handling = handlingOf(method, given, callback);
-    const isShared =
-      callbacks.sharesOriginals && !callbacks.isWrapped(callback) && this.assignsOutside(handling);
-    const passed =
-      this.onlyStores || isShared
-        ? callbacks.forStoring(callback, this)
-        : callbacks.forCalling(callback, this, method, handling);
+    const passed = this.onlyStores
+      ? callbacks.forStoring(callback, this)
+      : callbacks.forCalling(callback, this, method, handling);
     this.hasCallback = true;
     this.services.stored.reclaim(passed);
+    this.services.stored.watch(passed, method, handling);
     if (passed === callback || callbacks.isBypassed(callback)) this.activation.relays.add(this.relay);
     return passed;
-  }
-
-  /** Whether a method assigns a callback to a variable outside its fake, in which nothing could replace a wrapper. */
-  private assignsOutside({ variables: assigned }: Handling): boolean {
-    if (assigned.length === 0) return false;
-    const { variables } = reachOf([this.callee.create], new Set(), this.services.stored.isClosed);
-    return assigned.some((name) => variables.has(name));
   }
 
   /** Lets a callback that runs in the fake use the context, by running each such operation as a callback of its own. */

@@ -102,7 +102,7 @@ export class Services {
     simulation.registerControl(RUN, () => {
       this.wakeUps.delete(simulation.nowNanos);
       this.scope.nowNanos = simulation.nowNanos;
-      this.stored.isOutdated = true;
+      this.stored.noteFakeTurn();
       this.scope.run();
       this.schedule();
     });

@@ -83,12 +83,10 @@ export class Callbacks {
   bypass: Bypass = NO_BYPASS;
   /** Whether a method that does not wait gets the originals. A search needs wrappers, to warn about their later calls. */
   prefersOriginals = false;
-  /** Whether a method gets the original of a callback that it assigns to a variable of the test, even if it calls it. */
-  sharesOriginals = false;
   /** Whether the body has read a wrapper, or has given a fake a function to compare with one. */
   sawWrapper = false;
   /** After the run, the wrappers whose callbacks have taken their places. */
-  retired: ReadonlySet<Method> = new Set();
+  retired: ReadonlySet<object> = new Set();
   /** For each callback of the test, the run that has first wrapped it. */
   firstRuns: WeakMap<Method, Callbacks> = new WeakMap();
   private readonly given = new WeakSet<Method>();
@@ -107,7 +105,12 @@ export class Callbacks {
   }
 
   get storages(): Storage[] {
-    return [...this.byWrapper.values()].filter(({ use, isOnlyCalled }) => mayBeStored(use) || !isOnlyCalled);
+    return [...this.byWrapper.values()].filter(isStorage);
+  }
+
+  storageOf(wrapper: Method): Storage | undefined {
+    const entry = this.byWrapper.get(wrapper);
+    return entry && isStorage(entry) ? entry : undefined;
   }
 
   /** Whether a value is a callback or a wrapper. In a fake's data, such a function is not a method of the fake. */
@@ -246,4 +249,5 @@ export class Callbacks {
   }
 }
 
+const isStorage = ({ use, isOnlyCalled }: Entry): boolean => mayBeStored(use) || !isOnlyCalled;
 const ownerOf = ({ calls }: Entry): Activation | undefined => calls.at(-1)?.activation;

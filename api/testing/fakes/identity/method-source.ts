@@ -37,9 +37,11 @@ export const namesIn = (source: string): Set<string> => new Set(source.match(/[\
 export const operandsIn = (source: string): Set<string> =>
   new Set(source.match(/(?<![\w$]|[^.]\.)[\w$]+(?![\w$(]|\?\.\()/g));
 
-/** Returns the names that occur in the `let` and `var` statements of some source text. */
-export const declaredIn = (source: string): Set<string> =>
-  namesIn(String(source.match(/\b(let|var)\s[^;]*/g) ?? ""));
+/** Whether a function assigns to a variable, or creates a closure that may capture its parameters. */
+export const mayKeepInVariable = (code: Method): boolean =>
+  /(?<![\w$.#]|\b(?:const|let|var) )[\w$]+ ?(\?\?|\|\||&&)?=[^=]|[\]}] ?=[^=]|=>|\) ?\{/.test(
+    piecesOf(code).body,
+  );
 
 function piecesOf(method: Method): { readonly parameters: string; readonly body: string } {
   const [, parameters = "", body = ""] =
@@ -70,23 +72,25 @@ function nameOf(callback: Method, given: readonly unknown[], parameters: string)
 
 /** The ways in which a method visibly uses one callback. */
 export interface Handling {
+  /** The name under which the method receives the callback, if its source shows one. */
+  readonly parameter: string | undefined;
   readonly calls: boolean;
   /** Whether the method does anything else with the callback, such as storing it or passing it on. */
   readonly keeps: boolean;
-  /** The variables to which the method assigns the callback. */
-  readonly variables: readonly string[];
+  /** Whether the method assigns the callback to a variable. */
+  readonly assigns: boolean;
 }
 
 const ASSIGNMENT = /(?<![\w$.#]|\b(?:const|let|var) )([\w$]+) ?(?:\?\?|\|\|)?= ?([\w$]+)\s*(?=[;,)}]|$)/g;
 
 export function handlingOf(method: Method, given: readonly unknown[], callback: Method): Handling {
   const { parameters, body } = piecesOf(method);
-  const name = nameOf(callback, given, parameters) ?? "";
+  const parameter = nameOf(callback, given, parameters);
+  const name = parameter ?? "";
   return {
+    parameter,
     calls: calledIn(body).has(name),
     keeps: operandsIn(body).has(name),
-    variables: [...body.matchAll(ASSIGNMENT)]
-      .filter(([, , value]) => value === name)
-      .map(([, each]) => each!),
+    assigns: [...body.matchAll(ASSIGNMENT)].some(([, , value]) => value === name),
   };
 }

@@ -7,20 +7,25 @@ import { EventEmitter } from "node:events";
 import { types } from "node:util";
 import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
 import { isFunction, isObject, type Method } from "../shapes.ts";
-import { internalsOf, lacksInspector } from "./internals.ts";
-import { declaredIn, implementationOf, namesIn, operandsIn, sourceOf } from "./method-source.ts";
+import { lacksInspector } from "./inspector.ts";
+import { internalsOf } from "./internals.ts";
+import { implementationOf, namesIn, operandsIn, sourceOf } from "./method-source.ts";
 
 export interface Reach {
   /** The objects and collections that contain a target, and in which it can be replaced. */
   readonly holders: Set<object>;
-  /** The targets in variables, private fields and frozen objects, in which they cannot be replaced during a run. */
-  readonly fixed: Set<Method>;
+  /** The targets in variables, private fields and frozen objects, which an assignment cannot reach. */
+  readonly fixed: Set<object>;
   /** The private fields that contain a target. */
-  readonly fields: { readonly owner: object; readonly name: string; readonly target: Method }[];
+  readonly fields: (readonly [owner: object, name: string])[];
   /** All targets that were found. */
-  readonly found: Set<Method>;
-  /** The names of the closures' variables that the code uses. */
-  readonly variables: Set<string>;
+  readonly found: Set<object>;
+  /** The closures' variables that the code uses, each with its value. */
+  readonly variables: (readonly [name: string, value: unknown])[];
+  /** The functions whose closures the scan has read. */
+  readonly functions: Set<Method>;
+  /** All objects that the scan has met. */
+  readonly visited: Set<unknown>;
   /** Whether the scan has followed every reference. */
   isComplete: boolean;
   /** The scan's cost. One unit is about the time to read one property. */
@@ -58,7 +63,7 @@ function memberOf(holder: object, key: PropertyKey): PropertyDescriptor | undefi
  */
 export function reachOf(
   roots: unknown[],
-  targets: ReadonlySet<Method>,
+  targets: ReadonlySet<object>,
   isClosed: (value: object) => boolean,
   budget = Infinity,
   methods: readonly string[] = [],
@@ -68,13 +73,15 @@ export function reachOf(
     fixed: new Set(),
     fields: [],
     found: new Set(),
-    variables: new Set(),
+    variables: [],
+    functions: new Set(),
+    visited: new Set([globalThis]),
     isComplete: false,
     work: 0,
   };
   /** The steps that the current step has added to the scan. */
   let next: Step[] = [];
-  const seen = new Set<unknown>([globalThis]);
+  const seen = reach.visited;
   const opened = new Set<Method>();
   const names = new Set(methods);
   /** The functions in properties that no code has named so far. */
@@ -83,7 +90,7 @@ export function reachOf(
   /** `holder` is undefined if the reference cannot be changed. */
   function meet(value: unknown, holder?: object): void {
     reach.work++;
-    if (isFunction(value) && targets.has(value)) {
+    if (isObject(value) && targets.has(value)) {
       reach.found.add(value);
       if (holder === undefined) reach.fixed.add(value);
       else reach.holders.add(holder);
@@ -104,8 +111,7 @@ export function reachOf(
     reach.work += WORK_OF_INSPECTION;
     const { scopes, others } = internalsOf(value);
     for (const [name, each] of others) {
-      if (name.startsWith("#") && isFunction(each) && targets.has(each))
-        reach.fields.push({ owner: value, name, target: each });
+      if (name.startsWith("#") && isObject(each) && targets.has(each)) reach.fields.push([value, name]);
       meet(each);
       follow(each);
     }
@@ -121,7 +127,8 @@ export function reachOf(
     const source = sourceOf(code);
     if (source.includes("[native code]") && !types.isProxy(code) && !/^bound /.test(code.name)) return;
     const scopes = inspect(code);
-    const [operands, declared] = [operandsIn(source), declaredIn(source)];
+    if (scopes.length > 0) reach.functions.add(code);
+    const operands = operandsIn(source);
     reach.work += source.length / CHARACTERS_PER_WORK;
     for (const name of namesIn(source)) {
       if (!names.has(name)) unnamed.get(name)?.forEach(follow);
@@ -131,9 +138,9 @@ export function reachOf(
       // Users' own globals are enumerable, as are the timers, which lead into the simulator.
       if (scope?.description === "Global" && (!member?.enumerable || isFunction(member.value))) continue;
       if (member === undefined) continue;
-      if (!declared.has(name)) reach.variables.add(name);
+      reach.variables.push([name, member.value]);
       // Code that only calls a function cannot tell it from its wrapper.
-      if (operands.has(name) || !targets.has(member.value)) meet(member.value);
+      if (operands.has(name) || !isFunction(member.value) || !targets.has(member.value)) meet(member.value);
       follow(member.value);
     }
   }
@@ -146,6 +153,7 @@ export function reachOf(
       (types.isMap(value) ? Map : Set).prototype.forEach.call(value, (each: unknown, key: unknown) => {
         meet(each, collection);
         meet(key, collection);
+        follow(each);
       });
     if (types.isWeakMap(value) || types.isWeakSet(value))
       for (const target of targets) if (value.has(target)) meet(target, collection);
@@ -155,7 +163,7 @@ export function reachOf(
       meet(member.value, member.writable && !isModule ? value : undefined);
       const code: unknown = member.value ?? member.get;
       if (!isFunction(code) || key === "constructor") continue;
-      if (names.has(key as string)) follow(code);
+      if (names.has(key as string) || Array.isArray(value)) follow(code);
       else unnamed.set(key, (unnamed.get(key) ?? new Set<Method>()).add(code));
     }
     if (!isFunction(value) && !Object.hasOwn(value, "constructor") && hasHiddenState(value)) inspect(value);

@@ -3,8 +3,8 @@
 import { types } from "node:util";
 import { isFunction, type Method } from "../shapes.ts";
 
-/** Maps each wrapper to its original callback. */
-export type Originals = ReadonlyMap<unknown, Method>;
+/** Maps each wrapper to its original callback, or a frozen object to its copy with the originals. */
+export type Originals = ReadonlyMap<unknown, object>;
 
 type Keyed = Map<unknown, unknown> & Set<unknown>;
 
@@ -66,7 +66,8 @@ export function replaceForNow(holder: object, originals: Originals): () => void 
   const previous = new Map<unknown, unknown[]>();
   changeValues(holder, (value) => {
     const shown = originals.get(value) ?? value;
-    if (isFunction(shown)) previous.set(shown, [...(previous.get(shown) ?? []), value]);
+    if (isFunction(shown) || originals.has(value))
+      previous.set(shown, [...(previous.get(shown) ?? []), value]);
     return shown;
   });
   const restoreKeys = isKeyed(holder) ? translateKeys(holder, originals) : undefined;

@@ -4,8 +4,12 @@
  */
 
 import { type Method, tagOf } from "../shapes.ts";
+import { stopWatching } from "./breakpoints.ts";
 import { type Callbacks, mayBeStored, type Storage } from "./callbacks.ts";
-import { lacksInspector, setPrivateField } from "./internals.ts";
+import { Cells } from "./cells.ts";
+import { frozenCopiesOf } from "./frozen-copies.ts";
+import { lacksInspector } from "./inspector.ts";
+import { type Handling, implementationOf, sourceOf } from "./method-source.ts";
 import { type Reach, reachOf } from "./reach.ts";
 import { replaceForGood, replaceForNow } from "./replace.ts";
 import type { TestMemory } from "./verdict.ts";
@@ -27,12 +31,16 @@ export class StoredWrappers {
   private readonly callbacks: Callbacks;
   readonly isClosed: (value: object) => boolean;
   private holders = new Set<object>();
-  private fields: Reach["fields"] = [];
+  private readonly cells = new Cells();
+  /** Whether the run also replaces wrappers in cells and frozen objects. A search repeats its run instead, which is faster. */
+  private isThorough = false;
+  /** The pairs of a callback's and a method's source texts that `watch` has considered. */
+  private readonly considered = new Set<string>();
   /** The wrappers that scans have found only in writable places. */
-  private readonly replaceable = new Set<Method>();
-  private readonly originals = new Map<Method, Method>();
-  /** The functions that put the wrappers back. It is undefined while the wrappers are in place. */
-  private undo: (() => void)[] | undefined;
+  private readonly replaceable = new Set<object>();
+  private readonly originals = new Map<object, object>();
+  /** The function that puts the wrappers back. It is undefined while they are in place. */
+  private undo: (() => void) | undefined;
   private isBodyRunning = false;
   private body: object | undefined;
   private test: TestMemory = {};
@@ -55,7 +63,9 @@ export class StoredWrappers {
     return [...this.holders].filter((holder) => !Object.isFrozen(holder));
   }
 
-  begin(body: object, test: TestMemory): void {
+  /** `followsSearch` is true for a replay, whose body must see what it saw in the search. */
+  begin(body: object, test: TestMemory, followsSearch: boolean): void {
+    this.isThorough = test.runsOnce === true && !followsSearch;
     this.body = body;
     this.test = test;
     this.callbacks.firstRuns = test.firstRuns ??= new WeakMap();
@@ -76,11 +86,19 @@ export class StoredWrappers {
   private showOriginals(): void {
     if (!this.isBodyRunning || this.undo !== undefined || this.comparingCalls > 0) return;
     if (this.isOutdated) this.locate(this.callbacks.storages.filter((each) => this.mayCompare(each)));
-    this.undo = this.changeable.map((holder) => replaceForNow(holder, this.originals));
+    this.undo = this.replaceAllForNow();
+  }
+
+  private replaceAllForNow(): () => void {
+    const undos = this.changeable.map((holder) => replaceForNow(holder, this.originals));
+    undos.push(this.cells.replace(this.originals));
+    return () => {
+      for (const undo of undos) undo();
+    };
   }
 
   private restoreWrappers(): void {
-    for (const undo of this.undo ?? []) undo();
+    this.undo?.();
     this.undo = undefined;
   }
 
@@ -114,8 +132,7 @@ export class StoredWrappers {
 
   /** Puts a wrapper back into lists that the body copied while they held the original, before a fake compares it. */
   reclaim(wrapper: Method): void {
-    const storage =
-      this.replaceable.has(wrapper) && this.callbacks.storages.find((each) => each.wrapper === wrapper);
+    const storage = this.replaceable.has(wrapper) && this.callbacks.storageOf(wrapper);
     if (!storage) return;
     const { callback, roots } = storage;
     const { found, holders } = this.scan([...roots], [wrapper, callback]);
@@ -126,6 +143,32 @@ export class StoredWrappers {
     }
   }
 
+  /**
+   * Prepares to replace a wrapper in variables, before a method gets it. The debugger slows a run down, so a search does without
+   * it, and so does a callback to which the test has no reference, such as the anonymous body of a transaction.
+   */
+  watch(wrapper: Method, method: Method, { parameter, calls, keeps, assigns }: Handling): void {
+    const storage = this.test.runsOnce && (keeps || !calls) && this.callbacks.storageOf(wrapper);
+    if (!storage) return;
+    const { callback, use, roots } = storage;
+    const pair = use.source + sourceOf(implementationOf(method));
+    if (this.considered.has(pair)) return;
+    this.considered.add(pair);
+    const { body, test, isClosed } = this;
+    if (
+      use.name !== "" ||
+      assigns ||
+      reachOf([body, ...test.handlers!], new Set([callback]), isClosed, Infinity, ["run"]).found.size > 0
+    )
+      this.cells.watch(reachOf([...roots], new Set(), isClosed), parameter);
+  }
+
+  /** Notes that a fake is about to run. */
+  noteFakeTurn(): void {
+    this.isOutdated = true;
+    this.cells.limitWatching();
+  }
+
   /** Refills the scan budget after a method has received a callback, because a large table may have used it up. */
   noteEnded(): void {
     if (!this.test.runsOnce) this.budget = Math.max(this.budget, BUDGETS.afterOperation);
@@ -133,26 +176,17 @@ export class StoredWrappers {
 
   /** Leaves the originals in place for the assertions that follow the run. */
   end(): void {
-    const { runsOnce } = this.test;
-    if (runsOnce) this.budget = BUDGETS.once;
+    stopWatching();
+    this.isThorough = this.test.runsOnce === true;
+    if (this.isThorough) this.budget = BUDGETS.once;
     const stuck = this.locate(
       this.callbacks.storages.filter((each) => mayBeStored(each.use) || this.mayCompare(each)),
     );
-    const remaining = this.replaceInFields(stuck);
-    if (runsOnce) this.noteRemaining(remaining);
     for (const holder of this.changeable) replaceForGood(holder, this.originals);
+    this.cells.trackParameters();
+    this.cells.replace(this.originals);
+    if (this.test.runsOnce) this.noteRemaining(stuck);
     this.callbacks.retired = this.replaceable;
-  }
-
-  /** Returns the wrappers that are still stuck. Writing a private field is too slow to do at each turn of the body. */
-  private replaceInFields(stuck: Storage[]): Storage[] {
-    if (stuck.length === 0 || this.fields.length === 0) return stuck;
-    for (const { owner, name, target } of this.fields)
-      setPrivateField(owner, name, this.originals.get(target));
-    this.budget = Math.max(this.budget, BUDGETS.search);
-    const { fixed } = this.scanFakes(stuck);
-    for (const { wrapper } of stuck) if (!fixed.has(wrapper)) this.replaceable.add(wrapper);
-    return stuck.filter(({ wrapper }) => fixed.has(wrapper));
   }
 
   /** Spares a search the work for the callbacks to which its body has no reference, such as those of transactions. */
@@ -199,12 +233,19 @@ export class StoredWrappers {
       this.hasSkipped = true;
       return [];
     }
-    const { holders, fields, found, fixed, isComplete } = this.scanFakes(storages);
-    this.fields = fields;
+    const roots = storages.flatMap((each) => [...each.roots]);
+    const wrappers = storages.map(({ wrapper }) => wrapper);
+    const reach = this.scan(roots, wrappers);
+    const { holders, found, isComplete } = reach;
+    const goesDeeper = this.isThorough && reach.fixed.size > 0;
+    if (goesDeeper) for (const holder of this.trackFixed(reach, roots)) holders.add(holder);
     this.wasCutOff ||= !isComplete;
     const wasMissed = this.hasSkipped && [...holders].some((holder) => !this.holders.has(holder));
     const dropped = [...this.holders].filter((holder) => !holders.has(holder));
     this.holders = new Set([...dropped.slice(-DROPPED_MAX), ...holders]);
+    // The following scans must find only the wrappers that the body would still see.
+    const undo = goesDeeper ? this.replaceAllForNow() : undefined;
+    const { fixed } = goesDeeper ? this.rescan(roots, new Set(wrappers), reach) : reach;
     for (const { wrapper, use } of storages) use.isLocated ||= found.has(wrapper);
     for (const wrapper of found) this.replaceable.add(wrapper);
     for (const wrapper of fixed) this.replaceable.delete(wrapper);
@@ -216,19 +257,30 @@ export class StoredWrappers {
       [this.body],
       unsure.flatMap(({ wrapper, callback }) => [wrapper, callback]),
     );
+    undo?.();
     for (const { wrapper, callback, use } of unsure)
       use.isComparable = ofBody[wasMissed ? "found" : "fixed"].has(wrapper) && ofBody.found.has(callback);
     return stuck;
   }
 
-  private scanFakes(storages: Storage[]): Reach {
-    return this.scan(
-      storages.flatMap(({ roots }) => [...roots]),
-      storages.map(({ wrapper }) => wrapper),
-    );
+  /** Tracks the cells that contain a wrapper or a frozen object with one, and returns the holders of such objects. */
+  private trackFixed(reach: Reach, roots: unknown[]): Set<object> {
+    const copies = frozenCopiesOf(reach.visited, this.originals);
+    for (const [frozen, copy] of copies) this.originals.set(frozen, copy);
+    const targets = new Set([...reach.found, ...copies.keys()]);
+    const outer = copies.size > 0 ? this.rescan(roots, targets, reach) : reach;
+    this.cells.update(outer);
+    return outer.holders;
   }
 
-  private scan(roots: unknown[], targets: Method[], methods: string[] = []): Reach {
+  /** Scans at least as far as an earlier scan, even without budget, because a shorter one would overlook a wrapper. */
+  private rescan(roots: unknown[], targets: Set<object>, earlier: Reach): Reach {
+    const reach = reachOf(roots, targets, this.isClosed, 2 * earlier.work);
+    this.budget -= reach.work;
+    return reach;
+  }
+
+  private scan(roots: unknown[], targets: object[], methods: string[] = []): Reach {
     const { isClosed, budget } = this;
     const reach = reachOf(targets.length > 0 ? roots : [], new Set(targets), isClosed, budget, methods);
     this.budget -= reach.work;

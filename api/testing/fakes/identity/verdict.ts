@@ -24,6 +24,8 @@ const hasFailed = ({ outcome }: RunWithWrappers): boolean => "error" in outcome;
 export interface TestMemory {
   /** Set for `runOnce`, which repeats the body only if it must. */
   readonly runsOnce?: true;
+  /** For `runOnce`, the functions as the test has given them. */
+  readonly handlers?: readonly unknown[];
   /** Whether the identity of a wrapper has decided the verdict of a run. */
   comparesCallbacks?: true;
   /** For the source text of each callback, whether the body can reach that callback. */
@@ -77,11 +79,12 @@ async function replacementOf<Run extends RunWithWrappers>(
     const withOriginals = (): Promise<Run> => runWith({ sources, passes: "originals" });
     // A control run differs from one with originals only in the callbacks' identity.
     const control = (): Promise<Run> => runWith({ sources, passes: "wrappers" });
-    if (demoted.length > 0) {
+    const isVisible = wrappers.some(({ isComparable }) => isComparable);
+    if (demoted.length > 0 || isVisible) {
       // The verdict may need the callbacks to run as their callers. Nothing can fail an original at the end of a run, so an
       // interrupted one would also leave its transaction open in a database that all runs share.
       const first = await control();
-      if (first.interruptedFake) continue;
+      if (first.interruptedFake && demoted.length > 0) continue;
       if (!agrees(first)) {
         // Without the callbacks' requests, the faults strike elsewhere. That must not blame a test for comparing a wrapper.
         const isSuspect = hasFailed(run) && comparesCallbacks && demoted.some((use) => use.isComparable);
@@ -91,8 +94,8 @@ async function replacementOf<Run extends RunWithWrappers>(
     }
     if (agrees(await withOriginals())) continue;
     // The two variants alternate, because state that survives a run, such as the call count of a mock, could also change
-    // the verdict of a repetition.
-    if (!agrees(await control())) continue;
+    // the verdict of a repetition. But a list that the body reads may survive too, and would now contain the original.
+    if (!isVisible && !agrees(await control())) continue;
     const unwrapped = await withOriginals();
     if (!agrees(unwrapped)) return replacing(run, unwrapped, demoted);
   }

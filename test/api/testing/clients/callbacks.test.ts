@@ -487,6 +487,41 @@ describe("a stored callback", () => {
     });
   });
 
+  test("can be removed after runOnce by the function that its subscription returned", async () => {
+    const stored = new Set();
+    const bus = external("bus", () => ({
+      async on(each) {
+        await each();
+        stored.add(each);
+        return () => stored.delete(each);
+      },
+    }));
+    let unsubscribe: () => boolean;
+    await runOnce({ f: async () => void (unsubscribe = await bus.on(handler)) }, tolerant);
+    expect([unsubscribe(), stored.size]).toEqual([true, 0]);
+  });
+
+  test("causes a warning if a closure has captured it as a constant", async () => {
+    const checks = [];
+    const bus = external("bus", () => ({
+      async on(options) {
+        const { each } = await options;
+        checks.push((other) => other === each);
+      },
+    }));
+    await runOnce({ f: () => bus.on({ each: handler }) }, tolerant);
+    expect(warnings()).toEqual([expect.stringContaining("has left a wrapper of the callback handler")]);
+  });
+
+  test.each([runOnce, checkEveryFault])("is found in a frozen list that outlasts the runs", async (run) => {
+    let stored = [];
+    const bus = external("bus", () => ({
+      on: async (each) => each().then(() => void (stored = Object.freeze([...stored, each]))),
+    }));
+    const body = (cluster) => cluster.call("f").then(() => expect(stored).toContain(handler));
+    await run({ f: () => bus.on(handler) }, body, run === runOnce ? {} : { faults: [], runs: 2 });
+  });
+
   test("can be removed from a list that the body has copied", async () => {
     let stored = [];
     const bus = external("bus", () => ({
@@ -577,9 +612,35 @@ describe("a stored callback", () => {
       await runOnce({ f: () => bus.watch(async () => db.count(Boolean)) }, body);
     });
 
-    test("causes a warning if its wrapper outlives runOnce", async () => {
-      await runOnce({ f: () => bus.watchInHelper(handler) }, tolerant);
-      expect(warnings()).toEqual([expect.stringContaining("has left a wrapper of the callback handler")]);
+    test.each([undefined, "seed 1, v2", "seed 1, v3"])(
+      "is the original after runOnce, with the replay %s",
+      async (replay) => {
+        await runOnce({ f: () => bus.watchInHelper(handler) }, tolerant, { replay });
+        expect([current, warnings()]).toEqual([handler, []]);
+      },
+    );
+
+    test("is the original after runOnce if a workflow passes it without a name", async () => {
+      const [anonymous] = [async () => {}];
+      await runOnce({ f: workflow(async () => bus.watchInHelper(anonymous)) }, tolerant);
+      expect(current).toBe(anonymous);
+    });
+
+    test("interleaves with other calls in runOnce", async () => {
+      const counter = external("counter", () => ({
+        n: 0,
+        async get() {
+          return this.n;
+        },
+        async set(n) {
+          this.n = n;
+        },
+      }));
+      const increment = async () => counter.set((await counter.get()) + 1);
+      await runOnce({ f: () => bus.watch(increment) }, (cluster) =>
+        Promise.all([cluster.call("f"), cluster.call("f")]),
+      );
+      expect([counter.n, current]).toEqual([1, increment]);
     });
   });
 

@@ -6,6 +6,7 @@
 import { EventEmitter } from "node:events";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
 import fc from "fast-check";
+import { enableMapSet, produce } from "immer";
 import { afterEach, expect, test, vi } from "vitest";
 
 afterEach(() => void vi.restoreAllMocks());
@@ -33,6 +34,13 @@ class Registry {
 function closureStore() {
   let state = [];
   return { read: () => state, write: (next) => void (state = next) };
+}
+
+enableMapSet();
+
+function immerStore() {
+  let state = new Map([["t", []]]);
+  return { read: () => state, change: (recipe) => void (state = produce(state, recipe)) };
 }
 
 /** Each kind of container, with the source texts that add `h` to `s`, remove it and find it. */
@@ -63,7 +71,6 @@ const CONTAINERS = {
   weak: [() => new WeakSet(), "s.add(h)", "s.delete(h)", "s.has(h)"],
   recorder: [() => vi.fn(), "s(h)", "s.mockClear()", "s.mock.calls.some(([each]) => each === h)"],
   hidden: [() => new Registry(), "s.put(h)", "s.drop(h)", "s.holds(h)"],
-  private: [() => new Registry(), "s.latest = h", "s.latest === h && (s.latest = 0)", "s.latest === h"],
   closure: [
     closureStore,
     "s.write([...s.read(), h])",
@@ -78,9 +85,17 @@ const CONTAINERS = {
   ],
 };
 
-/** The containers in which bokisim cannot replace a wrapper. */
+/** The containers in which bokisim replaces a wrapper only for `runOnce`. */
 const FIXED = {
   variable: [() => ({}), "current = h", "current = current === h ? undefined : current", "current === h"],
+  private: [() => new Registry(), "s.latest = h", "s.latest === h && (s.latest = 0)", "s.latest === h"],
+  captured: [() => ({}), "s.is = (each) => each === h", "s.is?.(h) && delete s.is", "s.is?.(h) === true"],
+  immer: [
+    immerStore,
+    's.change((draft) => void draft.get("t").push({ h }))',
+    's.change((draft) => void draft.set("t", draft.get("t").filter((each) => each.h !== h)))',
+    's.read().get("t").some((each) => each.h === h)',
+  ],
   setter: [closureStore, "s.write(h)", "s.read() === h && s.write(0)", "s.read() === h"],
   frozen: [
     () => ({ all: [] }),
@@ -241,7 +256,7 @@ test("a comparison after runOnce is right, and the body has run once", () =>
   fc.assert(
     fc.asyncProperty(programs, async (program) => {
       const expected = await isStoredWithoutSimulation(program);
-      const { f, isStored, warn, bus } = simulated(program);
+      const { f, isStored, bus } = simulated(program);
       let runs = 0;
       await runOnce({ f }, async (cluster) => {
         if (program.injects) cluster.inject({ outage: "bus", at: "1000s", for: "1s" });
@@ -253,9 +268,7 @@ test("a comparison after runOnce is right, and the body has run once", () =>
       });
       // A function that returns a promise without being declared async is learnt in a run of its own.
       if (![program.on, program.off].includes("promise")) expect(runs).toBe(1);
-      if (program.container in FIXED && isStored() !== expected)
-        expect(warn).toHaveBeenCalledWith(expect.stringContaining("has left a wrapper"));
-      else expect(isStored()).toBe(expected);
+      expect(isStored()).toBe(expected);
     }),
     sampling,
   ));
