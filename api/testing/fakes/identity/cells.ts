@@ -1,7 +1,6 @@
 /** The variables and private fields in which the fakes of one run have stored wrappers. */
 
 import { type Evaluator, stopWatching, watchCalls } from "./breakpoints.ts";
-import { box, evaluate } from "./inspector.ts";
 import { mayKeepInVariable } from "./method-source.ts";
 import type { Reach } from "./reach.ts";
 import type { Originals } from "./replace.ts";
@@ -12,21 +11,11 @@ const WATCHED_CALLS_MAX = 1_000;
 /** Replaces the value of a variable or a private field with `change(value)`. */
 type Cell = (change: (value: unknown) => unknown) => void;
 
-/** The cell has no effect if a class and its base class both declare the name. */
-const cellOfField =
-  (owner: object, name: string): Cell =>
-  (change) => {
-    const field = `bokisimBox.value.owner.${name}`;
-    box.value = { owner, change };
-    // Only the REPL mode lets code outside a class use its private fields.
-    evaluate({ expression: `void (${field} = bokisimBox.value.change(${field}))`, replMode: true });
-    box.value = undefined;
-  };
-
-/** Returns undefined if the function has no such variable, or if it is a constant. */
-function cellOfVariable(evaluator: Evaluator, name: string): Cell | undefined {
+/** Returns undefined if the function has no such place, or if it is a constant. A private field is written as `bokisimOwner.#name`. */
+function cellOf(evaluator: Evaluator, place: string, owner?: object): Cell | undefined {
   try {
-    const cell = evaluator(`(bokisimChange) => { ${name} = bokisimChange(${name}); }`) as Cell;
+    const source = `(bokisimOwner) => (bokisimChange) => { ${place} = bokisimChange(${place}); }`;
+    const cell = (evaluator(source) as (owner?: object) => Cell)(owner);
     cell((value) => value);
     return cell;
   } catch {
@@ -36,10 +25,9 @@ function cellOfVariable(evaluator: Evaluator, name: string): Cell | undefined {
 
 export class Cells {
   private readonly calls: Evaluator[] = [];
-  /** For each name, the variable's cell in each of the watched calls. */
-  private readonly variables = new Map<string, (Cell | undefined)[]>();
+  /** For each owner and place, the cell that each watched call has given. Variables have no owner. */
+  private readonly places = new Map<object | undefined, Map<string, (Cell | undefined)[]>>();
   private readonly parameters = new Set<string>();
-  private fields: Cell[] = [];
   private callsMax = Infinity;
 
   /** Gains access to the variables of the functions that a scan has found. This must precede their calls. */
@@ -57,14 +45,17 @@ export class Cells {
 
   /** Takes the cells in which a scan has found its targets. */
   update({ variables, fields, found }: Reach): void {
-    this.fields = fields.map(([owner, name]) => cellOfField(owner, name));
+    for (const [owner, name] of fields) this.track(`bokisimOwner.${name}`, owner);
     for (const [name, value] of variables) if (found.has(value as object)) this.track(name);
   }
 
-  private track(name: string): void {
-    const cells = this.variables.get(name) ?? [];
-    for (const call of this.calls.slice(cells.length)) cells.push(cellOfVariable(call, name));
-    this.variables.set(name, cells);
+  private track(place: string, owner?: object): void {
+    const ofOwner = this.places.get(owner) ?? new Map<string, (Cell | undefined)[]>();
+    const cells = ofOwner.get(place) ?? [];
+    // Any one call of a class's methods gives access to its private field, whereas each call can have its own variable.
+    for (const call of this.calls.slice(cells.length))
+      if (!owner || !cells.at(-1)) cells.push(cellOf(call, place, owner));
+    this.places.set(owner, ofOwner.set(place, cells));
   }
 
   /** Adds the methods' parameters. A closure that no scan finds may have captured one, such as a returned `unsubscribe`. */
@@ -75,7 +66,7 @@ export class Cells {
   /** Replaces the wrappers, and returns the function that puts them back. */
   replace(originals: Originals): () => void {
     const changes: (readonly [Cell, unknown])[] = [];
-    for (const cell of [this.fields, ...this.variables.values()].flat())
+    for (const cell of [...this.places.values()].flatMap((each) => [...each.values()].flat()))
       cell?.((value) => {
         if (originals.has(value)) changes.push([cell, value]);
         return originals.get(value) ?? value;

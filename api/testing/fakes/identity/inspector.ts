@@ -15,13 +15,19 @@ let boxId: string | null | undefined;
 /** Returns whether the inspector is available. The other functions may be called only if it is. */
 export function connect(): boolean {
   if (boxId !== undefined) return boxId !== null;
+  // Jest gives each test file its own global object, but the inspector evaluates in the main one.
+  const main = runInThisContext("globalThis");
   try {
     // A static import would fail if Node.js is built without the inspector.
     session = new (createRequire(process.execPath)("node:inspector").Session)();
     session.connect();
-    boxId = evaluate({ expression: "bokisimBox" }).result.objectId!;
+    main.bokisimBox = box;
+    boxId = post<Runtime.EvaluateReturnType>("Runtime.evaluate", { expression: "bokisimBox" }).result
+      .objectId!;
   } catch {
     boxId = null;
+  } finally {
+    delete main.bokisimBox;
   }
   return boxId !== null;
 }
@@ -34,18 +40,6 @@ export function post<Reply>(method: string, parameters: object = {}): Reply {
   let reply: unknown;
   session.post(method, parameters, (_, result) => (reply = result));
   return reply as Reply;
-}
-
-/** Evaluates an expression, in which the box is `bokisimBox`. */
-export function evaluate(parameters: { expression: string; replMode?: true }): Runtime.EvaluateReturnType {
-  // Jest gives each test file its own global object, but the inspector evaluates in the main one.
-  const main = runInThisContext("globalThis");
-  main.bokisimBox = box;
-  try {
-    return post("Runtime.evaluate", parameters);
-  } finally {
-    delete main.bokisimBox;
-  }
 }
 
 /** Calls a function with the box as `this`. */

@@ -37,9 +37,9 @@ export const namesIn = (source: string): Set<string> => new Set(source.match(/[\
 export const operandsIn = (source: string): Set<string> =>
   new Set(source.match(/(?<![\w$]|[^.]\.)[\w$]+(?![\w$(]|\?\.\()/g));
 
-/** Whether a function assigns to a variable, or creates a closure that may capture its parameters. */
+/** Whether a function assigns to a variable or a private field, or creates a closure that may capture its parameters. */
 export const mayKeepInVariable = (code: Method): boolean =>
-  /(?<![\w$.#]|\b(?:const|let|var) )[\w$]+ ?(\?\?|\|\||&&)?=[^=]|[\]}] ?=[^=]|=>|\) ?\{/.test(
+  /(#|(?<![\w$.]|\b(?:const|let|var) ))[\w$]+ ?(\?\?|\|\||&&)?=[^=]|[\]}] ?=[^=]|=>|\) ?\{/.test(
     piecesOf(code).body,
   );
 

@@ -474,7 +474,7 @@ describe("a stored callback", () => {
       expect([fake.has(handler), bus.has(handler), warnings()]).toEqual([true, true, []]);
     });
 
-    test("causes a warning if a subclass declares a field of the same name", async () => {
+    test("is the original if a subclass declares a field of the same name", async () => {
       class Derived extends Base {
         #handler = 1;
         own = () => this.#handler;
@@ -482,8 +482,7 @@ describe("a stored callback", () => {
       const fake = new Derived();
       const bus = external("bus", () => fake);
       await runOnce({ f: () => bus.on(handler) }, tolerant);
-      expect([fake.own(), bus.has(handler)]).toEqual([1, true]);
-      expect(warnings()).toEqual([expect.stringContaining("has left a wrapper")]);
+      expect([fake.own(), fake.has(handler), warnings()]).toEqual([1, true, []]);
     });
   });
 
