@@ -46,7 +46,7 @@ export function stopWatching(): void {
   breakpoints = [];
 }
 
-/** Call this after a run, because a run may not start a real timer. A run is one synchronous call, so the timer cannot interrupt one. */
+/** Call this after a run, which may not start a real timer. The timer cannot interrupt a later run, because a run is synchronous. */
 export function disableDebuggerSoon(): void {
   if (!isEnabled) return;
   idleTimer ??= setRealTimeout(() => {

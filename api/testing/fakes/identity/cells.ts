@@ -43,7 +43,7 @@ export class Cells {
     if (this.calls.length > this.callsMax) stopWatching();
   }
 
-  /** Takes the cells in which a scan has found its targets. */
+  /** Tracks the cells in which a scan has found its targets. */
   update({ variables, fields, found }: Reach): void {
     for (const [owner, name] of fields) this.track(`bokisimOwner.${name}`, owner);
     for (const [name, value] of variables) if (found.has(value as object)) this.track(name);

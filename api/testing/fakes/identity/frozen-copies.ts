@@ -27,7 +27,12 @@ export function frozenCopiesOf(values: Iterable<unknown>, originals: Originals):
     }
     return originals.get(value) ?? copies.get(value as object) ?? value;
   }
-  for (const value of values) replaced(value);
+  for (const value of values)
+    try {
+      replaced(value);
+    } catch {
+      // An exotic object, or a frozen chain that is deeper than the stack, must not fail the test.
+    }
   return copies;
 }
 
