@@ -161,10 +161,11 @@ export function reachOf(
     for (const key of Reflect.ownKeys(value)) {
       const member = memberOf(value, key) ?? {};
       meet(member.value, member.writable && !isModule ? value : undefined);
-      const code: unknown = member.value ?? member.get;
-      if (!isFunction(code) || key === "constructor") continue;
-      if (names.has(key as string) || Array.isArray(value)) follow(code);
-      else unnamed.set(key, (unnamed.get(key) ?? new Set<Method>()).add(code));
+      for (const code of [member.value, member.get, member.set]) {
+        if (!isFunction(code) || key === "constructor") continue;
+        if (names.has(key as string) || Array.isArray(value)) follow(code);
+        else unnamed.set(key, (unnamed.get(key) ?? new Set<Method>()).add(code));
+      }
     }
     if (!isFunction(value) && !Object.hasOwn(value, "constructor") && hasHiddenState(value)) inspect(value);
     const prototype = Reflect.getPrototypeOf(value);
