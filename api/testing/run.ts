@@ -102,7 +102,7 @@ function attempt(
   services.callbacks.bypass = bypass;
   services.callbacks.prefersOriginals = deployment.runsOnce === true;
   const followsSearch = deployment.options.replay !== undefined && !schedule.isBeforeV3;
-  services.stored.begin(body, deployment, followsSearch);
+  services.stored.locator.begin(body, deployment, followsSearch);
   const scope = new Scope("the test", () => streamFor(schedule.seed, "test"));
   let end: Ending;
   let omission: string | undefined;
@@ -117,6 +117,7 @@ function attempt(
     if (omission !== undefined && !("error" in end.outcome))
       end = failedWith(new Error("a workflow is not deterministic"));
   } catch (error) {
+    services.noteAborted();
     end = failedWith(error);
   }
   const [violation] = running.invariants?.violations ?? [];

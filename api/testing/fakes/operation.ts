@@ -71,7 +71,10 @@ export class Operation implements Passer {
   private isClosed = false;
   /** Whether the method has got a callback that it was predicted not to wait for. */
   private onlyStores = false;
-  private hasCallback = false;
+  /** The callbacks, in the form in which the method has got them. */
+  private readonly callbacks: Method[] = [];
+  /** Whether the method has got an original although it may wait for it. The caller then makes that callback's calls. */
+  private relaysCalls = false;
   private reply = (): void => {};
   private wakeCaller = (): void => {};
 
@@ -89,18 +92,27 @@ export class Operation implements Passer {
   start(given: unknown[]): Promise<unknown> {
     const { services, callee, activation } = this;
     if (!activation.scope.admits(callee.name)) return new Promise(() => {});
-    const inContext = services.callbackContext.getStore();
+    const [inContext, inCaller] = [services.callbackContext.getStore(), AsyncLocalStorage.snapshot()];
     const inputs = this.sent(given, (callback) => this.passed(callback, given));
     const call = (): unknown => this.verified(services.runningCall.run(this, () => callee.call(inputs)));
+    // An original callback can get the async context of its caller only through the method.
+    const around: InContext | undefined = inContext ?? (this.relaysCalls ? inCaller : undefined);
     const begin = (): void =>
       services.track(async () => {
-        const outcome = await outcomeOf(async () =>
-          callee.received(await (inContext ? inContext(call) : call()), false),
-        );
+        let result: unknown;
+        const outcome = await outcomeOf(async () => {
+          result = await (around ? around(call) : call());
+          return callee.received(result, false);
+        });
         if ("error" in outcome && !this.callbackErrors.has(outcome.error)) services.noteError(outcome.error);
         this.outcome = outcome;
         activation.relays.delete(this.relay);
-        if (this.hasCallback) services.stored.noteEnded();
+        if (this.callbacks.length > 0)
+          services.stored.locator.noteEnded(
+            this.callbacks,
+            inputs,
+            "value" in outcome ? [result, outcome.value] : [],
+          );
         // The end of the run has failed the callbacks, so they must not start now.
         if (services.isOver) return;
         // The method has not waited for these callbacks at all, so they are background work of the fake.
@@ -112,7 +124,7 @@ export class Operation implements Passer {
     const { name, service, isOrdered, origin } = callee;
     const target = { name, service, isOrdered, isIndirect: callee.isIndirect || inContext !== undefined };
     this.caller.endListeners.add(this.close);
-    const steps = this.steps(target, origin?.given ?? given, begin, AsyncLocalStorage.snapshot());
+    const steps = this.steps(target, origin?.given ?? given, begin, inCaller);
     return activation.scope.promise(name, this.site, (settle) => activation.drive(steps, settle));
   }
 
@@ -219,12 +231,17 @@ export class Operation implements Passer {
     const method = this.callee.current() as Method;
     this.onlyStores ||= callbacks.prefersOriginals && !learnt.has(this.waits) && !mayWait(method);
     const handling = handlingOf(method, given, callback);
-    const passed = this.onlyStores
-      ? callbacks.forStoring(callback, this)
-      : callbacks.forCalling(callback, this, method, handling);
-    this.hasCallback = true;
-    this.services.stored.reclaim(passed);
-    this.services.stored.watch(passed, method, handling);
+    const { locator } = this.services.stored;
+    const needsOriginal = !this.onlyStores && this.services.givesOriginal(callback, handling);
+    let passed =
+      this.onlyStores || needsOriginal
+        ? callbacks.forStoring(callback, this)
+        : callbacks.forCalling(callback, this, method, handling);
+    // A method that unsubscribes must get what the fake holds now.
+    if (!locator.reclaim(passed) && !handling.calls) passed = callback;
+    this.callbacks.push(passed);
+    this.relaysCalls ||= needsOriginal;
+    locator.watch(passed, method, handling);
     if (passed === callback || callbacks.isBypassed(callback)) this.activation.relays.add(this.relay);
     return passed;
   }
@@ -234,6 +251,12 @@ export class Operation implements Passer {
     accepts: () => runningScope() === this.services.scope && !this.services.isOver,
     run: (operation) => this.asCaller(operation, operation),
   };
+
+  /** Makes a call of a stand-in as the caller, if an original callback of this operation may have made it in the fake. */
+  relayed(call: () => unknown): Promise<unknown> | undefined {
+    const accepts = this.relaysCalls && this.isOpen && this.relay.accepts() && this.services.usesV3();
+    return accepts ? this.asCaller(call, call) : undefined;
+  }
 
   /** The entry of `learnt` that corrects the prediction. */
   private get waits(): string {

@@ -9,12 +9,15 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
 import { Callbacks } from "./identity/callbacks.ts";
+import type { Handling } from "./identity/method-source.ts";
 import { StoredWrappers } from "./identity/stored-wrappers.ts";
-import { partsIn } from "./shapes.ts";
+import { type Method, partsIn } from "./shapes.ts";
 import { Watcher } from "./watcher.ts";
 
 export const ONE_WAY_NANOS: Nanos = MILLISECOND;
 const RUN = "external services";
+/** The entry of `learnt` that turns `givesOriginal` off. */
+const NEEDS_WRAPPERS = "callbacks need wrappers";
 
 /** The messages with which V8 reports a mistake, and those with which `fetch` reports a network error. */
 const MISTAKE =
@@ -92,6 +95,7 @@ export class Services {
   private readonly wakeUps = new Set<Nanos>();
   private requestsInFlight = 0;
   private readonly rejections: ((error: Error) => void)[] = [];
+  private hasGivenOriginal = false;
   isOver = false;
 
   constructor(simulation: Simulation, learnt: Services["learnt"], isBeforeV3: boolean) {
@@ -116,6 +120,18 @@ export class Services {
   /** Whether the run has the behaviour that `Schedule.isBeforeV3` turns off. Call it only where that matters. */
   usesV3(): boolean {
     return (this.needsV3 = !this.isBeforeV3);
+  }
+
+  /** Whether a method that may wait for a callback gets the original, because no wrapper could be replaced later. */
+  givesOriginal(callback: Method, handling: Handling): boolean {
+    const gives = !this.learnt.has(NEEDS_WRAPPERS) && this.stored.locator.needsOriginal(callback, handling);
+    this.hasGivenOriginal ||= gives;
+    return gives;
+  }
+
+  /** Repeats the run with wrappers if an original may have aborted it, for example by resuming its caller inside the fake. */
+  noteAborted(): void {
+    if (this.hasGivenOriginal) this.learnt.set(NEEDS_WRAPPERS, []);
   }
 
   warn(subject: string, reason: string): void {

@@ -171,7 +171,7 @@ function watchedForBody({ name }: Part, value: unknown): unknown {
 function received(part: Part, value: unknown, services: Services): unknown {
   const partFor = (each: unknown, isIndirect: boolean): Part => ({
     ...part,
-    current: () => each,
+    current: () => services.stored.current(each),
     isIndirect,
     isOrdered: part.isOrdered || isConnection(each),
   });
@@ -225,10 +225,16 @@ function callMethod(part: Part, given: unknown[]): unknown {
       : undefined;
   const direct = (): unknown => call(given.map((each) => originalOf(each, part) ?? known(each) ?? each));
   if (activation === undefined) {
+    const operation = services?.runningCall.getStore() as Operation | undefined;
+    const relayed = operation && isAsync(current()) && operation.relayed(() => callMethod(part, given));
+    if (relayed) return relayed;
     services?.callbacks.noteArguments(given);
     const wrapped = given.find((each) => isFunction(each) && services?.callbacks.isWrapped(each));
-    const passes = wrapped === undefined ? undefined : known(wrapped) === wrapped ? "original" : "wrapper";
-    return callOutsideFunctions(part, () => (services ? services.stored.inFake(direct, passes) : direct()));
+    const captured = services?.stored.locator.hasCaptured(current()) ? "wrapper" : undefined;
+    const passes = wrapped === undefined ? captured : known(wrapped) === wrapped ? "original" : "wrapper";
+    return callOutsideFunctions(part, () =>
+      services ? services.stored.inFake(direct, passes, known(wrapped) as Method | undefined) : direct(),
+    );
   }
   if (services === undefined)
     throw userCodeError(

@@ -59,8 +59,8 @@ export class Watcher {
 
   private wrapped(method: Method, name: string, holder: object): Method {
     return new Proxy(method, {
-      apply: (_, self, given) => {
-        const call = (): unknown => Reflect.apply(method, self, given);
+      apply: (target, self, given) => {
+        const call = (): unknown => Reflect.apply(target, self, given);
         const listener = this.listeners.get(self) ?? this.listeners.get(holder);
         if (listener === undefined || this.isInFake || runningActivation() === undefined) return call();
         const { result, startsWork } = this.call(call);

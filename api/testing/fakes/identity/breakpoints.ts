@@ -1,6 +1,6 @@
 /**
- * Gains access to the variables of a function, through a breakpoint at its start. The inspector has no other way to change a
- * closure's variable. The breakpoint's condition creates an evaluator and is false, so nothing pauses.
+ * Runs code at the start of a function's calls, through a conditional breakpoint. The inspector has no other way to change a
+ * closure's variables.
  */
 
 import type { Debugger } from "node:inspector";
@@ -10,49 +10,81 @@ import { post, withIdOf } from "./inspector.ts";
 /** Evaluates source text inside one call of a function, even after that call has returned. */
 export type Evaluator = (source: string) => unknown;
 
-const condition = "void globalThis.bokisimCalls?.push(function () { return eval(arguments[0]); })";
-const globals = globalThis as { bokisimCalls?: Evaluator[] };
+/** A function can have only one such breakpoint, so the temporary and the lasting ones share their condition. */
+const condition = "globalThis.bokisimOnCall?.(function () { return eval(arguments[0]); })";
+const globals = globalThis as { bokisimOnCall?: typeof onCall };
 
 /** Enabling the debugger takes as long as ten small runs, so it stays enabled for a run that follows within this time. */
 const IDLE_MILLIS = 1_000;
 /** A test may install fake timers later, which must not get this one. */
 const { setTimeout: setRealTimeout } = timers;
 
-let breakpoints: string[] = [];
 let isEnabled = false;
 let idleTimer: NodeJS.Timeout | undefined;
+let watchedCalls: Evaluator[] | undefined;
+let temporaryIds: string[] = [];
+/** The functions whose breakpoints outlast their run. */
+let lasting: WeakRef<object>[] = [];
+let pausedInThisRun: object[] = [];
+let mustPause: ((call: Evaluator) => boolean) | undefined;
 
-/** Adds an evaluator to `calls` at each call of one of the functions. It needs the inspector. */
-export function watchCalls(functions: readonly object[], calls: Evaluator[]): void {
-  if (!isEnabled) post("Debugger.enable");
+function onCall(call: Evaluator): boolean {
+  watchedCalls?.push(call);
+  return mustPause?.(call) ?? false;
+}
+
+/** Returns the IDs of the new breakpoints. The command fails for a function that already has one. */
+function breakAt(functions: readonly object[]): string[] {
+  // The debugger would otherwise keep the source of every script that has been garbage collected.
+  if (!isEnabled) post("Debugger.enable", { maxScriptsCacheSize: 0 });
   isEnabled = true;
-  globals.bokisimCalls = calls;
-  for (const each of functions) {
-    // The command fails if the function already has this breakpoint.
-    const reply = withIdOf(each, (objectId) =>
-      post<Pick<Debugger.SetBreakpointReturnType, "breakpointId"> | undefined>(
-        "Debugger.setBreakpointOnFunctionCall",
-        { objectId, condition },
-      ),
-    );
-    if (reply !== undefined) breakpoints.push(reply.breakpointId);
-  }
+  globals.bokisimOnCall = onCall;
+  return functions.flatMap((each) =>
+    withIdOf(
+      each,
+      (objectId) =>
+        post<Pick<Debugger.SetBreakpointReturnType, "breakpointId"> | undefined>(
+          "Debugger.setBreakpointOnFunctionCall",
+          { objectId, condition },
+        )?.breakpointId ?? [],
+    ),
+  );
+}
+
+/** Adds an evaluator to `calls` at each call of one of the functions, until `stopWatching`. It needs the inspector. */
+export function watchCalls(functions: readonly object[], calls: Evaluator[]): void {
+  watchedCalls = calls;
+  temporaryIds.push(...breakAt(functions));
 }
 
 export function stopWatching(): void {
-  if (globals.bokisimCalls === undefined) return;
-  delete globals.bokisimCalls;
-  for (const breakpointId of breakpoints) post("Debugger.removeBreakpoint", { breakpointId });
-  breakpoints = [];
+  if (watchedCalls === undefined) return;
+  for (const breakpointId of temporaryIds) post("Debugger.removeBreakpoint", { breakpointId });
+  // A temporary breakpoint may have stood in for the lasting one of the same function.
+  breakAt(pausedInThisRun);
+  [watchedCalls, temporaryIds, pausedInThisRun] = [undefined, [], []];
+  if (lasting.length === 0) delete globals.bokisimOnCall;
+}
+
+/** Pauses each call of a function for which `test` holds, as long as that function exists. All callers must give the same `test`. */
+export function pauseCalls(code: object, test: (call: Evaluator) => boolean): void {
+  mustPause = test;
+  breakAt([code]);
+  lasting.push(new WeakRef(code));
+  if (watchedCalls !== undefined) pausedInThisRun.push(code);
 }
 
 /** Call this after a run, which may not start a real timer. The timer cannot interrupt a later run, because a run is synchronous. */
 export function disableDebuggerSoon(): void {
   if (!isEnabled) return;
-  idleTimer ??= setRealTimeout(() => {
-    isEnabled = false;
-    idleTimer = undefined;
-    post("Debugger.disable");
-  }, IDLE_MILLIS).unref();
+  idleTimer ??= setRealTimeout(disableIfUnused, IDLE_MILLIS).unref();
   idleTimer.refresh();
+}
+
+function disableIfUnused(): void {
+  lasting = lasting.filter((each) => each.deref() !== undefined);
+  if (lasting.length > 0) return void idleTimer!.refresh();
+  [isEnabled, idleTimer, mustPause] = [false, undefined, undefined];
+  delete globals.bokisimOnCall;
+  post("Debugger.disable");
 }

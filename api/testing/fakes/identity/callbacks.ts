@@ -39,8 +39,10 @@ export interface WrapperUse {
   isKept: boolean;
   /** Whether a method may have stored it out of sight. */
   mayBeKept: boolean;
-  /** Whether `StoredWrappers` has found it in a fake's data. */
+  /** Whether `Locator` has found it in a fake's data. */
   isLocated: boolean;
+  /** Whether `runOnce` has replaced it wherever the body could see it, and the callback has no other wrapper. */
+  isReplaced: boolean;
   /** Whether the body can reach both the callback and a place in which the wrapper has not been replaced. */
   isComparable: boolean;
   /** Whether the body may refer to the callback, and no scan could tell where the wrapper is. */
@@ -111,6 +113,11 @@ export class Callbacks {
   storageOf(wrapper: Method): Storage | undefined {
     const entry = this.byWrapper.get(wrapper);
     return entry && isStorage(entry) ? entry : undefined;
+  }
+
+  /** Whether a method that has got the wrapper is still running. */
+  isInUse({ wrapper }: Storage): boolean {
+    return this.byWrapper.get(wrapper)!.calls.some(({ isOpen }) => isOpen);
   }
 
   /** Whether a value is a callback or a wrapper. In a fake's data, such a function is not a method of the fake. */
@@ -234,6 +241,7 @@ export class Callbacks {
         isKept: false,
         mayBeKept: false,
         isLocated: false,
+        isReplaced: false,
         isComparable: false,
         isLost: false,
         outlivesRun: false,

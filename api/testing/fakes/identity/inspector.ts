@@ -1,6 +1,6 @@
 /** An inspector session inside this thread, which opens no port. */
 
-import type { Runtime, Session } from "node:inspector";
+import type { Debugger, Runtime, Session } from "node:inspector";
 import { createRequire } from "node:module";
 import { runInThisContext } from "node:vm";
 
@@ -40,6 +40,15 @@ export function post<Reply>(method: string, parameters: object = {}): Reply {
   let reply: unknown;
   session.post(method, parameters, (_, result) => (reply = result));
   return reply as Reply;
+}
+
+/** Runs a listener during each pause. The thread continues when the listener returns, unless an IDE's debugger is attached. */
+export function onPause(listener: (pause: Debugger.PausedEventDataType) => void): void {
+  session.on("Debugger.paused", ({ params }) => {
+    listener(params);
+    // The session would otherwise keep the paused call's variables alive.
+    post("Runtime.releaseObjectGroup", { objectGroup: "backtrace" });
+  });
 }
 
 /** Calls a function with the box as `this`. */

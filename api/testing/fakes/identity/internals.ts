@@ -8,6 +8,8 @@ export interface Internals {
   readonly scopes: readonly { readonly description: string; readonly object: object }[];
   /** The private fields and the internal slots, each with its name. */
   readonly others: readonly (readonly [string, unknown])[];
+  /** The handler of a proxy. */
+  readonly handler?: object | undefined;
 }
 
 const NONE: Internals = { scopes: [], others: [] };
@@ -21,13 +23,18 @@ export function internalsOf(value: object): Internals {
         "Runtime.getProperties",
         { objectId, ownProperties: true },
       ) ?? {};
-    const scopes = internalProperties.find(({ name }) => name === "[[Scopes]]");
+    const slots = ["[[Scopes]]", "[[Handler]]"].map((slot) =>
+      internalProperties.find(({ name }) => name === slot),
+    );
     const others = [...internalProperties, ...privateProperties].filter(({ name }) => FOLLOWED.test(name));
     inBox(
-      "function (scopes = [], ...others) { this.value = { scopes: Array.from(scopes), others }; }",
-      [scopes, ...others].map((each) => (each?.value?.objectId ? { objectId: each.value.objectId } : {})),
+      "function (scopes = [], handler, ...others) { this.value = { scopes: Array.from(scopes), handler, others }; }",
+      [...slots, ...others].map((each) => (each?.value?.objectId ? { objectId: each.value.objectId } : {})),
     );
-    const read = box.value as Pick<Internals, "scopes"> & { readonly others: unknown[] };
-    return { scopes: read.scopes, others: others.map(({ name }, i) => [name, read.others[i]]) };
+    const read = box.value as Omit<Internals, "others"> & { readonly others: unknown[] };
+    // The list of bound arguments is a copy. Freezing it tells a scan that it cannot replace an element.
+    const slotOf = (name: string, i: number): unknown =>
+      name === "[[BoundArgs]]" ? Object.freeze(read.others[i]) : read.others[i];
+    return { ...read, others: others.map(({ name }, i) => [name, slotOf(name, i)]) };
   });
 }

@@ -43,6 +43,8 @@ export const mayKeepInVariable = (code: Method): boolean =>
     piecesOf(code).body,
   );
 
+const FIELD_READ = /(?<![\w$.])[\w$]+(\??\.[\w$]+)+(?![\w$.([`<]|\?\.)/g;
+
 function piecesOf(method: Method): { readonly parameters: string; readonly body: string } {
   const [, parameters = "", body = ""] =
     /^(?:[^(]*\(|async )?([^)]*?)(?:\)|=>)(.*)/s.exec(sourceOf(implementationOf(method))) ?? [];
@@ -56,6 +58,17 @@ export function callsParameter(method: Method): boolean {
   const { parameters, body } = piecesOf(method);
   const called = calledIn(body);
   return [...namesIn(parameters)].some((name) => called.has(name));
+}
+
+/** Whether a callback may wait for a call on one of its arguments, such as `tx.insert(...)`. Reading a field does not count. */
+export function mayAwaitArgument(callback: Method): boolean {
+  // The source of a bound function or of a spy does not show the user's code.
+  const code = implementationOf(callback);
+  if ("mock" in code || "isSinonProxy" in code || /\[native code\]/.test(sourceOf(code)))
+    return code.length > 0;
+  const { parameters, body } = piecesOf(callback);
+  const used = new Set(body.replace(FIELD_READ, "").match(/(?<![\w$]|[^.]\.)[\w$]+/g));
+  return mayWait(callback) && [...namesIn(parameters), "arguments"].some((name) => used.has(name));
 }
 
 /** Returns the name under which a method receives a callback: a parameter, or a field that it takes out of one. */
@@ -79,9 +92,12 @@ export interface Handling {
   readonly keeps: boolean;
   /** Whether the method assigns the callback to a variable. */
   readonly assigns: boolean;
+  /** Whether the method resolves a promise with the callback. Nothing can change the value of a promise. */
+  readonly resolves: boolean;
 }
 
 const ASSIGNMENT = /(?<![\w$.#]|\b(?:const|let|var) )([\w$]+) ?(?:\?\?|\|\|)?= ?([\w$]+)\s*(?=[;,)}]|$)/g;
+const RESOLVED = /(?<!Promise\.)\bresolve\(([^()]*)\)/g;
 
 export function handlingOf(method: Method, given: readonly unknown[], callback: Method): Handling {
   const { parameters, body } = piecesOf(method);
@@ -92,5 +108,6 @@ export function handlingOf(method: Method, given: readonly unknown[], callback: 
     calls: calledIn(body).has(name),
     keeps: operandsIn(body).has(name),
     assigns: [...body.matchAll(ASSIGNMENT)].some(([, , value]) => value === name),
+    resolves: [...body.matchAll(RESOLVED)].some(([, value]) => operandsIn(value!).has(name)),
   };
 }

@@ -10,6 +10,7 @@ import { isFunction, isObject, type Method } from "../shapes.ts";
 import { lacksInspector } from "./inspector.ts";
 import { internalsOf } from "./internals.ts";
 import { implementationOf, namesIn, operandsIn, sourceOf } from "./method-source.ts";
+import { WeakEntry } from "./replace.ts";
 
 export interface Reach {
   /** The objects and collections that contain a target, and in which it can be replaced. */
@@ -20,8 +21,8 @@ export interface Reach {
   readonly fields: (readonly [owner: object, name: string])[];
   /** All targets that were found. */
   readonly found: Set<object>;
-  /** The closures' variables that the code uses, each with its value. */
-  readonly variables: (readonly [name: string, value: unknown])[];
+  /** The closures' variables that the code uses. */
+  readonly variables: { readonly closure: Method; readonly name: string; readonly value: unknown }[];
   /** The functions whose closures the scan has read. */
   readonly functions: Set<Method>;
   /** All objects that the scan has met. */
@@ -30,6 +31,14 @@ export interface Reach {
   isComplete: boolean;
   /** The scan's cost. One unit is about the time to read one property. */
   work: number;
+  workAtLastFind: number;
+}
+
+export interface View {
+  /** Whether a scan must stay out of an object. */
+  isClosed(value: object): boolean;
+  /** Returns the value that a closure will find in a variable which has `value` now. */
+  variable(closure: Method, name: string, value: unknown): unknown;
 }
 
 interface Step {
@@ -43,13 +52,16 @@ const WORK_MAX = 20_000;
 const WORK_OF_INSPECTION = 300;
 const CHARACTERS_PER_WORK = 20;
 
+/** Returns how far a scan continues after a find, because other references are rarely much deeper. */
+export const marginAfter = (work: number): number => 2 * work + 8 * WORK_OF_INSPECTION;
+
 function sizeOf(value: object): number {
   if (types.isMap(value) || types.isSet(value)) return value.size;
   return !types.isProxy(value) && Array.isArray(value) ? value.length : 0;
 }
 
 /** A variable that has no value yet throws when it is read. */
-function memberOf(holder: object, key: PropertyKey): PropertyDescriptor | undefined {
+export function memberOf(holder: object, key: PropertyKey): PropertyDescriptor | undefined {
   try {
     return Reflect.getOwnPropertyDescriptor(holder, key);
   } catch {
@@ -58,13 +70,13 @@ function memberOf(holder: object, key: PropertyKey): PropertyDescriptor | undefi
 }
 
 /**
- * Scans from `roots`, but never enters an object for which `isClosed` holds. It reads the closure of a getter instead of calling
- * it. It follows the methods with the names in `methods` even if no code names them.
+ * Scans from `roots`. The scan reads the closure of a getter instead of calling it, and follows the methods with the names in
+ * `methods` even if no code names them.
  */
 export function reachOf(
   roots: unknown[],
   targets: ReadonlySet<object>,
-  isClosed: (value: object) => boolean,
+  { isClosed, variable }: View,
   budget = Infinity,
   methods: readonly string[] = [],
 ): Reach {
@@ -78,12 +90,17 @@ export function reachOf(
     visited: new Set([globalThis]),
     isComplete: false,
     work: 0,
+    workAtLastFind: 0,
   };
   /** The steps that the current step has added to the scan. */
   let next: Step[] = [];
   const seen = reach.visited;
+  let hasMock = false;
   const opened = new Set<Method>();
-  const names = new Set(methods);
+  // An `EventTarget` keeps each of its listeners in a property of this name.
+  const names = new Set([...methods, "listener"]);
+  /** A compiler for an older JavaScript puts private fields into weak maps. Each object that the scan meets may be a key. */
+  const weakMaps: WeakMap<object, unknown>[] = [];
   /** The functions in properties that no code has named so far. */
   const unnamed = new Map<PropertyKey, Set<Method>>();
 
@@ -92,13 +109,22 @@ export function reachOf(
     reach.work++;
     if (isObject(value) && targets.has(value)) {
       reach.found.add(value);
+      reach.workAtLastFind = reach.work;
       if (holder === undefined) reach.fixed.add(value);
       else reach.holders.add(holder);
     } else if (isObject(value) && !seen.has(value) && !isClosed(value)) {
       seen.add(value);
       const size = sizeOf(value);
       if (size < WORK_MAX) next.push({ size, run: () => visit(value) });
+      for (const map of weakMaps) lookUp(map, value);
     }
+  }
+
+  function lookUp(map: WeakMap<object, unknown>, key: object): void {
+    const value: unknown = WeakMap.prototype.get.call(map, key);
+    if (value === undefined) return;
+    meet(value, new WeakEntry(map, key));
+    follow(value);
   }
 
   function follow(value: unknown): void {
@@ -120,6 +146,7 @@ export function reachOf(
 
   function open(code: Method): void {
     if (!types.isProxy(code) && Object.hasOwn(code, "getMockImplementation")) {
+      hasMock = true;
       meet((code as { mock?: { calls?: unknown } }).mock?.calls);
       follow(implementationOf(code));
       return;
@@ -138,10 +165,11 @@ export function reachOf(
       // Users' own globals are enumerable, as are the timers, which lead into the simulator.
       if (scope?.description === "Global" && (!member?.enumerable || isFunction(member.value))) continue;
       if (member === undefined) continue;
-      reach.variables.push([name, member.value]);
+      const value = variable(code, name, member.value);
+      reach.variables.push({ closure: code, name, value });
       // Code that only calls a function cannot tell it from its wrapper.
-      if (operands.has(name) || !isFunction(member.value) || !targets.has(member.value)) meet(member.value);
-      follow(member.value);
+      if (operands.has(name) || !isFunction(value) || !targets.has(value)) meet(value);
+      follow(value);
     }
   }
 
@@ -157,6 +185,11 @@ export function reachOf(
       });
     if (types.isWeakMap(value) || types.isWeakSet(value))
       for (const target of targets) if (value.has(target)) meet(target, collection);
+    if (types.isWeakMap(value)) {
+      weakMaps.push(value);
+      for (const key of [...seen]) lookUp(value, key as object);
+    }
+    if (value instanceof WeakRef) meet(value.deref());
     const isModule = types.isModuleNamespaceObject(value);
     for (const key of Reflect.ownKeys(value)) {
       const member = memberOf(value, key) ?? {};
@@ -196,9 +229,9 @@ export function reachOf(
     } catch {
       // An exotic object, such as one whose prototype is a proxy, must not fail the test.
     }
-    // The scan ends soon after it has found every target, because other references are rarely much deeper.
-    if (targets.size > 0 && reach.found.size === targets.size)
-      workMax = Math.min(workMax, 2 * reach.work + 8 * WORK_OF_INSPECTION);
+    // A mock records its arguments next to the method, however deep the method stores them.
+    if (!hasMock && targets.size > 0 && reach.found.size === targets.size)
+      workMax = Math.min(workMax, marginAfter(reach.work));
   }
   return reach;
 }

@@ -3,7 +3,7 @@
 import { types } from "node:util";
 import { isFunction, type Method } from "../shapes.ts";
 
-/** Maps each wrapper to its original callback, or a frozen object to its copy with the originals. */
+/** Maps each wrapper to its original callback, or an immutable object to its copy with the originals. */
 export type Originals = ReadonlyMap<unknown, object>;
 
 type Keyed = Map<unknown, unknown> & Set<unknown>;
@@ -11,8 +11,24 @@ type Keyed = Map<unknown, unknown> & Set<unknown>;
 const isKeyed = (value: object): value is Keyed =>
   types.isMap(value) || types.isSet(value) || types.isWeakMap(value) || types.isWeakSet(value);
 
+/** A weak map cannot list its entries, so each entry with a wrapper is a holder of its own. */
+export class WeakEntry {
+  readonly map: WeakMap<object, unknown>;
+  readonly key: object;
+
+  constructor(map: WeakMap<object, unknown>, key: object) {
+    this.map = map;
+    this.key = key;
+  }
+}
+
 /** Changes the values of the properties and of a map's entries. */
 function changeValues(holder: object, change: (value: unknown) => unknown): void {
+  if (holder instanceof WeakEntry) {
+    const { map, key } = holder;
+    if (map.has(key)) map.set(key, change(map.get(key)));
+    return;
+  }
   if (types.isMap(holder))
     for (const [key, value] of holder) {
       const changed = change(value);

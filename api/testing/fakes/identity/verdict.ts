@@ -57,8 +57,11 @@ async function replacementOf<Run extends RunWithWrappers>(
   const mayRepeatPass = wrappers
     .filter(mayBeStored)
     .some(
-      ({ name, isLocated, isComparable }) =>
-        !runsOnce || sawWrapper || isComparable || (!isLocated && comparedIn(body).has(name)),
+      ({ name, isLocated, isReplaced, isComparable }) =>
+        !runsOnce ||
+        (sawWrapper && !isReplaced) ||
+        isComparable ||
+        (!isLocated && comparedIn(body).has(name)),
     );
   if (!hasFailed(run) && !mayRepeatPass) return undefined;
   if (run.inconclusive === "busy") return undefined;

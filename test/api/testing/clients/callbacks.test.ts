@@ -343,23 +343,26 @@ describe("a stored callback", () => {
     expect(stored).toEqual([handler]);
   });
 
-  test("is found after the body has used up the budget for finding it", async () => {
-    let stored = [];
-    const bus = external("bus", () => {
-      stored = [];
-      return {
-        on: async (each) => each().then(() => void (stored = [...stored, each])),
-        copy: async () => void (stored = [...stored]),
-      };
-    });
-    const isStored = () => stored.includes(handler);
-    async function body(cluster) {
-      await cluster.call("on");
-      for (let i = 0; i < 600; i++) await bus.copy();
-      expect(isStored()).toBe(false);
-    }
-    await expect(runOnce({ on: () => bus.on(handler) }, body)).rejects.toThrow("expected true to be false");
-  });
+  test.each([(list) => list, Object.freeze])(
+    "is found after the body has used up the budget for finding it: %#",
+    async (seal) => {
+      let stored = [];
+      const bus = external("bus", () => {
+        stored = [];
+        return {
+          on: async (each) => each().then(() => void (stored = seal([...stored, each]))),
+          copy: async () => void (stored = seal([...stored])),
+        };
+      });
+      const isStored = () => stored.includes(handler);
+      async function body(cluster) {
+        await cluster.call("on");
+        for (let i = 0; i < 600; i++) await bus.copy();
+        expect(isStored()).toBe(false);
+      }
+      await expect(runOnce({ on: () => bus.on(handler) }, body)).rejects.toThrow("expected true to be false");
+    },
+  );
 
   describe("that the fake calls and stores in a variable of the test", () => {
     let subscribers = [];
@@ -442,16 +445,44 @@ describe("a stored callback", () => {
   test.each([
     ["is only stored", handler, (each) => each],
     ["is also called", handler, (each) => each()],
+    ["is also recorded nearby", handler, (each) => each(), []],
     ["has no name", [async () => {}][0], (each) => each()],
-  ])("causes a warning if it is too deep to be found, and %s", async (_, callback, use) => {
-    const stored = [];
-    let add = (each) => stored.push(each) && use(each);
-    for (let i = 0; i < 100; i++) {
-      const inner = add;
-      add = (each) => inner(each);
-    }
+  ])(
+    "is found through the test's variables if the fake is too deep, and %s",
+    async (_, callback, use, nearby?) => {
+      const stored = [];
+      let add = (each) => stored.push(each) && use(each);
+      for (let i = 0; i < 100; i++) {
+        const inner = add;
+        add = (each) => inner(each);
+      }
+      const bus = external("bus", () => ({ on: async (each) => (nearby?.push(each) ?? true) && add(each) }));
+      await runOnce({ f: () => bus.on(callback) }, (cluster) => tolerant(cluster).then(() => [callback]));
+      expect([stored[0] === callback, warnings()]).toEqual([true, []]);
+    },
+  );
+
+  test("is replaced in a variable of the test that is too deep for the fake", async () => {
+    let current: unknown;
+    const add = Array.from({ length: 100 }).reduce(
+      (inner) => (each) => inner(each),
+      (each) => void (current = each),
+    );
+    const bus = external("bus", () => ({ on: async (each) => each().then(() => add(each)) }));
+    await runOnce({ f: () => bus.on(handler) }, tolerant);
+    expect([current === handler, warnings()]).toEqual([true, []]);
+  });
+
+  test("causes a warning if it is too deep for the fake and for the test", async () => {
+    const add = Array.from({ length: 100 }).reduce(
+      (inner) => (each) => inner(each),
+      (
+        (hidden) => (each) =>
+          hidden.push(each)
+      )([]),
+    );
     const bus = external("bus", () => ({ on: async (each) => add(each) }));
-    await runOnce({ f: () => bus.on(callback) }, (cluster) => tolerant(cluster).then(() => [callback]));
+    await runOnce({ f: () => bus.on(handler) }, (cluster) => tolerant(cluster).then(() => [handler]));
     expect(warnings()).toEqual([expect.stringContaining("could not find where the fake stores it")]);
   });
 
@@ -500,7 +531,7 @@ describe("a stored callback", () => {
     expect([unsubscribe(), stored.size]).toEqual([true, 0]);
   });
 
-  test("causes a warning if a closure has captured it as a constant", async () => {
+  test("is the original for a closure that has captured it as a constant", async () => {
     const checks = [];
     const bus = external("bus", () => ({
       async on(options) {
@@ -509,7 +540,66 @@ describe("a stored callback", () => {
       },
     }));
     await runOnce({ f: () => bus.on({ each: handler }) }, tolerant);
-    expect(warnings()).toEqual([expect.stringContaining("has left a wrapper of the callback handler")]);
+    expect([checks[0](handler), warnings()]).toEqual([true, []]);
+  });
+
+  test("is the original in a variable and in a constant, in and after the only run of runOnce", async () => {
+    let [current, is, runs] = [undefined, undefined, 0];
+    const bus = external("bus", () => ({
+      async on(each) {
+        await each();
+        current = each;
+        const kept = each;
+        is = (other) => other === kept;
+      },
+    }));
+    const body = (cluster) => tolerant(cluster).then(() => [is(handler), ++runs]);
+    expect(await runOnce({ f: () => bus.on(handler) }, body)).toEqual([true, 1]);
+    expect([is(handler), current === handler, warnings()]).toEqual([true, true, []]);
+  });
+
+  test("can be removed by the fake after the body has compared the same constant", async () => {
+    const stored = new Set();
+    const closures = {};
+    const bus = external("bus", () => ({
+      async on(options) {
+        const { each } = options;
+        await each();
+        stored.add(each);
+        Object.assign(closures, { is: (other) => other === each, off: () => stored.delete(each) });
+      },
+      close: async () => closures.off(),
+    }));
+    await runOnce({ on: () => bus.on({ each: handler }), close: () => bus.close() }, async (cluster) => {
+      await cluster.call("on");
+      expect([closures.is(handler), await cluster.call("close"), stored.size]).toEqual([true, true, 0]);
+    });
+    expect(warnings()).toEqual([]);
+  });
+
+  test("can be removed after runOnce by the listener of an abort signal", async () => {
+    const [stored, controller] = [new Set(), new AbortController()];
+    const bus = external("bus", () => ({
+      async on(options) {
+        const { each, signal } = options;
+        await each();
+        stored.add(each);
+        signal.addEventListener("abort", () => stored.delete(each));
+      },
+    }));
+    await runOnce({ f: () => bus.on({ each: handler, signal: controller.signal }) }, tolerant);
+    expect([...stored]).toEqual([handler]);
+    controller.abort();
+    expect(stored.size).toBe(0);
+  });
+
+  test("is the original in a promise of the test", async () => {
+    const subscribed = Promise.withResolvers();
+    const bus = external("bus", () => ({ on: async (each) => each().then(() => subscribed.resolve(each)) }));
+    await runOnce({ f: () => bus.on(handler) }, tolerant);
+    expect([(await subscribed.promise) === handler, warnings()]).toEqual([true, []]);
+    await runOnce({ f: () => bus.on(async (tx) => await tx?.insert(1)) }, tolerant);
+    expect(warnings()).toEqual([expect.stringContaining("has left a wrapper")]);
   });
 
   test.each([runOnce, checkEveryFault])("is found in a frozen list that outlasts the runs", async (run) => {
@@ -521,21 +611,24 @@ describe("a stored callback", () => {
     await run({ f: () => bus.on(handler) }, body, run === runOnce ? {} : { faults: [], runs: 2 });
   });
 
-  test("can be removed from a list that the body has copied", async () => {
-    let stored = [];
-    const bus = external("bus", () => ({
-      on: async (each) => void (await stored.push(each)),
-      off: async (each) => void (await (stored = stored.filter((other) => other !== each))),
-    }));
-    let runs = 0;
-    await runOnce({ on: () => bus.on(handler), off: () => bus.off(handler) }, async (cluster) => {
-      runs++;
-      await cluster.call("on");
-      stored = [...stored];
-      await cluster.call("off");
-    });
-    expect([runs, stored]).toEqual([1, []]);
-  });
+  test.each([(list) => list, Object.freeze])(
+    "can be removed from a list that the body has copied: %#",
+    async (seal) => {
+      let stored = [];
+      const bus = external("bus", () => ({
+        on: async (each) => void (await stored.push(each)),
+        off: async (each) => void (await (stored = stored.filter((other) => other !== each))),
+      }));
+      let runs = 0;
+      await runOnce({ on: () => bus.on(handler), off: () => bus.off(handler) }, async (cluster) => {
+        runs++;
+        await cluster.call("on");
+        stored = seal([...stored]);
+        await cluster.call("off");
+      });
+      expect([runs, stored]).toEqual([1, []]);
+    },
+  );
 
   test("in a set is visited once by loops of the fake and of the body that outlast a turn", async () => {
     const stored = new Set();

@@ -8,7 +8,7 @@ import type { Originals } from "./replace.ts";
 /** A watched call takes about 0.1 ms longer. */
 const WATCHED_CALLS_MAX = 1_000;
 
-/** Replaces the value of a variable or a private field with `change(value)`. */
+/** A cell gives access to one variable or private field. It replaces the value with `change(value)`. */
 type Cell = (change: (value: unknown) => unknown) => void;
 
 /** Returns undefined if the function has no such place, or if it is a constant. A private field is written as `bokisimOwner.#name`. */
@@ -23,7 +23,7 @@ function cellOf(evaluator: Evaluator, place: string, owner?: object): Cell | und
   }
 }
 
-export class Cells {
+export class Variables {
   private readonly calls: Evaluator[] = [];
   /** For each owner and place, the cell that each watched call has given. Variables have no owner. */
   private readonly places = new Map<object | undefined, Map<string, (Cell | undefined)[]>>();
@@ -46,10 +46,10 @@ export class Cells {
   /** Tracks the cells in which a scan has found its targets. */
   update({ variables, fields, found }: Reach): void {
     for (const [owner, name] of fields) this.track(`bokisimOwner.${name}`, owner);
-    for (const [name, value] of variables) if (found.has(value as object)) this.track(name);
+    for (const { name, value } of variables) if (found.has(value as object)) this.track(name);
   }
 
-  private track(place: string, owner?: object): void {
+  track(place: string, owner?: object): void {
     const ofOwner = this.places.get(owner) ?? new Map<string, (Cell | undefined)[]>();
     const cells = ofOwner.get(place) ?? [];
     // Any one call of a class's methods gives access to its private field, whereas each call can have its own variable.
