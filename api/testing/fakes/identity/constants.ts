@@ -3,16 +3,18 @@
  * V8 changes a constant only while it is paused in that scope, so the replacement happens when such a closure is called.
  */
 
-import type { Debugger } from "node:inspector";
+import type { Debugger, Runtime } from "node:inspector";
 import { isObject, type Method } from "../shapes.ts";
 import { type Evaluator, pauseCalls } from "./breakpoints.ts";
-import { box, inBox, onPause, post, withIdOf } from "./inspector.ts";
+import { onPause, post } from "./inspector.ts";
+import { memberOf } from "./reach.ts";
 import type { Originals } from "./replace.ts";
 
 /** The names of all tracked constants. A test may call a closure long after its run, so this state belongs to the process. */
 const names = new Set<string>();
 /** For the runs that have ended, the replacement of each value that a tracked constant has held. */
 const finalValues = new WeakMap<object, object>();
+const globals = globalThis as { bokisimReplacementIn?: typeof replacementIn };
 let ofCurrentRun: Constants | undefined;
 /** Whether the next pause is ours, and not a breakpoint of the user. */
 let expectsPause = false;
@@ -33,25 +35,32 @@ function hasStaleConstant(call: Evaluator): boolean {
   return expectsPause;
 }
 
+/** Returns undefined if the scope has no stale constant of that name. */
+function replacementIn(scope: Record<string, unknown>, name: string): unknown {
+  const value = memberOf(scope, name)?.value;
+  const replacement = wanted(name, value);
+  if (!isObject(value) || replacement === value) return undefined;
+  ofCurrentRun?.noteChange(name, value, replacement as object);
+  return replacement;
+}
+
 function replaceWhilePaused({ callFrames }: Debugger.PausedEventDataType): void {
   if (!expectsPause) return;
   expectsPause = false;
   const { callFrameId, scopeChain } = callFrames[0]!;
-  for (const [scopeNumber, { type, object }] of scopeChain.entries()) {
-    if (type !== "closure" && type !== "block") continue;
-    inBox("function (scope) { this.value = scope; }", [{ objectId: object.objectId! }]);
-    const scope = box.value as Record<string, unknown>;
-    for (const variableName of names) {
-      const value = Object.hasOwn(scope, variableName) ? scope[variableName] : undefined;
-      const replacement = wanted(variableName, value);
-      if (!isObject(replacement) || replacement === value) continue;
-      withIdOf(replacement, (objectId) =>
-        post("Debugger.setVariableValue", { callFrameId, scopeNumber, variableName, newValue: { objectId } }),
-      );
-      ofCurrentRun?.noteChange(variableName, value as object, replacement);
+  // Jest runs a test in its own realm, and the new value needs an ID from the realm of the paused call.
+  globals.bokisimReplacementIn = replacementIn;
+  for (const [scopeNumber, { type, object }] of scopeChain.entries())
+    for (const variableName of type === "closure" || type === "block" ? names : []) {
+      const { objectId } = post<Runtime.CallFunctionOnReturnType>("Runtime.callFunctionOn", {
+        objectId: object.objectId,
+        functionDeclaration: "function (name) { return globalThis.bokisimReplacementIn?.(this, name); }",
+        arguments: [{ value: variableName }],
+      }).result;
+      if (objectId !== undefined)
+        post("Debugger.setVariableValue", { callFrameId, scopeNumber, variableName, newValue: { objectId } });
     }
-  }
-  box.value = undefined;
+  delete globals.bokisimReplacementIn;
 }
 
 /** The tracked constants of one run. */
