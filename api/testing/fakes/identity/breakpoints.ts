@@ -25,6 +25,7 @@ let watchedCalls: Evaluator[] | undefined;
 let temporaryIds: string[] = [];
 /** The functions whose breakpoints outlast their run. */
 let lasting: WeakRef<object>[] = [];
+/** The functions that `pauseCalls` has got while temporary breakpoints were set. */
 let pausedInThisRun: object[] = [];
 let mustPause: ((call: Evaluator) => boolean) | undefined;
 

@@ -39,9 +39,9 @@ export interface WrapperUse {
   isKept: boolean;
   /** Whether a method may have stored it out of sight. */
   mayBeKept: boolean;
-  /** Whether `Locator` has found it in a fake's data. */
+  /** Whether `Locator` has found the wrapper in a fake's data. */
   isLocated: boolean;
-  /** Whether `runOnce` has replaced it wherever the body could see it, and the callback has no other wrapper. */
+  /** Whether `runOnce` has replaced the wrapper wherever the body could see it, and the callback has no other wrapper. */
   isReplaced: boolean;
   /** Whether the body can reach both the callback and a place in which the wrapper has not been replaced. */
   isComparable: boolean;

@@ -16,9 +16,10 @@ const names = new Set<string>();
 const finalValues = new WeakMap<object, object>();
 const globals = globalThis as { bokisimReplacementIn?: typeof replacementIn };
 let ofCurrentRun: Constants | undefined;
-/** Whether the next pause is ours, and not a breakpoint of the user. */
+/** Whether `hasStaleConstant` has caused the next pause. Any other pause belongs to the user's debugger. */
 let expectsPause = false;
 
+/** Returns the value that a constant must have now. A constant with another value is stale. */
 const wanted = (name: string, value: unknown): unknown =>
   finalValues.get(value as object) ?? ofCurrentRun?.wanted(name, value) ?? value;
 
@@ -92,7 +93,7 @@ export class Constants {
     return this.closures.has(closure) && names.has(name) ? wanted(name, value) : value;
   }
 
-  /** Returns undefined if the variable already has the right value. */
+  /** Returns the value that this run needs in a constant, or undefined if the constant already has it. */
   wanted(name: string, value: unknown): object | undefined {
     if (this.showsOriginals)
       return this.captured.has(value as object) ? this.originals.get(value) : undefined;
