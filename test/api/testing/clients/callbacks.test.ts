@@ -593,6 +593,31 @@ describe("a stored callback", () => {
     expect(stored.size).toBe(0);
   });
 
+  test.each([runOnce, checkEveryFault])("is the original in a result that a function gets", async (run) => {
+    const bus = external("bus", () => ({
+      all: [],
+      async on(each) {
+        await each();
+        this.all.push(each);
+        return { id: 1, each };
+      },
+      async list() {
+        return [this.all[0], this.all, [{ each: this.all[0] }], new Set(this.all)];
+      },
+    }));
+    async function read() {
+      const [first, all, [record], set] = await bus.list();
+      return [first === handler, all.includes(handler), record.each === handler, set.has(handler)];
+    }
+    async function body(cluster) {
+      expect(await cluster.call("on")).toBe(true);
+      expect(await cluster.call("read")).toEqual([true, true, true, true]);
+    }
+    const on = async () => (await bus.on(handler)).each === handler;
+    await run({ on, read }, body, run === runOnce ? {} : { faults: [], runs: 2 });
+    expect(warnings()).toEqual([]);
+  });
+
   test("is the original in a promise of the test", async () => {
     const subscribed = Promise.withResolvers();
     const bus = external("bus", () => ({ on: async (each) => each().then(() => subscribed.resolve(each)) }));
