@@ -232,7 +232,7 @@ export class Operation implements Passer {
     this.onlyStores ||= callbacks.prefersOriginals && !learnt.has(this.waits) && !mayWait(method);
     const handling = handlingOf(method, given, callback);
     const { locator } = this.services.stored;
-    const needsOriginal = !this.onlyStores && this.services.givesOriginal(callback, handling);
+    const needsOriginal = !this.onlyStores && this.services.givesOriginal(callback, method, handling);
     let passed =
       this.onlyStores || needsOriginal
         ? callbacks.forStoring(callback, this)

@@ -123,8 +123,9 @@ export class Services {
   }
 
   /** Whether a method that may wait for a callback gets the original, because no wrapper could be replaced later. */
-  givesOriginal(callback: Method, handling: Handling): boolean {
-    const gives = !this.learnt.has(NEEDS_WRAPPERS) && this.stored.locator.needsOriginal(callback, handling);
+  givesOriginal(callback: Method, method: Method, handling: Handling): boolean {
+    const gives =
+      !this.learnt.has(NEEDS_WRAPPERS) && this.stored.locator.needsOriginal(callback, method, handling);
     this.hasGivenOriginal ||= gives;
     return gives;
   }

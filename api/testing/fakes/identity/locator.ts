@@ -7,6 +7,7 @@ import { connect, lacksInspector } from "./inspector.ts";
 import { internalsOf } from "./internals.ts";
 import { type Handling, implementationOf, mayAwaitArgument, operandsIn, sourceOf } from "./method-source.ts";
 import type { Places } from "./places.ts";
+import { entersPromise } from "./promises.ts";
 import { marginAfter, memberOf, type Reach, reachOf, type View } from "./reach.ts";
 import { replaceForGood } from "./replace.ts";
 import { rootsInResult, scopesOf, signalsIn } from "./roots.ts";
@@ -74,26 +75,28 @@ export class Locator {
   }
 
   /**
-   * Whether a method should get the original callback, because it resolves a promise with it or no scan can read its
+   * Whether a method should get the original callback, because it puts that into a promise or no scan can read its
    * closures. A callback that awaits a call on its argument still needs a wrapper, which makes that call an operation.
    */
-  needsOriginal(callback: Method, { calls, keeps, resolves }: Handling): boolean {
-    const mayStore = (keeps || !calls) && !this.callbacks.isWrapped(callback);
-    return this.isThorough && mayStore && (resolves || !connect()) && !mayAwaitArgument(callback);
+  needsOriginal(callback: Method, method: Method, handling: Handling): boolean {
+    const mayStore = (handling.keeps || !handling.calls) && !this.callbacks.isWrapped(callback);
+    if (!this.isThorough || !mayStore || mayAwaitArgument(callback)) return false;
+    return !connect() || entersPromise(method, handling);
   }
 
   /**
    * Prepares to replace a wrapper in variables, before a method gets it. The debugger slows a run down, so a search does without
    * it, and so does a callback to which the test has no reference, such as the anonymous body of a transaction.
    */
-  watch(wrapper: Method, method: Method, { parameter, calls, keeps, assigns, resolves }: Handling): void {
+  watch(wrapper: Method, method: Method, handling: Handling): void {
+    const { parameter, calls, keeps, assigns } = handling;
     const storage = this.test.runsOnce && (keeps || !calls) && this.callbacks.storageOf(wrapper);
     if (!storage) return;
     const { callback, use, roots } = storage;
-    use.outlivesRun ||= resolves;
     const pair = use.source + sourceOf(implementationOf(method));
     if (this.considered.has(pair)) return;
     this.considered.add(pair);
+    use.outlivesRun ||= entersPromise(method, handling);
     const { body, test, view } = this;
     const isKnown =
       use.name !== "" ||

@@ -92,12 +92,9 @@ export interface Handling {
   readonly keeps: boolean;
   /** Whether the method assigns the callback to a variable. */
   readonly assigns: boolean;
-  /** Whether the method resolves a promise with the callback. Nothing can change the value of a promise. */
-  readonly resolves: boolean;
 }
 
 const ASSIGNMENT = /(?<![\w$.#]|\b(?:const|let|var) )([\w$]+) ?(?:\?\?|\|\|)?= ?([\w$]+)\s*(?=[;,)}]|$)/g;
-const RESOLVED = /(?<!Promise\.)\bresolve\(([^()]*)\)/g;
 
 export function handlingOf(method: Method, given: readonly unknown[], callback: Method): Handling {
   const { parameters, body } = piecesOf(method);
@@ -108,6 +105,5 @@ export function handlingOf(method: Method, given: readonly unknown[], callback: 
     calls: calledIn(body).has(name),
     keeps: operandsIn(body).has(name),
     assigns: [...body.matchAll(ASSIGNMENT)].some(([, , value]) => value === name),
-    resolves: [...body.matchAll(RESOLVED)].some(([, value]) => operandsIn(value!).has(name)),
   };
 }

@@ -618,6 +618,28 @@ describe("a stored callback", () => {
     expect(warnings()).toEqual([]);
   });
 
+  test("is the original for a promise's resolver of any name, and for a promise's handler", async () => {
+    const { promise: given, resolve: give } = Promise.withResolvers();
+    const closed = Promise.withResolvers();
+    const stored = new Set();
+    const bus = external("bus", () => ({
+      async hand(each) {
+        await each();
+        give(each);
+      },
+      async on(options) {
+        const { each } = options;
+        await each();
+        stored.add(each);
+        void closed.promise.then(() => stored.delete(each));
+      },
+    }));
+    await runOnce({ f: () => bus.hand(handler) }, tolerant);
+    await runOnce({ f: () => bus.on({ each: handler }) }, tolerant);
+    closed.resolve();
+    expect([(await given) === handler, stored.size, warnings()]).toEqual([true, 0, []]);
+  });
+
   test("is the original in a promise of the test", async () => {
     const subscribed = Promise.withResolvers();
     const bus = external("bus", () => ({ on: async (each) => each().then(() => subscribed.resolve(each)) }));
