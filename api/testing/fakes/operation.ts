@@ -73,7 +73,7 @@ export class Operation implements Passer {
   private onlyStores = false;
   /** The callbacks, in the form in which the method has got them. */
   private readonly callbacks: Method[] = [];
-  /** Whether the method has got an original although it may wait for it. The caller then makes that callback's calls. */
+  /** Whether the method has got an unwrapped callback. The calling function then sends that callback's requests for it. */
   private relaysCalls = false;
   private reply = (): void => {};
   private wakeCaller = (): void => {};

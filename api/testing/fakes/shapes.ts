@@ -77,8 +77,8 @@ const isUnwatchable = (value: object): boolean =>
   );
 
 /** Whether a value must be treated as a part of a client before any of its methods has run. */
-export const isRemote = (value: unknown, isMethod: (each: unknown) => boolean = isAsync): boolean =>
-  offers(value, isMethod) ||
+export const isRemote = (value: unknown): boolean =>
+  offers(value, isAsync) ||
   (isObject(value) &&
     !isBuiltIn(value) &&
     (isUnwatchable(value) || isThenable(value) || has(value, Symbol.asyncIterator)));

@@ -146,8 +146,8 @@ const shapeOf = ({ name }: Part, value: object): string =>
   `${name.replaceAll("[]", "")} {${methodsOf(value).map(({ key }) => String(key))}}`;
 
 /** Whether an object must stay in the fake, unlike data. */
-const isHandle = (part: Part, value: object, { learnt }: Services, isMethod = isAsync): boolean =>
-  isRemote(value, isMethod) || learnt.has(shapeOf(part, value));
+const isHandle = (part: Part, value: object, { learnt }: Services): boolean =>
+  isRemote(value) || learnt.has(shapeOf(part, value));
 
 /** Repeats the run with a handle in place of each object that turns out to have an asynchronous method. */
 function watched(part: Part, value: unknown, { watcher, learnt }: Services): unknown {
@@ -175,19 +175,16 @@ function received(part: Part, value: unknown, services: Services): unknown {
     isIndirect,
     isOrdered: part.isOrdered || isConnection(each),
   });
-  // A function may compare a returned callback with its own. That callback is not a method of the fake.
-  const isMethod = (each: unknown): boolean => isAsync(each) && !services.callbacks.has(each);
-  if (offers(value, isMethod)) return standIn(partFor(value, part.isIndirect));
+  if (offers(value, isAsync)) return standIn(partFor(value, part.isIndirect));
   // A function in a field is a method, and is watched with its object.
   const standalone = new Set([value]);
   function replace(each: object): unknown {
-    if (services.callbacks.has(each)) return services.callbacks.originalOf(each);
     if (isStream(each)) services.warn(`Reading ${part.name}`, "it is a stream");
     if (isStream(each) || parts.has(each)) return each;
     if (isCollection(each)) for (const element of each.values()) standalone.add(element);
     const stays = isFunction(each)
       ? standalone.has(each) && !isClass(each)
-      : !isBuiltIn(each) && isHandle(part, each, services, isMethod);
+      : !isBuiltIn(each) && isHandle(part, each, services);
     if (!stays || !services.usesV3()) return undefined;
     const handle = partFor(each, true);
     if (handle.isOrdered || isFunction(each)) return standIn(handle);

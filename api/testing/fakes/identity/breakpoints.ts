@@ -61,7 +61,7 @@ export function watchCalls(functions: readonly object[], calls: Evaluator[]): vo
 export function stopWatching(): void {
   if (watchedCalls === undefined) return;
   for (const breakpointId of temporaryIds) post("Debugger.removeBreakpoint", { breakpointId });
-  // A temporary breakpoint may have stood in for the lasting one of the same function.
+  // `pauseCalls` cannot add a breakpoint to a function that already has a temporary one, so this sets it now.
   breakAt(pausedInThisRun);
   [watchedCalls, temporaryIds, pausedInThisRun] = [undefined, [], []];
   if (lasting.length === 0) delete globals.bokisimOnCall;

@@ -125,11 +125,6 @@ export class Callbacks {
     return this.given.has(value as Method) || this.byWrapper.has(value);
   }
 
-  /** Returns the callback for a value that is a callback or a wrapper. */
-  originalOf(value: unknown): Method | undefined {
-    return this.given.has(value as Method) ? (value as Method) : this.byWrapper.get(value)?.callback;
-  }
-
   /**
    * Returns the callback itself, unless the service already knows it by a wrapper. A wrapper of another execution would run as
    * that execution, so only a method that just stores or compares the callback gets one.

@@ -52,7 +52,7 @@ const WORK_MAX = 20_000;
 const WORK_OF_INSPECTION = 300;
 const CHARACTERS_PER_WORK = 20;
 
-/** Returns how far a scan continues after a find, because other references are rarely much deeper. */
+/** Returns the work at which a scan stops if it has found a target after `work`. Other references are rarely much deeper. */
 export const marginAfter = (work: number): number => 2 * work + 8 * WORK_OF_INSPECTION;
 
 function sizeOf(value: object): number {

@@ -593,29 +593,24 @@ describe("a stored callback", () => {
     expect(stored.size).toBe(0);
   });
 
-  test.each([runOnce, checkEveryFault])("is the original in a result that a function gets", async (run) => {
-    const bus = external("bus", () => ({
-      all: [],
-      async on(each) {
-        await each();
-        this.all.push(each);
-        return { id: 1, each };
-      },
-      async list() {
-        return [this.all[0], this.all, [{ each: this.all[0] }], new Set(this.all)];
-      },
-    }));
-    async function read() {
-      const [first, all, [record], set] = await bus.list();
-      return [first === handler, all.includes(handler), record.each === handler, set.has(handler)];
+  test("gets faults when a function calls it after a registry has returned it", async () => {
+    const registry = external("registry", () => {
+      const jobs = new Map();
+      return { put: async (name, job) => void jobs.set(name, job), get: async (name) => jobs.get(name) };
+    });
+    let executions = 0;
+    const job = async () => void executions++;
+    async function f() {
+      await registry.put("a", job);
+      const remote = await registry.get("a");
+      await remote().catch(() => remote());
     }
     async function body(cluster) {
-      expect(await cluster.call("on")).toBe(true);
-      expect(await cluster.call("read")).toEqual([true, true, true, true]);
+      executions = 0;
+      await tolerant(cluster);
+      expect(executions).toBeLessThan(2);
     }
-    const on = async () => (await bus.on(handler)).each === handler;
-    await run({ on, read }, body, run === runOnce ? {} : { faults: [], runs: 2 });
-    expect(warnings()).toEqual([]);
+    await expect(checkEveryFault({ f }, body, { faults: ["timeout"] })).rejects.toThrow("less than 2");
   });
 
   test("is the original for a promise's resolver of any name, and for a promise's handler", async () => {
