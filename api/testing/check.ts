@@ -37,7 +37,7 @@ export function runOnce<Functions extends TestFunctions, Value>(
   return expectingAwait("runOnce", options, async () => {
     expectOptions("runOnce", body, options);
     const { outcome, wrapperWarnings = [] } = await firstRun(
-      { ...deploymentOf(functions, options), runsOnce: true, handlers: Object.values(functions) },
+      { ...deploymentOf(functions, options), runsOnce: true },
       body as Body,
     ).finally(disableDebuggerSoon);
     for (const warning of wrapperWarnings) console.warn(warning);

@@ -46,6 +46,8 @@ export function deploymentOf(given: TestFunctions, options: TestOptions): TestDe
   const load = (faults: readonly object[], who: string) => loadScenario(functions, options, faults, who);
   return {
     functions,
+    // The functions of an instance are in its prototype, and may use its fields.
+    handlers: [...new Set([...Object.values(given), ...Object.keys(functions).map((name) => given[name])])],
     options,
     scenario: load([], "the options of the test are invalid"),
     learnt: new Map(),

@@ -55,6 +55,10 @@ export class Outages {
     return () => void this.failures.delete(outage);
   }
 
+  has(service: string): boolean {
+    return [...this.failures.keys()].some((outage) => outage.service === service);
+  }
+
   /** The end of the last outage that has a duration. */
   get endNanos(): Nanos {
     return Math.max(

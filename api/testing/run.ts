@@ -101,6 +101,8 @@ function attempt(
   const { monitor, running, callErrors, doubts, services, faults } = cluster;
   services.callbacks.bypass = bypass;
   services.callbacks.prefersOriginals = deployment.runsOnce === true;
+  if (deployment.runsOnce && deployment.options.replay === undefined)
+    services.returned.mayFail = (service) => faults.outages.has(service);
   const followsSearch = deployment.options.replay !== undefined && !schedule.isBeforeV3;
   services.stored.locator.begin(body, deployment, followsSearch);
   const scope = new Scope("the test", () => streamFor(schedule.seed, "test"));
@@ -152,7 +154,7 @@ function attempt(
       waits: cluster.waits.ends,
       wasPeriodic,
       needsV3: services.needsV3,
-      wrappers: services.callbacks.uses,
+      wrappers: [...services.callbacks.uses, ...services.returned.uses],
       sawWrapper: services.callbacks.sawWrapper,
       interruptedFake,
       warnings: [...services.warnings],

@@ -10,6 +10,7 @@ import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
 import { Callbacks } from "./identity/callbacks.ts";
 import type { Handling } from "./identity/method-source.ts";
+import { ReturnedCallbacks } from "./identity/returned.ts";
 import { StoredWrappers } from "./identity/stored-wrappers.ts";
 import { type Method, partsIn } from "./shapes.ts";
 import { Watcher } from "./watcher.ts";
@@ -82,6 +83,7 @@ export class Services {
   readonly callbackContext: AsyncLocalStorage<InContext> = new AsyncLocalStorage();
   readonly callbacks: Callbacks = new Callbacks(() => this.runningCall.getStore());
   readonly stored: StoredWrappers = new StoredWrappers(this.callbacks, this);
+  readonly returned: ReturnedCallbacks = new ReturnedCallbacks(this.callbacks, this.stored.locator);
   /** Names the asynchronous calls that are not operations. */
   readonly warnings: Set<string> = new Set();
   /** Whether the run so far differs from that of the same schedule with `isBeforeV3`. */

@@ -93,14 +93,17 @@ export function partsIn(value: unknown, seen = new Set<unknown>()): object[] {
   return isProxy(value) || methodsOf(value).length > 0 ? [value] : partsIn(Object.values(value), seen);
 }
 
-/**
- * Returns a view of a collection with other elements. A change of the view acts on the collection. `unmap` is the inverse of
- * `map`, so that a set's `has` and `delete` accept the mapped elements.
- */
+/** Translates between the keys of a collection and those of its view. */
+interface Keys {
+  stored(shown: unknown): unknown;
+  shown(stored: unknown): unknown;
+}
+
+/** Returns a view of a collection with other elements. A change of the view acts on the collection. */
 export const viewOf = (
   collection: Collection,
   map: (each: unknown, key: unknown) => unknown,
-  unmap: (shown: unknown) => unknown = (shown) => shown,
+  keys: Keys = { stored: (key) => key, shown: (key) => key },
 ): object =>
   // A proxy must show the elements of a frozen target unchanged.
   new Proxy(Array.isArray(collection) && Object.isFrozen(collection) ? [...collection] : collection, {
@@ -109,8 +112,8 @@ export const viewOf = (
       if (Array.isArray(collection)) return Object.hasOwn(collection, key) ? map(member, key) : member;
       if (!isFunction(member) || key === "constructor") return member;
       if (/^(set|add|has|delete|clear)$/.test(String(key)))
-        return (shown: unknown, value: unknown) => member.call(collection, unmap(shown), value);
-      const mapped = new Map([...collection.entries()].map(([at, each]) => [at, map(each, at)]));
+        return (shown: unknown, value: unknown) => member.call(collection, keys.stored(shown), value);
+      const mapped = new Map([...collection.entries()].map(([at, each]) => [keys.shown(at), map(each, at)]));
       return member.bind(tagOf(collection) === "Map" ? mapped : new Set(mapped.values()));
     },
   });

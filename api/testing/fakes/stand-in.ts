@@ -124,22 +124,26 @@ function exposed(part: Part, isElement = false): unknown {
   const value = part.current();
   if (!isObject(value) || (isElement && parts.has(value))) return value;
   if (runningActivation() === undefined && latestCallbacks()?.has(value)) return watchedForBody(part, value);
-  if (!isElement && offers(value, isFunction)) return standIn(part);
   const services = runningActivation() && currentServices();
+  const own = services?.returned.shown(value, part, isElement);
+  if (own !== undefined) return own;
+  if (!isElement && offers(value, isFunction)) return standIn(part);
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
   if (services !== undefined && isStream(value)) services.warn(`Reading ${part.name}`, "it is a stream");
   const handles = partsIn(value).filter(
     (each) => services === undefined || isFunction(each) || isHandle(part, each, services),
   );
-  if (handles.length === 0) return services === undefined ? value : watched(part, value, services);
+  if (handles.length === 0)
+    return services === undefined ? value : services.callbacks.withOriginals(watched(part, value, services));
   if (!isCollection(value)) return standIn({ ...part, isIndirect: true });
-  return viewOf(value, (each, key) => {
+  const elementOf = (each: unknown, key: unknown): unknown => {
     const current = oncePerRun(() => {
       const now = part.current() as Map<unknown, unknown>;
       return tagOf(now) === "Map" ? now.get(key) : (Reflect.get(now, String(key)) ?? each);
     }, each);
     return exposed({ ...part, name: `${part.name}[]`, current }, true);
-  });
+  };
+  return services?.callbacks.viewOf(value, elementOf) ?? viewOf(value, elementOf);
 }
 
 const shapeOf = ({ name }: Part, value: object): string =>
@@ -150,10 +154,12 @@ const isHandle = (part: Part, value: object, { learnt }: Services): boolean =>
   isRemote(value) || learnt.has(shapeOf(part, value));
 
 /** Repeats the run with a handle in place of each object that turns out to have an asynchronous method. */
-function watched(part: Part, value: unknown, { watcher, learnt }: Services): unknown {
+function watched(part: Part, value: unknown, { watcher, learnt, callbacks, returned }: Services): unknown {
+  const isCallback = (method: Method): boolean =>
+    callbacks.has(method) || returned.shown(method, { ...part, isIndirect: true }) === method;
   for (const each of partsIn(value)) {
     const shape = shapeOf(part, each);
-    watcher.watch(each, () => learnt.set(shape, []));
+    watcher.watch(each, () => learnt.set(shape, []), isCallback);
   }
   return value;
 }
@@ -161,8 +167,11 @@ function watched(part: Part, value: unknown, { watcher, learnt }: Services): unk
 /** The body gets the fake's own objects, and may pass them to a function. */
 function watchedForBody({ name }: Part, value: unknown): unknown {
   const services = currentServices();
-  services?.watcher.watch(value, (method) =>
-    services.warn(`${name}.${method}(...)`, "the body obtained that object; obtain it in the function"),
+  services?.watcher.watch(
+    value,
+    (method) =>
+      services.warn(`${name}.${method}(...)`, "the body obtained that object; obtain it in the function"),
+    (method) => services.returned.isGiven(method),
   );
   return latestCallbacks()?.forBody(value) ?? value;
 }
@@ -175,12 +184,19 @@ function received(part: Part, value: unknown, services: Services): unknown {
     isIndirect,
     isOrdered: part.isOrdered || isConnection(each),
   });
-  if (offers(value, isAsync)) return standIn(partFor(value, part.isIndirect));
+  if (offers(value, isAsync))
+    return services.returned.shown(value, part) ?? standIn(partFor(value, part.isIndirect));
   // A function in a field is a method, and is watched with its object.
   const standalone = new Set([value]);
   function replace(each: object): unknown {
     if (isStream(each)) services.warn(`Reading ${part.name}`, "it is a stream");
     if (isStream(each) || parts.has(each)) return each;
+    const own = services.returned.shown(
+      each,
+      { ...part, isIndirect: true },
+      each !== value && standalone.has(each),
+    );
+    if (own !== undefined) return own;
     if (isCollection(each)) for (const element of each.values()) standalone.add(element);
     const stays = isFunction(each)
       ? standalone.has(each) && !isClass(each)
@@ -229,6 +245,7 @@ function callMethod(part: Part, given: unknown[]): unknown {
     const relayed = operation && isAsync(current()) && operation.relayed(() => callMethod(part, given));
     if (relayed) return relayed;
     services?.callbacks.noteArguments(given);
+    if (runningScope() !== services?.scope) services?.returned.noteArguments(given);
     const wrapped = given.find((each) => isFunction(each) && services?.callbacks.isWrapped(each));
     const captured = services?.stored.locator.hasCaptured(current()) ? "wrapper" : undefined;
     const passes = wrapped === undefined ? captured : known(wrapped) === wrapped ? "original" : "wrapper";
@@ -241,6 +258,7 @@ function callMethod(part: Part, given: unknown[]): unknown {
       `${name}(...) belongs to external(...), which works only in runOnce and checkEveryFault`,
     );
   services.stored.isOutdated = true;
+  services.returned.noteCalled(current() as Method);
   if (part.isIndirect && !services.usesV3()) return direct();
   const { learnt, hasOperations } = services;
   const chained = `${name}() is chained`;

@@ -33,14 +33,19 @@ export class Watcher {
     this.isCallback = isCallback;
   }
 
-  /** Calls `listener` when a function makes an asynchronous call through a part of `value`. */
-  watch(value: unknown, listener: Listener, seen: Set<unknown> = new Set()): void {
+  /** Calls `listener` when a function makes an asynchronous call through a part of `value`, except for a callback. */
+  watch(
+    value: unknown,
+    listener: Listener,
+    isCallback: (method: Method) => boolean = this.isCallback,
+    seen: Set<unknown> = new Set(),
+  ): void {
     for (const part of partsIn(value, seen)) {
       if (isFunction(part) || isProxy(part) || isStream(part)) continue;
       this.listeners.set(part, listener);
       for (const { holder, key, ...member } of methodsOf(part)) {
         const method: Method = member.value ?? member.get;
-        if (this.restorers.has(method) || isClass(method) || this.isCallback(method)) continue;
+        if (this.restorers.has(method) || isClass(method) || isCallback(method)) continue;
         const wrapped = this.wrapped(method, String(key), holder);
         const field = member.get === undefined ? "value" : "get";
         Reflect.defineProperty(holder, key, { [field]: wrapped });
@@ -52,6 +57,7 @@ export class Watcher {
       this.watch(
         membersOf(part).map((each) => each.value),
         listener,
+        isCallback,
         seen,
       );
     }

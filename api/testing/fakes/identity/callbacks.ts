@@ -5,7 +5,7 @@
 
 import type { Activation } from "../../../../models/async/activation.ts";
 import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
-import { isCollection, isFunction, isObject, type Method, viewOf } from "../shapes.ts";
+import { type Collection, isCollection, isFunction, isObject, type Method, viewOf } from "../shapes.ts";
 import { callsParameter, type Handling, sourceOf } from "./method-source.ts";
 
 /** The operation that passes a callback. */
@@ -49,7 +49,25 @@ export interface WrapperUse {
   isLost: boolean;
   /** Whether a variable outside the fake still leads to the wrapper after the run. */
   outlivesRun: boolean;
+  /** Whether this is a stand-in that a function has got for the callback. `method` is then the name of that stand-in. */
+  readonly isReturned: boolean;
 }
+
+export const newUse = (callback: Method, method: string): WrapperUse => ({
+  source: sourceOf(callback),
+  name: callback.name,
+  method,
+  wasCalled: false,
+  isNeeded: false,
+  isKept: false,
+  mayBeKept: false,
+  isLocated: false,
+  isReplaced: false,
+  isComparable: false,
+  isLost: false,
+  outlivesRun: false,
+  isReturned: false,
+});
 
 export const mayBeStored = (use: WrapperUse): boolean => !use.wasCalled || use.isKept || use.mayBeKept;
 
@@ -125,6 +143,11 @@ export class Callbacks {
     return this.given.has(value as Method) || this.byWrapper.has(value);
   }
 
+  /** Returns the callback of a wrapper, and any other function as it is. */
+  originalOf(code: Method): Method {
+    return this.byWrapper.get(code)?.callback ?? code;
+  }
+
   /**
    * Returns the callback itself, unless the service already knows it by a wrapper. A wrapper of another execution would run as
    * that execution, so only a method that just stores or compares the callback gets one.
@@ -177,26 +200,37 @@ export class Callbacks {
     this.sawWrapper ||= given.some(isFunction) && this.uses.some(mayBeStored);
   }
 
-  /** Returns a fake's data with the originals in place of its wrappers. A change of the result acts on the data. */
   forBody(value: unknown): unknown {
-    if (this.byWrapper.size === 0 || !isObject(value) || !this.containsWrapper(value)) return value;
+    if (!this.containsWrapper(value)) return value;
     this.sawWrapper = true;
-    if (isFunction(value)) return this.byWrapper.get(value)!.callback;
-    const stored = (element: unknown): unknown =>
-      this.byCallback.get(element)?.find(({ wrapper }) => (value as Set<unknown>).has(wrapper))?.wrapper ??
-      element;
-    if (isCollection(value)) return viewOf(value, (each) => this.forBody(each), stored);
+    return this.withOriginals(value);
+  }
+
+  /** Returns a fake's data with the originals in place of its wrappers. A change of the result acts on the data. */
+  withOriginals(value: unknown): unknown {
+    if (!isObject(value) || !this.containsWrapper(value)) return value;
+    if (isFunction(value)) return this.originalOf(value);
+    if (isCollection(value)) return this.viewOf(value, (each) => this.withOriginals(each));
     // A method cannot reach private fields through a proxy.
     if (hasHiddenState(value)) return value;
     // A proxy must show the fields of a frozen target unchanged.
     return new Proxy(Object.isFrozen(value) ? { ...value } : value, {
-      get: (_, key) => this.forBody(Reflect.get(value, key)),
+      get: (_, key) => this.withOriginals(Reflect.get(value, key)),
     });
+  }
+
+  /** Returns a view of a collection with other elements. A set's elements and a map's keys can be looked up by their originals. */
+  viewOf(collection: Collection, map: (each: unknown, key: unknown) => unknown): object {
+    const stored = (key: unknown): unknown =>
+      this.byCallback.get(key)?.find(({ wrapper }) => (collection as Set<unknown>).has(wrapper))?.wrapper ??
+      key;
+    return viewOf(collection, map, { stored, shown: (key) => this.byWrapper.get(key)?.callback ?? key });
   }
 
   private containsWrapper(value: unknown, seen = new Set<unknown>()): boolean {
     if (isFunction(value)) return this.byWrapper.has(value);
-    if (!isObject(value) || seen.has(value) || ArrayBuffer.isView(value)) return false;
+    if (this.byWrapper.size === 0 || !isObject(value) || seen.has(value) || ArrayBuffer.isView(value))
+      return false;
     seen.add(value);
     const children = isCollection(value)
       ? [...value.entries()].flat()
@@ -232,20 +266,7 @@ export class Callbacks {
       callback,
       wrapper: new Proxy(callback, { apply }),
       service: first.callee.service,
-      use: {
-        source: sourceOf(callback),
-        name: callback.name,
-        method: first.callee.name,
-        wasCalled: false,
-        isNeeded: false,
-        isKept: false,
-        mayBeKept: false,
-        isLocated: false,
-        isReplaced: false,
-        isComparable: false,
-        isLost: false,
-        outlivesRun: false,
-      },
+      use: newUse(callback, first.callee.name),
       roots: new Set(),
       create: first.callee.create,
       isOnlyCalled: true,

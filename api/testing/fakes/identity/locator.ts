@@ -44,6 +44,8 @@ export class Locator {
   private readonly exposed = new Set<object>();
   /** The roots that `noteEnded` has found in results and arguments. */
   private readonly returned = new Set<unknown>();
+  /** The objects to which the test's functions have their own references. */
+  private ofFunctions: ReadonlySet<unknown> | undefined;
   private body: object | undefined;
   private test: TestMemory = {};
   private budget = 0;
@@ -144,6 +146,12 @@ export class Locator {
     // While the body runs, the original may stand in for the wrapper.
     const targets = this.callbacks.storages.flatMap(({ wrapper, callback }) => [wrapper, callback]);
     return reachOf([method], new Set(targets), this.view).fixed.size > 0;
+  }
+
+  /** Whether the test's functions may have their own reference to a function that they find in a fake. */
+  isKnownToFunctions(code: Method): boolean {
+    this.ofFunctions ??= reachOf([...this.test.handlers!], new Set(), this.view, Infinity, ["run"]).visited;
+    return this.ofFunctions.has(code);
   }
 
   locateForBody(): void {

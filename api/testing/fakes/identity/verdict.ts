@@ -24,7 +24,7 @@ const hasFailed = ({ outcome }: RunWithWrappers): boolean => "error" in outcome;
 export interface TestMemory {
   /** Set for `runOnce`, which repeats the body only if it must. */
   readonly runsOnce?: true;
-  /** For `runOnce`, the functions as the test has given them. */
+  /** The functions as the test has given them. */
   readonly handlers?: readonly unknown[];
   /** Whether the identity of a wrapper has decided the verdict of a run. */
   comparesCallbacks?: true;
@@ -111,9 +111,10 @@ function replacing<Run extends RunWithWrappers>(
   unwrapped: Run,
   demoted: readonly WrapperUse[],
 ): Run {
-  const wrapperWarnings = demoted.map(
-    ({ method }) =>
-      `The callback of ${method}(...) gets no faults, because the test compares it with one that the fake has stored. To test it under faults, read stored callbacks through the object that external(...) returns.`,
+  const wrapperWarnings = demoted.map(({ method, isReturned }) =>
+    isReturned
+      ? `${method}(...) gets no faults, because a function compares it with its own callback.`
+      : `The callback of ${method}(...) gets no faults, because the test compares it with one that the fake has stored. To test it under faults, read stored callbacks through the object that external(...) returns.`,
   );
   return {
     ...unwrapped,

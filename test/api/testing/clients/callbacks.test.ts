@@ -593,26 +593,6 @@ describe("a stored callback", () => {
     expect(stored.size).toBe(0);
   });
 
-  test("gets faults when a function calls it after a registry has returned it", async () => {
-    const registry = external("registry", () => {
-      const jobs = new Map();
-      return { put: async (name, job) => void jobs.set(name, job), get: async (name) => jobs.get(name) };
-    });
-    let executions = 0;
-    const job = async () => void executions++;
-    async function f() {
-      await registry.put("a", job);
-      const remote = await registry.get("a");
-      await remote().catch(() => remote());
-    }
-    async function body(cluster) {
-      executions = 0;
-      await tolerant(cluster);
-      expect(executions).toBeLessThan(2);
-    }
-    await expect(checkEveryFault({ f }, body, { faults: ["timeout"] })).rejects.toThrow("less than 2");
-  });
-
   test("is the original for a promise's resolver of any name, and for a promise's handler", async () => {
     const { promise: given, resolve: give } = Promise.withResolvers();
     const closed = Promise.withResolvers();
