@@ -17,18 +17,20 @@ const COMPILER_OPTIONS = {
 };
 
 /**
- * Returns one line for each breaking change, such as `Options.seed: removed`. A program may both read and
- * build values of any exported type, except that it only reads the types that `outputs` names.
+ * For each recorded set, returns one line for each breaking change, such as `Options.seed: removed`. A program may both read and
+ * build values of any exported type, except that it only reads the types that `outputs` names. All sets share one compiler
+ * process, which then has to describe the current types only once.
  */
 export function breakingChanges(
-  recorded: Declarations,
+  recorded: readonly Declarations[],
   current: Declarations,
   outputs: readonly string[] = [],
-): string[] {
+): string[][] {
   const folder = realpathSync(mkdtempSync(join(tmpdir(), "bokisim-declarations-")));
   const api = new API({ cwd: folder });
   try {
-    writeDeclarations(recorded, join(folder, "recorded"));
+    const folderOf = (index: number): string => join(folder, "recorded", String(index));
+    for (const [index, each] of recorded.entries()) writeDeclarations(each, folderOf(index));
     writeDeclarations(current, join(folder, "current"));
     symlinkSync(join(import.meta.dirname, "../../node_modules"), join(folder, "node_modules"), "junction");
     writeFileSync(join(folder, "package.json"), '{ "type": "module" }');
@@ -37,15 +39,17 @@ export function breakingChanges(
     writeFileSync(config, JSON.stringify({ compilerOptions: COMPILER_OPTIONS, include }));
     const project = api.updateSnapshot({ openProjects: [config] }).getProject(config)!;
     const comparison = new TypeComparison(project.checker, outputs);
-    const pairs = Object.entries(recorded.entries).flatMap(([specifier, file]) => {
-      const entry = current.entries[specifier];
-      if (entry === undefined) return [problem(`${specifier}: removed`)];
-      const now = exportsOf(project, join(folder, "current", entry));
-      return [...exportsOf(project, join(folder, "recorded", file))].flatMap(([name, before]) =>
-        compareExport(project, comparison, { specifier, name, before, now: now.get(name) }),
-      );
+    return recorded.map(({ entries }, index) => {
+      const pairs = Object.entries(entries).flatMap(([specifier, file]) => {
+        const entry = current.entries[specifier];
+        if (entry === undefined) return [problem(`${specifier}: removed`)];
+        const now = exportsOf(project, join(folder, "current", entry));
+        return [...exportsOf(project, join(folderOf(index), file))].flatMap(([name, before]) =>
+          compareExport(project, comparison, { specifier, name, before, now: now.get(name) }),
+        );
+      });
+      return problemsOf({ problems: [], parts: pairs }).sort();
     });
-    return problemsOf({ problems: [], parts: pairs }).sort();
   } finally {
     api.close();
     rmSync(folder, { recursive: true });

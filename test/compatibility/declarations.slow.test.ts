@@ -3,7 +3,7 @@
 import { beforeAll, describe, expect, test } from "vitest";
 import { breakingChanges } from "../../build/compatibility/breaking-changes.ts";
 import { storedDeclarations } from "../../build/compatibility/stored.ts";
-import { type Declarations, declarationsOf } from "../../build/declarations.ts";
+import { declarationsOf } from "../../build/declarations.ts";
 
 /** Programs only read values of these types, so they may gain required members. */
 const OUTPUTS = [
@@ -36,17 +36,18 @@ const KNOWN = {
 };
 
 describe("the published declarations", () => {
-  let current: Declarations;
+  const versions = storedDeclarations.versions();
+  let changesSince: string[][];
   beforeAll(() => {
-    current = declarationsOf(".");
-  });
+    changesSince = breakingChanges(versions.map(storedDeclarations.read), declarationsOf("."), OUTPUTS);
+  }, 600_000);
 
   test("of every release are stored", () => {
-    expect(storedDeclarations.versions()).toEqual(expect.arrayContaining(["0.1.0", "0.8.0", "0.11.0"]));
+    expect(versions).toEqual(expect.arrayContaining(["0.1.0", "0.8.0", "0.11.0"]));
   });
 
-  test.each(storedDeclarations.versions())("have no breaking change since %s", (version) => {
-    const changes = breakingChanges(storedDeclarations.read(version), current, OUTPUTS);
+  test.each(versions)("have no breaking change since %s", (version) => {
+    const changes = changesSince[versions.indexOf(version)];
     expect(changes.filter((change) => !KNOWN[version]?.some((known) => known.test(change)))).toEqual([]);
   });
 });
@@ -57,7 +58,7 @@ describe("the comparison", () => {
     files: { "index.d.ts": lines.map((line) => `export ${line}`).join("\n") },
   });
   const compare = (rows) =>
-    breakingChanges(of(rows.map(([before]) => before)), of(rows.map(([, after]) => after)), ["Output"]);
+    breakingChanges([of(rows.map(([before]) => before))], of(rows.map(([, after]) => after)), ["Output"])[0];
 
   test("reports each kind of break", () => {
     const rows = [
