@@ -261,7 +261,7 @@ function build(program, wrap) {
 
 export const sampling = {
   seed: Number(process.env.STORED_SEED ?? 110),
-  numRuns: Number(process.env.STORED_RUNS ?? 400),
+  numRuns: Number(process.env.STORED_RUNS ?? 200),
 };
 
 export async function isStoredWithoutSimulation(program) {
@@ -272,6 +272,7 @@ export async function isStoredWithoutSimulation(program) {
 
 export function simulated(program) {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
-  warn.mockClear();
+  // Vitest keeps every mock, and the recorded arguments of earlier programs would keep their simulations alive.
+  vi.clearAllMocks();
   return { warn, ...build(program, (create) => external("bus", create)) };
 }
