@@ -24,6 +24,11 @@ const common = {
     "--no-allocation-site-pretenuring",
     // Every core already runs a test, so the collector's helper threads would only add overhead.
     "--single-threaded-gc",
+    // The typed arrays of short runs would otherwise trigger a full collection about once a second.
+    "--external-memory-accounted-in-global-limit",
+    "--initial-old-space-size=512",
+    // Nothing waits for a test's pauses, and marking in steps takes longer in total.
+    "--no-incremental-marking",
   ],
   // No test asserts speed. The timeout only ends a test that hangs, so it allows for a busy machine.
   testTimeout: 300_000,

@@ -5,7 +5,7 @@
 
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 
-/** The longest file comes first. */
+/** The longest file of each project comes first. */
 const LONG = [
   "package/package.slow",
   "bench/search.slow",
@@ -15,12 +15,21 @@ const LONG = [
   "play/browser.slow",
   "compatibility/declarations.slow",
   "sim/explore/teaching.slow",
+  "play/session.slow",
+  "cli/output.slow",
   "cli/cache.slow",
+  "experiments/faults/audit/audit.slow",
+  "experiments/runner/queue/queue.slow",
+  "reports/pages-browser.slow",
   "models/system/fault-model.slow",
   "models/nightcore-boki/fuzz/campaign.slow",
   "scenarios/collection.slow",
   "docs/contributing.slow",
   "validation/accuracy.slow",
+  "api/testing/clients/stored-callbacks.isolated.slow",
+  "experiments/capacity/ratio.isolated.slow",
+  "experiments/capacity/known-answers.isolated.slow",
+  "experiments/faults/partial-faults.isolated.slow",
   "docs/readme",
   "cli/every-command",
 ];

@@ -50,7 +50,7 @@ const node = (...args: readonly string[]): string =>
 
 /** Checks the whole copy, because a new fault kind or metric can break a file that its recipe omits. */
 function typeErrors(): string {
-  const tsc = ["node_modules/typescript/bin/tsc", "-p", "."];
+  const tsc = ["node_modules/typescript/bin/tsc", "-p", ".", "--incremental"];
   const { stdout, stderr } = spawnSync(process.execPath, tsc, { cwd: copy, encoding: "utf8" });
   return stdout + stderr;
 }

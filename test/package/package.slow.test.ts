@@ -448,7 +448,8 @@ describe("the programs of the guides", { timeout: 300_000 }, () => {
   });
 
   // Async functions depend on internals of Node, and users' tests run on Vite's module runner, unlike ours.
-  test.each(BOKISIM_NODES === undefined ? ["this"] : [20, 22, 24, 26])(
+  // Node 24 is left out, because `npm test` runs these files on it, and the guides' tests below use Vite's runner on it.
+  test.each(BOKISIM_NODES === undefined ? ["this"] : [20, 22, 26])(
     "bokisim/testing passes its tests on Node %s",
     async (node) => {
       const folder = folderOf(`testing on ${node}`);
