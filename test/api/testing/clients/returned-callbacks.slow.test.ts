@@ -123,6 +123,20 @@ function simulated(program) {
   return { functions: forms[program.form], body };
 }
 
+/** A function reads the fake's own data while that holds a wrapper. Few drawn programs do so, so each shape gets one. */
+const WITH_WRAPPERS = Object.keys(SHAPES).map((shape) => [
+  {
+    shape,
+    read: "property",
+    kind: "async",
+    on: "onAndCall",
+    by: "function",
+    stored: [0],
+    sought: 0,
+    form: "function",
+  },
+]);
+
 const sampling = {
   seed: Number(process.env.STORED_SEED ?? 110),
   numRuns: Number(process.env.STORED_RUNS ?? 120),
@@ -139,7 +153,7 @@ describe("a function finds a callback in a fake exactly if it does so without a 
         );
         expect(counted).toHaveBeenCalledOnce();
       }),
-      sampling,
+      { ...sampling, examples: WITH_WRAPPERS },
     ));
 
   test("in a search", () =>
