@@ -54,14 +54,14 @@ export class ReturnedCallbacks {
     if (!isFunction(value)) return undefined;
     const { callbacks } = this;
     const callback = callbacks.originalOf(value);
-    const isOfFunction = callbacks.has(value);
-    if (isOfFunction && (isElement || isIndirect)) return callback;
     // The body or `create` may have stored either a callback or a part of the fake. The scan that tells them apart can mistake
     // a local variable for an outer one, so its answer must not cost a search any faults.
     const mayBeCompared =
-      isOfFunction || ((isElement || this.ofBody.has(value)) && this.locator.isKnownToFunctions(value));
+      callbacks.has(value) ||
+      ((isElement || this.ofBody.has(value)) && this.locator.isKnownToFunctions(value));
     if (!mayBeCompared) return undefined;
-    if (!this.mayFail(service)) return callback;
+    // A call that can fail must stay an operation, because replay strings count operations.
+    if ((isElement || isIndirect) && !this.mayFail(service)) return callback;
     if (callbacks.isBypassed(callback))
       return callbacks.bypass.passes === "originals" ? callback : new Proxy(callback, {});
     if (!this.hidden.has(callback))

@@ -31,6 +31,8 @@ const OTHERS = {
 };
 const SHAPES = { ...LISTS, ...OTHERS };
 
+const isInCollection = ({ shape }) => !["itself", "field", "deepField"].includes(shape);
+
 const READS = {
   result: (bus, find) => bus.list().then(find),
   synchronous: async (bus, find) => find(bus.listNow()),
@@ -124,18 +126,20 @@ function simulated(program) {
 }
 
 /** A function reads the fake's own data while that holds a wrapper. Few drawn programs do so, so each shape gets one. */
-const WITH_WRAPPERS = Object.keys(SHAPES).map((shape) => [
-  {
-    shape,
-    read: "property",
-    kind: "async",
-    on: "onAndCall",
-    by: "function",
-    stored: [0],
-    sought: 0,
-    form: "function",
-  },
-]);
+const WITH_WRAPPERS = Object.keys(SHAPES)
+  .filter((shape) => isInCollection({ shape }))
+  .map((shape) => [
+    {
+      shape,
+      read: "property",
+      kind: "async",
+      on: "onAndCall",
+      by: "function",
+      stored: [0],
+      sought: 0,
+      form: "function",
+    },
+  ]);
 
 const sampling = {
   seed: Number(process.env.STORED_SEED ?? 110),
@@ -143,9 +147,19 @@ const sampling = {
 };
 
 describe("a function finds a callback in a fake exactly if it does so without a simulation", () => {
-  test("in runOnce, which runs the body once", () =>
+  test("in the body of runOnce", () =>
     fc.assert(
       fc.asyncProperty(programs, async (program) => {
+        const { functions, body } = simulated(program);
+        const expected = await withoutSimulation(program);
+        await runOnce(functions, async (cluster) => expect(await body(cluster)).toBe(expected));
+      }),
+      sampling,
+    ));
+
+  test("after runOnce, which runs the body once, if the callback is in a collection", () =>
+    fc.assert(
+      fc.asyncProperty(programs.filter(isInCollection), async (program) => {
         const { functions, body } = simulated(program);
         const counted = vi.fn(body);
         expect(await runOnce(functions, (cluster) => counted(cluster))).toBe(
@@ -199,6 +213,10 @@ describe("a call of a returned function", () => {
       const all = [...jobs];
       return { put: async (job) => void all.push(job), first: async () => all[0], list: async () => all };
     });
+  const GETTERS = {
+    first: (registry) => registry.first(),
+    list: async (registry) => (await registry.list())[0],
+  };
   const twice = (job) => job().catch(() => job());
   const tolerant = (cluster) => cluster.call("f").catch(() => {});
 
@@ -210,11 +228,11 @@ describe("a call of a returned function", () => {
     expect(executions).toBeLessThan(2);
   }
 
-  test("gets faults if the function's own callback is the result itself", async () => {
+  test.each(Object.keys(GETTERS))("gets faults if it is the function's own callback: %s", async (getter) => {
     const registry = newRegistry();
     async function f() {
       await registry.put(job);
-      await twice(await registry.first());
+      await twice(await GETTERS[getter](registry));
     }
     await expect(checkEveryFault({ f }, executesOnce, { faults: ["timeout"] })).rejects.toThrow(
       "less than 2",
@@ -249,11 +267,11 @@ describe("a call of a returned function", () => {
     },
   );
 
-  test("fails during an outage that the body of runOnce has injected", async () => {
+  test.each(Object.keys(GETTERS))("fails during an outage that runOnce has injected: %s", async (getter) => {
     const registry = newRegistry();
     async function f({ sleep }) {
       await registry.put(job);
-      const remote = await registry.first();
+      const remote = await GETTERS[getter](registry);
       await sleep("2s");
       await remote();
     }
@@ -263,17 +281,32 @@ describe("a call of a returned function", () => {
     });
   });
 
-  test("runs in the function if its own callback is in a list, so the callback's calls get faults", async () => {
+  test("is counted by a replay string of 0.36.0", async () => {
     const registry = newRegistry();
     async function f() {
-      await registry.put(async () => await payments.charge());
-      for (const each of await registry.list()) await twice(each);
+      await registry.put(job);
+      for (const each of await registry.list()) await each();
+      await twice(payments.charge);
     }
     async function body(cluster) {
       await tolerant(cluster);
       expect(payments.charges).toBeLessThan(2);
     }
-    await expect(checkEveryFault({ f }, body, { faults: ["timeout"] })).rejects.toThrow(/payments\.charge/);
+    await expect(runOnce({ f }, body, { replay: "seed 1, v3, timeout after f#1.4" })).rejects.toThrow(
+      "less than 2",
+    );
+  });
+
+  test("takes the time of an operation in runOnce if it is the result itself", async () => {
+    const registry = newRegistry();
+    async function f() {
+      await registry.put(job);
+      const remote = await registry.first();
+      const start = Date.now();
+      await remote();
+      return Date.now() - start;
+    }
+    expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toBe(2);
   });
 
   test("gets a warning in place of faults if the function also compares the result", async () => {
