@@ -172,7 +172,7 @@ const hasReturnedLate = ({ monitor }: Run, name: string, { message }: Error): bo
 
 function expectRepeatable(first: Run, second: Run): void {
   // If only one run has given a fake the original callbacks, its trace lacks their operations.
-  if (first.wrapperWarnings?.length !== second.wrapperWarnings?.length) return;
+  if ((first.demotedCallbacks ?? 0) !== (second.demotedCallbacks ?? 0)) return;
   const difference = differenceOf(first, second, differOnlyInIds);
   if (difference !== undefined) throw new Error(`two runs of the test without faults differ:\n${difference}`);
   const inIds = differenceOf(first, second);

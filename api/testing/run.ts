@@ -104,6 +104,7 @@ function attempt(
   if (deployment.runsOnce && deployment.options.replay === undefined)
     services.returned.mayFail = (service) => faults.outages.has(service);
   const followsSearch = deployment.options.replay !== undefined && !schedule.isBeforeV3;
+  services.returned.test = deployment;
   services.stored.locator.begin(body, deployment, followsSearch);
   const scope = new Scope("the test", () => streamFor(schedule.seed, "test"));
   let end: Ending;

@@ -32,8 +32,12 @@ let current: Services | undefined;
 /** The fakes and handles of the latest run, which the test may still read when the run has ended. */
 let values = new WeakMap<object, unknown>();
 let callbacks: Callbacks | undefined;
+let returned: ReturnedCallbacks | undefined;
 
 export const latestCallbacks = (): Callbacks | undefined => callbacks;
+
+/** Whether a function or the body of the latest run has given a value to a fake as a callback. */
+export const wasGiven = (value: unknown): boolean => returned?.isGiven(value) === true;
 
 /** Returns undefined between runs. */
 export const currentServices = (): Services | undefined => current;
@@ -55,7 +59,7 @@ export function noteObtainedEarly(name: string, value: unknown): void {
 export function withServices<Value>(services: Services, code: () => Value): Value {
   current = services;
   values = new WeakMap();
-  ({ callbacks } = services);
+  ({ callbacks, returned } = services);
   for (const [reference, name] of obtainedEarly) {
     if (reference.deref() === undefined) obtainedEarly.delete(reference);
     services.watcher.watch(reference.deref(), (method) =>
@@ -83,7 +87,7 @@ export class Services {
   readonly callbackContext: AsyncLocalStorage<InContext> = new AsyncLocalStorage();
   readonly callbacks: Callbacks = new Callbacks(() => this.runningCall.getStore());
   readonly stored: StoredWrappers = new StoredWrappers(this.callbacks, this);
-  readonly returned: ReturnedCallbacks = new ReturnedCallbacks(this.callbacks, this.stored.locator);
+  readonly returned: ReturnedCallbacks;
   /** Names the asynchronous calls that are not operations. */
   readonly warnings: Set<string> = new Set();
   /** Whether the run so far differs from that of the same schedule with `isBeforeV3`. */
@@ -102,6 +106,7 @@ export class Services {
 
   constructor(simulation: Simulation, learnt: Services["learnt"], isBeforeV3: boolean) {
     this.learnt = learnt;
+    this.returned = new ReturnedCallbacks(this.callbacks, this.stored.locator, learnt);
     this.isBeforeV3 = isBeforeV3;
     this.simulation = simulation;
     this.scope = new Scope("an external service", () => streamFor(simulation.seed, "external services"));

@@ -13,6 +13,7 @@ import {
   noteObtainedEarly,
   oncePerRun,
   type Services,
+  wasGiven,
 } from "./services.ts";
 import {
   chainMethodsOf,
@@ -125,7 +126,7 @@ function exposed(part: Part, isElement = false): unknown {
   if (!isObject(value) || (isElement && parts.has(value))) return value;
   if (runningActivation() === undefined && latestCallbacks()?.has(value)) return watchedForBody(part, value);
   const services = runningActivation() && currentServices();
-  const own = services?.returned.shown(value, part, isElement);
+  const own = services ? services.returned.shown(value, part, isElement) : shownToTest(part, value);
   if (own !== undefined) return own;
   if (!isElement && offers(value, isFunction)) return standIn(part);
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
@@ -144,6 +145,13 @@ function exposed(part: Part, isElement = false): unknown {
     return exposed({ ...part, name: `${part.name}[]`, current }, true);
   };
   return services?.callbacks.viewOf(value, elementOf) ?? viewOf(value, elementOf);
+}
+
+/** Returns the function to show in place of a value in the body or after a run, if the test may compare it. */
+function shownToTest({ name }: Part, value: object): object | undefined {
+  const services = currentServices();
+  if (services === undefined) return wasGiven(value) ? value : undefined;
+  return runningScope() === services.scope ? undefined : services.returned.shownToBody(value, name);
 }
 
 const shapeOf = ({ name }: Part, value: object): string =>
@@ -171,7 +179,7 @@ function watchedForBody({ name }: Part, value: unknown): unknown {
     value,
     (method) =>
       services.warn(`${name}.${method}(...)`, "the body obtained that object; obtain it in the function"),
-    (method) => services.returned.isGiven(method),
+    (method) => wasGiven(method) || services.returned.shownToBody(method, name) === method,
   );
   return latestCallbacks()?.forBody(value) ?? value;
 }

@@ -1,18 +1,20 @@
 /**
  * Runs code at the start of a function's calls, through a conditional breakpoint. The inspector has no other way to change a
- * closure's variables.
+ * closure's variables, or to notice the call of a function that has no wrapper.
  */
 
 import type { Debugger } from "node:inspector";
 import timers from "node:timers";
-import { post, withIdOf } from "./inspector.ts";
+import type { Method } from "../shapes.ts";
+import { connect, post, withIdOf } from "./inspector.ts";
+import { sourceOf } from "./method-source.ts";
 
 /** Evaluates source text inside one call of a function, even after that call has returned. */
 export type Evaluator = (source: string) => unknown;
 
 /** A function can have only one such breakpoint, so the temporary and the lasting ones share their condition. */
-const condition = "globalThis.bokisimOnCall?.(function () { return eval(arguments[0]); })";
-const globals = globalThis as { bokisimOnCall?: typeof onCall };
+const SHARED_CONDITION = "globalThis.bokisimOnCall?.(function () { return eval(arguments[0]); })";
+const globals = globalThis as { bokisimOnCall?: typeof onCall; bokisimListeners?: (() => void)[] };
 
 /** Enabling the debugger takes as long as ten small runs, so it stays enabled for a run that follows within this time. */
 const IDLE_MILLIS = 1_000;
@@ -27,6 +29,8 @@ let temporaryIds: string[] = [];
 let lasting: WeakRef<object>[] = [];
 /** The functions that `pauseCalls` has got while temporary breakpoints were set. */
 let pausedInThisRun: object[] = [];
+/** The functions of `noticeCalls`, each with the ID of its breakpoint. */
+const noticed = new Map<Method, string>();
 let mustPause: ((call: Evaluator) => boolean) | undefined;
 
 function onCall(call: Evaluator): boolean {
@@ -35,11 +39,11 @@ function onCall(call: Evaluator): boolean {
 }
 
 /** Returns the IDs of the new breakpoints. The command fails for a function that already has one. */
-function breakAt(functions: readonly object[]): string[] {
+function breakAt(functions: readonly object[], condition = SHARED_CONDITION): string[] {
   // The debugger would otherwise keep the source of every script that has been garbage collected.
   if (!isEnabled) post("Debugger.enable", { maxScriptsCacheSize: 0 });
   isEnabled = true;
-  globals.bokisimOnCall = onCall;
+  if (condition === SHARED_CONDITION) globals.bokisimOnCall = onCall;
   return functions.flatMap((each) =>
     withIdOf(
       each,
@@ -56,6 +60,26 @@ function breakAt(functions: readonly object[]): string[] {
 export function watchCalls(functions: readonly object[], calls: Evaluator[]): void {
   watchedCalls = calls;
   temporaryIds.push(...breakAt(functions));
+}
+
+/** Runs `listener` at each call of a function, until `stopNoticing`. Returns false if that is not possible. */
+export function noticeCalls(code: Method, listener: () => void): boolean {
+  const source = sourceOf(code);
+  // A proxy and a bound function have no code of their own.
+  if (source.includes("[native code]") || !connect()) return false;
+  if (noticed.has(code)) return true;
+  const index = (globals.bokisimListeners ??= []).push(listener) - 1;
+  const [id] = breakAt([code], `globalThis.bokisimListeners?.[${index}]()`);
+  // All closures of one definition share the breakpoint that the first has got.
+  const shared = id ?? [...noticed].find(([other]) => sourceOf(other) === source)?.[1];
+  if (shared !== undefined) noticed.set(code, shared);
+  return shared !== undefined;
+}
+
+export function stopNoticing(): void {
+  for (const breakpointId of new Set(noticed.values())) post("Debugger.removeBreakpoint", { breakpointId });
+  noticed.clear();
+  delete globals.bokisimListeners;
 }
 
 export function stopWatching(): void {

@@ -6,6 +6,7 @@
 import type { Activation } from "../../../../models/async/activation.ts";
 import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
 import { type Collection, isCollection, isFunction, isObject, type Method, viewOf } from "../shapes.ts";
+import { adoptingTrap } from "./adoption.ts";
 import { callsParameter, type Handling, sourceOf } from "./method-source.ts";
 
 /** The operation that passes a callback. */
@@ -49,8 +50,12 @@ export interface WrapperUse {
   isLost: boolean;
   /** Whether a variable outside the fake still leads to the wrapper after the run. */
   outlivesRun: boolean;
-  /** Whether this is a stand-in that a function has got for the callback. `method` is then the name of that stand-in. */
+  /** Whether code that was already waiting for a promise may have got the wrapper from it. */
+  wasAwaited: boolean;
+  /** Whether this is a stand-in that a function or the body has got for the callback. `method` is then the name of that stand-in. */
   readonly isReturned: boolean;
+  /** Whether the code that has got such a stand-in visibly compares the callback. */
+  isCompared: boolean;
 }
 
 export const newUse = (callback: Method, method: string): WrapperUse => ({
@@ -66,7 +71,9 @@ export const newUse = (callback: Method, method: string): WrapperUse => ({
   isComparable: false,
   isLost: false,
   outlivesRun: false,
+  wasAwaited: false,
   isReturned: false,
+  isCompared: false,
 });
 
 export const mayBeStored = (use: WrapperUse): boolean => !use.wasCalled || use.isKept || use.mayBeKept;
@@ -109,6 +116,8 @@ export class Callbacks {
   retired: ReadonlySet<object> = new Set();
   /** For each callback of the test, the run that has first wrapped it. */
   firstRuns: WeakMap<Method, Callbacks> = new WeakMap();
+  /** Returns the value of a promise that has been resolved with a wrapper. `StoredWrappers` sets this function. */
+  adopted: (storage: Storage) => Method = ({ wrapper }) => wrapper;
   private readonly given = new WeakSet<Method>();
   private readonly byCallback = new Map<unknown, Entry[]>();
   private readonly byWrapper = new Map<unknown, Entry>();
@@ -122,6 +131,10 @@ export class Callbacks {
 
   get uses(): WrapperUse[] {
     return [...this.byWrapper.values()].map(({ use }) => use);
+  }
+
+  get hasWrappers(): boolean {
+    return this.byWrapper.size > 0;
   }
 
   get storages(): Storage[] {
@@ -262,9 +275,10 @@ export class Callbacks {
         ? call.invokeInFake(callback, self, given)
         : call.invoke(callback, self, given);
     };
+    const get = adoptingTrap(() => this.adopted(entry));
     const entry: Entry = {
       callback,
-      wrapper: new Proxy(callback, { apply }),
+      wrapper: new Proxy(callback, { apply, get }),
       service: first.callee.service,
       use: newUse(callback, first.callee.name),
       roots: new Set(),

@@ -10,6 +10,8 @@ export interface Internals {
   readonly others: readonly (readonly [string, unknown])[];
   /** The handler of a proxy. */
   readonly handler?: object | undefined;
+  /** The object or the function with which a promise is fulfilled. */
+  readonly result?: object | undefined;
 }
 
 const NONE: Internals = { scopes: [], others: [] };
@@ -23,12 +25,13 @@ export function internalsOf(value: object): Internals {
         "Runtime.getProperties",
         { objectId, ownProperties: true },
       ) ?? {};
-    const slots = ["[[Scopes]]", "[[Handler]]"].map((slot) =>
-      internalProperties.find(({ name }) => name === slot),
+    const [scopes, handler, state, result] = ["Scopes", "Handler", "PromiseState", "PromiseResult"].map(
+      (slot) => internalProperties.find(({ name }) => name === `[[${slot}]]`),
     );
+    const slots = [scopes, handler, state?.value?.value === "fulfilled" ? result : undefined];
     const others = [...internalProperties, ...privateProperties].filter(({ name }) => FOLLOWED.test(name));
     inBox(
-      "function (scopes = [], handler, ...others) { this.value = { scopes: Array.from(scopes), handler, others }; }",
+      "function (scopes = [], handler, result, ...others) { this.value = { scopes: Array.from(scopes), handler, result, others }; }",
       [...slots, ...others].map((each) => (each?.value?.objectId ? { objectId: each.value.objectId } : {})),
     );
     const read = box.value as Omit<Internals, "others"> & { readonly others: unknown[] };

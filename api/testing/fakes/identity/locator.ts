@@ -9,9 +9,10 @@ import { type Handling, implementationOf, mayAwaitArgument, operandsIn, sourceOf
 import type { Places } from "./places.ts";
 import { entersPromise } from "./promises.ts";
 import { marginAfter, memberOf, type Reach, reachOf, type View } from "./reach.ts";
+import { type References, referencesIn } from "./references.ts";
 import { replaceForGood } from "./replace.ts";
 import { rootsInResult, scopesOf, signalsIn } from "./roots.ts";
-import type { TestMemory } from "./verdict.ts";
+import type { Reader, TestMemory } from "./verdict.ts";
 
 /**
  * The work that a run may spend on finding wrappers, which keeps a test with a large library or a polling body within its
@@ -23,10 +24,14 @@ interface Scan {
   readonly reach: Reach;
   /** Returns the roots for a further scan. They are new each time, because the copy of a scope does not follow its variables. */
   roots(): unknown[];
+  /** Whether the wrappers outside holders must be replaced too. */
+  readonly isThorough: boolean;
 }
 
 const hasVariable = (scopes: readonly object[], name: string, value: unknown): boolean =>
   scopes.some((scope) => memberOf(scope, name)?.value === value);
+
+const wrappersOf = (storages: Storage[]): Set<Method> => new Set(storages.map(({ wrapper }) => wrapper));
 
 export class Locator {
   private readonly callbacks: Callbacks;
@@ -44,8 +49,6 @@ export class Locator {
   private readonly exposed = new Set<object>();
   /** The roots that `noteEnded` has found in results and arguments. */
   private readonly returned = new Set<unknown>();
-  /** The objects to which the test's functions have their own references. */
-  private ofFunctions: ReadonlySet<unknown> | undefined;
   private body: object | undefined;
   private test: TestMemory = {};
   private budget = 0;
@@ -64,6 +67,7 @@ export class Locator {
       // A callback leads to its context, and from there into the simulator.
       isClosed: (value) => closed.includes(value) || callbacks.has(value),
       variable: (closure, name, value) => places.constants.atNextCall(closure, name, value),
+      promises: places.promises,
     };
   }
 
@@ -98,7 +102,6 @@ export class Locator {
     const pair = use.source + sourceOf(implementationOf(method));
     if (this.considered.has(pair)) return;
     this.considered.add(pair);
-    use.outlivesRun ||= entersPromise(method, handling);
     const { body, test, view } = this;
     const isKnown =
       use.name !== "" ||
@@ -148,14 +151,24 @@ export class Locator {
     return reachOf([method], new Set(targets), this.view).fixed.size > 0;
   }
 
-  /** Whether the test's functions may have their own reference to a function that they find in a fake. */
-  isKnownToFunctions(code: Method): boolean {
-    this.ofFunctions ??= reachOf([...this.test.handlers!], new Set(), this.view, Infinity, ["run"]).visited;
-    return this.ofFunctions.has(code);
+  referencesOf(reader: Reader): References {
+    // The matchers of a body lead into a large library.
+    const [roots, budget] =
+      reader === "body" ? [[this.body], BUDGETS.fromTest] : [this.test.handlers!, Infinity];
+    return referencesIn(reachOf([...roots], new Set(), this.view, budget, ["run"]));
   }
 
   locateForBody(): void {
     this.locate(this.callbacks.storages.filter((each) => this.mayCompare(each)));
+  }
+
+  /** Finds the places of the wrappers in a promise's result. Returns each with whether it is in a place that cannot change. */
+  locateIn(promise: object): Map<Storage, boolean> {
+    const { storages } = this.callbacks;
+    const { found, fixed } = reachOf([promise], wrappersOf(storages), this.view, BUDGETS.fromTest);
+    const inResult = storages.filter(({ wrapper }) => found.has(wrapper));
+    this.locate(inResult);
+    return new Map(inResult.map((each) => [each, fixed.has(each.wrapper)]));
   }
 
   /** Returns the wrappers that cannot be replaced everywhere. */
@@ -191,11 +204,13 @@ export class Locator {
     const lost = storages.filter(({ use, wrapper }) =>
       lacksInspector() ? !this.replaceable.has(wrapper) : this.wasCutOff && !use.isLocated,
     );
-    const { found } = this.scan(
-      [this.body],
-      lost.map(({ callback }) => callback),
-    );
-    for (const { callback, use } of lost) use.isLost = found.has(callback) || lacksInspector();
+    const callbacksOfLost = lost.map(({ callback }) => callback);
+    const { found } = this.scan([this.body], callbacksOfLost);
+    // The test can also compare after the run. But the body of a transaction must not cause a warning.
+    const isStored = ({ callback, use }: Storage): boolean =>
+      (!use.wasCalled || use.isKept || !mayAwaitArgument(callback)) &&
+      this.referencesOf("functions").named.has(callback);
+    for (const each of lost) each.use.isLost = found.has(each.callback) || lacksInspector() || isStored(each);
   }
 
   /** Spares a search the work for the callbacks to which its body has no reference, such as those of transactions. */
@@ -223,9 +238,9 @@ export class Locator {
       return [];
     }
     const wrappers = storages.map(({ wrapper }) => wrapper);
-    const scans = this.scansFor(storages);
+    const scans = [...this.scansFor(storages), this.scanPromises(storages)];
     const found = new Set(scans.flatMap(({ reach }) => [...reach.found]));
-    const deeper = scans.filter(({ reach }) => this.isThorough && reach.fixed.size > 0);
+    const deeper = scans.filter(({ reach, isThorough }) => isThorough && reach.fixed.size > 0);
     const knownOriginals = places.originals.size;
     const holders = new Set([
       ...scans.flatMap(({ reach }) => [...reach.holders]),
@@ -237,8 +252,8 @@ export class Locator {
     places.update(holders);
     // The following scans must find only the wrappers that the body would still see.
     const undo = deeper.length > 0 ? places.replaceForNow() : undefined;
-    const fixedIn = ({ reach, roots }: Scan): Set<object> => {
-      if (!this.isThorough || reach.fixed.size === 0) return reach.fixed;
+    const fixedIn = ({ reach, roots, isThorough }: Scan): Set<object> => {
+      if (!isThorough || reach.fixed.size === 0) return reach.fixed;
       const shown = roots().map((root) => places.originals.get(root as object) ?? root);
       return this.rescan(shown, new Set(wrappers), reach).fixed;
     };
@@ -274,12 +289,19 @@ export class Locator {
     // At the end, a wrapper that the first scan has found may also be in a second place.
     const mayBeMissed = ({ wrapper, use }: Storage): boolean =>
       this.watched.has(use.source) && (this.hasEnded || !reach.found.has(wrapper));
-    const first = { reach, roots: () => ofFakes };
+    const first = { reach, roots: () => ofFakes, isThorough: this.isThorough };
     if (!this.isThorough || reach.isComplete || !storages.some(mayBeMissed)) return [first];
     const roots = (): object[] => [...scopesOf(ofFakes), ...this.scopesOfTest(storages)];
     const fromTest = reachOf(roots(), new Set(wrappers), this.view, BUDGETS.fromTest);
     this.budget -= fromTest.work;
-    return [first, { reach: fromTest, roots }];
+    return [first, { reach: fromTest, roots, isThorough: true }];
+  }
+
+  /** A promise of the test keeps the result of the first run, so even a search cannot correct it by a repetition. */
+  private scanPromises(storages: Storage[]): Scan {
+    const roots = [...this.places.promises.foreign];
+    const reach = reachOf(roots, wrappersOf(storages), this.view, BUDGETS.fromTest);
+    return { reach, roots: () => roots, isThorough: true };
   }
 
   /** Returns the scopes whose variables the test can read directly. */

@@ -1,6 +1,7 @@
 /** The places in which the fakes of one run have stored wrappers, and the replacement of the wrappers in all of them. */
 
 import { Constants } from "./constants.ts";
+import { PromiseResults } from "./promise-results.ts";
 import { replaceForGood, replaceForNow } from "./replace.ts";
 import { Variables } from "./variables.ts";
 
@@ -12,6 +13,7 @@ export class Places {
   readonly originals: Map<object, object> = new Map();
   /** A holder is an object or a collection that has a wrapper as a property, an element or a key. */
   holders: Set<object> = new Set();
+  readonly promises: PromiseResults = new PromiseResults();
   readonly variables: Variables = new Variables();
   readonly constants: Constants = new Constants(this.originals);
 
@@ -35,6 +37,13 @@ export class Places {
       this.constants.showsOriginals = false;
       for (const undo of undos) undo();
     };
+  }
+
+  /** Undoes `replaceForGood` for holders and variables. */
+  restoreWrappers(): void {
+    const wrappers = new Map([...this.originals].map(([wrapper, original]) => [original, wrapper]));
+    for (const holder of this.changeable) replaceForGood(holder, wrappers);
+    this.variables.replace(wrappers);
   }
 
   replaceForGood(): void {

@@ -1,4 +1,4 @@
-/** Predicts whether a method puts its callback into a promise, in which no scan can find or replace a wrapper. */
+/** Predicts whether a method gives its callback to code that waits for a promise. No scan can find or change that code. */
 
 import { types } from "node:util";
 import { isFunction, type Method } from "../shapes.ts";

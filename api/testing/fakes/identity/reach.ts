@@ -10,6 +10,7 @@ import { isFunction, isObject, type Method } from "../shapes.ts";
 import { lacksInspector } from "./inspector.ts";
 import { internalsOf } from "./internals.ts";
 import { implementationOf, namesIn, operandsIn, sourceOf } from "./method-source.ts";
+import { type PromiseResults, redirect } from "./promise-results.ts";
 import { WeakEntry } from "./replace.ts";
 
 export interface Reach {
@@ -39,6 +40,7 @@ export interface View {
   isClosed(value: object): boolean;
   /** Returns the value that a closure will find in a variable which has `value` now. */
   variable(closure: Method, name: string, value: unknown): unknown;
+  readonly promises: PromiseResults;
 }
 
 interface Step {
@@ -76,7 +78,7 @@ export function memberOf(holder: object, key: PropertyKey): PropertyDescriptor |
 export function reachOf(
   roots: unknown[],
   targets: ReadonlySet<object>,
-  { isClosed, variable }: View,
+  { isClosed, variable, promises }: View,
   budget = Infinity,
   methods: readonly string[] = [],
 ): Reach {
@@ -173,9 +175,19 @@ export function reachOf(
     }
   }
 
+  function visitPromise(promise: object): void {
+    // The test's own promises are free, because no repetition of the run could correct one that a scan has skipped.
+    if (promises.isUnread(promise) && !promises.foreign.has(promise)) reach.work += WORK_OF_INSPECTION;
+    const holder = promises.holderOf(promise);
+    if (holder === undefined) return;
+    meet(holder.result, targets.has(holder.result) ? redirect(promise, holder) : undefined);
+    follow(holder.result);
+  }
+
   function visit(value: object): void {
     if (types.isProxy(value)) return void inspect(value);
-    if (ArrayBuffer.isView(value) || types.isPromise(value)) return;
+    if (ArrayBuffer.isView(value)) return;
+    if (types.isPromise(value)) return void visitPromise(value);
     const collection = Object.isExtensible(value) ? value : undefined;
     if (types.isMap(value) || types.isSet(value))
       (types.isMap(value) ? Map : Set).prototype.forEach.call(value, (each: unknown, key: unknown) => {

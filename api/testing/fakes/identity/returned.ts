@@ -1,11 +1,16 @@
 /**
- * Decides what a function gets when a fake hands one of the test's own callbacks back. Only the original can be compared, and
+ * Decides what the test's code gets when a fake hands one of the test's own callbacks back. Only the original can be compared, and
  * only a call of a stand-in can get a fault.
  */
 
-import { isFunction, type Method } from "../shapes.ts";
+import { runningActivation } from "../../../../models/async/activation.ts";
+import { isClass, isFunction, isObject, type Method, membersOf } from "../shapes.ts";
+import { noticeCalls } from "./breakpoints.ts";
 import { type Callbacks, newUse, type WrapperUse } from "./callbacks.ts";
 import type { Locator } from "./locator.ts";
+import { sourceOf } from "./method-source.ts";
+import type { References } from "./references.ts";
+import type { Reader, TestMemory } from "./verdict.ts";
 
 /** The place in which a function finds a callback. */
 interface Position {
@@ -15,18 +20,29 @@ interface Position {
   readonly isIndirect?: boolean | undefined;
 }
 
+/** Whether code can reach a fake through a function without calling it, as through the members of a callable client. */
+const mayBeClient = (code: Method): boolean =>
+  isClass(code) ||
+  (!("mock" in code) &&
+    membersOf(code).some(({ key, value, get }) => !(key in Function) && isObject(value ?? get)));
+
 export class ReturnedCallbacks {
-  /** Whether the calls of a service can fail in this run. */
-  mayFail: (service: string) => boolean = () => true;
+  /** Whether the calls of a service can fail in this run. It is undefined in a search and in a replay, in which all can. */
+  mayFail: ((service: string) => boolean) | undefined;
+  test: TestMemory = {};
   private readonly ofBody = new WeakSet<Method>();
-  /** The callbacks for which a function has got a stand-in. The verdict on the run is checked with their originals. */
+  /** The callbacks for which some code has got a stand-in. The verdict on the run is checked with their originals. */
   private readonly hidden = new Map<unknown, WrapperUse>();
+  private readonly references = new Map<Reader, References>();
   private readonly callbacks: Callbacks;
   private readonly locator: Locator;
+  /** The facts that all runs of the test share. A new entry makes the current run repeat. */
+  private readonly learnt: Map<string, readonly PropertyKey[]>;
 
-  constructor(callbacks: Callbacks, locator: Locator) {
+  constructor(callbacks: Callbacks, locator: Locator, learnt: ReturnedCallbacks["learnt"]) {
     this.callbacks = callbacks;
     this.locator = locator;
+    this.learnt = learnt;
   }
 
   get uses(): WrapperUse[] {
@@ -34,8 +50,8 @@ export class ReturnedCallbacks {
   }
 
   /** Whether a function or the body has given this callback to a fake. */
-  isGiven(code: Method): boolean {
-    return this.callbacks.has(code) || this.ofBody.has(code);
+  isGiven(code: unknown): boolean {
+    return this.callbacks.has(code) || this.ofBody.has(code as Method);
   }
 
   /** Notes that the body has called a fake's method with these arguments. */
@@ -49,23 +65,66 @@ export class ReturnedCallbacks {
     if (use !== undefined) use.isNeeded = true;
   }
 
-  /** Returns the function to show in place of a value, or undefined if the value needs no special treatment. */
+  /** Returns the function to show to a function in place of a value, or undefined if the value needs no special treatment. */
   shown(value: unknown, { service, name, isIndirect }: Position, isElement = false): Method | undefined {
     if (!isFunction(value)) return undefined;
-    const { callbacks } = this;
+    const { callbacks, mayFail } = this;
     const callback = callbacks.originalOf(value);
     // The body or `create` may have stored either a callback or a part of the fake. The scan that tells them apart can mistake
     // a local variable for an outer one, so its answer must not cost a search any faults.
-    const mayBeCompared =
+    const isCallback =
       callbacks.has(value) ||
-      ((isElement || this.ofBody.has(value)) && this.locator.isKnownToFunctions(value));
-    if (!mayBeCompared) return undefined;
-    // A call that can fail must stay an operation, because replay strings count operations.
-    if ((isElement || isIndirect) && !this.mayFail(service)) return callback;
-    if (callbacks.isBypassed(callback))
-      return callbacks.bypass.passes === "originals" ? callback : new Proxy(callback, {});
+      ((isElement || this.ofBody.has(value)) && this.referencesOf("functions").reachable.has(value));
+    if (!isCallback && !this.isNamedBy("functions", value)) return undefined;
+    if (isCallback && (isElement || isIndirect) && mayFail?.(service) === false) return callback;
+    if (callbacks.isBypassed(callback)) return this.bypassed(callback);
+    const isCompared = this.referencesOf("functions").compared.has(callback);
+    // A call would make the run repeat, which `runOnce` risks only for a visible comparison.
+    if ((isCompared || (isCallback && mayFail === undefined)) && this.lends(callback)) return callback;
+    this.hide(callback, name).isCompared ||= isCompared;
+    return undefined;
+  }
+
+  /** Like `shown`, for the body. The body may hand the result to a function, whose calls must then get faults. */
+  shownToBody(value: unknown, name: string): Method | undefined {
+    if (!isFunction(value) || !(this.ofBody.has(value) || this.isNamedBy("body", value))) return undefined;
+    if (this.callbacks.isBypassed(value)) return this.bypassed(value);
+    const isCompared = this.referencesOf("body").compared.has(value);
+    if (isCompared && this.lends(value)) return value;
+    this.hide(value, name).isCompared ||= isCompared;
+    return undefined;
+  }
+
+  /** Whether the test may have the original. A function's call must be an operation, so the first one repeats the run with a stand-in. */
+  private lends(callback: Method): boolean {
+    const isCalled = `a function calls ${sourceOf(callback)}`;
+    return (
+      !this.learnt.has(isCalled) &&
+      !mayBeClient(callback) &&
+      noticeCalls(callback, () => void (runningActivation() && this.learnt.set(isCalled, [])))
+    );
+  }
+
+  private bypassed(callback: Method): Method {
+    return this.callbacks.bypass.passes === "originals" ? callback : new Proxy(callback, {});
+  }
+
+  private hide(callback: Method, name: string): WrapperUse {
     if (!this.hidden.has(callback))
       this.hidden.set(callback, { ...newUse(callback, name), isReturned: true });
-    return undefined;
+    return this.hidden.get(callback)!;
+  }
+
+  /** Nearly every function in a fake is a method that the test does not name, so only the first run of a test scans for that. */
+  private isNamedBy(reader: Reader, code: Method): boolean {
+    const sources = ((this.test.namedSources ??= {})[reader] ??= new Set(
+      [...this.referencesOf(reader).named].map((each) => sourceOf(each as Method)),
+    ));
+    return sources.size > 0 && sources.has(sourceOf(code)) && this.referencesOf(reader).named.has(code);
+  }
+
+  private referencesOf(reader: Reader): References {
+    if (!this.references.has(reader)) this.references.set(reader, this.locator.referencesOf(reader));
+    return this.references.get(reader)!;
   }
 }

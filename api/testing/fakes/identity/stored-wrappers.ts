@@ -3,16 +3,28 @@
  * the run, and the wrappers while a fake or a function runs.
  */
 
+import { runningScope, type Scope } from "../../../../models/async/scope.ts";
 import { type Method, tagOf } from "../shapes.ts";
-import { stopWatching } from "./breakpoints.ts";
-import type { Callbacks } from "./callbacks.ts";
+import { stopNoticing, stopWatching } from "./breakpoints.ts";
+import type { Callbacks, Storage } from "./callbacks.ts";
 import { Locator } from "./locator.ts";
 import { Places } from "./places.ts";
+import { PromiseHooks, stopWatchingPromises } from "./promise-hooks.ts";
+import { redirect } from "./promise-results.ts";
+
+/** The sandbox and fake timers replace the global function. */
+const { queueMicrotask: queueRealMicrotask } = globalThis;
+
+/** Each continuation of a fake after the run costs a scan, and a fake may poll forever. */
+const RESUMPTIONS_MAX = 20;
 
 export class StoredWrappers {
   /** Whether a fake has run since the latest scan, and may have moved a wrapper. */
   isOutdated = false;
+  /** Whether a fake is older than the run. No hook has then seen the promises for which it waits. */
+  hasPrebuiltFake = false;
   readonly locator: Locator;
+  private readonly callbacks: Callbacks;
   private readonly places = new Places();
   /** The body's open calls of methods that compare a wrapper with the stored ones. */
   private comparingCalls = 0;
@@ -20,9 +32,15 @@ export class StoredWrappers {
   private undo: (() => void) | undefined;
   private isBodyRunning = false;
   private hasEnded = false;
+  /** The hooks start when the run creates its first fake. */
+  private hooks: PromiseHooks | undefined;
+  private resumptionsLeft = RESUMPTIONS_MAX;
 
   /** `owner` leads to the simulator's own references to the wrappers, which must stay. */
   constructor(callbacks: Callbacks, owner: object) {
+    stopWatchingPromises();
+    this.callbacks = callbacks;
+    callbacks.adopted = (storage) => this.adopted(storage);
     this.locator = new Locator(callbacks, this.places, [owner, this]);
   }
 
@@ -32,9 +50,13 @@ export class StoredWrappers {
     try {
       turn();
     } finally {
-      this.isBodyRunning = false;
-      this.restoreWrappers();
+      this.endBodyTurn();
     }
+  }
+
+  private endBodyTurn(): void {
+    this.isBodyRunning = false;
+    this.restoreWrappers();
   }
 
   private showOriginals(): void {
@@ -78,6 +100,61 @@ export class StoredWrappers {
     }
   }
 
+  /** Creates a fake, whose methods will run in `scope`. */
+  inCreate(create: () => unknown, scope: Scope): unknown {
+    this.hooks ??= new PromiseHooks(scope, {
+      isTestRunning: () => this.isBodyRunning || this.hasEnded,
+      resumeFake: () => this.resumeFake(),
+      onSettle: (promise) => this.noteSettled(promise, this.hooks!),
+    });
+    return this.inFake(create, undefined);
+  }
+
+  private noteSettled(promise: object, hooks: PromiseHooks): void {
+    if (!this.callbacks.hasWrappers) return;
+    this.places.promises.add(promise, hooks.isForeign(promise));
+    // This microtask precedes the promise's reactions.
+    if (hooks.isLeaving(promise)) queueRealMicrotask(() => this.startReactions(promise, hooks.scope));
+  }
+
+  /** Shows the originals for the rest of a fake's turn, if the test's reactions to a promise are about to get a wrapper. */
+  private startReactions(promise: object, scope: Scope): void {
+    if (this.isBodyRunning) return;
+    const inResult = this.locator.locateIn(promise);
+    for (const [{ use }, isFixed] of inResult) use.wasAwaited ||= isFixed || this.hasPrebuiltFake;
+    if (inResult.size === 0 || this.hasPrebuiltFake) return;
+    this.isBodyRunning = true;
+    this.showOriginals();
+    scope.post(() => this.endBodyTurn());
+  }
+
+  /** Returns the value with which a promise that a fake has resolved with a wrapper is fulfilled. */
+  private adopted({ wrapper, callback, use }: Storage): Method {
+    const { hooks, places } = this;
+    const promise = runningScope() === hooks?.scope ? hooks?.current : undefined;
+    if (promise === undefined || this.hasPrebuiltFake || !hooks!.isLeaving(promise)) return wrapper;
+    // The test's reactions get the original, but a fake that reads the promise later must get the wrapper.
+    const holder = redirect(promise, { result: wrapper });
+    if (holder !== undefined) places.holders.add(holder);
+    places.originals.set(wrapper, callback);
+    use.isLocated = true;
+    return callback;
+  }
+
+  /** A fake that the test lets continue may have a wrapper on its stack, so it must find the stored ones in the same form. */
+  private resumeFake(): () => void {
+    const { isBodyRunning, hasEnded, places } = this;
+    if (hasEnded) places.restoreWrappers();
+    this.restoreWrappers();
+    this.isBodyRunning = false;
+    return () => {
+      this.isBodyRunning = isBodyRunning;
+      this.isOutdated = true;
+      if (hasEnded) this.end();
+      else this.showOriginals();
+    };
+  }
+
   /** Notes that a fake is about to run. */
   noteFakeTurn(): void {
     this.isOutdated = true;
@@ -92,9 +169,14 @@ export class StoredWrappers {
   /** Leaves the originals in place for the assertions that follow the run. */
   end(): void {
     stopWatching();
+    stopNoticing();
+    // An error can end the run while the test's reactions run in a fake's turn.
+    this.endBodyTurn();
     const stuck = this.locator.locateAtEnd();
     this.places.replaceForGood();
     this.locator.noteRemaining(stuck);
     this.hasEnded = true;
+    const mayResume = (this.hooks?.waiting ?? 0) > 0 && this.resumptionsLeft-- > 0;
+    if (!mayResume || !this.callbacks.uses.some(({ isLocated }) => isLocated)) stopWatchingPromises();
   }
 }

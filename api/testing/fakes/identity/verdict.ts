@@ -16,9 +16,14 @@ export interface RunWithWrappers {
   readonly interruptedFake: boolean;
   /** Unlike `warnings`, these also concern a run without faults. Released tests can cause them, so they are never errors. */
   readonly wrapperWarnings?: readonly string[];
+  /** The number of callbacks whose operations the run lacks, because a fake or a function has got their originals. */
+  readonly demotedCallbacks?: number;
 }
 
 const hasFailed = ({ outcome }: RunWithWrappers): boolean => "error" in outcome;
+
+/** The code that reads a fake's data. */
+export type Reader = "body" | "functions";
 
 /** State that all runs of one test share. */
 export interface TestMemory {
@@ -30,6 +35,8 @@ export interface TestMemory {
   comparesCallbacks?: true;
   /** For the source text of each callback, whether the body can reach that callback. */
   isKnownToBody?: Map<string, boolean>;
+  /** The source texts of the functions in `References.named`. */
+  namedSources?: Partial<Record<Reader, ReadonlySet<string>>>;
   /** See `Callbacks.firstRuns`. */
   firstRuns?: Callbacks["firstRuns"];
 }
@@ -43,7 +50,7 @@ export async function withVerifiedWrappers<Run extends RunWithWrappers>(
   const run = await runWith(NO_BYPASS);
   const replacement = await replacementOf(run, runWith, body, test);
   if (replacement !== undefined) test.comparesCallbacks = true;
-  return replacement ?? (test.runsOnce ? withWarnings(run) : run);
+  return replacement ?? withWarnings(run);
 }
 
 async function replacementOf<Run extends RunWithWrappers>(
@@ -120,6 +127,7 @@ function replacing<Run extends RunWithWrappers>(
     ...unwrapped,
     warnings: [...new Set([...run.warnings, ...unwrapped.warnings])],
     wrapperWarnings: [...new Set(wrapperWarnings)],
+    demotedCallbacks: new Set(wrapperWarnings).size,
   };
 }
 
@@ -133,9 +141,13 @@ const comparedIn = (body: object): Set<string> =>
 
 /** Warns about the wrappers that the test may see, although no repetition has checked their effect. */
 function withWarnings<Run extends RunWithWrappers>(run: Run): Run {
-  const warnings = run.wrappers.flatMap(({ name, method, outlivesRun, isLost }) => {
-    if (!outlivesRun && !isLost) return [];
+  const warnings = run.wrappers.flatMap(({ name, method, outlivesRun, isLost, wasAwaited, isCompared }) => {
+    if (isCompared)
+      return `${method} is a stand-in for ${name || "a callback"}, because a function may call it. A comparison of the two is false, and bokisim corrects only an assertion in the body.`;
     const wrapper = `a wrapper of ${name === "" ? "its callback" : `the callback ${name}`}`;
+    if (wasAwaited)
+      return `${method}(...) has resolved a promise with ${wrapper}, so a comparison in code that was already waiting can be wrong. Await that promise after the call.`;
+    if (!outlivesRun && !isLost) return [];
     const problem = outlivesRun
       ? `${method}(...) has left ${wrapper} in a variable of the test, so a comparison after the run can be wrong`
       : `${method}(...) got ${wrapper}, and bokisim could not find where the fake stores it, so a comparison can be wrong`;

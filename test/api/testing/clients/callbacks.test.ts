@@ -616,12 +616,14 @@ describe("a stored callback", () => {
   });
 
   test("is the original in a promise of the test", async () => {
-    const subscribed = Promise.withResolvers();
+    let subscribed = Promise.withResolvers();
     const bus = external("bus", () => ({ on: async (each) => each().then(() => subscribed.resolve(each)) }));
     await runOnce({ f: () => bus.on(handler) }, tolerant);
     expect([(await subscribed.promise) === handler, warnings()]).toEqual([true, []]);
-    await runOnce({ f: () => bus.on(async (tx) => await tx?.insert(1)) }, tolerant);
-    expect(warnings()).toEqual([expect.stringContaining("has left a wrapper")]);
+    subscribed = Promise.withResolvers();
+    const work = async (tx) => await tx?.insert(1);
+    await runOnce({ f: () => bus.on(work) }, tolerant);
+    expect([(await subscribed.promise) === work, warnings()]).toEqual([true, []]);
   });
 
   test.each([runOnce, checkEveryFault])("is found in a frozen list that outlasts the runs", async (run) => {

@@ -1,0 +1,39 @@
+/** Lets a wrapper choose the value of a promise that is resolved with it. For all other code, the wrapper has no `then`. */
+
+import type { Method } from "../shapes.ts";
+
+type Trap = NonNullable<ProxyHandler<Method>["get"]>;
+
+/** Whether a promise's resolver has run a trap. Its frame is the only kind that has neither a name nor a position. */
+function isInResolver(trap: Trap): boolean {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  const capture: { readonly stack?: NodeJS.CallSite[] } = {};
+  try {
+    Object.assign(Error, { prepareStackTrace: (_: Error, frames: unknown) => frames, stackTraceLimit: 1 });
+    Error.captureStackTrace(capture, trap);
+    const [frame] = capture.stack!;
+    return frame !== undefined && !frame.getFunctionName() && !frame.getLineNumber();
+  } catch {
+    // `Error` is frozen under `node --frozen-intrinsics`.
+    return false;
+  } finally {
+    Reflect.set(Error, "prepareStackTrace", prepareStackTrace);
+    Reflect.set(Error, "stackTraceLimit", stackTraceLimit);
+  }
+}
+
+/** Returns the `get` trap of a wrapper. `choose` runs in a microtask of the promise, and may return the wrapper again. */
+export function adoptingTrap(choose: () => Method): Trap {
+  let isResolving = false;
+  function then(resolve: Method): void {
+    const value = choose();
+    isResolving = true;
+    resolve(value);
+    isResolving = false;
+  }
+  const trap: Trap = (target, key, self) =>
+    key === "then" && !isResolving && !(key in target) && isInResolver(trap)
+      ? then
+      : Reflect.get(target, key, self);
+  return trap;
+}

@@ -1,0 +1,58 @@
+/** Finds the functions to which some code of a test has its own references, and which it could therefore compare. */
+
+import { types } from "node:util";
+import { isCollection, isFunction, isObject } from "../shapes.ts";
+import { sourceOf } from "./method-source.ts";
+import type { Reach } from "./reach.ts";
+
+export interface References {
+  /** All objects that the code can reach. */
+  readonly reachable: ReadonlySet<unknown>;
+  /** The functions that the code names without calling them. */
+  readonly named: ReadonlySet<unknown>;
+  /** The functions that the code names in a comparison, a lookup or a matcher. */
+  readonly compared: ReadonlySet<unknown>;
+}
+
+/** A variable with its fields and indexes, unless the code calls the result. */
+const PATH = String.raw`(?<![\w$]|[^.]\.)[\w$]+(?:\??\.[\w$]+|\[[\w$"']+\])*(?![\w$([]|\??\.)`;
+const PATHS = new RegExp(PATH, "g");
+/** The start of a lookup or a matcher, up to the argument that it compares. */
+const LOOKUP = String.raw`\.(?:includes|indexOf|lastIndexOf|has|get|is|toBe|toContain|to(?:Strict)?Equal|(?:strictE|e)qual)\((?:[^(),]*,)?[\s[]*`;
+/** A path in a comparison or a lookup. A comparison with a literal only tests whether a function exists, and is left out. */
+const COMPARED = new RegExp(
+  String.raw`(?<=[=!]==?\s*|${LOOKUP})${PATH}|${PATH}(?=\s*[=!]==?\s*(?!undefined|null|void)[a-zA-Z_$(]|\)\.(?:not\.)?toBe\()`,
+  "g",
+);
+
+/** Reads a field without running the user's code. Vitest turns each import into a getter of a module object. */
+function fieldOf(value: unknown, key: string): unknown {
+  if (!isObject(value) || types.isProxy(value)) return undefined;
+  const isModule = Reflect.getOwnPropertyDescriptor(value, Symbol.toStringTag)?.value === "Module";
+  return isModule ? Reflect.get(value, key) : Reflect.getOwnPropertyDescriptor(value, key)?.value;
+}
+
+/** Returns the functions for which a path may stand. An index may select any element. */
+function functionsAt(path: string, variables: ReadonlyMap<string, unknown>): unknown[] {
+  const [name, ...keys] = path.split("[")[0]!.split(/\??\./);
+  try {
+    const value = keys.reduce(fieldOf, variables.get(name!));
+    const isList = path.includes("[") && !types.isProxy(value) && isCollection(value);
+    return (isList ? [...value.values()] : [value]).filter(isFunction);
+  } catch {
+    // An import may have no value yet.
+    return [];
+  }
+}
+
+export function referencesIn({ visited, functions, variables }: Reach): References {
+  const matching = (pattern: RegExp): Set<unknown> =>
+    new Set(
+      [...functions].flatMap((code) => {
+        const own = variables.filter(({ closure }) => closure === code);
+        const byName = new Map(own.map(({ name, value }) => [name, value]));
+        return [...new Set(sourceOf(code).match(pattern))].flatMap((path) => functionsAt(path, byName));
+      }),
+    );
+  return { reachable: visited, named: matching(PATHS), compared: matching(COMPARED) };
+}
