@@ -9,6 +9,7 @@ import { streamFor } from "../../sim/random/streams.ts";
 import { type Nanos, SECOND } from "../../sim/units.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
+import { serviceNames } from "./fakes/external.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
 import { withServices } from "./fakes/services.ts";
@@ -112,6 +113,8 @@ function attempt(
   let interruptedFake = true;
   try {
     end = withServices(services, () => {
+      // The body may wait for a promise before the first use of a fake.
+      if (serviceNames.size > 0) services.stored.watchPromises(services.scope);
       const ending = execute(cluster, scope, body, workMax);
       interruptedFake = services.runningMethods > 0;
       return ending;

@@ -20,13 +20,11 @@ export function external<Fake extends object>(name: string, create: () => Fake):
     );
   serviceNames.add(name);
   let hasRun = false;
-  let previous: unknown;
   const current = oncePerRun(() => {
     const services = currentServices();
     hasRun ||= services !== undefined;
-    const fake = services ? services.stored.inCreate(create, services.scope) : create();
-    if (services !== undefined) services.stored.hasPrebuiltFake ||= fake === previous;
-    previous = fake;
+    services?.stored.watchPromises(services.scope);
+    const fake = services ? services.stored.inFake(create, undefined) : create();
     if (!isObject(fake) || isThenable(fake))
       throw new TypeError(
         `the function of external("${name}", ...) must return the fake, but it returned ${isThenable(fake) ? "a promise" : showValue(fake)}`,

@@ -4,7 +4,10 @@ import type { Method } from "../shapes.ts";
 
 type Trap = NonNullable<ProxyHandler<Method>["get"]>;
 
-/** Whether a promise's resolver has run a trap. Its frame is the only kind that has neither a name nor a position. */
+/**
+ * Whether V8 has run a trap to resolve a promise. A resolver's frame has neither a name nor a position, and the result of a handler
+ * is resolved directly by the microtask queue.
+ */
 function isInResolver(trap: Trap): boolean {
   const { prepareStackTrace, stackTraceLimit } = Error;
   const capture: { readonly stack?: NodeJS.CallSite[] } = {};
@@ -12,7 +15,8 @@ function isInResolver(trap: Trap): boolean {
     Object.assign(Error, { prepareStackTrace: (_: Error, frames: unknown) => frames, stackTraceLimit: 1 });
     Error.captureStackTrace(capture, trap);
     const [frame] = capture.stack!;
-    return frame !== undefined && !frame.getFunctionName() && !frame.getLineNumber();
+    if (frame === undefined || frame.getFileName() === "node:internal/process/task_queues") return true;
+    return !frame.getLineNumber() && (frame.getFunctionName() ?? "runMicrotasks") === "runMicrotasks";
   } catch {
     // `Error` is frozen under `node --frozen-intrinsics`.
     return false;

@@ -56,6 +56,8 @@ export interface WrapperUse {
   readonly isReturned: boolean;
   /** Whether the code that has got such a stand-in visibly compares the callback. */
   isCompared: boolean;
+  /** Whether such a stand-in may be for an ordinary method of the fake, which must not make `runOnce` repeat a pass. */
+  readonly mayBeMethod: boolean;
 }
 
 export const newUse = (callback: Method, method: string): WrapperUse => ({
@@ -74,6 +76,7 @@ export const newUse = (callback: Method, method: string): WrapperUse => ({
   wasAwaited: false,
   isReturned: false,
   isCompared: false,
+  mayBeMethod: false,
 });
 
 export const mayBeStored = (use: WrapperUse): boolean => !use.wasCalled || use.isKept || use.mayBeKept;

@@ -30,6 +30,8 @@ export class PromiseHooks {
   /** The promises that the test has not created. The value is true for those of a fake's own turn. */
   private readonly created = new WeakMap<object, boolean>();
   private readonly reactions = new WeakSet<object>();
+  private readonly ofTest = new WeakSet<object>();
+  private readonly awaitedByTest = new WeakSet<object>();
   private readonly awaitedByFake = new WeakSet<object>();
   /** Whether the running reaction is a fake's. */
   private isInReaction = false;
@@ -54,13 +56,26 @@ export class PromiseHooks {
     return this.created.get(promise) !== true;
   }
 
-  /** Whether no fake is known to wait for a promise that the test may hold. */
-  isLeaving(promise: object): boolean {
-    return this.isForeign(promise) && !this.awaitedByFake.has(promise);
+  /** Whether a promise is older than the run. Code of the test or of a fake may then wait for it unseen. */
+  isOlder(promise: object): boolean {
+    return !this.created.has(promise) && !this.ofTest.has(promise);
+  }
+
+  isAwaitedByTest(promise: object): boolean {
+    return this.awaitedByTest.has(promise);
+  }
+
+  /** Whether the test waits for a promise, and no fake does. */
+  isOnlyForTest(promise: object): boolean {
+    return this.awaitedByTest.has(promise) && !this.awaitedByFake.has(promise);
   }
 
   private init(promise: object, parent: object | undefined): void {
-    if (this.listener.isTestRunning() && !this.isInReaction) return;
+    if (this.listener.isTestRunning() && !this.isInReaction) {
+      this.ofTest.add(promise);
+      if (parent !== undefined) this.awaitedByTest.add(parent);
+      return;
+    }
     const isInTurn = runningScope() === this.scope || this.afterResume !== undefined;
     this.created.set(promise, isInTurn);
     if (parent === undefined) return;

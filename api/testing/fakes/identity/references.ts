@@ -1,8 +1,8 @@
 /** Finds the functions to which some code of a test has its own references, and which it could therefore compare. */
 
 import { types } from "node:util";
-import { isCollection, isFunction, isObject } from "../shapes.ts";
-import { sourceOf } from "./method-source.ts";
+import { isCollection, isFunction, isObject, type Method } from "../shapes.ts";
+import { operandsIn, sourceOf } from "./method-source.ts";
 import type { Reach } from "./reach.ts";
 
 export interface References {
@@ -12,6 +12,8 @@ export interface References {
   readonly named: ReadonlySet<unknown>;
   /** The functions that the code names in a comparison, a lookup or a matcher. */
   readonly compared: ReadonlySet<unknown>;
+  /** Predicts whether the code may call a function that it has found under this name in a fake. */
+  mayCall(name: string): boolean;
 }
 
 /** A variable with its fields and indexes, unless the code calls the result. */
@@ -21,9 +23,24 @@ const PATHS = new RegExp(PATH, "g");
 const LOOKUP = String.raw`\.(?:includes|indexOf|lastIndexOf|has|get|is|toBe|toContain|to(?:Strict)?Equal|(?:strictE|e)qual)\((?:[^(),]*,)?[\s[]*`;
 /** A path in a comparison or a lookup. A comparison with a literal only tests whether a function exists, and is left out. */
 const COMPARED = new RegExp(
-  String.raw`(?<=[=!]==?\s*|${LOOKUP})${PATH}|${PATH}(?=\s*[=!]==?\s*(?!undefined|null|void)[a-zA-Z_$(]|\)\.(?:not\.)?toBe\()`,
+  String.raw`(?<=[=!]==?\s*|\bcase |${LOOKUP})${PATH}|${PATH}(?=\s*[=!]==?\s*(?!undefined|null|void)[a-zA-Z_$(]|\)\.(?:not\.)?toBe\()`,
   "g",
 );
+
+/** The part of a function's source that precedes its parameters. */
+const HEADER = /^[\w$ *]*(?=\()/;
+const PLAIN_CALL =
+  /(?<![\w$]|[^.]\.)(?!(?:if|for|while|switch|catch|function|async|await|return|typeof|void)\b)[a-z_$][\w$]*(?=\()/g;
+/** A call of an expression, or a function that goes to a method which calls it. */
+const INDIRECT_CALL =
+  /[)\]]\(|\?\.\(|\.(call|apply|bind)\(|\.(then|catch|finally|step|map|forEach)\([^()=]*\)/;
+
+/** Whether a function calls a value other than an outer function that the scan has read. A local variable also appears as an operand. */
+function callsUnknown(source: string, isScanned: (name: string) => boolean): boolean {
+  const operands = operandsIn(source);
+  const called = source.replace(HEADER, "").match(PLAIN_CALL) ?? [];
+  return INDIRECT_CALL.test(source) || called.some((name) => !isScanned(name) || operands.has(name));
+}
 
 /** Reads a field without running the user's code. Vitest turns each import into a getter of a module object. */
 function fieldOf(value: unknown, key: string): unknown {
@@ -45,14 +62,33 @@ function functionsAt(path: string, variables: ReadonlyMap<string, unknown>): unk
   }
 }
 
-export function referencesIn({ visited, functions, variables }: Reach): References {
+export function referencesIn({ visited, functions, variables, isComplete }: Reach): References {
+  const code = [...functions].map((each) => ({
+    source: sourceOf(each),
+    outer: new Map(
+      variables.filter(({ closure }) => closure === each).map(({ name, value }) => [name, value]),
+    ),
+  }));
   const matching = (pattern: RegExp): Set<unknown> =>
     new Set(
-      [...functions].flatMap((code) => {
-        const own = variables.filter(({ closure }) => closure === code);
-        const byName = new Map(own.map(({ name, value }) => [name, value]));
-        return [...new Set(sourceOf(code).match(pattern))].flatMap((path) => functionsAt(path, byName));
-      }),
+      code.flatMap(({ source, outer }) =>
+        [...new Set(source.match(pattern))].flatMap((path) => functionsAt(path, outer)),
+      ),
     );
-  return { reachable: visited, named: matching(PATHS), compared: matching(COMPARED) };
+  return {
+    reachable: visited,
+    named: matching(PATHS),
+    compared: matching(COMPARED),
+    mayCall(name) {
+      const member = /\.[\w$]+$/.exec(name)?.[0];
+      return (
+        !isComplete ||
+        code.some(
+          ({ source, outer }) =>
+            callsUnknown(source, (called) => functions.has(outer.get(called) as Method)) ||
+            (member !== undefined && source.includes(`${member}(`)),
+        )
+      );
+    },
+  };
 }

@@ -30,6 +30,7 @@ export class ReturnedCallbacks {
   /** Whether the calls of a service can fail in this run. It is undefined in a search and in a replay, in which all can. */
   mayFail: ((service: string) => boolean) | undefined;
   test: TestMemory = {};
+  private hasFunctionRun = false;
   private readonly ofBody = new WeakSet<Method>();
   /** The callbacks for which some code has got a stand-in. The verdict on the run is checked with their originals. */
   private readonly hidden = new Map<unknown, WrapperUse>();
@@ -61,6 +62,7 @@ export class ReturnedCallbacks {
 
   /** Notes that a function has called a stand-in for `method`. */
   noteCalled(method: Method): void {
+    this.hasFunctionRun = true;
     const use = this.hidden.get(this.callbacks.originalOf(method));
     if (use !== undefined) use.isNeeded = true;
   }
@@ -79,9 +81,9 @@ export class ReturnedCallbacks {
     if (isCallback && (isElement || isIndirect) && mayFail?.(service) === false) return callback;
     if (callbacks.isBypassed(callback)) return this.bypassed(callback);
     const isCompared = this.referencesOf("functions").compared.has(callback);
-    // A call would make the run repeat, which `runOnce` risks only for a visible comparison.
-    if ((isCompared || (isCallback && mayFail === undefined)) && this.lends(callback)) return callback;
-    this.hide(callback, name).isCompared ||= isCompared;
+    const mayLend = isCompared || (isCallback && mayFail === undefined);
+    if (mayLend && this.mayRiskCall(name) && this.lends(callback)) return callback;
+    this.hide(callback, name, { isCompared, mayBeMethod: !isCallback });
     return undefined;
   }
 
@@ -90,9 +92,15 @@ export class ReturnedCallbacks {
     if (!isFunction(value) || !(this.ofBody.has(value) || this.isNamedBy("body", value))) return undefined;
     if (this.callbacks.isBypassed(value)) return this.bypassed(value);
     const isCompared = this.referencesOf("body").compared.has(value);
-    if (isCompared && this.lends(value)) return value;
-    this.hide(value, name).isCompared ||= isCompared;
+    // A body hands its methods to the functions before it calls them, and compares callbacks afterwards.
+    if (isCompared && (this.hasFunctionRun || this.mayRiskCall(name)) && this.lends(value)) return value;
+    this.hide(value, name, { isCompared, mayBeMethod: true });
     return undefined;
+  }
+
+  /** A call of an original repeats the run. The caller of `runOnce` may count its body's effects, so no call may be visible. */
+  private mayRiskCall(name: string): boolean {
+    return !this.test.runsOnce || !this.referencesOf("functions").mayCall(name);
   }
 
   /** Whether the test may have the original. A function's call must be an operation, so the first one repeats the run with a stand-in. */
@@ -109,10 +117,10 @@ export class ReturnedCallbacks {
     return this.callbacks.bypass.passes === "originals" ? callback : new Proxy(callback, {});
   }
 
-  private hide(callback: Method, name: string): WrapperUse {
+  private hide(callback: Method, name: string, facts: Pick<WrapperUse, "isCompared" | "mayBeMethod">): void {
     if (!this.hidden.has(callback))
-      this.hidden.set(callback, { ...newUse(callback, name), isReturned: true });
-    return this.hidden.get(callback)!;
+      this.hidden.set(callback, { ...newUse(callback, name), ...facts, isReturned: true });
+    this.hidden.get(callback)!.isCompared ||= facts.isCompared;
   }
 
   /** Nearly every function in a fake is a method that the test does not name, so only the first run of a test scans for that. */

@@ -21,8 +21,6 @@ const RESUMPTIONS_MAX = 20;
 export class StoredWrappers {
   /** Whether a fake has run since the latest scan, and may have moved a wrapper. */
   isOutdated = false;
-  /** Whether a fake is older than the run. No hook has then seen the promises for which it waits. */
-  hasPrebuiltFake = false;
   readonly locator: Locator;
   private readonly callbacks: Callbacks;
   private readonly places = new Places();
@@ -32,8 +30,11 @@ export class StoredWrappers {
   private undo: (() => void) | undefined;
   private isBodyRunning = false;
   private hasEnded = false;
-  /** The hooks start when the run creates its first fake. */
   private hooks: PromiseHooks | undefined;
+  /** The wrappers that have entered a promise from before the run in this turn, each with whether its chain has ended without it. */
+  private readonly inOlderPromise = new Map<Storage, boolean>();
+  /** The promises that have been fulfilled with a callback in place of its wrapper. */
+  private readonly adopters = new WeakSet<object>();
   private resumptionsLeft = RESUMPTIONS_MAX;
 
   /** `owner` leads to the simulator's own references to the wrappers, which must stay. */
@@ -100,40 +101,68 @@ export class StoredWrappers {
     }
   }
 
-  /** Creates a fake, whose methods will run in `scope`. */
-  inCreate(create: () => unknown, scope: Scope): unknown {
+  /** Starts to note which code waits for which promise. The fakes run in `scope`. */
+  watchPromises(scope: Scope): void {
     this.hooks ??= new PromiseHooks(scope, {
       isTestRunning: () => this.isBodyRunning || this.hasEnded,
       resumeFake: () => this.resumeFake(),
       onSettle: (promise) => this.noteSettled(promise, this.hooks!),
     });
-    return this.inFake(create, undefined);
   }
 
   private noteSettled(promise: object, hooks: PromiseHooks): void {
     if (!this.callbacks.hasWrappers) return;
     this.places.promises.add(promise, hooks.isForeign(promise));
+    if (!hooks.isAwaitedByTest(promise) && !hooks.isOlder(promise)) return;
+    const earlier = [...this.inOlderPromise.keys()];
     // This microtask precedes the promise's reactions.
-    if (hooks.isLeaving(promise)) queueRealMicrotask(() => this.startReactions(promise, hooks.scope));
+    queueRealMicrotask(() => {
+      if (this.isBodyRunning) return;
+      if (hooks.isOlder(promise)) this.followOlderPromise(promise, earlier, hooks.scope);
+      if (hooks.isAwaitedByTest(promise)) this.startReactions(promise, hooks);
+    });
   }
 
   /** Shows the originals for the rest of a fake's turn, if the test's reactions to a promise are about to get a wrapper. */
-  private startReactions(promise: object, scope: Scope): void {
-    if (this.isBodyRunning) return;
-    const inResult = this.locator.locateIn(promise);
-    for (const [{ use }, isFixed] of inResult) use.wasAwaited ||= isFixed || this.hasPrebuiltFake;
-    if (inResult.size === 0 || this.hasPrebuiltFake) return;
+  private startReactions(promise: object, hooks: PromiseHooks): void {
+    const [inResult, isOnlyForTest] = [this.locator.locateIn(promise), hooks.isOnlyForTest(promise)];
+    // An async function that returns a wrapper settles its promise without `adopted`.
+    const unadopted = this.adopters.has(promise) ? undefined : this.places.promises.holderOf(promise)?.result;
+    for (const [{ use, wrapper }, isFixed] of inResult)
+      use.wasAwaited ||= isFixed || !isOnlyForTest || wrapper === unadopted;
+    if (inResult.size === 0 || !isOnlyForTest) return;
     this.isBodyRunning = true;
     this.showOriginals();
-    scope.post(() => this.endBodyTurn());
+    hooks.scope.post(() => this.endBodyTurn());
+  }
+
+  /**
+   * Code that has waited since before the run may be a fake's worker, so it keeps the wrapper. Such code may have compared the
+   * wrapper if the last promise of its chain lacks it.
+   */
+  private followOlderPromise(promise: object, earlier: readonly Storage[], scope: Scope): void {
+    const inResult = this.locator.locateIn(promise);
+    for (const each of earlier) this.inOlderPromise.set(each, !inResult.has(each));
+    for (const each of inResult.keys()) {
+      if (this.inOlderPromise.has(each)) continue;
+      this.inOlderPromise.set(each, false);
+      const { use } = each;
+      const { wasCalled } = use;
+      scope.post(() => {
+        // Code that makes the first call of the callback is a worker.
+        use.wasAwaited ||= this.inOlderPromise.get(each)! && use.wasCalled === wasCalled;
+        this.inOlderPromise.delete(each);
+      });
+    }
   }
 
   /** Returns the value with which a promise that a fake has resolved with a wrapper is fulfilled. */
   private adopted({ wrapper, callback, use }: Storage): Method {
     const { hooks, places } = this;
     const promise = runningScope() === hooks?.scope ? hooks?.current : undefined;
-    if (promise === undefined || this.hasPrebuiltFake || !hooks!.isLeaving(promise)) return wrapper;
+    if (promise === undefined || !hooks!.isOnlyForTest(promise)) return wrapper;
     // The test's reactions get the original, but a fake that reads the promise later must get the wrapper.
+    this.adopters.add(promise);
     const holder = redirect(promise, { result: wrapper });
     if (holder !== undefined) places.holders.add(holder);
     places.originals.set(wrapper, callback);

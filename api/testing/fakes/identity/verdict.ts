@@ -62,7 +62,7 @@ async function replacementOf<Run extends RunWithWrappers>(
   const { wrappers, sawWrapper } = run;
   // The caller of `runOnce` may count the body's effects, so a pass is repeated only if the body may have compared a wrapper.
   const mayRepeatPass = wrappers
-    .filter(mayBeStored)
+    .filter((use) => mayBeStored(use) && !(runsOnce && use.mayBeMethod))
     .some(
       ({ name, isLocated, isReplaced, isComparable }) =>
         !runsOnce ||

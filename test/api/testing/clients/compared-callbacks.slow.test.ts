@@ -16,6 +16,7 @@ const keyOf = (table) => fc.constantFrom(...Object.keys(table));
 /** For each shape of data: how the fake builds it, and the source text that looks for the callback `h` in it. */
 const SHAPES = {
   itself: [(x) => x, (h) => `data === ${h}`],
+  switched: [(x) => x, (h) => `[data].some((each) => { switch (each) { case ${h}: return true; } })`],
   reversed: [(x) => x, (h) => `!(${h} !== data)`],
   field: [(x) => ({ id: 1, x }), (h) => `Object.is(data.x, ${h})`],
   dictionary: [(x) => ({ byTopic: { a: x } }), (h) => `Object.values(data.byTopic).includes(${h})`],
@@ -170,8 +171,33 @@ test("a function that both calls and compares a callback keeps its operation and
     await remote();
     return [Date.now() - start, remote === job];
   }
-  expect((await runOnce({ f }, (cluster) => cluster.call("f")))[0]).toBe(2);
+  const body = vi.fn((cluster) => cluster.call("f"));
+  expect((await runOnce({ f }, (cluster) => body(cluster)))[0]).toBe(2);
+  expect(body).toHaveBeenCalledOnce();
   expect(console.warn).toHaveBeenCalledWith(
     expect.stringContaining("registry.first() is a stand-in for job"),
   );
+});
+
+test("a replay runs its body once if a function calls a listed callback", async () => {
+  const registry = external("registry", () => ({ list: async () => [job] }));
+  async function f() {
+    for (const each of await registry.list()) await each();
+    return [job].length;
+  }
+  executions = 0;
+  await runOnce({ f }, (cluster) => cluster.call("f"), { replay: "seed 1, v3" });
+  expect(executions).toBe(1);
+});
+
+test("runOnce runs its body once if the body compares a method that it hands to a function", async () => {
+  const payments = external("payments", () => ({ job }));
+  let handed: unknown;
+  executions = 0;
+  await runOnce({ f: () => handed() }, (cluster) => {
+    handed = payments.job;
+    expect(twice).not.toBe(job);
+    return cluster.call("f");
+  });
+  expect(executions).toBe(1);
 });

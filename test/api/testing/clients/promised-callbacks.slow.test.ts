@@ -122,12 +122,11 @@ test("a test finds a callback in a promise exactly if it does so without a simul
     fc.asyncProperty(promising, runners, async (program, runner) => {
       vi.mocked(console.warn).mockClear();
       const [answers, expected] = [await compare(program, runner), await compare(program, "plain")];
-      // Code that is already waiting gets these results unchanged, which bokisim must report.
       const isImmutable = ["frozen", "getter"].includes(program.result);
-      const isLimited = program.isPrebuilt || isImmutable;
+      // Code that is already waiting gets the wrapper in these programs, which bokisim must report. Other programs get no warning.
+      const isLimited = program.when === "before the run" || (isEarly(program.when) && isImmutable);
       if (!isLimited) expect(console.warn).not.toHaveBeenCalledWith(expect.stringContaining("wrapper"));
-      if (isLimited && isEarly(program.when))
-        expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("already waiting"));
+      if (isLimited) expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("already waiting"));
       // In the fake's own variables, a search corrects such a result by repeating the run.
       else if (isImmutable && program.promise === "latest" && runner === "search")
         expect(answers.slice(-1)).toEqual(expected);
@@ -222,7 +221,9 @@ test.each(WORKERS)(
       return { start: () => void work(), run: async (job) => await new Promise((end) => send(job, end)) };
     }
     const prebuilt = start === "older than the run" && create();
-    const db = external("db", prebuilt ? () => prebuilt : create);
+    // The worker has begun to wait before the run, and each run's fake is a new object.
+    await delay();
+    const db = external("db", prebuilt ? () => ({ ...prebuilt }) : create);
     const job = CALLBACKS.transaction();
     async function f() {
       const since = Date.now();
@@ -235,7 +236,7 @@ test.each(WORKERS)(
     }
     // The call, the insertion and the end of the job take 2 ms each.
     expect(await runOnce({ f }, body)).toBe(6);
-    if (!prebuilt) expect(console.warn).not.toHaveBeenCalled();
+    expect(console.warn).not.toHaveBeenCalled();
   },
 );
 
