@@ -100,6 +100,7 @@ function attempt(
 ): { run: Run; isStuck: boolean } {
   const cluster = new SimulatedCluster(deployment, schedule);
   const { monitor, running, callErrors, doubts, services, faults } = cluster;
+  services.isInLongFault = () => running.simulation.nowNanos < faults.longEndNanos;
   services.callbacks.bypass = bypass;
   services.callbacks.prefersOriginals = deployment.runsOnce === true;
   if (deployment.runsOnce && deployment.options.replay === undefined)
@@ -203,7 +204,7 @@ function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: n
     scope.nowNanos = simulation.nowNanos;
     services.stored.inBody(() => scope.run());
     const work = simulation.events + EVENTS_PER_TURN * turns;
-    const isInLongFault = simulation.nowNanos < cluster.faults.longEndNanos;
+    const isInLongFault = services.isInLongFault();
     if (end !== undefined) {
       invariants?.finish(simulation.nowNanos);
       const has = (kind: string): boolean =>
@@ -216,8 +217,8 @@ function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: n
     }
     if (isInLongFault && work > workMax) return { outcome: { value: undefined }, work, inconclusive: "busy" };
     // The body may wait for a fake, whose lock a rollback or a late commit is about to release.
-    const nextNanos =
-      scope.timers.nextNanos ?? (services.isBusy ? services.scope.timers.nextNanos! + 1 : undefined);
+    const { awaitedNanos } = services;
+    const nextNanos = scope.timers.nextNanos ?? (awaitedNanos === undefined ? undefined : awaitedNanos + 1);
     if (nextNanos === undefined) scope.failAsStuck();
     else if (simulation.events > EVENTS_MAX || turns > TURNS_MAX) {
       const seconds = ((simulation.nowNanos - startUpNanos) / SECOND).toFixed(1);

@@ -5,7 +5,6 @@ import timers from "node:timers";
 import timerPromises from "node:timers/promises";
 import { promisify } from "node:util";
 import type { Scope } from "../../models/async/scope.ts";
-import type { Timer } from "../../models/async/timers.ts";
 import { MILLISECOND, type Nanos } from "../../sim/units.ts";
 import { immediateNanos } from "./immediates.ts";
 import type { AnyFunction, Patches } from "./patches.ts";
@@ -13,12 +12,30 @@ import type { AnyFunction, Patches } from "./patches.ts";
 /** The pending timers that code has converted to a number, as it may before it clears them. */
 const numbered = new WeakMap<Scope, SimulatedTimeout[]>();
 
+/** An event loop that takes over some timers of other loops, because those timers must outlive them. */
+export interface Heir {
+  readonly scope: Scope;
+  /** Whether that applies to a timer that the running code sets. */
+  readonly inherits: boolean;
+  /** Returns the function that removes the timer. A backup fires only if the timer of another loop has not. */
+  add(nanos: Nanos, isBackup: boolean, callback: () => void): () => void;
+}
+
+let heir: Heir | undefined;
+
+export function useHeir(given: Heir | undefined): void {
+  heir = given;
+}
+
 /** Has the methods of Node's `Timeout`. A function's process stays alive anyway, so `unref` has no effect. */
 class SimulatedTimeout {
-  readonly #scope: Scope;
+  #scope: Scope;
   readonly #nanos: Nanos;
   readonly #fire: () => void;
-  #timer: Timer | undefined;
+  readonly #heir = heir?.inherits ? heir : undefined;
+  /** Removes the pending timer. */
+  #remove: (() => void) | undefined;
+  #changes = 0;
 
   constructor(scope: Scope, nanos: Nanos, repeats: boolean, callback: AnyFunction, given: unknown[]) {
     if (typeof callback !== "function") throw new TypeError("the callback of a timer must be a function");
@@ -27,24 +44,36 @@ class SimulatedTimeout {
     // As in Node, the callback sees every `AsyncLocalStorage` as it was when the timer was set.
     const resource = new AsyncResource("SimulatedTimeout", { requireManualDestroy: true });
     this.#fire = () => {
-      const fired = this.#timer;
-      scope.noteWakeUp();
+      // The timer must not fire in a second loop.
+      if (this.#heir !== undefined) this.close();
+      const fired = this.#changes;
+      this.#scope.noteWakeUp();
       resource.runInAsyncScope(callback, this, ...given);
       // The callback may have cleared or refreshed the timer.
-      if (repeats && this.#timer === fired) this.refresh();
+      if (repeats && this.#changes === fired) this.refresh();
     };
     this.refresh();
   }
 
   refresh(): this {
     this.close();
-    this.#timer = this.#scope.timers.add(this.#scope.nowNanos + this.#nanos, this.#fire);
+    const [{ timers: own, nowNanos }, heir] = [this.#scope, this.#heir];
+    const timer = this.#scope === heir?.scope ? undefined : own.add(nowNanos + this.#nanos, this.#fire);
+    const removeInherited = heir?.add(this.#nanos, timer !== undefined, () => {
+      this.#scope = heir.scope;
+      this.#fire();
+    });
+    this.#remove = () => {
+      if (timer !== undefined) own.remove(timer);
+      removeInherited?.();
+    };
     return this;
   }
 
   close(): this {
-    if (this.#timer !== undefined) this.#scope.timers.remove(this.#timer);
-    this.#timer = undefined;
+    this.#remove?.();
+    this.#remove = undefined;
+    this.#changes++;
     return this;
   }
 

@@ -1,5 +1,6 @@
 /** `external(name, create)`: a stand-in that passes each use on to the fake of the current run. */
 
+import { runningActivation } from "../../../models/async/activation.ts";
 import { showValue } from "../../../models/system/operations/show-value.ts";
 import { currentServices, oncePerRun } from "./services.ts";
 import { isFunction, isObject, isThenable } from "./shapes.ts";
@@ -24,7 +25,8 @@ export function external<Fake extends object>(name: string, create: () => Fake):
     const services = currentServices();
     hasRun ||= services !== undefined;
     services?.stored.watchPromises(services.scope);
-    const fake = services ? services.stored.inFake(create, undefined) : create();
+    const inRun = (): unknown => (runningActivation() ? services!.inherited.inheritFrom(create) : create());
+    const fake = services ? services.stored.inFake(inRun, undefined) : create();
     if (!isObject(fake) || isThenable(fake))
       throw new TypeError(
         `the function of external("${name}", ...) must return the fake, but it returned ${isThenable(fake) ? "a promise" : showValue(fake)}`,
@@ -38,5 +40,5 @@ export function external<Fake extends object>(name: string, create: () => Fake):
     // `create` may use a variable that has no value until the test runs. A real mistake is thrown again then.
   }
   const part = { service: name, name, create, current, isIndirect: false, isOrdered: false };
-  return standIn({ ...part, owner: () => undefined, hasRun: () => hasRun }, isCallable) as Fake;
+  return standIn({ ...part, owner: () => undefined, holders: [], hasRun: () => hasRun }, isCallable) as Fake;
 }

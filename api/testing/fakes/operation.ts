@@ -5,15 +5,17 @@
 
 import { AsyncLocalStorage } from "node:async_hooks";
 import { type Activation, awaiting, type Relay } from "../../../models/async/activation.ts";
-import { runningScope } from "../../../models/async/scope.ts";
+import { runningScope, WatchedPromise } from "../../../models/async/scope.ts";
 import { OperationError, sleep } from "../../../models/boki/client/log-api.ts";
 import type { FunctionSteps } from "../../../models/functions/requests.ts";
 import { askTest, type ExternalTarget, type TestRequest } from "../../../models/functions/test-requests.ts";
 import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
+import { showData } from "../../../models/system/operations/show-value.ts";
 import {
   type Outcome,
   showOutcome,
   type TracedCall,
+  type TracedOperation,
   tracedCall,
 } from "../../../models/system/operations/trace.ts";
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
@@ -57,12 +59,21 @@ const outcomeOf = (code: () => unknown): Promise<Outcome> =>
     (error: unknown) => ({ error }),
   );
 
+/**
+ * A real client handles the failure of a promise that it is given, but a fake gets it later or never. The promise's own `then`
+ * would also hide a missing `await`.
+ */
+function leaveToFake(shared: unknown): void {
+  if (shared instanceof WatchedPromise) Promise.prototype.then.call(shared, undefined, () => {});
+}
+
 export class Operation implements Passer {
   readonly activation: Activation;
   readonly callee: Callee;
   private readonly services: Services;
   private readonly caller: TracedCall = tracedCall()!;
   private readonly site: Site;
+  private readonly startNanos: Nanos;
   /** The jobs whose outcomes the caller has not sent. */
   private jobs: Job[] = [];
   private readonly callbackErrors = new Set<unknown>();
@@ -82,6 +93,7 @@ export class Operation implements Passer {
     this.services = services;
     this.activation = activation;
     this.callee = callee;
+    this.startNanos = activation.scope.nowNanos;
     this.site = callee.origin?.site ?? captureSite(FRAMES);
   }
 
@@ -168,12 +180,11 @@ export class Operation implements Passer {
     }
     return new Promise((resolve) => {
       this.wakeCaller = resolve;
-      const { nextNanos } = services.scope.timers;
+      const nanos = services.untilTimer(this.startNanos);
       if (ended.length > 0 || this.outcome !== undefined) resolve();
-      else if (nextNanos !== undefined)
-        activation.drive(
-          sleep(Math.max(0, nextNanos - activation.scope.nowNanos) + ONE_WAY_NANOS) as FunctionSteps<void>,
-          () => activation.scope.post(resolve),
+      else if (nanos !== undefined)
+        activation.drive(sleep(nanos + ONE_WAY_NANOS) as FunctionSteps<void>, () =>
+          activation.scope.post(resolve),
         );
     });
   }
@@ -195,16 +206,20 @@ export class Operation implements Passer {
     };
     const traced = caller.operation(target.name, shown, this.site);
     if (traced !== undefined) caller.attribute(request, traced);
+    if (traced !== undefined) traced.data = { given: shown.map(showData).join(", ") };
     const error = (yield* askTest(request)).failed && new OperationError(`${target.name} failed: timeout`);
-    if (traced !== undefined) traced.outcome = error ? showOutcome({ error }) : this.shownReply();
+    if (traced !== undefined) this.traceReply(traced, error ? { error } : this.outcome);
     if (error) throw services.usesV3() ? Object.assign(error, { code: "ETIMEDOUT" }) : error;
   }
 
-  /** A connection's fields are the fake's internals, which can differ between runs. */
-  private shownReply(): string {
-    const { outcome } = this;
-    if (outcome === undefined) return "calls back";
-    return "value" in outcome && isConnection(outcome.value) ? "ok" : showOutcome(outcome);
+  private traceReply(traced: TracedOperation, outcome: Outcome | undefined): void {
+    if (outcome === undefined) traced.outcome = "calls back";
+    // A connection's fields are the fake's internals.
+    else if ("value" in outcome && isConnection(outcome.value)) traced.outcome = "ok";
+    else {
+      traced.outcome = showOutcome(outcome);
+      if ("value" in outcome) traced.data!.outcome = showData(outcome.value);
+    }
   }
 
   /** Fails the callbacks for which the fake waits, so that it can roll back. */
@@ -223,7 +238,7 @@ export class Operation implements Passer {
   private sent<Value>(value: Value, pass?: (callback: Method) => Method): Value {
     const replace = (part: object): unknown =>
       this.callee.originalOf(part) ?? (isFunction(part) && !isClass(part) ? pass?.(part) : undefined);
-    return detachedCopy(value, () => {}, replace);
+    return detachedCopy(value, leaveToFake, replace);
   }
 
   private passed(callback: Method, given: unknown[]): Method {

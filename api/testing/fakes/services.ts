@@ -4,18 +4,22 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { RUN_IS_OVER, Scope } from "../../../models/async/scope.ts";
 import type { PendingReply } from "../../../models/functions/test-requests.ts";
 import { isBug, isError, networkErrors } from "../../../models/system/user-code/error-details.ts";
+import { useHeir } from "../../../scenarios/sandbox/simulated-timers.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
-import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
+import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
 import { Callbacks } from "./identity/callbacks.ts";
 import type { Handling } from "./identity/method-source.ts";
 import { ReturnedCallbacks } from "./identity/returned.ts";
 import { StoredWrappers } from "./identity/stored-wrappers.ts";
+import { InheritedTimers } from "./inherited-timers.ts";
 import { type Method, partsIn } from "./shapes.ts";
 import { Watcher } from "./watcher.ts";
 
 export const ONE_WAY_NANOS: Nanos = MILLISECOND;
+/** For this time, a waiting caller always notices each timer of a fake. */
+const POLLED_NANOS: Nanos = 30 * SECOND;
 const RUN = "external services";
 /** The entry of `learnt` that turns `givesOriginal` off. */
 const NEEDS_WRAPPERS = "callbacks need wrappers";
@@ -58,6 +62,7 @@ export function noteObtainedEarly(name: string, value: unknown): void {
 /** Runs code with new fakes. */
 export function withServices<Value>(services: Services, code: () => Value): Value {
   current = services;
+  useHeir(services.inherited);
   values = new WeakMap();
   ({ callbacks, returned } = services);
   for (const [reference, name] of obtainedEarly) {
@@ -73,13 +78,17 @@ export function withServices<Value>(services: Services, code: () => Value): Valu
     return code();
   } finally {
     services.end();
+    useHeir(undefined);
     current = undefined;
   }
 }
 
 export class Services {
   readonly scope: Scope;
+  readonly inherited: InheritedTimers;
   readonly learnt: TestDeployment["learnt"];
+  /** The objects through which a function has reached an asynchronous method. A result never has a copy of one. */
+  readonly clients: WeakSet<object> = new WeakSet();
   readonly watcher: Watcher = new Watcher((method) => this.callbacks.has(method));
   /** In a fake's code, the operation that has called it. */
   readonly runningCall: AsyncLocalStorage<object> = new AsyncLocalStorage();
@@ -103,6 +112,7 @@ export class Services {
   private readonly rejections: ((error: Error) => void)[] = [];
   private hasGivenOriginal = false;
   isOver = false;
+  isInLongFault: () => boolean = () => false;
 
   constructor(simulation: Simulation, learnt: Services["learnt"], isBeforeV3: boolean) {
     this.learnt = learnt;
@@ -110,10 +120,12 @@ export class Services {
     this.isBeforeV3 = isBeforeV3;
     this.simulation = simulation;
     this.scope = new Scope("an external service", () => streamFor(simulation.seed, "external services"));
+    this.inherited = new InheritedTimers(this.scope, simulation, this);
     simulation.registerControl(RUN, () => {
       this.wakeUps.delete(simulation.nowNanos);
       this.scope.nowNanos = simulation.nowNanos;
       this.stored.noteFakeTurn();
+      this.inherited.run();
       this.scope.run();
       this.schedule();
     });
@@ -122,6 +134,12 @@ export class Services {
   /** Whether a method is still running. One that hangs without a timer will have no further effect. */
   get isBusy(): boolean {
     return this.runningMethods + this.requestsInFlight > 0 && this.scope.timers.nextNanos !== undefined;
+  }
+
+  /** The time of the next timer for which a body that has none of its own may be waiting. */
+  get awaitedNanos(): Nanos | undefined {
+    if (this.isBusy) return this.scope.timers.nextNanos;
+    return this.inherited.isIdle ? undefined : this.inherited.nextNanos;
   }
 
   /** Whether the run has the behaviour that `Schedule.isBeforeV3` turns off. Call it only where that matters. */
@@ -171,6 +189,7 @@ export class Services {
     if (this.rejections.length > 0) this.scope.unwind(this.rejections);
     this.watcher.restore();
     this.stored.end();
+    this.inherited.end();
     this.runningCall.disable();
     this.callbackContext.disable();
   }
@@ -187,6 +206,7 @@ export class Services {
     const sentNanos = simulation.nowNanos;
     let dueNanos: Nanos | undefined;
     this.requestsInFlight++;
+    this.inherited.noteRequest();
     scope.timers.add(sentNanos + afterNanos + ONE_WAY_NANOS, () => {
       this.requestsInFlight--;
       arrive(() => void (dueNanos ??= simulation.nowNanos + ONE_WAY_NANOS));
@@ -196,17 +216,30 @@ export class Services {
       const { nowNanos } = simulation;
       if (dueNanos !== undefined) return dueNanos > nowNanos ? dueNanos - nowNanos : { output: undefined };
       // Besides a timer, another call or the test's body can let the method continue.
-      return (
-        ONE_WAY_NANOS +
-        Math.min((scope.timers.nextNanos ?? Infinity) - nowNanos, Math.floor((nowNanos - sentNanos) / 8))
-      );
+      const untilTimer = this.untilTimer(sentNanos) ?? Infinity;
+      return ONE_WAY_NANOS + Math.min(untilTimer, Math.floor((nowNanos - sentNanos) / 8));
     };
   }
 
-  private schedule(): void {
-    const { nextNanos } = this.scope.timers;
-    if (nextNanos === undefined || this.wakeUps.has(nextNanos)) return;
-    this.wakeUps.add(nextNanos);
-    this.simulation.at(nextNanos, RUN, undefined);
+  /**
+   * Returns how long a caller that has waited since `sinceNanos` can sleep before a timer may let its method continue. During a
+   * long fault it looks less often, because the interval of a pool would otherwise use up the run's events.
+   */
+  untilTimer(sinceNanos: Nanos): Nanos | undefined {
+    const [{ nextNanos }, { nowNanos }] = [this.scope.timers, this.simulation];
+    const leastNanos = this.isInLongFault() ? Math.floor((nowNanos - sinceNanos - POLLED_NANOS) / 64) : 0;
+    return nextNanos === undefined ? undefined : Math.max(0, nextNanos - nowNanos, leastNanos);
+  }
+
+  /** Wakes the fakes for their next timers. */
+  schedule(): void {
+    for (const { nextNanos } of [this.scope.timers, this.inherited]) {
+      if (nextNanos === undefined) continue;
+      // An inherited timer that was late is overdue after a request.
+      const atNanos = Math.max(nextNanos, this.simulation.nowNanos);
+      if (this.wakeUps.has(atNanos)) continue;
+      this.wakeUps.add(atNanos);
+      this.simulation.at(atNanos, RUN, undefined);
+    }
   }
 }

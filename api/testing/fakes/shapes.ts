@@ -14,10 +14,23 @@ export const isClass = (value: Method): boolean =>
 export const has = (value: unknown, method: PropertyKey): boolean =>
   isObject(value) && isFunction(Reflect.get(value, method));
 export const isThenable = (value: unknown): value is PromiseLike<unknown> => has(value, "then");
+
+/** Returns the implementation of a mock, and any other function as it is. */
+export function implementationOf(method: Method): Method {
+  // An RPC client is a proxy that has every method, and would send this call to its server.
+  if (!Object.hasOwn(method, "getMockImplementation")) return method;
+  const mocked = (method as { getMockImplementation?(): unknown }).getMockImplementation?.();
+  return isFunction(mocked) ? mocked : method;
+}
+
+/** Returns the arguments that a mock has recorded for its latest call. */
+export const recordedBy = (method: Method): unknown[] | undefined =>
+  Object.hasOwn(method, "mock")
+    ? (method as { readonly mock?: { readonly calls?: unknown[][] } }).mock?.calls?.at?.(-1)
+    : undefined;
+
 export const isAsync = (value: unknown): boolean =>
-  isFunction(value) &&
-  tagOf((value as { getMockImplementation?(): unknown }).getMockImplementation?.() ?? value) ===
-    "AsyncFunction";
+  isFunction(value) && tagOf(implementationOf(value)) === "AsyncFunction";
 export const isCollection = (value: unknown): value is Collection => /^(Array|Map|Set)$/.test(tagOf(value));
 export const isStream = (value: unknown): boolean =>
   isObject(value) && ("_readableState" in value || "pipeThrough" in value);
@@ -56,7 +69,7 @@ export const PROMISE_METHODS: readonly PropertyKey[] = ["then", "catch", "finall
 
 /** Lists the methods with which a thenable continues a chain, as a query builder does. */
 export const chainMethodsOf = (thenable: object): PropertyKey[] =>
-  methodsOf(thenable).flatMap(({ key }) => (PROMISE_METHODS.includes(key) ? [] : key));
+  [...new Set(methodsOf(thenable).map(({ key }) => key))].filter((key) => !PROMISE_METHODS.includes(key));
 
 /** Whether a value is such a method, or is an ordinary object that has one by name within `depth` levels. */
 export const offers = (value: unknown, isMethod: (each: unknown) => boolean, depth = 3): boolean =>
@@ -92,6 +105,12 @@ export function partsIn(value: unknown, seen = new Set<unknown>()): object[] {
   if (isBuiltIn(value)) return [];
   return isProxy(value) || methodsOf(value).length > 0 ? [value] : partsIn(Object.values(value), seen);
 }
+
+/** Lists the own fields of an object that hold only data. */
+export const dataOf = (value: object): Member[] =>
+  membersOf(value).filter(
+    (each) => each.holder === value && "value" in each && partsIn(each.value).length === 0,
+  );
 
 /** Translates between the keys of a collection and those of its view. */
 interface Keys {

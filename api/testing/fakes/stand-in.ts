@@ -3,8 +3,10 @@
 import { runningActivation } from "../../../models/async/activation.ts";
 import { runningScope } from "../../../models/async/scope.ts";
 import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
+import { handles } from "../../../models/system/operations/show-value.ts";
 import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
+import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { mayWait } from "./identity/method-source.ts";
 import { type Callee, FRAMES, Operation } from "./operation.ts";
 import {
@@ -17,6 +19,7 @@ import {
 } from "./services.ts";
 import {
   chainMethodsOf,
+  dataOf,
   isAsync,
   isBuiltIn,
   isClass,
@@ -28,10 +31,12 @@ import {
   isStream,
   isThenable,
   type Method,
+  membersOf,
   methodsOf,
   offers,
   PROMISE_METHODS,
   partsIn,
+  recordedBy,
   tagOf,
   viewOf,
 } from "./shapes.ts";
@@ -41,6 +46,8 @@ import { type Snapshot, snapshotOf } from "./snapshot.ts";
 interface Part
   extends Pick<Callee, "service" | "name" | "create" | "owner" | "isIndirect" | "isOrdered" | "origin"> {
   current(): unknown;
+  /** Each returns one of the objects through which code has reached this part. */
+  readonly holders: readonly (() => unknown)[];
   /** Called before the fake uses this part. */
   readonly flush?: Snapshot["flush"];
   /** Whether a run has used the fake. Until then, a module can only be setting up its clients. */
@@ -49,8 +56,21 @@ interface Part
 
 const parts = new WeakMap<object, Part>();
 
+/** For the promise of a call whose result is a lazy thenable, the service and the entry of `learnt` that makes it a query builder. */
+const lazyCalls = new WeakMap<object, { readonly service: string; readonly chained: string }>();
+
+function noteClients({ holders }: Part): void {
+  for (const holder of holders.map((each) => each()).filter(isObject)) currentServices()?.clients.add(holder);
+}
+
 function originalOf(value: unknown, { service }: Part): object | undefined {
-  const part = parts.get(value as object);
+  const [part, lazy, services] = [
+    parts.get(value as object),
+    lazyCalls.get(value as object),
+    currentServices(),
+  ];
+  // The fake runs such a query itself, as in a batch.
+  if (lazy?.service === service && services?.usesV3()) services.learnt.set(lazy.chained, []);
   if (part?.service !== service) return undefined;
   part.flush?.();
   return part.current() as object;
@@ -87,16 +107,25 @@ export function standIn(
     },
   });
   parts.set(proxy, part);
+  handles.set(proxy, () =>
+    Object.fromEntries(
+      dataOf(current()).flatMap(({ key, enumerable, value }) =>
+        enumerable ? [[key, fields?.get(key) ?? value]] : [],
+      ),
+    ),
+  );
   return proxy;
 }
 
 /** `bind` and `call` must act on the stand-in, and the members of a mock belong to its library. */
 function isForeign(owner: unknown, key: string | symbol): boolean {
   if (typeof key === "symbol") return !/\.(asyncIterator|asyncDispose|dispose)$/.test(key.description ?? "");
-  return (
-    key in Object.prototype ||
-    (isFunction(owner) && (key in Function || "isSinonProxy" in owner || /mock/i.test(key)))
-  );
+  if (key in Object.prototype || !isFunction(owner)) return key in Object.prototype;
+  if ("isSinonProxy" in owner) return true;
+  if (/mock/i.test(key) && key in owner) return true;
+  // A callable client may have a method or a route with a name such as `call` or `name`.
+  const member: unknown = key in Function ? Reflect.get(owner, key) : undefined;
+  return key in Function && !(isFunction(member) && (isProxy(member) || isAsync(member)));
 }
 
 function memberOf(part: Part, key: string | symbol): unknown {
@@ -115,6 +144,7 @@ function memberOf(part: Part, key: string | symbol): unknown {
         : `${part.name}.${String(key)}`,
     current,
     owner: part.current,
+    holders: [...part.holders, part.current],
     origin: undefined,
     isIndirect: part.isIndirect || isFunction(owner) || typeof key === "symbol",
   });
@@ -157,9 +187,14 @@ function shownToTest({ name }: Part, value: object): object | undefined {
 const shapeOf = ({ name }: Part, value: object): string =>
   `${name.replaceAll("[]", "")} {${methodsOf(value).map(({ key }) => String(key))}}`;
 
+/** Whether an object is one of the clients, or has methods and refers to one, as a document reference does. */
+const belongsTo = (clients: Services["clients"], value: object): boolean =>
+  clients.has(value) ||
+  (membersOf(value).some((each) => clients.has(each.value)) && methodsOf(value).length > 0);
+
 /** Whether an object must stay in the fake, unlike data. */
-const isHandle = (part: Part, value: object, { learnt }: Services): boolean =>
-  isRemote(value) || learnt.has(shapeOf(part, value));
+const isHandle = (part: Part, value: object, { learnt, clients }: Services): boolean =>
+  isRemote(value) || belongsTo(clients, value) || learnt.has(shapeOf(part, value));
 
 /** Repeats the run with a handle in place of each object that turns out to have an asynchronous method. */
 function watched(part: Part, value: unknown, { watcher, learnt, callbacks, returned }: Services): unknown {
@@ -189,6 +224,7 @@ function received(part: Part, value: unknown, services: Services): unknown {
   const partFor = (each: unknown, isIndirect: boolean): Part => ({
     ...part,
     current: () => services.stored.current(each),
+    holders: [],
     isIndirect,
     isOrdered: part.isOrdered || isConnection(each),
   });
@@ -234,10 +270,10 @@ function callMethod(part: Part, given: unknown[]): unknown {
   const [activation, services] = [runningActivation(), currentServices()];
   function call(inputs: unknown[]): unknown {
     part.flush?.();
-    const method = current() as Method & { readonly mock?: { readonly calls?: unknown[][] } };
+    const method = current() as Method;
     const result = Reflect.apply(method, owner(), inputs);
     // A mock's matchers must see the function's own callbacks, and not their wrappers.
-    const recorded = method.mock?.calls?.at?.(-1) ?? [];
+    const recorded = recordedBy(method) ?? [];
     for (const [i, each] of given.entries())
       if (isFunction(each) && recorded[i] === inputs[i]) recorded[i] = each;
     return result;
@@ -269,9 +305,10 @@ function callMethod(part: Part, given: unknown[]): unknown {
   services.returned.noteCalled(current() as Method);
   if (part.isIndirect && !services.usesV3()) return direct();
   const { learnt, hasOperations } = services;
-  const chained = `${name}() is chained`;
+  const [chained, lazy] = [`${name}() is chained`, `${name}() is lazy`];
   if (isAsync(current()) || (learnt.has(name) && !learnt.has(chained))) {
     hasOperations.set(service, true);
+    for (const each of [part, ...given.flatMap((each) => parts.get(each as object) ?? [])]) noteClients(each);
     const argument = { ...resultOf(part), isIndirect: true, isOrdered: true };
     const promise = new Operation(services, activation, {
       ...part,
@@ -282,12 +319,14 @@ function callMethod(part: Part, given: unknown[]): unknown {
     // The fake's promise has further methods, which this one lacks. Using one repeats the run with the fake's promise.
     for (const key of learnt.get(name) ?? [])
       Object.defineProperty(promise, key, { get: () => void learnt.set(chained, []) });
+    if (learnt.has(lazy)) lazyCalls.set(promise, { service, chained });
     return promise;
   }
   if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
   const { result, startsWork } = services.watcher.call(direct);
   if (isThenable(result) && !learnt.has(chained) && (startsWork || chainMethodsOf(result).length === 0)) {
     learnt.set(name, chainMethodsOf(result));
+    if (!startsWork && !(result instanceof Promise)) learnt.set(lazy, []);
     return result;
   }
   if (startsWork)

@@ -109,9 +109,10 @@ function selected(
 
 /** Returns an entry without its time and source line. Values are complete, so that two runs can be compared. */
 export function contentOf({ call, event }: TraceEntry): string {
-  const text =
-    event.kind === "operation" ? `${event.name}(${event.given}) -> ${event.outcome}` : textOf(event);
-  return `${call.method} ${call.number} ${event.kind === "note" ? event.text : text}`;
+  const who = `${call.method} ${call.number}`;
+  if (event.kind !== "operation") return `${who} ${event.kind === "note" ? event.text : textOf(event)}`;
+  const { name, given, outcome } = { ...event, ...event.data };
+  return `${who} ${name}(${given}) -> ${outcome}`;
 }
 
 export function textOf(event: TraceEvent): string {

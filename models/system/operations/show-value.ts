@@ -6,32 +6,55 @@ const DEPTH_MAX = 6;
 const ITEMS_MAX = 50;
 const IDENTIFIER = /^[A-Za-z_$][\w$]*$/;
 
-export const showValue = (value: unknown): string => shown(value, 0);
+/** For each handle of an external service, the function that returns its data. Its other fields lead to the whole client. */
+export const handles: WeakMap<object, () => object> = new WeakMap();
 
-function shown(value: unknown, depth: number): string {
+interface Place {
+  /** The objects that contain the value. */
+  readonly path: readonly object[];
+  readonly showsHandles: boolean;
+}
+
+export const showValue = (value: unknown): string => shown(value, { path: [], showsHandles: true });
+
+/** Omits the fields of handles, such as a descriptor or the ID of a query, which a library may count across runs. */
+export const showData = (value: unknown): string => shown(value, { path: [], showsHandles: false });
+
+function shown(value: unknown, place: Place): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (typeof value === "function") return "...";
   if (typeof value === "bigint") return `${value}n`;
   if (typeof value !== "object" || value === null) return String(value);
+  if (place.path.includes(value)) return "...";
+  if (handles.has(value)) {
+    const data = place.showsHandles ? shown(handles.get(value)!(), place) : "{}";
+    return data === "{}" ? "ok" : data;
+  }
   if (value instanceof Error) return oneLine(`${value.name}: ${value.message.replace(USER_CODE_ERROR, "")}`);
   if (value instanceof Date) return `Date(${value.toJSON()})`;
-  if (depth > DEPTH_MAX) return "...";
-  const listed = <Item>(items: readonly Item[], show: (item: Item) => string): string =>
-    [...items.slice(0, ITEMS_MAX).map(show), ...(items.length > ITEMS_MAX ? ["..."] : [])].join(", ");
-  if (Array.isArray(value)) return `[${listed(value, (each) => shown(each, depth + 1))}]`;
+  if (place.path.length > DEPTH_MAX) return "...";
+  const inside = { ...place, path: [...place.path, value] };
+  const part = (each: unknown): string => shown(each, inside);
+  if (Array.isArray(value)) return `[${listed(value, part)}]`;
   if (value instanceof Map || value instanceof Set)
-    return `${value.constructor.name}(${shown([...value], depth)})`;
+    return `${value.constructor.name}([${listed([...value], part)}])`;
   const fields = Object.entries(value).filter(([, each]) => each !== undefined);
   // A handle, such as a transaction, has no data to show.
   if (typeof fields[0]?.[1] === "function") return "ok";
-  if ("seqnum" in value && "record" in value) return showEntry(value, depth);
+  if ("seqnum" in value && "record" in value) return showEntry(value, part);
   const field = ([name, each]: [string, unknown]): string =>
-    `${IDENTIFIER.test(name) ? name : JSON.stringify(name)}: ${shown(each, depth + 1)}`;
+    `${IDENTIFIER.test(name) ? name : JSON.stringify(name)}: ${part(each)}`;
   return fields.length === 0 ? "{}" : `{ ${listed(fields, field)} }`;
 }
 
+const listed = <Item>(items: readonly Item[], show: (item: Item) => string): string =>
+  [...items.slice(0, ITEMS_MAX).map(show), ...(items.length > ITEMS_MAX ? ["..."] : [])].join(", ");
+
 /** The other fields of a log entry would push its value off the line. */
-function showEntry({ seqnum, record }: { seqnum: unknown; record: unknown }, depth: number): string {
+function showEntry(
+  { seqnum, record }: { seqnum: unknown; record: unknown },
+  show: (part: unknown) => string,
+): string {
   const { value = record } = (record ?? {}) as { readonly value?: unknown };
-  return `{ seqnum: ${shown(seqnum, depth + 1)}, record: ${shown(value, depth + 1)} }`;
+  return `{ seqnum: ${show(seqnum)}, record: ${show(value)} }`;
 }

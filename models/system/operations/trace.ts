@@ -15,6 +15,8 @@ export interface TracedOperation {
   readonly site: Site;
   /** Undefined while the operation has no result. */
   outcome: string | undefined;
+  /** The same texts without the fields of handles, for the comparison of two runs. */
+  data?: { readonly given: string; outcome?: string };
 }
 
 export type TraceEvent =

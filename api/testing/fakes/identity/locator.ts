@@ -1,11 +1,11 @@
 /** Scans for the places in which the fakes of one run have stored wrappers, and marks the wrappers that it cannot replace. */
 
-import type { Method } from "../shapes.ts";
+import { implementationOf, type Method } from "../shapes.ts";
 import { type Callbacks, mayBeStored, type Storage } from "./callbacks.ts";
 import { immutableCopiesOf } from "./immutable-copies.ts";
 import { connect, lacksInspector } from "./inspector.ts";
 import { internalsOf } from "./internals.ts";
-import { type Handling, implementationOf, mayAwaitArgument, operandsIn, sourceOf } from "./method-source.ts";
+import { type Handling, mayAwaitArgument, operandsIn, sourceOf } from "./method-source.ts";
 import type { Places } from "./places.ts";
 import { entersPromise } from "./promises.ts";
 import { marginAfter, memberOf, type Reach, reachOf, type View } from "./reach.ts";

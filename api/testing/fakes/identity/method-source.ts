@@ -3,14 +3,9 @@
  * only the original can be compared, so the choice between them must be made before the method runs.
  */
 
-import { isFunction, isObject, type Method } from "../shapes.ts";
+import { implementationOf, isObject, type Method } from "../shapes.ts";
 
 export const sourceOf = (code: Method): string => Function.prototype.toString.call(code);
-
-export function implementationOf(method: Method): Method {
-  const mocked = (method as { getMockImplementation?(): unknown }).getMockImplementation?.();
-  return isFunction(mocked) ? mocked : method;
-}
 
 /** The expression of a `return` or of an arrow function, and sometimes the code that follows it. */
 const RETURNED = /(?:\breturn\b|=>(?!\s*\{))(?!\s*void\b)([^;]*)/g;

@@ -1,9 +1,9 @@
 /** Predicts whether a method gives its callback to code that waits for a promise. No scan can find or change that code. */
 
 import { types } from "node:util";
-import { isFunction, type Method } from "../shapes.ts";
+import { implementationOf, isFunction, type Method } from "../shapes.ts";
 import { internalsOf } from "./internals.ts";
-import { type Handling, implementationOf, operandsIn, sourceOf } from "./method-source.ts";
+import { type Handling, operandsIn, sourceOf } from "./method-source.ts";
 import { memberOf } from "./reach.ts";
 
 /** A call whose arguments contain no further call. */

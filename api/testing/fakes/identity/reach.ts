@@ -6,10 +6,10 @@
 import { EventEmitter } from "node:events";
 import { types } from "node:util";
 import { hasHiddenState } from "../../../../models/system/isolation/detached-copy.ts";
-import { isFunction, isObject, type Method } from "../shapes.ts";
+import { implementationOf, isFunction, isObject, type Method } from "../shapes.ts";
 import { lacksInspector } from "./inspector.ts";
 import { internalsOf } from "./internals.ts";
-import { implementationOf, namesIn, operandsIn, sourceOf } from "./method-source.ts";
+import { namesIn, operandsIn, sourceOf } from "./method-source.ts";
 import { type PromiseResults, redirect } from "./promise-results.ts";
 import { WeakEntry } from "./replace.ts";
 
