@@ -34,7 +34,8 @@ export function runDoubts(deployment: TestDeployment): (run: Run) => void {
     if (kind !== undefined) once(reportDoubt, DOUBTS[kind], true);
     // A body that checks only the replies of its calls is right not to wait, so this is never an error.
     if (run.passedEarly) once((text) => console.warn(text), PASSED_EARLY, true);
-    for (const warning of run.wrapperWarnings ?? []) once((text) => console.warn(text), warning, false);
+    for (const warning of [...(run.wrapperWarnings ?? []), ...run.cautions])
+      once((text) => console.warn(text), warning, false);
     for (const warning of run.warnings) once(reportWarning, warning, false);
   };
 }

@@ -32,6 +32,7 @@ export interface Run extends RunWithWrappers {
   readonly wasPeriodic: boolean;
   /** See `Services`. */
   readonly needsV3: boolean;
+  readonly cautions: readonly string[];
   readonly hasConcurrentCalls: boolean;
   /** Whether the body passed before a long fault or a late request had had its effect. */
   readonly passedEarly?: boolean;
@@ -146,6 +147,8 @@ function attempt(
     doubts.add("A fault of cluster.inject(...) had no target when it began, so it had no effect.");
   const scopes = monitor.trace!.executions.flatMap((each) => (each.scope as Scope | undefined) ?? []);
   noteAbandoned(scopes);
+  const isStuck = scopes.some((each) => each.isStuck);
+  if (isStuck) services.promises.noteStuck();
   const mayVary = [scope, services.scope, ...scopes].some((each) => each.mayVary);
   const { wasPeriodic } = cluster;
   return {
@@ -163,11 +166,12 @@ function attempt(
       sawWrapper: services.callbacks.sawWrapper,
       interruptedFake,
       warnings: [...services.warnings],
+      cautions: [...services.cautions],
       hasConcurrentCalls: cluster.hasConcurrentCalls,
       mayVary,
       omission,
     },
-    isStuck: scopes.some((each) => each.isStuck),
+    isStuck,
   };
 }
 

@@ -18,7 +18,7 @@ export interface Heir {
   /** Whether that applies to a timer that the running code sets. */
   readonly inherits: boolean;
   /** Returns the function that removes the timer. A backup fires only if the timer of another loop has not. */
-  add(nanos: Nanos, isBackup: boolean, callback: () => void): () => void;
+  add(setNanos: Nanos, nanos: Nanos, isBackup: boolean, callback: () => void): () => void;
 }
 
 let heir: Heir | undefined;
@@ -59,7 +59,7 @@ class SimulatedTimeout {
     this.close();
     const [{ timers: own, nowNanos }, heir] = [this.#scope, this.#heir];
     const timer = this.#scope === heir?.scope ? undefined : own.add(nowNanos + this.#nanos, this.#fire);
-    const removeInherited = heir?.add(this.#nanos, timer !== undefined, () => {
+    const removeInherited = heir?.add(nowNanos, this.#nanos, timer !== undefined, () => {
       this.#scope = heir.scope;
       this.#fire();
     });

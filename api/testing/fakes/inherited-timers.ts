@@ -57,9 +57,11 @@ export class InheritedTimers implements Heir {
     return this.inCreate.run(true, create);
   }
 
-  add(nanos: Nanos, isBackup: boolean, callback: () => void): () => void {
+  add(setNanos: Nanos, nanos: Nanos, isBackup: boolean, callback: () => void): () => void {
     const { timers, clock } = this;
-    const [dueNanos, owner] = [clock.nowNanos + nanos, isBackup ? tracedCall() : undefined];
+    // A function's clock can be ahead of the simulation's, and stops when the function ends.
+    const dueNanos = Math.max(setNanos, clock.nowNanos) + nanos;
+    const owner = isBackup ? tracedCall() : undefined;
     const fire = (): void => {
       const lateNanos = clock.nowNanos - dueNanos;
       if (owner?.status === "running" && lateNanos < PAUSED_NANOS)

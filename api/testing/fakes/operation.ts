@@ -116,7 +116,8 @@ export class Operation implements Passer {
           result = await (around ? around(call) : call());
           return callee.received(result, false);
         });
-        if ("error" in outcome && !this.callbackErrors.has(outcome.error)) services.noteError(outcome.error);
+        if ("error" in outcome && !this.callbackErrors.has(outcome.error))
+          services.noteError(outcome.error, callee.name);
         this.outcome = outcome;
         activation.relays.delete(this.relay);
         if (this.callbacks.length > 0)

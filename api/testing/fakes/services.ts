@@ -15,6 +15,7 @@ import { ReturnedCallbacks } from "./identity/returned.ts";
 import { StoredWrappers } from "./identity/stored-wrappers.ts";
 import { InheritedTimers } from "./inherited-timers.ts";
 import { type Method, partsIn } from "./shapes.ts";
+import { StoredPromises } from "./stored-promises.ts";
 import { Watcher } from "./watcher.ts";
 
 export const ONE_WAY_NANOS: Nanos = MILLISECOND;
@@ -87,6 +88,7 @@ export class Services {
   readonly scope: Scope;
   readonly inherited: InheritedTimers;
   readonly learnt: TestDeployment["learnt"];
+  readonly promises: StoredPromises;
   /** The objects through which a function has reached an asynchronous method. A result never has a copy of one. */
   readonly clients: WeakSet<object> = new WeakSet();
   readonly watcher: Watcher = new Watcher((method) => this.callbacks.has(method));
@@ -99,6 +101,8 @@ export class Services {
   readonly returned: ReturnedCallbacks;
   /** Names the asynchronous calls that are not operations. */
   readonly warnings: Set<string> = new Set();
+  /** The same for calls that released tests with `strict` and `faults: "all"` can make. These are never errors. */
+  readonly cautions: Set<string> = new Set();
   /** Whether the run so far differs from that of the same schedule with `isBeforeV3`. */
   needsV3 = false;
   private readonly isBeforeV3: boolean;
@@ -117,6 +121,7 @@ export class Services {
   constructor(simulation: Simulation, learnt: Services["learnt"], isBeforeV3: boolean) {
     this.learnt = learnt;
     this.returned = new ReturnedCallbacks(this.callbacks, this.stored.locator, learnt);
+    this.promises = new StoredPromises(learnt);
     this.isBeforeV3 = isBeforeV3;
     this.simulation = simulation;
     this.scope = new Scope("an external service", () => streamFor(simulation.seed, "external services"));
@@ -160,15 +165,20 @@ export class Services {
     if (this.hasGivenOriginal) this.learnt.set(NEEDS_WRAPPERS, []);
   }
 
-  warn(subject: string, reason: string): void {
-    this.warnings.add(`${subject} gets no faults, because ${reason}.`);
+  warn(subject: string, reason: string, list: Set<string> = this.warnings): void {
+    list.add(`${subject} gets no faults, because ${reason}.`);
   }
 
   /** Ends the run if the error of a fake's method shows a bug. A function may catch a `TypeError` that is thrown on purpose. */
-  noteError(error: unknown): void {
+  noteError(error: unknown, method: string): void {
     const isDeliberate = isError(error) && error.name === "TypeError" && !MISTAKE.test(error.message);
     if (isDeliberate && NETWORK.test(error.message)) networkErrors.add(error);
     else if (!isDeliberate && isBug(error)) this.scope.fail(error);
+    if (!isError(error)) return;
+    this.watcher.watchError(error, (called, isAsynchronous) => {
+      if (isAsynchronous)
+        this.warn(`A call of ${called}(...)`, `it goes through an error of ${method}(...)`, this.cautions);
+    });
   }
 
   /** Returns the promise that a fake gets from a callback. It rejects at the latest when the run ends. */

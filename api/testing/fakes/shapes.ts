@@ -65,6 +65,15 @@ export function membersOf(value: object): Member[] {
 export const methodsOf = (value: object): Member[] =>
   membersOf(value).filter((each) => isFunction(each.value ?? each.get));
 
+export const isDisposer = (key: PropertyKey): boolean =>
+  typeof key === "symbol" && /\.(asyncDispose|dispose)$/.test(key.description ?? "");
+
+/** Returns a plain function for a proxy of one, which `using` would reject. */
+export const plainly = (method: Method): Method =>
+  function (this: unknown, ...given) {
+    return Reflect.apply(method, this, given);
+  };
+
 export const PROMISE_METHODS: readonly PropertyKey[] = ["then", "catch", "finally"];
 
 /** Lists the methods with which a thenable continues a chain, as a query builder does. */

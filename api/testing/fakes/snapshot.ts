@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
-import { dataOf } from "./shapes.ts";
+import { dataOf, tagOf } from "./shapes.ts";
 
 export interface Snapshot {
   readonly fields: Map<PropertyKey, unknown>;
@@ -11,7 +11,7 @@ export interface Snapshot {
 }
 
 export function snapshotOf(row: object): Snapshot {
-  const data = dataOf(row).filter(({ writable }) => writable);
+  const data = dataOf(row).filter(({ writable, value }) => writable && tagOf(value) !== "Promise");
   const copy = (): Snapshot["fields"] =>
     new Map(data.map(({ key, value }) => [key, detachedCopy(value, () => {})]));
   const [fields, unchanged] = [copy(), copy()];

@@ -7,7 +7,7 @@ import { handles } from "../../../models/system/operations/show-value.ts";
 import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
-import { mayWait } from "./identity/method-source.ts";
+import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { type Callee, FRAMES, Operation } from "./operation.ts";
 import {
   currentServices,
@@ -25,6 +25,7 @@ import {
   isClass,
   isCollection,
   isConnection,
+  isDisposer,
   isFunction,
   isObject,
   isRemote,
@@ -36,6 +37,7 @@ import {
   offers,
   PROMISE_METHODS,
   partsIn,
+  plainly,
   recordedBy,
   tagOf,
   viewOf,
@@ -48,6 +50,8 @@ interface Part
   current(): unknown;
   /** Each returns one of the objects through which code has reached this part. */
   readonly holders: readonly (() => unknown)[];
+  /** Whether the name is shortened, so that it may also be that of a part with other methods. */
+  readonly sharesName?: boolean;
   /** Called before the fake uses this part. */
   readonly flush?: Snapshot["flush"];
   /** Whether a run has used the fake. Until then, a module can only be setting up its clients. */
@@ -83,13 +87,13 @@ export function standIn(
 ): object {
   const current = part.current as () => object;
   // A bound function works with `new`, and has no fixed `prototype` that the proxy would have to show.
-  const proxy = new Proxy(isCallable ? Object.bind(undefined) : {}, {
+  const proxy: object = new Proxy(isCallable ? Object.bind(undefined) : {}, {
     apply: (_, __, given) => callMethod(part, given),
-    construct: (_, given) =>
-      callMethod(
-        { ...part, current: () => () => Reflect.construct(current() as Method, given) },
-        [],
-      ) as object,
+    construct(_, given, subclass) {
+      const create = (): unknown =>
+        Reflect.construct(current() as Method, given, subclass === proxy ? (current() as Method) : subclass);
+      return callMethod({ ...part, current: () => create }, []) as object;
+    },
     get: (_, key) => (fields?.has(key) ? fields.get(key) : memberOf(part, key)),
     set(_, key, value) {
       if (fields?.has(key)) return Boolean(fields.set(key, value));
@@ -119,7 +123,7 @@ export function standIn(
 
 /** `bind` and `call` must act on the stand-in, and the members of a mock belong to its library. */
 function isForeign(owner: unknown, key: string | symbol): boolean {
-  if (typeof key === "symbol") return !/\.(asyncIterator|asyncDispose|dispose)$/.test(key.description ?? "");
+  if (typeof key === "symbol") return key !== Symbol.asyncIterator && !isDisposer(key);
   if (key in Object.prototype || !isFunction(owner)) return key in Object.prototype;
   if ("isSinonProxy" in owner) return true;
   if (/mock/i.test(key) && key in owner) return true;
@@ -136,7 +140,7 @@ function memberOf(part: Part, key: string | symbol): unknown {
     const query = { ...part, name: part.name.replace(/\(\)$/, ""), current: () => async () => await owner };
     return (...next: []) => (callMethod(query, []) as Promise<unknown>)[key as "then"](...next);
   }
-  return exposed({
+  const member = exposed({
     ...part,
     name:
       key === Symbol.asyncIterator
@@ -148,6 +152,7 @@ function memberOf(part: Part, key: string | symbol): unknown {
     origin: undefined,
     isIndirect: part.isIndirect || isFunction(owner) || typeof key === "symbol",
   });
+  return isDisposer(key) && isFunction(member) ? plainly(member) : member;
 }
 
 /** Returns the value that code gets for a property, an element or the result of a synchronous call. Data is not copied. */
@@ -158,6 +163,7 @@ function exposed(part: Part, isElement = false): unknown {
   const services = runningActivation() && currentServices();
   const own = services ? services.returned.shown(value, part, isElement) : shownToTest(part, value);
   if (own !== undefined) return own;
+  if (services?.promises.isOperation(value, part.name)) return standIn({ ...part, current: () => value });
   if (!isElement && offers(value, isFunction)) return standIn(part);
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
   if (services !== undefined && isStream(value)) services.warn(`Reading ${part.name}`, "it is a stream");
@@ -235,6 +241,7 @@ function received(part: Part, value: unknown, services: Services): unknown {
   function replace(each: object): unknown {
     if (isStream(each)) services.warn(`Reading ${part.name}`, "it is a stream");
     if (isStream(each) || parts.has(each)) return each;
+    if (services.promises.isOperation(each, part.name)) return standIn(partFor(each, true));
     const own = services.returned.shown(
       each,
       { ...part, isIndirect: true },
@@ -259,11 +266,10 @@ function received(part: Part, value: unknown, services: Services): unknown {
 }
 
 /** Each page of `list().next().next()` has the same name, so that the search learns its methods only once. */
-const resultOf = (part: Part): Part => ({
-  ...part,
-  name: `${part.name}()`.replace(/(\..+\(\))\1$/, "$1"),
-  origin: undefined,
-});
+function resultOf(part: Part): Part {
+  const name = `${part.name}()`.replace(/(\..+\(\))\1$/, "$1");
+  return { ...part, name, sharesName: part.sharesName || name !== `${part.name}()`, origin: undefined };
+}
 
 function callMethod(part: Part, given: unknown[]): unknown {
   const { name, service, current, owner } = part;
@@ -305,8 +311,9 @@ function callMethod(part: Part, given: unknown[]): unknown {
   services.returned.noteCalled(current() as Method);
   if (part.isIndirect && !services.usesV3()) return direct();
   const { learnt, hasOperations } = services;
-  const [chained, lazy] = [`${name}() is chained`, `${name}() is lazy`];
-  if (isAsync(current()) || (learnt.has(name) && !learnt.has(chained))) {
+  const entry = part.sharesName ? `${name} ${sourceOf(current() as Method)}` : name;
+  const [chained, lazy] = [`${entry}() is chained`, `${entry}() is lazy`];
+  if (isAsync(current()) || (learnt.has(entry) && !learnt.has(chained))) {
     hasOperations.set(service, true);
     for (const each of [part, ...given.flatMap((each) => parts.get(each as object) ?? [])]) noteClients(each);
     const argument = { ...resultOf(part), isIndirect: true, isOrdered: true };
@@ -317,7 +324,7 @@ function callMethod(part: Part, given: unknown[]): unknown {
       originalOf: (value) => originalOf(value, part),
     }).start(given);
     // The fake's promise has further methods, which this one lacks. Using one repeats the run with the fake's promise.
-    for (const key of learnt.get(name) ?? [])
+    for (const key of learnt.get(entry) ?? [])
       Object.defineProperty(promise, key, { get: () => void learnt.set(chained, []) });
     if (learnt.has(lazy)) lazyCalls.set(promise, { service, chained });
     return promise;
@@ -325,7 +332,7 @@ function callMethod(part: Part, given: unknown[]): unknown {
   if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
   const { result, startsWork } = services.watcher.call(direct);
   if (isThenable(result) && !learnt.has(chained) && (startsWork || chainMethodsOf(result).length === 0)) {
-    learnt.set(name, chainMethodsOf(result));
+    learnt.set(entry, chainMethodsOf(result));
     if (!startsWork && !(result instanceof Promise)) learnt.set(lazy, []);
     return result;
   }

@@ -6,10 +6,13 @@
 
 import { createHook } from "node:async_hooks";
 import { runningActivation } from "../../../models/async/activation.ts";
+import { handles } from "../../../models/system/operations/show-value.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import {
   isClass,
+  isDisposer,
   isFunction,
+  isObject,
   isRemote,
   isStream,
   isThenable,
@@ -17,9 +20,11 @@ import {
   membersOf,
   methodsOf,
   partsIn,
+  plainly,
 } from "./shapes.ts";
 
-type Listener = (method: string) => void;
+/** A call that is not asynchronous itself has returned a function or an object through which another may be. */
+type Listener = (method: string, isAsynchronous: boolean) => void;
 
 export class Watcher {
   private readonly listeners = new WeakMap<object, Listener>();
@@ -42,18 +47,7 @@ export class Watcher {
   ): void {
     for (const part of partsIn(value, seen)) {
       if (isFunction(part) || isProxy(part) || isStream(part)) continue;
-      this.listeners.set(part, listener);
-      for (const { holder, key, ...member } of methodsOf(part)) {
-        const method: Method = member.value ?? member.get;
-        if (this.restorers.has(method) || isClass(method) || isCallback(method)) continue;
-        const wrapped = this.wrapped(method, String(key), holder);
-        const field = member.get === undefined ? "value" : "get";
-        Reflect.defineProperty(holder, key, { [field]: wrapped });
-        this.restorers.set(wrapped, () => {
-          if (Reflect.getOwnPropertyDescriptor(holder, key)?.[field] === wrapped)
-            Reflect.defineProperty(holder, key, member);
-        });
-      }
+      this.watchMethods(part, listener, isCallback);
       this.watch(
         membersOf(part).map((each) => each.value),
         listener,
@@ -63,19 +57,55 @@ export class Watcher {
     }
   }
 
+  /** An error is not copied, so its methods and fields are the fake's own. */
+  watchError(error: object, listener: Listener): void {
+    this.watchMethods(error, listener, this.isCallback);
+    this.watch(Object.values(error), listener);
+  }
+
+  private watchMethods(part: object, listener: Listener, isCallback: (method: Method) => boolean): void {
+    this.listeners.set(part, listener);
+    for (const { holder, key, ...member } of methodsOf(part)) {
+      const method: Method = member.value ?? member.get;
+      if (
+        key === "toString" ||
+        key === "stack" ||
+        this.restorers.has(method) ||
+        isClass(method) ||
+        isCallback(method)
+      )
+        continue;
+      const proxy = this.wrapped(method, String(key), holder);
+      const wrapped = isDisposer(key) ? plainly(proxy) : proxy;
+      const field = member.get === undefined ? "value" : "get";
+      Reflect.defineProperty(holder, key, { [field]: wrapped });
+      this.restorers.set(wrapped, () => {
+        if (Reflect.getOwnPropertyDescriptor(holder, key)?.[field] === wrapped)
+          Reflect.defineProperty(holder, key, member);
+      });
+    }
+  }
+
   private wrapped(method: Method, name: string, holder: object): Method {
+    const listenerOf = (self: object): Listener | undefined =>
+      this.isInFake || runningActivation() === undefined
+        ? undefined
+        : (this.listeners.get(self) ?? this.listeners.get(holder));
+    // The routes of an RPC client exist only when code reads them.
+    const mayHaveRoutes = isProxy(method) && !handles.has(method);
     return new Proxy(method, {
+      get(target, key) {
+        const member: unknown = Reflect.get(target, key);
+        if (mayHaveRoutes && isObject(member) && isProxy(member)) listenerOf(holder)?.(name, false);
+        return member;
+      },
       apply: (target, self, given) => {
         const call = (): unknown => Reflect.apply(target, self, given);
-        const listener = this.listeners.get(self) ?? this.listeners.get(holder);
-        if (listener === undefined || this.isInFake || runningActivation() === undefined) return call();
+        const listener = listenerOf(self);
+        if (listener === undefined) return call();
         const { result, startsWork } = this.call(call);
-        if (
-          startsWork ||
-          isThenable(result) ||
-          partsIn(result).some((each) => isFunction(each) || isRemote(each))
-        )
-          listener(name);
+        if (startsWork || isThenable(result)) listener(name, true);
+        else if (partsIn(result).some((each) => isFunction(each) || isRemote(each))) listener(name, false);
         else this.watch(result, listener);
         return result;
       },
