@@ -11,6 +11,14 @@ import { afterEach, expect, test, vi } from "vitest";
 
 afterEach(() => void vi.restoreAllMocks());
 
+/** An RPC client has every route, and sends each call to its server. */
+const routeOf = (path, effect) =>
+  new Proxy(() => {}, {
+    get: (_, key) =>
+      typeof key === "symbol" || key === "then" ? undefined : routeOf([...path, key], effect),
+    apply: () => Promise.resolve(effect()),
+  });
+
 /** Each kind of method has the code that builds it from its effect, and the code that calls it. */
 const plainly = (client) => client.send();
 const METHODS = {
@@ -43,6 +51,7 @@ const METHODS = {
     (effect) => new Proxy({}, { get: (_, key) => (key === "send" ? async () => effect() : undefined) }),
     plainly,
   ],
+  rpc: [(effect) => routeOf([], effect), (client) => client.orders.mock.call()],
   function: [(effect) => () => Promise.resolve(effect()), (send) => send()],
   builder: [
     (effect) => ({
@@ -54,6 +63,18 @@ const METHODS = {
       }),
     }),
     (client) => client.send().where().where(),
+  ],
+  subclassedPromise: [
+    (effect) => {
+      class Base extends Promise {
+        describe() {}
+      }
+      class Query extends Base {
+        describe() {}
+      }
+      return { send: () => Query.resolve(effect()) };
+    },
+    plainly,
   ],
   generator: [
     (effect) => ({
@@ -86,6 +107,31 @@ const PATHS = {
   method: [(part) => ({ open: () => part }), (client, use) => use(client.open())],
   connect: [(part) => ({ open: async () => part }), async (client, use) => use(await client.open())],
   pool: [(part) => ({ open: () => Promise.resolve(part) }), async (client, use) => use(await client.open())],
+  self: [
+    (part) => ({
+      part,
+      open() {
+        return Promise.resolve(this);
+      },
+    }),
+    async (client, use) => use((await client.open()).part),
+  ],
+  reference: [
+    (part) => ({
+      part,
+      async find() {
+        return { id: 1, ref: { client: this, path: () => "a/1" } };
+      },
+    }),
+    async (client, use) => use((await client.find()).ref.client.part),
+  ],
+  disposable: [
+    (part) => ({ open: async () => ({ part, async [Symbol.asyncDispose]() {}, [Symbol.dispose]() {} }) }),
+    async (client, use) => {
+      using session = await client.open();
+      return await use(session.part);
+    },
+  ],
   batch: [(part) => ({ open: async () => [part] }), async (client, use) => use((await client.open())[0])],
   callback: [
     (part) => ({ run: async (body) => body(part) }),

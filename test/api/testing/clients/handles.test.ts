@@ -1,0 +1,223 @@
+/** The objects and promises that a fake gives to a function, and how the explanation shows them. */
+
+// biome-ignore-all lint/suspicious/noThenProperty: these clients have lazy queries.
+
+import { checkEveryFault, external, runOnce } from "bokisim/testing";
+import { afterEach, describe, expect, test, vi } from "vitest";
+import { failureOf } from "../failures.ts";
+
+afterEach(() => void vi.restoreAllMocks());
+
+const resultOf = (f) => runOnce({ f }, (cluster) => cluster.call("f"));
+const warningsOf = () => vi.spyOn(console, "warn").mockImplementation(() => {}).mock.calls;
+
+/** Calls `f` again after a failure, and requires one write. */
+const writesOnce = (f, db, options = {}) =>
+  checkEveryFault(
+    { f },
+    async (cluster) => {
+      await cluster
+        .call("f")
+        .catch(() => cluster.call("f"))
+        .catch(() => {});
+      await cluster.settle();
+      expect(db.rows.length, "repeated").toBeLessThan(2);
+    },
+    { faults: ["timeout"], strict: true, ...options },
+  );
+
+/** Checks that the search finds the repeated write, and that a write with a key passes. */
+async function expectWrite(create, write) {
+  const db = external("db", () => {
+    const rows = [];
+    const insert = (key) => void (key !== undefined && rows.includes(key) ? 0 : rows.push(key));
+    return Object.assign(create(insert), { rows });
+  });
+  const { message } = await failureOf(writesOnce(async () => write(db, undefined), db));
+  expect(message).toMatch(/repeated/);
+  expect(await writesOnce(async () => write(db, "a"), db)).toMatchObject({ isComplete: true });
+}
+
+describe("a write gets faults", () => {
+  test("in a model that extends a class of the fake", () =>
+    expectWrite(
+      (insert) => ({
+        Model: class {
+          async save() {
+            insert(this.key());
+          }
+        },
+      }),
+      (db, key) =>
+        new (class extends db.Model {
+          key() {
+            return key;
+          }
+        })().save(),
+    ));
+
+  test("in a batch of lazy queries, which the fake runs itself", () =>
+    expectWrite(
+      (insert) => ({
+        create: (key) => ({ then: (done, fail) => Promise.resolve(insert(key)).then(done, fail) }),
+        batch: async (queries) => Promise.all(queries),
+      }),
+      (db, key) => db.batch([db.create(key)]),
+    ));
+
+  test("after a wait for a promise in a property", () =>
+    expectWrite(
+      (insert) => {
+        let open = () => {};
+        return {
+          ready: new Promise((resolve) => (open = resolve)),
+          connect: async () => void setTimeout(open, 20),
+          insert: async (key) => insert(key),
+        };
+      },
+      async (db, key) => {
+        await db.connect();
+        await db.ready;
+        await db.insert(key);
+      },
+    ));
+
+  test("through the routes of an RPC client in a result", () =>
+    expectWrite(
+      (insert) => {
+        const route = new Proxy(() => {}, {
+          get: (_, key) => (typeof key === "symbol" || key === "then" ? undefined : route),
+          apply: (_, __, [key]) => Promise.resolve(insert(key)),
+        });
+        return { login: async () => ({ user: 7, api: route }) };
+      },
+      async (db, key) => (await db.login()).api.orders.create(key),
+    ));
+});
+
+test("a failed batch has no write of its lazy queries", async () => {
+  const db = external("db", () => ({
+    rows: [],
+    create(key) {
+      return { then: (done) => done(this.rows.push(key)) };
+    },
+    async batch(queries) {
+      for (const query of queries) await query;
+    },
+  }));
+  const lengths = new Set();
+  await checkEveryFault(
+    { f: async () => db.batch([db.create("a"), db.create("b")]) },
+    async (cluster) => {
+      await cluster.call("f").catch(() => {});
+      await cluster.settle();
+      expect(["", "ab"]).toContain(db.rows.join(""));
+      lengths.add(db.rows.length);
+    },
+    { faults: ["timeout"], strict: true },
+  );
+  expect([...lengths].sort()).toEqual([0, 2]);
+});
+
+test("a promise that a function passes to a fake is not an unhandled rejection", async () => {
+  const db = external("db", () => ({
+    create: async () => Promise.reject(new Error("taken")),
+    batch: async (queries) => Promise.all(queries),
+  }));
+  expect(await resultOf(() => db.batch([db.create()]).catch(({ message }) => message))).toBe("taken");
+});
+
+test("a function can wait for a promise in a result", async () => {
+  const jobs = external("jobs", () => ({
+    add: async () => ({ id: 7, finished: new Promise((resolve) => setTimeout(resolve, 20, "done")) }),
+  }));
+  async function f() {
+    const job = await jobs.add();
+    return [job.id, await job.finished];
+  }
+  expect(await resultOf(f)).toEqual([7, "done"]);
+});
+
+test("a synchronous method of a result changes the fake, and not a copy of it", async () => {
+  class Message {
+    constructor(queue) {
+      this.queue = queue;
+    }
+    ack() {
+      this.queue.acks++;
+    }
+  }
+  const queue = external("queue", () => ({
+    acks: 0,
+    async take() {
+      return new Message(this);
+    },
+  }));
+  await resultOf(async () => (await queue.take()).ack());
+  expect(queue.acks).toBe(1);
+});
+
+test("a synchronous method stays so after an asynchronous one of the same name", async () => {
+  const record = { get: (field) => `the ${field}`, async save() {} };
+  const db = external("db", () => ({ get: () => ({ get: () => Promise.resolve(record) }) }));
+  expect(await resultOf(async () => `${(await db.get("users").get(7)).get("name")}`)).toBe("the name");
+});
+
+describe("an asynchronous call through an error", () => {
+  const failing = (fields) =>
+    external("api", () => ({ send: async () => Promise.reject(Object.assign(new Error("busy"), fields())) }));
+  const check = (f) =>
+    checkEveryFault(
+      { f },
+      (cluster) =>
+        cluster
+          .call("f")
+          .catch(() => {})
+          .then(() => cluster.settle()),
+      {
+        faults: "all",
+        strict: true,
+        runs: 30,
+      },
+    );
+
+  test.each([
+    ["field", () => ({ request: { async retry() {} } }), (error) => error.request.retry()],
+    ["method", () => ({ async retry() {} }), (error) => error.retry()],
+  ])("gets a warning for a %s, which is never an error", async (_, fields, retry) => {
+    const [warnings, api] = [warningsOf(), failing(fields)];
+    await check(() => api.send().catch((error) => error.message === "busy" && retry(error)));
+    expect(warnings.flat()).toContain(
+      "A call of retry(...) gets no faults, because it goes through an error of api.send(...).",
+    );
+  });
+
+  test("gets none if it only reads a response", async () => {
+    const [warnings, api] = [warningsOf(), failing(() => ({ response: Response.json({ code: 7 }) }))];
+    await check(() => api.send().catch((error) => error.response?.json()));
+    expect(warnings.flat().join()).not.toMatch(/gets no faults/);
+  });
+});
+
+describe("the explanation", () => {
+  let queries = 0;
+  const db = external("db", () => {
+    const client = { secret: "inner", async run() {} };
+    client.self = client;
+    return { raw: (text) => ({ text, id: queries++, client, async run() {} }), async run() {} };
+  });
+
+  test("shows the data of a handle without its client, and ends a cycle", async () => {
+    const cycle = { name: "a" };
+    cycle.self = cycle;
+    const f = async () => db.run(db.raw("now()"), cycle).then(() => Promise.reject(new Error("shown")));
+    const { message } = await failureOf(resultOf(f));
+    expect(message).toMatch(/db\.run\(\{ text: "now\(\)", id: \d+ \}, \{ name: "a", self: \.\.\. \}\)/);
+  });
+
+  test("compares two runs without the fields of handles, but with other data", async () => {
+    const check = (f) => checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: [] });
+    expect(await check(async () => db.run(db.raw("now()")))).toMatchObject({ isComplete: true });
+    await expect(check(async () => db.run(db.raw("now()"), queries))).rejects.toThrow(/differ/);
+  });
+});
