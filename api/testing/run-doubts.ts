@@ -8,7 +8,7 @@ import type { Run } from "./run.ts";
 const DOUBTS = {
   early:
     "The body failed during a long stall, pause or outage, or before a late restart, which proves nothing. Call cluster.settle() before you check the data, or limit stalls with the option stall.",
-  busy: "A run with a long stall, pause or outage or a late restart was abandoned, because a function or the body kept polling, or a node stayed down. Poll less often, or limit stalls with the option stall.",
+  busy: "A run with a long stall, pause or outage or a late restart was abandoned, because a function, a fake or the body kept polling, or a node stayed down. Poll less often, or limit stalls with the option stall.",
   waited:
     "The body failed after it had waited for a long stall, pause or outage or a late restart, but it also fails if it only waits that long, so the run proves nothing. Let the test's own tokens and deadlines outlast the wait of up to 70 minutes, or limit stalls with the option stall.",
   false: "The body returned false, but only an error fails a run. Use an assertion, such as expect(...).",

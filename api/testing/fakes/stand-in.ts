@@ -8,14 +8,25 @@ import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
-import { type Callee, FRAMES, Operation } from "./operation.ts";
+import { FRAMES, Operation } from "./operation.ts";
+import {
+  isHandle,
+  lazyCalls,
+  noteClients,
+  originalOf,
+  type Part,
+  parts,
+  resultOf,
+  shownToTest,
+  watched,
+  watchedForBody,
+} from "./parts.ts";
 import {
   currentServices,
   latestCallbacks,
   noteObtainedEarly,
   oncePerRun,
   type Services,
-  wasGiven,
 } from "./services.ts";
 import {
   chainMethodsOf,
@@ -28,12 +39,9 @@ import {
   isDisposer,
   isFunction,
   isObject,
-  isRemote,
   isStream,
   isThenable,
   type Method,
-  membersOf,
-  methodsOf,
   offers,
   PROMISE_METHODS,
   partsIn,
@@ -43,42 +51,6 @@ import {
   viewOf,
 } from "./shapes.ts";
 import { type Snapshot, snapshotOf } from "./snapshot.ts";
-
-/** A fake, or one of its methods or groups of methods. Code may keep its stand-in from one run to the next. */
-interface Part
-  extends Pick<Callee, "service" | "name" | "create" | "owner" | "isIndirect" | "isOrdered" | "origin"> {
-  current(): unknown;
-  /** Each returns one of the objects through which code has reached this part. */
-  readonly holders: readonly (() => unknown)[];
-  /** Whether the name is shortened, so that it may also be that of a part with other methods. */
-  readonly sharesName?: boolean;
-  /** Called before the fake uses this part. */
-  readonly flush?: Snapshot["flush"];
-  /** Whether a run has used the fake. Until then, a module can only be setting up its clients. */
-  hasRun(): boolean;
-}
-
-const parts = new WeakMap<object, Part>();
-
-/** For the promise of a call whose result is a lazy thenable, the service and the entry of `learnt` that makes it a query builder. */
-const lazyCalls = new WeakMap<object, { readonly service: string; readonly chained: string }>();
-
-function noteClients({ holders }: Part): void {
-  for (const holder of holders.map((each) => each()).filter(isObject)) currentServices()?.clients.add(holder);
-}
-
-function originalOf(value: unknown, { service }: Part): object | undefined {
-  const [part, lazy, services] = [
-    parts.get(value as object),
-    lazyCalls.get(value as object),
-    currentServices(),
-  ];
-  // The fake runs such a query itself, as in a batch.
-  if (lazy?.service === service && services?.usesV3()) services.learnt.set(lazy.chained, []);
-  if (part?.service !== service) return undefined;
-  part.flush?.();
-  return part.current() as object;
-}
 
 export function standIn(
   part: Part,
@@ -183,48 +155,6 @@ function exposed(part: Part, isElement = false): unknown {
   return services?.callbacks.viewOf(value, elementOf) ?? viewOf(value, elementOf);
 }
 
-/** Returns the function to show in place of a value in the body or after a run, if the test may compare it. */
-function shownToTest({ name }: Part, value: object): object | undefined {
-  const services = currentServices();
-  if (services === undefined) return wasGiven(value) ? value : undefined;
-  return runningScope() === services.scope ? undefined : services.returned.shownToBody(value, name);
-}
-
-const shapeOf = ({ name }: Part, value: object): string =>
-  `${name.replaceAll("[]", "")} {${methodsOf(value).map(({ key }) => String(key))}}`;
-
-/** Whether an object is one of the clients, or has methods and refers to one, as a document reference does. */
-const belongsTo = (clients: Services["clients"], value: object): boolean =>
-  clients.has(value) ||
-  (membersOf(value).some((each) => clients.has(each.value)) && methodsOf(value).length > 0);
-
-/** Whether an object must stay in the fake, unlike data. */
-const isHandle = (part: Part, value: object, { learnt, clients }: Services): boolean =>
-  isRemote(value) || belongsTo(clients, value) || learnt.has(shapeOf(part, value));
-
-/** Repeats the run with a handle in place of each object that turns out to have an asynchronous method. */
-function watched(part: Part, value: unknown, { watcher, learnt, callbacks, returned }: Services): unknown {
-  const isCallback = (method: Method): boolean =>
-    callbacks.has(method) || returned.shown(method, { ...part, isIndirect: true }) === method;
-  for (const each of partsIn(value)) {
-    const shape = shapeOf(part, each);
-    watcher.watch(each, () => learnt.set(shape, []), isCallback);
-  }
-  return value;
-}
-
-/** The body gets the fake's own objects, and may pass them to a function. */
-function watchedForBody({ name }: Part, value: unknown): unknown {
-  const services = currentServices();
-  services?.watcher.watch(
-    value,
-    (method) =>
-      services.warn(`${name}.${method}(...)`, "the body obtained that object; obtain it in the function"),
-    (method) => wasGiven(method) || services.returned.shownToBody(method, name) === method,
-  );
-  return latestCallbacks()?.forBody(value) ?? value;
-}
-
 /** Copies what an operation gives to its caller, except for the handles in it. */
 function received(part: Part, value: unknown, services: Services): unknown {
   const partFor = (each: unknown, isIndirect: boolean): Part => ({
@@ -263,12 +193,6 @@ function received(part: Part, value: unknown, services: Services): unknown {
     detachedCopy(value, () => {}, replace),
     services,
   );
-}
-
-/** Each page of `list().next().next()` has the same name, so that the search learns its methods only once. */
-function resultOf(part: Part): Part {
-  const name = `${part.name}()`.replace(/(\..+\(\))\1$/, "$1");
-  return { ...part, name, sharesName: part.sharesName || name !== `${part.name}()`, origin: undefined };
 }
 
 function callMethod(part: Part, given: unknown[]): unknown {
