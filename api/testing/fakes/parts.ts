@@ -3,7 +3,7 @@
 import { runningScope } from "../../../models/async/scope.ts";
 import type { Callee } from "./operation.ts";
 import { currentServices, latestCallbacks, type Services, wasGiven } from "./services.ts";
-import { isObject, isRemote, type Method, membersOf, methodsOf, partsIn } from "./shapes.ts";
+import { isObject, isRemote, type Method, methodsOf, partsIn } from "./shapes.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** A fake, or one of its methods or groups of methods. Code may keep its stand-in from one run to the next. */
@@ -16,6 +16,8 @@ export interface Part
   readonly sharesName?: boolean;
   /** Called before the fake uses this part. */
   readonly flush?: Snapshot["flush"];
+  /** Called when code reads or sets a member of this part. */
+  readonly noteUse?: (() => void) | undefined;
   /** Whether a run has used the fake. Until then, a module can only be setting up its clients. */
   hasRun(): boolean;
 }
@@ -59,14 +61,9 @@ export function shownToTest({ name }: Part, value: object): object | undefined {
 const shapeOf = ({ name }: Part, value: object): string =>
   `${name.replaceAll("[]", "")} {${methodsOf(value).map(({ key }) => String(key))}}`;
 
-/** Whether an object is one of the clients, or has methods and refers to one, as a document reference does. */
-const belongsTo = (clients: Services["clients"], value: object): boolean =>
-  clients.has(value) ||
-  (membersOf(value).some((each) => clients.has(each.value)) && methodsOf(value).length > 0);
-
 /** Whether an object must stay in the fake, unlike data. */
 export const isHandle = (part: Part, value: object, { learnt, clients }: Services): boolean =>
-  isRemote(value) || belongsTo(clients, value) || learnt.has(shapeOf(part, value));
+  isRemote(value) || clients.has(value) || learnt.has(shapeOf(part, value));
 
 /** Repeats the run with a handle in place of each object that turns out to have an asynchronous method. */
 export function watched(

@@ -66,8 +66,12 @@ export function standIn(
         Reflect.construct(current() as Method, given, subclass === proxy ? (current() as Method) : subclass);
       return callMethod({ ...part, current: () => create }, []) as object;
     },
-    get: (_, key) => (fields?.has(key) ? fields.get(key) : memberOf(part, key)),
+    get(_, key) {
+      part.noteUse?.();
+      return fields?.has(key) ? fields.get(key) : memberOf(part, key);
+    },
     set(_, key, value) {
+      part.noteUse?.();
       if (fields?.has(key)) return Boolean(fields.set(key, value));
       if (currentServices() !== undefined) return Reflect.set(current(), key, value);
       throw new TypeError(`each run gets a new fake, so set ${part.name}.${String(key)} in the test's body`);
@@ -161,6 +165,7 @@ function received(part: Part, value: unknown, services: Services): unknown {
     ...part,
     current: () => services.stored.current(each),
     holders: [],
+    noteUse: undefined,
     isIndirect,
     isOrdered: part.isOrdered || isConnection(each),
   });
@@ -186,7 +191,8 @@ function received(part: Part, value: unknown, services: Services): unknown {
     const handle = partFor(each, true);
     if (handle.isOrdered || isFunction(each)) return standIn(handle);
     const { fields, flush } = snapshotOf(each);
-    return standIn({ ...handle, flush }, false, fields);
+    const noteUse = services.clients.has(each) ? () => services.watcher.noteClient() : undefined;
+    return standIn({ ...handle, flush, noteUse }, false, fields);
   }
   return watched(
     part,

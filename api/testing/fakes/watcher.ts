@@ -23,14 +23,21 @@ import {
   plainly,
 } from "./shapes.ts";
 
-/** A call that is not asynchronous itself has returned a function or an object through which another may be. */
+/** A call that is not asynchronous itself has used a client, or has returned a part through which another may be. */
 type Listener = (method: string, isAsynchronous: boolean) => void;
+
+/** Whether a function must keep its identity. */
+type Keeps = (method: Method, key: PropertyKey) => boolean;
+
+/** Every error has these, and none of them is asynchronous. */
+const UNWATCHED: readonly PropertyKey[] = ["toString", "stack"];
 
 export class Watcher {
   private readonly listeners = new WeakMap<object, Listener>();
   private readonly restorers = new Map<Method, () => void>();
   /** Whether a synchronous method of a fake is running, whose calls are not those of a function. */
   private isInFake = false;
+  private clientUses = 0;
   private readonly isCallback: (method: Method) => boolean;
 
   /** A callback that a fake has stored is not watched, because it must keep its identity. */
@@ -42,16 +49,16 @@ export class Watcher {
   watch(
     value: unknown,
     listener: Listener,
-    isCallback: (method: Method) => boolean = this.isCallback,
+    isKept: Keeps = this.isCallback,
     seen: Set<unknown> = new Set(),
   ): void {
     for (const part of partsIn(value, seen)) {
       if (isFunction(part) || isProxy(part) || isStream(part)) continue;
-      this.watchMethods(part, listener, isCallback);
+      this.watchMethods(part, listener, isKept);
       this.watch(
         membersOf(part).map((each) => each.value),
         listener,
-        isCallback,
+        isKept,
         seen,
       );
     }
@@ -59,21 +66,18 @@ export class Watcher {
 
   /** An error is not copied, so its methods and fields are the fake's own. */
   watchError(error: object, listener: Listener): void {
-    this.watchMethods(error, listener, this.isCallback);
-    this.watch(Object.values(error), listener);
+    // Code may compare a function that was declared elsewhere, and whose name therefore differs from its field's.
+    const isKept: Keeps = (method, key) =>
+      this.isCallback(method) || !["", "bound", "get", key].includes(String(method.name).split(" ")[0]!);
+    this.watchMethods(error, listener, isKept);
+    this.watch(Object.values(error), listener, isKept);
   }
 
-  private watchMethods(part: object, listener: Listener, isCallback: (method: Method) => boolean): void {
+  private watchMethods(part: object, listener: Listener, isKept: Keeps): void {
     this.listeners.set(part, listener);
     for (const { holder, key, ...member } of methodsOf(part)) {
       const method: Method = member.value ?? member.get;
-      if (
-        key === "toString" ||
-        key === "stack" ||
-        this.restorers.has(method) ||
-        isClass(method) ||
-        isCallback(method)
-      )
+      if (UNWATCHED.includes(key) || this.restorers.has(method) || isClass(method) || isKept(method, key))
         continue;
       const proxy = this.wrapped(method, String(key), holder);
       const wrapped = isDisposer(key) ? plainly(proxy) : proxy;
@@ -103,13 +107,23 @@ export class Watcher {
         const call = (): unknown => Reflect.apply(target, self, given);
         const listener = listenerOf(self);
         if (listener === undefined) return call();
+        const { clientUses } = this;
         const { result, startsWork } = this.call(call);
         if (startsWork || isThenable(result)) listener(name, true);
-        else if (partsIn(result).some((each) => isFunction(each) || isRemote(each))) listener(name, false);
+        else if (
+          this.clientUses > clientUses ||
+          partsIn(result).some((each) => isFunction(each) || isRemote(each))
+        )
+          listener(name, false);
         else this.watch(result, listener);
         return result;
       },
     });
+  }
+
+  /** A method that uses a client, as `ack` does, must run on the fake's object and not on a copy. */
+  noteClient(): void {
+    this.clientUses++;
   }
 
   /** Makes a synchronous call, and also returns whether it created a promise, a timer or a microtask. */

@@ -138,23 +138,47 @@ test("a function can wait for a promise in a result", async () => {
   expect(await resultOf(f)).toEqual([7, "done"]);
 });
 
-test("a synchronous method of a result changes the fake, and not a copy of it", async () => {
+test.each([
+  ["a collection", (message) => message.queue.open.delete(message), { open: 1, acks: 0 }],
+  ["a field", (message) => message.queue.acks++, { open: 2, acks: 1 }],
+])("a synchronous method of a result changes %s of the fake, and not of a copy", async (_, ack, expected) => {
   class Message {
     constructor(queue) {
       this.queue = queue;
     }
     ack() {
-      this.queue.acks++;
+      ack(this);
     }
   }
   const queue = external("queue", () => ({
+    open: new Set(),
     acks: 0,
-    async take() {
-      return new Message(this);
+    take() {
+      const message = new Message(this);
+      this.open.add(message);
+      return Promise.resolve(message);
     },
   }));
-  await resultOf(async () => (await queue.take()).ack());
-  expect(queue.acks).toBe(1);
+  await resultOf(async () => [await queue.take(), (await queue.take()).ack()].length);
+  expect({ open: queue.open.size, acks: queue.acks }).toEqual(expected);
+});
+
+test("a row that refers to its client is a copy until a method uses that client", async () => {
+  const db = external("db", () => ({
+    row: undefined,
+    find() {
+      this.row ??= {
+        db: this,
+        name: "old",
+        label() {
+          return this.name;
+        },
+      };
+      return Promise.resolve(this.row);
+    },
+  }));
+  const f = async () => Object.assign(await db.find(), { name: "new" }).label();
+  expect([await resultOf(f), db.row.name]).toEqual(["new", "old"]);
 });
 
 test("a synchronous method stays so after an asynchronous one of the same name", async () => {
@@ -190,6 +214,11 @@ describe("an asynchronous call through an error", () => {
     expect(warnings.flat()).toContain(
       "A call of retry(...) gets no faults, because it goes through an error of api.send(...).",
     );
+  });
+
+  test("leaves a function in a field as it is", async () => {
+    const api = failing(() => ({ config: { adapter: resultOf } }));
+    expect(await resultOf(() => api.send().catch(({ config }) => config.adapter === resultOf))).toBe(true);
   });
 
   test("gets none if it only reads a response", async () => {
