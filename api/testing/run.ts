@@ -12,6 +12,7 @@ import type { TestDeployment } from "./deployment.ts";
 import { serviceNames } from "./fakes/external.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
+import { type Remedies, withRemedies } from "./fakes/remedies.ts";
 import { withServices } from "./fakes/services.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
 import type { Schedule } from "./schedule.ts";
@@ -48,6 +49,7 @@ export interface Run extends RunWithWrappers {
   readonly waits: WaitEnds;
   /** Describes a re-execution of a workflow that has ended without all the steps of another execution. */
   readonly omission: string | undefined;
+  readonly remedies: Remedies;
 }
 
 /** These stop a test that never ends, after a few seconds of real time. */
@@ -67,11 +69,8 @@ export function runBody(
   schedule: Schedule,
   workMax = Infinity,
 ): Promise<Run> {
-  return withVerifiedWrappers(
-    (bypass) => runUntilLearnt(deployment, body, schedule, workMax, bypass),
-    body,
-    deployment,
-  );
+  const run = (bypass: Bypass): Promise<Run> => runUntilLearnt(deployment, body, schedule, workMax, bypass);
+  return withRemedies(() => withVerifiedWrappers(run, body, deployment), deployment.learnt);
 }
 
 async function runUntilLearnt(
@@ -148,7 +147,8 @@ function attempt(
   const scopes = monitor.trace!.executions.flatMap((each) => (each.scope as Scope | undefined) ?? []);
   noteAbandoned(scopes);
   const isStuck = scopes.some((each) => each.isStuck);
-  if (isStuck) services.promises.noteStuck();
+  services.remedies.areNeeded =
+    isStuck || [scope, services.scope, ...scopes].some((each) => each.hasResumedOther);
   const mayVary = [scope, services.scope, ...scopes].some((each) => each.mayVary);
   const { wasPeriodic } = cluster;
   return {
@@ -170,6 +170,7 @@ function attempt(
       hasConcurrentCalls: cluster.hasConcurrentCalls,
       mayVary,
       omission,
+      remedies: services.remedies,
     },
     isStuck,
   };

@@ -80,6 +80,8 @@ export class Scope {
   settled = 0;
   /** Set by `failAsStuck`. */
   isStuck = false;
+  /** Whether this loop has run the code of another call up to an operation. */
+  hasResumedOther = false;
   /** Rejects the promise of each open operation. */
   private readonly rejections = new Set<(error: Error) => void>();
   /** Set by `unwind`. */
@@ -193,8 +195,10 @@ export class Scope {
       if (running.refusalsLeft-- > 0) throw new Error(RUN_IS_OVER);
       return false;
     }
-    if (running !== this)
-      running?.misuse(`resumed ${name}(...) of another call. ${NOTHING_SHARED}`, captureSite());
+    if (running !== this && running !== undefined) {
+      running.hasResumedOther = true;
+      running.misuse(`resumed ${name}(...) of another call. ${NOTHING_SHARED}`, captureSite());
+    }
     return running === this && !this.isOver;
   }
 

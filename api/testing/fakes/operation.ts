@@ -53,11 +53,14 @@ interface Job {
   end(outcome: Outcome): void;
 }
 
-const outcomeOf = (code: () => unknown): Promise<Outcome> =>
+export const outcomeOf = (code: () => unknown): Promise<Outcome> =>
   (async () => await code())().then(
     (value) => ({ value }),
     (error: unknown) => ({ error }),
   );
+
+export const disconnection = (who: string): Error =>
+  Object.assign(new Error(`${who} has disconnected`), { code: "ECONNRESET" });
 
 /**
  * A real client handles the failure of a promise that it is given, but a fake gets it later or never. The promise's own `then`
@@ -228,9 +231,7 @@ export class Operation implements Passer {
     this.isClosed = true;
     this.caller.endListeners.delete(this.close);
     for (const job of this.jobs.splice(0)) {
-      const error = Object.assign(new Error(`the caller of ${this.callee.name}(...) has disconnected`), {
-        code: "ECONNRESET",
-      });
+      const error = disconnection(`the caller of ${this.callee.name}(...)`);
       this.services.send(0, () => job.end({ error }));
     }
   };
@@ -304,7 +305,8 @@ export class Operation implements Passer {
     // The fake needs the result of a synchronous callback, such as a predicate, immediately.
     if (!isOpen || !(isAsync(callback) || services.learnt.has(name)) || !services.usesV3()) {
       const result = Reflect.apply(callback, self, given);
-      if (!isThenable(result) || (isOpen && isAsync(callback))) return result;
+      if (!isThenable(result) || (isOpen && isAsync(callback)) || services.remedies.deliveries.has(result))
+        return result;
       if (isOpen) services.learnt.set(name, []);
       else services.warn(`The callback of ${callee.name}(...)`, "it ran after that call had ended");
       return isOpen ? services.callbackResult((resolve, reject) => result.then(resolve, reject)) : result;

@@ -14,8 +14,8 @@ import type { Handling } from "./identity/method-source.ts";
 import { ReturnedCallbacks } from "./identity/returned.ts";
 import { StoredWrappers } from "./identity/stored-wrappers.ts";
 import { InheritedTimers } from "./inherited-timers.ts";
+import { Remedies } from "./remedies.ts";
 import { type Method, partsIn } from "./shapes.ts";
-import { StoredPromises } from "./stored-promises.ts";
 import { Watcher } from "./watcher.ts";
 
 export const ONE_WAY_NANOS: Nanos = MILLISECOND;
@@ -88,7 +88,7 @@ export class Services {
   readonly scope: Scope;
   readonly inherited: InheritedTimers;
   readonly learnt: TestDeployment["learnt"];
-  readonly promises: StoredPromises;
+  readonly remedies: Remedies;
   /** The objects through which a function has reached an asynchronous method. A result never has a copy of one. */
   readonly clients: WeakSet<object> = new WeakSet();
   readonly watcher: Watcher = new Watcher((method) => this.callbacks.has(method));
@@ -121,7 +121,7 @@ export class Services {
   constructor(simulation: Simulation, learnt: Services["learnt"], isBeforeV3: boolean) {
     this.learnt = learnt;
     this.returned = new ReturnedCallbacks(this.callbacks, this.stored.locator, learnt);
-    this.promises = new StoredPromises(learnt);
+    this.remedies = new Remedies(learnt);
     this.isBeforeV3 = isBeforeV3;
     this.simulation = simulation;
     this.scope = new Scope("an external service", () => streamFor(simulation.seed, "external services"));

@@ -8,8 +8,10 @@ import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
+import { withRelays } from "./listeners.ts";
 import { FRAMES, Operation } from "./operation.ts";
 import {
+  hasPendingPromise,
   isHandle,
   lazyCalls,
   noteClients,
@@ -139,7 +141,7 @@ function exposed(part: Part, isElement = false): unknown {
   const services = runningActivation() && currentServices();
   const own = services ? services.returned.shown(value, part, isElement) : shownToTest(part, value);
   if (own !== undefined) return own;
-  if (services?.promises.isOperation(value, part.name)) return standIn({ ...part, current: () => value });
+  if (services && hasPendingPromise(value, services, 3)) return standIn({ ...part, current: () => value });
   if (!isElement && offers(value, isFunction)) return standIn(part);
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
   if (services !== undefined && isStream(value)) services.warn(`Reading ${part.name}`, "it is a stream");
@@ -176,7 +178,7 @@ function received(part: Part, value: unknown, services: Services): unknown {
   function replace(each: object): unknown {
     if (isStream(each)) services.warn(`Reading ${part.name}`, "it is a stream");
     if (isStream(each) || parts.has(each)) return each;
-    if (services.promises.isOperation(each, part.name)) return standIn(partFor(each, true));
+    if (hasPendingPromise(each, services)) return standIn(partFor(each, true));
     const own = services.returned.shown(
       each,
       { ...part, isIndirect: true },
@@ -201,16 +203,21 @@ function received(part: Part, value: unknown, services: Services): unknown {
   );
 }
 
-function callMethod(part: Part, given: unknown[]): unknown {
+function callMethod(part: Part, passed: unknown[]): unknown {
   const { name, service, current, owner } = part;
   const [activation, services] = [runningActivation(), currentServices()];
+  const argument = { ...resultOf(part), isIndirect: true, isOrdered: true };
+  const given =
+    activation && services
+      ? withRelays(passed, activation, services, (value) => received(argument, value, services))
+      : passed;
   function call(inputs: unknown[]): unknown {
     part.flush?.();
     const method = current() as Method;
     const result = Reflect.apply(method, owner(), inputs);
     // A mock's matchers must see the function's own callbacks, and not their wrappers.
     const recorded = recordedBy(method) ?? [];
-    for (const [i, each] of given.entries())
+    for (const [i, each] of passed.entries())
       if (isFunction(each) && recorded[i] === inputs[i]) recorded[i] = each;
     return result;
   }
@@ -246,7 +253,6 @@ function callMethod(part: Part, given: unknown[]): unknown {
   if (isAsync(current()) || (learnt.has(entry) && !learnt.has(chained))) {
     hasOperations.set(service, true);
     for (const each of [part, ...given.flatMap((each) => parts.get(each as object) ?? [])]) noteClients(each);
-    const argument = { ...resultOf(part), isIndirect: true, isOrdered: true };
     const promise = new Operation(services, activation, {
       ...part,
       call,

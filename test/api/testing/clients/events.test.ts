@@ -1,0 +1,181 @@
+/** A function can wait for a fake's event, although the fake emits it on another event loop. */
+
+import { EventEmitter, on, once } from "node:events";
+import { checkEveryFault, external, runOnce } from "bokisim/testing";
+import fc from "fast-check";
+import { afterEach, expect, test, vi } from "vitest";
+
+afterEach(() => void vi.restoreAllMocks());
+
+const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+
+/** The fake announces the end of a job in every way at once. */
+function createJobs() {
+  const done = Promise.withResolvers();
+  const jobs = Object.assign(new EventEmitter(), {
+    charges: [],
+    state: { done: done.promise },
+    async subscribe(listener) {
+      jobs.on("done", listener.onDone ?? listener);
+    },
+    async start(ms) {
+      setTimeout(() => {
+        jobs.emit("done", { amount: 7 });
+        done.resolve({ amount: 7 });
+      }, ms);
+    },
+    async charge(key, amount) {
+      if (!jobs.charges.some((each) => each.key === key)) jobs.charges.push({ key, amount });
+    },
+  });
+  return jobs;
+}
+
+const subscribed = (listenerFor) => async (jobs) => {
+  const { promise, resolve } = Promise.withResolvers();
+  await jobs.subscribe(listenerFor(resolve));
+  return { promise };
+};
+
+/** Each subscribes, and returns the promise of the event in an object. */
+const WAYS = {
+  listener: (jobs) => ({ promise: new Promise((resolve) => jobs.once("done", resolve)) }),
+  "events.once": (jobs) => ({ promise: once(jobs, "done").then(([event]) => event) }),
+  "events.on": (jobs) => ({
+    promise: on(jobs, "done")
+      .next()
+      .then(({ value }) => value[0]),
+  }),
+  subscription: subscribed((resolve) => resolve),
+  "async listener": subscribed((resolve) => async (event) => resolve(await event)),
+  option: subscribed((onDone) => ({ onDone })),
+  "stored promise": (jobs) => ({ promise: jobs.state.done }),
+};
+
+test.each(Object.keys(WAYS))("the code after an event gets faults: %s", { timeout: 0 }, (way) =>
+  fc.assert(
+    fc.asyncProperty(fc.integer({ min: 5, max: 900 }), fc.boolean(), async (ms, hasDeadline) => {
+      const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+      const check = (keyOf, options) => {
+        const jobs = external("jobs", createJobs);
+        async function pay(ctx, attempt) {
+          const { promise } = await WAYS[way](jobs);
+          const startMs = Date.now();
+          await jobs.start(ms);
+          const event = await Promise.race([promise, ...(hasDeadline ? [wait(5000)] : [])]);
+          await ctx.sleep("1ms");
+          await jobs.charge(keyOf(attempt), event.amount);
+          return Date.now() - startMs;
+        }
+        const body = async (cluster) => {
+          const retry = (attempt) => cluster.call("pay", attempt).catch(() => retry(attempt + 1));
+          const tookMs = await retry(1);
+          expect(tookMs).toBeLessThan(ms * 1.05 + 15);
+          expect(jobs.charges.map(({ amount }) => amount)).toEqual([7]);
+        };
+        return checkEveryFault({ pay }, body, { faults: ["crash"], runs: 20, ...options });
+      };
+      await check(() => "order");
+      const failure = await check(String).catch((error) => error);
+      expect(failure.message).toMatch(/expected \[ 7, 7 \]/);
+      await expect(check(String, { replay: failure.replay })).rejects.toThrow(/expected \[ 7, 7 \]/);
+      expect(warn.mock.calls.filter(([message]) => /gets no faults/.test(message))).toEqual([]);
+    }),
+    { numRuns: 2 },
+  ),
+);
+
+test("a function gets a copy of an event from the body or another function, and can unsubscribe", async () => {
+  const bus = external("bus", () => {
+    const bus = new EventEmitter();
+    return Object.assign(bus, {
+      last: { n: 0 },
+      publish: async (n) => bus.emit("news", Object.assign(bus.last, { n })),
+    });
+  });
+  async function collect() {
+    const events = [];
+    const { promise, resolve } = Promise.withResolvers();
+    const listener = (event) => events.push(event) === 2 && resolve();
+    bus.on("news", listener);
+    await promise;
+    bus.off("news", listener);
+    return events;
+  }
+  await runOnce({ collect, publish: (_, n) => bus.publish(n) }, async (cluster) => {
+    const events = cluster.call("collect");
+    await cluster.sleep("100ms");
+    await bus.publish(1);
+    await cluster.call("publish", 2);
+    expect(await events).toEqual([{ n: 1 }, { n: 2 }]);
+    expect(bus.listenerCount("news")).toBe(0);
+  });
+});
+
+/** A queue that delivers its one message again until a consumer has acknowledged it. */
+const queueOf = () =>
+  external("queue", () => {
+    const queue = {
+      saved: [],
+      isAcknowledged: false,
+      async consume(handler) {
+        setTimeout(
+          () =>
+            handler("order").then(
+              () => (queue.isAcknowledged = true),
+              () => {},
+            ),
+          20,
+        );
+      },
+      save: async (message) => void queue.saved.push(message),
+    };
+    return queue;
+  });
+
+test("a fake waits for a listener, and sees it fail when its function crashes", async () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+  const queue = queueOf();
+  const f = () =>
+    new Promise((resolve, reject) =>
+      queue.consume((message) => queue.save(message).then(resolve)).catch(reject),
+    );
+  const seen = new Set();
+  await checkEveryFault(
+    { f },
+    async (cluster) => {
+      const answer = await cluster.call("f").then(
+        () => "returned",
+        () => "crashed",
+      );
+      await cluster.sleep("1s");
+      seen.add(`${answer}, ${queue.saved.length} saved, acknowledged: ${queue.isAcknowledged}`);
+    },
+    { faults: ["crash"], runs: 10 },
+  );
+  expect(seen).toContain("returned, 1 saved, acknowledged: true");
+  expect([...seen].filter((each) => each.startsWith("crashed")).sort()).toEqual([
+    "crashed, 0 saved, acknowledged: false",
+    "crashed, 1 saved, acknowledged: false",
+  ]);
+  expect(warn.mock.calls.filter(([message]) => /gets no faults/.test(message))).toEqual([]);
+});
+
+test("a mistake in a listener fails the test", async () => {
+  const jobs = external("jobs", createJobs);
+  async function f() {
+    await jobs.start(50);
+    return new Promise((resolve) => jobs.once("done", (event) => resolve(event.order.id)));
+  }
+  await expect(runOnce({ f }, (cluster) => cluster.call("f").catch(() => {}))).rejects.toThrow(
+    /reading 'id'/,
+  );
+});
+
+test("a function that waits for an event that never comes is still reported as stuck", async () => {
+  const jobs = external("jobs", createJobs);
+  const f = () => new Promise((resolve) => jobs.once("done", resolve));
+  await expect(runOnce({ f }, (cluster) => cluster.call("f").catch(() => {}))).rejects.toThrow(
+    /f awaits a promise that no simulated operation or timer can settle/,
+  );
+});
