@@ -3,6 +3,7 @@
 import { createHook } from "node:async_hooks";
 import { runningScope, type Scope } from "../../models/async/scope.ts";
 import { showValue } from "../../models/system/operations/show-value.ts";
+import { lostListeners } from "../../models/system/user-code/error-details.ts";
 import { captureSite, framesOfUser } from "../../models/system/user-code/source-line.ts";
 import type { AnyFunction, Patches } from "./patches.ts";
 
@@ -47,6 +48,7 @@ const hook = createHook({
 const realFetch = globalThis.fetch;
 
 function reportUnhandled(scope: Scope, what: string, thrown: unknown): void {
+  if (lostListeners.has(thrown as object)) return;
   const site = thrown instanceof Error && framesOfUser(thrown).length > 0 ? thrown : scope.latest;
   scope.misuse(`has ${what}, which would end a real process: ${showValue(thrown)}`, site);
 }

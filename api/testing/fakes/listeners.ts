@@ -9,48 +9,56 @@ import { runningScope } from "../../../models/async/scope.ts";
 import { sleep } from "../../../models/boki/client/log-api.ts";
 import type { FunctionSteps } from "../../../models/functions/requests.ts";
 import { type TracedCall, tracedCall } from "../../../models/system/operations/trace.ts";
-import { isBug } from "../../../models/system/user-code/error-details.ts";
+import { isBug, lostListeners } from "../../../models/system/user-code/error-details.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { disconnection, type Operation, outcomeOf } from "./operation.ts";
 import { LISTENERS } from "./remedies.ts";
 import { ONE_WAY_NANOS, type Services } from "./services.ts";
-import { isAsync, isClass, isFunction, isObject, type Method, membersOf } from "./shapes.ts";
+import { has, isAsync, isClass, isFunction, isObject, type Method, membersOf, methodsOf } from "./shapes.ts";
 
 /** A function is stuck if it gets no event for this time, which outlasts every long fault. */
 const PATIENCE_NANOS: Nanos = 3 * 3600 * SECOND;
 /** An event is late by at most this fraction of the time for which the function has waited. */
 const LATENESS = 1 / 32;
 
+/** The methods through which an observer, or a listener that is an object, gets events. */
+const OBSERVER_METHODS: readonly PropertyKey[] = ["next", "error", "complete", "handleEvent"];
+
 type Receive = (value: unknown) => unknown;
 
 const subscribers = new WeakMap<Activation, Subscriber>();
 
-/** Returns the arguments of a call, with relays for the callbacks among them and in their options if the run needs relays. */
+/** Returns a value that a function gives to a fake. If the run needs relays, its callbacks or observer methods have them. */
 export function withRelays(
-  given: unknown[],
+  given: unknown,
   activation: Activation,
   services: Services,
   receive: Receive,
-): unknown[] {
-  function relayed(each: unknown): unknown {
-    if (!isFunction(each) || isClass(each) || isProxy(each) || !services.remedies.uses(LISTENERS))
-      return each;
+): unknown {
+  function subscriber(): Subscriber | undefined {
+    if (!services.remedies.uses(LISTENERS)) return undefined;
     if (!subscribers.has(activation)) subscribers.set(activation, new Subscriber(activation, services));
-    return subscribers.get(activation)!.relayOf(each, receive);
+    return subscribers.get(activation);
   }
-  return given.map((each) => {
-    if (!isObject(each) || isProxy(each) || Object.getPrototypeOf(each) !== Object.prototype)
-      return relayed(each);
-    const changed = membersOf(each).flatMap(({ key, value }) =>
-      Object.is(relayed(value), value) ? [] : [[key, relayed(value)]],
-    );
-    return changed.length === 0 ? each : { ...each, ...Object.fromEntries(changed) };
-  });
+  const relayed = (each: unknown): Method | undefined =>
+    isFunction(each) && !isProxy(each) && !isClass(each) ? subscriber()?.relayOf(each, receive) : undefined;
+  if (!isObject(given) || isFunction(given) || isProxy(given)) return relayed(given) ?? given;
+  if (Object.getPrototypeOf(given) !== Object.prototype)
+    return (isObserver(given) && subscriber()?.observerOf(given, receive)) || given;
+  const changed = membersOf(given).flatMap(({ key, value }) =>
+    relayed(value) ? [[key, relayed(value)]] : [],
+  );
+  return changed.length === 0 ? given : { ...given, ...Object.fromEntries(changed) };
 }
 
+/** An iterator has `next` too. */
+const isObserver = (value: object): boolean =>
+  !(Symbol.iterator in value || Symbol.asyncIterator in value) &&
+  ["next", "handleEvent"].some((key) => key in value && methodsOf(value).some((each) => each.key === key));
+
 class Subscriber {
-  private readonly relays = new Map<Method, Method>();
+  private readonly relays = new Map<object, object>();
   private readonly activation: Activation;
   private readonly services: Services;
   private readonly caller: TracedCall = tracedCall()!;
@@ -64,7 +72,7 @@ class Subscriber {
 
   /** A listener keeps its relay, so that the function can unsubscribe it. */
   relayOf(listener: Method, receive: Receive): Method {
-    if (this.relays.has(listener)) return this.relays.get(listener)!;
+    if (this.relays.has(listener)) return this.relays.get(listener) as Method;
     const inCaller = AsyncLocalStorage.snapshot();
     const relay = new Proxy(listener, {
       apply: (_, self, given) => {
@@ -75,6 +83,19 @@ class Subscriber {
     });
     this.relays.set(listener, relay);
     this.startPolling();
+    return relay;
+  }
+
+  observerOf(observer: object, receive: Receive): object {
+    if (this.relays.has(observer)) return this.relays.get(observer)!;
+    const methods = new Map(
+      OBSERVER_METHODS.filter((key) => has(observer, key)).map((key) => [
+        key,
+        this.relayOf((Reflect.get(observer, key) as Method).bind(observer), receive),
+      ]),
+    );
+    const relay = new Proxy(observer, { get: (_, key) => methods.get(key) ?? Reflect.get(observer, key) });
+    this.relays.set(observer, relay);
     return relay;
   }
 
@@ -97,7 +118,11 @@ class Subscriber {
   private deliver(run: () => unknown): Promise<unknown> {
     const { activation, services, caller } = this;
     const result = services.callbackResult((resolve, reject) => {
-      const close = (): void => void services.send(0, () => reject(disconnection("a listener")));
+      function close(): void {
+        const error = disconnection("a listener");
+        lostListeners.add(error);
+        services.send(0, () => reject(error));
+      }
       if (caller.status === "died") return close();
       caller.endListeners.add(close);
       activation.scope.post(async () => {

@@ -4,7 +4,7 @@ import { runningScope } from "../../../models/async/scope.ts";
 import type { Callee } from "./operation.ts";
 import { PROMISES } from "./remedies.ts";
 import { currentServices, latestCallbacks, type Services, wasGiven } from "./services.ts";
-import { isObject, isRemote, type Method, methodsOf, offers, partsIn, tagOf } from "./shapes.ts";
+import { isObject, isPending, isRemote, type Method, methodsOf, offers, partsIn } from "./shapes.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** A fake, or one of its methods or groups of methods. Code may keep its stand-in from one run to the next. */
@@ -62,9 +62,9 @@ export function shownToTest({ name }: Part, value: object): object | undefined {
 const shapeOf = ({ name }: Part, value: object): string =>
   `${name.replaceAll("[]", "")} {${methodsOf(value).map(({ key }) => String(key))}}`;
 
-/** Most stored promises have settled, and are data. Only an operation can wait for a pending one, which another loop will settle. */
+/** A stored promise that has settled is data. Only an operation can wait for a pending one, which another loop will settle. */
 export const hasPendingPromise = (value: unknown, { remedies }: Services, depth = 0): boolean =>
-  offers(value, (each) => tagOf(each) === "Promise", depth) && remedies.uses(PROMISES);
+  offers(value, isPending, depth) && remedies.uses(PROMISES);
 
 /** Whether an object must stay in the fake, unlike data. */
 export const isHandle = (part: Part, value: object, { learnt, clients }: Services): boolean =>

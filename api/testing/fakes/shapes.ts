@@ -1,6 +1,7 @@
 /** Distinguishes the parts of a client from the data that it returns. */
 
 import { EventEmitter } from "node:events";
+import { inspect } from "node:util";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 
 export type Method = (...given: unknown[]) => unknown;
@@ -14,6 +15,11 @@ export const isClass = (value: Method): boolean =>
 export const has = (value: unknown, method: PropertyKey): boolean =>
   isObject(value) && isFunction(Reflect.get(value, method));
 export const isThenable = (value: unknown): value is PromiseLike<unknown> => has(value, "then");
+
+/** Unlike `then`, this answers immediately and does not hide an unhandled rejection. */
+export const isPending = (value: unknown): boolean =>
+  tagOf(value) === "Promise" &&
+  /^[^{]*\{\s*<pending>/.test(inspect(value, { depth: 0, customInspect: false, colors: false }));
 
 /** Returns the implementation of a mock, and any other function as it is. */
 export function implementationOf(method: Method): Method {

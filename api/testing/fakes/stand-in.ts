@@ -23,6 +23,7 @@ import {
   watched,
   watchedForBody,
 } from "./parts.ts";
+import { LISTENERS } from "./remedies.ts";
 import {
   currentServices,
   latestCallbacks,
@@ -75,7 +76,7 @@ export function standIn(
     set(_, key, value) {
       part.noteUse?.();
       if (fields?.has(key)) return Boolean(fields.set(key, value));
-      if (currentServices() !== undefined) return Reflect.set(current(), key, value);
+      if (currentServices() !== undefined) return Reflect.set(current(), key, withListeners(part, value));
       throw new TypeError(`each run gets a new fake, so set ${part.name}.${String(key)} in the test's body`);
     },
     has: (_, key) => key in current(),
@@ -142,6 +143,7 @@ function exposed(part: Part, isElement = false): unknown {
   const own = services ? services.returned.shown(value, part, isElement) : shownToTest(part, value);
   if (own !== undefined) return own;
   if (services && hasPendingPromise(value, services, 3)) return standIn({ ...part, current: () => value });
+  if (value instanceof EventTarget && services?.remedies.uses(LISTENERS)) return standIn(part);
   if (!isElement && offers(value, isFunction)) return standIn(part);
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
   if (services !== undefined && isStream(value)) services.warn(`Reading ${part.name}`, "it is a stream");
@@ -203,14 +205,19 @@ function received(part: Part, value: unknown, services: Services): unknown {
   );
 }
 
+const argumentOf = (part: Part): Part => ({ ...resultOf(part), isIndirect: true, isOrdered: true });
+
+/** Returns an argument or a property's new value, in the form in which the fake can call it back. */
+function withListeners(part: Part, given: unknown): unknown {
+  const [activation, services] = [runningActivation(), currentServices()];
+  if (activation === undefined || services === undefined) return given;
+  return withRelays(given, activation, services, (value) => received(argumentOf(part), value, services));
+}
+
 function callMethod(part: Part, passed: unknown[]): unknown {
   const { name, service, current, owner } = part;
   const [activation, services] = [runningActivation(), currentServices()];
-  const argument = { ...resultOf(part), isIndirect: true, isOrdered: true };
-  const given =
-    activation && services
-      ? withRelays(passed, activation, services, (value) => received(argument, value, services))
-      : passed;
+  const given = passed.map((each) => withListeners(part, each));
   function call(inputs: unknown[]): unknown {
     part.flush?.();
     const method = current() as Method;
@@ -256,7 +263,8 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     const promise = new Operation(services, activation, {
       ...part,
       call,
-      received: (value, isArgument) => received(isArgument ? argument : resultOf(part), value, services),
+      received: (value, isArgument) =>
+        received(isArgument ? argumentOf(part) : resultOf(part), value, services),
       originalOf: (value) => originalOf(value, part),
     }).start(given);
     // The fake's promise has further methods, which this one lacks. Using one repeats the run with the fake's promise.

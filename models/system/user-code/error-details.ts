@@ -21,6 +21,9 @@ export const isError = (value: unknown): value is Error =>
 /** The errors with which a fake has reported a network failure. `fetch` uses a `TypeError` for that. */
 export const networkErrors: WeakSet<object> = new WeakSet();
 
+/** The errors that tell a fake that a listener's function has ended. A fake need not handle them, as a real server would. */
+export const lostListeners: WeakSet<object> = new WeakSet();
+
 /** Like `instanceof`, but also for an error of another realm. */
 const isOfKind = (error: unknown, kind: new () => Error): boolean =>
   error instanceof Error ? error instanceof kind : isError(error) && error.name === kind.name;

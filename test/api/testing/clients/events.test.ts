@@ -16,11 +16,17 @@ function createJobs() {
     charges: [],
     state: { done: done.promise },
     async subscribe(listener) {
-      jobs.on("done", listener.onDone ?? listener);
+      jobs.on("done", (event) =>
+        listener.next ? listener.next(event) : (listener.onDone ?? listener)(event),
+      );
     },
+    observe: (observer) => void jobs.on("done", (event) => observer.next(event)),
+    target: new EventTarget(),
     async start(ms) {
       setTimeout(() => {
         jobs.emit("done", { amount: 7 });
+        jobs.target.dispatchEvent(new CustomEvent("done", { detail: { amount: 7 } }));
+        jobs.ondone?.({ amount: 7 });
         done.resolve({ amount: 7 });
       }, ms);
     },
@@ -29,6 +35,16 @@ function createJobs() {
     },
   });
   return jobs;
+}
+
+class Observer {
+  #resolve;
+  constructor(resolve) {
+    this.#resolve = resolve;
+  }
+  next(event) {
+    this.#resolve(event);
+  }
 }
 
 const subscribed = (listenerFor) => async (jobs) => {
@@ -49,6 +65,12 @@ const WAYS = {
   subscription: subscribed((resolve) => resolve),
   "async listener": subscribed((resolve) => async (event) => resolve(await event)),
   option: subscribed((onDone) => ({ onDone })),
+  observer: (jobs) => ({ promise: new Promise((resolve) => jobs.observe(new Observer(resolve))) }),
+  "observer of an async method": subscribed((resolve) => new Observer(resolve)),
+  property: (jobs) => ({ promise: new Promise((resolve) => (jobs.ondone = resolve)) }),
+  EventTarget: (jobs) => ({
+    promise: new Promise((resolve) => jobs.target.addEventListener("done", ({ detail }) => resolve(detail))),
+  }),
   "stored promise": (jobs) => ({ promise: jobs.state.done }),
 };
 
@@ -159,6 +181,18 @@ test("a fake waits for a listener, and sees it fail when its function crashes", 
     "crashed, 1 saved, acknowledged: false",
   ]);
   expect(warn.mock.calls.filter(([message]) => /gets no faults/.test(message))).toEqual([]);
+});
+
+test("a settled promise stays data when a function is stuck for another reason", async () => {
+  const db = external("db", () => ({ ready: Promise.resolve(), async write() {} }));
+  async function f() {
+    await db.ready;
+    await db.write();
+    await new Promise(() => {});
+  }
+  const { message } = await runOnce({ f }, (cluster) => cluster.call("f")).catch((error) => error);
+  expect(message).toMatch(/db\.write\(\)/);
+  expect(message).not.toMatch(/db\.ready/);
 });
 
 test("a mistake in a listener fails the test", async () => {
