@@ -134,18 +134,19 @@ test("a function gets a copy of an event from the body or another function, and 
   });
 });
 
-/** A queue that delivers its one message again until a consumer has acknowledged it. */
+/** The queue delivers one message, and notes how the consumer has ended. */
 const queueOf = () =>
   external("queue", () => {
     const queue = {
       saved: [],
-      isAcknowledged: false,
+      delivery: "none",
       async consume(handler) {
+        const note = (delivery) => void (queue.delivery = delivery);
         setTimeout(
           () =>
             handler("order").then(
-              () => (queue.isAcknowledged = true),
-              () => {},
+              () => note("acknowledged"),
+              (error) => note(error.code),
             ),
           20,
         );
@@ -155,13 +156,16 @@ const queueOf = () =>
     return queue;
   });
 
+const consumerOf = (queue, listenerFor) => async () => {
+  const { promise, resolve } = Promise.withResolvers();
+  await queue.consume(listenerFor(resolve));
+  return promise;
+};
+
 test("a fake waits for a listener, and sees it fail when its function crashes", async () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
   const queue = queueOf();
-  const f = () =>
-    new Promise((resolve, reject) =>
-      queue.consume((message) => queue.save(message).then(resolve)).catch(reject),
-    );
+  const f = consumerOf(queue, (resolve) => (message) => queue.save(message).then(resolve));
   const seen = new Set();
   await checkEveryFault(
     { f },
@@ -171,16 +175,44 @@ test("a fake waits for a listener, and sees it fail when its function crashes", 
         () => "crashed",
       );
       await cluster.sleep("1s");
-      seen.add(`${answer}, ${queue.saved.length} saved, acknowledged: ${queue.isAcknowledged}`);
+      seen.add(`${answer}, ${queue.saved.length} saved, ${queue.delivery}`);
     },
     { faults: ["crash"], runs: 10 },
   );
-  expect(seen).toContain("returned, 1 saved, acknowledged: true");
+  expect(seen).toContain("returned, 1 saved, acknowledged");
   expect([...seen].filter((each) => each.startsWith("crashed")).sort()).toEqual([
-    "crashed, 0 saved, acknowledged: false",
-    "crashed, 1 saved, acknowledged: false",
+    "crashed, 0 saved, ECONNRESET",
+    "crashed, 0 saved, none",
+    "crashed, 1 saved, ECONNRESET",
   ]);
   expect(warn.mock.calls.filter(([message]) => /gets no faults/.test(message))).toEqual([]);
+});
+
+test("a message for a function that has crashed fails without reaching the listener", async () => {
+  const queue = queueOf();
+  let deliveries = 0;
+  const f = consumerOf(queue, (resolve) => () => resolve(++deliveries));
+  const afterCrashes = new Set();
+  async function body(cluster) {
+    deliveries = 0;
+    const hasCrashed = await cluster.call("f").then(
+      () => false,
+      () => true,
+    );
+    await cluster.sleep("1s");
+    if (hasCrashed) afterCrashes.add(`${deliveries} delivered, ${queue.delivery}`);
+  }
+  await checkEveryFault({ f }, body, { faults: ["crash"], runs: 10 });
+  expect([...afterCrashes].sort()).toEqual(["0 delivered, ECONNRESET", "0 delivered, none"]);
+});
+
+test("a function may return while its listener is running", async () => {
+  const queue = queueOf();
+  const f = consumerOf(queue, (resolve) => async (message) => {
+    resolve(message);
+    await queue.save(message);
+  });
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toBe("order");
 });
 
 test("a settled promise stays data when a function is stuck for another reason", async () => {
