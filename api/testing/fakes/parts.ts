@@ -2,9 +2,18 @@
 
 import { runningScope } from "../../../models/async/scope.ts";
 import type { Callee } from "./operation.ts";
-import { PROMISES } from "./remedies.ts";
+import { LISTENERS, PROMISES } from "./remedies.ts";
 import { currentServices, latestCallbacks, type Services, wasGiven } from "./services.ts";
-import { isObject, isPending, isRemote, type Method, methodsOf, offers, partsIn } from "./shapes.ts";
+import {
+  isEmitter,
+  isObject,
+  isPending,
+  isRemote,
+  type Method,
+  methodsOf,
+  offers,
+  partsIn,
+} from "./shapes.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 /** A fake, or one of its methods or groups of methods. Code may keep its stand-in from one run to the next. */
@@ -65,6 +74,10 @@ const shapeOf = ({ name }: Part, value: object): string =>
 /** A stored promise that has settled is data. Only an operation can wait for a pending one, which another loop will settle. */
 export const hasPendingPromise = (value: unknown, { remedies }: Services, depth = 0): boolean =>
   offers(value, isPending, depth) && remedies.uses(PROMISES);
+
+/** Only a stand-in can give an emitter the relays of its listeners. */
+export const needsRelays = (value: unknown, { remedies }: Services): boolean =>
+  isEmitter(value) && remedies.uses(LISTENERS);
 
 /** Whether an object must stay in the fake, unlike data. */
 export const isHandle = (part: Part, value: object, { learnt, clients }: Services): boolean =>

@@ -9,6 +9,7 @@ import { streamFor } from "../../../sim/random/streams.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
+import { CopiedEmitters } from "./copied-emitters.ts";
 import { Callbacks } from "./identity/callbacks.ts";
 import type { Handling } from "./identity/method-source.ts";
 import { ReturnedCallbacks } from "./identity/returned.ts";
@@ -92,6 +93,7 @@ export class Services {
   /** The objects through which a function has reached an asynchronous method. A result never has a copy of one. */
   readonly clients: WeakSet<object> = new WeakSet();
   readonly watcher: Watcher = new Watcher((method) => this.callbacks.has(method));
+  readonly emitters: CopiedEmitters = new CopiedEmitters(this.watcher);
   /** In a fake's code, the operation that has called it. */
   readonly runningCall: AsyncLocalStorage<object> = new AsyncLocalStorage();
   /** In a callback, the fake's context, in which a fake may keep the current transaction. */

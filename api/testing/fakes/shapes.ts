@@ -41,6 +41,13 @@ export const isCollection = (value: unknown): value is Collection => /^(Array|Ma
 export const isStream = (value: unknown): boolean =>
   isObject(value) && ("_readableState" in value || "pipeThrough" in value);
 
+/** Whether code can subscribe to a value, or to its signal. */
+export const isEmitter = (value: unknown): boolean =>
+  isObject(value) &&
+  !isProxy(value) &&
+  (value instanceof AbortController ||
+    ["on", "addEventListener", "subscribe"].some((key) => has(value, key)));
+
 /** Whether the requests of a handle belong to one connection or transaction, which keeps them in order. */
 export const isConnection = (value: unknown): boolean =>
   has(value, "rollback") || (has(value, "query") && has(value, "release"));

@@ -7,6 +7,7 @@ import { handles } from "../../../models/system/operations/show-value.ts";
 import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
+import { holdsListeners } from "./copied-emitters.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { withRelays } from "./listeners.ts";
 import { FRAMES, Operation } from "./operation.ts";
@@ -14,6 +15,7 @@ import {
   hasPendingPromise,
   isHandle,
   lazyCalls,
+  needsRelays,
   noteClients,
   originalOf,
   type Part,
@@ -23,7 +25,6 @@ import {
   watched,
   watchedForBody,
 } from "./parts.ts";
-import { LISTENERS } from "./remedies.ts";
 import {
   currentServices,
   latestCallbacks,
@@ -143,7 +144,7 @@ function exposed(part: Part, isElement = false): unknown {
   const own = services ? services.returned.shown(value, part, isElement) : shownToTest(part, value);
   if (own !== undefined) return own;
   if (services && hasPendingPromise(value, services, 3)) return standIn({ ...part, current: () => value });
-  if (value instanceof EventTarget && services?.remedies.uses(LISTENERS)) return standIn(part);
+  if (services && needsRelays(value, services)) return standIn(part);
   if (!isElement && offers(value, isFunction)) return standIn(part);
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
   if (services !== undefined && isStream(value)) services.warn(`Reading ${part.name}`, "it is a stream");
@@ -177,10 +178,11 @@ function received(part: Part, value: unknown, services: Services): unknown {
     return services.returned.shown(value, part) ?? standIn(partFor(value, part.isIndirect));
   // A function in a field is a method, and is watched with its object.
   const standalone = new Set([value]);
-  function replace(each: object): unknown {
+  const afterCopying: (() => void)[] = [];
+  function replace(each: object, copies: ReadonlyMap<unknown, unknown>): unknown {
     if (isStream(each)) services.warn(`Reading ${part.name}`, "it is a stream");
     if (isStream(each) || parts.has(each)) return each;
-    if (hasPendingPromise(each, services)) return standIn(partFor(each, true));
+    if (hasPendingPromise(each, services) || needsRelays(each, services)) return standIn(partFor(each, true));
     const own = services.returned.shown(
       each,
       { ...part, isIndirect: true },
@@ -191,6 +193,11 @@ function received(part: Part, value: unknown, services: Services): unknown {
     const stays = isFunction(each)
       ? standalone.has(each) && !isClass(each)
       : !isBuiltIn(each) && isHandle(part, each, services);
+    if (!stays && holdsListeners(each))
+      afterCopying.push(() => {
+        const copy = copies.get(each);
+        if (isObject(copy) && copy !== each) services.emitters.link(copy, each, standIn(partFor(each, true)));
+      });
     if (!stays || !services.usesV3()) return undefined;
     const handle = partFor(each, true);
     if (handle.isOrdered || isFunction(each)) return standIn(handle);
@@ -198,11 +205,13 @@ function received(part: Part, value: unknown, services: Services): unknown {
     const noteUse = services.clients.has(each) ? () => services.watcher.noteClient() : undefined;
     return standIn({ ...handle, flush, noteUse }, false, fields);
   }
-  return watched(
+  const result = watched(
     part,
     detachedCopy(value, () => {}, replace),
     services,
   );
+  for (const step of afterCopying) step();
+  return result;
 }
 
 const argumentOf = (part: Part): Part => ({ ...resultOf(part), isIndirect: true, isOrdered: true });

@@ -80,14 +80,23 @@ export class Watcher {
       if (UNWATCHED.includes(key) || this.restorers.has(method) || isClass(method) || isKept(method, key))
         continue;
       const proxy = this.wrapped(method, String(key), holder);
-      const wrapped = isDisposer(key) ? plainly(proxy) : proxy;
-      const field = member.get === undefined ? "value" : "get";
-      Reflect.defineProperty(holder, key, { [field]: wrapped });
-      this.restorers.set(wrapped, () => {
-        if (Reflect.getOwnPropertyDescriptor(holder, key)?.[field] === wrapped)
-          Reflect.defineProperty(holder, key, member);
-      });
+      this.replace(
+        holder,
+        key,
+        member.get === undefined ? "value" : "get",
+        isDisposer(key) ? plainly(proxy) : proxy,
+      );
     }
+  }
+
+  /** Replaces a method or a getter until the run ends. */
+  replace(holder: object, key: PropertyKey, field: "value" | "get", wrapped: Method): void {
+    const member = Reflect.getOwnPropertyDescriptor(holder, key)!;
+    Reflect.defineProperty(holder, key, { [field]: wrapped });
+    this.restorers.set(wrapped, () => {
+      if (Reflect.getOwnPropertyDescriptor(holder, key)?.[field] === wrapped)
+        Reflect.defineProperty(holder, key, member);
+    });
   }
 
   private wrapped(method: Method, name: string, holder: object): Method {
@@ -142,6 +151,6 @@ export class Watcher {
   }
 
   restore(): void {
-    for (const restore of this.restorers.values()) restore();
+    for (const restore of [...this.restorers.values()].reverse()) restore();
   }
 }

@@ -11,17 +11,17 @@ import {
 
 /**
  * Returns a copy that behaves like the value. `onShared` receives each part that could not be copied. `replace` may return
- * another value for a part.
+ * another value for a part, and also gets the map that will hold the copy of each part.
  */
 export const detachedCopy = <T>(
   value: T,
   onShared: (part: unknown) => void,
-  replace?: (part: object) => unknown,
+  replace?: (part: object, copies: Copier["copies"]) => unknown,
 ): T =>
   copyWith(value, {
     isExact: true,
     substitute(part, kind, copier) {
-      const replaced = typeof part === "symbol" ? undefined : replace?.(part);
+      const replaced = typeof part === "symbol" ? undefined : replace?.(part, copier.copies);
       if (replaced !== undefined) return replaced;
       if (isConstant(part, kind)) return part;
       if (flawOf(part, kind) === undefined) return undefined;

@@ -22,6 +22,14 @@ function createJobs() {
     },
     observe: (observer) => void jobs.on("done", (event) => observer.next(event)),
     target: new EventTarget(),
+    async watch() {
+      const [emitter, controller] = [new EventEmitter(), new AbortController()];
+      jobs.once("done", (event) => {
+        emitter.emit("done", event);
+        controller.abort(event);
+      });
+      return { emitter, signal: controller.signal };
+    },
     async start(ms) {
       setTimeout(() => {
         jobs.emit("done", { amount: 7 });
@@ -71,6 +79,13 @@ const WAYS = {
   EventTarget: (jobs) => ({
     promise: new Promise((resolve) => jobs.target.addEventListener("done", ({ detail }) => resolve(detail))),
   }),
+  async "emitter in a result"(jobs) {
+    return { promise: once((await jobs.watch()).emitter, "done").then(([event]) => event) };
+  },
+  async "signal in a result"(jobs) {
+    const { signal } = await jobs.watch();
+    return { promise: once(signal, "abort").then(() => signal.reason) };
+  },
   "stored promise": (jobs) => ({ promise: jobs.state.done }),
 };
 
@@ -213,6 +228,40 @@ test("a function may return while its listener is running", async () => {
     await queue.save(message);
   });
   expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toBe("order");
+});
+
+test("a row that is an emitter stays a copy, with its own events", async () => {
+  class Row extends EventEmitter {
+    count = 0;
+    add() {
+      this.emit("change", ++this.count);
+    }
+  }
+  const db = external("db", () => ({
+    row: new Row(),
+    async get() {
+      return this.row;
+    },
+  }));
+  async function f() {
+    const [row, seen] = [await db.get(), []];
+    const listener = (count) => seen.push(count);
+    row.on("change", listener).once("change", () => seen.push("once"));
+    row.add();
+    row.add();
+    (await db.get()).add();
+    row.off("change", listener).add();
+    return { seen, keys: Object.keys(row) };
+  }
+  const methods = Object.values(EventEmitter.prototype);
+  let runs = 0;
+  const result = await runOnce({ f }, (cluster) => {
+    runs++;
+    return cluster.call("f");
+  });
+  expect(result).toEqual({ seen: [1, "once", 2], keys: Object.keys(new Row()) });
+  expect([db.row.count, runs]).toEqual([0, 1]);
+  expect(Object.values(EventEmitter.prototype)).toEqual(methods);
 });
 
 test("a settled promise stays data when a function is stuck for another reason", async () => {

@@ -1,0 +1,69 @@
+/**
+ * A function gets a copy of an emitter that has no asynchronous method, such as a job. But the fake emits on the original, so each
+ * subscription to the copy applies to both. The class has the forwarding methods, because the copy must stay equal to its original.
+ */
+
+import { has, type Method } from "./shapes.ts";
+import type { Watcher } from "./watcher.ts";
+
+const SUBSCRIBING: readonly string[] = [
+  "on",
+  "once",
+  "addListener",
+  "prependListener",
+  "prependOnceListener",
+];
+const UNSUBSCRIBING: readonly string[] = ["off", "removeListener"];
+
+/** Node's emitter and the libraries that imitate it keep their listeners in this field, which a copy does not share. */
+export const holdsListeners = (value: object): boolean =>
+  Object.hasOwn(value, "_events") && has(value, "on") && has(value, "removeListener");
+
+const call = (emitter: object, key: string, given: unknown[]): unknown =>
+  Reflect.apply(Reflect.get(emitter, key) as Method, emitter, given);
+
+export class CopiedEmitters {
+  private readonly watcher: Watcher;
+  private readonly links = new WeakMap<object, { readonly original: object; readonly standIn: object }>();
+  /** For each original, the events and listeners that it has got from its copies. */
+  private readonly forwarded = new WeakMap<object, unknown[][]>();
+  private readonly forwarders = new WeakSet<Method>();
+  /** `once` calls `on`, which must not subscribe again. */
+  private isForwarding = false;
+
+  constructor(watcher: Watcher) {
+    this.watcher = watcher;
+  }
+
+  link(copy: object, original: object, standIn: object): void {
+    if (!this.forwarded.has(original)) this.forwarded.set(original, []);
+    // The listeners of an earlier copy are not part of the data.
+    for (const given of this.forwarded.get(original)!) call(copy, "removeListener", given);
+    this.links.set(copy, { original, standIn });
+    for (const key of [...SUBSCRIBING, ...UNSUBSCRIBING].filter((each) => has(copy, each))) {
+      const method = Reflect.get(copy, key) as Method;
+      if (this.forwarders.has(method)) continue;
+      let holder = copy;
+      while (!Object.hasOwn(holder, key)) holder = Object.getPrototypeOf(holder);
+      this.watcher.replace(holder, key, "value", this.forwarderOf(method, key));
+    }
+  }
+
+  private forwarderOf(method: Method, key: string): Method {
+    const apply = (_: Method, self: object, given: unknown[]): unknown => {
+      const link = this.isForwarding ? undefined : this.links.get(self);
+      if (link === undefined) return Reflect.apply(method, self, given);
+      this.isForwarding = true;
+      try {
+        call(link.standIn, key, given);
+        if (SUBSCRIBING.includes(key)) this.forwarded.get(link.original)!.push(given);
+        return Reflect.apply(method, self, given);
+      } finally {
+        this.isForwarding = false;
+      }
+    };
+    const forwarder = new Proxy(method, { apply });
+    this.forwarders.add(forwarder);
+    return forwarder;
+  }
+}
