@@ -77,6 +77,8 @@ class Subscriber {
     const relay = new Proxy(listener, {
       apply: (_, self, given) => {
         if (this.runsDirectly(listener)) return Reflect.apply(listener, self, given);
+        // A fake that all runs share still holds the listeners of earlier runs.
+        if (this.services.isOver) return undefined;
         const inputs = given.map(receive);
         return this.deliver(() => inCaller(() => Reflect.apply(listener, self, inputs)));
       },
@@ -131,14 +133,16 @@ class Subscriber {
         activation.scope.mayAbandon = true;
         this.startPolling();
         const outcome = await outcomeOf(run);
-        // An emitter ignores the promise, which would hide the bug.
+        // A fake that handles the failures of its listeners would hide the bug.
         if ("error" in outcome && isBug(outcome.error)) activation.scope.fail(outcome.error);
         caller.endListeners.delete(close);
         services.send(0, () => ("error" in outcome ? reject(outcome.error) : resolve(outcome.value)));
       });
     });
-    services.remedies.deliveries.add(result);
-    return result;
+    // This promise has no handler, so an error that the fake ignores is reported, as it would end a real process.
+    const delivery = result.then((value) => value);
+    services.remedies.deliveries.add(delivery);
+    return delivery;
   }
 
   /** Nothing outside a function can wake it, so it looks for events itself. */

@@ -287,6 +287,39 @@ test("a mistake in a listener fails the test", async () => {
   );
 });
 
+test("the error of a listener fails the test unless the fake handles it and it shows no bug", async () => {
+  const failing = (error) => (resolve) => () => {
+    setTimeout(resolve, 10);
+    throw error;
+  };
+  const declined = Object.assign(new Error("declined"), { code: "DECLINED" });
+  const run = (f) => runOnce({ f }, (cluster) => cluster.call("f"));
+  const [queue, jobs] = [queueOf(), external("jobs", createJobs)];
+  await run(consumerOf(queue, failing(declined)));
+  expect(queue.delivery).toBe("DECLINED");
+  await expect(run(consumerOf(queue, failing(new ReferenceError("x"))))).rejects.toThrow(ReferenceError);
+  async function ignored() {
+    await jobs.start(50);
+    await new Promise((resolve) => jobs.once("done", failing(declined)(resolve)));
+  }
+  await expect(run(ignored)).rejects.toThrow(/unhandled rejection.*declined/);
+});
+
+test("a fake that all runs share may keep the listeners of earlier runs", async () => {
+  const shared = Object.assign(new EventEmitter().setMaxListeners(0), {
+    start: async () => void setTimeout(() => shared.emit("done"), 20),
+  });
+  const jobs = external("jobs", () => shared);
+  async function f() {
+    const done = new Promise((resolve) => jobs.on("done", resolve));
+    await jobs.start();
+    await done;
+  }
+  const body = (cluster) => cluster.call("f").catch(() => {});
+  const { runs } = await checkEveryFault({ f }, body, { faults: ["crash"], runs: 10 });
+  expect(runs).toBeGreaterThan(2);
+});
+
 test("a function that waits for an event that never comes is still reported as stuck", async () => {
   const jobs = external("jobs", createJobs);
   const f = () => new Promise((resolve) => jobs.once("done", resolve));
