@@ -12,7 +12,7 @@ import type { TestDeployment } from "./deployment.ts";
 import { serviceNames } from "./fakes/external.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
-import { type Remedies, withRemedies } from "./fakes/remedies.ts";
+import { KEEPS_DELAYS, type Remedies, wasDelayed, withRemedies } from "./fakes/remedies.ts";
 import { withServices } from "./fakes/services.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
 import type { Schedule } from "./schedule.ts";
@@ -70,7 +70,11 @@ export function runBody(
   workMax = Infinity,
 ): Promise<Run> {
   const run = (bypass: Bypass): Promise<Run> => runUntilLearnt(deployment, body, schedule, workMax, bypass);
-  return withRemedies(() => withVerifiedWrappers(run, body, deployment), deployment.learnt);
+  return withRemedies(
+    () => withVerifiedWrappers(run, body, deployment),
+    deployment.learnt,
+    schedule.faults.length > 0,
+  );
 }
 
 async function runUntilLearnt(
@@ -147,8 +151,13 @@ function attempt(
   const scopes = monitor.trace!.executions.flatMap((each) => (each.scope as Scope | undefined) ?? []);
   noteAbandoned(scopes);
   const isStuck = scopes.some((each) => each.isStuck);
+  // A `runOnce` that passes must not be repeated, because its body may count calls in an outer variable.
+  const mayRepeat = !deployment.runsOnce || deployment.options.replay !== undefined || "error" in end.outcome;
+  const isDelayed = (each: Scope): boolean => wasDelayed(each, services.scope, running.simulation.nowNanos);
   services.remedies.areNeeded =
-    isStuck || [scope, services.scope, ...scopes].some((each) => each.hasResumedOther);
+    isStuck ||
+    [scope, services.scope, ...scopes].some((each) => each.hasResumedOther) ||
+    (mayRepeat && !deployment.learnt.has(KEEPS_DELAYS) && scopes.some(isDelayed) && services.usesV3());
   const mayVary = [scope, services.scope, ...scopes].some((each) => each.mayVary);
   const { wasPeriodic } = cluster;
   return {

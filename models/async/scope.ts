@@ -80,8 +80,10 @@ export class Scope {
   settled = 0;
   /** Set by `failAsStuck`. */
   isStuck = false;
-  /** Whether this loop has run the code of another call up to an operation. */
+  /** Whether this loop has resumed the code of another call, which then tried to start an operation. */
   hasResumedOther = false;
+  /** Each time that async code of this scope has ended on another loop. This one notices that only when it next wakes. */
+  readonly handovers: { readonly from: Scope; readonly atNanos: Nanos; readonly noticedNanos?: Nanos }[] = [];
   /** Rejects the promise of each open operation. */
   private readonly rejections = new Set<(error: Error) => void>();
   /** Set by `unwind`. */
@@ -148,10 +150,18 @@ export class Scope {
 
   /** Calls async code, and later `done` with its outcome. */
   start(code: () => unknown, done: (outcome: Outcome) => void): void {
+    const end = (outcome: Outcome): void => {
+      const handover = running === this ? undefined : running && { from: running, atNanos: running.nowNanos };
+      if (handover !== undefined) this.handovers.push(handover);
+      this.post(() => {
+        if (handover !== undefined) Object.assign(handover, { noticedNanos: this.nowNanos });
+        done(outcome);
+      });
+    };
     this.post(() => {
       (async () => code())().then(
-        (value) => this.post(() => done({ value })),
-        (error: unknown) => this.post(() => done({ error })),
+        (value) => end({ value }),
+        (error: unknown) => end({ error }),
       );
     });
   }
@@ -251,7 +261,7 @@ export class Scope {
   failAsStuck(): void {
     this.isStuck = true;
     this.misuse(
-      `awaits a promise that no simulated operation or timer can settle. ${NOTHING_SHARED}`,
+      `awaits a promise that no simulated operation or timer can settle. It may wait for an event that never comes, or for something outside its process. ${NOTHING_SHARED}`,
       this.latest,
     );
   }

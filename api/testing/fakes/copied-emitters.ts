@@ -28,7 +28,7 @@ export class CopiedEmitters {
   /** For each original, the events and listeners that it has got from its copies. */
   private readonly forwarded = new WeakMap<object, unknown[][]>();
   private readonly forwarders = new WeakSet<Method>();
-  /** `once` calls `on`, which must not subscribe again. */
+  /** Set during a forwarded subscription, because an emitter's `once` calls its `on`, which must not be forwarded too. */
   private isForwarding = false;
 
   constructor(watcher: Watcher) {

@@ -15,7 +15,7 @@ import { type Nanos, SECOND } from "../../../sim/units.ts";
 import { disconnection, type Operation, outcomeOf } from "./operation.ts";
 import { LISTENERS } from "./remedies.ts";
 import { ONE_WAY_NANOS, type Services } from "./services.ts";
-import { has, isAsync, isClass, isFunction, isObject, type Method, membersOf, methodsOf } from "./shapes.ts";
+import { has, isAsync, isClass, isFunction, isObject, type Method, methodsOf } from "./shapes.ts";
 
 /** A function is stuck if it gets no event for this time, which outlasts every long fault. */
 const PATIENCE_NANOS: Nanos = 3 * 3600 * SECOND;
@@ -24,6 +24,9 @@ const LATENESS = 1 / 32;
 
 /** The methods through which an observer, or a listener that is an object, gets events. */
 const OBSERVER_METHODS: readonly PropertyKey[] = ["next", "error", "complete", "handleEvent"];
+
+/** Options such as `{ topics: [{ handlers: { message } }] }` hold a listener at this depth. */
+const DEPTH = 4;
 
 type Receive = (value: unknown) => unknown;
 
@@ -41,18 +44,23 @@ export function withRelays(
     if (!subscribers.has(activation)) subscribers.set(activation, new Subscriber(activation, services));
     return subscribers.get(activation);
   }
-  const relayed = (each: unknown): Method | undefined =>
-    isFunction(each) && !isProxy(each) && !isClass(each) ? subscriber()?.relayOf(each, receive) : undefined;
-  if (!isObject(given) || isFunction(given) || isProxy(given)) return relayed(given) ?? given;
-  if (Object.getPrototypeOf(given) !== Object.prototype)
-    return (isObserver(given) && subscriber()?.observerOf(given, receive)) || given;
-  const changed = membersOf(given).flatMap(({ key, value }) =>
-    relayed(value) ? [[key, relayed(value)]] : [],
-  );
-  return changed.length === 0 ? given : { ...given, ...Object.fromEntries(changed) };
+  function relayed(value: unknown, depth: number): unknown {
+    if (!isObject(value) || isProxy(value)) return value;
+    if (isFunction(value)) return (!isClass(value) && subscriber()?.relayOf(value, receive)) || value;
+    if (!Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype)
+      return (isObserver(value) && subscriber()?.observerOf(value, receive)) || value;
+    if (depth === 0) return value;
+    const changed = Object.entries(Object.getOwnPropertyDescriptors(value)).flatMap(([key, member]) => {
+      const relay = relayed(member.value, depth - 1);
+      return Object.is(relay, member.value) ? [] : [[key, relay]];
+    });
+    if (changed.length === 0) return value;
+    return Object.assign(Array.isArray(value) ? [...value] : { ...value }, Object.fromEntries(changed));
+  }
+  return relayed(given, DEPTH);
 }
 
-/** An iterator has `next` too. */
+/** Whether an object has the methods of an observer, and is not an iterator, which has `next` too. */
 const isObserver = (value: object): boolean =>
   !(Symbol.iterator in value || Symbol.asyncIterator in value) &&
   ["next", "handleEvent"].some((key) => key in value && methodsOf(value).some((each) => each.key === key));

@@ -41,12 +41,18 @@ export const isCollection = (value: unknown): value is Collection => /^(Array|Ma
 export const isStream = (value: unknown): boolean =>
   isObject(value) && ("_readableState" in value || "pipeThrough" in value);
 
+/** Whether a member is a slot for a listener, such as `onmessage`. A field such as `online` is data. */
+const isListenerSlot = (value: object, key: string): boolean =>
+  /^on(message|open|close|data|event|change|success|complete|load|end)$/i.test(key) &&
+  (Reflect.getOwnPropertyDescriptor(value, key)!.value ?? null) === null;
+
 /** Whether code can subscribe to a value, or to its signal. */
 export const isEmitter = (value: unknown): boolean =>
   isObject(value) &&
   !isProxy(value) &&
   (value instanceof AbortController ||
-    ["on", "addEventListener", "subscribe"].some((key) => has(value, key)));
+    ["on", "addEventListener", "subscribe"].some((key) => has(value, key)) ||
+    (tagOf(value) === "Object" && Object.keys(value).some((key) => isListenerSlot(value, key))));
 
 /** Whether the requests of a handle belong to one connection or transaction, which keeps them in order. */
 export const isConnection = (value: unknown): boolean =>

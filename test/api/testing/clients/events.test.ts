@@ -22,6 +22,9 @@ function createJobs() {
     },
     observe: (observer) => void jobs.on("done", (event) => observer.next(event)),
     target: new EventTarget(),
+    async consume({ topics }) {
+      for (const { handlers } of topics) jobs.once("done", handlers.done);
+    },
     async watch() {
       const [emitter, controller] = [new EventEmitter(), new AbortController()];
       jobs.once("done", (event) => {
@@ -86,6 +89,11 @@ const WAYS = {
     const { signal } = await jobs.watch();
     return { promise: once(signal, "abort").then(() => signal.reason) };
   },
+  async "nested option"(jobs) {
+    const { promise, resolve } = Promise.withResolvers();
+    await jobs.consume({ topics: [{ handlers: { done: resolve } }] });
+    return { promise };
+  },
   "stored promise": (jobs) => ({ promise: jobs.state.done }),
 };
 
@@ -121,6 +129,65 @@ test.each(Object.keys(WAYS))("the code after an event gets faults: %s", { timeou
     { numRuns: 2 },
   ),
 );
+
+test.each(Object.keys(WAYS))("a function with a deadline returns at the event: %s", { timeout: 0 }, (way) =>
+  fc.assert(
+    fc.asyncProperty(
+      fc.integer({ min: 5, max: 900 }),
+      fc.integer({ min: 1000, max: 100_000 }),
+      fc.boolean(),
+      async (ms, deadlineMs, usesContext) => {
+        const jobs = external("jobs", createJobs);
+        async function f(ctx) {
+          const { promise } = await WAYS[way](jobs);
+          await jobs.start(ms);
+          return Promise.race([promise, usesContext ? ctx.sleep(`${deadlineMs}ms`) : wait(deadlineMs)]);
+        }
+        await runOnce({ f }, async (cluster) => {
+          const startMs = Date.now();
+          expect(await cluster.call("f")).toEqual({ amount: 7 });
+          expect(Date.now() - startMs).toBeGreaterThanOrEqual(ms);
+          expect(Date.now() - startMs).toBeLessThan(ms * 1.05 + 15);
+        });
+      },
+    ),
+    { numRuns: 5 },
+  ),
+);
+
+test("a test that passes although its function returns at the deadline keeps passing", async () => {
+  const jobs = external("jobs", createJobs);
+  let [listener, runs] = [undefined, 0];
+  async function f() {
+    const done = new Promise((resolve) => jobs.on("done", (listener = resolve)));
+    await jobs.start(50);
+    await Promise.race([done, wait(2000)]);
+  }
+  async function body(cluster) {
+    runs++;
+    listener = undefined;
+    await cluster.call("f").catch(() => {});
+    if (listener) expect(jobs.listeners("done")).toContain(listener);
+  }
+  await runOnce({ f }, body);
+  expect(runs).toBe(1);
+  await checkEveryFault({ f }, body, { faults: ["crash", "timeout"], runs: 10 });
+});
+
+test("a function gets the event of a plain socket in a result", async () => {
+  const server = external("server", () => ({
+    async connect() {
+      const socket = { onmessage: null };
+      setTimeout(() => socket.onmessage?.("hello"), 30);
+      return socket;
+    },
+  }));
+  async function f() {
+    const socket = await server.connect();
+    return new Promise((resolve) => (socket.onmessage = resolve));
+  }
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toBe("hello");
+});
 
 test("a function gets a copy of an event from the body or another function, and can unsubscribe", async () => {
   const bus = external("bus", () => {
