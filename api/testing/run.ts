@@ -12,7 +12,7 @@ import type { TestDeployment } from "./deployment.ts";
 import { serviceNames } from "./fakes/external.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
-import { KEEPS_DELAYS, type Remedies, wasDelayed, withRemedies } from "./fakes/remedies.ts";
+import { KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/remedies.ts";
 import { withServices } from "./fakes/services.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
 import type { Schedule } from "./schedule.ts";
@@ -153,11 +153,12 @@ function attempt(
   const isStuck = scopes.some((each) => each.isStuck);
   // A `runOnce` that passes must not be repeated, because its body may count calls in an outer variable.
   const mayRepeat = !deployment.runsOnce || deployment.options.replay !== undefined || "error" in end.outcome;
-  const isDelayed = (each: Scope): boolean => wasDelayed(each, services.scope, running.simulation.nowNanos);
   services.remedies.areNeeded =
     isStuck ||
     [scope, services.scope, ...scopes].some((each) => each.hasResumedOther) ||
-    (mayRepeat && !deployment.learnt.has(KEEPS_DELAYS) && scopes.some(isDelayed) && services.usesV3());
+    // The operation may be that of another function, whose listener a synchronous call has triggered.
+    (scopes.length > 1 && scopes.some((each) => each.hasLeftOperation)) ||
+    (mayRepeat && !deployment.learnt.has(KEEPS_DELAYS) && services.wakeUps.hasDelayed);
   const mayVary = [scope, services.scope, ...scopes].some((each) => each.mayVary);
   const { wasPeriodic } = cluster;
   return {
@@ -207,7 +208,10 @@ function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: n
   const { services } = cluster;
   let end: Outcome | undefined;
   scope.start(
-    () => body(clusterOf(cluster, scope)),
+    () => {
+      const begin = (): unknown => body(clusterOf(cluster, scope));
+      return serviceNames.size > 0 ? services.strays.inBody(begin) : begin();
+    },
     (outcome) => {
       end = outcome;
       if ("value" in outcome) scope.expectAwaited();
@@ -216,6 +220,7 @@ function execute(cluster: SimulatedCluster, scope: Scope, body: Body, workMax: n
   );
   for (let turns = 0; ; turns++) {
     scope.nowNanos = simulation.nowNanos;
+    services.emitters.forwardSlots();
     services.stored.inBody(() => scope.run());
     const work = simulation.events + EVENTS_PER_TURN * turns;
     const isInLongFault = services.isInLongFault();

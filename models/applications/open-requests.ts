@@ -53,12 +53,16 @@ export function startAny<Context>(place: ProgramSite<Context>, any: AnyRequest):
   return results.length > 0 || !any.waits ? replyWith(place, results) : undefined;
 }
 
-/** Returns the reply with the result of the request for which the task `waiting` has waited. */
+/**
+ * Returns the reply with the result of the request for which the task `waiting` has waited. The program's own task has no
+ * request, but a test can wake the program through its sleep timer.
+ */
 export function answerAny<Context>(
   place: ProgramSite<Context>,
   waiting: number,
   result: RequestResult,
 ): Reply {
+  if (waiting === place.task) return replyWith(place, []);
   const { id } = take(programOf(place).open!, (each) => each.task === waiting);
   endTask(place, waiting);
   return replyWith(place, [{ id, result }]);
@@ -70,6 +74,8 @@ export function abandonAll<Context>(place: ProgramSite<Context>): void {
   if (program.open === undefined) return;
   // An abandoned request frees its connection, which a later one must not take.
   for (const each of program.open.toReversed()) abandon(place, each);
+  // A pending wake-up would look like the result of the next request.
+  if (program.monitored !== undefined) place.host.abandon(place.context, place.task, place.out);
   program.open = undefined;
 }
 

@@ -30,6 +30,18 @@ export function useSandbox(given: Sandbox | undefined): void {
   sandbox = given;
 }
 
+/** Async code of a scope has ended on another loop. The scope notices that only when it next wakes. */
+export interface Handover {
+  readonly scope: Scope;
+  readonly isNoticed: boolean;
+}
+
+let onHandover: ((handover: Handover) => void) | undefined;
+
+export function watchHandovers(listener: typeof onHandover): void {
+  onHandover = listener;
+}
+
 /** Returns the scope whose code is running. */
 export const runningScope = (): Scope | undefined => running;
 
@@ -82,8 +94,8 @@ export class Scope {
   isStuck = false;
   /** Whether this loop has resumed the code of another call, which then tried to start an operation. */
   hasResumedOther = false;
-  /** Each time that async code of this scope has ended on another loop. This one notices that only when it next wakes. */
-  readonly handovers: { readonly from: Scope; readonly atNanos: Nanos; readonly noticedNanos?: Nanos }[] = [];
+  /** Set by `expectAwaited`. */
+  hasLeftOperation = false;
   /** Rejects the promise of each open operation. */
   private readonly rejections = new Set<(error: Error) => void>();
   /** Set by `unwind`. */
@@ -111,6 +123,10 @@ export class Scope {
 
   post(callback: () => void): void {
     this.inbox.push(callback);
+  }
+
+  get hasCallbacks(): boolean {
+    return !this.isOver && this.inbox.length > 0;
   }
 
   /** Runs async code in which `local` returns a value, also after an `await` and in timers. */
@@ -151,10 +167,10 @@ export class Scope {
   /** Calls async code, and later `done` with its outcome. */
   start(code: () => unknown, done: (outcome: Outcome) => void): void {
     const end = (outcome: Outcome): void => {
-      const handover = running === this ? undefined : running && { from: running, atNanos: running.nowNanos };
-      if (handover !== undefined) this.handovers.push(handover);
+      const handover = { scope: this, isNoticed: false };
+      if (running !== this && running !== undefined) onHandover?.(handover);
       this.post(() => {
-        if (handover !== undefined) Object.assign(handover, { noticedNanos: this.nowNanos });
+        handover.isNoticed = true;
         done(outcome);
       });
     };
@@ -248,6 +264,7 @@ export class Scope {
     const unfinished = [...this.unfinished];
     const ignored = unfinished.find(({ isAwaited }) => !isAwaited);
     const open = this.mayAbandon ? undefined : unfinished.find(({ isSettled }) => !isSettled);
+    this.hasLeftOperation = (ignored ?? open) !== undefined;
     if (ignored !== undefined)
       this.misuse(`never awaits ${ignored.name}(...); add the missing "await"`, ignored.site);
     else if (open !== undefined)

@@ -1,9 +1,9 @@
 /**
- * A function gets a copy of an emitter that has no asynchronous method, such as a job. But the fake emits on the original, so each
+ * A function gets a copy of an emitter or a socket that has no asynchronous method. But the fake emits on the original, so each
  * subscription to the copy applies to both. The class has the forwarding methods, because the copy must stay equal to its original.
  */
 
-import { has, type Method } from "./shapes.ts";
+import { has, isFunction, type Method } from "./shapes.ts";
 import type { Watcher } from "./watcher.ts";
 
 const SUBSCRIBING: readonly string[] = [
@@ -22,12 +22,24 @@ export const holdsListeners = (value: object): boolean =>
 const call = (emitter: object, key: string, given: unknown[]): unknown =>
   Reflect.apply(Reflect.get(emitter, key) as Method, emitter, given);
 
+type Slots = ReadonlyMap<string, unknown>;
+
+const slotsOf = (socket: object): Slots =>
+  new Map(
+    Object.keys(socket).flatMap((key) => {
+      const listener: unknown = key.startsWith("on") && Reflect.getOwnPropertyDescriptor(socket, key)!.value;
+      return isFunction(listener) ? [[key, listener]] : [];
+    }),
+  );
+
 export class CopiedEmitters {
   private readonly watcher: Watcher;
   private readonly links = new WeakMap<object, { readonly original: object; readonly standIn: object }>();
   /** For each original, the events and listeners that it has got from its copies. */
   private readonly forwarded = new WeakMap<object, unknown[][]>();
   private readonly forwarders = new WeakSet<Method>();
+  /** The copies of sockets, each with the listeners that it had when it was made or last forwarded. */
+  private readonly sockets: { readonly copy: object; readonly original: object; slots: Slots }[] = [];
   /** Set during a forwarded subscription, because an emitter's `once` calls its `on`, which must not be forwarded too. */
   private isForwarding = false;
 
@@ -46,6 +58,20 @@ export class CopiedEmitters {
       let holder = copy;
       while (!Object.hasOwn(holder, key)) holder = Object.getPrototypeOf(holder);
       this.watcher.replace(holder, key, "value", this.forwarderOf(method, key));
+    }
+  }
+
+  linkSocket(copy: object, original: object): void {
+    this.sockets.push({ copy, original, slots: slotsOf(copy) });
+  }
+
+  /** Call it before a fake's code can run. A setter would do this sooner, but the copy would no longer be plain data. */
+  forwardSlots(): void {
+    for (const socket of this.sockets) {
+      const { copy, original, slots } = socket;
+      socket.slots = slotsOf(copy);
+      for (const key of new Set([...slots.keys(), ...socket.slots.keys()]))
+        if (slots.get(key) !== socket.slots.get(key)) Reflect.set(original, key, Reflect.get(copy, key));
     }
   }
 

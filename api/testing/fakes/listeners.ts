@@ -3,8 +3,8 @@
  * waiting function cannot continue. So the fake gets a relay, which passes the call to the function's loop.
  */
 
-import { AsyncLocalStorage } from "node:async_hooks";
-import type { Activation } from "../../../models/async/activation.ts";
+import { AsyncLocalStorage, createHook } from "node:async_hooks";
+import { type Activation, runningActivation } from "../../../models/async/activation.ts";
 import { runningScope } from "../../../models/async/scope.ts";
 import { sleep } from "../../../models/boki/client/log-api.ts";
 import type { FunctionSteps } from "../../../models/functions/requests.ts";
@@ -12,15 +12,23 @@ import { type TracedCall, tracedCall } from "../../../models/system/operations/t
 import { isBug, lostListeners } from "../../../models/system/user-code/error-details.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { type Nanos, SECOND } from "../../../sim/units.ts";
+import { sourceOf } from "./identity/method-source.ts";
 import { disconnection, type Operation, outcomeOf } from "./operation.ts";
-import { LISTENERS } from "./remedies.ts";
-import { ONE_WAY_NANOS, type Services } from "./services.ts";
-import { has, isAsync, isClass, isFunction, isObject, type Method, methodsOf } from "./shapes.ts";
+import { LISTENERS, type WakingListener } from "./remedies.ts";
+import { type InContext, ONE_WAY_NANOS, type Services } from "./services.ts";
+import {
+  has,
+  implementationOf,
+  isAsync,
+  isClass,
+  isFunction,
+  isObject,
+  type Method,
+  methodsOf,
+} from "./shapes.ts";
 
 /** A function is stuck if it gets no event for this time, which outlasts every long fault. */
 const PATIENCE_NANOS: Nanos = 3 * 3600 * SECOND;
-/** An event is late by at most this fraction of the time for which the function has waited. */
-const LATENESS = 1 / 32;
 
 /** The methods through which an observer, or a listener that is an object, gets events. */
 const OBSERVER_METHODS: readonly PropertyKey[] = ["next", "error", "complete", "handleEvent"];
@@ -32,15 +40,22 @@ type Receive = (value: unknown) => unknown;
 
 const subscribers = new WeakMap<Activation, Subscriber>();
 
+/** Whether the run has relays. Call it only where a function may subscribe to the service. */
+export function usesRelays(service: string, { strays, remedies }: Services): boolean {
+  strays.noteListener(service);
+  return remedies.uses(LISTENERS);
+}
+
 /** Returns a value that a function gives to a fake. If the run needs relays, its callbacks or observer methods have them. */
 export function withRelays(
   given: unknown,
+  service: string,
   activation: Activation,
   services: Services,
   receive: Receive,
 ): unknown {
   function subscriber(): Subscriber | undefined {
-    if (!services.remedies.uses(LISTENERS)) return undefined;
+    if (!usesRelays(service, services)) return undefined;
     if (!subscribers.has(activation)) subscribers.set(activation, new Subscriber(activation, services));
     return subscribers.get(activation);
   }
@@ -65,13 +80,23 @@ const isObserver = (value: object): boolean =>
   !(Symbol.iterator in value || Symbol.asyncIterator in value) &&
   ["next", "handleEvent"].some((key) => key in value && methodsOf(value).some((each) => each.key === key));
 
+/** Makes a call, and notices whether it settles a promise or starts asynchronous work, which a predicate does not. */
+function noticingWakeUps(call: () => unknown, notice: () => void): unknown {
+  const hook = createHook({ init: notice, promiseResolve: notice }).enable();
+  try {
+    return call();
+  } finally {
+    hook.disable();
+  }
+}
+
 class Subscriber {
   private readonly relays = new Map<object, object>();
   private readonly activation: Activation;
   private readonly services: Services;
   private readonly caller: TracedCall = tracedCall()!;
-  /** Identifies the latest series of polls, so that the earlier ones end. */
-  private series = 0;
+  private waitsUntilNanos: Nanos = 0;
+  private isWaiting = false;
 
   constructor(activation: Activation, services: Services) {
     this.activation = activation;
@@ -83,16 +108,10 @@ class Subscriber {
     if (this.relays.has(listener)) return this.relays.get(listener) as Method;
     const inCaller = AsyncLocalStorage.snapshot();
     const relay = new Proxy(listener, {
-      apply: (_, self, given) => {
-        if (this.runsDirectly(listener)) return Reflect.apply(listener, self, given);
-        // A fake that all runs share still holds the listeners of earlier runs.
-        if (this.services.isOver) return undefined;
-        const inputs = given.map(receive);
-        return this.deliver(() => inCaller(() => Reflect.apply(listener, self, inputs)));
-      },
+      apply: (_, self, given) => this.invoke(listener, self, given, receive, inCaller),
     });
     this.relays.set(listener, relay);
-    this.startPolling();
+    this.expectEvent();
     return relay;
   }
 
@@ -109,12 +128,37 @@ class Subscriber {
     return relay;
   }
 
-  private runsDirectly(listener: Method): boolean {
-    const { activation, services, caller } = this;
-    if (runningScope() === activation.scope) return true;
+  private invoke(
+    listener: Method,
+    self: unknown,
+    given: unknown[],
+    receive: Receive,
+    inCaller: InContext,
+  ): unknown {
+    const { activation, services } = this;
+    const [{ scope }, { remedies }] = [activation, services];
+    const call = (): unknown => Reflect.apply(listener, self, given);
+    if (runningScope() === scope) return call();
     // The process of a function that has returned or thrown is still alive, and so is its listener.
-    if (activation.scope.isOver) return true;
-    // The fake may need the result of a callback that it calls for this function, such as a predicate.
+    if (scope.isOver && (services.isOver || runningActivation() === undefined)) return call();
+    const wakes: WakingListener = `${listener.name} ${sourceOf(implementationOf(listener))} wakes its function`;
+    if ((scope.isOver || this.mayNeedResult(listener)) && !remedies.has(wakes))
+      return noticingWakeUps(call, () => remedies.uses(wakes));
+    // A fake that all runs share still holds the listeners of earlier runs.
+    if (services.isOver) return undefined;
+    if (scope.isOver) {
+      // The function that has triggered the listener must not get its operations.
+      remedies.hasEvents = true;
+      return void services.send(0, call);
+    }
+    const inputs = given.map(receive);
+    const run = (): unknown => inCaller(() => Reflect.apply(listener, self, inputs));
+    return services.watcher.ignoring(() => this.deliver(run));
+  }
+
+  /** The fake may need the result of a callback that it calls for this function, such as a predicate. */
+  private mayNeedResult(listener: Method): boolean {
+    const { activation, services, caller } = this;
     const operation = services.runningCall.getStore() as Operation | undefined;
     return (
       caller.status !== "died" &&
@@ -139,13 +183,14 @@ class Subscriber {
         services.remedies.hasEvents = true;
         // An event can arrive at any time, so the function may return while its listener runs.
         activation.scope.mayAbandon = true;
-        this.startPolling();
+        this.expectEvent();
         const outcome = await outcomeOf(run);
         // A fake that handles the failures of its listeners would hide the bug.
         if ("error" in outcome && isBug(outcome.error)) activation.scope.fail(outcome.error);
         caller.endListeners.delete(close);
         services.send(0, () => ("error" in outcome ? reject(outcome.error) : resolve(outcome.value)));
       });
+      services.wakeUps.after(ONE_WAY_NANOS, activation.scope);
     });
     // This promise has no handler, so an error that the fake ignores is reported, as it would end a real process.
     const delivery = result.then((value) => value);
@@ -153,18 +198,15 @@ class Subscriber {
     return delivery;
   }
 
-  /** Nothing outside a function can wake it, so it looks for events itself. */
-  private startPolling(): void {
+  /** An open sleep keeps the function from being reported as stuck. */
+  private expectEvent(): void {
     const { activation } = this;
-    const [series, sinceNanos] = [++this.series, activation.scope.nowNanos];
-    const poll = (): void => {
-      const waitedNanos = activation.scope.nowNanos - sinceNanos;
-      if (series === this.series && waitedNanos < PATIENCE_NANOS)
-        activation.drive(
-          sleep(ONE_WAY_NANOS + Math.floor(waitedNanos * LATENESS)) as FunctionSteps<void>,
-          poll,
-        );
+    const wait = (): void => {
+      const nanos = this.waitsUntilNanos - activation.scope.nowNanos;
+      this.isWaiting = nanos > 0;
+      if (this.isWaiting) activation.drive(sleep(nanos) as FunctionSteps<void>, wait);
     };
-    poll();
+    this.waitsUntilNanos = activation.scope.nowNanos + PATIENCE_NANOS;
+    if (!this.isWaiting) wait();
   }
 }

@@ -1,8 +1,9 @@
 /** The parts of a fake that have stand-ins, and the rules that tell such a part from data. */
 
 import { runningScope } from "../../../models/async/scope.ts";
+import { usesRelays } from "./listeners.ts";
 import type { Callee } from "./operation.ts";
-import { LISTENERS, PROMISES } from "./remedies.ts";
+import { PROMISES } from "./remedies.ts";
 import { currentServices, latestCallbacks, type Services, wasGiven } from "./services.ts";
 import {
   isEmitter,
@@ -76,8 +77,8 @@ export const hasPendingPromise = (value: unknown, { remedies }: Services, depth 
   offers(value, isPending, depth) && remedies.uses(PROMISES);
 
 /** Only a stand-in can give an emitter the relays of its listeners. */
-export const needsRelays = (value: unknown, { remedies }: Services): boolean =>
-  isEmitter(value) && remedies.uses(LISTENERS);
+export const needsRelays = ({ service }: Part, value: unknown, services: Services): boolean =>
+  isEmitter(value) && usesRelays(service, services);
 
 /** Whether an object must stay in the fake, unlike data. */
 export const isHandle = (part: Part, value: object, { learnt, clients }: Services): boolean =>

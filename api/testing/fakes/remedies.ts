@@ -1,31 +1,22 @@
 /**
- * Lets a function wait for a fake's stored promises and events. Both remedies add requests or change what the fake holds, so a
+ * Lets a function wait for a fake's stored promises and events. Each remedy adds requests or changes what the fake holds, so a
  * test gets one only after a run in which a function could not continue without it.
  */
 
-import type { Scope } from "../../../models/async/scope.ts";
 import type { Outcome } from "../../../models/system/operations/trace.ts";
-import { MILLISECOND, type Nanos } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
 
 /** The entries of `learnt`. */
 export const PROMISES = "functions await stored promises";
 export const LISTENERS = "functions await events";
-/** A further entry: the test passes when its functions return late, and fails with a remedy. */
+/** A further entry: the test passes when its functions return late, and a remedy fails it or is useless. */
 export const KEEPS_DELAYS = "functions keep their delays";
-type Remedy = typeof PROMISES | typeof LISTENERS;
-
-/** A function with an open operation notices its own end within this time, which is too short to count as a delay. */
-const PROMPT_NANOS: Nanos = 10 * MILLISECOND;
-
-/** Whether a function has ended on the fakes' loop but has replied only much later, for example at its deadline for an event. */
-export const wasDelayed = ({ handovers }: Scope, fakes: Scope, nowNanos: Nanos): boolean =>
-  handovers.some(
-    ({ from, atNanos, noticedNanos = nowNanos }) => from === fakes && noticedNanos - atNanos > PROMPT_NANOS,
-  );
+/** A listener that gets its events in its function, even if that function's own call invokes it. */
+export type WakingListener = `${string} wakes its function`;
+type Remedy = typeof PROMISES | typeof LISTENERS | WakingListener;
 
 export class Remedies {
-  /** Whether a function was stuck, or a fake has resumed it on the wrong event loop. */
+  /** Whether a function was stuck, or may have continued on the wrong event loop. */
   areNeeded = false;
   /** Whether a relay has passed an event to a function. */
   hasEvents = false;
@@ -44,8 +35,18 @@ export class Remedies {
     return this.learnt.has(remedy);
   }
 
+  /** Like `uses`, for code that finds out only later whether the remedy applies. */
+  has(remedy: Remedy): boolean {
+    return this.learnt.has(remedy);
+  }
+
+  /** Whether a function may wait for an event or a stored promise. */
+  get mayApply(): boolean {
+    return this.applicable.size > 0;
+  }
+
   get untried(): Remedy | undefined {
-    const order: readonly Remedy[] = this.areNeeded ? [PROMISES, LISTENERS] : [];
+    const order: readonly Remedy[] = this.areNeeded ? [PROMISES, LISTENERS, ...this.applicable] : [];
     return order.find((each) => this.applicable.has(each) && !this.learnt.has(each));
   }
 }
@@ -62,11 +63,12 @@ export async function withRemedies<Run extends { readonly remedies: Remedies; re
   learnt.set(untried, []);
   const repeated = await withRemedies(attempt, learnt, hasFaults);
   // For example, the test compares a stored listener, and now finds its relay.
-  const breaksTest = !hasFaults && "value" in run.outcome && "error" in repeated.outcome;
-  // Polling for events that never come would only hide why the function is stuck.
+  const hasPassed = !hasFaults && "value" in run.outcome;
+  const breaksTest = hasPassed && "error" in repeated.outcome;
+  // Waiting for events that never come would only hide why the function is stuck.
   const isUseless = untried === LISTENERS && !repeated.remedies.hasEvents;
   if (!breaksTest && !isUseless) return repeated;
-  if (breaksTest) learnt.set(KEEPS_DELAYS, []);
+  if (hasPassed) learnt.set(KEEPS_DELAYS, []);
   learnt.delete(untried);
   return attempt();
 }

@@ -1,8 +1,9 @@
 /** Runs the fakes of `external(...)` in one run. They have their own event loop, so they survive a caller's crash. */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import { RUN_IS_OVER, Scope } from "../../../models/async/scope.ts";
+import { RUN_IS_OVER, Scope, watchHandovers } from "../../../models/async/scope.ts";
 import type { PendingReply } from "../../../models/functions/test-requests.ts";
+import type { OperationTrace } from "../../../models/system/operations/trace.ts";
 import { isBug, isError, networkErrors } from "../../../models/system/user-code/error-details.ts";
 import { useHeir } from "../../../scenarios/sandbox/simulated-timers.ts";
 import { streamFor } from "../../../sim/random/streams.ts";
@@ -17,6 +18,8 @@ import { StoredWrappers } from "./identity/stored-wrappers.ts";
 import { InheritedTimers } from "./inherited-timers.ts";
 import { Remedies } from "./remedies.ts";
 import { type Method, partsIn } from "./shapes.ts";
+import { StrayCalls } from "./stray-calls.ts";
+import { WakeUps } from "./wake-ups.ts";
 import { Watcher } from "./watcher.ts";
 
 export const ONE_WAY_NANOS: Nanos = MILLISECOND;
@@ -65,6 +68,9 @@ export function noteObtainedEarly(name: string, value: unknown): void {
 export function withServices<Value>(services: Services, code: () => Value): Value {
   current = services;
   useHeir(services.inherited);
+  watchHandovers((each) =>
+    services.wakeUps.noteHandover(each, () => services.remedies.mayApply && services.usesV3()),
+  );
   values = new WeakMap();
   ({ callbacks, returned } = services);
   for (const [reference, name] of obtainedEarly) {
@@ -81,6 +87,7 @@ export function withServices<Value>(services: Services, code: () => Value): Valu
   } finally {
     services.end();
     useHeir(undefined);
+    watchHandovers(undefined);
     current = undefined;
   }
 }
@@ -90,10 +97,15 @@ export class Services {
   readonly inherited: InheritedTimers;
   readonly learnt: TestDeployment["learnt"];
   readonly remedies: Remedies;
+  readonly wakeUps: WakeUps;
   /** The objects through which a function has reached an asynchronous method. A result never has a copy of one. */
   readonly clients: WeakSet<object> = new WeakSet();
-  readonly watcher: Watcher = new Watcher((method) => this.callbacks.has(method));
+  readonly watcher: Watcher = new Watcher(
+    (method) => this.callbacks.has(method),
+    () => this.emitters.forwardSlots(),
+  );
   readonly emitters: CopiedEmitters = new CopiedEmitters(this.watcher);
+  readonly strays: StrayCalls = new StrayCalls();
   /** In a fake's code, the operation that has called it. */
   readonly runningCall: AsyncLocalStorage<object> = new AsyncLocalStorage();
   /** In a callback, the fake's context, in which a fake may keep the current transaction. */
@@ -113,25 +125,32 @@ export class Services {
   /** The number of the fakes' methods that have begun and not ended. */
   runningMethods = 0;
   private readonly simulation: Simulation;
-  private readonly wakeUps = new Set<Nanos>();
+  private readonly turnTimes = new Set<Nanos>();
   private requestsInFlight = 0;
   private readonly rejections: ((error: Error) => void)[] = [];
   private hasGivenOriginal = false;
   isOver = false;
   isInLongFault: () => boolean = () => false;
 
-  constructor(simulation: Simulation, learnt: Services["learnt"], isBeforeV3: boolean) {
+  constructor(
+    simulation: Simulation,
+    trace: OperationTrace,
+    learnt: Services["learnt"],
+    isBeforeV3: boolean,
+  ) {
     this.learnt = learnt;
     this.returned = new ReturnedCallbacks(this.callbacks, this.stored.locator, learnt);
     this.remedies = new Remedies(learnt);
+    this.wakeUps = new WakeUps(simulation, trace);
     this.isBeforeV3 = isBeforeV3;
     this.simulation = simulation;
     this.scope = new Scope("an external service", () => streamFor(simulation.seed, "external services"));
     this.inherited = new InheritedTimers(this.scope, simulation, this);
     simulation.registerControl(RUN, () => {
-      this.wakeUps.delete(simulation.nowNanos);
+      this.turnTimes.delete(simulation.nowNanos);
       this.scope.nowNanos = simulation.nowNanos;
       this.stored.noteFakeTurn();
+      this.emitters.forwardSlots();
       this.inherited.run();
       this.scope.run();
       this.schedule();
@@ -202,6 +221,7 @@ export class Services {
     this.watcher.restore();
     this.stored.end();
     this.inherited.end();
+    this.strays.end();
     this.runningCall.disable();
     this.callbackContext.disable();
   }
@@ -249,8 +269,8 @@ export class Services {
       if (nextNanos === undefined) continue;
       // An inherited timer that was late is overdue after a request.
       const atNanos = Math.max(nextNanos, this.simulation.nowNanos);
-      if (this.wakeUps.has(atNanos)) continue;
-      this.wakeUps.add(atNanos);
+      if (this.turnTimes.has(atNanos)) continue;
+      this.turnTimes.add(atNanos);
       this.simulation.at(atNanos, RUN, undefined);
     }
   }

@@ -41,10 +41,20 @@ export const isCollection = (value: unknown): value is Collection => /^(Array|Ma
 export const isStream = (value: unknown): boolean =>
   isObject(value) && ("_readableState" in value || "pipeThrough" in value);
 
-/** Whether a member is a slot for a listener, such as `onmessage`. A field such as `online` is data. */
-const isListenerSlot = (value: object, key: string): boolean =>
-  /^on(message|open|close|data|event|change|success|complete|load|end)$/i.test(key) &&
-  (Reflect.getOwnPropertyDescriptor(value, key)!.value ?? null) === null;
+/** The slots for listeners that no row of data has. A field such as `online` is data, and `onSuccess` may be. */
+const SOCKET_SLOT = /^on([mM]essage|[oO]pen|[cC]lose|[dD]ata|[eE]vent|change|success|complete|load|end)$/;
+const SLOT = new RegExp(SOCKET_SLOT, "i");
+
+const hasSlot = (value: object, name: RegExp): boolean =>
+  tagOf(value) === "Object" &&
+  Object.keys(value).some((key) => {
+    const member: unknown = name.test(key) && Reflect.getOwnPropertyDescriptor(value, key)!.value;
+    return (member ?? null) === null || isFunction(member);
+  });
+
+/** Whether code may subscribe to a value by setting a property such as `onmessage`, which need not exist yet. */
+export const isSocket = (value: object): boolean =>
+  hasSlot(value, SOCKET_SLOT) || ["close", "send", "postMessage"].some((key) => has(value, key));
 
 /** Whether code can subscribe to a value, or to its signal. */
 export const isEmitter = (value: unknown): boolean =>
@@ -52,7 +62,8 @@ export const isEmitter = (value: unknown): boolean =>
   !isProxy(value) &&
   (value instanceof AbortController ||
     ["on", "addEventListener", "subscribe"].some((key) => has(value, key)) ||
-    (tagOf(value) === "Object" && Object.keys(value).some((key) => isListenerSlot(value, key))));
+    isSocket(value) ||
+    hasSlot(value, SLOT));
 
 /** Whether the requests of a handle belong to one connection or transaction, which keeps them in order. */
 export const isConnection = (value: unknown): boolean =>

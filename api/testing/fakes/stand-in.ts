@@ -43,6 +43,7 @@ import {
   isDisposer,
   isFunction,
   isObject,
+  isSocket,
   isStream,
   isThenable,
   type Method,
@@ -144,7 +145,7 @@ function exposed(part: Part, isElement = false): unknown {
   const own = services ? services.returned.shown(value, part, isElement) : shownToTest(part, value);
   if (own !== undefined) return own;
   if (services && hasPendingPromise(value, services, 3)) return standIn({ ...part, current: () => value });
-  if (services && needsRelays(value, services)) return standIn(part);
+  if (services && needsRelays(part, value, services)) return standIn(part);
   if (!isElement && offers(value, isFunction)) return standIn(part);
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
   if (services !== undefined && isStream(value)) services.warn(`Reading ${part.name}`, "it is a stream");
@@ -182,7 +183,8 @@ function received(part: Part, value: unknown, services: Services): unknown {
   function replace(each: object, copies: ReadonlyMap<unknown, unknown>): unknown {
     if (isStream(each)) services.warn(`Reading ${part.name}`, "it is a stream");
     if (isStream(each) || parts.has(each)) return each;
-    if (hasPendingPromise(each, services) || needsRelays(each, services)) return standIn(partFor(each, true));
+    if (hasPendingPromise(each, services) || needsRelays(part, each, services))
+      return standIn(partFor(each, true));
     const own = services.returned.shown(
       each,
       { ...part, isIndirect: true },
@@ -193,10 +195,12 @@ function received(part: Part, value: unknown, services: Services): unknown {
     const stays = isFunction(each)
       ? standalone.has(each) && !isClass(each)
       : !isBuiltIn(each) && isHandle(part, each, services);
-    if (!stays && holdsListeners(each))
+    if (!stays && (holdsListeners(each) || isSocket(each)))
       afterCopying.push(() => {
         const copy = copies.get(each);
-        if (isObject(copy) && copy !== each) services.emitters.link(copy, each, standIn(partFor(each, true)));
+        if (!isObject(copy) || copy === each) return;
+        if (holdsListeners(each)) services.emitters.link(copy, each, standIn(partFor(each, true)));
+        if (isSocket(each)) services.emitters.linkSocket(copy, each);
       });
     if (!stays || !services.usesV3()) return undefined;
     const handle = partFor(each, true);
@@ -220,7 +224,9 @@ const argumentOf = (part: Part): Part => ({ ...resultOf(part), isIndirect: true,
 function withListeners(part: Part, given: unknown): unknown {
   const [activation, services] = [runningActivation(), currentServices()];
   if (activation === undefined || services === undefined) return given;
-  return withRelays(given, activation, services, (value) => received(argumentOf(part), value, services));
+  return withRelays(given, part.service, activation, services, (value) =>
+    received(argumentOf(part), value, services),
+  );
 }
 
 function callMethod(part: Part, passed: unknown[]): unknown {
@@ -252,8 +258,11 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     const wrapped = given.find((each) => isFunction(each) && services?.callbacks.isWrapped(each));
     const captured = services?.stored.locator.hasCaptured(current()) ? "wrapper" : undefined;
     const passes = wrapped === undefined ? captured : known(wrapped) === wrapped ? "original" : "wrapper";
+    if (services === undefined) return callOutsideFunctions(part, direct);
     return callOutsideFunctions(part, () =>
-      services ? services.stored.inFake(direct, passes, known(wrapped) as Method | undefined) : direct(),
+      services.strays.inFake(service, given.some(isFunction), () =>
+        services.stored.inFake(direct, passes, known(wrapped) as Method | undefined),
+      ),
     );
   }
   if (services === undefined)
@@ -304,6 +313,12 @@ function callOutsideFunctions(part: Part, call: () => unknown): unknown {
   if (!isThenable(result)) return exposed(handle);
   if (services !== undefined && runningScope() === services.scope)
     services.warn(`${part.name}(...)`, "a fake or a callback that a fake had stored made the call");
+  else if (services?.strays.isStray && runningScope() !== undefined)
+    services.warn(
+      `${part.name}(...)`,
+      "the body triggered the listener or other code that made the call",
+      services.cautions,
+    );
   const isChainable = chainMethodsOf(result).length > 0;
   if (tagOf(result) !== "Promise") return isChainable ? standIn(handle) : result;
   if (isChainable) return result;

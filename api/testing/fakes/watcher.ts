@@ -37,12 +37,15 @@ export class Watcher {
   private readonly restorers = new Map<Method, () => void>();
   /** Whether a synchronous method of a fake is running, whose calls are not those of a function. */
   private isInFake = false;
+  private isIgnoring = false;
   private clientUses = 0;
   private readonly isCallback: (method: Method) => boolean;
+  private readonly beforeCall: () => void;
 
   /** A callback that a fake has stored is not watched, because it must keep its identity. */
-  constructor(isCallback: (method: Method) => boolean) {
+  constructor(isCallback: (method: Method) => boolean, beforeCall: () => void) {
     this.isCallback = isCallback;
+    this.beforeCall = beforeCall;
   }
 
   /** Calls `listener` when a function makes an asynchronous call through a part of `value`, except for a callback. */
@@ -137,9 +140,10 @@ export class Watcher {
 
   /** Makes a synchronous call, and also returns whether it created a promise, a timer or a microtask. */
   call(code: () => unknown): { readonly result: unknown; readonly startsWork: boolean } {
+    this.beforeCall();
     const { isInFake } = this;
     let startsWork = false;
-    const hook = createHook({ init: () => void (startsWork = true) }).enable();
+    const hook = createHook({ init: () => void (startsWork ||= !this.isIgnoring) }).enable();
     this.isInFake = true;
     try {
       const result = code();
@@ -147,6 +151,16 @@ export class Watcher {
     } finally {
       this.isInFake = isInFake;
       hook.disable();
+    }
+  }
+
+  /** Runs code whose promises are not the work of a fake. */
+  ignoring<Value>(code: () => Value): Value {
+    this.isIgnoring = true;
+    try {
+      return code();
+    } finally {
+      this.isIgnoring = false;
     }
   }
 

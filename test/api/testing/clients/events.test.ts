@@ -1,101 +1,12 @@
 /** A function can wait for a fake's event, although the fake emits it on another event loop. */
 
-import { EventEmitter, on, once } from "node:events";
-import { checkEveryFault, external, runOnce } from "bokisim/testing";
+import { EventEmitter } from "node:events";
+import { checkEveryFault, external, runOnce, workflow } from "bokisim/testing";
 import fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
+import { createJobs, WAYS, wait } from "./event-ways.ts";
 
 afterEach(() => void vi.restoreAllMocks());
-
-const wait = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
-
-/** The fake announces the end of a job in every way at once. */
-function createJobs() {
-  const done = Promise.withResolvers();
-  const jobs = Object.assign(new EventEmitter(), {
-    charges: [],
-    state: { done: done.promise },
-    async subscribe(listener) {
-      jobs.on("done", (event) =>
-        listener.next ? listener.next(event) : (listener.onDone ?? listener)(event),
-      );
-    },
-    observe: (observer) => void jobs.on("done", (event) => observer.next(event)),
-    target: new EventTarget(),
-    async consume({ topics }) {
-      for (const { handlers } of topics) jobs.once("done", handlers.done);
-    },
-    async watch() {
-      const [emitter, controller] = [new EventEmitter(), new AbortController()];
-      jobs.once("done", (event) => {
-        emitter.emit("done", event);
-        controller.abort(event);
-      });
-      return { emitter, signal: controller.signal };
-    },
-    async start(ms) {
-      setTimeout(() => {
-        jobs.emit("done", { amount: 7 });
-        jobs.target.dispatchEvent(new CustomEvent("done", { detail: { amount: 7 } }));
-        jobs.ondone?.({ amount: 7 });
-        done.resolve({ amount: 7 });
-      }, ms);
-    },
-    async charge(key, amount) {
-      if (!jobs.charges.some((each) => each.key === key)) jobs.charges.push({ key, amount });
-    },
-  });
-  return jobs;
-}
-
-class Observer {
-  #resolve;
-  constructor(resolve) {
-    this.#resolve = resolve;
-  }
-  next(event) {
-    this.#resolve(event);
-  }
-}
-
-const subscribed = (listenerFor) => async (jobs) => {
-  const { promise, resolve } = Promise.withResolvers();
-  await jobs.subscribe(listenerFor(resolve));
-  return { promise };
-};
-
-/** Each subscribes, and returns the promise of the event in an object. */
-const WAYS = {
-  listener: (jobs) => ({ promise: new Promise((resolve) => jobs.once("done", resolve)) }),
-  "events.once": (jobs) => ({ promise: once(jobs, "done").then(([event]) => event) }),
-  "events.on": (jobs) => ({
-    promise: on(jobs, "done")
-      .next()
-      .then(({ value }) => value[0]),
-  }),
-  subscription: subscribed((resolve) => resolve),
-  "async listener": subscribed((resolve) => async (event) => resolve(await event)),
-  option: subscribed((onDone) => ({ onDone })),
-  observer: (jobs) => ({ promise: new Promise((resolve) => jobs.observe(new Observer(resolve))) }),
-  "observer of an async method": subscribed((resolve) => new Observer(resolve)),
-  property: (jobs) => ({ promise: new Promise((resolve) => (jobs.ondone = resolve)) }),
-  EventTarget: (jobs) => ({
-    promise: new Promise((resolve) => jobs.target.addEventListener("done", ({ detail }) => resolve(detail))),
-  }),
-  async "emitter in a result"(jobs) {
-    return { promise: once((await jobs.watch()).emitter, "done").then(([event]) => event) };
-  },
-  async "signal in a result"(jobs) {
-    const { signal } = await jobs.watch();
-    return { promise: once(signal, "abort").then(() => signal.reason) };
-  },
-  async "nested option"(jobs) {
-    const { promise, resolve } = Promise.withResolvers();
-    await jobs.consume({ topics: [{ handlers: { done: resolve } }] });
-    return { promise };
-  },
-  "stored promise": (jobs) => ({ promise: jobs.state.done }),
-};
 
 test.each(Object.keys(WAYS))("the code after an event gets faults: %s", { timeout: 0 }, (way) =>
   fc.assert(
@@ -115,7 +26,7 @@ test.each(Object.keys(WAYS))("the code after an event gets faults: %s", { timeou
         const body = async (cluster) => {
           const retry = (attempt) => cluster.call("pay", attempt).catch(() => retry(attempt + 1));
           const tookMs = await retry(1);
-          expect(tookMs).toBeLessThan(ms * 1.05 + 15);
+          expect(tookMs).toBeLessThan(ms + 15);
           expect(jobs.charges.map(({ amount }) => amount)).toEqual([7]);
         };
         return checkEveryFault({ pay }, body, { faults: ["crash"], runs: 20, ...options });
@@ -147,7 +58,7 @@ test.each(Object.keys(WAYS))("a function with a deadline returns at the event: %
           const startMs = Date.now();
           expect(await cluster.call("f")).toEqual({ amount: 7 });
           expect(Date.now() - startMs).toBeGreaterThanOrEqual(ms);
-          expect(Date.now() - startMs).toBeLessThan(ms * 1.05 + 15);
+          expect(Date.now() - startMs).toBeLessThan(ms + 15);
         });
       },
     ),
@@ -155,7 +66,7 @@ test.each(Object.keys(WAYS))("a function with a deadline returns at the event: %
   ),
 );
 
-test("a test that passes although its function returns at the deadline keeps passing", async () => {
+test("a test that compares the listener of a function with a deadline keeps passing", async () => {
   const jobs = external("jobs", createJobs);
   let [listener, runs] = [undefined, 0];
   async function f() {
@@ -174,19 +85,54 @@ test("a test that passes although its function returns at the deadline keeps pas
   await checkEveryFault({ f }, body, { faults: ["crash", "timeout"], runs: 10 });
 });
 
-test("a function gets the event of a plain socket in a result", async () => {
+test("a function can clear a socket's listener, and gets an echo that the socket sends at once", async () => {
   const server = external("server", () => ({
     async connect() {
-      const socket = { onmessage: null };
-      setTimeout(() => socket.onmessage?.("hello"), 30);
+      const socket = { send: (message) => void socket.onmessage?.(message) };
+      setTimeout(() => socket.onmessage?.("late"), 30);
       return socket;
     },
   }));
   async function f() {
-    const socket = await server.connect();
-    return new Promise((resolve) => (socket.onmessage = resolve));
+    const [socket, seen] = [await server.connect(), []];
+    socket.onmessage = (message) => void seen.push(message);
+    socket.send("echo");
+    socket.onmessage = null;
+    await wait(100);
+    return seen;
   }
-  expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toBe("hello");
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toEqual(["echo"]);
+});
+
+test("the body reaches the listener of a socket that it holds", async () => {
+  const socket = { onmessage: null };
+  const server = external("server", () => ({ connect: async () => socket }));
+  async function f() {
+    const copy = await server.connect();
+    return Promise.race([new Promise((resolve) => (copy.onmessage = resolve)), wait(1000)]);
+  }
+  const answer = await runOnce({ f }, async (cluster) => {
+    const call = cluster.call("f");
+    await cluster.sleep("100ms");
+    socket.onmessage("hello");
+    return call;
+  });
+  expect(answer).toBe("hello");
+});
+
+test("a function that sets a callback in its copy of a row does not change the fake", async () => {
+  const db = external("db", () => ({
+    row: { onSuccess: null, online: null },
+    async get() {
+      return this.row;
+    },
+  }));
+  async function f() {
+    Object.assign(await db.get(), { onSuccess() {}, online() {} });
+    await db.get();
+  }
+  await runOnce({ f }, (cluster) => cluster.call("f"));
+  expect(db.row).toEqual({ onSuccess: null, online: null });
 });
 
 test("a function gets a copy of an event from the body or another function, and can unsubscribe", async () => {
@@ -394,3 +340,82 @@ test("a function that waits for an event that never comes is still reported as s
     /f awaits a promise that no simulated operation or timer can settle/,
   );
 });
+
+test("a predicate keeps its result when the function's own call invokes a listener too", async () => {
+  const jobs = external("jobs", () =>
+    Object.assign(createJobs(), { find: async (test) => [1, 2].filter(test) }),
+  );
+  async function f(ctx) {
+    const { promise } = await WAYS.subscription(jobs);
+    const found = promise.then(() => ctx.sleep("1ms")).then(() => jobs.find(Object.is.bind(null, 2)));
+    return (await Promise.all([found, jobs.finish()]))[0];
+  }
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toEqual([2]);
+});
+
+let latest = createJobs();
+
+test.each([
+  ["the body", (jobs) => jobs.finish(), /the body triggered/],
+  ["the body, without the stand-in,", () => latest.emit("done"), /the body triggered/],
+  ["another function", (_, cluster) => cluster.call("announce"), /a callback that a fake had stored/],
+])(
+  "a listener of a function that has returned gets a warning if %s triggers it",
+  async (_, trigger, reason) => {
+    const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+    const jobs = external("jobs", () => (latest = createJobs()));
+    async function f() {
+      await jobs.start(1e6);
+      jobs.on("done", () => void jobs.charge("order", 7));
+    }
+    async function body(cluster) {
+      await cluster.withoutFaults(() => cluster.call("f"));
+      await trigger(jobs, cluster);
+      await cluster.sleep("10ms");
+      expect(jobs.charges).toHaveLength(1);
+    }
+    await checkEveryFault({ f, announce: async () => jobs.announce() }, body, {
+      faults: ["timeout"],
+      runs: 3,
+    });
+    const warnings = warn.mock.calls.flat().filter((message) => /gets no faults/.test(message));
+    expect(warnings).toEqual([expect.stringMatching(reason)]);
+    expect(warnings[0]).toMatch(/jobs\.charge\(\.\.\.\)/);
+  },
+);
+
+test("the body's own calls get no warning when a function has a listener", async () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+  const jobs = external("jobs", () => Object.assign(createJobs(), { batch: async (code) => code() }));
+  const seeder = external("seeder", () => ({ seed: async () => jobs.charge("seed", 1) }));
+  async function f() {
+    jobs.on("done", () => {});
+    await jobs.start(1);
+  }
+  async function body(cluster) {
+    await cluster.call("f").catch(() => {});
+    await wait(10).then(() => jobs.batch(() => jobs.charge("batch", 1)));
+    await cluster.withoutFaults(() => seeder.seed());
+  }
+  await checkEveryFault({ f }, body, { faults: ["timeout"], runs: 4 });
+  expect(warn.mock.calls).toEqual([]);
+});
+
+test("an event just before a step ends does not answer a later request of the workflow", () =>
+  fc.assert(
+    fc.asyncProperty(fc.integer({ min: 1, max: 12 }), async (ms) => {
+      const jobs = external("jobs", createJobs);
+      const f = workflow(async (flow) => {
+        const event = await flow.step(async () => {
+          const { promise } = await WAYS.listener(jobs);
+          await jobs.start(ms);
+          return promise;
+        });
+        await flow.step(() => jobs.charge("order", event.amount));
+        return event.amount;
+      });
+      const body = async (cluster) => expect(await cluster.call("f")).toBe(7);
+      await checkEveryFault({ f }, body, { faults: [], runs: 5 });
+    }),
+    { numRuns: 4 },
+  ));
