@@ -229,6 +229,9 @@ function withListeners(part: Part, given: unknown): unknown {
   );
 }
 
+/** A promise that never settles, and a handle whose members and results are the same. */
+const NEVER: object = new Proxy(() => {}, { get: () => NEVER, apply: () => NEVER });
+
 function callMethod(part: Part, passed: unknown[]): unknown {
   const { name, service, current, owner } = part;
   const [activation, services] = [runningActivation(), currentServices()];
@@ -265,6 +268,8 @@ function callMethod(part: Part, passed: unknown[]): unknown {
       ),
     );
   }
+  // A call that `releaseAbandoned` unwinds may retry after each error, so it must stop at some point.
+  if (services === undefined && !activation.scope.admits(name)) return NEVER;
   if (services === undefined)
     throw userCodeError(
       `${name}(...) belongs to external(...), which works only in runOnce and checkEveryFault`,

@@ -419,3 +419,17 @@ test("an event just before a step ends does not answer a later request of the wo
     }),
     { numRuns: 4 },
   ));
+
+test("a stuck run ends although a crashed call of an earlier test retries forever", async () => {
+  const db = external("db", () => ({ table: () => ({ async write() {} }) }));
+  async function retrying() {
+    for (;;) {
+      try {
+        return await db.table().write();
+      } catch {}
+    }
+  }
+  const body = (cluster) => cluster.call("f").catch(() => {});
+  await checkEveryFault({ f: retrying }, body, { faults: ["crash"], runs: 4 });
+  await expect(runOnce({ f: async () => new Promise(() => {}) }, body)).rejects.toThrow(/awaits a promise/);
+});
