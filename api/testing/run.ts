@@ -50,6 +50,8 @@ export interface Run extends RunWithWrappers {
   /** Describes a re-execution of a workflow that has ended without all the steps of another execution. */
   readonly omission: string | undefined;
   readonly remedies: Remedies;
+  /** See `CopiedEmitters`. */
+  readonly lostSubscriptions: readonly string[];
 }
 
 /** These stop a test that never ends, after a few seconds of real time. */
@@ -63,18 +65,23 @@ const REPEATS_MAX = 50;
  * An error of the test is the run's outcome. The run is abandoned if its work exceeds `workMax`
  * during a long fault.
  */
-export function runBody(
+export async function runBody(
   deployment: TestDeployment,
   body: Body,
   schedule: Schedule,
   workMax = Infinity,
 ): Promise<Run> {
   const run = (bypass: Bypass): Promise<Run> => runUntilLearnt(deployment, body, schedule, workMax, bypass);
-  return withRemedies(
+  const result = await withRemedies(
     () => withVerifiedWrappers(run, body, deployment),
     deployment.learnt,
     schedule.faults.length > 0,
   );
+  const lost = result.lostSubscriptions.map(
+    (method) =>
+      `${method}(...) has stored a listener in a copy, which gets no events from the fake. If it needs them, give that object an async method.`,
+  );
+  return { ...result, wrapperWarnings: [...(result.wrapperWarnings ?? []), ...lost] };
 }
 
 async function runUntilLearnt(
@@ -153,12 +160,15 @@ function attempt(
   const isStuck = scopes.some((each) => each.isStuck);
   // A `runOnce` that passes must not be repeated, because its body may count calls in an outer variable.
   const mayRepeat = !deployment.runsOnce || deployment.options.replay !== undefined || "error" in end.outcome;
+  const { lostSubscriptions } = services.emitters;
+  const hasMissedEvent = (): boolean =>
+    services.wakeUps.hasDelayed || (lostSubscriptions.size > 0 && services.usesV3());
   services.remedies.areNeeded =
     isStuck ||
     [scope, services.scope, ...scopes].some((each) => each.hasResumedOther) ||
     // The operation may be that of another function, whose listener a synchronous call has triggered.
     (scopes.length > 1 && scopes.some((each) => each.hasLeftOperation)) ||
-    (mayRepeat && !deployment.learnt.has(KEEPS_DELAYS) && services.wakeUps.hasDelayed);
+    (mayRepeat && !deployment.learnt.has(KEEPS_DELAYS) && hasMissedEvent());
   const mayVary = [scope, services.scope, ...scopes].some((each) => each.mayVary);
   const { wasPeriodic } = cluster;
   return {
@@ -181,6 +191,7 @@ function attempt(
       mayVary,
       omission,
       remedies: services.remedies,
+      lostSubscriptions: [...lostSubscriptions],
     },
     isStuck,
   };

@@ -1,9 +1,10 @@
 /**
- * A function gets a copy of an emitter or a socket that has no asynchronous method. But the fake emits on the original, so each
- * subscription to the copy applies to both. The class has the forwarding methods, because the copy must stay equal to its original.
+ * A function gets a copy of an emitter or a socket that has no asynchronous method. But the fake emits on the original, so a
+ * subscription to the copy applies to both, or is noted as lost. The class has the forwarding methods, because the copy must stay
+ * equal to its original.
  */
 
-import { has, isFunction, type Method } from "./shapes.ts";
+import { has, isFunction, type Method, partsIn, subscribingMethodsOf } from "./shapes.ts";
 import type { Watcher } from "./watcher.ts";
 
 const SUBSCRIBING: readonly string[] = [
@@ -33,7 +34,10 @@ const slotsOf = (socket: object): Slots =>
   );
 
 export class CopiedEmitters {
+  /** The methods that have stored a listener only in a copy. */
+  readonly lostSubscriptions: Set<string> = new Set();
   private readonly watcher: Watcher;
+  private readonly names = new WeakMap<object, string>();
   private readonly links = new WeakMap<object, { readonly original: object; readonly standIn: object }>();
   /** For each original, the events and listeners that it has got from its copies. */
   private readonly forwarded = new WeakMap<object, unknown[][]>();
@@ -52,13 +56,16 @@ export class CopiedEmitters {
     // The listeners of an earlier copy are not part of the data.
     for (const given of this.forwarded.get(original)!) call(copy, "removeListener", given);
     this.links.set(copy, { original, standIn });
-    for (const key of [...SUBSCRIBING, ...UNSUBSCRIBING].filter((each) => has(copy, each))) {
-      const method = Reflect.get(copy, key) as Method;
-      if (this.forwarders.has(method)) continue;
-      let holder = copy;
-      while (!Object.hasOwn(holder, key)) holder = Object.getPrototypeOf(holder);
-      this.watcher.replace(holder, key, "value", this.forwarderOf(method, key));
-    }
+    for (const key of [...SUBSCRIBING, ...UNSUBSCRIBING].filter((each) => has(copy, each)))
+      this.intercept(copy, key);
+  }
+
+  /** Only a stand-in can reach the listeners of any other kind of emitter, so this just notices the need for one. */
+  watch(copy: object, name: string): void {
+    this.names.set(copy, name);
+    // The watcher leaves a stored callback as it is, because that must keep its identity.
+    for (const key of subscribingMethodsOf(copy))
+      if (this.watcher.hasReplaced(Reflect.get(copy, key))) this.intercept(copy, key);
   }
 
   linkSocket(copy: object, original: object): void {
@@ -75,8 +82,25 @@ export class CopiedEmitters {
     }
   }
 
+  private intercept(copy: object, key: string): void {
+    const method = Reflect.get(copy, key) as Method;
+    if (this.forwarders.has(method)) return;
+    let holder = copy;
+    while (!Object.hasOwn(holder, key)) holder = Object.getPrototypeOf(holder);
+    this.watcher.replace(holder, key, "value", this.forwarderOf(method, key));
+  }
+
+  /** A method that keeps its listeners in a closure shares them with the original, and needs no help. */
+  private noticingLoss(copy: object, key: string, subscribe: () => unknown): unknown {
+    const count = (): number => partsIn(Object.values(copy)).length;
+    const [before, result] = [count(), subscribe()];
+    if (count() > before) this.lostSubscriptions.add(`${this.names.get(copy)}.${key}`);
+    return result;
+  }
+
   private forwarderOf(method: Method, key: string): Method {
     const apply = (_: Method, self: object, given: unknown[]): unknown => {
+      if (this.names.has(self)) return this.noticingLoss(self, key, () => Reflect.apply(method, self, given));
       const link = this.isForwarding ? undefined : this.links.get(self);
       if (link === undefined) return Reflect.apply(method, self, given);
       this.isForwarding = true;

@@ -56,12 +56,24 @@ const hasSlot = (value: object, name: RegExp): boolean =>
 export const isSocket = (value: object): boolean =>
   hasSlot(value, SOCKET_SLOT) || ["close", "send", "postMessage"].some((key) => has(value, key));
 
+const SUBSCRIBING =
+  /^(on(ce|[A-Z]\w*)?|subscribe|observe|watch|listen|register\w*|(add|set)\w*(Listener|Handler|Callback))$/;
+
+/** Lists the methods whose names suggest that they store a listener. */
+export const subscribingMethodsOf = (value: object): string[] =>
+  tagOf(value) === "Object"
+    ? methodsOf(value).flatMap((each) =>
+        each.value && SUBSCRIBING.test(String(each.key)) ? String(each.key) : [],
+      )
+    : [];
+
 /** Whether code can subscribe to a value, or to its signal. */
 export const isEmitter = (value: unknown): boolean =>
   isObject(value) &&
   !isProxy(value) &&
   (value instanceof AbortController ||
     ["on", "addEventListener", "subscribe"].some((key) => has(value, key)) ||
+    subscribingMethodsOf(value).length > 0 ||
     isSocket(value) ||
     hasSlot(value, SLOT));
 

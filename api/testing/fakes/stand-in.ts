@@ -41,6 +41,7 @@ import {
   isCollection,
   isConnection,
   isDisposer,
+  isEmitter,
   isFunction,
   isObject,
   isSocket,
@@ -195,11 +196,12 @@ function received(part: Part, value: unknown, services: Services): unknown {
     const stays = isFunction(each)
       ? standalone.has(each) && !isClass(each)
       : !isBuiltIn(each) && isHandle(part, each, services);
-    if (!stays && (holdsListeners(each) || isSocket(each)))
+    if (!stays && isEmitter(each))
       afterCopying.push(() => {
         const copy = copies.get(each);
         if (!isObject(copy) || copy === each) return;
         if (holdsListeners(each)) services.emitters.link(copy, each, standIn(partFor(each, true)));
+        else services.emitters.watch(copy, part.name);
         if (isSocket(each)) services.emitters.linkSocket(copy, each);
       });
     if (!stays || !services.usesV3()) return undefined;

@@ -92,6 +92,10 @@ export class Watcher {
     }
   }
 
+  hasReplaced(method: Method): boolean {
+    return this.restorers.has(method);
+  }
+
   /** Replaces a method or a getter until the run ends. */
   replace(holder: object, key: PropertyKey, field: "value" | "get", wrapped: Method): void {
     const member = Reflect.getOwnPropertyDescriptor(holder, key)!;

@@ -433,3 +433,81 @@ test("a stuck run ends although a crashed call of an earlier test retries foreve
   await checkEveryFault({ f: retrying }, body, { faults: ["crash"], runs: 4 });
   await expect(runOnce({ f: async () => new Promise(() => {}) }, body)).rejects.toThrow(/awaits a promise/);
 });
+
+class Feed {
+  listeners = [];
+  onMessage(listener) {
+    this.listeners.push(listener);
+  }
+}
+
+/** Each returns an emitter of its own making, the name of its method, and a function that emits. */
+const FEEDS = {
+  "a class": () => {
+    const feed = new Feed();
+    return [feed, "onMessage", () => feed.listeners[0]?.(7)];
+  },
+  "a field": () => {
+    const feed = {
+      handlers: {},
+      subscribe(listener) {
+        this.handlers.message = listener;
+      },
+    };
+    return [feed, "subscribe", () => feed.handlers.message?.(7)];
+  },
+  "a closure": () => {
+    const listeners = [];
+    return [{ addHandler: (listener) => listeners.push(listener) }, "addHandler", () => listeners[0]?.(7)];
+  },
+};
+
+test.each(Object.keys(FEEDS))("a result can keep its listeners in %s", async (kind) => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
+  const server = external("server", () => ({
+    async connect() {
+      const [feed, method, emit] = FEEDS[kind]();
+      setTimeout(emit, 30);
+      return { feed, method };
+    },
+  }));
+  async function f(_, hasDeadline) {
+    const { feed, method } = await server.connect();
+    const event = new Promise((resolve) => feed[method](resolve));
+    return Promise.race([event, ...(hasDeadline ? [wait(1000)] : [])]);
+  }
+  const answers = new Set();
+  for (const hasDeadline of [false, true])
+    await runOnce({ f }, async (cluster) => expect(await cluster.call("f", hasDeadline)).toBe(7));
+  expect(warn.mock.calls).toEqual([]);
+  await checkEveryFault({ f }, async (cluster) => answers.add(await cluster.call("f", true)), {
+    faults: [],
+    runs: 2,
+  });
+  expect(answers).toContain(7);
+  warn.mockClear();
+  // A run that passes is not repeated, so it either gets the event or says that it cannot.
+  const answer = await runOnce({ f }, (cluster) => cluster.call("f", true));
+  expect(warn.mock.calls.flat()).toEqual(
+    answer === 7
+      ? []
+      : [expect.stringMatching(/^server\.connect\(\)\.\w+\(\.\.\.\) has stored a listener in a copy/)],
+  );
+});
+
+test("a stored callback with the name of a subscription keeps its identity in a result", async () => {
+  const store = external("store", () => ({
+    async put(options) {
+      this.options = options;
+    },
+    async get() {
+      return { ...this.options };
+    },
+  }));
+  async function f() {
+    const onDone = () => {};
+    await store.put({ onDone });
+    return (await store.get()).onDone === onDone;
+  }
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toBe(true);
+});
