@@ -3,17 +3,19 @@
 import { runningScope } from "../../../models/async/scope.ts";
 import { usesRelays } from "./listeners.ts";
 import type { Callee } from "./operation.ts";
-import { PROMISES } from "./remedies.ts";
+import { PROMISES, STREAMS } from "./remedies.ts";
 import { currentServices, latestCallbacks, type Services, wasGiven } from "./services.ts";
 import {
   isEmitter,
   isObject,
   isPending,
   isRemote,
+  isStream,
   type Method,
   methodsOf,
   offers,
   partsIn,
+  tagOf,
 } from "./shapes.ts";
 import type { Snapshot } from "./snapshot.ts";
 
@@ -75,6 +77,10 @@ const shapeOf = ({ name }: Part, value: object): string =>
 /** A stored promise that has settled is data. Only an operation can wait for a pending one, which another loop will settle. */
 export const hasPendingPromise = (value: unknown, { remedies }: Services, depth = 0): boolean =>
   offers(value, isPending, depth) && remedies.uses(PROMISES);
+
+/** A function reads a stream directly, unless it has to wait for data that another loop will write. */
+export const isAwaitedStream = (value: unknown, { remedies }: Services): boolean =>
+  (isStream(value) || /^(Response|ReadableStream\w+Reader)$/.test(tagOf(value))) && remedies.uses(STREAMS);
 
 /** Only a stand-in can give an emitter the relays of its listeners. */
 export const needsRelays = ({ service }: Part, value: unknown, services: Services): boolean =>

@@ -1,5 +1,5 @@
 /**
- * Lets a function wait for a fake's stored promises and events. Each remedy adds requests or changes what the fake holds, so a
+ * Lets a function wait for a fake's stored promises, events and streams. Each remedy adds requests or changes what the fake holds, so a
  * test gets one only after a run in which a function could not continue without it.
  */
 
@@ -9,11 +9,12 @@ import type { TestDeployment } from "../deployment.ts";
 /** The entries of `learnt`. */
 export const PROMISES = "functions await stored promises";
 export const LISTENERS = "functions await events";
+export const STREAMS = "functions await streams";
 /** A further entry: the test passes when its functions return late, and a remedy fails it or is useless. */
 export const KEEPS_DELAYS = "functions keep their delays";
 /** A listener that gets its events in its function, even if that function's own call invokes it. */
 export type WakingListener = `${string} wakes its function`;
-type Remedy = typeof PROMISES | typeof LISTENERS | WakingListener;
+type Remedy = typeof PROMISES | typeof STREAMS | typeof LISTENERS | WakingListener;
 
 export class Remedies {
   /** Whether a function was stuck, or may have continued on the wrong event loop. */
@@ -40,13 +41,13 @@ export class Remedies {
     return this.learnt.has(remedy);
   }
 
-  /** Whether a function may wait for an event or a stored promise. */
+  /** Whether a function may wait for an event, a stream or a stored promise. */
   get mayApply(): boolean {
     return this.applicable.size > 0;
   }
 
   get untried(): Remedy | undefined {
-    const order: readonly Remedy[] = this.areNeeded ? [PROMISES, LISTENERS, ...this.applicable] : [];
+    const order: readonly Remedy[] = this.areNeeded ? [PROMISES, LISTENERS, STREAMS, ...this.applicable] : [];
     return order.find((each) => this.applicable.has(each) && !this.learnt.has(each));
   }
 }
@@ -66,7 +67,8 @@ export async function withRemedies<Run extends { readonly remedies: Remedies; re
   const hasPassed = !hasFaults && "value" in run.outcome;
   const breaksTest = hasPassed && "error" in repeated.outcome;
   // Waiting for events that never come would only hide why the function is stuck.
-  const isUseless = untried === LISTENERS && !repeated.remedies.hasEvents;
+  const isUseless =
+    untried === LISTENERS ? !repeated.remedies.hasEvents : untried === STREAMS && repeated.remedies.areNeeded;
   if (!breaksTest && !isUseless) return repeated;
   if (hasPassed) learnt.set(KEEPS_DELAYS, []);
   learnt.delete(untried);

@@ -13,6 +13,7 @@ import { withRelays } from "./listeners.ts";
 import { FRAMES, Operation } from "./operation.ts";
 import {
   hasPendingPromise,
+  isAwaitedStream,
   isHandle,
   lazyCalls,
   needsRelays,
@@ -146,7 +147,8 @@ function exposed(part: Part, isElement = false): unknown {
   const own = services ? services.returned.shown(value, part, isElement) : shownToTest(part, value);
   if (own !== undefined) return own;
   if (services && hasPendingPromise(value, services, 3)) return standIn({ ...part, current: () => value });
-  if (services && needsRelays(part, value, services)) return standIn(part);
+  if (services && (isAwaitedStream(value, services) || needsRelays(part, value, services)))
+    return standIn(part);
   if (!isElement && offers(value, isFunction)) return standIn(part);
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
   if (services !== undefined && isStream(value)) services.warn(`Reading ${part.name}`, "it is a stream");
@@ -182,6 +184,7 @@ function received(part: Part, value: unknown, services: Services): unknown {
   const standalone = new Set([value]);
   const afterCopying: (() => void)[] = [];
   function replace(each: object, copies: ReadonlyMap<unknown, unknown>): unknown {
+    if (!parts.has(each) && isAwaitedStream(each, services)) return standIn(partFor(each, true));
     if (isStream(each)) services.warn(`Reading ${part.name}`, "it is a stream");
     if (isStream(each) || parts.has(each)) return each;
     if (hasPendingPromise(each, services) || needsRelays(part, each, services))

@@ -1,0 +1,130 @@
+/** A function can read a stream that a fake fills later, on another event loop. */
+
+import { createInterface } from "node:readline";
+import { PassThrough, Writable } from "node:stream";
+import { text } from "node:stream/consumers";
+import { pipeline } from "node:stream/promises";
+import { checkEveryFault, external, runOnce } from "bokisim/testing";
+import fc from "fast-check";
+import { afterEach, expect, test, vi } from "vitest";
+
+afterEach(() => void vi.restoreAllMocks());
+
+/** Writes each line after its delay. */
+async function feed(lines, write, end) {
+  for (const { line, ms } of lines) {
+    await new Promise((resolve) => setTimeout(resolve, ms));
+    write(Buffer.from(line));
+  }
+  end();
+}
+
+function nodeStream(lines) {
+  const stream = new PassThrough();
+  void feed(
+    lines,
+    (chunk) => stream.write(chunk),
+    () => stream.end(),
+  );
+  return stream;
+}
+
+const webStream = (lines) =>
+  new ReadableStream({
+    start: (sink) =>
+      void feed(
+        lines,
+        (chunk) => sink.enqueue(chunk),
+        () => sink.close(),
+      ),
+  });
+
+const joined = (chunks) => Buffer.concat(chunks).toString();
+
+async function iterated(stream) {
+  const chunks = [];
+  for await (const chunk of stream) chunks.push(chunk);
+  return chunks;
+}
+
+const WAYS = {
+  iteration: [nodeStream, async (stream) => joined(await iterated(stream))],
+  consumer: [nodeStream, text],
+  listeners: [
+    nodeStream,
+    (stream, chunks = []) =>
+      new Promise((resolve) =>
+        stream.on("data", (chunk) => chunks.push(chunk)).on("end", () => resolve(joined(chunks))),
+      ),
+  ],
+  pipeline: [
+    nodeStream,
+    (stream, chunks = []) =>
+      pipeline(stream, new Writable({ write: (chunk, _, done) => done(void chunks.push(chunk)) })).then(() =>
+        joined(chunks),
+      ),
+  ],
+  readline: [
+    nodeStream,
+    async (input) => (await iterated(createInterface({ input }))).map((line) => `${line}\n`).join(""),
+  ],
+  "web stream": [webStream, async (stream) => joined(await iterated(stream))],
+  "web reader": [
+    webStream,
+    async (stream, chunks = []) => {
+      const reader = stream.getReader();
+      for (let next = await reader.read(); !next.done; next = await reader.read()) chunks.push(next.value);
+      return joined(chunks);
+    },
+  ],
+  response: [(lines) => new Response(webStream(lines)), (response) => response.text()],
+};
+
+const timedLines = fc.array(
+  fc.record({ line: fc.nat().map((n) => `${n}\n`), ms: fc.integer({ min: 5, max: 200 }) }),
+  { minLength: 1, maxLength: 3 },
+);
+
+test.each(Object.keys(WAYS))(
+  "a function reads the whole stream, and then gets faults: %s",
+  { timeout: 0 },
+  (way) =>
+    fc.assert(
+      fc.asyncProperty(timedLines, async (lines) => {
+        vi.spyOn(console, "warn").mockImplementation(() => {});
+        const [create, read] = WAYS[way];
+        const files = external("files", () => ({
+          saved: [],
+          open: async () => ({ body: create(lines) }),
+          async save(content) {
+            this.saved.push(content);
+          },
+        }));
+        async function f() {
+          const content = await read((await files.open()).body);
+          await files.save(content).catch(() => files.save(content));
+        }
+        await runOnce({ f }, (cluster) => cluster.call("f"));
+        expect([...files.saved]).toEqual([lines.map(({ line }) => line).join("")]);
+        async function body(cluster) {
+          await cluster.call("f").catch(() => {});
+          expect(files.saved.length, "copies").toBeLessThan(2);
+        }
+        await expect(checkEveryFault({ f }, body, { faults: ["timeout"], runs: 40 })).rejects.toThrow(
+          /copies: expected 2/,
+        );
+      }),
+      { numRuns: 3 },
+    ),
+);
+
+test("a response that is complete stays as it is when a function is stuck for another reason", async () => {
+  const api = external("api", () => ({ fetch: async () => new Response("ok") }));
+  async function f() {
+    await (await api.fetch()).text();
+    await new Promise(() => {});
+  }
+  const { message } = await runOnce({ f }, (cluster) => cluster.call("f")).catch((error) => error);
+  expect(message).toMatch(/api\.fetch\(\)/);
+  expect(message).not.toMatch(/\.text\(/);
+});
