@@ -23,7 +23,16 @@ import type { Nanos } from "../../../sim/units.ts";
 import type { Passer } from "./identity/callbacks.ts";
 import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
 import { type InContext, ONE_WAY_NANOS, type Services } from "./services.ts";
-import { isAsync, isClass, isConnection, isFunction, isThenable, type Method, tagOf } from "./shapes.ts";
+import {
+  isAsync,
+  isClass,
+  isConnection,
+  isFunction,
+  isOpenStream,
+  isThenable,
+  type Method,
+  tagOf,
+} from "./shapes.ts";
 
 /** An SDK has many frames between the user's code and its transport. */
 export const FRAMES = 30;
@@ -239,7 +248,8 @@ export class Operation implements Passer {
   /** Copies a value for the fake. A part that cannot be copied, such as a signal, is shared. */
   private sent<Value>(value: Value, pass?: (callback: Method) => Method): Value {
     const replace = (part: object): unknown =>
-      this.callee.originalOf(part) ?? (isFunction(part) && !isClass(part) ? pass?.(part) : undefined);
+      this.callee.originalOf(part) ??
+      (isOpenStream(part) ? part : isFunction(part) && !isClass(part) ? pass?.(part) : undefined);
     return detachedCopy(value, leaveToFake, replace);
   }
 

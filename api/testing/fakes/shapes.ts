@@ -41,6 +41,12 @@ export const isCollection = (value: unknown): value is Collection => /^(Array|Ma
 export const isStream = (value: unknown): boolean =>
   isObject(value) && ("_readableState" in value || "pipeThrough" in value);
 
+/** Whether more data may be written to a stream of Node.js. A copy would never get it. */
+export const isOpenStream = (value: object): boolean =>
+  !isProxy(value) &&
+  Object.hasOwn(value, "_readableState") &&
+  !(value as { readonly _readableState?: { readonly ended?: boolean } })._readableState?.ended;
+
 /** The slots for listeners that no row of data has. A field such as `online` is data, and `onSuccess` may be. */
 const SOCKET_SLOT = /^on([mM]essage|[oO]pen|[cC]lose|[dD]ata|[eE]vent|change|success|complete|load|end)$/;
 const SLOT = new RegExp(SOCKET_SLOT, "i");

@@ -1,4 +1,4 @@
-/** A function can read a stream that a fake fills later, on another event loop. */
+/** A function or a fake can read a stream that the other fills later, on another event loop. */
 
 import { createInterface } from "node:readline";
 import { PassThrough, Writable } from "node:stream";
@@ -117,6 +117,30 @@ test.each(Object.keys(WAYS))(
       { numRuns: 3 },
     ),
 );
+
+test("a fake reads a stream that the function fills later, and fills one that the function reads", () =>
+  fc.assert(
+    fc.asyncProperty(timedLines, async (lines) => {
+      const files = external("files", () => ({
+        async upload({ body }) {
+          this.content = await text(body);
+        },
+        download: (target) => pipeline(nodeStream(lines), target),
+      }));
+      async function f(ctx) {
+        await files.upload({ body: nodeStream(lines) });
+        const target = new PassThrough();
+        await files.download(target);
+        const content = await text(target);
+        await ctx.sleep("1ms");
+        return content;
+      }
+      const whole = lines.map(({ line }) => line).join("");
+      expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toBe(whole);
+      expect(files.content).toBe(whole);
+    }),
+    { numRuns: 5 },
+  ));
 
 test("a response that is complete stays as it is when a function is stuck for another reason", async () => {
   const api = external("api", () => ({ fetch: async () => new Response("ok") }));
