@@ -147,7 +147,12 @@ export class Watcher {
     this.beforeCall();
     const { isInFake } = this;
     let startsWork = false;
-    const hook = createHook({ init: () => void (startsWork ||= !this.isIgnoring) }).enable();
+    const ignored = new Set<number>();
+    const init = (id: number, _: string, cause: number): void => {
+      if (this.isIgnoring || ignored.has(cause)) ignored.add(id);
+      else startsWork = true;
+    };
+    const hook = createHook({ init }).enable();
     this.isInFake = true;
     try {
       const result = code();
@@ -158,7 +163,7 @@ export class Watcher {
     }
   }
 
-  /** Runs code whose promises are not the work of a fake. */
+  /** Runs code whose promises, and the handlers that a fake adds to them, are not that fake's work. */
   ignoring<Value>(code: () => Value): Value {
     this.isIgnoring = true;
     try {

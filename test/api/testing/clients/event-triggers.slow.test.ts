@@ -104,9 +104,12 @@ test.each(Object.keys(TRIGGERS))(
           () => undefined,
           (error) => error,
         );
-        if (failure !== undefined) expect(failure.message).toMatch(/charges: expected 2/);
+        // A function gets relays only if it is stuck or delayed, which these are not.
+        const mayWarn = shape.form === "branch" || trigger === "its own call";
+        if (failure !== undefined || !mayWarn) expect(failure?.message).toMatch(/charges: expected 2/);
         else expect(warn.mock.calls.join("\n")).toMatch(/jobs\.charge\(\.\.\.\) gets no faults/);
         await check(() => "order");
+        if (!mayWarn) expect(warn.mock.calls.join("\n")).not.toMatch(/gets no faults/);
       }),
       OPTIONS,
     ),

@@ -1,7 +1,7 @@
 /** A function can wait for a fake's event, although the fake emits it on another event loop. */
 
 import { EventEmitter } from "node:events";
-import { checkEveryFault, external, runOnce, workflow } from "bokisim/testing";
+import { checkEveryFault, external, runOnce } from "bokisim/testing";
 import fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
 import { createJobs, WAYS, wait } from "./event-ways.ts";
@@ -346,8 +346,9 @@ test("a predicate keeps its result when the function's own call invokes a listen
     Object.assign(createJobs(), { find: async (test) => [1, 2].filter(test) }),
   );
   async function f(ctx) {
+    const rows = await jobs.find(Object.is.bind(null, 2));
     const { promise } = await WAYS.subscription(jobs);
-    const found = promise.then(() => ctx.sleep("1ms")).then(() => jobs.find(Object.is.bind(null, 2)));
+    const found = promise.then(() => ctx.sleep("1ms")).then(() => rows);
     return (await Promise.all([found, jobs.finish()]))[0];
   }
   expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toEqual([2]);
@@ -401,24 +402,22 @@ test("the body's own calls get no warning when a function has a listener", async
   expect(warn.mock.calls).toEqual([]);
 });
 
-test("an event just before a step ends does not answer a later request of the workflow", () =>
-  fc.assert(
-    fc.asyncProperty(fc.integer({ min: 1, max: 12 }), async (ms) => {
-      const jobs = external("jobs", createJobs);
-      const f = workflow(async (flow) => {
-        const event = await flow.step(async () => {
-          const { promise } = await WAYS.listener(jobs);
-          await jobs.start(ms);
-          return promise;
-        });
-        await flow.step(() => jobs.charge("order", event.amount));
-        return event.amount;
-      });
-      const body = async (cluster) => expect(await cluster.call("f")).toBe(7);
-      await checkEveryFault({ f }, body, { faults: [], runs: 5 });
-    }),
-    { numRuns: 4 },
-  ));
+test("an event during a pause does not wake a function that has returned meanwhile", async () => {
+  const jobs = external("jobs", createJobs);
+  async function f() {
+    const { promise } = WAYS.listener(jobs);
+    await jobs.start(50);
+    await Promise.race([jobs.charge("order", 7).then(() => promise), wait(40), promise]);
+    return (await promise).amount;
+  }
+  const answers = [];
+  const body = async (cluster) => {
+    answers.push(await cluster.call("f"));
+    await cluster.settle();
+  };
+  await checkEveryFault({ f }, body, { faults: ["pause"], runs: 8, stall: "1s", strict: true });
+  expect(new Set(answers)).toEqual(new Set([7]));
+});
 
 test("a stuck run ends although a crashed call of an earlier test retries forever", async () => {
   const db = external("db", () => ({ table: () => ({ async write() {} }) }));
