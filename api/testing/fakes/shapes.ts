@@ -73,10 +73,18 @@ export const subscribingMethodsOf = (value: object): string[] =>
       )
     : [];
 
+/** Rules out most rows of a large result quickly. */
+const mayBeEmitter = (value: object): boolean =>
+  Object.getPrototypeOf(value) !== Object.prototype ||
+  Object.getOwnPropertyNames(value).some(
+    (key) => SLOT.test(key) || isFunction(Reflect.getOwnPropertyDescriptor(value, key)!.value),
+  );
+
 /** Whether code can subscribe to a value, or to its signal. */
 export const isEmitter = (value: unknown): boolean =>
   isObject(value) &&
   !isProxy(value) &&
+  mayBeEmitter(value) &&
   (value instanceof AbortController ||
     ["on", "addEventListener", "subscribe"].some((key) => has(value, key)) ||
     subscribingMethodsOf(value).length > 0 ||
