@@ -78,8 +78,8 @@ export async function runBody(
     schedule.faults.length > 0,
   );
   const lost = result.lostSubscriptions.map(
-    (method) =>
-      `${method}(...) has stored a listener in a copy, which gets no events from the fake. If it needs them, give that object an async method.`,
+    (subscription) =>
+      `${subscription} has stored a listener in a copy, which gets no events from the fake. If it needs them, give that object an async method.`,
   );
   return { ...result, wrapperWarnings: [...(result.wrapperWarnings ?? []), ...lost] };
 }

@@ -4,7 +4,7 @@
  * equal to its original.
  */
 
-import { has, isFunction, type Method, partsIn, subscribingMethodsOf } from "./shapes.ts";
+import { has, isFunction, isSocket, type Method, partsIn, subscribingMethodsOf } from "./shapes.ts";
 import type { Watcher } from "./watcher.ts";
 
 const SUBSCRIBING: readonly string[] = [
@@ -25,16 +25,16 @@ const call = (emitter: object, key: string, given: unknown[]): unknown =>
 
 type Slots = ReadonlyMap<string, unknown>;
 
-const slotsOf = (socket: object): Slots =>
+const slotsOf = (holder: object): Slots =>
   new Map(
-    Object.keys(socket).flatMap((key) => {
-      const listener: unknown = key.startsWith("on") && Reflect.getOwnPropertyDescriptor(socket, key)!.value;
+    Object.keys(holder).flatMap((key) => {
+      const listener: unknown = key.startsWith("on") && Reflect.getOwnPropertyDescriptor(holder, key)!.value;
       return isFunction(listener) ? [[key, listener]] : [];
     }),
   );
 
 export class CopiedEmitters {
-  /** The methods that have stored a listener only in a copy. */
+  /** The calls and assignments that have stored a listener only in a copy. */
   readonly lostSubscriptions: Set<string> = new Set();
   private readonly watcher: Watcher;
   private readonly names = new WeakMap<object, string>();
@@ -42,8 +42,8 @@ export class CopiedEmitters {
   /** For each original, the events and listeners that it has got from its copies. */
   private readonly forwarded = new WeakMap<object, unknown[][]>();
   private readonly forwarders = new WeakSet<Method>();
-  /** The copies of sockets, each with the listeners that it had when it was made or last forwarded. */
-  private readonly sockets: { readonly copy: object; readonly original: object; slots: Slots }[] = [];
+  /** The copies of emitters, each with the listeners that its slots had when they were last forwarded. */
+  private readonly holders: { readonly copy: object; forward(key: string): void; slots: Slots }[] = [];
   /** Set during a forwarded subscription, because an emitter's `once` calls its `on`, which must not be forwarded too. */
   private isForwarding = false;
 
@@ -68,17 +68,21 @@ export class CopiedEmitters {
       if (this.watcher.hasReplaced(Reflect.get(copy, key))) this.intercept(copy, key);
   }
 
-  linkSocket(copy: object, original: object): void {
-    this.sockets.push({ copy, original, slots: slotsOf(copy) });
+  /** An object that is not clearly a socket may be a row of the fake's data, which must not change. */
+  linkSlots(copy: object, original: object, name: string): void {
+    const forward = isSocket(original)
+      ? (key: string): void => void Reflect.set(original, key, Reflect.get(copy, key))
+      : (key: string): void => void this.lostSubscriptions.add(`Setting ${name}.${key}`);
+    this.holders.push({ copy, forward, slots: slotsOf(copy) });
   }
 
   /** Call it before a fake's code can run. A setter would do this sooner, but the copy would no longer be plain data. */
   forwardSlots(): void {
-    for (const socket of this.sockets) {
-      const { copy, original, slots } = socket;
-      socket.slots = slotsOf(copy);
-      for (const key of new Set([...slots.keys(), ...socket.slots.keys()]))
-        if (slots.get(key) !== socket.slots.get(key)) Reflect.set(original, key, Reflect.get(copy, key));
+    for (const holder of this.holders) {
+      const { copy, forward, slots } = holder;
+      holder.slots = slotsOf(copy);
+      for (const key of new Set([...slots.keys(), ...holder.slots.keys()]))
+        if (slots.get(key) !== holder.slots.get(key)) forward(key);
     }
   }
 
@@ -94,7 +98,7 @@ export class CopiedEmitters {
   private noticingLoss(copy: object, key: string, subscribe: () => unknown): unknown {
     const count = (): number => partsIn(Object.values(copy)).length;
     const [before, result] = [count(), subscribe()];
-    if (count() > before) this.lostSubscriptions.add(`${this.names.get(copy)}.${key}`);
+    if (count() > before) this.lostSubscriptions.add(`${this.names.get(copy)}.${key}(...)`);
     return result;
   }
 

@@ -45,7 +45,6 @@ import {
   isEmitter,
   isFunction,
   isObject,
-  isSocket,
   isStream,
   isThenable,
   type Method,
@@ -205,7 +204,7 @@ function received(part: Part, value: unknown, services: Services): unknown {
         if (!isObject(copy) || copy === each) return;
         if (holdsListeners(each)) services.emitters.link(copy, each, standIn(partFor(each, true)));
         else services.emitters.watch(copy, part.name);
-        if (isSocket(each)) services.emitters.linkSocket(copy, each);
+        services.emitters.linkSlots(copy, each, part.name);
       });
     if (!stays || !services.usesV3()) return undefined;
     const handle = partFor(each, true);

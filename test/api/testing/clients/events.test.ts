@@ -121,6 +121,7 @@ test("the body reaches the listener of a socket that it holds", async () => {
 });
 
 test("a function that sets a callback in its copy of a row does not change the fake", async () => {
+  const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
   const db = external("db", () => ({
     row: { onSuccess: null, online: null },
     async get() {
@@ -133,6 +134,22 @@ test("a function that sets a callback in its copy of a row does not change the f
   }
   await runOnce({ f }, (cluster) => cluster.call("f"));
   expect(db.row).toEqual({ onSuccess: null, online: null });
+  expect(warn.mock.calls[0][0]).toMatch(/^Setting db\.get\(\)\.onSuccess has stored a listener in a copy/);
+});
+
+test("a test that needs the event of an object that looks like a row gets it", async () => {
+  const server = external("server", () => ({
+    async submit() {
+      const job = { onSuccess: null };
+      setTimeout(() => job.onSuccess?.(7), 30);
+      return job;
+    },
+  }));
+  async function f() {
+    const job = await server.submit();
+    return Promise.race([new Promise((resolve) => (job.onSuccess = resolve)), wait(1000)]);
+  }
+  await runOnce({ f }, async (cluster) => expect(await cluster.call("f")).toBe(7));
 });
 
 test("a function gets a copy of an event from the body or another function, and can unsubscribe", async () => {
