@@ -94,7 +94,7 @@ export class Scope {
   isStuck = false;
   /** Whether this loop has resumed the code of another call, which then tried to start an operation. */
   hasResumedOther = false;
-  /** Set by `expectAwaited`. */
+  /** Whether the code has returned without awaiting one of its operations. */
   hasLeftOperation = false;
   /** Rejects the promise of each open operation. */
   private readonly rejections = new Set<(error: Error) => void>();

@@ -4,7 +4,7 @@
  * equal to its original.
  */
 
-import { has, isFunction, isSocket, type Method, partsIn, subscribingMethodsOf } from "./shapes.ts";
+import { has, isFunction, isSlotOfSocket, type Method, partsIn, subscribingMethodsOf } from "./shapes.ts";
 import type { Watcher } from "./watcher.ts";
 
 const SUBSCRIBING: readonly string[] = [
@@ -60,7 +60,7 @@ export class CopiedEmitters {
       this.intercept(copy, key);
   }
 
-  /** Only a stand-in can reach the listeners of any other kind of emitter, so this just notices the need for one. */
+  /** Notices subscriptions to the copy of a hand-written emitter. Its storage is unknown, so they cannot be forwarded. */
   watch(copy: object, name: string): void {
     this.names.set(copy, name);
     // The watcher leaves a stored callback as it is, because that must keep its identity.
@@ -68,15 +68,16 @@ export class CopiedEmitters {
       if (this.watcher.hasReplaced(Reflect.get(copy, key))) this.intercept(copy, key);
   }
 
-  /** An object that is not clearly a socket may be a row of the fake's data, which must not change. */
+  /** Passes listener properties such as `onmessage` to the original, unless that might change a row of the fake's data. */
   linkSlots(copy: object, original: object, name: string): void {
-    const forward = isSocket(original)
-      ? (key: string): void => void Reflect.set(original, key, Reflect.get(copy, key))
-      : (key: string): void => void this.lostSubscriptions.add(`Setting ${name}.${key}`);
+    const forward = (key: string): void => {
+      if (isSlotOfSocket(original, key)) Reflect.set(original, key, Reflect.get(copy, key));
+      else this.lostSubscriptions.add(`Setting ${name}.${key}`);
+    };
     this.holders.push({ copy, forward, slots: slotsOf(copy) });
   }
 
-  /** Call it before a fake's code can run. A setter would do this sooner, but the copy would no longer be plain data. */
+  /** Forwards changed listener properties before a fake's code runs. A setter would do this sooner, but the copy would no longer be plain data. */
   forwardSlots(): void {
     for (const holder of this.holders) {
       const { copy, forward, slots } = holder;

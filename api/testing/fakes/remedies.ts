@@ -10,7 +10,7 @@ import type { TestDeployment } from "../deployment.ts";
 export const PROMISES = "functions await stored promises";
 export const LISTENERS = "functions await events";
 export const STREAMS = "functions await streams";
-/** A further entry: the test passes when its functions return late, and a remedy fails it or is useless. */
+/** Stops further trials for late or lost events: the test passes without a remedy, and one has failed it or had no effect. */
 export const KEEPS_DELAYS = "functions keep their delays";
 /** A listener that gets its events in its function, even if that function's own call invokes it. */
 export type WakingListener = `${string} wakes its function`;
@@ -36,7 +36,7 @@ export class Remedies {
     return this.learnt.has(remedy);
   }
 
-  /** Like `uses`, for code that finds out only later whether the remedy applies. */
+  /** Whether the run has a remedy. Unlike `uses`, this does not propose the remedy for a repetition. */
   has(remedy: Remedy): boolean {
     return this.learnt.has(remedy);
   }

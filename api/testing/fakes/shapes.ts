@@ -47,7 +47,7 @@ export const isOpenStream = (value: object): boolean =>
   Object.hasOwn(value, "_readableState") &&
   !(value as { readonly _readableState?: { readonly ended?: boolean } })._readableState?.ended;
 
-/** The slots for listeners that no row of data has. A field such as `online` is data, and `onSuccess` may be. */
+/** The names of listener properties that a row of data is unlikely to have. A field such as `online` is data, and `onSuccess` may be. */
 const SOCKET_SLOT = /^on([mM]essage|[oO]pen|[cC]lose|[dD]ata|[eE]vent|change|success|complete|load|end)$/;
 const SLOT = new RegExp(SOCKET_SLOT, "i");
 
@@ -59,8 +59,12 @@ const hasSlot = (value: object, name: RegExp): boolean =>
   });
 
 /** Whether code may subscribe to a value by setting a property such as `onmessage`, which need not exist yet. */
-export const isSocket = (value: object): boolean =>
+const isSocket = (value: object): boolean =>
   hasSlot(value, SOCKET_SLOT) || ["close", "send", "postMessage"].some((key) => has(value, key));
+
+/** Whether setting a property subscribes to a socket. Any other assignment may only change a row of data. */
+export const isSlotOfSocket = (value: object, key: string): boolean =>
+  (SOCKET_SLOT.test(key) || key === "onerror") && isSocket(value);
 
 const SUBSCRIBING =
   /^(on(ce|[A-Z]\w*)?|subscribe|observe|watch|listen|register\w*|(add|set)\w*(Listener|Handler|Callback))$/;

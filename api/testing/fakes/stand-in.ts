@@ -233,7 +233,7 @@ function withListeners(part: Part, given: unknown): unknown {
   );
 }
 
-/** A promise that never settles, and a handle whose members and results are the same. */
+/** Suspends its caller forever: each member and each call returns this object again, so `await` never continues. */
 const NEVER: object = new Proxy(() => {}, { get: () => NEVER, apply: () => NEVER });
 
 function callMethod(part: Part, passed: unknown[]): unknown {

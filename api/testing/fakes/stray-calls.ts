@@ -6,7 +6,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { captureSite } from "../../../models/system/user-code/source-line.ts";
 
-/** The frame of an emitter, which the body may hold without its stand-in. */
+/** The stack frame of an emitter. It reveals a listener when the body emits on the fake's own object. */
 const EMITTING = /^ +at \S+\.(emit|dispatchEvent) /m;
 const FRAMES = 20;
 

@@ -28,7 +28,7 @@ export class WakeUps {
     this.later(nanos, () => this.wake(scope));
   }
 
-  /** `mayWake` is asked only if the function has not woken in time. */
+  /** Wakes a function whose code has ended on another loop, unless it wakes by itself in time or `mayWake` forbids it. */
   noteHandover(handover: Handover, mayWake: () => boolean): void {
     if (!this.trace.executions.some(({ scope }) => scope === handover.scope)) return;
     this.later(PROMPT_NANOS, () => {

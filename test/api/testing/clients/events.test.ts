@@ -137,6 +137,18 @@ test("a function that sets a callback in its copy of a row does not change the f
   expect(warn.mock.calls[0][0]).toMatch(/^Setting db\.get\(\)\.onSuccess has stored a listener in a copy/);
 });
 
+test("a callback in the copy of a row with a socket's method does not change the fake", async () => {
+  vi.spyOn(console, "warn").mockImplementation(() => {});
+  const row = { id: 1, close() {} };
+  const db = external("db", () => ({ get: async () => row }));
+  async function f() {
+    (await db.get()).onSaved = () => {};
+    await db.get();
+  }
+  await runOnce({ f }, (cluster) => cluster.call("f"));
+  expect(Object.keys(row)).toEqual(["id", "close"]);
+});
+
 test("a test that needs the event of an object that looks like a row gets it", async () => {
   const server = external("server", () => ({
     async submit() {
