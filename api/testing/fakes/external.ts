@@ -3,7 +3,7 @@
 import { runningActivation } from "../../../models/async/activation.ts";
 import { showValue } from "../../../models/system/operations/show-value.ts";
 import { currentServices, oncePerRun } from "./services.ts";
-import { isFunction, isObject, isThenable } from "./shapes.ts";
+import { isFunction, isObject, isPromise } from "./shapes.ts";
 import { standIn } from "./stand-in.ts";
 
 /** The names that `external` has been given. @internal */
@@ -27,9 +27,9 @@ export function external<Fake extends object>(name: string, create: () => Fake):
     services?.stored.watchPromises(services.scope);
     const inRun = (): unknown => (runningActivation() ? services!.inherited.inheritFrom(create) : create());
     const fake = services ? services.stored.inFake(inRun, undefined) : create();
-    if (!isObject(fake) || isThenable(fake))
+    if (!isObject(fake) || isPromise(fake))
       throw new TypeError(
-        `the function of external("${name}", ...) must return the fake, but it returned ${isThenable(fake) ? "a promise" : showValue(fake)}`,
+        `the function of external("${name}", ...) must return the fake, but it returned ${isPromise(fake) ? "a promise" : showValue(fake)}`,
       );
     return fake;
   });

@@ -140,6 +140,10 @@ export const PROMISE_METHODS: readonly PropertyKey[] = ["then", "catch", "finall
 export const chainMethodsOf = (thenable: object): PropertyKey[] =>
   [...new Set(methodsOf(thenable).map(({ key }) => key))].filter((key) => !PROMISE_METHODS.includes(key));
 
+/** Whether a value is only a promise. A server such as Fastify also has `then`, with which code waits for its start. */
+export const isPromise = (value: unknown): boolean =>
+  isThenable(value) && (has(value, "catch") || chainMethodsOf(value).length === 0);
+
 /** Whether a value is such a method, or is an ordinary object that has one by name within `depth` levels. */
 export const offers = (value: unknown, isMethod: (each: unknown) => boolean, depth = 3): boolean =>
   depth === 0 || tagOf(value) !== "Object"

@@ -137,6 +137,15 @@ describe("external", () => {
     });
   });
 
+  test("a fake may have `then`, as a Fastify server does", async () => {
+    // biome-ignore lint/suspicious/noThenProperty: the test needs a thenable.
+    const server = external("server", () => ({ then: (started) => started(), inject: async () => 200 }));
+    expect(await resultOf(() => server.inject())).toBe(200);
+    // biome-ignore lint/suspicious/noThenProperty: the test needs a thenable.
+    for (const promise of [{ then() {} }, { then() {}, catch() {}, tap() {} }])
+      expect(() => external("server", () => promise).inject).toThrow("returned a promise");
+  });
+
   test("mistakes are errors", async () => {
     expect(() => external("payments", new FakePayments())).toThrow("needs a name and a function");
     expect(() => external("payments", async () => ({})).charge).toThrow("returned a promise");
