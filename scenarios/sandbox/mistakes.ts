@@ -4,8 +4,9 @@ import { createHook } from "node:async_hooks";
 import { runningScope, type Scope } from "../../models/async/scope.ts";
 import { showValue } from "../../models/system/operations/show-value.ts";
 import { lostListeners } from "../../models/system/user-code/error-details.ts";
-import { captureSite, framesOfUser } from "../../models/system/user-code/source-line.ts";
+import { captureSite, framesOfUser, outsideFilesOf } from "../../models/system/user-code/source-line.ts";
 import type { AnyFunction, Patches } from "./patches.ts";
+import { clearRealTimers, simulateRealTimer } from "./saved-timers.ts";
 
 /** The types of Node's resources. */
 const REAL_IO =
@@ -22,23 +23,28 @@ const reportIo = (scope: Scope, what: string): void =>
     captureSite(FRAMES),
   );
 
-function reportTimer(scope: Scope): void {
-  const site = captureSite(FRAMES);
-  scope.misuse(
-    /node_modules[/\\]@?vitest[/\\]/.test(String(site.stack))
-      ? "polls with a real timer of Vitest, as expect.poll, vi.waitFor and vi.waitUntil do; use cluster.settle(), or a loop with cluster.sleep(...)"
-      : "starts a real timer, through a timer function that was saved before the run or is not simulated; call the global setTimeout",
-    site,
-  );
+function onRealTimer(scope: Scope, type: string, timer: object): void {
+  // Vitest does not poll with immediates, and a stack trace would slow down a loop of them.
+  const caller = type === "Timeout" ? outsideFilesOf(captureSite(FRAMES))[0] : undefined;
+  if (/\/node_modules\/@?vitest\//.test(caller ?? ""))
+    scope.misuse(
+      "polls with a real timer of Vitest, as expect.poll, vi.waitFor and vi.waitUntil do; use cluster.settle(), or a loop with cluster.sleep(...)",
+      captureSite(FRAMES),
+    );
+  else if (!simulateRealTimer(scope, timer))
+    scope.misuse(
+      "starts a real timer that bokisim cannot simulate; call the global setTimeout",
+      captureSite(FRAMES),
+    );
 }
 
 const hook = createHook({
-  init(_id, type) {
+  init(_id, type, _cause, resource) {
     const scope = type === "PROMISE" ? undefined : runningScope();
     if (scope === undefined) return;
     if (REAL_IO.test(type)) reportIo(scope, type);
     else if (THREAD_POOL.test(type)) scope.latest = captureSite(FRAMES);
-    else if (REAL_TIMER.test(type)) reportTimer(scope);
+    else if (REAL_TIMER.test(type)) onRealTimer(scope, type, resource);
   },
   // Saves time on the versions of Node.js that have this option.
   ...({ trackPromises: false } as object),
@@ -94,5 +100,8 @@ export function watchForMistakes(patches: Patches): () => void {
     return real(parts);
   });
   hook.enable();
-  return () => hook.disable();
+  return () => {
+    hook.disable();
+    clearRealTimers();
+  };
 }

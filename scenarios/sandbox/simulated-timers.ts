@@ -12,6 +12,9 @@ import type { AnyFunction, Patches } from "./patches.ts";
 /** The pending timers that code has converted to a number, as it may before it clears them. */
 const numbered = new WeakMap<Scope, SimulatedTimeout[]>();
 
+/** The real timers for which a simulated twin fires (saved-timers.ts). Clearing one also clears its twin. */
+export const twinned: WeakSet<object> = new WeakSet();
+
 /** An event loop that takes over some timers of other loops, because those timers must outlive them. */
 export interface Heir {
   readonly scope: Scope;
@@ -28,7 +31,7 @@ export function useHeir(given: Heir | undefined): void {
 }
 
 /** Has the methods of Node's `Timeout`. A function's process stays alive anyway, so `unref` has no effect. */
-class SimulatedTimeout {
+export class SimulatedTimeout {
   #scope: Scope;
   readonly #nanos: Nanos;
   readonly #fire: () => void;
@@ -36,6 +39,7 @@ class SimulatedTimeout {
   /** Removes the pending timer. */
   #remove: (() => void) | undefined;
   #changes = 0;
+  #isCleared = false;
 
   constructor(scope: Scope, nanos: Nanos, repeats: boolean, callback: AnyFunction, given: unknown[]) {
     if (typeof callback !== "function") throw new TypeError("the callback of a timer must be a function");
@@ -45,7 +49,7 @@ class SimulatedTimeout {
     const resource = new AsyncResource("SimulatedTimeout", { requireManualDestroy: true });
     this.#fire = () => {
       // The timer must not fire in a second loop.
-      if (this.#heir !== undefined) this.close();
+      if (this.#heir !== undefined) this.#cancel();
       const fired = this.#changes;
       this.#scope.noteWakeUp();
       resource.runInAsyncScope(callback, this, ...given);
@@ -56,7 +60,8 @@ class SimulatedTimeout {
   }
 
   refresh(): this {
-    this.close();
+    if (this.#isCleared) return this;
+    this.#cancel();
     const [{ timers: own, nowNanos }, heir] = [this.#scope, this.#heir];
     const timer = this.#scope === heir?.scope ? undefined : own.add(nowNanos + this.#nanos, this.#fire);
     const removeInherited = heir?.add(nowNanos, this.#nanos, timer !== undefined, () => {
@@ -70,11 +75,25 @@ class SimulatedTimeout {
     return this;
   }
 
-  close(): this {
+  #cancel(): void {
     this.#remove?.();
     this.#remove = undefined;
     this.#changes++;
+  }
+
+  close(): this {
+    this.#isCleared = true;
+    this.#cancel();
     return this;
+  }
+
+  /** A saved `clearTimeout` ignores a timer without this field, and otherwise sets it to null. */
+  get _onTimeout(): unknown {
+    return this.#isCleared ? null : this.#fire;
+  }
+
+  set _onTimeout(callback: unknown) {
+    if (callback === null) this.close();
   }
 
   ref(): this {
@@ -97,7 +116,7 @@ class SimulatedTimeout {
 }
 
 /** As in Node, a delay is an integer number of milliseconds, and 1 ms if it is out of range. */
-function nanosOf(millis: unknown): Nanos {
+export function nanosOf(millis: unknown): Nanos {
   const number = Number(millis);
   return (number >= 1 && number < 2 ** 31 ? Math.trunc(number) : 1) * MILLISECOND;
 }
@@ -153,8 +172,9 @@ export function simulateTimers(patches: Patches): void {
     for (const name of ["setTimeout", "setImmediate"] as const)
       Object.defineProperty(owner[name], promisify.custom, { value: timerPromises[name] });
     for (const name of ["clearTimeout", "clearInterval", "clearImmediate"])
-      patches.simulate(owner, name, (scope, [timer]) => {
+      patches.simulate(owner, name, (scope, [timer], real) => {
         if (timer instanceof SimulatedTimeout) timer.close();
+        else if (twinned.has(timer)) real(timer);
         else if (typeof timer !== "object") numbered.get(scope)?.[Number(timer) - 1]?.close();
       });
   }

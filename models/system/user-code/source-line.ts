@@ -27,7 +27,7 @@ function frameOf(line: string): { readonly file: string; readonly line: string }
 let ownFolders: readonly string[] | undefined;
 
 /** bokisim's code is in one folder of an installed package, and in several folders of a clone. */
-function isOfUser(file: string): boolean {
+function isOwn(file: string): boolean {
   if (ownFolders === undefined) {
     const own = String(captureSite().stack).split("\n").map(frameOf).find(Boolean)?.file ?? "";
     const [root, rest] = own.split("/models/system/user-code/");
@@ -36,9 +36,19 @@ function isOfUser(file: string): boolean {
     );
     ownFolders = rest === undefined ? [own.replace(/[^/]*$/, "")] : folders;
   }
-  const isOfLibrary = file.startsWith("node:") || file.includes("/node_modules/");
-  return !isOfLibrary && !ownFolders.some((folder) => file.startsWith(folder));
+  return ownFolders.some((folder) => file.startsWith(folder));
 }
+
+export const isOfLibrary = (file: string): boolean => file.includes("/node_modules/");
+const isOutside = (file: string): boolean => !file.startsWith("node:") && !isOwn(file);
+const isOfUser = (file: string): boolean => isOutside(file) && !isOfLibrary(file);
+
+/** Returns the files of the frames that belong to neither Node.js nor bokisim, innermost first. */
+export const outsideFilesOf = ({ stack }: Site): string[] =>
+  String(stack)
+    .split("\n")
+    .flatMap((line) => frameOf(line)?.file ?? [])
+    .filter(isOutside);
 
 /** Returns the frames of a stack trace from the innermost one in the user's code, or none if there is none. */
 export function framesOfUser({ stack }: Site): string[] {

@@ -1,3 +1,4 @@
+import { AsyncResource } from "node:async_hooks";
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { stat } from "node:fs/promises";
@@ -10,7 +11,6 @@ import { describe, expect, test, vi } from "vitest";
 import { failureOf } from "./failures.ts";
 
 const LINES = readFileSync(import.meta.filename, "utf8").split("\n");
-const savedSetTimeout = setTimeout;
 
 /** The body tolerates a failed call, so only an error that ends the test gets through. */
 const tolerant = async (cluster) => {
@@ -49,7 +49,7 @@ describe("a mistake in a function ends the test and points at its line", () => {
     ["real I/O", "execFile(", async () => void execFile(process.execPath, ["--version"])],
     ["real I/O", "fetch(", () => fetch("data:,")],
     ["thread pool", "subtle.digest", () => crypto.subtle.digest("SHA-1", new Uint8Array(1))],
-    ["real timer", "savedSetTimeout(", () => new Promise((resolve) => savedSetTimeout(resolve, 1))],
+    ["real timer", 'AsyncResource("Timeout")', async () => void new AsyncResource("Timeout")],
     ["unhandled rejection", '"lost"', async () => void Promise.reject(new Error("lost"))],
     [
       "unhandled rejection",

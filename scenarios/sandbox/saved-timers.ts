@@ -1,0 +1,63 @@
+/**
+ * A library may save `setTimeout` or `setImmediate` when it loads, and so start a real timer during a run. That timer cannot
+ * fire, because a run is one synchronous call. A simulated twin fires instead, and the real timer is cleared after the run.
+ */
+
+import timers from "node:timers";
+import type { Scope } from "../../models/async/scope.ts";
+import { immediateNanos } from "./immediates.ts";
+import type { AnyFunction } from "./patches.ts";
+import { nanosOf, SimulatedTimeout, twinned } from "./simulated-timers.ts";
+
+/** The undocumented fields of Node's `Timeout` and `Immediate`. */
+interface RealTimer {
+  readonly _onTimeout?: unknown;
+  readonly _timerArgs?: unknown[];
+  readonly _idleTimeout?: number;
+  readonly _repeat?: number | null;
+  readonly _onImmediate?: unknown;
+  readonly _argv?: unknown[];
+}
+
+/** The sandbox and fake timers replace these functions. */
+const { clearTimeout: clearRealTimeout, clearImmediate: clearRealImmediate } = timers;
+
+const cleanUps: (() => void)[] = [];
+
+/** Returns false if the timer lacks the expected fields. */
+export function simulateRealTimer(scope: Scope, real: RealTimer): boolean {
+  const callback = real._onTimeout ?? real._onImmediate;
+  if (typeof callback !== "function") return false;
+  const isImmediate = callback === real._onImmediate;
+  const twin = new SimulatedTimeout(
+    scope,
+    isImmediate ? immediateNanos(scope) : nanosOf(real._idleTimeout),
+    typeof real._repeat === "number",
+    (callback as AnyFunction).bind(real),
+    real._timerArgs ?? real._argv ?? [],
+  );
+  twinned.add(real);
+  let isCleared = false;
+  Object.defineProperties(real, {
+    // Node's `clearTimeout` and `clearImmediate` set this field.
+    _destroyed: {
+      get: () => isCleared,
+      set(value: boolean) {
+        isCleared = value;
+        if (value) twin.close();
+      },
+    },
+    refresh: {
+      value() {
+        twin.refresh();
+        return real;
+      },
+    },
+  });
+  cleanUps.push(() => (isImmediate ? clearRealImmediate : clearRealTimeout)(real as never));
+  return true;
+}
+
+export function clearRealTimers(): void {
+  for (const cleanUp of cleanUps.splice(0)) cleanUp();
+}
