@@ -12,6 +12,7 @@ import type { TestDeployment } from "./deployment.ts";
 import { serviceNames } from "./fakes/external.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
+import { mistakenIn } from "./fakes/node-callbacks.ts";
 import { KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/remedies.ts";
 import { withServices } from "./fakes/services.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
@@ -155,6 +156,7 @@ function attempt(
   // A fault has no target if, for example, it selects a running worker while none is running.
   if (faults.live.attempts.some(({ hadTarget }) => !hadTarget))
     doubts.add("A fault of cluster.inject(...) had no target when it began, so it had no effect.");
+  for (const entry of mistakenIn(services.callsWithCallbacks)) deployment.learnt.set(entry, []);
   const scopes = monitor.trace!.executions.flatMap((each) => (each.scope as Scope | undefined) ?? []);
   noteAbandoned(scopes);
   const isStuck = scopes.some((each) => each.isStuck);

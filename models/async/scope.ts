@@ -67,6 +67,10 @@ export class WatchedPromise<Value> extends Promise<Value> {
     return promise;
   }
 
+  static isIgnored(promise: Promise<unknown>): boolean {
+    return #promised in promise && promise.#promised?.isAwaited === false;
+  }
+
   // biome-ignore lint/suspicious/noThenProperty: this class is a promise.
   override then<A = Value, B = never>(
     onValue?: ((value: Value) => A | PromiseLike<A>) | null,

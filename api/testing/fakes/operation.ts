@@ -20,8 +20,10 @@ import {
 } from "../../../models/system/operations/trace.ts";
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
 import type { Nanos } from "../../../sim/units.ts";
+import { type Copies, FilledArguments } from "./filled-arguments.ts";
 import type { Passer } from "./identity/callbacks.ts";
 import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
+import { isErrorFirst } from "./node-callbacks.ts";
 import { type InContext, ONE_WAY_NANOS, type Services } from "./services.ts";
 import {
   isAsync,
@@ -36,6 +38,9 @@ import {
 
 /** An SDK has many frames between the user's code and its transport. */
 export const FRAMES = 30;
+
+/** The errors of a transaction of IndexedDB or Dexie, which commits as soon as it has no request. */
+const EARLY_COMMIT = /^(TransactionInactive|PrematureCommit)Error$/;
 
 export interface Callee extends ExternalTarget {
   /** The call that a trace shows for a query builder, whose `await` has neither arguments nor a source line. */
@@ -82,6 +87,8 @@ function leaveToFake(shared: unknown): void {
 export class Operation implements Passer {
   readonly activation: Activation;
   readonly callee: Callee;
+  /** Whether the method has returned nothing, or has called back with an error or its absence. */
+  hasNodeStyle = false;
   private readonly services: Services;
   private readonly caller: TracedCall = tracedCall()!;
   private readonly site: Site;
@@ -90,6 +97,8 @@ export class Operation implements Passer {
   private jobs: Job[] = [];
   private readonly callbackErrors = new Set<unknown>();
   private outcome: Outcome | undefined;
+  /** Set if the method has changed its arguments, and the caller must see that. */
+  private filled: FilledArguments | undefined;
   /** Whether the caller has stopped waiting, because it has ended or a request has timed out. */
   private isClosed = false;
   /** Whether the method has got a callback that it was predicted not to wait for. */
@@ -98,6 +107,7 @@ export class Operation implements Passer {
   private readonly callbacks: Method[] = [];
   /** Whether the method has got an unwrapped callback. The calling function then sends that callback's requests for it. */
   private relaysCalls = false;
+  private hasRunCallback = false;
   private reply = (): void => {};
   private wakeCaller = (): void => {};
 
@@ -117,8 +127,10 @@ export class Operation implements Passer {
     const { services, callee, activation } = this;
     if (!activation.scope.admits(callee.name)) return new Promise(() => {});
     const [inContext, inCaller] = [services.callbackContext.getStore(), AsyncLocalStorage.snapshot()];
-    const inputs = this.sent(given, (callback) => this.passed(callback, given));
-    const call = (): unknown => this.verified(services.runningCall.run(this, () => callee.call(inputs)));
+    const { copy: inputs, copies } = this.sent(given, (callback) => this.passed(callback, given));
+    const filled = new FilledArguments(given, copies);
+    const call = (): unknown =>
+      this.verified(services.runningCall.run(this, () => filled.call(() => callee.call(inputs))));
     // An original callback can get the async context of its caller only through the method.
     const around: InContext | undefined = inContext ?? (this.relaysCalls ? inCaller : undefined);
     const begin = (): void =>
@@ -130,6 +142,9 @@ export class Operation implements Passer {
         });
         if ("error" in outcome && !this.callbackErrors.has(outcome.error))
           services.noteError(outcome.error, callee.name);
+        if ("error" in outcome && this.hasRunCallback && EARLY_COMMIT.test((outcome.error as Error)?.name))
+          services.learnt.set(this.commitsEarly, []);
+        if (filled.collect() && services.usesV3()) this.filled = filled;
         this.outcome = outcome;
         activation.relays.delete(this.relay);
         if (this.callbacks.length > 0)
@@ -177,6 +192,7 @@ export class Operation implements Passer {
     } finally {
       this.close();
     }
+    this.filled?.apply();
     if ("error" in this.outcome) throw this.outcome.error;
     return this.outcome.value;
   }
@@ -246,15 +262,27 @@ export class Operation implements Passer {
   };
 
   /** Copies a value for the fake. A part that cannot be copied, such as a signal, is shared. */
-  private sent<Value>(value: Value, pass?: (callback: Method) => Method): Value {
-    const replace = (part: object): unknown =>
-      this.callee.originalOf(part) ??
-      (isOpenStream(part) ? part : isFunction(part) && !isClass(part) ? pass?.(part) : undefined);
-    return detachedCopy(value, leaveToFake, replace);
+  private sent<Value>(value: Value, pass?: (callback: Method) => Method): { copy: Value; copies: Copies } {
+    let copies: Copies = new Map();
+    const copy = detachedCopy(value, leaveToFake, (part, made) => {
+      copies = made;
+      return (
+        this.callee.originalOf(part) ??
+        (isOpenStream(part) ? part : isFunction(part) && !isClass(part) ? pass?.(part) : undefined)
+      );
+    });
+    return { copy, copies };
   }
 
   private passed(callback: Method, given: unknown[]): Method {
     const { callbacks, learnt } = this.services;
+    if (learnt.has(this.commitsEarly)) {
+      this.services.warn(
+        `The callback of ${this.callee.name}(...)`,
+        "its transaction cannot wait for a request",
+      );
+      return callbacks.forStoring(callback, this);
+    }
     const method = this.callee.current() as Method;
     this.onlyStores ||= callbacks.prefersOriginals && !learnt.has(this.waits) && !mayWait(method);
     const handling = handlingOf(method, given, callback);
@@ -290,8 +318,14 @@ export class Operation implements Passer {
     return `${this.callee.name}() waits`;
   }
 
+  /** The entry of `learnt` with which the method's callbacks run in the fake. */
+  private get commitsEarly(): string {
+    return `${this.callee.name}() commits when idle`;
+  }
+
   /** Repeats the run with wrappers if a method that was predicted not to wait has returned a pending promise. */
   private verified(result: unknown): unknown {
+    this.hasNodeStyle ||= result === undefined || result === null;
     if (!this.onlyStores || tagOf(result) !== "Promise") return result;
     const pending = Symbol();
     Promise.race([result, pending]).then(
@@ -312,6 +346,7 @@ export class Operation implements Passer {
   invoke(callback: Method, self: unknown, given: unknown[]): unknown {
     const { services, callee, isOpen } = this;
     const name = `${callee.name}(${sourceOf(callback)})`;
+    this.hasNodeStyle ||= isErrorFirst(callback, given);
     // The fake needs the result of a synchronous callback, such as a predicate, immediately.
     if (!isOpen || !(isAsync(callback) || services.learnt.has(name)) || !services.usesV3()) {
       const result = Reflect.apply(callback, self, given);
@@ -322,13 +357,14 @@ export class Operation implements Passer {
       return isOpen ? services.callbackResult((resolve, reject) => result.then(resolve, reject)) : result;
     }
     services.callbacks.noteNeeded(callback);
+    this.hasRunCallback = true;
     const inputs = given.map((each) => callee.received(each, true));
     const inFake = AsyncLocalStorage.snapshot();
     return this.asCaller(
       async () =>
         this.sent(
           await services.callbackContext.run(inFake, async () => await Reflect.apply(callback, self, inputs)),
-        ),
+        ).copy,
       () => this.invoke(callback, self, given),
     );
   }

@@ -11,13 +11,15 @@ import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
 import { CopiedEmitters } from "./copied-emitters.ts";
+import { restoreArguments } from "./filled-arguments.ts";
 import { Callbacks } from "./identity/callbacks.ts";
 import type { Handling } from "./identity/method-source.ts";
 import { ReturnedCallbacks } from "./identity/returned.ts";
 import { StoredWrappers } from "./identity/stored-wrappers.ts";
 import { InheritedTimers } from "./inherited-timers.ts";
+import type { CallWithCallback } from "./node-callbacks.ts";
 import { Remedies } from "./remedies.ts";
-import { type Method, partsIn } from "./shapes.ts";
+import { isConsumed, isUntouched, type Method, partsIn } from "./shapes.ts";
 import { StrayCalls } from "./stray-calls.ts";
 import { WakeUps } from "./wake-ups.ts";
 import { Watcher } from "./watcher.ts";
@@ -72,6 +74,7 @@ export function withServices<Value>(services: Services, code: () => Value): Valu
     services.wakeUps.noteHandover(each, () => services.remedies.mayApply && services.usesV3()),
   );
   values = new WeakMap();
+  restoreArguments();
   ({ callbacks, returned } = services);
   for (const [reference, name] of obtainedEarly) {
     if (reference.deref() === undefined) obtainedEarly.delete(reference);
@@ -113,6 +116,8 @@ export class Services {
   readonly callbacks: Callbacks = new Callbacks(() => this.runningCall.getStore());
   readonly stored: StoredWrappers = new StoredWrappers(this.callbacks, this);
   readonly returned: ReturnedCallbacks;
+  /** The operations whose last argument may be a Node-style callback. */
+  readonly callsWithCallbacks: CallWithCallback[] = [];
   /** Names the asynchronous calls that are not operations. */
   readonly warnings: Set<string> = new Set();
   /** The same for calls that released tests with `strict` and `faults: "all"` can make. These are never errors. */
@@ -128,6 +133,8 @@ export class Services {
   private readonly turnTimes = new Set<Nanos>();
   private requestsInFlight = 0;
   private readonly rejections: ((error: Error) => void)[] = [];
+  /** The streams that functions have got without a stand-in, each with its name. */
+  private readonly streams = new Map<object, string>();
   private hasGivenOriginal = false;
   isOver = false;
   isInLongFault: () => boolean = () => false;
@@ -190,6 +197,11 @@ export class Services {
     list.add(`${subject} gets no faults, because ${reason}.`);
   }
 
+  /** Warns at the end of the run if code may have used the stream. An HTTP response has streams that most callers ignore. */
+  noteStream(name: string, stream: object): void {
+    if (!isConsumed(stream)) this.streams.set(stream, name);
+  }
+
   /** Ends the run if the error of a fake's method shows a bug. A function may catch a `TypeError` that is thrown on purpose. */
   noteError(error: unknown, method: string): void {
     const isDeliberate = isError(error) && error.name === "TypeError" && !MISTAKE.test(error.message);
@@ -217,6 +229,8 @@ export class Services {
   /** Fails the open callbacks, because a database that all runs share would keep their transactions open forever. */
   end(): void {
     this.isOver = true;
+    for (const [stream, name] of this.streams)
+      if (!isUntouched(stream)) this.warn(`Reading ${name}`, "it is a stream");
     if (this.rejections.length > 0) this.scope.unwind(this.rejections);
     this.watcher.restore();
     this.stored.end();

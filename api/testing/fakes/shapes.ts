@@ -1,6 +1,7 @@
 /** Distinguishes the parts of a client from the data that it returns. */
 
 import { EventEmitter } from "node:events";
+import type { Duplex } from "node:stream";
 import { inspect } from "node:util";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 
@@ -46,6 +47,14 @@ export const isOpenStream = (value: object): boolean =>
   !isProxy(value) &&
   Object.hasOwn(value, "_readableState") &&
   !(value as { readonly _readableState?: { readonly ended?: boolean } })._readableState?.ended;
+
+/** Whether a stream of Node.js has nothing left to read or to write. */
+export const isConsumed = ({ readableEnded, writable }: Partial<Duplex>): boolean =>
+  readableEnded === true && !writable;
+
+/** Whether a stream of Node.js can only be read, and nothing has tried that. */
+export const isUntouched = ({ readableDidRead, readableFlowing, writable }: Partial<Duplex>): boolean =>
+  readableDidRead === false && readableFlowing === null && writable === undefined;
 
 /** The names of listener properties that a row of data is unlikely to have. A field such as `online` is data, and `onSuccess` may be. */
 const SOCKET_SLOT = /^on([mM]essage|[oO]pen|[cC]lose|[dD]ata|[eE]vent|change|success|complete|load|end)$/;

@@ -10,6 +10,7 @@ import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { holdsListeners } from "./copied-emitters.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { withRelays } from "./listeners.ts";
+import { mayCallBack } from "./node-callbacks.ts";
 import { FRAMES, Operation } from "./operation.ts";
 import {
   hasPendingPromise,
@@ -150,7 +151,7 @@ function exposed(part: Part, isElement = false): unknown {
     return standIn(part);
   if (!isElement && offers(value, isFunction)) return standIn(part);
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
-  if (services !== undefined && isStream(value)) services.warn(`Reading ${part.name}`, "it is a stream");
+  if (services !== undefined && isStream(value)) services.noteStream(part.name, value);
   const handles = partsIn(value).filter(
     (each) => services === undefined || isFunction(each) || isHandle(part, each, services),
   );
@@ -184,7 +185,7 @@ function received(part: Part, value: unknown, services: Services): unknown {
   const afterCopying: (() => void)[] = [];
   function replace(each: object, copies: ReadonlyMap<unknown, unknown>): unknown {
     if (!parts.has(each) && isAwaitedStream(each, services)) return standIn(partFor(each, true));
-    if (isStream(each)) services.warn(`Reading ${part.name}`, "it is a stream");
+    if (isStream(each)) services.noteStream(part.name, each);
     if (isStream(each) || parts.has(each)) return each;
     if (hasPendingPromise(each, services) || needsRelays(part, each, services))
       return standIn(partFor(each, true));
@@ -284,16 +285,21 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   const { learnt, hasOperations } = services;
   const entry = part.sharesName ? `${name} ${sourceOf(current() as Method)}` : name;
   const [chained, lazy] = [`${entry}() is chained`, `${entry}() is lazy`];
-  if (isAsync(current()) || (learnt.has(entry) && !learnt.has(chained))) {
+  const callsBack = mayCallBack(current() as Method, given) ? `${entry}() calls back` : undefined;
+  const staysDirect = learnt.has(chained) || (callsBack !== undefined && learnt.has(callsBack));
+  if (isAsync(current()) || (learnt.has(entry) && !staysDirect)) {
     hasOperations.set(service, true);
     for (const each of [part, ...given.flatMap((each) => parts.get(each as object) ?? [])]) noteClients(each);
-    const promise = new Operation(services, activation, {
+    const operation = new Operation(services, activation, {
       ...part,
       call,
       received: (value, isArgument) =>
         received(isArgument ? argumentOf(part) : resultOf(part), value, services),
       originalOf: (value) => originalOf(value, part),
-    }).start(given);
+    });
+    const promise = operation.start(given);
+    if (callsBack !== undefined)
+      services.callsWithCallbacks.push({ entry: callsBack, scope: activation.scope, promise, operation });
     // The fake's promise has further methods, which this one lacks. Using one repeats the run with the fake's promise.
     for (const key of learnt.get(entry) ?? [])
       Object.defineProperty(promise, key, { get: () => void learnt.set(chained, []) });
@@ -302,7 +308,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   }
   if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
   const { result, startsWork } = services.watcher.call(direct);
-  if (isThenable(result) && !learnt.has(chained) && (startsWork || chainMethodsOf(result).length === 0)) {
+  if (isThenable(result) && !staysDirect && (startsWork || chainMethodsOf(result).length === 0)) {
     learnt.set(entry, chainMethodsOf(result));
     if (!startsWork && !(result instanceof Promise)) learnt.set(lazy, []);
     return result;
@@ -320,7 +326,8 @@ function callOutsideFunctions(part: Part, call: () => unknown): unknown {
   // A module may keep a handle such as `db.collection("users")`, so each run repeats the call.
   const handle = { ...resultOf(part), current: oncePerRun(call, result) };
   if (!isThenable(result)) return exposed(handle);
-  if (services !== undefined && runningScope() === services.scope)
+  const isInFake = services !== undefined && runningScope() === services.scope;
+  if (isInFake)
     services.warn(`${part.name}(...)`, "a fake or a callback that a fake had stored made the call");
   else if (services?.strays.isStray && runningScope() !== undefined)
     services.warn(
@@ -329,7 +336,8 @@ function callOutsideFunctions(part: Part, call: () => unknown): unknown {
       services.cautions,
     );
   const isChainable = chainMethodsOf(result).length > 0;
-  if (tagOf(result) !== "Promise") return isChainable ? standIn(handle) : result;
+  // A stand-in would read `then` later than `await` does, and Dexie's getter would lose the current transaction.
+  if (tagOf(result) !== "Promise") return isChainable && !isInFake ? standIn(handle) : result;
   if (isChainable) return result;
   // The fake's event loop may settle the promise, but the body must continue on its own loop.
   const scope = runningScope();

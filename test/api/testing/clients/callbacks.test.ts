@@ -230,6 +230,33 @@ test("the fake gets its own object for a handle", async () => {
   expect(await resultOf(async () => queue.ack({ message: (await queue.receive())[0] }))).toBe(true);
 });
 
+test("a transaction that commits when idle, as Dexie's does, runs in the fake with a warning", async () => {
+  const store = external("store", () => {
+    let isActive = false;
+    const inactive = new DOMException("committed too early", "TransactionInactiveError");
+    const put = async () => (isActive ? "stored" : Promise.reject(inactive));
+    return {
+      async transaction(body) {
+        isActive = true;
+        setImmediate(() => (isActive = false));
+        return await body({ put });
+      },
+    };
+  });
+  const f = () => store.transaction(async (tx) => tx.put());
+  expect(await resultOf(f)).toBe("stored");
+  await checkEveryFault({ f }, tolerant, { faults: ["timeout"], strict: true });
+  expect(warnings()).toEqual([expect.stringMatching(/store\.transaction.*cannot wait for a request/)]);
+});
+
+test("a fake that calls another gets that fake's own thenable", async () => {
+  // biome-ignore lint/suspicious/noThenProperty: the test needs a thenable.
+  const query = { then: (resolve) => resolve(1), timeout: () => query };
+  const inner = external("inner", () => ({ query: () => query }));
+  const outer = external("outer", () => ({ check: async () => inner.query() === query }));
+  expect(await resultOf(() => outer.check())).toBe(true);
+});
+
 describe("a call without faults gets a warning", () => {
   const bus = external("bus", () => ({
     handlers: [],
@@ -252,7 +279,7 @@ describe("a call without faults gets a warning", () => {
     ["callback of bus.subscribe(...)", () => bus.subscribe(async () => {})],
     ["db.count(...)", () => bus.on(() => db.count(Boolean))],
     ["bus.connect().send(...)", () => connection.send()],
-    ["Reading bus.download()", () => bus.download()],
+    ["Reading bus.download()", () => bus.download().then(({ body }) => body.toArray())],
     ["work that bus.get(...) starts", () => bus.get().json()],
   ])("that names it: %s", async (name, code) => {
     const f = () => Promise.resolve(code()).then(() => bus.publish());
@@ -263,6 +290,19 @@ describe("a call without faults gets a warning", () => {
     await checkEveryFault({ f }, body, { faults: [], strict: true });
     expect(warnings()).toEqual([expect.stringContaining(name)]);
     await expect(checkEveryFault({ f }, body, { faults: "all", strict: true })).rejects.toThrow(name);
+  });
+
+  test("but a stream that the function ignores or that the fake has consumed does not", async () => {
+    const server = external("server", () => ({
+      async inject() {
+        const request = Readable.from(["{}"]);
+        await request.toArray();
+        return { status: 200, raw: { request, ignored: Readable.from(["{}"]) } };
+      },
+    }));
+    const f = async () => (await server.inject()).status;
+    await checkEveryFault({ f }, tolerant, { faults: "all", strict: true });
+    expect(warnings()).toEqual([]);
   });
 });
 

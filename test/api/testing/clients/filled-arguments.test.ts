@@ -1,0 +1,116 @@
+/** A client library may change its arguments, as TypeORM's `save` and a file handle's `read` do. */
+
+import { compileFunction } from "node:vm";
+import { Mutex } from "async-mutex";
+import { checkEveryFault, external, runOnce } from "bokisim/testing";
+import fc from "fast-check";
+import { expect, test, vi } from "vitest";
+
+/** Returns a copy of a function whose frames are in a library. */
+const inLibrary = (code) =>
+  compileFunction(`return ${code}`, [], { filename: "/app/node_modules/client/index.js" })();
+
+const resultOf = (f) => runOnce({ f }, (cluster) => cluster.call("f"));
+
+class Order {
+  total = 1;
+  note = "new";
+  lines = [{ count: 1 }, { count: 2 }];
+  bytes = Buffer.from("abcdef").subarray(1, 5);
+}
+
+function createClient() {
+  const EDITS = {
+    id: (order) => (order.id = 7),
+    change: (order) => order.total++,
+    remove: (order) => delete order.note,
+    nested: (order) => order.lines[0] && (order.lines[0].id = 8),
+    push: (order) => order.lines.push({ count: 3, at: new Date(5) }),
+    shorten: (order) => order.lines.pop(),
+    reverse: (order) => order.lines.reverse(),
+    replace: (order) => (order.lines = order.lines.slice(1)),
+    cycle: (order) => (order.meta = { order }),
+    bytes: (order) => order.bytes.write("xy", 1),
+  };
+  const wait = () => new Promise((resolve) => setTimeout(resolve, 5));
+  function edit(order, edits, fails) {
+    for (const each of edits) EDITS[each](order);
+    if (fails) throw new Error("rejected");
+  }
+  return {
+    async: async (...given) => edit(...given),
+    late: (...given) => wait().then(() => edit(...given)),
+  };
+}
+
+const programs = fc.record({
+  method: fc.constantFrom("async", "late"),
+  edits: fc.array(
+    fc.constantFrom(..."id change remove nested push shorten reverse replace cycle bytes".split(" ")),
+    { maxLength: 5 },
+  ),
+  fails: fc.boolean(),
+  isPlain: fc.boolean(),
+});
+
+/** Describes the order after the call, with the identity of its parts. */
+async function orderAfter(client, { method, edits, fails, isPlain }) {
+  const order = isPlain ? { ...new Order() } : new Order();
+  const lines = [...order.lines];
+  const call = client[method](order, edits, fails).catch(() => {});
+  order.owner = "set during the call";
+  await call;
+  const { meta, bytes, ...fields } = order;
+  const positions = lines.map((line) => order.lines.indexOf(line));
+  return { ...fields, bytes: String(bytes), positions, isCycle: meta?.order === order };
+}
+
+test("a function sees a library's changes as it does without a simulation", () =>
+  fc.assert(
+    fc.asyncProperty(programs, async (program) => {
+      const client = external("client", inLibrary(createClient));
+      const seen = await resultOf(async () => JSON.stringify(await orderAfter(client, program)));
+      expect(JSON.parse(seen)).toEqual(JSON.parse(JSON.stringify(await orderAfter(createClient(), program))));
+    }),
+    { numRuns: 80 },
+  ));
+
+const setId = async (order) => void (order.id = 7);
+
+test.each([
+  ["a hand-written method", () => setId],
+  ["a mock", () => vi.fn(setId)],
+  ["a method that uses a library", () => (order) => new Mutex().runExclusive(() => setId(order))],
+])("%s cannot change its argument", async (_, create) => {
+  const db = external("db", () => ({ save: create() }));
+  async function f() {
+    const order = {};
+    await db.save(order);
+    return order;
+  }
+  expect(await resultOf(f)).toEqual({});
+});
+
+test("a field that leads into the client stays there", async () => {
+  const save = inLibrary(async (order) => void Object.assign(order, { id: 7, client: { send() {} } }));
+  const db = external("db", () => ({ save }));
+  async function f() {
+    const order = {};
+    await db.save(order);
+    return Object.keys(order);
+  }
+  expect(await resultOf(f)).toEqual(["id"]);
+});
+
+test("a change arrives only with the reply, and does not reach the next run", async () => {
+  const db = external("db", () => ({ save: inLibrary(setId) }));
+  const order = { item: "tea" };
+  const seen = new Set();
+  const f = () =>
+    db.save(order).then(
+      () => void seen.add(`saved ${order.id}`),
+      () => void seen.add(`lost ${order.id}`),
+    );
+  await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: ["timeout"], strict: true });
+  expect([...seen]).toEqual(["saved 7", "lost undefined"]);
+});
