@@ -37,6 +37,7 @@ export class CopiedEmitters {
   /** The calls and assignments that have stored a listener only in a copy. */
   readonly lostSubscriptions: Set<string> = new Set();
   private readonly watcher: Watcher;
+  private readonly onListener: (listener: Method) => void;
   private readonly names = new WeakMap<object, string>();
   private readonly links = new WeakMap<object, { readonly original: object; readonly standIn: object }>();
   /** For each original, the events and listeners that it has got from its copies. */
@@ -47,8 +48,10 @@ export class CopiedEmitters {
   /** Set during a forwarded subscription, because an emitter's `once` calls its `on`, which must not be forwarded too. */
   private isForwarding = false;
 
-  constructor(watcher: Watcher) {
+  /** `onListener` gets each listener that a slot passes to an original. */
+  constructor(watcher: Watcher, onListener: CopiedEmitters["onListener"]) {
     this.watcher = watcher;
+    this.onListener = onListener;
   }
 
   link(copy: object, original: object, standIn: object): void {
@@ -71,8 +74,10 @@ export class CopiedEmitters {
   /** Passes listener properties such as `onmessage` to the original, unless that might change a row of the fake's data. */
   linkSlots(copy: object, original: object, name: string): void {
     const forward = (key: string): void => {
-      if (isSlotOfSocket(original, key)) Reflect.set(original, key, Reflect.get(copy, key));
-      else this.lostSubscriptions.add(`Setting ${name}.${key}`);
+      if (!isSlotOfSocket(original, key)) return void this.lostSubscriptions.add(`Setting ${name}.${key}`);
+      const listener: unknown = Reflect.get(copy, key);
+      Reflect.set(original, key, listener);
+      if (isFunction(listener)) this.onListener(listener);
     };
     this.holders.push({ copy, forward, slots: slotsOf(copy) });
   }

@@ -54,16 +54,19 @@ export function withRelays(
   services: Services,
   receive: Receive,
 ): unknown {
-  function subscriber(): Subscriber | undefined {
+  function subscriber(...listeners: Method[]): Subscriber | undefined {
+    for (const listener of listeners) services.strays.noteCallback(listener);
     if (!usesRelays(service, services)) return undefined;
     if (!subscribers.has(activation)) subscribers.set(activation, new Subscriber(activation, services));
     return subscribers.get(activation);
   }
   function relayed(value: unknown, depth: number): unknown {
     if (!isObject(value) || isProxy(value)) return value;
-    if (isFunction(value)) return (!isClass(value) && subscriber()?.relayOf(value, receive)) || value;
+    if (isFunction(value)) return (!isClass(value) && subscriber(value)?.relayOf(value, receive)) || value;
     if (!Array.isArray(value) && Object.getPrototypeOf(value) !== Object.prototype)
-      return (isObserver(value) && subscriber()?.observerOf(value, receive)) || value;
+      return (
+        (isObserver(value) && subscriber(...observerMethodsOf(value))?.observerOf(value, receive)) || value
+      );
     if (depth === 0) return value;
     const changed = Object.entries(Object.getOwnPropertyDescriptors(value)).flatMap(([key, member]) => {
       const relay = relayed(member.value, depth - 1);
@@ -79,6 +82,9 @@ export function withRelays(
 const isObserver = (value: object): boolean =>
   !(Symbol.iterator in value || Symbol.asyncIterator in value) &&
   ["next", "handleEvent"].some((key) => key in value && methodsOf(value).some((each) => each.key === key));
+
+const observerMethodsOf = (observer: object): Method[] =>
+  methodsOf(observer).flatMap(({ key, value }) => (value && OBSERVER_METHODS.includes(key) ? [value] : []));
 
 /** Makes a call, and notices whether it settles a promise or starts asynchronous work, which a predicate does not. */
 function noticingWakeUps(call: () => unknown, notice: () => void): unknown {

@@ -107,8 +107,10 @@ export class Services {
     (method) => this.callbacks.has(method),
     () => this.emitters.forwardSlots(),
   );
-  readonly emitters: CopiedEmitters = new CopiedEmitters(this.watcher);
-  readonly strays: StrayCalls = new StrayCalls();
+  readonly emitters: CopiedEmitters = new CopiedEmitters(this.watcher, (listener) =>
+    this.strays.noteCallback(listener),
+  );
+  readonly strays: StrayCalls;
   /** In a fake's code, the operation that has called it. */
   readonly runningCall: AsyncLocalStorage<object> = new AsyncLocalStorage();
   /** In a callback, the fake's context, in which a fake may keep the current transaction. */
@@ -147,6 +149,7 @@ export class Services {
   ) {
     this.learnt = learnt;
     this.returned = new ReturnedCallbacks(this.callbacks, this.stored.locator, learnt);
+    this.strays = new StrayCalls(learnt, () => trace.executions.some(({ scope }) => scope !== undefined));
     this.remedies = new Remedies(learnt);
     this.wakeUps = new WakeUps(simulation, trace);
     this.isBeforeV3 = isBeforeV3;

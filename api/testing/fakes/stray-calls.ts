@@ -1,20 +1,37 @@
 /**
  * The body's calls of a fake need no faults and no warning. But a function's code also runs on the body's loop, if the body
- * triggers its listener or settles a promise that it awaits. The async context tells these calls apart.
+ * calls or triggers its listener, or settles a promise that it awaits. The async context and the stack tell these calls apart.
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import { captureSite } from "../../../models/system/user-code/source-line.ts";
+import { sourceOf } from "./identity/method-source.ts";
+import { type FrameTest, framesOf, runningFrames } from "./running-code.ts";
+import { implementationOf, type Method } from "./shapes.ts";
 
-/** The stack frame of an emitter. It reveals a listener when the body emits on the fake's own object. */
-const EMITTING = /^ +at \S+\.(emit|dispatchEvent) /m;
-const FRAMES = 20;
+/** Whether an emitter or an `EventTarget` is calling its listeners. Every run starts in the listener of a message port. */
+const isEmitting: FrameTest = (frame) =>
+  /^(emit|dispatchEvent)$|kHybridDispatch/.test(frame.getFunctionName() ?? "") &&
+  frame.getTypeName() !== "MessagePort";
+
+/** For each test, the frames of its callbacks. The inspector is too slow to be asked again in each run. */
+const knownFrames = new WeakMap<object, Map<string, FrameTest>>();
 
 export class StrayCalls {
   private readonly isBody = new AsyncLocalStorage<boolean>();
   /** The services to which a function may have subscribed. */
   private readonly observed = new Set<string>();
+  /** The callbacks that functions have given to fakes, by their name and source text. */
+  private readonly callbacks = new Map<string, Method>();
+  private readonly frames: Map<string, FrameTest>;
+  private readonly hasFunctionRun: () => boolean;
   private hasBegun = false;
+
+  /** All runs of a test give the same object as `test`. */
+  constructor(test: object, hasFunctionRun: () => boolean) {
+    this.frames = knownFrames.get(test) ?? new Map();
+    knownFrames.set(test, this.frames);
+    this.hasFunctionRun = hasFunctionRun;
+  }
 
   inBody<Value>(code: () => Value): Value {
     this.hasBegun = true;
@@ -23,6 +40,11 @@ export class StrayCalls {
 
   noteListener(service: string): void {
     this.observed.add(service);
+  }
+
+  noteCallback(callback: Method): void {
+    const code = implementationOf(callback);
+    this.callbacks.set(`${Reflect.getOwnPropertyDescriptor(code, "name")?.value} ${sourceOf(code)}`, code);
   }
 
   /** Makes a call on the body's loop. Code that the fake then runs may be a listener, unless the body passes its own. */
@@ -35,10 +57,14 @@ export class StrayCalls {
   /** Whether the running code may belong to a function, although it is on the body's loop. */
   get isStray(): boolean {
     if (!this.hasBegun) return false;
-    return (
-      this.isBody.getStore() !== true ||
-      (this.observed.size > 0 && EMITTING.test(String(captureSite(FRAMES).stack)))
-    );
+    if (this.isBody.getStore() !== true) return true;
+    if (!this.hasFunctionRun()) return false;
+    const running = runningFrames();
+    if (running.some(isEmitting)) return true;
+    return [...this.callbacks].some(([key, callback]) => {
+      if (!this.frames.has(key)) this.frames.set(key, framesOf(callback));
+      return running.some(this.frames.get(key)!);
+    });
   }
 
   end(): void {

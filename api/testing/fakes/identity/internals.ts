@@ -1,6 +1,7 @@
 /** Reads the references that JavaScript hides: a closure's variables, private fields and the target of a proxy or a bound function. */
 
-import type { Runtime } from "node:inspector";
+import type { Debugger, Runtime } from "node:inspector";
+import type { Method } from "../shapes.ts";
 import { box, connect, inBox, post, withIdOf } from "./inspector.ts";
 
 export interface Internals {
@@ -40,4 +41,26 @@ export function internalsOf(value: object): Internals {
       name === "[[BoundArgs]]" ? Object.freeze(read.others[i]) : read.others[i];
     return { ...read, others: others.map(({ name }, i) => [name, slotOf(name, i)]) };
   });
+}
+
+/** The start of a function in its script. The first line and the first column are 1, as in a stack trace. */
+interface Start {
+  /** The function itself, or the target of a bound function. */
+  readonly code: Method;
+  readonly line: number;
+  readonly column: number;
+}
+
+export function startOf(code: Method): Start | undefined {
+  if (!connect()) return undefined;
+  const location: Debugger.Location | undefined = withIdOf(code, (objectId) =>
+    post<Runtime.GetPropertiesReturnType | undefined>("Runtime.getProperties", {
+      objectId,
+      ownProperties: true,
+    })?.internalProperties?.find(({ name }) => name === "[[FunctionLocation]]"),
+  )?.value?.value;
+  if (location !== undefined)
+    return { code, line: location.lineNumber + 1, column: location.columnNumber! + 1 };
+  const target = internalsOf(code).others.find(([name]) => name === "[[TargetFunction]]");
+  return target && startOf(target[1] as Method);
 }
