@@ -1,5 +1,6 @@
 /** The proxy for a fake and for each of its parts. It decides which calls are operations. */
 
+import { promisify } from "node:util";
 import { runningActivation } from "../../../models/async/activation.ts";
 import { runningScope } from "../../../models/async/scope.ts";
 import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
@@ -65,9 +66,11 @@ export function standIn(
   fields?: Snapshot["fields"],
 ): object {
   const current = part.current as () => object;
+  // Sinon reads a stub back after defining it, and deletes the method if it finds another function.
+  const uncheckedStubs = new Set<PropertyKey>();
   // A bound function works with `new`, and has no fixed `prototype` that the proxy would have to show.
   const proxy: object = new Proxy(isCallable ? Object.bind(undefined) : {}, {
-    apply: (_, __, given) => callMethod(part, given),
+    apply: (_, __, given) => callStandIn(part, given),
     construct(_, given, subclass) {
       const create = (): unknown =>
         Reflect.construct(current() as Method, given, subclass === proxy ? (current() as Method) : subclass);
@@ -75,18 +78,25 @@ export function standIn(
     },
     get(_, key) {
       part.noteUse?.();
+      if (uncheckedStubs.delete(key)) return Reflect.get(current(), key);
       return fields?.has(key) ? fields.get(key) : memberOf(part, key);
     },
     set(_, key, value) {
       part.noteUse?.();
       if (fields?.has(key)) return Boolean(fields.set(key, value));
-      if (currentServices() !== undefined) return Reflect.set(current(), key, withListeners(part, value));
+      if (currentServices() !== undefined)
+        return Reflect.set(current(), key, newMember(part, key, withListeners(part, value)));
       throw new TypeError(`each run gets a new fake, so set ${part.name}.${String(key)} in the test's body`);
     },
     has: (_, key) => key in current(),
     deleteProperty: (_, key) => Reflect.deleteProperty(current(), key),
-    defineProperty: (_, key, member) => Reflect.defineProperty(current(), key, member),
-    ownKeys: () => Reflect.ownKeys(current()),
+    defineProperty(_, key, member) {
+      if (isFunction(member.value) && Object.hasOwn(member.value, "isSinonProxy")) uncheckedStubs.add(key);
+      const value = "value" in member && { value: newMember(part, key, member.value) };
+      return Reflect.defineProperty(current(), key, { ...member, ...value });
+    },
+    // A proxy must report `prototype` as configurable, and `promisify` fails when it copies such a property.
+    ownKeys: () => Reflect.ownKeys(current()).filter((key) => !isCallable || key !== "prototype"),
     getPrototypeOf: () => Reflect.getPrototypeOf(current()),
     getOwnPropertyDescriptor(_, key) {
       const member = Reflect.getOwnPropertyDescriptor(current(), key);
@@ -104,9 +114,21 @@ export function standIn(
   return proxy;
 }
 
+/** Returns the value to store in a member of a fake. The saved stand-in of a method restores that method. */
+function newMember(part: Part, key: string | symbol, value: unknown): unknown {
+  const [replaced, saved] = [currentServices()?.replaced, parts.get(value as object)];
+  if (replaced === undefined || !isFunction(value)) return value;
+  const owner = part.current() as object;
+  if (saved?.name === `${part.name}.${String(key)}` && saved.owner() === owner)
+    return replaced.savedBy(saved.current);
+  replaced.noteReplacement(owner, key, value);
+  return value;
+}
+
 /** `bind` and `call` must act on the stand-in, and the members of a mock belong to its library. */
 function isForeign(owner: unknown, key: string | symbol): boolean {
-  if (typeof key === "symbol") return key !== Symbol.asyncIterator && !isDisposer(key);
+  if (typeof key === "symbol")
+    return key !== Symbol.asyncIterator && key !== promisify.custom && !isDisposer(key);
   if (key in Object.prototype || !isFunction(owner)) return key in Object.prototype;
   if ("isSinonProxy" in owner) return true;
   if (/mock/i.test(key) && key in owner) return true;
@@ -149,6 +171,7 @@ function exposed(part: Part, isElement = false): unknown {
   if (services && hasPendingPromise(value, services, 3)) return standIn({ ...part, current: () => value });
   if (services && (isAwaitedStream(value, services) || needsRelays(part, value, services)))
     return standIn(part);
+  if (isFunction(value)) currentServices()?.replaced.noteSeen(part.current, value);
   if (!isElement && offers(value, isFunction)) return standIn(part);
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
   if (services !== undefined && isStream(value)) services.noteStream(part.name, value);
@@ -237,6 +260,16 @@ function withListeners(part: Part, given: unknown): unknown {
 /** Suspends its caller forever: each member and each call returns this object again, so `await` never continues. */
 const NEVER: object = new Proxy(() => {}, { get: () => NEVER, apply: () => NEVER });
 
+function callStandIn(part: Part, given: unknown[]): unknown {
+  const replaced = currentServices()?.replaced;
+  if (!replaced?.isInWrapper(part.current)) return callMethod(part, given);
+  const saved = replaced.savedBy(part.current);
+  // The wrapper's own call is the operation, unless the wrapper runs in a function.
+  return runningActivation() === undefined
+    ? replaced.call(saved, part.owner(), given)
+    : callMethod({ ...part, current: () => saved }, given);
+}
+
 function callMethod(part: Part, passed: unknown[]): unknown {
   const { name, service, current, owner } = part;
   const [activation, services] = [runningActivation(), currentServices()];
@@ -244,7 +277,9 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   function call(inputs: unknown[]): unknown {
     part.flush?.();
     const method = current() as Method;
-    const result = Reflect.apply(method, owner(), inputs);
+    const result = services
+      ? services.replaced.call(method, owner(), inputs)
+      : Reflect.apply(method, owner(), inputs);
     // A mock's matchers must see the function's own callbacks, and not their wrappers.
     const recorded = recordedBy(method) ?? [];
     for (const [i, each] of passed.entries())
