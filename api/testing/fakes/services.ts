@@ -17,9 +17,9 @@ import type { Handling } from "./identity/method-source.ts";
 import { ReturnedCallbacks } from "./identity/returned.ts";
 import { StoredWrappers } from "./identity/stored-wrappers.ts";
 import { InheritedTimers } from "./inherited-timers.ts";
+import { Members } from "./members.ts";
 import type { CallWithCallback } from "./node-callbacks.ts";
 import { Remedies } from "./remedies.ts";
-import { ReplacedMethods } from "./replaced-methods.ts";
 import { isConsumed, isUntouched, type Method, partsIn } from "./shapes.ts";
 import { StrayCalls } from "./stray-calls.ts";
 import { WakeUps } from "./wake-ups.ts";
@@ -111,7 +111,7 @@ export class Services {
   readonly emitters: CopiedEmitters = new CopiedEmitters(this.watcher, (listener) =>
     this.strays.noteCallback(listener),
   );
-  readonly replaced: ReplacedMethods = new ReplacedMethods();
+  readonly members: Members = new Members();
   readonly strays: StrayCalls;
   /** In a fake's code, the operation that has called it. */
   readonly runningCall: AsyncLocalStorage<object> = new AsyncLocalStorage();
@@ -241,7 +241,7 @@ export class Services {
     this.stored.end();
     this.inherited.end();
     this.strays.end();
-    this.replaced.end();
+    this.members.end();
     this.runningCall.disable();
     this.callbackContext.disable();
   }

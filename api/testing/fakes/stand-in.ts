@@ -1,6 +1,6 @@
 /** The proxy for a fake and for each of its parts. It decides which calls are operations. */
 
-import { promisify } from "node:util";
+import { inspect, promisify } from "node:util";
 import { runningActivation } from "../../../models/async/activation.ts";
 import { runningScope } from "../../../models/async/scope.ts";
 import { detachedCopy } from "../../../models/system/isolation/detached-copy.ts";
@@ -60,6 +60,13 @@ import {
 } from "./shapes.ts";
 import { type Snapshot, snapshotOf } from "./snapshot.ts";
 
+/** `console.log` bypasses a proxy's traps, and would show its empty target. */
+const INSPECTABLE = {
+  [inspect.custom](this: object): unknown {
+    return parts.get(this)?.current() ?? {};
+  },
+};
+
 export function standIn(
   part: Part,
   isCallable: boolean = isFunction(part.current()),
@@ -69,7 +76,7 @@ export function standIn(
   // Sinon reads a stub back after defining it, and deletes the method if it finds another function.
   const uncheckedStubs = new Set<PropertyKey>();
   // A bound function works with `new`, and has no fixed `prototype` that the proxy would have to show.
-  const proxy: object = new Proxy(isCallable ? Object.bind(undefined) : {}, {
+  const proxy: object = new Proxy(Object.assign(isCallable ? Object.bind(undefined) : {}, INSPECTABLE), {
     apply: (_, __, given) => callStandIn(part, given),
     construct(_, given, subclass) {
       const create = (): unknown =>
@@ -114,14 +121,14 @@ export function standIn(
   return proxy;
 }
 
-/** Returns the value to store in a member of a fake. The saved stand-in of a method restores that method. */
+/** Returns the value to store in a member of a fake. The saved stand-in of that member restores it. */
 function newMember(part: Part, key: string | symbol, value: unknown): unknown {
-  const [replaced, saved] = [currentServices()?.replaced, parts.get(value as object)];
-  if (replaced === undefined || !isFunction(value)) return value;
+  const [members, saved] = [currentServices()?.members, parts.get(value as object)];
+  if (members === undefined || !isObject(value)) return value;
   const owner = part.current() as object;
   if (saved?.name === `${part.name}.${String(key)}` && saved.owner() === owner)
-    return replaced.savedBy(saved.current);
-  replaced.noteReplacement(owner, key, value);
+    return members.savedBy(saved.current);
+  members.noteReplacement(owner, key, value);
   return value;
 }
 
@@ -139,7 +146,8 @@ function isForeign(owner: unknown, key: string | symbol): boolean {
 
 function memberOf(part: Part, key: string | symbol): unknown {
   const owner = part.current();
-  const current = (): unknown => Reflect.get(part.current() as object, key);
+  const current = (): unknown =>
+    currentServices()?.members.pinned(current) ?? Reflect.get(part.current() as object, key);
   if (isForeign(owner, key)) return current();
   if (PROMISE_METHODS.includes(key) && isThenable(owner) && runningActivation() !== undefined) {
     const query = { ...part, name: part.name.replace(/\(\)$/, ""), current: () => async () => await owner };
@@ -157,7 +165,9 @@ function memberOf(part: Part, key: string | symbol): unknown {
     origin: undefined,
     isIndirect: part.isIndirect || isFunction(owner) || typeof key === "symbol",
   });
-  return isDisposer(key) && isFunction(member) ? plainly(member) : member;
+  if (isDisposer(key) && isFunction(member)) return plainly(member);
+  if (parts.get(member as object)?.current !== current) return member;
+  return currentServices()?.members.stable(part.current, key, current, member as object) ?? member;
 }
 
 /** Returns the value that code gets for a property, an element or the result of a synchronous call. Data is not copied. */
@@ -171,7 +181,7 @@ function exposed(part: Part, isElement = false): unknown {
   if (services && hasPendingPromise(value, services, 3)) return standIn({ ...part, current: () => value });
   if (services && (isAwaitedStream(value, services) || needsRelays(part, value, services)))
     return standIn(part);
-  if (isFunction(value)) currentServices()?.replaced.noteSeen(part.current, value);
+  currentServices()?.members.noteSeen(part.current, value);
   if (!isElement && offers(value, isFunction)) return standIn(part);
   if (services === undefined && part.hasRun()) return watchedForBody(part, value);
   if (services !== undefined && isStream(value)) services.noteStream(part.name, value);
@@ -261,12 +271,12 @@ function withListeners(part: Part, given: unknown): unknown {
 const NEVER: object = new Proxy(() => {}, { get: () => NEVER, apply: () => NEVER });
 
 function callStandIn(part: Part, given: unknown[]): unknown {
-  const replaced = currentServices()?.replaced;
-  if (!replaced?.isInWrapper(part.current)) return callMethod(part, given);
-  const saved = replaced.savedBy(part.current);
+  const members = currentServices()?.members;
+  if (!members?.isInWrapper(part.current)) return callMethod(part, given);
+  const saved = members.savedBy(part.current) as Method;
   // The wrapper's own call is the operation, unless the wrapper runs in a function.
   return runningActivation() === undefined
-    ? replaced.call(saved, part.owner(), given)
+    ? members.call(saved, part.owner(), given)
     : callMethod({ ...part, current: () => saved }, given);
 }
 
@@ -278,7 +288,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     part.flush?.();
     const method = current() as Method;
     const result = services
-      ? services.replaced.call(method, owner(), inputs)
+      ? services.members.call(method, owner(), inputs)
       : Reflect.apply(method, owner(), inputs);
     // A mock's matchers must see the function's own callbacks, and not their wrappers.
     const recorded = recordedBy(method) ?? [];

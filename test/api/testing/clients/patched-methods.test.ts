@@ -1,6 +1,6 @@
 /** Code may spy on a method of a stand-in, or pass it through a utility that copies its properties. */
 
-import { callbackify, promisify } from "node:util";
+import { callbackify, inspect, promisify } from "node:util";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 
@@ -53,6 +53,11 @@ const PATCHES = {
       report(key);
       return charge.call(this, key);
     };
+    return () => (payments.charge = charge);
+  },
+  "a proxy"(payments, report) {
+    const { charge } = payments;
+    payments.charge = new Proxy(charge, { apply: (_, __, [key]) => report(key) && charge(key) });
     return () => (payments.charge = charge);
   },
   "an async wrapper"(payments, report) {
@@ -140,6 +145,59 @@ test("a fake that all runs share can be wrapped in each run", async () => {
     expect(await cluster.call("f")).toBe("charged");
   }
   await checkEveryFault({ f: () => payments.charge() }, body, { faults: [], runs: 3 });
+});
+
+describe("a group of methods", () => {
+  const db = external("db", () => ({
+    users: {
+      rows: [],
+      async add(row) {
+        this.rows.push(row);
+      },
+    },
+  }));
+  const f = () => db.users.add("a");
+
+  test("can be wrapped and restored", () =>
+    runOnce({ f }, async (cluster) => {
+      const { users } = db;
+      db.users = { add: async (row) => users.add(`${row} wrapped`) };
+      await cluster.call("f");
+      db.users = users;
+      await cluster.call("f");
+      expect(db.users.rows).toEqual(["a wrapped", "a"]);
+    }));
+
+  const createPool = () => ({
+    primary: { query: async () => "old" },
+    async failOver() {
+      this.primary = { query: async () => "new" };
+    },
+  });
+  const pool = external("pool", createPool);
+
+  test("that a function has read keeps its identity and its target, as without a simulation", async () => {
+    async function observe(pool) {
+      const { primary } = pool;
+      const before = [primary === pool.primary, primary.query === pool.primary.query];
+      await pool.failOver();
+      return [...before, primary === pool.primary, await primary.query(), await pool.primary.query()];
+    }
+    const seen = await runOnce({ g: () => observe(pool) }, (cluster) => cluster.call("g"));
+    expect(seen).toEqual(await observe(createPool()));
+  });
+
+  test("that the body has read follows the fake's member", () =>
+    runOnce({ g: () => pool.primary.query().then(() => pool.failOver()) }, async (cluster) => {
+      const { primary } = pool;
+      await cluster.call("g");
+      expect(await primary.query()).toBe("new");
+    }));
+
+  test("is printed with its data", async () => {
+    await runOnce({ f }, (cluster) => cluster.call("f"));
+    expect(inspect(db.users)).toContain("rows: [ 'a' ]");
+  });
 });
 
 test("a replacement can call itself through the stand-in", async () => {
