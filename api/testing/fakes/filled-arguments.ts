@@ -11,7 +11,7 @@ import {
   outsideFilesOf,
   type Site,
 } from "../../../models/system/user-code/source-line.ts";
-import { isObject } from "./shapes.ts";
+import { implementationOf, isObject, type Method } from "./shapes.ts";
 
 /** The stack must reach from a library's first promise to the method that the function has called. */
 const FRAMES = 50;
@@ -22,6 +22,19 @@ type Fields = ReadonlyMap<PropertyKey, unknown>;
 type Undo = () => void;
 
 const ABSENT = Symbol("absent");
+
+/** For each method, the stack of the first promise that it has created. The answer replaces that stack when it is needed. */
+const origins = new WeakMap<Method, Site | boolean>();
+
+/** Returns undefined if the method has not created a promise yet. */
+function isOfClientLibrary(method: Method): boolean | undefined {
+  const origin = origins.get(method);
+  if (typeof origin !== "object") return origin;
+  const files = outsideFilesOf(origin);
+  const answer = files.length > 0 && files.every(isOfLibrary);
+  origins.set(method, answer);
+  return answer;
+}
 
 /** Each undoes a change of the latest run, because an argument may be a constant that all runs share. */
 const undos: Undo[] = [];
@@ -59,10 +72,12 @@ export class FilledArguments {
   /** For each copy that the fake gets, the caller's object. */
   private readonly originals = new Map<object, object>();
   private readonly before = new Map<object, Fields | Buffer>();
-  private site: Site | undefined;
+  private readonly method: Method;
   private changes: (() => Undo)[] = [];
 
-  constructor(given: readonly unknown[], copies: Copies) {
+  constructor(method: Method, given: readonly unknown[], copies: Copies) {
+    this.method = implementationOf(method);
+    if (isOfClientLibrary(this.method) === false) return;
     for (const [original, copy] of copies) {
       if (original === given || !isObject(original) || !isObject(copy)) continue;
       this.originals.set(copy, original);
@@ -70,12 +85,14 @@ export class FilledArguments {
     }
   }
 
-  /** Calls the method. The stack of its first promise shows whether it belongs to a library. */
-  call(method: () => unknown): unknown {
-    if (this.before.size === 0) return method();
-    const hook = createHook({ init: () => void (this.site ??= captureSite(FRAMES)) }).enable();
+  /** Runs the code that calls the method. */
+  call(code: () => unknown): unknown {
+    const { method } = this;
+    if (this.before.size === 0 || origins.has(method)) return code();
+    const init = (): void => void (origins.has(method) || origins.set(method, captureSite(FRAMES)));
+    const hook = createHook({ init }).enable();
     try {
-      return method();
+      return code();
     } finally {
       hook.disable();
     }
@@ -84,8 +101,7 @@ export class FilledArguments {
   /** Notes what a library's method has changed, when that method has ended. Returns whether there is a change. */
   collect(): boolean {
     const changes = [...this.before].flatMap(([copy, before]) => this.changesOf(copy, before));
-    const files = changes.length > 0 ? outsideFilesOf(this.site ?? {}) : [];
-    if (files.length > 0 && files.every(isOfLibrary)) this.changes = changes;
+    if (changes.length > 0 && isOfClientLibrary(this.method)) this.changes = changes;
     return this.changes.length > 0;
   }
 

@@ -128,7 +128,7 @@ export class Operation implements Passer {
     if (!activation.scope.admits(callee.name)) return new Promise(() => {});
     const [inContext, inCaller] = [services.callbackContext.getStore(), AsyncLocalStorage.snapshot()];
     const { copy: inputs, copies } = this.sent(given, (callback) => this.passed(callback, given));
-    const filled = new FilledArguments(given, copies);
+    const filled = new FilledArguments(callee.current() as Method, given, copies);
     const call = (): unknown =>
       this.verified(services.runningCall.run(this, () => filled.call(() => callee.call(inputs))));
     // An original callback can get the async context of its caller only through the method.
