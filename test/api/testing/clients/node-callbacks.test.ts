@@ -81,4 +81,5 @@ test("a promise that is awaited later keeps its faults, whatever its callback ge
   }
   await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: ["timeout"] });
   expect(outcomes).toContain("ETIMEDOUT");
+  expect(console.warn.mock.calls).toEqual([]);
 });

@@ -183,7 +183,7 @@ describe("a group of methods", () => {
       await pool.failOver();
       return [...before, primary === pool.primary, await primary.query(), await pool.primary.query()];
     }
-    const seen = await runOnce({ g: () => observe(pool) }, (cluster) => cluster.call("g"));
+    const seen = await runOnce({ g: () => observe(pool) }, (cluster) => pool.primary && cluster.call("g"));
     expect(seen).toEqual(await observe(createPool()));
   });
 
