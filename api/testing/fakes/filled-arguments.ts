@@ -39,8 +39,17 @@ function isOfClientLibrary(method: Method): boolean | undefined {
 /** Each undoes a change of the latest run, because an argument may be a constant that all runs share. */
 const undos: Undo[] = [];
 
+/** Code may have detached a buffer, or have stored a value that cannot be read. Such a change is skipped. */
+function ifPossible<Value>(code: () => Value): Value[] {
+  try {
+    return [code()];
+  } catch {
+    return [];
+  }
+}
+
 export function restoreArguments(): void {
-  for (const undo of undos.splice(0).reverse()) undo();
+  for (const undo of undos.splice(0).reverse()) ifPossible(undo);
 }
 
 const bytesOf = (view: ArrayBufferView): Buffer => Buffer.from(view.buffer, view.byteOffset, view.byteLength);
@@ -100,14 +109,16 @@ export class FilledArguments {
 
   /** Notes what a library's method has changed, when that method has ended. Returns whether there is a change. */
   collect(): boolean {
-    const changes = [...this.before].flatMap(([copy, before]) => this.changesOf(copy, before));
+    const changes = [...this.before].flatMap(([copy, before]) =>
+      ifPossible(() => this.changesOf(copy, before)).flat(),
+    );
     if (changes.length > 0 && isOfClientLibrary(this.method)) this.changes = changes;
     return this.changes.length > 0;
   }
 
   /** Changes the caller's objects. */
   apply(): void {
-    for (const change of this.changes) undos.push(change());
+    for (const change of this.changes) undos.push(...ifPossible(change));
   }
 
   private changesOf(copy: object, before: Fields | Buffer): (() => Undo)[] {

@@ -102,6 +102,15 @@ test("a field that leads into the client stays there", async () => {
   expect(await resultOf(f)).toEqual(["id"]);
 });
 
+test.each([
+  ["a hand-written method", (code) => code],
+  ["a library", inLibrary],
+])("%s can transfer a buffer that it gets", async (_, compiled) => {
+  const put = compiled(async (bytes) => structuredClone(bytes, { transfer: [bytes.buffer] }).length);
+  const files = external("files", () => ({ put }));
+  expect(await resultOf(() => files.put(new Uint8Array(4)))).toBe(4);
+});
+
 test("a change arrives only with the reply, and does not reach the next run", async () => {
   const db = external("db", () => ({ save: inLibrary(setId) }));
   const order = { item: "tea" };
