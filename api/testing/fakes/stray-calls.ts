@@ -4,6 +4,7 @@
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
+import { isOfLibrary } from "../../../models/system/user-code/source-line.ts";
 import { sourceOf } from "./identity/method-source.ts";
 import { type FrameTest, framesOf, runningFrames } from "./running-code.ts";
 import { implementationOf, type Method } from "./shapes.ts";
@@ -15,6 +16,12 @@ const isEmitting: FrameTest = (frame) =>
 
 /** For each test, the frames of its callbacks. The inspector is too slow to be asked again in each run. */
 const knownFrames = new WeakMap<object, Map<string, FrameTest>>();
+
+/** A method named `emit` in the test's own code may be an ordinary helper of the body. */
+function isOfUser(frame: NodeJS.CallSite): boolean {
+  const file = String(frame.getFileName()).replaceAll("\\", "/");
+  return !file.startsWith("node:") && !isOfLibrary(file);
+}
 
 export class StrayCalls {
   private readonly isBody = new AsyncLocalStorage<boolean>();
@@ -60,7 +67,9 @@ export class StrayCalls {
     if (this.isBody.getStore() !== true) return true;
     if (!this.hasFunctionRun()) return false;
     const running = runningFrames();
-    if (running.some(isEmitting)) return true;
+    const mayBeEmitter: FrameTest = (frame) =>
+      !isOfUser(frame) || (this.observed.size > 0 && !frame.isToplevel());
+    if (running.filter(isEmitting).some(mayBeEmitter)) return true;
     return [...this.callbacks].some(([key, callback]) => {
       if (!this.frames.has(key)) this.frames.set(key, framesOf(callback));
       return running.some(this.frames.get(key)!);

@@ -114,6 +114,20 @@ test("a listener of an emitter or a signal that belongs to no fake gets a warnin
   expect(await warnedCalls(watch, () => controller.abort())).toEqual(["charge"]);
 });
 
+test("a helper of the body that is named `emit` is no emitter", async () => {
+  const emit = () => payments.charge();
+  const outbox = { emit: () => payments.charge() };
+  const count = () => payments.count();
+  expect(await warnedCalls(count, () => emit())).toEqual([]);
+  expect(await warnedCalls(count, () => outbox.emit())).toEqual([]);
+  expect(
+    await warnedCalls(
+      async () => bus.on(() => {}),
+      () => emit(),
+    ),
+  ).toEqual([]);
+});
+
 test("a listener that runs before any function belongs to the body", async () => {
   const warn = vi.spyOn(console, "warn").mockImplementation(() => {});
   async function body(cluster) {
