@@ -10,11 +10,13 @@ import { type Nanos, SECOND } from "../../sim/units.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
 import { serviceNames } from "./fakes/external.ts";
+import { FILLS } from "./fakes/filled-arguments.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
 import { mistakenIn } from "./fakes/node-callbacks.ts";
 import { KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/remedies.ts";
 import { withServices } from "./fakes/services.ts";
+import { partsIn } from "./fakes/shapes.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
 import type { Schedule } from "./schedule.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
@@ -53,6 +55,8 @@ export interface Run extends RunWithWrappers {
   readonly remedies: Remedies;
   /** See `CopiedEmitters`. */
   readonly lostSubscriptions: readonly string[];
+  /** See `Services`. */
+  readonly unseenFills: readonly string[];
 }
 
 /** These stop a test that never ends, after a few seconds of real time. */
@@ -82,7 +86,14 @@ export async function runBody(
     (subscription) =>
       `${subscription} has stored a listener in a copy, which gets no events from the fake. If it needs them, give that object an async method.`,
   );
-  return { ...result, wrapperWarnings: [...(result.wrapperWarnings ?? []), ...lost] };
+  // An assertion on the result of `runOnce` comes too late to repeat the run. A value with methods is only a matcher.
+  const value = deployment.runsOnce && "value" in result.outcome ? result.outcome.value : undefined;
+  const hasResult = value !== undefined && partsIn(value).length === 0;
+  const unseen = (hasResult ? result.unseenFills : []).map(
+    (method) =>
+      `${method}(...) has changed a copy of its argument, and the function has not seen that change. If it needs the change, check its result in the body.`,
+  );
+  return { ...result, wrapperWarnings: [...(result.wrapperWarnings ?? []), ...lost, ...unseen] };
 }
 
 async function runUntilLearnt(
@@ -157,6 +168,7 @@ function attempt(
   if (faults.live.attempts.some(({ hadTarget }) => !hadTarget))
     doubts.add("A fault of cluster.inject(...) had no target when it began, so it had no effect.");
   for (const entry of mistakenIn(services.callsWithCallbacks)) deployment.learnt.set(entry, []);
+  if ("error" in end.outcome && services.unseenFills.size > 0) deployment.learnt.set(FILLS, []);
   const scopes = monitor.trace!.executions.flatMap((each) => (each.scope as Scope | undefined) ?? []);
   noteAbandoned(scopes);
   const isStuck = scopes.some((each) => each.isStuck);
@@ -194,6 +206,7 @@ function attempt(
       omission,
       remedies: services.remedies,
       lostSubscriptions: [...lostSubscriptions],
+      unseenFills: [...services.unseenFills],
     },
     isStuck,
   };

@@ -22,8 +22,6 @@ interface RealTimer {
 /** The sandbox and fake timers replace these functions. */
 const { clearTimeout: clearRealTimeout, clearImmediate: clearRealImmediate } = timers;
 
-const cleanUps: (() => void)[] = [];
-
 /** Returns false if the timer lacks the expected fields. */
 export function simulateRealTimer(scope: Scope, real: RealTimer): boolean {
   const callback = real._onTimeout ?? real._onImmediate;
@@ -54,10 +52,10 @@ export function simulateRealTimer(scope: Scope, real: RealTimer): boolean {
       },
     },
   });
-  cleanUps.push(() => (isImmediate ? clearRealImmediate : clearRealTimeout)(real as never));
   return true;
 }
 
 export function clearRealTimers(): void {
-  for (const cleanUp of cleanUps.splice(0)) cleanUp();
+  for (const real of twinned) ("_onTimeout" in real ? clearRealTimeout : clearRealImmediate)(real as never);
+  twinned.clear();
 }

@@ -13,7 +13,7 @@ import type { AnyFunction, Patches } from "./patches.ts";
 const numbered = new WeakMap<Scope, SimulatedTimeout[]>();
 
 /** The real timers for which a simulated twin fires (saved-timers.ts). Clearing one also clears its twin. */
-export const twinned: WeakSet<object> = new WeakSet();
+export const twinned: Set<object> = new Set();
 
 /** An event loop that takes over some timers of other loops, because those timers must outlive them. */
 export interface Heir {
@@ -115,6 +115,18 @@ export class SimulatedTimeout {
   }
 }
 
+/** A saved `clearImmediate` reads these fields. It must stop at `_destroyed`, because it would go on to change Node's own queue. */
+class SimulatedImmediate extends SimulatedTimeout {
+  get _onImmediate(): unknown {
+    return this._onTimeout;
+  }
+
+  get _destroyed(): boolean {
+    this.close();
+    return true;
+  }
+}
+
 /** As in Node, a delay is an integer number of milliseconds, and 1 ms if it is out of range. */
 export function nanosOf(millis: unknown): Nanos {
   const number = Number(millis);
@@ -167,7 +179,7 @@ export function simulateTimers(patches: Patches): void {
       owner,
       "setImmediate",
       (scope, [callback, ...given]) =>
-        new SimulatedTimeout(scope, immediateNanos(scope), false, callback, given),
+        new SimulatedImmediate(scope, immediateNanos(scope), false, callback, given),
     );
     for (const name of ["setTimeout", "setImmediate"] as const)
       Object.defineProperty(owner[name], promisify.custom, { value: timerPromises[name] });
@@ -175,7 +187,11 @@ export function simulateTimers(patches: Patches): void {
       patches.simulate(owner, name, (scope, [timer], real) => {
         if (timer instanceof SimulatedTimeout) timer.close();
         else if (twinned.has(timer)) real(timer);
-        else if (typeof timer !== "object") numbered.get(scope)?.[Number(timer) - 1]?.close();
+        else if (typeof timer !== "object") {
+          const id = Number(timer);
+          numbered.get(scope)?.[id - 1]?.close();
+          if ([...twinned].some((each) => Number(each) === id)) real(timer);
+        }
       });
   }
   patches.simulate(AbortSignal, "timeout", (scope, [millis]) => {

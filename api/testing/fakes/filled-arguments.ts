@@ -1,6 +1,9 @@
 /**
  * A client library runs in its caller's process and may fill its arguments, as an ORM sets the ID of a new entity. The fake gets
  * copies, so the reply brings such changes back. A hand-written method stands for a server, which cannot change an argument.
+ *
+ * A library such as tRPC passes the argument on to hand-written code, whose changes look the same. Changes therefore come back
+ * only after a run has failed without them.
  */
 
 import { createHook } from "node:async_hooks";
@@ -13,6 +16,9 @@ import {
 } from "../../../models/system/user-code/source-line.ts";
 import { implementationOf, isObject, type Method } from "./shapes.ts";
 
+/** The entry of `learnt` with which functions see the changes. */
+export const FILLS = "libraries fill their arguments";
+
 /** The stack must reach from a library's first promise to the method that the function has called. */
 const FRAMES = 50;
 
@@ -23,7 +29,7 @@ type Undo = () => void;
 
 const ABSENT = Symbol("absent");
 
-/** For each method, the stack of the first promise that it has created. The answer replaces that stack when it is needed. */
+/** For each method, whether it belongs to a library. Until that is needed, the value is the stack of its first promise. */
 const origins = new WeakMap<Method, Site | boolean>();
 
 /** Returns undefined if the method has not created a promise yet. */
@@ -36,7 +42,7 @@ function isOfClientLibrary(method: Method): boolean | undefined {
   return answer;
 }
 
-/** Each undoes a change of the latest run, because an argument may be a constant that all runs share. */
+/** The next run undoes the changes of this one, because an argument may be a constant that all runs share. */
 const undos: Undo[] = [];
 
 /** Code may have detached a buffer, or have stored a value that cannot be read. Such a change is skipped. */
@@ -94,7 +100,7 @@ export class FilledArguments {
     }
   }
 
-  /** Runs the code that calls the method. */
+  /** Runs the code that calls the method, and captures the stack that shows whether the method belongs to a library. */
   call(code: () => unknown): unknown {
     const { method } = this;
     if (this.before.size === 0 || origins.has(method)) return code();

@@ -20,7 +20,7 @@ import {
 } from "../../../models/system/operations/trace.ts";
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { type Copies, FilledArguments } from "./filled-arguments.ts";
+import { type Copies, FILLS, FilledArguments } from "./filled-arguments.ts";
 import type { Passer } from "./identity/callbacks.ts";
 import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
 import { isErrorFirst } from "./node-callbacks.ts";
@@ -144,7 +144,10 @@ export class Operation implements Passer {
           services.noteError(outcome.error, callee.name);
         if ("error" in outcome && this.hasRunCallback && EARLY_COMMIT.test((outcome.error as Error)?.name))
           services.learnt.set(this.commitsEarly, []);
-        if (filled.collect() && services.usesV3()) this.filled = filled;
+        if (filled.collect() && services.usesV3()) {
+          if (services.learnt.has(FILLS)) this.filled = filled;
+          else services.unseenFills.add(callee.name);
+        }
         this.outcome = outcome;
         activation.relays.delete(this.relay);
         if (this.callbacks.length > 0)
@@ -279,7 +282,7 @@ export class Operation implements Passer {
     if (learnt.has(this.commitsEarly)) {
       this.services.warn(
         `The callback of ${this.callee.name}(...)`,
-        "its transaction cannot wait for a request",
+        "the transaction commits as soon as it is idle",
       );
       return callbacks.forStoring(callback, this);
     }

@@ -4,7 +4,7 @@ import { startOf } from "./identity/internals.ts";
 import { sourceOf } from "./identity/method-source.ts";
 import type { Method } from "./shapes.ts";
 
-/** The frames of awaiting functions come after those of the simulator. */
+/** V8 lists the async functions that await the running code last, so the limit must exceed the simulator's own frames. */
 const FRAMES = 100;
 
 /** Returns the frames of the running code and of the async functions that await it. Source maps do not apply to them. */

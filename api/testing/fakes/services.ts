@@ -120,6 +120,8 @@ export class Services {
   readonly callbacks: Callbacks = new Callbacks(() => this.runningCall.getStore());
   readonly stored: StoredWrappers = new StoredWrappers(this.callbacks, this);
   readonly returned: ReturnedCallbacks;
+  /** The methods of libraries that have changed an argument, although their callers did not see that. */
+  readonly unseenFills: Set<string> = new Set();
   /** The operations whose last argument may be a Node-style callback. */
   readonly callsWithCallbacks: CallWithCallback[] = [];
   /** Names the asynchronous calls that are not operations. */

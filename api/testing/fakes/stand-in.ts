@@ -9,6 +9,7 @@ import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { holdsListeners } from "./copied-emitters.ts";
+import { internalsOf } from "./identity/internals.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { withRelays } from "./listeners.ts";
 import { mayCallBack } from "./node-callbacks.ts";
@@ -76,40 +77,49 @@ export function standIn(
   // Sinon reads a stub back after defining it, and deletes the method if it finds another function.
   const uncheckedStubs = new Set<PropertyKey>();
   // A bound function works with `new`, and has no fixed `prototype` that the proxy would have to show.
-  const proxy: object = new Proxy(Object.assign(isCallable ? Object.bind(undefined) : {}, INSPECTABLE), {
-    apply: (_, __, given) => callStandIn(part, given),
-    construct(_, given, subclass) {
-      const create = (): unknown =>
-        Reflect.construct(current() as Method, given, subclass === proxy ? (current() as Method) : subclass);
-      return callMethod({ ...part, current: () => create }, []) as object;
+  const proxy: object = new Proxy(
+    Object.setPrototypeOf(isCallable ? Object.bind(undefined) : {}, INSPECTABLE),
+    {
+      apply: (_, __, given) => callStandIn(part, given),
+      construct(_, given, subclass) {
+        const create = (): unknown =>
+          Reflect.construct(
+            current() as Method,
+            given,
+            subclass === proxy ? (current() as Method) : subclass,
+          );
+        return callMethod({ ...part, current: () => create }, []) as object;
+      },
+      get(_, key) {
+        part.noteUse?.();
+        if (uncheckedStubs.delete(key)) return Reflect.get(current(), key);
+        return fields?.has(key) ? fields.get(key) : memberOf(part, key);
+      },
+      set(_, key, value) {
+        part.noteUse?.();
+        if (fields?.has(key)) return Boolean(fields.set(key, value));
+        if (currentServices() !== undefined)
+          return Reflect.set(current(), key, newMember(part, key, withListeners(part, value)));
+        throw new TypeError(
+          `each run gets a new fake, so set ${part.name}.${String(key)} in the test's body`,
+        );
+      },
+      has: (_, key) => key in current(),
+      deleteProperty: (_, key) => Reflect.deleteProperty(current(), key),
+      defineProperty(_, key, member) {
+        if (isFunction(member.value) && Object.hasOwn(member.value, "isSinonProxy")) uncheckedStubs.add(key);
+        const value = "value" in member && { value: newMember(part, key, member.value) };
+        return Reflect.defineProperty(current(), key, { ...member, ...value });
+      },
+      // A proxy must report `prototype` as configurable, and `promisify` fails when it copies such a property.
+      ownKeys: () => Reflect.ownKeys(current()).filter((key) => !isCallable || key !== "prototype"),
+      getPrototypeOf: () => Reflect.getPrototypeOf(current()),
+      getOwnPropertyDescriptor(_, key) {
+        const member = Reflect.getOwnPropertyDescriptor(current(), key);
+        return member && { ...member, configurable: true };
+      },
     },
-    get(_, key) {
-      part.noteUse?.();
-      if (uncheckedStubs.delete(key)) return Reflect.get(current(), key);
-      return fields?.has(key) ? fields.get(key) : memberOf(part, key);
-    },
-    set(_, key, value) {
-      part.noteUse?.();
-      if (fields?.has(key)) return Boolean(fields.set(key, value));
-      if (currentServices() !== undefined)
-        return Reflect.set(current(), key, newMember(part, key, withListeners(part, value)));
-      throw new TypeError(`each run gets a new fake, so set ${part.name}.${String(key)} in the test's body`);
-    },
-    has: (_, key) => key in current(),
-    deleteProperty: (_, key) => Reflect.deleteProperty(current(), key),
-    defineProperty(_, key, member) {
-      if (isFunction(member.value) && Object.hasOwn(member.value, "isSinonProxy")) uncheckedStubs.add(key);
-      const value = "value" in member && { value: newMember(part, key, member.value) };
-      return Reflect.defineProperty(current(), key, { ...member, ...value });
-    },
-    // A proxy must report `prototype` as configurable, and `promisify` fails when it copies such a property.
-    ownKeys: () => Reflect.ownKeys(current()).filter((key) => !isCallable || key !== "prototype"),
-    getPrototypeOf: () => Reflect.getPrototypeOf(current()),
-    getOwnPropertyDescriptor(_, key) {
-      const member = Reflect.getOwnPropertyDescriptor(current(), key);
-      return member && { ...member, configurable: true };
-    },
-  });
+  );
   parts.set(proxy, part);
   handles.set(proxy, () =>
     Object.fromEntries(
@@ -128,7 +138,13 @@ function newMember(part: Part, key: string | symbol, value: unknown): unknown {
   const owner = part.current() as object;
   if (saved?.name === `${part.name}.${String(key)}` && saved.owner() === owner)
     return members.savedBy(saved.current);
-  members.noteReplacement(owner, key, value);
+  const targets = isProxy(value) && saved === undefined ? internalsOf(value).others : [];
+  members.noteReplacement(
+    owner,
+    key,
+    value,
+    targets.some(([, target]) => parts.has(target as object)),
+  );
   return value;
 }
 

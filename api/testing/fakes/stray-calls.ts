@@ -4,7 +4,7 @@
  */
 
 import { AsyncLocalStorage } from "node:async_hooks";
-import { isOfLibrary } from "../../../models/system/user-code/source-line.ts";
+import { isOfUser } from "../../../models/system/user-code/source-line.ts";
 import { sourceOf } from "./identity/method-source.ts";
 import { type FrameTest, framesOf, runningFrames } from "./running-code.ts";
 import { implementationOf, type Method } from "./shapes.ts";
@@ -18,10 +18,7 @@ const isEmitting: FrameTest = (frame) =>
 const knownFrames = new WeakMap<object, Map<string, FrameTest>>();
 
 /** A method named `emit` in the test's own code may be an ordinary helper of the body. */
-function isOfUser(frame: NodeJS.CallSite): boolean {
-  const file = String(frame.getFileName()).replaceAll("\\", "/");
-  return !file.startsWith("node:") && !isOfLibrary(file);
-}
+const isUserFrame: FrameTest = (frame) => isOfUser(String(frame.getFileName()).replaceAll("\\", "/"));
 
 export class StrayCalls {
   private readonly isBody = new AsyncLocalStorage<boolean>();
@@ -68,7 +65,7 @@ export class StrayCalls {
     if (!this.hasFunctionRun()) return false;
     const running = runningFrames();
     const mayBeEmitter: FrameTest = (frame) =>
-      !isOfUser(frame) || (this.observed.size > 0 && !frame.isToplevel());
+      !isUserFrame(frame) || (this.observed.size > 0 && !frame.isToplevel());
     if (running.filter(isEmitting).some(mayBeEmitter)) return true;
     return [...this.callbacks].some(([key, callback]) => {
       if (!this.frames.has(key)) this.frames.set(key, framesOf(callback));

@@ -33,8 +33,7 @@ function ticksOf(plan, library) {
       const timer = context.run(i, () => (kind === "Immediate" ? set(tick, i) : set(tick, delayMs, i)));
       if (change === null) return;
       if (change[1] > 0) await new Promise((resolve) => setTimeout(resolve, change[1]));
-      // A saved `clearImmediate` cannot clear a simulated immediate.
-      const owner = isClearedBySaved && (isSetBySaved || kind !== "Immediate") ? library : globalThis;
+      const owner = isClearedBySaved ? library : globalThis;
       if (change[0] === "clear") owner[`clear${kind}`](timer);
       else if (kind !== "Immediate") timer.refresh();
     }
@@ -76,6 +75,31 @@ test.each([
   }
   expect(await f()).toEqual(["kept", "kept"]);
   expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toEqual(["kept", "kept"]);
+});
+
+test.each([
+  ["saved", () => saved],
+  ["global", () => globalThis],
+])("the %s `clearTimeout` clears a saved timer by its ID", async (_, owner) => {
+  async function f() {
+    const fired = [];
+    const ids = ["kept", "cleared"].map((name) => Number(saved.setTimeout(() => fired.push(name), 1)));
+    owner().clearTimeout(ids[1]);
+    await sleep(5);
+    return fired;
+  }
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toEqual(["kept"]);
+});
+
+test("a saved `clearImmediate` clears an immediate of the global function", async () => {
+  async function f() {
+    const fired = [];
+    const started = ["kept", "cleared"].map((name) => setImmediate(() => fired.push(name)));
+    saved.clearImmediate(started[1]);
+    await sleep(5);
+    return fired;
+  }
+  expect(await runOnce({ f }, (cluster) => cluster.call("f"))).toEqual(["kept"]);
 });
 
 test("no real timer fires after the run", async () => {

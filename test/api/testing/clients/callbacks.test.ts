@@ -246,7 +246,7 @@ test("a transaction that commits when idle, as Dexie's does, runs in the fake wi
   const f = () => store.transaction(async (tx) => tx.put());
   expect(await resultOf(f)).toBe("stored");
   await checkEveryFault({ f }, tolerant, { faults: ["timeout"], strict: true });
-  expect(warnings()).toEqual([expect.stringMatching(/store\.transaction.*cannot wait for a request/)]);
+  expect(warnings()).toEqual([expect.stringMatching(/store\.transaction.*commits as soon as it is idle/)]);
 });
 
 test("a fake that calls another gets that fake's own thenable", async () => {

@@ -4,13 +4,18 @@ import { compileFunction } from "node:vm";
 import { Mutex } from "async-mutex";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
 import fc from "fast-check";
-import { expect, test, vi } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
 
 /** Returns a copy of a function whose frames are in a library. */
 const inLibrary = (code) =>
   compileFunction(`return ${code}`, [], { filename: "/app/node_modules/client/index.js" })();
 
+beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
+afterEach(() => void vi.restoreAllMocks());
+
 const resultOf = (f) => runOnce({ f }, (cluster) => cluster.call("f"));
+const expectResult = (f, expected) =>
+  runOnce({ f }, async (cluster) => expect(await cluster.call("f")).toEqual(expected));
 
 class Order {
   total = 1;
@@ -69,8 +74,8 @@ test("a function sees a library's changes as it does without a simulation", () =
   fc.assert(
     fc.asyncProperty(programs, async (program) => {
       const client = external("client", inLibrary(createClient));
-      const seen = await resultOf(async () => JSON.stringify(await orderAfter(client, program)));
-      expect(JSON.parse(seen)).toEqual(JSON.parse(JSON.stringify(await orderAfter(createClient(), program))));
+      const described = async (client) => JSON.parse(JSON.stringify(await orderAfter(client, program)));
+      await expectResult(() => described(client), await described(createClient()));
     }),
     { numRuns: 80 },
   ));
@@ -89,6 +94,21 @@ test.each([
     return order;
   }
   expect(await resultOf(f)).toEqual({});
+  await expect(expectResult(f, { id: 7 })).rejects.toThrow("expected {} to deeply equal");
+});
+
+test("a test that passes without a change keeps its result, with a warning if it returns that result", async () => {
+  const router = inLibrary((resolver) => async (input) => resolver(await input));
+  const api = external("api", () => ({ save: router(setId) }));
+  async function f() {
+    const order = {};
+    await api.save(order);
+    return order;
+  }
+  await expectResult(f, {});
+  expect(console.warn.mock.calls).toEqual([]);
+  expect(await resultOf(f)).toEqual({});
+  expect(console.warn.mock.calls).toEqual([[expect.stringMatching(/^api\.save.* has changed a copy/)]]);
 });
 
 test("a field that leads into the client stays there", async () => {
@@ -99,7 +119,7 @@ test("a field that leads into the client stays there", async () => {
     await db.save(order);
     return Object.keys(order);
   }
-  expect(await resultOf(f)).toEqual(["id"]);
+  await expectResult(f, ["id"]);
 });
 
 test.each([
@@ -117,9 +137,14 @@ test("a change arrives only with the reply, and does not reach the next run", as
   const seen = new Set();
   const f = () =>
     db.save(order).then(
-      () => void seen.add(`saved ${order.id}`),
-      () => void seen.add(`lost ${order.id}`),
+      () => `saved ${order.id}`,
+      () => `lost ${order.id}`,
     );
-  await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: ["timeout"], strict: true });
+  async function body(cluster) {
+    const answer = await cluster.call("f");
+    expect(answer).not.toBe("saved undefined");
+    seen.add(answer);
+  }
+  await checkEveryFault({ f }, body, { faults: ["timeout"], strict: true });
   expect([...seen]).toEqual(["saved 7", "lost undefined"]);
 });

@@ -209,6 +209,19 @@ test("a replacement can call itself through the stand-in", async () => {
   expect(answer).toBe(6);
 });
 
+test("a method or a group that the body has saved follows a later mock", async () => {
+  const db = external("db", () => ({ ping: async () => "real", users: { count: async () => "real" } }));
+  let saved = {};
+  const f = () => Promise.all([saved.ping(), saved.users.count()]);
+  const answers = await runOnce({ f }, (cluster) => {
+    saved = { ping: db.ping, users: db.users };
+    db.ping = async () => "mocked";
+    db.users = new Proxy({ count: async () => "mocked" }, {});
+    return cluster.call("f");
+  });
+  expect(answers).toEqual(["mocked", "mocked"]);
+});
+
 test("a method that a module has kept follows a mock of the body", async () => {
   const payments = external("payments", () => ({ charge: async () => "real" }));
   const { charge } = payments;
