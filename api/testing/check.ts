@@ -182,12 +182,25 @@ function expectRepeatable(first: Run, second: Run): void {
     );
 }
 
+/**
+ * A call with a Node-style callback is no operation, so a replay must not count it. A fault that hits the call hides its style,
+ * which the search had learnt from its runs with fewer faults.
+ */
+async function runAsInSearch(deployment: TestDeployment, body: Body, schedule: Schedule): Promise<Run> {
+  const { faults } = schedule;
+  const run = await runBody(deployment, body, schedule);
+  if (!run.mayHaveNodeStyle || faults.length === 0) return run;
+  for (const count of faults.keys())
+    await runBody(deployment, body, { ...schedule, faults: faults.slice(0, count) });
+  return runBody(deployment, body, schedule);
+}
+
 /** Makes the run without faults, or the one to replay. Throws unless it passes. */
 async function firstRun(deployment: TestDeployment, body: Body): Promise<Run> {
   const { seed = 1, replay } = deployment.options;
   const schedule =
     replay === undefined ? { seed, hasDelays: false, faults: [] } : parseSchedule(replay, deployment);
-  const run = await runBody(deployment, body, schedule);
+  const run = await runAsInSearch(deployment, body, schedule);
   if ("error" in run.outcome)
     throw failureOf(run, deployment, { subject: "The run failed", hasReplay: false });
   if (Object.keys(run.monitor.executions).length === 0)

@@ -12,6 +12,7 @@ import { loadAny } from "../../scenarios/systems/load.ts";
 import type { TimedFault } from "../../sim/faults/fault.ts";
 import { TEST_COLLECTION } from "./collection-rounds.ts";
 import type { TestMemory } from "./fakes/identity/verdict.ts";
+import type { CallbackMemory } from "./fakes/node-callbacks.ts";
 import type { InjectedFault, TestFunctions, TestOptions } from "./types.ts";
 
 /** The DynamoDB store that workflows and `cluster.table` use. */
@@ -25,7 +26,7 @@ const ONLY_METHOD = ".Run";
 /** A name such as `Money.Charge` is a method, as in an application. Any other name is a function of its own. */
 export const methodOf = (name: string): string => (name.includes(".") ? name : name + ONLY_METHOD);
 
-export interface TestDeployment extends TestMemory {
+export interface TestDeployment extends TestMemory, CallbackMemory {
   readonly functions: Functions;
   readonly options: TestOptions;
   readonly scenario: NightcoreBokiScenario;

@@ -13,7 +13,7 @@ import { serviceNames } from "./fakes/external.ts";
 import { FILLS } from "./fakes/filled-arguments.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
-import { mistakenIn } from "./fakes/node-callbacks.ts";
+import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
 import { KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/remedies.ts";
 import { withServices } from "./fakes/services.ts";
 import { partsIn } from "./fakes/shapes.ts";
@@ -57,6 +57,10 @@ export interface Run extends RunWithWrappers {
   readonly lostSubscriptions: readonly string[];
   /** See `Services`. */
   readonly unseenFills: readonly string[];
+  /** Whether a function has given a method a callback and has ignored its promise. */
+  readonly mayHaveNodeStyle: boolean;
+  /** See `stuckIn`. */
+  readonly stuckCallbacks: readonly string[];
 }
 
 /** These stop a test that never ends, after a few seconds of real time. */
@@ -82,6 +86,10 @@ export async function runBody(
     deployment.learnt,
     schedule.faults.length > 0,
   );
+  // The remedies come first, because they keep the faults of a call whose promise the function would await later.
+  const untried = result.stuckCallbacks.filter((entry) => !deployment.learnt.has(entry));
+  for (const entry of untried) deployment.learnt.set(entry, []);
+  if (untried.length > 0) return runBody(deployment, body, schedule, workMax);
   const lost = result.lostSubscriptions.map(
     (subscription) =>
       `${subscription} has stored a listener in a copy, which gets no events from the fake. If it needs them, give that object an async method.`,
@@ -167,13 +175,16 @@ function attempt(
   // A fault has no target if, for example, it selects a running worker while none is running.
   if (faults.live.attempts.some(({ hadTarget }) => !hadTarget))
     doubts.add("A fault of cluster.inject(...) had no target when it began, so it had no effect.");
-  for (const entry of mistakenIn(services.callsWithCallbacks)) deployment.learnt.set(entry, []);
+  const isInSearch = !deployment.runsOnce || deployment.options.replay !== undefined;
+  if (isInSearch && schedule.faults.length === 0) deployment.awaitedCallbacks ??= new Set();
+  for (const entry of mistakenIn(services.callsWithCallbacks, deployment, "error" in end.outcome))
+    deployment.learnt.set(entry, []);
   if ("error" in end.outcome && services.unseenFills.size > 0) deployment.learnt.set(FILLS, []);
   const scopes = monitor.trace!.executions.flatMap((each) => (each.scope as Scope | undefined) ?? []);
   noteAbandoned(scopes);
   const isStuck = scopes.some((each) => each.isStuck);
   // A `runOnce` that passes must not be repeated, because its body may count calls in an outer variable.
-  const mayRepeat = !deployment.runsOnce || deployment.options.replay !== undefined || "error" in end.outcome;
+  const mayRepeat = isInSearch || "error" in end.outcome;
   const { lostSubscriptions } = services.emitters;
   const hasMissedEvent = (): boolean =>
     services.wakeUps.hasDelayed || (lostSubscriptions.size > 0 && services.usesV3());
@@ -207,6 +218,8 @@ function attempt(
       remedies: services.remedies,
       lostSubscriptions: [...lostSubscriptions],
       unseenFills: [...services.unseenFills],
+      stuckCallbacks: stuckIn(services.callsWithCallbacks),
+      mayHaveNodeStyle: services.callsWithCallbacks.some(isIgnored),
     },
     isStuck,
   };

@@ -3,28 +3,128 @@
  * that callback has not forgotten an `await`, so the run repeats with a direct call, as for any method with such a callback.
  */
 
+import { promiseHooks } from "node:v8";
 import { type Scope, WatchedPromise } from "../../../models/async/scope.ts";
 import { isError } from "../../../models/system/user-code/error-details.ts";
-import { isAsync, isFunction, type Method } from "./shapes.ts";
+import { firstParameterOf, sourceOf } from "./identity/method-source.ts";
+import { isAsync, isFunction, isThenable, type Method } from "./shapes.ts";
 
-/** Whether a call could be in Node's style. A method that is declared `async` is meant to be awaited. */
-export const mayCallBack = (method: Method, given: readonly unknown[]): boolean =>
-  !isAsync(method) && isFunction(given.at(-1)) && !isAsync(given.at(-1));
+const ERROR_NAME = /^_*(e|er|ex|\w*[eE]rr(or)?s?|exception|failure)\d*$/;
+
+/** Returns the entry of `learnt` that makes a call direct, or undefined if the call cannot be in Node's style. */
+export function callsBackEntry(entry: string, given: readonly unknown[]): string | undefined {
+  const callback = given.at(-1);
+  return isFunction(callback) ? `${entry}(${isAsync(callback) ? "async" : ""}) calls back` : undefined;
+}
 
 /** The body of a lock or a transaction may get no argument either, but then it has no parameter. */
-export const isErrorFirst = (callback: Method, given: readonly unknown[]): boolean =>
+const isErrorFirst = (callback: Method, given: readonly unknown[]): boolean =>
   given.length + callback.length > 0 && ((given[0] ?? null) === null || isError(given[0]));
+
+/** Collects the signs that a call whose last argument is a function is in Node's style. */
+export class CallbackStyle {
+  /** Whether the method has returned nothing, or the callback has woken its function or has a parameter for an error. */
+  isClear = false;
+  /** Whether the callback of a method that is not `async` has got an error or its absence. */
+  isPossible = false;
+  readonly callback: Method;
+  private readonly method: Method;
+  private readonly deliveries: WeakSet<object>;
+
+  /** `callback` is the function's own, without a relay. `deliveries` are the promises that relays return. */
+  constructor(method: Method, callback: Method, deliveries: WeakSet<object>) {
+    this.method = method;
+    this.callback = callback;
+    this.deliveries = deliveries;
+  }
+
+  noteResult(result: unknown): void {
+    this.isClear ||= result === undefined || result === null;
+  }
+
+  noteArguments(given: readonly unknown[]): void {
+    this.isClear ||= isErrorFirst(this.callback, given) && ERROR_NAME.test(firstParameterOf(this.callback));
+  }
+
+  /** Invokes a callback in the fake. After the method has ended, a callback that gets data is a listener. */
+  invoke(call: () => unknown, given: readonly unknown[], isOpen: boolean): unknown {
+    const isShaped = isErrorFirst(this.callback, given);
+    if (this.isClear || isAsync(this.callback) || !(isOpen || isShaped)) return call();
+    const created = new Set<Promise<unknown>>();
+    const stop = promiseHooks.createHook({
+      init: (promise) => void created.add(promise),
+      settled: (promise) => void (this.isClear ||= !created.has(promise)),
+    });
+    try {
+      const result = call();
+      this.isClear ||= isShaped && this.deliveries.has(result as object);
+      // The callback of `update(key, (old) => ...)` also gets nothing for a new key, but it returns data.
+      const isUpdate = given.length < 2 && result !== undefined && !isThenable(result);
+      this.isPossible ||= isShaped && !isUpdate && !isAsync(this.method);
+      return result;
+    } finally {
+      stop();
+    }
+  }
+}
+
+/** Makes a direct call, and also returns whether the method has handled its own promise, as it does to invoke a callback. */
+export function noticingHandler(
+  call: () => unknown,
+  given: readonly unknown[],
+): { readonly result: unknown; readonly isHandled: boolean } {
+  if (!isFunction(given.at(-1))) return { result: call(), isHandled: false };
+  const handled = new Set<unknown>();
+  const stop = promiseHooks.onInit((_, parent) => void (parent && handled.add(parent)));
+  try {
+    const result = call();
+    return { result, isHandled: handled.has(result) };
+  } finally {
+    stop();
+  }
+}
 
 export interface CallWithCallback {
   /** The entry of `learnt` that makes such a call direct. */
   readonly entry: string;
   readonly scope: Scope;
   readonly promise: Promise<unknown>;
-  readonly operation: { readonly hasNodeStyle: boolean };
+  readonly style: CallbackStyle;
+  readonly operation: {
+    readonly hasThrown: boolean;
+    /** Only a wrapper shows how the method invokes its callback. */
+    requireWrappers(): void;
+  };
 }
 
-/** Returns the entries for the calls that have been mistaken for a forgotten `await`. */
-export const mistakenIn = (calls: readonly CallWithCallback[]): string[] =>
-  calls
-    .filter(({ scope, promise }) => scope.hasLeftOperation && WatchedPromise.isIgnored(promise))
-    .flatMap(({ entry, operation }) => (operation.hasNodeStyle ? entry : []));
+export const isIgnored = ({ promise }: CallWithCallback): boolean => WatchedPromise.isIgnored(promise);
+
+/** State that all runs of one search share. */
+export interface CallbackMemory {
+  /** The source texts of the callbacks whose calls a function has awaited. The first run without faults creates the set. */
+  awaitedCallbacks?: Set<string>;
+}
+
+/** Returns the entries for the calls that have been mistaken for a forgotten `await`, or that a later run would mistake. */
+export function mistakenIn(
+  calls: readonly CallWithCallback[],
+  { awaitedCallbacks }: CallbackMemory,
+  hasFailed: boolean,
+): string[] {
+  for (const call of calls) if (!isIgnored(call)) awaitedCallbacks?.add(sourceOf(call.style.callback));
+  return calls.filter(isIgnored).flatMap(({ entry, scope, style, operation }) => {
+    // A library handles the failure of its own promise, but the operation's promise causes an unhandled rejection.
+    if (scope.hasLeftOperation || (hasFailed && operation.hasThrown)) {
+      if (style.isClear || style.isPossible) return entry;
+      operation.requireWrappers();
+      return [];
+    }
+    // A function that throws is not checked for an `await`, but a timeout would reject the promise that it ignores.
+    const isNeverAwaited = scope.isOver && awaitedCallbacks?.has(sourceOf(style.callback)) === false;
+    return isNeverAwaited && style.isClear ? entry : [];
+  });
+}
+
+/** Returns the entries for the calls whose functions may be stuck because a callback has resumed them in the fake. */
+export const stuckIn = (calls: readonly CallWithCallback[]): string[] =>
+  calls.flatMap((call) => (isIgnored(call) && call.scope.isStuck && call.style.isClear ? call.entry : []));

@@ -23,7 +23,7 @@ import type { Nanos } from "../../../sim/units.ts";
 import { type Copies, FILLS, FilledArguments } from "./filled-arguments.ts";
 import type { Passer } from "./identity/callbacks.ts";
 import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
-import { isErrorFirst } from "./node-callbacks.ts";
+import type { CallbackStyle } from "./node-callbacks.ts";
 import { type InContext, ONE_WAY_NANOS, type Services } from "./services.ts";
 import {
   isAsync,
@@ -45,6 +45,8 @@ const EARLY_COMMIT = /^(TransactionInactive|PrematureCommit)Error$/;
 export interface Callee extends ExternalTarget {
   /** The call that a trace shows for a query builder, whose `await` has neither arguments nor a source line. */
   readonly origin?: { readonly given: unknown[]; readonly site: Site } | undefined;
+  /** Set if the last argument is a function. */
+  readonly style?: CallbackStyle | undefined;
   /** The function that creates the fake. */
   readonly create: () => unknown;
   /** Returns the object that has the method. */
@@ -87,8 +89,6 @@ function leaveToFake(shared: unknown): void {
 export class Operation implements Passer {
   readonly activation: Activation;
   readonly callee: Callee;
-  /** Whether the method has returned nothing, or has called back with an error or its absence. */
-  hasNodeStyle = false;
   private readonly services: Services;
   private readonly caller: TracedCall = tracedCall()!;
   private readonly site: Site;
@@ -121,6 +121,10 @@ export class Operation implements Passer {
 
   get isOpen(): boolean {
     return this.outcome === undefined;
+  }
+
+  get hasThrown(): boolean {
+    return this.outcome !== undefined && "error" in this.outcome;
   }
 
   start(given: unknown[]): Promise<unknown> {
@@ -316,6 +320,11 @@ export class Operation implements Passer {
     return accepts ? this.asCaller(call, call) : undefined;
   }
 
+  /** Repeats the run with wrappers if the method has got an original callback. */
+  requireWrappers(): void {
+    if (this.onlyStores) this.services.learnt.set(this.waits, []);
+  }
+
   /** The entry of `learnt` that corrects the prediction. */
   private get waits(): string {
     return `${this.callee.name}() waits`;
@@ -328,11 +337,11 @@ export class Operation implements Passer {
 
   /** Repeats the run with wrappers if a method that was predicted not to wait has returned a pending promise. */
   private verified(result: unknown): unknown {
-    this.hasNodeStyle ||= result === undefined || result === null;
+    this.callee.style?.noteResult(result);
     if (!this.onlyStores || tagOf(result) !== "Promise") return result;
     const pending = Symbol();
     Promise.race([result, pending]).then(
-      (first) => first === pending && this.services.learnt.set(this.waits, []),
+      (first) => first === pending && this.requireWrappers(),
       () => {},
     );
     return result;
@@ -349,10 +358,11 @@ export class Operation implements Passer {
   invoke(callback: Method, self: unknown, given: unknown[]): unknown {
     const { services, callee, isOpen } = this;
     const name = `${callee.name}(${sourceOf(callback)})`;
-    this.hasNodeStyle ||= isErrorFirst(callback, given);
+    callee.style?.noteArguments(given);
     // The fake needs the result of a synchronous callback, such as a predicate, immediately.
     if (!isOpen || !(isAsync(callback) || services.learnt.has(name)) || !services.usesV3()) {
-      const result = Reflect.apply(callback, self, given);
+      const call = (): unknown => Reflect.apply(callback, self, given);
+      const result = callee.style ? callee.style.invoke(call, given, isOpen) : call();
       if (!isThenable(result) || (isOpen && isAsync(callback)) || services.remedies.deliveries.has(result))
         return result;
       if (isOpen) services.learnt.set(name, []);

@@ -12,7 +12,7 @@ import { holdsListeners } from "./copied-emitters.ts";
 import { internalsOf } from "./identity/internals.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { withRelays } from "./listeners.ts";
-import { mayCallBack } from "./node-callbacks.ts";
+import { CallbackStyle, callsBackEntry, noticingHandler } from "./node-callbacks.ts";
 import { FRAMES, Operation } from "./operation.ts";
 import {
   hasPendingPromise,
@@ -327,8 +327,8 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     const wrapped = given.find((each) => isFunction(each) && services?.callbacks.isWrapped(each));
     const captured = services?.stored.locator.hasCaptured(current()) ? "wrapper" : undefined;
     const passes = wrapped === undefined ? captured : known(wrapped) === wrapped ? "original" : "wrapper";
-    if (services === undefined) return callOutsideFunctions(part, direct);
-    return callOutsideFunctions(part, () =>
+    if (services === undefined) return callOutsideFunctions(part, given, direct);
+    return callOutsideFunctions(part, given, () =>
       services.strays.inFake(service, given.some(isFunction), () =>
         services.stored.inFake(direct, passes, known(wrapped) as Method | undefined),
       ),
@@ -346,28 +346,40 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   const { learnt, hasOperations } = services;
   const entry = part.sharesName ? `${name} ${sourceOf(current() as Method)}` : name;
   const [chained, lazy] = [`${entry}() is chained`, `${entry}() is lazy`];
-  const callsBack = mayCallBack(current() as Method, given) ? `${entry}() calls back` : undefined;
-  const staysDirect = learnt.has(chained) || (callsBack !== undefined && learnt.has(callsBack));
-  if (isAsync(current()) || (learnt.has(entry) && !staysDirect)) {
+  const callsBack = callsBackEntry(entry, given);
+  const isNodeStyle = callsBack !== undefined && learnt.has(callsBack);
+  const staysDirect = isNodeStyle || learnt.has(chained);
+  if (isAsync(current()) ? !isNodeStyle : learnt.has(entry) && !staysDirect) {
     hasOperations.set(service, true);
     for (const each of [part, ...given.flatMap((each) => parts.get(each as object) ?? [])]) noteClients(each);
+    const style =
+      callsBack === undefined
+        ? undefined
+        : new CallbackStyle(current() as Method, passed.at(-1) as Method, services.remedies.deliveries);
     const operation = new Operation(services, activation, {
       ...part,
+      style,
       call,
       received: (value, isArgument) =>
         received(isArgument ? argumentOf(part) : resultOf(part), value, services),
       originalOf: (value) => originalOf(value, part),
     });
     const promise = operation.start(given);
-    if (callsBack !== undefined)
-      services.callsWithCallbacks.push({ entry: callsBack, scope: activation.scope, promise, operation });
+    if (callsBack !== undefined && style !== undefined)
+      services.callsWithCallbacks.push({
+        entry: callsBack,
+        scope: activation.scope,
+        promise,
+        style,
+        operation,
+      });
     // The fake's promise has further methods, which this one lacks. Using one repeats the run with the fake's promise.
     for (const key of learnt.get(entry) ?? [])
       Object.defineProperty(promise, key, { get: () => void learnt.set(chained, []) });
     if (learnt.has(lazy)) lazyCalls.set(promise, { service, chained });
     return promise;
   }
-  if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
+  if (!part.isIndirect && !isNodeStyle && !hasOperations.has(service)) hasOperations.set(service, false);
   const { result, startsWork } = services.watcher.call(direct);
   if (isThenable(result) && !staysDirect && (startsWork || chainMethodsOf(result).length === 0)) {
     learnt.set(entry, chainMethodsOf(result));
@@ -375,15 +387,20 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     return result;
   }
   if (startsWork)
-    services.warn(`The work that ${name}(...) starts`, "that method does not return a plain promise");
+    services.warn(
+      `The work that ${name}(...) starts`,
+      isNodeStyle
+        ? "the function uses a callback instead of a promise"
+        : "that method does not return a plain promise",
+    );
   const handle = { ...resultOf(part), current: oncePerRun(direct, result) };
   return isThenable(result)
     ? standIn({ ...handle, origin: { given, site: captureSite(FRAMES) } })
     : exposed(handle);
 }
 
-function callOutsideFunctions(part: Part, call: () => unknown): unknown {
-  const [result, services] = [call(), currentServices()];
+function callOutsideFunctions(part: Part, given: readonly unknown[], call: () => unknown): unknown {
+  const [{ result, isHandled }, services] = [noticingHandler(call, given), currentServices()];
   // A module may keep a handle such as `db.collection("users")`, so each run repeats the call.
   const handle = { ...resultOf(part), current: oncePerRun(call, result) };
   if (!isThenable(result)) return exposed(handle);
@@ -404,7 +421,7 @@ function callOutsideFunctions(part: Part, call: () => unknown): unknown {
   const scope = runningScope();
   const resume = (code: () => void): void =>
     scope === undefined || scope === runningScope() || scope === services?.scope ? code() : scope.post(code);
-  return new Promise((resolve, reject) =>
+  const resumed = new Promise((resolve, reject) =>
     result.then(
       (value) => {
         if (services === undefined) noteObtainedEarly(handle.name, value);
@@ -413,4 +430,6 @@ function callOutsideFunctions(part: Part, call: () => unknown): unknown {
       (error: unknown) => resume(() => reject(error)),
     ),
   );
+  if (isHandled) resumed.catch(() => {});
+  return resumed;
 }

@@ -46,6 +46,9 @@ function piecesOf(method: Method): { readonly parameters: string; readonly body:
   return { parameters, body };
 }
 
+/** Returns the name of a function's first parameter, or "" if it has none. */
+export const firstParameterOf = (code: Method): string => /^\s*([\w$]*)/.exec(piecesOf(code).parameters)![1]!;
+
 const calledIn = (source: string): Set<string> => new Set(source.match(/(?<![\w$.])[\w$]+(?=(\?\.)?\()/g));
 
 /** Whether a method visibly calls one of its parameters, or a field that it takes out of one. */

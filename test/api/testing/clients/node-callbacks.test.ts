@@ -1,8 +1,11 @@
 /** A method may return a promise and also accept a Node-style callback. */
 
+import { promisify } from "node:util";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
+import fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 import { failureOf } from "../failures.ts";
+import { wait } from "./event-ways.ts";
 
 beforeEach(() => void vi.spyOn(console, "warn").mockImplementation(() => {}));
 afterEach(() => void vi.restoreAllMocks());
@@ -10,30 +13,106 @@ afterEach(() => void vi.restoreAllMocks());
 const resultOf = (f) => runOnce({ f }, (cluster) => cluster.call("f"));
 const callBack = (promise, callback) => promise.then((value) => callback(null, value), callback);
 
+/** Each turns `add`, which is synchronous and may throw, into a method. */
 const STYLES = {
   "also returns the promise, like ioredis": (add) => (key, callback) => {
-    const promise = add(key);
+    const promise = wait(3).then(() => add(key));
     if (callback) callBack(promise, callback);
     return promise;
   },
   "returns nothing, like pg": (add) => (key, callback) => {
-    const result = callback ? void callBack(add(key), callback) : add(key);
+    const promise = wait(3).then(() => add(key));
+    const result = callback ? void callBack(promise, callback) : promise;
     return result;
+  },
+  "is async": (add) => async (key, callback) => {
+    const promise = wait(3).then(() => add(key));
+    return await (callback ? callBack(promise, callback) : promise);
+  },
+  "is async and calls back at once": (add) => async (key, callback) => {
+    let size: number;
+    try {
+      size = add(key);
+    } catch (error) {
+      if (!callback) throw error;
+      return void callback(error);
+    }
+    callback?.(null, size);
+    return size;
+  },
+  "is async and calls back after its end": (add) => async (key, callback) => {
+    if (!callback) return add(key);
+    setTimeout(() => callBack((async () => add(key))(), callback), 5);
   },
 };
 
+function createStore(style) {
+  const keys = new Set();
+  function add(key) {
+    if (key === "") throw new Error("empty key");
+    return keys.add(key).size;
+  }
+  return { keys, add: STYLES[style](add) };
+}
+
+/** Each adds a key, and settles when the store has done that. */
+const WAYS = {
+  promise: (db, key) => db.add(key),
+  callback: (db, key) =>
+    new Promise((resolve, reject) => db.add(key, (error, size) => (error ? reject(error) : resolve(size)))),
+  "other names": (db, key) => new Promise((yes, no) => db.add(key, (a, b) => (a ? no(a) : yes(b)))),
+  resolve: (db, key) => new Promise((resolve) => db.add(key, resolve)).then(String),
+  promisify: (db, key) => promisify((done) => void db.add(key, done))(),
+  "async callback": (db, key) =>
+    new Promise((resolve) => db.add(key, async (err, size) => resolve(String(err ?? size)))),
+  nested: (db, key) =>
+    new Promise((resolve, reject) =>
+      db.add(key, (e) => (e ? reject(e) : void db.add(`${key}+`, (_, size) => resolve(size)))),
+    ),
+};
+
+const keyOf = (object) => fc.constantFrom(...Object.keys(object));
+
+const programs = fc.record({
+  style: keyOf(STYLES),
+  steps: fc.array(fc.tuple(keyOf(WAYS), fc.constantFrom("a", "b", "")), { minLength: 1, maxLength: 3 }),
+  throws: fc.boolean(),
+});
+
+async function perform(db, { steps, throws }) {
+  const results = [];
+  for (const [way, key] of steps) results.push(await WAYS[way](db, key).catch(String));
+  if (throws) throw new Error(`gave up after ${results}`);
+  return results;
+}
+
+const describeError = ({ message }) => /gave up.*/.exec(message)?.[0] ?? message;
+
+test("a function that waits for callbacks behaves as it does without a simulation", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(programs, async (program) => {
+      const db = external("db", () => createStore(program.style));
+      const f = () => perform(db, program);
+      const body = (cluster) => cluster.call("f").catch(describeError);
+      const expected = await perform(createStore(program.style), program).catch(describeError);
+      expect(await runOnce({ f }, body)).toEqual(expected);
+
+      const warn = vi.mocked(console.warn).mockClear();
+      const { operations } = await checkEveryFault({ f }, body, { faults: ["timeout"], runs: 10 });
+      const promises = program.steps.filter(([way]) => way === "promise").length;
+      expect(operations).toBe(promises);
+      const hasWarning = warn.mock.calls.some(([text]) =>
+        text.startsWith("The work that db.add(...) starts"),
+      );
+      expect(hasWarning).toBe(promises < program.steps.length);
+    }),
+    { numRuns: Number(process.env.CALLBACK_RUNS ?? 80) },
+  ),
+);
+
 describe.each(Object.keys(STYLES))("a method that %s", (style) => {
-  const db = external("db", () => {
-    const keys = new Set();
-    async function add(key) {
-      await new Promise((resolve) => setTimeout(resolve, 3));
-      if (key === "") throw new Error("empty key");
-      return keys.add(key).size;
-    }
-    return { keys, add: STYLES[style](add) };
-  });
-  const withCallback = (key) =>
-    new Promise((resolve, reject) => db.add(key, (error, size) => (error ? reject(error) : resolve(size))));
+  const db = external("db", () => createStore(style));
+  const withCallback = (key) => WAYS.callback(db, key);
 
   test.each([
     ["alone", () => withCallback("a"), 1],
@@ -58,18 +137,79 @@ describe.each(Object.keys(STYLES))("a method that %s", (style) => {
     expect(message).toMatch(/^rows/);
     await expect(search("c", { replay: /replay: "(.+?)"/.exec(message)[1] })).rejects.toThrow(/^rows/);
   });
+
+  test("gives an error to a callback of the body", async () => {
+    const body = (cluster) => cluster.call("f").then(() => withCallback("").catch(String));
+    expect(await runOnce({ f: () => db.add("a") }, body)).toBe("Error: empty key");
+  });
+
+  test("does not count its callback in a replay", async () => {
+    const f = () => withCallback("a").then(() => db.add("b"));
+    async function body(cluster) {
+      await cluster.call("f").catch(() => {});
+      expect(db.keys.size, "rows").not.toBe(1);
+    }
+    const { message } = await failureOf(checkEveryFault({ f }, body, { faults: ["crash"] }));
+    const replay = /replay: "(.+?)"/.exec(message)[1];
+    await expect(runOnce({ f }, body, { replay })).rejects.toThrow(/^rows/);
+  });
+
+  test("takes a callback that only cleans up after a fault", async () => {
+    const f = () => db.add("a").catch((error) => withCallback("b").then(() => Promise.reject(error)));
+    const { pairs } = await checkEveryFault({ f }, (cluster) => cluster.call("f").catch(() => {}), {
+      faults: ["timeout"],
+    });
+    expect(pairs).toBe(0);
+  });
+});
+
+describe.each([
+  ["async", (invoke) => async (callback) => void invoke(callback)],
+  ["not async", (invoke) => (callback) => wait(1).then(() => invoke(callback))],
+])("a forgotten `await` of a method that is %s", (_, methodThat) => {
+  test.each([
+    ["gets a connection", (body) => body({}), (tx) => void tx],
+    ["gets nothing", (body) => body(), () => {}],
+    ["updates a missing value", (update) => update(undefined), (old) => (old ?? 0) + 1],
+    ["gets an event", (listener) => listener({ id: 1 }), (e) => void e],
+    ["settles its own promise", (each) => each(1), (row) => void Promise.resolve(row)],
+    ["is async", (update) => update(undefined), async (old) => void old],
+  ])("is reported if the callback %s", async (_, invoke, callback) => {
+    const db = external("db", () => ({ run: methodThat(invoke) }));
+    async function f({ sleep }) {
+      db.run(callback);
+      await sleep("100ms");
+    }
+    await expect(resultOf(f)).rejects.toThrow("never awaits db.run");
+  });
 });
 
 test.each([
-  ["a connection", (body) => Promise.resolve({}).then(body), (tx) => void tx],
-  ["nothing", (body) => Promise.resolve().then(() => body()), () => {}],
-])("a forgotten `await` is still reported if the callback gets %s", async (_, transaction, body) => {
-  const db = external("db", () => ({ transaction }));
-  async function f({ sleep }) {
-    db.transaction(body);
-    await sleep("100ms");
+  [
+    "gets a missing value",
+    null,
+    () => new Promise((resolve) => setTimeout(resolve, 50)),
+    (value) => void value,
+  ],
+  ["wakes the function with an event", "event", (next) => next, undefined],
+])(
+  "a forgotten `await` of a subscription is reported if its listener %s",
+  async (_, event, waitFor, listener) => {
+    const bus = external("bus", () => ({
+      subscribe: async (listener) => void setTimeout(listener, 5, event),
+    }));
+    const f = () => waitFor(new Promise((resolve) => bus.subscribe(listener ?? resolve)));
+    await expect(resultOf(f)).rejects.toThrow("never awaits bus.subscribe");
+  },
+);
+
+test("the body's ignored promise fails the test, unless the method has handled it", async () => {
+  const db = external("db", () => ({ each: (callback) => wait(1).then(callback) }));
+  async function body(cluster) {
+    db.each(() => expect.unreachable("in the callback"));
+    await cluster.call("f");
   }
-  await expect(resultOf(f)).rejects.toThrow("never awaits db.transaction");
+  await expect(runOnce({ f: () => wait(5) }, body)).rejects.toThrow("in the callback");
 });
 
 test("a promise that is awaited later keeps its faults, whatever its callback gets", async () => {
@@ -81,5 +221,17 @@ test("a promise that is awaited later keeps its faults, whatever its callback ge
   }
   await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: ["timeout"] });
   expect(outcomes).toContain("ETIMEDOUT");
+  expect(console.warn.mock.calls).toEqual([]);
+});
+
+test("a fault that makes a function skip an `await` leaves that call its faults", async () => {
+  const job = external("job", () => ({ run: async (report) => report(null), async start() {} }));
+  async function f() {
+    const running = job.run((error) => void error);
+    await job.start();
+    await running;
+  }
+  const body = (cluster) => cluster.call("f").catch(() => {});
+  await checkEveryFault({ f }, body, { faults: ["crash", "timeout"], runs: 10 });
   expect(console.warn.mock.calls).toEqual([]);
 });
