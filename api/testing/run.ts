@@ -10,13 +10,12 @@ import { type Nanos, SECOND } from "../../sim/units.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
 import { serviceNames } from "./fakes/external.ts";
-import { FILLS } from "./fakes/filled-arguments.ts";
+import type { Fills } from "./fakes/fills.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
 import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
 import { KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/remedies.ts";
 import { withServices } from "./fakes/services.ts";
-import { partsIn } from "./fakes/shapes.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
 import type { Schedule } from "./schedule.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
@@ -55,8 +54,7 @@ export interface Run extends RunWithWrappers {
   readonly remedies: Remedies;
   /** See `CopiedEmitters`. */
   readonly lostSubscriptions: readonly string[];
-  /** See `Services`. */
-  readonly unseenFills: readonly string[];
+  readonly fills: Fills;
   /** Whether a function has given a method a callback and has ignored its promise. */
   readonly mayHaveNodeStyle: boolean;
   /** See `stuckIn`. */
@@ -94,13 +92,8 @@ export async function runBody(
     (subscription) =>
       `${subscription} has stored a listener in a copy, which gets no events from the fake. If it needs them, give that object an async method.`,
   );
-  // An assertion on the result of `runOnce` comes too late to repeat the run. A value with methods is only a matcher.
   const value = deployment.runsOnce && "value" in result.outcome ? result.outcome.value : undefined;
-  const hasResult = value !== undefined && partsIn(value).length === 0;
-  const unseen = (hasResult ? result.unseenFills : []).map(
-    (method) =>
-      `${method}(...) has changed a copy of its argument, and the function has not seen that change. If it needs the change, check its result in the body.`,
-  );
+  const unseen = result.fills.warningsFor(value);
   return { ...result, wrapperWarnings: [...(result.wrapperWarnings ?? []), ...lost, ...unseen] };
 }
 
@@ -179,7 +172,7 @@ function attempt(
   if (isInSearch && schedule.faults.length === 0) deployment.awaitedCallbacks ??= new Set();
   for (const entry of mistakenIn(services.callsWithCallbacks, deployment, "error" in end.outcome))
     deployment.learnt.set(entry, []);
-  if ("error" in end.outcome && services.unseenFills.size > 0) deployment.learnt.set(FILLS, []);
+  if ("error" in end.outcome) services.fills.noteFailure();
   const scopes = monitor.trace!.executions.flatMap((each) => (each.scope as Scope | undefined) ?? []);
   noteAbandoned(scopes);
   const isStuck = scopes.some((each) => each.isStuck);
@@ -217,7 +210,7 @@ function attempt(
       omission,
       remedies: services.remedies,
       lostSubscriptions: [...lostSubscriptions],
-      unseenFills: [...services.unseenFills],
+      fills: services.fills,
       stuckCallbacks: stuckIn(services.callsWithCallbacks),
       mayHaveNodeStyle: services.callsWithCallbacks.some(isIgnored),
     },

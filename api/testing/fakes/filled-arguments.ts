@@ -1,9 +1,6 @@
 /**
  * A client library runs in its caller's process and may fill its arguments, as an ORM sets the ID of a new entity. The fake gets
  * copies, so the reply brings such changes back. A hand-written method stands for a server, which cannot change an argument.
- *
- * A library such as tRPC passes the argument on to hand-written code, whose changes look the same. Changes therefore come back
- * only after a run has failed without them.
  */
 
 import { createHook } from "node:async_hooks";
@@ -14,20 +11,20 @@ import {
   outsideFilesOf,
   type Site,
 } from "../../../models/system/user-code/source-line.ts";
+import { type Change, type Comparison, comparisonOf, type Translate, type Undo } from "./object-changes.ts";
 import { implementationOf, isObject, type Method } from "./shapes.ts";
-
-/** The entry of `learnt` with which functions see the changes. */
-export const FILLS = "libraries fill their arguments";
 
 /** The stack must reach from a library's first promise to the method that the function has called. */
 const FRAMES = 50;
 
-/** The copy of each object in the arguments. */
-export type Copies = ReadonlyMap<unknown, unknown>;
-type Fields = ReadonlyMap<PropertyKey, unknown>;
-type Undo = () => void;
+type Copies = ReadonlyMap<unknown, unknown>;
 
-const ABSENT = Symbol("absent");
+/** For each object in the arguments, the object that the fake gets. */
+export interface Sent {
+  readonly copies: Copies;
+  /** The objects that are shared or replaced instead, such as signals and callbacks. */
+  readonly others: Copies;
+}
 
 /** For each method, whether it belongs to a library. Until that is needed, the value is the stack of its first promise. */
 const origins = new WeakMap<Method, Site | boolean>();
@@ -58,52 +55,29 @@ export function restoreArguments(): void {
   for (const undo of undos.splice(0).reverse()) ifPossible(undo);
 }
 
-const bytesOf = (view: ArrayBufferView): Buffer => Buffer.from(view.buffer, view.byteOffset, view.byteLength);
-
-const fieldsOf = (value: object): Fields =>
-  new Map(
-    Reflect.ownKeys(value).flatMap((key) => {
-      const field = Reflect.getOwnPropertyDescriptor(value, key)!;
-      return "value" in field ? [[key, field.value]] : [];
-    }),
-  );
-
-const valueIn = (fields: Fields, key: PropertyKey): unknown => (fields.has(key) ? fields.get(key) : ABSENT);
-
-function setField(target: object, key: PropertyKey, value: unknown): Undo {
-  const before = Object.hasOwn(target, key) ? Reflect.get(target, key) : ABSENT;
-  if (value === ABSENT) Reflect.deleteProperty(target, key);
-  else Reflect.set(target, key, value);
-  return () => void setField(target, key, before);
-}
-
-function setBytes(target: ArrayBufferView, bytes: Buffer): Undo {
-  const before = Buffer.from(bytesOf(target));
-  bytes.copy(bytesOf(target));
-  return () => void before.copy(bytesOf(target));
-}
-
 export class FilledArguments {
   /** For each copy that the fake gets, the caller's object. */
-  private readonly originals = new Map<object, object>();
-  private readonly before = new Map<object, Fields | Buffer>();
+  private readonly originals = new Map<unknown, unknown>();
+  private readonly comparisons = new Map<object, Comparison>();
   private readonly method: Method;
-  private changes: (() => Undo)[] = [];
+  /** For each of the caller's objects that the method has changed, those changes. */
+  private changes = new Map<object, Change[]>();
 
-  constructor(method: Method, given: readonly unknown[], copies: Copies) {
+  constructor(method: Method, given: readonly unknown[], { copies, others }: Sent) {
     this.method = implementationOf(method);
     if (isOfClientLibrary(this.method) === false) return;
+    for (const [original, other] of others) this.originals.set(other, original);
     for (const [original, copy] of copies) {
       if (original === given || !isObject(original) || !isObject(copy)) continue;
       this.originals.set(copy, original);
-      this.before.set(copy, ArrayBuffer.isView(copy) ? Buffer.from(bytesOf(copy)) : fieldsOf(copy));
+      this.comparisons.set(original, comparisonOf(copy, original));
     }
   }
 
   /** Runs the code that calls the method, and captures the stack that shows whether the method belongs to a library. */
   call(code: () => unknown): unknown {
     const { method } = this;
-    if (this.before.size === 0 || origins.has(method)) return code();
+    if (this.comparisons.size === 0 || origins.has(method)) return code();
     const init = (): void => void (origins.has(method) || origins.set(method, captureSite(FRAMES)));
     const hook = createHook({ init }).enable();
     try {
@@ -115,36 +89,38 @@ export class FilledArguments {
 
   /** Notes what a library's method has changed, when that method has ended. Returns whether there is a change. */
   collect(): boolean {
-    const changes = [...this.before].flatMap(([copy, before]) =>
-      ifPossible(() => this.changesOf(copy, before)).flat(),
-    );
-    if (changes.length > 0 && isOfClientLibrary(this.method)) this.changes = changes;
-    return this.changes.length > 0;
+    const changes = [...this.comparisons]
+      .map(([original, compare]) => [original, ifPossible(() => compare(this.translate)).flat()] as const)
+      .filter(([, each]) => each.length > 0);
+    if (changes.length > 0 && isOfClientLibrary(this.method)) this.changes = new Map(changes);
+    return this.changes.size > 0;
+  }
+
+  /** The caller's objects whose copies the method has changed. */
+  get changed(): Iterable<object> {
+    return this.changes.keys();
   }
 
   /** Changes the caller's objects. */
   apply(): void {
-    for (const change of this.changes) undos.push(...ifPossible(change));
+    for (const change of [...this.changes.values()].flat()) undos.push(...ifPossible(change));
   }
 
-  private changesOf(copy: object, before: Fields | Buffer): (() => Undo)[] {
-    const original = this.originals.get(copy)!;
-    if (Buffer.isBuffer(before)) {
-      const bytes = bytesOf(copy as ArrayBufferView);
-      const filled = bytes.equals(before) ? undefined : Buffer.from(bytes);
-      return filled ? [() => setBytes(original as ArrayBufferView, filled)] : [];
-    }
-    const now = fieldsOf(copy);
-    return [...new Set([...now.keys(), ...before.keys()])].flatMap((key) => {
-      if (Object.is(valueIn(now, key), valueIn(before, key))) return [];
-      let isData = true;
-      // A value that cannot be copied leads into the client, which the caller must reach only through its stand-in.
-      const value = detachedCopy(
-        valueIn(now, key),
-        () => (isData = false),
-        (part) => this.originals.get(part) ?? (isData ? undefined : part),
-      );
-      return isData ? [() => setField(original, key, value)] : [];
-    });
-  }
+  /** A value that cannot be copied leads into the client, which the caller must reach only through its stand-in. */
+  private readonly translate: Translate = (value) => {
+    let isData = true;
+    let made: Copies = new Map();
+    const translated = detachedCopy(
+      value,
+      () => (isData = false),
+      (part, copies) => {
+        made = copies;
+        return this.originals.get(part) ?? (isData ? undefined : part);
+      },
+    );
+    if (!isData) return [];
+    // A new object that the library has stored in two places is one object for the caller too.
+    for (const [part, copy] of made) this.originals.set(part, copy);
+    return [translated];
+  };
 }

@@ -20,7 +20,7 @@ import {
 } from "../../../models/system/operations/trace.ts";
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
 import type { Nanos } from "../../../sim/units.ts";
-import { type Copies, FILLS, FilledArguments } from "./filled-arguments.ts";
+import { FilledArguments, type Sent } from "./filled-arguments.ts";
 import type { Passer } from "./identity/callbacks.ts";
 import { handlingOf, mayWait, sourceOf } from "./identity/method-source.ts";
 import type { CallbackStyle } from "./node-callbacks.ts";
@@ -97,7 +97,7 @@ export class Operation implements Passer {
   private jobs: Job[] = [];
   private readonly callbackErrors = new Set<unknown>();
   private outcome: Outcome | undefined;
-  /** Set if the method has changed its arguments, and the caller must see that. */
+  /** Set if the method has changed its arguments. */
   private filled: FilledArguments | undefined;
   /** Whether the caller has stopped waiting, because it has ended or a request has timed out. */
   private isClosed = false;
@@ -131,8 +131,9 @@ export class Operation implements Passer {
     const { services, callee, activation } = this;
     if (!activation.scope.admits(callee.name)) return new Promise(() => {});
     const [inContext, inCaller] = [services.callbackContext.getStore(), AsyncLocalStorage.snapshot()];
-    const { copy: inputs, copies } = this.sent(given, (callback) => this.passed(callback, given));
-    const filled = new FilledArguments(callee.current() as Method, given, copies);
+    const { copy: inputs, ...sent } = this.sent(given, (callback) => this.passed(callback, given));
+    const filled = new FilledArguments(callee.current() as Method, given, sent);
+    services.fills.noteArguments(sent.copies.keys(), callee);
     const call = (): unknown =>
       this.verified(services.runningCall.run(this, () => filled.call(() => callee.call(inputs))));
     // An original callback can get the async context of its caller only through the method.
@@ -148,10 +149,7 @@ export class Operation implements Passer {
           services.noteError(outcome.error, callee.name);
         if ("error" in outcome && this.hasRunCallback && EARLY_COMMIT.test((outcome.error as Error)?.name))
           services.learnt.set(this.commitsEarly, []);
-        if (filled.collect() && services.usesV3()) {
-          if (services.learnt.has(FILLS)) this.filled = filled;
-          else services.unseenFills.add(callee.name);
-        }
+        if (filled.collect() && services.usesV3()) this.filled = filled;
         this.outcome = outcome;
         activation.relays.delete(this.relay);
         if (this.callbacks.length > 0)
@@ -199,7 +197,7 @@ export class Operation implements Passer {
     } finally {
       this.close();
     }
-    this.filled?.apply();
+    if (this.filled !== undefined) this.services.fills.deliver(this.filled, this.callee);
     if ("error" in this.outcome) throw this.outcome.error;
     return this.outcome.value;
   }
@@ -269,16 +267,22 @@ export class Operation implements Passer {
   };
 
   /** Copies a value for the fake. A part that cannot be copied, such as a signal, is shared. */
-  private sent<Value>(value: Value, pass?: (callback: Method) => Method): { copy: Value; copies: Copies } {
-    let copies: Copies = new Map();
-    const copy = detachedCopy(value, leaveToFake, (part, made) => {
+  private sent<Value>(value: Value, pass?: (callback: Method) => Method): Sent & { copy: Value } {
+    let copies: Sent["copies"] = new Map();
+    const others = new Map<unknown, unknown>();
+    function share(part: unknown): void {
+      others.set(part, part);
+      leaveToFake(part);
+    }
+    const copy = detachedCopy(value, share, (part, made) => {
       copies = made;
-      return (
+      const other =
         this.callee.originalOf(part) ??
-        (isOpenStream(part) ? part : isFunction(part) && !isClass(part) ? pass?.(part) : undefined)
-      );
+        (isOpenStream(part) ? part : isFunction(part) && !isClass(part) ? pass?.(part) : undefined);
+      if (other !== undefined) others.set(part, other);
+      return other;
     });
-    return { copy, copies };
+    return { copy, copies, others };
   }
 
   private passed(callback: Method, given: unknown[]): Method {

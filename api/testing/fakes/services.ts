@@ -12,6 +12,7 @@ import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
 import { CopiedEmitters } from "./copied-emitters.ts";
 import { restoreArguments } from "./filled-arguments.ts";
+import { Fills } from "./fills.ts";
 import { Callbacks } from "./identity/callbacks.ts";
 import type { Handling } from "./identity/method-source.ts";
 import { ReturnedCallbacks } from "./identity/returned.ts";
@@ -120,8 +121,7 @@ export class Services {
   readonly callbacks: Callbacks = new Callbacks(() => this.runningCall.getStore());
   readonly stored: StoredWrappers = new StoredWrappers(this.callbacks, this);
   readonly returned: ReturnedCallbacks;
-  /** The methods of libraries that have changed an argument, although their callers did not see that. */
-  readonly unseenFills: Set<string> = new Set();
+  readonly fills: Fills;
   /** The operations whose last argument may be a Node-style callback. */
   readonly callsWithCallbacks: CallWithCallback[] = [];
   /** Names the asynchronous calls that are not operations. */
@@ -154,6 +154,7 @@ export class Services {
     this.learnt = learnt;
     this.returned = new ReturnedCallbacks(this.callbacks, this.stored.locator, learnt);
     this.strays = new StrayCalls(learnt, () => trace.executions.some(({ scope }) => scope !== undefined));
+    this.fills = new Fills(learnt);
     this.remedies = new Remedies(learnt);
     this.wakeUps = new WakeUps(simulation, trace);
     this.isBeforeV3 = isBeforeV3;

@@ -4,7 +4,7 @@ import { compileFunction } from "node:vm";
 import { Mutex } from "async-mutex";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
 import fc from "fast-check";
-import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 
 /** Returns a copy of a function whose frames are in a library. */
 const inLibrary = (code) =>
@@ -22,6 +22,14 @@ class Order {
   note = "new";
   lines = [{ count: 1 }, { count: 2 }];
   bytes = Buffer.from("abcdef").subarray(1, 5);
+  raw = new ArrayBuffer(2);
+  due = new Date(1);
+  prices = new Map<unknown, unknown>([
+    ["tea", 1],
+    ["jam", { net: 2 }],
+    [this.lines[1], 3],
+  ]);
+  tags = new Set<unknown>(["a", this.lines[0], "b"]);
 }
 
 function createClient() {
@@ -36,6 +44,20 @@ function createClient() {
     replace: (order) => (order.lines = order.lines.slice(1)),
     cycle: (order) => (order.meta = { order }),
     bytes: (order) => order.bytes.write("xy", 1),
+    raw: (order) => new Uint8Array(order.raw).fill(9, 1),
+    hidden: (order) => Object.defineProperty(order, "version", { value: 2, configurable: true }),
+    postpone: (order) => order.due.setTime(order.due.getTime() + 10),
+    price: (order) => order.prices.set("tea", 5).set("oil", 6),
+    tax: (order) => order.prices.get("jam") && (order.prices.get("jam").tax = 1),
+    unprice: (order) => order.prices.delete([...order.prices.keys()].at(-1)),
+    touch(order) {
+      for (const [key, value] of [...order.prices].slice(0, 1))
+        order.prices.delete(key) && order.prices.set(key, value);
+    },
+    tag: (order) => order.tags.add("c").add(order.lines.at(-1)),
+    untag: (order) => order.tags.delete("b"),
+    clear: (order) => order.tags.clear(),
+    share: (order) => order.tags.add((order.coupon = { code: 1 })),
   };
   const wait = () => new Promise((resolve) => setTimeout(resolve, 5));
   function edit(order, edits, fails) {
@@ -43,6 +65,7 @@ function createClient() {
     if (fails) throw new Error("rejected");
   }
   return {
+    edits: Object.keys(EDITS),
     async: async (...given) => edit(...given),
     late: (...given) => wait().then(() => edit(...given)),
   };
@@ -50,10 +73,7 @@ function createClient() {
 
 const programs = fc.record({
   method: fc.constantFrom("async", "late"),
-  edits: fc.array(
-    fc.constantFrom(..."id change remove nested push shorten reverse replace cycle bytes".split(" ")),
-    { maxLength: 5 },
-  ),
+  edits: fc.array(fc.constantFrom(...createClient().edits), { maxLength: 8 }),
   fails: fc.boolean(),
   isPlain: fc.boolean(),
 });
@@ -64,21 +84,99 @@ async function orderAfter(client, { method, edits, fails, isPlain }) {
   const lines = [...order.lines];
   const call = client[method](order, edits, fails).catch(() => {});
   order.owner = "set during the call";
+  order.bytes[0] = 65;
   await call;
-  const { meta, bytes, ...fields } = order;
+  const { meta, bytes, raw, prices, tags, ...fields } = order;
+  const shown = (part) =>
+    part === order.coupon ? "coupon" : lines.includes(part) ? lines.indexOf(part) : part;
+  const contents = [
+    [...new Uint8Array(raw)],
+    [...prices].flat().map(shown),
+    [...tags].map(shown),
+    order.version,
+  ];
   const positions = lines.map((line) => order.lines.indexOf(line));
-  return { ...fields, bytes: String(bytes), positions, isCycle: meta?.order === order };
+  return { ...fields, bytes: String(bytes), contents, positions, isCycle: meta?.order === order };
 }
 
-test("a function sees a library's changes as it does without a simulation", () =>
+test("a function sees a library's changes as it does without a simulation", { timeout: 0 }, () =>
   fc.assert(
     fc.asyncProperty(programs, async (program) => {
       const client = external("client", inLibrary(createClient));
       const described = async (client) => JSON.parse(JSON.stringify(await orderAfter(client, program)));
       await expectResult(() => described(client), await described(createClient()));
     }),
-    { numRuns: 80 },
+    { numRuns: Number(process.env.FILL_RUNS ?? 100) },
+  ),
+);
+
+test("the next run gets a shared argument without the changes", () =>
+  fc.assert(
+    fc.asyncProperty(programs, async ({ edits }) => {
+      const client = external("client", inLibrary(createClient));
+      const order = new Order();
+      const f = () => client.async(order, [...edits, "id"]).then(() => order.id);
+      await expectResult(f, 7);
+      await resultOf(async () => {});
+      expect(order).toStrictEqual(new Order());
+    }),
+    { numRuns: 50 },
   ));
+
+test("concurrent calls fill different parts of one argument", async () => {
+  const read = inLibrary(async ({ bytes, seen }, at) => void seen.set(at, (bytes[at] = 7 + at)));
+  const file = external("file", () => ({ read }));
+  async function f() {
+    const target = { bytes: Buffer.alloc(2), seen: new Map() };
+    await Promise.all([file.read(target, 0), file.read(target, 1)]);
+    return [...target.bytes, target.seen.get(0), target.seen.get(1)];
+  }
+  await expectResult(f, [7, 8, 7, 8]);
+});
+
+test("a library can move a callback or a signal within its argument", async () => {
+  const jobs = external("jobs", () => ({ sort: inLibrary(async (list) => void list.reverse()) }));
+  async function f() {
+    const [callback, { signal }] = [() => {}, new AbortController()];
+    const list = [callback, 1, signal];
+    await jobs.sort(list);
+    return [list.indexOf(callback), list.indexOf(signal)];
+  }
+  await expectResult(f, [2, 0]);
+});
+
+describe("an ORM that sets IDs", () => {
+  const createOrm = inLibrary(() => {
+    const rows = new Map();
+    return { rows, save: async (row) => void rows.set((row.id ??= rows.size + 1), row.item) };
+  });
+  const [db, mail] = [external("db", createOrm), external("mail", () => ({ async send() {} }))];
+  async function warningsFor(rowOf) {
+    async function f() {
+      for (const item of ["tea", "jam"]) {
+        const row = rowOf(item);
+        await db.save(row);
+        await mail.send(row);
+      }
+    }
+    async function body(cluster) {
+      await cluster.call("f");
+      expect(db.rows.size).toBe(2);
+    }
+    await checkEveryFault({ f }, body, { faults: [], runs: 2, strict: true });
+    return console.warn.mock.calls.flat();
+  }
+
+  test("causes a warning if it gets one entity twice", async () => {
+    const row = {};
+    expect(await warningsFor((item) => Object.assign(row, { item }))).toEqual([
+      expect.stringMatching(/^db\.save.* changed a copy.* db\.save.* without the change/),
+    ]);
+  });
+
+  test("causes no warning if it gets new entities", async () =>
+    expect(await warningsFor((item) => ({ item }))).toEqual([]));
+});
 
 const setId = async (order) => void (order.id = 7);
 
