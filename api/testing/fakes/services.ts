@@ -153,7 +153,11 @@ export class Services {
   ) {
     this.learnt = learnt;
     this.returned = new ReturnedCallbacks(this.callbacks, this.stored.locator, learnt);
-    this.strays = new StrayCalls(learnt, () => trace.executions.some(({ scope }) => scope !== undefined));
+    this.strays = new StrayCalls(
+      learnt,
+      () => trace.executions.some(({ scope }) => scope !== undefined),
+      (callback) => this.callbacks.wasOnlyCalled(callback),
+    );
     this.fills = new Fills(learnt);
     this.remedies = new Remedies(learnt);
     this.wakeUps = new WakeUps(simulation, trace);

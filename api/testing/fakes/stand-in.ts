@@ -114,6 +114,7 @@ export function standIn(
       // A proxy must report `prototype` as configurable, and `promisify` fails when it copies such a property.
       ownKeys: () => Reflect.ownKeys(current()).filter((key) => !isCallable || key !== "prototype"),
       getPrototypeOf: () => Reflect.getPrototypeOf(current()),
+      // Mock libraries restore a method from its descriptor, which must therefore hold the method itself.
       getOwnPropertyDescriptor(_, key) {
         const member = Reflect.getOwnPropertyDescriptor(current(), key);
         return member && { ...member, configurable: true };

@@ -258,6 +258,11 @@ export class Callbacks {
     return this.byCallback.has(callback);
   }
 
+  /** Whether the methods that have got a callback have called it and not stored it, as a transaction does. */
+  wasOnlyCalled(callback: Method): boolean {
+    return this.byCallback.get(callback)?.every(({ use }) => !mayBeStored(use)) ?? false;
+  }
+
   isBypassed(callback: Method): boolean {
     return this.bypass.sources.includes(sourceOf(callback));
   }

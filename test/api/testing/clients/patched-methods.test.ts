@@ -109,6 +109,13 @@ describe.each(Object.keys(FAKES))("a method of %s", (fake) => {
     await expectVerdicts(payments, (key) => payments.charge(key), around);
   });
 
+  test.each(Object.keys(PATCHES))("gets faults after %s in a function", (patch) =>
+    expectVerdicts(payments, (key) => {
+      const restore = PATCHES[patch](payments, () => true);
+      return payments.charge(key).finally(restore);
+    }),
+  );
+
   const { charge: savedByModule } = payments;
 
   test("gets faults after two wrappers, of which the first calls a method that a module has saved", () => {

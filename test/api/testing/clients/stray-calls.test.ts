@@ -17,6 +17,7 @@ const bus = external("bus", () => {
     socket: { onmessage: null },
     on: (listener) => void fake.listeners.push(listener),
     subscribe: async (listener) => void fake.listeners.push(listener),
+    transaction: async (body) => body(),
     consume: async ({ eachMessage }) => void fake.listeners.push(eachMessage),
     observe: async (observer) => void fake.listeners.push(() => observer.next()),
     connect: async () => fake.socket,
@@ -52,6 +53,13 @@ const FORMS = {
     async function onEvent() {
       await chargeLater();
     },
+  "returned helper": () => () => chargeLater(),
+  "ignored helper": () => () => void chargeLater(),
+  chain: () => () =>
+    wait(1)
+      .then(() => wait(1))
+      .then(() => payments.charge()),
+  timer: () => () => void setTimeout(() => setImmediate(() => payments.charge()), 1),
   method: () => Consumer.prototype.next,
   bound: () => Consumer.prototype.next.bind(new Consumer()),
   mock: () => vi.fn(() => payments.charge()),
@@ -60,6 +68,7 @@ const FORMS = {
 const SUBSCRIPTIONS = {
   synchronous: (listener) => bus.on(listener),
   asynchronous: (listener) => bus.subscribe(listener),
+  "after a transaction": (listener) => bus.transaction(async () => {}).then(() => bus.subscribe(listener)),
   option: (eachMessage) => bus.consume({ eachMessage }),
   observer: () => bus.observe(new Consumer()),
   slot: async (listener) => {
