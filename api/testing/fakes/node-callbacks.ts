@@ -9,7 +9,7 @@ import { isError } from "../../../models/system/user-code/error-details.ts";
 import { firstParameterOf, sourceOf } from "./identity/method-source.ts";
 import { isAsync, isFunction, isThenable, type Method } from "./shapes.ts";
 
-const ERROR_NAME = /^_*(e|er|ex|\w*[eE]rr(or)?s?|exception|failure)\d*$/;
+const ERROR_NAME = /^_*(er|ex|err(or)?|\w+Err(or)?|exception|failure)\d*$/;
 
 /** Returns the entry of `learnt` that makes a call direct, or undefined if the call cannot be in Node's style. */
 export function callsBackEntry(entry: string, given: readonly unknown[]): string | undefined {
@@ -25,7 +25,7 @@ const isErrorFirst = (callback: Method, given: readonly unknown[]): boolean =>
 export class CallbackStyle {
   /** Whether the method has returned nothing, or the callback has woken its function or has a parameter for an error. */
   isClear = false;
-  /** Whether the callback of a method that is not `async` has got an error or its absence. */
+  /** Whether the callback has got an error or its absence, and neither it nor the method is `async`. */
   isPossible = false;
   readonly callback: Method;
   private readonly method: Method;
@@ -43,13 +43,18 @@ export class CallbackStyle {
   }
 
   noteArguments(given: readonly unknown[]): void {
-    this.isClear ||= isErrorFirst(this.callback, given) && ERROR_NAME.test(firstParameterOf(this.callback));
+    if (this.isClear || !isErrorFirst(this.callback, given)) return;
+    const name = firstParameterOf(this.callback);
+    // A lone `e` or `_` that gets nothing may also be a missing entry or an event.
+    this.isClear =
+      ERROR_NAME.test(name) || (/^(_+|_?e)$/.test(name) && (given.length > 1 || isError(given[0])));
   }
 
-  /** Invokes a callback in the fake. After the method has ended, a callback that gets data is a listener. */
+  /** Invokes a callback. One that gets data is a listener if the method has ended, and the body of a transaction if it is `async`. */
   invoke(call: () => unknown, given: readonly unknown[], isOpen: boolean): unknown {
     const isShaped = isErrorFirst(this.callback, given);
-    if (this.isClear || isAsync(this.callback) || !(isOpen || isShaped)) return call();
+    const isPlain = !isAsync(this.callback);
+    if (this.isClear || !(isShaped || (isOpen && isPlain))) return call();
     const created = new Set<Promise<unknown>>();
     const stop = promiseHooks.createHook({
       init: (promise) => void created.add(promise),
@@ -58,9 +63,10 @@ export class CallbackStyle {
     try {
       const result = call();
       this.isClear ||= isShaped && this.deliveries.has(result as object);
-      // The callback of `update(key, (old) => ...)` also gets nothing for a new key, but it returns data.
-      const isUpdate = given.length < 2 && result !== undefined && !isThenable(result);
-      this.isPossible ||= isShaped && !isUpdate && !isAsync(this.method);
+      // The callback of `update(key, (old) => ...)` gets undefined for a new key, and returns data.
+      const isUpdate =
+        given.length === 1 && given[0] === undefined && (result ?? null) !== null && !isThenable(result);
+      this.isPossible ||= isShaped && isPlain && !isUpdate && !isAsync(this.method);
       return result;
     } finally {
       stop();

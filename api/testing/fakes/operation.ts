@@ -363,10 +363,13 @@ export class Operation implements Passer {
     const { services, callee, isOpen } = this;
     const name = `${callee.name}(${sourceOf(callback)})`;
     callee.style?.noteArguments(given);
+    function callWith(inputs: unknown[]): unknown {
+      const call = (): unknown => Reflect.apply(callback, self, inputs);
+      return callee.style ? callee.style.invoke(call, given, isOpen) : call();
+    }
     // The fake needs the result of a synchronous callback, such as a predicate, immediately.
     if (!isOpen || !(isAsync(callback) || services.learnt.has(name)) || !services.usesV3()) {
-      const call = (): unknown => Reflect.apply(callback, self, given);
-      const result = callee.style ? callee.style.invoke(call, given, isOpen) : call();
+      const result = callWith(given);
       if (!isThenable(result) || (isOpen && isAsync(callback)) || services.remedies.deliveries.has(result))
         return result;
       if (isOpen) services.learnt.set(name, []);
@@ -379,9 +382,7 @@ export class Operation implements Passer {
     const inFake = AsyncLocalStorage.snapshot();
     return this.asCaller(
       async () =>
-        this.sent(
-          await services.callbackContext.run(inFake, async () => await Reflect.apply(callback, self, inputs)),
-        ).copy,
+        this.sent(await services.callbackContext.run(inFake, async () => await callWith(inputs))).copy,
       () => this.invoke(callback, self, given),
     );
   }

@@ -65,6 +65,10 @@ const WAYS = {
   promisify: (db, key) => promisify((done) => void db.add(key, done))(),
   "async callback": (db, key) =>
     new Promise((resolve) => db.add(key, async (err, size) => resolve(String(err ?? size)))),
+  "async callback with other names": (db, key) =>
+    new Promise((resolve) => db.add(key, async (a, b) => resolve(String(a ?? b)))),
+  "nested without an error": (db, key) =>
+    new Promise((resolve) => db.add(key, (_, size) => void db.add("c", () => resolve(size ?? 0)))),
   nested: (db, key) =>
     new Promise((resolve, reject) =>
       db.add(key, (e) => (e ? reject(e) : void db.add(`${key}+`, (_, size) => resolve(size)))),
@@ -171,6 +175,7 @@ describe.each([
     ["gets a connection", (body) => body({}), (tx) => void tx],
     ["gets nothing", (body) => body(), () => {}],
     ["updates a missing value", (update) => update(undefined), (old) => (old ?? 0) + 1],
+    ["updates a missing entry", (update) => update(undefined), (e) => ({ ...e, isNew: true })],
     ["gets an event", (listener) => listener({ id: 1 }), (e) => void e],
     ["settles its own promise", (each) => each(1), (row) => void Promise.resolve(row)],
     ["is async", (update) => update(undefined), async (old) => void old],
@@ -202,6 +207,17 @@ test.each([
     await expect(resultOf(f)).rejects.toThrow("never awaits bus.subscribe");
   },
 );
+
+test("a function need not wait for the callback of a method that is not async", async () => {
+  const db = external("db", () => ({ flush: (done) => wait(1).then(() => done(null)) }));
+  async function f({ sleep }) {
+    const problems = [];
+    db.flush((problem) => problems.push(problem));
+    await sleep("10ms");
+    return problems;
+  }
+  expect(await resultOf(f)).toEqual([null]);
+});
 
 test("the body's ignored promise fails the test, unless the method has handled it", async () => {
   const db = external("db", () => ({ each: (callback) => wait(1).then(callback) }));
