@@ -69,6 +69,8 @@ const WAYS = {
     new Promise((resolve) => db.add(key, async (a, b) => resolve(String(a ?? b)))),
   "nested without an error": (db, key) =>
     new Promise((resolve) => db.add(key, (_, size) => void db.add("c", () => resolve(size ?? 0)))),
+  "nested by name": (db, key) =>
+    new Promise((resolve) => db.add(key, (err) => void db.add("c", () => resolve(String(err))))),
   nested: (db, key) =>
     new Promise((resolve, reject) =>
       db.add(key, (e) => (e ? reject(e) : void db.add(`${key}+`, (_, size) => resolve(size)))),
@@ -207,6 +209,14 @@ test.each([
     await expect(resultOf(f)).rejects.toThrow("never awaits bus.subscribe");
   },
 );
+
+test("a method keeps its faults for an async body, although another call has a Node-style callback", async () => {
+  const lock = external("lock", () => ({ run: async (callback) => await callback(null) }));
+  const f = () => new Promise((resolve) => lock.run(resolve)).then(() => lock.run(async () => {}));
+  const { operations } = await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: [] });
+  // The end of the body is a further request.
+  expect(operations).toBe(2);
+});
 
 test("a function need not wait for the callback of a method that is not async", async () => {
   const db = external("db", () => ({ flush: (done) => wait(1).then(() => done(null)) }));
