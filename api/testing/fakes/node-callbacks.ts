@@ -119,15 +119,16 @@ export function mistakenIn(
 ): string[] {
   for (const call of calls) if (!isIgnored(call)) awaitedCallbacks?.add(sourceOf(call.style.callback));
   return calls.filter(isIgnored).flatMap(({ entry, scope, style, operation }) => {
+    // This is undefined in `runOnce`. Otherwise it tells a promise that a fault has left behind from one that is never used.
+    const isEverAwaited = awaitedCallbacks?.has(sourceOf(style.callback));
     // A library handles the failure of its own promise, but the operation's promise causes an unhandled rejection.
-    if (scope.hasLeftOperation || (hasFailed && operation.hasThrown)) {
+    if (scope.hasLeftOperation || (hasFailed && operation.hasThrown && !isEverAwaited)) {
       if (style.isClear || style.isPossible) return entry;
       operation.requireWrappers();
       return [];
     }
     // A function that throws is not checked for an `await`, but a timeout would reject the promise that it ignores.
-    const isNeverAwaited = scope.isOver && awaitedCallbacks?.has(sourceOf(style.callback)) === false;
-    return isNeverAwaited && style.isClear ? entry : [];
+    return scope.isOver && isEverAwaited === false && style.isClear ? entry : [];
   });
 }
 

@@ -250,6 +250,32 @@ test("a promise that is awaited later keeps its faults, whatever its callback ge
   expect(console.warn.mock.calls).toEqual([]);
 });
 
+test("a crash before an `await` does not hide the failure that it causes", async () => {
+  const job = external("job", () => ({
+    state: "new",
+    async run(report) {
+      this.state = "running";
+      report(null);
+      await wait(5);
+      throw new Error("rejected");
+    },
+    async ping() {},
+  }));
+  async function f() {
+    const running = job.run((error) => void error);
+    await job.ping();
+    job.state = "watched";
+    await running.catch(() => {});
+  }
+  async function body(cluster) {
+    await cluster.call("f").catch(() => {});
+    await cluster.settle();
+    expect(job.state, "state").not.toBe("running");
+  }
+  await expect(checkEveryFault({ f }, body, { faults: ["crash"] })).rejects.toThrow(/^state/);
+  expect(console.warn.mock.calls).toEqual([]);
+});
+
 test("a fault that makes a function skip an `await` leaves that call its faults", async () => {
   const job = external("job", () => ({ run: async (report) => report(null), async start() {} }));
   async function f() {
