@@ -60,7 +60,7 @@ export class FilledArguments {
   private readonly originals = new Map<unknown, unknown>();
   private readonly comparisons = new Map<object, Comparison>();
   private readonly method: Method;
-  /** For each of the caller's objects that the method has changed, those changes. */
+  /** The method's changes, by the caller's object to which they apply. */
   private changes = new Map<object, Change[]>();
 
   constructor(method: Method, given: readonly unknown[], { copies, others }: Sent) {

@@ -47,8 +47,9 @@ export class Fills {
     if (this.stale.size > 0) this.learnt.set(FILLS, []);
   }
 
-  /** `result` is that of `runOnce`, on which an assertion comes too late to repeat the run. A value with methods is only a matcher. */
+  /** `result` is the value that `runOnce` returns. An assertion on it comes too late to repeat the run. */
   warningsFor(result: unknown): string[] {
+    // A value with methods is only a matcher.
     const mayLackChange = this.stale.size > 0 && result !== undefined && partsIn(result).length === 0;
     const unseen = (mayLackChange ? [...this.stale.values()] : []).map(
       ({ name }) =>

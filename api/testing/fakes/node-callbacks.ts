@@ -21,9 +21,16 @@ export function callsBackEntry(entry: string, given: readonly unknown[]): string
 const isErrorFirst = (callback: Method, given: readonly unknown[]): boolean =>
   given.length + callback.length > 0 && ((given[0] ?? null) === null || isError(given[0]));
 
+/** The number of calls of stand-ins whose last argument was a function. Only its changes matter. */
+let callsWithCallback = 0;
+
+export function noteCall(given: readonly unknown[]): void {
+  if (isFunction(given.at(-1))) callsWithCallback++;
+}
+
 /** Collects the signs that a call whose last argument is a function is in Node's style. */
 export class CallbackStyle {
-  /** Whether the method has returned nothing, or the callback has woken its function or has a parameter for an error. */
+  /** Whether the method has returned nothing, or the callback has woken its function, continues a chain or has a parameter for an error. */
   isClear = false;
   /** Whether the callback has got an error or its absence, and neither it nor the method is `async`. */
   isPossible = false;
@@ -50,7 +57,10 @@ export class CallbackStyle {
       ERROR_NAME.test(name) || (/^(_+|_?e)$/.test(name) && (given.length > 1 || isError(given[0])));
   }
 
-  /** Invokes a callback. One that gets data is a listener if the method has ended, and the body of a transaction if it is `async`. */
+  /**
+   * Invokes a callback, and notices whether it settles a promise of its function. That proves nothing for a listener or for the
+   * async body of a transaction, unless it gets an error or its absence.
+   */
   invoke(call: () => unknown, given: readonly unknown[], isOpen: boolean): unknown {
     const isShaped = isErrorFirst(this.callback, given);
     const isPlain = !isAsync(this.callback);
@@ -61,8 +71,9 @@ export class CallbackStyle {
       settled: (promise) => void (this.isClear ||= !created.has(promise)),
     });
     try {
-      const result = call();
-      this.isClear ||= isShaped && this.deliveries.has(result as object);
+      const [before, result] = [callsWithCallback, call()];
+      // A callback that starts the next call of a chain wakes its function only later.
+      this.isClear ||= isShaped && (callsWithCallback > before || this.deliveries.has(result as object));
       // The callback of `update(key, (old) => ...)` gets undefined for a new key, and returns data.
       const isUpdate =
         given.length === 1 && given[0] === undefined && (result ?? null) !== null && !isThenable(result);
@@ -96,12 +107,12 @@ export interface CallWithCallback {
   readonly scope: Scope;
   readonly promise: Promise<unknown>;
   readonly style: CallbackStyle;
-  readonly operation: {
-    readonly hasThrown: boolean;
-    /** Only a wrapper shows how the method invokes its callback. */
-    requireWrappers(): void;
-  };
+  readonly operation: { readonly hasThrown: boolean; readonly wrappingEntry: string | undefined };
 }
+
+/** Returns the entry that makes a call direct. Only a wrapper shows the style, so a call without one gets that first. */
+const remedyFor = ({ entry, style, operation }: CallWithCallback): string | string[] =>
+  style.isClear || style.isPossible ? entry : (operation.wrappingEntry ?? []);
 
 export const isIgnored = ({ promise }: CallWithCallback): boolean => WatchedPromise.isIgnored(promise);
 
@@ -118,15 +129,13 @@ export function mistakenIn(
   hasFailed: boolean,
 ): string[] {
   for (const call of calls) if (!isIgnored(call)) awaitedCallbacks?.add(sourceOf(call.style.callback));
-  return calls.filter(isIgnored).flatMap(({ entry, scope, style, operation }) => {
-    // This is undefined in `runOnce`. Otherwise it tells a promise that a fault has left behind from one that is never used.
+  return calls.filter(isIgnored).flatMap((call) => {
+    const { entry, scope, style, operation } = call;
+    // A fault may stop a function before its `await`, so the search's earlier runs count too. `runOnce` has none.
     const isEverAwaited = awaitedCallbacks?.has(sourceOf(style.callback));
     // A library handles the failure of its own promise, but the operation's promise causes an unhandled rejection.
-    if (scope.hasLeftOperation || (hasFailed && operation.hasThrown && !isEverAwaited)) {
-      if (style.isClear || style.isPossible) return entry;
-      operation.requireWrappers();
-      return [];
-    }
+    if (scope.hasLeftOperation || (hasFailed && operation.hasThrown && !isEverAwaited))
+      return remedyFor(call);
     // A function that throws is not checked for an `await`, but a timeout would reject the promise that it ignores.
     return scope.isOver && isEverAwaited === false && style.isClear ? entry : [];
   });
@@ -134,4 +143,4 @@ export function mistakenIn(
 
 /** Returns the entries for the calls whose functions may be stuck because a callback has resumed them in the fake. */
 export const stuckIn = (calls: readonly CallWithCallback[]): string[] =>
-  calls.flatMap((call) => (isIgnored(call) && call.scope.isStuck && call.style.isClear ? call.entry : []));
+  calls.filter((call) => isIgnored(call) && call.scope.isStuck).flatMap(remedyFor);

@@ -8,7 +8,7 @@ export type Change = () => Undo;
 /** Returns the value that the original gets for a value in the copy, or no value if it must not get one. */
 export type Translate = (value: unknown) => unknown[];
 
-/** Lists the changes since the call that has returned this function. */
+/** Lists the changes that a copy has had since `comparisonOf` created this function. */
 export type Comparison = (translate: Translate) => Change[];
 
 type Bytes = ArrayBufferView | ArrayBufferLike;

@@ -324,9 +324,9 @@ export class Operation implements Passer {
     return accepts ? this.asCaller(call, call) : undefined;
   }
 
-  /** Repeats the run with wrappers if the method has got an original callback. */
-  requireWrappers(): void {
-    if (this.onlyStores) this.services.learnt.set(this.waits, []);
+  /** The entry of `learnt` with which the method gets wrappers, if it has got an original callback. */
+  get wrappingEntry(): string | undefined {
+    return this.onlyStores ? this.waits : undefined;
   }
 
   /** The entry of `learnt` that corrects the prediction. */
@@ -345,7 +345,7 @@ export class Operation implements Passer {
     if (!this.onlyStores || tagOf(result) !== "Promise") return result;
     const pending = Symbol();
     Promise.race([result, pending]).then(
-      (first) => first === pending && this.requireWrappers(),
+      (first) => first === pending && this.services.learnt.set(this.waits, []),
       () => {},
     );
     return result;

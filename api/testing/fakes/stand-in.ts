@@ -12,7 +12,7 @@ import { holdsListeners } from "./copied-emitters.ts";
 import { internalsOf } from "./identity/internals.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { withRelays } from "./listeners.ts";
-import { CallbackStyle, callsBackEntry, noticingHandler } from "./node-callbacks.ts";
+import { CallbackStyle, callsBackEntry, noteCall, noticingHandler } from "./node-callbacks.ts";
 import { FRAMES, Operation } from "./operation.ts";
 import {
   hasPendingPromise,
@@ -300,6 +300,7 @@ function callStandIn(part: Part, given: unknown[]): unknown {
 function callMethod(part: Part, passed: unknown[]): unknown {
   const { name, service, current, owner } = part;
   const [activation, services] = [runningActivation(), currentServices()];
+  noteCall(passed);
   const given = passed.map((each) => withListeners(part, each));
   function call(inputs: unknown[]): unknown {
     part.flush?.();

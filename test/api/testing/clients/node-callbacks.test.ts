@@ -71,6 +71,12 @@ const WAYS = {
     new Promise((resolve) => db.add(key, (_, size) => void db.add("c", () => resolve(size ?? 0)))),
   "nested by name": (db, key) =>
     new Promise((resolve) => db.add(key, (err) => void db.add("c", () => resolve(String(err))))),
+  "nested with other names": (db, key) =>
+    new Promise((resolve) => db.add(key, (a, b) => void db.add("c", () => resolve(String(a ?? b))))),
+  "delayed by name": (db, key) =>
+    new Promise((resolve) => db.add(key, (err) => void setTimeout(resolve, 1, String(err)))),
+  "delayed without an error": (db, key) =>
+    new Promise((resolve) => db.add(key, (_, size) => void setTimeout(resolve, 1, size ?? 0))),
   nested: (db, key) =>
     new Promise((resolve, reject) =>
       db.add(key, (e) => (e ? reject(e) : void db.add(`${key}+`, (_, size) => resolve(size)))),
