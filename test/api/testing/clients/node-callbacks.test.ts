@@ -133,6 +133,10 @@ describe.each(Object.keys(STYLES))("a method that %s", (style) => {
     ["for an error", () => db.add("a").then(() => withCallback("").catch(String)), "Error: empty key"],
   ])("takes a callback %s", async (_, f, result) => expect(await resultOf(f)).toBe(result));
 
+  test.each(Object.keys(WAYS))("works in the form %s", async (way) =>
+    expect(await resultOf(() => WAYS[way](db, "a"))).toBe(await WAYS[way](createStore(style), "a")),
+  );
+
   test("gets faults for its promise and a warning for its callback", async () => {
     async function body(cluster) {
       await cluster.call("f").catch(() => {});
