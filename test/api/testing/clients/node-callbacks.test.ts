@@ -29,6 +29,10 @@ const STYLES = {
     const promise = wait(3).then(() => add(key));
     return await (callback ? callBack(promise, callback) : promise);
   },
+  "is async and calls back before its reply arrives": (add) => async (key, callback) => {
+    const promise = wait(1).then(() => add(key));
+    return await (callback ? callBack(promise, callback) : promise);
+  },
   "is async and calls back at once": (add) => async (key, callback) => {
     let size: number;
     try {
