@@ -163,7 +163,7 @@ function attempt(
   for (const [name, hasOperations] of services.hasOperations)
     if (!hasOperations)
       doubts.add(
-        `The functions called only synchronous methods of external("${name}", ...), which get no faults. Declare the fake's remote methods async.`,
+        `The functions called only synchronous methods of external("${name}", ...), which get no faults. Declare the fake's remote methods async, and await them.`,
       );
   // A fault has no target if, for example, it selects a running worker while none is running.
   if (faults.live.attempts.some(({ hadTarget }) => !hadTarget))

@@ -101,9 +101,13 @@ export class FilledArguments {
     return this.changes.keys();
   }
 
+  effectsOn(original: object): unknown[] {
+    return (this.changes.get(original) ?? []).map(({ effect }) => effect);
+  }
+
   /** Changes the caller's objects. */
   apply(): void {
-    for (const change of [...this.changes.values()].flat()) undos.push(...ifPossible(change));
+    for (const change of [...this.changes.values()].flat()) undos.push(...ifPossible(change.apply));
   }
 
   /** A value that cannot be copied leads into the client, which the caller must reach only through its stand-in. */

@@ -4,19 +4,28 @@
  * after a run has failed without them.
  */
 
+import { isDeepStrictEqual } from "node:util";
 import type { ExternalTarget } from "../../../models/functions/test-requests.ts";
 import type { TestDeployment } from "../deployment.ts";
 import type { FilledArguments } from "./filled-arguments.ts";
-import { isObject, partsIn } from "./shapes.ts";
+import { partsIn } from "./shapes.ts";
 
 /** The entry of `learnt` with which functions see the changes. */
 const FILLS = "libraries fill their arguments";
 
 const changedBy = (method: string): string => `${method}(...) has changed a copy of its argument`;
 
+/** A change that a function has not seen. */
+interface Unseen extends Pick<ExternalTarget, "name" | "service"> {
+  readonly original: object;
+  readonly effects: unknown[];
+}
+
 export class Fills {
-  /** The objects whose changes their functions have not seen, each with the method that made them. */
-  private readonly stale = new Map<object, ExternalTarget>();
+  /** The latest unseen change of each object. */
+  private readonly stale = new Map<unknown, Unseen>();
+  /** For each call, the changes that its arguments lacked when it was sent. */
+  private readonly lacked = new WeakMap<FilledArguments, Unseen[]>();
   private readonly reuses = new Set<string>();
   private readonly learnt: TestDeployment["learnt"];
 
@@ -24,22 +33,28 @@ export class Fills {
     this.learnt = learnt;
   }
 
-  /** Runs when the reply of a method that has changed its arguments arrives. */
-  deliver(filled: FilledArguments, method: ExternalTarget): void {
-    if (this.learnt.has(FILLS)) filled.apply();
-    else for (const original of filled.changed) this.stale.set(original, method);
+  /** Notices a function that gives one object to a service twice. An ORM would then update the first row instead of inserting another. */
+  noteArguments(call: FilledArguments, objects: Iterable<unknown>, { service }: ExternalTarget): void {
+    if (this.stale.size === 0) return;
+    const unseen = [...objects].flatMap((each) => this.stale.get(each) ?? []);
+    this.lacked.set(
+      call,
+      unseen.filter((each) => each.service === service),
+    );
   }
 
-  /** Notices a function that uses one object twice. An ORM would then update the first row instead of inserting another. */
-  noteArguments(objects: Iterable<unknown>, { name, service }: ExternalTarget): void {
-    if (this.stale.size === 0) return;
-    for (const each of objects) {
-      const earlier = isObject(each) ? this.stale.get(each) : undefined;
-      if (earlier?.service === service)
+  /** Runs when the reply of a call arrives. */
+  deliver(call: FilledArguments, { name, service }: ExternalTarget): void {
+    // A library that makes the same change again, such as a default for an option, has not missed it.
+    for (const earlier of this.lacked.get(call) ?? [])
+      if (!isDeepStrictEqual(earlier.effects, call.effectsOn(earlier.original)))
         this.reuses.add(
           `${changedBy(earlier.name)}, and ${name}(...) has then got that argument without the change. If the change matters, check it in the body.`,
         );
-    }
+    if (this.learnt.has(FILLS)) call.apply();
+    else
+      for (const original of call.changed)
+        this.stale.set(original, { name, service, original, effects: call.effectsOn(original) });
   }
 
   /** Repeats a failed run with the changes that it lacked. */

@@ -6,42 +6,57 @@
 import { promiseHooks } from "node:v8";
 import { type Scope, WatchedPromise } from "../../../models/async/scope.ts";
 import { isError } from "../../../models/system/user-code/error-details.ts";
+import { isProxy } from "../../../sim/structures/plain-data.ts";
 import { firstParameterOf, sourceOf } from "./identity/method-source.ts";
-import { isAsync, isFunction, isThenable, type Method } from "./shapes.ts";
+import { isAsync, isFunction, isObject, isThenable, type Method } from "./shapes.ts";
 
 const ERROR_NAME = /^_*(er|ex|err(or)?|\w+Err(or)?|exception|failure)\d*$/;
 
+function optionsIn(value: unknown): unknown[] {
+  const isPlain = isObject(value) && !isProxy(value) && Object.getPrototypeOf(value) === Object.prototype;
+  return isPlain ? Object.values(Object.getOwnPropertyDescriptors(value)).map((each) => each.value) : [];
+}
+
+/** Returns the last function in the arguments, or else one in their options, as in `get({ success })`. */
+const callbackIn = (given: readonly unknown[]): Method | undefined =>
+  given.findLast(isFunction) ?? given.flatMap(optionsIn).find(isFunction);
+
 /** Returns the entry of `learnt` that makes a call direct, or undefined if the call cannot be in Node's style. */
 export function callsBackEntry(entry: string, given: readonly unknown[]): string | undefined {
-  const callback = given.at(-1);
-  return isFunction(callback) ? `${entry}(${isAsync(callback) ? "async" : ""}) calls back` : undefined;
+  const callback = callbackIn(given);
+  if (callback === undefined) return undefined;
+  const place = callback === given.at(-1) ? "last" : "other";
+  return `${entry}(${place}${isAsync(callback) ? ", async" : ""}) calls back`;
 }
 
 /** The body of a lock or a transaction may get no argument either, but then it has no parameter. */
 const isErrorFirst = (callback: Method, given: readonly unknown[]): boolean =>
   given.length + callback.length > 0 && ((given[0] ?? null) === null || isError(given[0]));
 
-/** The number of calls of stand-ins whose last argument was a function. Only its changes matter. */
+/** The number of calls of stand-ins that had a callback. `CallbackStyle` compares it before and after an invocation. */
 let callsWithCallback = 0;
 
 export function noteCall(given: readonly unknown[]): void {
-  if (isFunction(given.at(-1))) callsWithCallback++;
+  if (callbackIn(given) !== undefined) callsWithCallback++;
 }
 
-/** Collects the signs that a call whose last argument is a function is in Node's style. */
+/** Collects the signs that a call with a callback is in Node's style. */
 export class CallbackStyle {
   /** Whether the method has returned nothing, or the callback has woken its function, continues a chain or has a parameter for an error. */
   isClear = false;
   /** Whether the callback has got an error or its absence, and neither it nor the method is `async`. */
   isPossible = false;
   readonly callback: Method;
+  /** Any other callback, such as the option `onError`, counts only if it wakes its function or continues a chain. */
+  private readonly isLast: boolean;
   private readonly method: Method;
   private readonly deliveries: WeakSet<object>;
 
-  /** `callback` is the function's own, without a relay. `deliveries` are the promises that relays return. */
-  constructor(method: Method, callback: Method, deliveries: WeakSet<object>) {
+  /** `given` are the function's own arguments, without relays. `deliveries` are the promises that relays return. */
+  constructor(method: Method, given: readonly unknown[], deliveries: WeakSet<object>) {
     this.method = method;
-    this.callback = callback;
+    this.callback = callbackIn(given)!;
+    this.isLast = this.callback === given.at(-1);
     this.deliveries = deliveries;
   }
 
@@ -50,7 +65,7 @@ export class CallbackStyle {
   }
 
   noteArguments(given: readonly unknown[]): void {
-    if (this.isClear || !isErrorFirst(this.callback, given)) return;
+    if (this.isClear || !this.isLast || !isErrorFirst(this.callback, given)) return;
     const name = firstParameterOf(this.callback);
     // A lone `e` or `_` that gets nothing may also be a missing entry or an event.
     this.isClear =
@@ -61,9 +76,9 @@ export class CallbackStyle {
    * Invokes a callback, and notices whether it settles a promise of its function. That proves nothing for a listener or for the
    * async body of a transaction, unless it gets an error or its absence.
    */
-  invoke(call: () => unknown, given: readonly unknown[], isOpen: boolean): unknown {
+  invoke(invoked: Method, call: () => unknown, given: readonly unknown[], isOpen: boolean): unknown {
     const isShaped = isErrorFirst(this.callback, given);
-    const isPlain = !isAsync(this.callback);
+    const isPlain = !isAsync(invoked);
     if (this.isClear || !(isShaped || (isOpen && isPlain))) return call();
     const created = new Set<Promise<unknown>>();
     const stop = promiseHooks.createHook({
@@ -77,7 +92,7 @@ export class CallbackStyle {
       // The callback of `update(key, (old) => ...)` gets undefined for a new key, and returns data.
       const isUpdate =
         given.length === 1 && given[0] === undefined && (result ?? null) !== null && !isThenable(result);
-      this.isPossible ||= isShaped && isPlain && !isUpdate && !isAsync(this.method);
+      this.isPossible ||= this.isLast && isShaped && isPlain && !isUpdate && !isAsync(this.method);
       return result;
     } finally {
       stop();
@@ -90,7 +105,7 @@ export function noticingHandler(
   call: () => unknown,
   given: readonly unknown[],
 ): { readonly result: unknown; readonly isHandled: boolean } {
-  if (!isFunction(given.at(-1))) return { result: call(), isHandled: false };
+  if (callbackIn(given) === undefined) return { result: call(), isHandled: false };
   const handled = new Set<unknown>();
   const stop = promiseHooks.onInit((_, parent) => void (parent && handled.add(parent)));
   try {

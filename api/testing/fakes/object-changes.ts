@@ -3,7 +3,12 @@
 import { types } from "node:util";
 
 export type Undo = () => void;
-export type Change = () => Undo;
+
+export interface Change {
+  /** Data that is equal for two changes with the same result. */
+  readonly effect: unknown;
+  apply(): Undo;
+}
 
 /** Returns the value that the original gets for a value in the copy, or no value if it must not get one. */
 export type Translate = (value: unknown) => unknown[];
@@ -35,14 +40,13 @@ function comparingBytes(copy: Bytes, original: Bytes): Comparison {
   return () => {
     if (bytesOf(copy).equals(before)) return [];
     const now = Buffer.from(bytesOf(copy));
-    return [
-      () => {
-        const target = bytesOf(original);
-        const saved = Buffer.from(target);
-        for (let i = 0; i < now.length; i++) if (now[i] !== before[i]) target[i] = now[i]!;
-        return () => void saved.copy(target);
-      },
-    ];
+    function apply(): Undo {
+      const target = bytesOf(original);
+      const saved = Buffer.from(target);
+      for (let i = 0; i < now.length; i++) if (now[i] !== before[i]) target[i] = now[i]!;
+      return () => void saved.copy(target);
+    }
+    return [{ effect: now, apply }];
   };
 }
 
@@ -55,7 +59,7 @@ function comparingTimes(copy: Date, original: Date): Comparison {
   }
   return () => {
     const now = copy.getTime();
-    return Object.is(now, before) ? [] : [() => setTime(now)];
+    return Object.is(now, before) ? [] : [{ effect: now, apply: () => setTime(now) }];
   };
 }
 
@@ -75,6 +79,16 @@ function setField(target: object, key: PropertyKey, field: PropertyDescriptor | 
   return () => void setField(target, key, saved);
 }
 
+/** New elements follow those that the caller or a concurrent call has added meanwhile. */
+const pushing = (original: unknown[], added: readonly unknown[]): Change => ({
+  effect: added,
+  apply() {
+    const { length } = original;
+    for (const each of added) original[original.length] = each;
+    return () => void (original.length = length);
+  },
+});
+
 function comparingFields(copy: object, original: object): Comparison {
   const before = fieldsOf(copy);
   return (translate) => {
@@ -83,12 +97,22 @@ function comparingFields(copy: object, original: object): Comparison {
     const changed = [...now].filter(
       ([key, { value }]) => !before.has(key) || !Object.is(value, before.get(key)!.value),
     );
+    const isNew = ([key]: readonly [PropertyKey, unknown]): boolean => key === "length" || !before.has(key);
+    if (Array.isArray(copy) && removed.length === 0) {
+      const added = copy.slice(before.get("length")!.value).flatMap(translate);
+      const isPush = added.length > 0 && changed.length === added.length + 1 && changed.every(isNew);
+      if (isPush) return [pushing(original as unknown[], added)];
+    }
+    const setting = (key: PropertyKey, field?: PropertyDescriptor): Change => ({
+      effect: [key, field],
+      apply: () => setField(original, key, field),
+    });
     // An array grows with a new element, so undoing a later change of its length would not shrink it again.
     changed.sort(([a], [b]) => Number(b === "length") - Number(a === "length"));
     return [
-      ...removed.map((key) => () => setField(original, key, undefined)),
+      ...removed.map((key) => setting(key)),
       ...changed.flatMap(([key, { value, enumerable = false }]) =>
-        translate(value).map((value) => () => setField(original, key, { value, enumerable, writable: true })),
+        translate(value).map((value) => setting(key, { value, enumerable, writable: true })),
       ),
     ];
   };
@@ -130,7 +154,7 @@ function comparingEntries(copy: Collection, original: Collection): Comparison {
       .filter(([key, value]) => !unmoved.has(key) || !Object.is(value, before.get(key)))
       .map((entry) => entry.flatMap(translate))
       .filter((entry) => entry.length === 2);
-    function change(): Undo {
+    function apply(): Undo {
       const saved = entriesOf(original);
       const entries = new Map(saved);
       for (const key of removed) entries.delete(key);
@@ -138,6 +162,6 @@ function comparingEntries(copy: Collection, original: Collection): Comparison {
       setEntries(original, entries);
       return () => setEntries(original, saved);
     }
-    return removed.length + added.length === 0 ? [] : [change];
+    return removed.length + added.length === 0 ? [] : [{ effect: [removed, added], apply }];
   };
 }

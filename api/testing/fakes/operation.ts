@@ -45,7 +45,7 @@ const EARLY_COMMIT = /^(TransactionInactive|PrematureCommit)Error$/;
 export interface Callee extends ExternalTarget {
   /** The call that a trace shows for a query builder, whose `await` has neither arguments nor a source line. */
   readonly origin?: { readonly given: unknown[]; readonly site: Site } | undefined;
-  /** Set if the last argument is a function. */
+  /** Set if the call has a callback. */
   readonly style?: CallbackStyle | undefined;
   /** The function that creates the fake. */
   readonly create: () => unknown;
@@ -97,7 +97,7 @@ export class Operation implements Passer {
   private jobs: Job[] = [];
   private readonly callbackErrors = new Set<unknown>();
   private outcome: Outcome | undefined;
-  /** Set if the method has changed its arguments. */
+  /** The method's changes to its arguments, once it has ended. */
   private filled: FilledArguments | undefined;
   /** Whether the caller has stopped waiting, because it has ended or a request has timed out. */
   private isClosed = false;
@@ -133,7 +133,7 @@ export class Operation implements Passer {
     const [inContext, inCaller] = [services.callbackContext.getStore(), AsyncLocalStorage.snapshot()];
     const { copy: inputs, ...sent } = this.sent(given, (callback) => this.passed(callback, given));
     const filled = new FilledArguments(callee.current() as Method, given, sent);
-    services.fills.noteArguments(sent.copies.keys(), callee);
+    services.fills.noteArguments(filled, sent.copies.keys(), callee);
     const call = (): unknown =>
       this.verified(services.runningCall.run(this, () => filled.call(() => callee.call(inputs))));
     // An original callback can get the async context of its caller only through the method.
@@ -149,7 +149,7 @@ export class Operation implements Passer {
           services.noteError(outcome.error, callee.name);
         if ("error" in outcome && this.hasRunCallback && EARLY_COMMIT.test((outcome.error as Error)?.name))
           services.learnt.set(this.commitsEarly, []);
-        if (filled.collect() && services.usesV3()) this.filled = filled;
+        if (!filled.collect() || services.usesV3()) this.filled = filled;
         this.outcome = outcome;
         activation.relays.delete(this.relay);
         if (this.callbacks.length > 0)
@@ -365,7 +365,7 @@ export class Operation implements Passer {
     callee.style?.noteArguments(given);
     function callWith(inputs: unknown[]): unknown {
       const call = (): unknown => Reflect.apply(callback, self, inputs);
-      return callee.style ? callee.style.invoke(call, given, isOpen) : call();
+      return callee.style ? callee.style.invoke(callback, call, given, isOpen) : call();
     }
     // The fake needs the result of a synchronous callback, such as a predicate, immediately.
     if (!isOpen || !(isAsync(callback) || services.learnt.has(name)) || !services.usesV3()) {

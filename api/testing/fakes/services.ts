@@ -122,7 +122,7 @@ export class Services {
   readonly stored: StoredWrappers = new StoredWrappers(this.callbacks, this);
   readonly returned: ReturnedCallbacks;
   readonly fills: Fills;
-  /** The operations whose last argument may be a Node-style callback. */
+  /** The operations that may have a Node-style callback. */
   readonly callsWithCallbacks: CallWithCallback[] = [];
   /** Names the asynchronous calls that are not operations. */
   readonly warnings: Set<string> = new Set();

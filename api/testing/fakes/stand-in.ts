@@ -357,7 +357,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     const style =
       callsBack === undefined
         ? undefined
-        : new CallbackStyle(current() as Method, passed.at(-1) as Method, services.remedies.deliveries);
+        : new CallbackStyle(current() as Method, passed, services.remedies.deliveries);
     const operation = new Operation(services, activation, {
       ...part,
       style,
@@ -381,7 +381,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     if (learnt.has(lazy)) lazyCalls.set(promise, { service, chained });
     return promise;
   }
-  if (!part.isIndirect && !isNodeStyle && !hasOperations.has(service)) hasOperations.set(service, false);
+  if (!part.isIndirect && !hasOperations.has(service)) hasOperations.set(service, false);
   const { result, startsWork } = services.watcher.call(direct);
   if (isThenable(result) && !staysDirect && (startsWork || chainMethodsOf(result).length === 0)) {
     learnt.set(entry, chainMethodsOf(result));

@@ -134,6 +134,27 @@ test("concurrent calls fill different parts of one argument", async () => {
   await expectResult(f, [7, 8, 7, 8]);
 });
 
+test("concurrent calls and their caller append to one array", async () => {
+  const log = external("log", () => ({ add: inLibrary(async (lines, line) => void lines.push(line)) }));
+  async function f() {
+    const lines = ["a"];
+    const calls = [log.add(lines, "b"), log.add(lines, "c")];
+    lines.push("d");
+    await Promise.all(calls);
+    return lines.sort();
+  }
+  await expectResult(f, ["a", "b", "c", "d"]);
+});
+
+test("reused options cause no warning if a library only sets their defaults", async () => {
+  const db = external("db", () => ({ list: inLibrary(async (options) => void (options.timeout ??= 5)) }));
+  async function f() {
+    for (const options = { page: 1 }; options.page < 3; options.page++) await db.list(options);
+  }
+  await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: [], runs: 2 });
+  expect(console.warn.mock.calls).toEqual([]);
+});
+
 test("a library can move a callback or a signal within its argument", async () => {
   const jobs = external("jobs", () => ({ sort: inLibrary(async (list) => void list.reverse()) }));
   async function f() {

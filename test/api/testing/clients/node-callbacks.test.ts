@@ -232,6 +232,55 @@ test("a method keeps its faults for an async body, although another call has a N
   expect(operations).toBe(2);
 });
 
+describe.each([
+  [
+    "async",
+    (invoke) =>
+      async (...given) =>
+        void invoke(...given),
+  ],
+  [
+    "not async",
+    (invoke) =>
+      (...given) =>
+        wait(3).then(() => invoke(...given)),
+  ],
+])("a method that is %s", (_, methodThat) => {
+  test.each([
+    ["first", (done) => done(null, 1), (db, resolve) => db.get((_, value) => resolve(value), {})],
+    ["before a missing argument", (done) => done(1), (db, resolve) => db.get(resolve, undefined)],
+    ["in its options", ({ success }) => success(1), (db, success) => db.get({ fail() {}, success })],
+  ])("takes a callback %s", async (_, invoke, call) => {
+    const db = external("db", () => ({ get: methodThat(invoke) }));
+    const f = () => new Promise((resolve) => call(db, resolve));
+    expect(await resultOf(f)).toBe(1);
+    await checkEveryFault({ f }, async (cluster) => expect(await cluster.call("f")).toBe(1));
+    expect(console.warn).toHaveBeenCalledWith(expect.stringContaining("work that db.get(...) starts"));
+  });
+
+  test.each([null, new Error("slow")])("needs its `await` although an option gets %s", async (value) => {
+    const db = external("db", () => ({ upload: methodThat(({ onError }) => onError(value)) }));
+    async function f({ sleep }) {
+      db.upload({ onError: (error) => void error });
+      await sleep("100ms");
+    }
+    await expect(resultOf(f)).rejects.toThrow("never awaits db.upload");
+  });
+});
+
+test.each(Object.keys(STYLES))(
+  "`strict` rejects a service with only callbacks, whose method %s",
+  async (style) => {
+    const [db, log] = [
+      external("db", () => createStore(style)),
+      external("log", () => ({ async write() {} })),
+    ];
+    const f = () => log.write().then(() => WAYS.callback(db, "a"));
+    const search = checkEveryFault({ f }, (cluster) => cluster.call("f").catch(() => {}), { strict: true });
+    await expect(search).rejects.toThrow('only synchronous methods of external("db"');
+  },
+);
+
 test("a function need not wait for the callback of a method that is not async", async () => {
   const db = external("db", () => ({ flush: (done) => wait(1).then(() => done(null)) }));
   async function f({ sleep }) {
