@@ -7,18 +7,31 @@ import type { Method } from "./shapes.ts";
 /** V8 lists the async functions that await the running code last, so the limit must exceed the simulator's own frames. */
 const FRAMES = 100;
 
-/** Returns the frames of the running code and of the async functions that await it. Source maps do not apply to them. */
-export function runningFrames(): readonly NodeJS.CallSite[] {
+export type AnyFunction = (...given: never[]) => unknown;
+
+/**
+ * Returns the frames of the running code and of the async functions that await it, starting with the caller of `callee`. Source
+ * maps do not apply to them.
+ */
+export function runningFrames(
+  count: number = FRAMES,
+  callee: AnyFunction = runningFrames,
+): NodeJS.CallSite[] {
   const { stackTraceLimit, prepareStackTrace } = Error;
-  Error.stackTraceLimit = FRAMES;
+  Error.stackTraceLimit = count;
   Error.prepareStackTrace = (_, frames) => frames;
   try {
-    const { stack } = new Error() as { readonly stack?: unknown };
-    return Array.isArray(stack) ? stack : [];
+    const site: { readonly stack?: unknown } = {};
+    Error.captureStackTrace(site, callee);
+    return Array.isArray(site.stack) ? site.stack : [];
   } finally {
     Object.assign(Error, { stackTraceLimit, prepareStackTrace });
   }
 }
+
+/** A function of the JavaScript engine has no file. */
+export const fileOf = (frame: NodeJS.CallSite): string =>
+  (frame.getFileName() ?? "").replace(/^file:\/\//, "").replaceAll("\\", "/");
 
 export type FrameTest = (frame: NodeJS.CallSite) => boolean;
 

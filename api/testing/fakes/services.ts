@@ -10,6 +10,7 @@ import { streamFor } from "../../../sim/random/streams.ts";
 import type { Simulation } from "../../../sim/simulation.ts";
 import { MILLISECOND, type Nanos, SECOND } from "../../../sim/units.ts";
 import type { TestDeployment } from "../deployment.ts";
+import { BorrowedMethods } from "./borrowed-methods.ts";
 import { CopiedEmitters } from "./copied-emitters.ts";
 import { restoreArguments } from "./filled-arguments.ts";
 import { Fills } from "./fills.ts";
@@ -87,6 +88,7 @@ export function withServices<Value>(services: Services, code: () => Value): Valu
       ),
     );
   }
+  services.borrowed.begin();
   try {
     return code();
   } finally {
@@ -114,6 +116,7 @@ export class Services {
   );
   readonly members: Members = new Members();
   readonly strays: StrayCalls;
+  readonly borrowed: BorrowedMethods;
   /** In a fake's code, the operation that has called it. */
   readonly runningCall: AsyncLocalStorage<object> = new AsyncLocalStorage();
   /** In a callback, the fake's context, in which a fake may keep the current transaction. */
@@ -157,6 +160,16 @@ export class Services {
       learnt,
       () => trace.executions.some(({ scope }) => scope !== undefined),
       (callback) => this.callbacks.wasOnlyCalled(callback),
+    );
+    this.borrowed = new BorrowedMethods(
+      learnt,
+      () => this.watcher.isInFake || this.inherited.inherits,
+      (name) =>
+        this.warn(
+          `${name}(...)`,
+          "a function called that method on a clone, on another instance or through reflection; call it on the object that external(...) returns",
+          this.cautions,
+        ),
     );
     this.fills = new Fills(learnt);
     this.remedies = new Remedies(learnt);
@@ -248,6 +261,7 @@ export class Services {
     this.stored.end();
     this.inherited.end();
     this.strays.end();
+    this.borrowed.end();
     this.members.end();
     this.runningCall.disable();
     this.callbackContext.disable();

@@ -8,6 +8,7 @@ import { handles } from "../../../models/system/operations/show-value.ts";
 import { captureSite } from "../../../models/system/user-code/source-line.ts";
 import { userCodeError } from "../../../models/system/user-code/user-code-error.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
+import { CLASS_KEYS, exposeBetweenRuns, mayBorrow } from "./borrowed-methods.ts";
 import { holdsListeners } from "./copied-emitters.ts";
 import { internalsOf } from "./identity/internals.ts";
 import { mayWait, sourceOf } from "./identity/method-source.ts";
@@ -29,6 +30,7 @@ import {
   watched,
   watchedForBody,
 } from "./parts.ts";
+import type { AnyFunction } from "./running-code.ts";
 import {
   currentServices,
   latestCallbacks,
@@ -90,10 +92,13 @@ export function standIn(
           );
         return callMethod({ ...part, current: () => create }, []) as object;
       },
-      get(_, key) {
+      get: function trap(_, key) {
         part.noteUse?.();
         if (uncheckedStubs.delete(key)) return Reflect.get(current(), key);
-        return fields?.has(key) ? fields.get(key) : memberOf(part, key);
+        const member = fields?.has(key) ? fields.get(key) : memberOf(part, key);
+        if (CLASS_KEYS.includes(key) || (!isFunction(member) && runningActivation() !== undefined))
+          noteBorrowing(part, trap, key);
+        return member;
       },
       set(_, key, value) {
         part.noteUse?.();
@@ -113,10 +118,14 @@ export function standIn(
       },
       // A proxy must report `prototype` as configurable, and `promisify` fails when it copies such a property.
       ownKeys: () => Reflect.ownKeys(current()).filter((key) => !isCallable || key !== "prototype"),
-      getPrototypeOf: () => Reflect.getPrototypeOf(current()),
+      getPrototypeOf: function trap() {
+        noteBorrowing(part, trap);
+        return Reflect.getPrototypeOf(current());
+      },
       // Mock libraries restore a method from its descriptor, which must therefore hold the method itself.
-      getOwnPropertyDescriptor(_, key) {
+      getOwnPropertyDescriptor: function trap(_, key) {
         const member = Reflect.getOwnPropertyDescriptor(current(), key);
+        if (isFunction(member?.value)) noteBorrowing(part, trap);
         return member && { ...member, configurable: true };
       },
     },
@@ -130,6 +139,13 @@ export function standIn(
     ),
   );
   return proxy;
+}
+
+function noteBorrowing({ name, current }: Part, trap: AnyFunction, key?: PropertyKey): void {
+  if (!mayBorrow(trap, key)) return;
+  const services = currentServices();
+  if (services === undefined) exposeBetweenRuns(name, current());
+  else services.borrowed.expose(name, current());
 }
 
 /** Returns the value to store in a member of a fake. The saved stand-in of that member restores it. */

@@ -36,7 +36,7 @@ export class Watcher {
   private readonly listeners = new WeakMap<object, Listener>();
   private readonly restorers = new Map<Method, () => void>();
   /** Whether a synchronous method of a fake is running, whose calls are not those of a function. */
-  private isInFake = false;
+  isInFake = false;
   private isIgnoring = false;
   private clientUses = 0;
   private readonly isCallback: (method: Method) => boolean;

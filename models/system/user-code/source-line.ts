@@ -40,7 +40,7 @@ function isOwn(file: string): boolean {
 }
 
 export const isOfLibrary = (file: string): boolean => file.includes("/node_modules/");
-const isOutside = (file: string): boolean => !file.startsWith("node:") && !isOwn(file);
+export const isOutside = (file: string): boolean => !file.startsWith("node:") && !isOwn(file);
 export const isOfUser = (file: string): boolean => isOutside(file) && !isOfLibrary(file);
 
 /** Returns the files of the frames that belong to neither Node.js nor bokisim, innermost first. */
