@@ -11,7 +11,14 @@ import {
   outsideFilesOf,
   type Site,
 } from "../../../models/system/user-code/source-line.ts";
-import { type Change, type Comparison, comparisonOf, type Translate, type Undo } from "./object-changes.ts";
+import {
+  type Blank,
+  type Change,
+  type Comparison,
+  comparisonOf,
+  type Translate,
+  type Undo,
+} from "./object-changes.ts";
 import { implementationOf, isObject, type Method } from "./shapes.ts";
 
 /** The stack must reach from a library's first promise to the method that the function has called. */
@@ -99,6 +106,11 @@ export class FilledArguments {
   /** The caller's objects whose copies the method has changed. */
   get changed(): Iterable<object> {
     return this.changes.keys();
+  }
+
+  /** The values of the empty fields that the method has filled. */
+  get blanks(): Blank[] {
+    return [...this.changes.values()].flat().flatMap(({ blank }) => blank ?? []);
   }
 
   effectsOn(original: object): unknown[] {

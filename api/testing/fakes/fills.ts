@@ -7,6 +7,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ExternalTarget } from "../../../models/functions/test-requests.ts";
 import type { TestDeployment } from "../deployment.ts";
+import { Blanks, type LaterCall } from "./blanks.ts";
 import type { FilledArguments } from "./filled-arguments.ts";
 import { partsIn } from "./shapes.ts";
 
@@ -22,6 +23,7 @@ interface Unseen extends Pick<ExternalTarget, "name" | "service"> {
 }
 
 export class Fills {
+  readonly blanks: Blanks = new Blanks();
   /** The latest unseen change of each object. */
   private readonly stale = new Map<unknown, Unseen>();
   /** For each call, the changes that its arguments lacked when it was sent. */
@@ -34,9 +36,10 @@ export class Fills {
   }
 
   /** Notices a function that gives one object to a service twice. An ORM would then update the first row instead of inserting another. */
-  noteArguments(call: FilledArguments, objects: Iterable<unknown>, { service }: ExternalTarget): void {
+  noteArguments(call: FilledArguments, objects: readonly unknown[], { name, service }: ExternalTarget): void {
+    this.blanks.noteCall(name, objects);
     if (this.stale.size === 0) return;
-    const unseen = [...objects].flatMap((each) => this.stale.get(each) ?? []);
+    const unseen = objects.flatMap((each) => this.stale.get(each) ?? []);
     this.lacked.set(
       call,
       unseen.filter((each) => each.service === service),
@@ -45,6 +48,7 @@ export class Fills {
 
   /** Runs when the reply of a call arrives. */
   deliver(call: FilledArguments, { name, service }: ExternalTarget): void {
+    this.blanks.noteFilled(name, call.blanks);
     // A library that makes the same change again, such as a default for an option, has not missed it.
     for (const earlier of this.lacked.get(call) ?? [])
       if (!isDeepStrictEqual(earlier.effects, call.effectsOn(earlier.original)))
@@ -72,4 +76,26 @@ export class Fills {
     );
     return [...new Set([...this.reuses, ...unseen])];
   }
+}
+
+/** The entry of `learnt` for a call whose blanks have caused a repetition already. */
+const triedFor = ({ name, blanks }: LaterCall): string => `${name}() gets ${blanks} blanks`;
+
+/**
+ * Repeats a run with the changes if it has sent a new blank, to see whether they replace it. The repetition only leads to
+ * warnings, because the changes may be those of a server.
+ */
+export async function withCheckedBlanks<Run extends { readonly fills: Fills }>(
+  attempt: () => Promise<Run>,
+  learnt: TestDeployment["learnt"],
+): Promise<readonly [Run, string[]]> {
+  const run = await attempt();
+  const { blanks } = run.fills;
+  const untried = blanks.laterCalls.filter((each) => each.blanks > 0 && !learnt.has(triedFor(each)));
+  if (untried.length === 0 || learnt.has(FILLS)) return [run, []];
+  for (const entry of [FILLS, ...untried.map(triedFor)]) learnt.set(entry, []);
+  const warnings = blanks.comparedWith((await attempt()).fills.blanks);
+  learnt.delete(FILLS);
+  // The test may read the fakes or its arguments afterwards, so the last run must be one without the changes.
+  return [await attempt(), warnings];
 }

@@ -4,9 +4,13 @@ import { types } from "node:util";
 
 export type Undo = () => void;
 
+export type Blank = "undefined" | "null";
+
 export interface Change {
   /** Data that is equal for two changes with the same result. */
   readonly effect: unknown;
+  /** Set if the change gives an empty field a value. Without the change, code reads this from the field. */
+  readonly blank?: Blank | undefined;
   apply(): Undo;
 }
 
@@ -89,6 +93,9 @@ const pushing = (original: unknown[], added: readonly unknown[]): Change => ({
   },
 });
 
+const blankOf = (value: unknown): Blank | undefined =>
+  value === undefined ? "undefined" : value === null ? "null" : undefined;
+
 function comparingFields(copy: object, original: object): Comparison {
   const before = fieldsOf(copy);
   return (translate) => {
@@ -105,6 +112,7 @@ function comparingFields(copy: object, original: object): Comparison {
     }
     const setting = (key: PropertyKey, field?: PropertyDescriptor): Change => ({
       effect: [key, field],
+      blank: blankOf(field?.value) ? undefined : blankOf(before.get(key)?.value),
       apply: () => setField(original, key, field),
     });
     // An array grows with a new element, so undoing a later change of its length would not shrink it again.

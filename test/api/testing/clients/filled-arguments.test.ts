@@ -199,6 +199,96 @@ describe("an ORM that sets IDs", () => {
     expect(await warningsFor((item) => ({ item }))).toEqual([]));
 });
 
+describe("an ID that a function sends on", () => {
+  const db = external(
+    "db",
+    inLibrary(() => {
+      let count = 0;
+      return { save: async (row) => void (row.id ??= ++count) };
+    }),
+  );
+  const payments = external("payments", () => {
+    const keys = new Set();
+    return { keys, charge: async (request) => void keys.add(JSON.stringify([request])) };
+  });
+  const ROWS = { missing: () => ({}), undefined: () => ({ id: undefined }), null: () => ({ id: null }) };
+  const REQUESTS = {
+    argument: (id) => id,
+    field: (id) => ({ key: id, amount: 1 }),
+    text: (id) => `order-${id}`,
+    header: (id) => ({ headers: [["key", String(id)]], note: undefined, coupon: null }),
+  };
+  async function body(cluster) {
+    await cluster.call("f");
+    await cluster.settle();
+    expect(payments.keys.size, "charges").toBeLessThan(2);
+  }
+  const options = { faults: ["timeout"], runs: 6, strict: true };
+  const orders = fc.record({
+    row: fc.constantFrom(...Object.keys(ROWS)),
+    request: fc.constantFrom(...Object.keys(REQUESTS)),
+    needsId: fc.boolean(),
+    isOnlyInRetry: fc.boolean(),
+  });
+
+  async function saved(order) {
+    await db.save(order).catch(() => db.save(order));
+    return order;
+  }
+
+  test("causes a warning exactly if the function has read it", { timeout: 0 }, () =>
+    fc.assert(
+      fc.asyncProperty(orders, async ({ row, request, needsId, isOnlyInRetry }) => {
+        const charge = (order) => payments.charge(REQUESTS[request](needsId ? order.id : order.coupon));
+        async function f() {
+          const order = await saved(ROWS[row]());
+          await (isOnlyInRetry ? db.save({}).catch(() => charge(order)) : charge(order)).catch(() => {});
+        }
+        console.warn.mockClear();
+        await checkEveryFault({ f }, body, options);
+        const warning = expect.stringMatching(
+          /^payments\.charge\S+ has got an empty value, because db\.save\S+ has/,
+        );
+        expect(console.warn.mock.calls).toEqual(needsId ? [[warning]] : []);
+      }),
+      { numRuns: Number(process.env.FILL_RUNS ?? 60) },
+    ),
+  );
+
+  test("shows a double charge once the body follows that warning", async () => {
+    const pay = async () => payments.charge((await saved({})).id);
+    const f = () => pay().catch(pay);
+    await checkEveryFault({ f }, body, options);
+    expect(console.warn).toHaveBeenCalledOnce();
+    const stricter = (cluster) => body(cluster).then(() => expect(payments.keys).not.toContain("[null]"));
+    await expect(checkEveryFault({ f }, stricter, options)).rejects.toThrow(/^charges: expected 2/);
+  });
+
+  test.each([
+    ["once for another blank", undefined, false, [undefined, 1, undefined, undefined, undefined]],
+    ["never for another kind of blank", null, false, [undefined, undefined, undefined]],
+    ["never once the changes come back", undefined, true, [undefined, 1, 1, 1]],
+  ])("is checked %s, without a warning", async (_, coupon, isAsserted, expected) => {
+    const ids = [];
+    async function f() {
+      const { id } = await saved({});
+      await payments.charge({ coupon });
+      ids.push(id);
+      return id;
+    }
+    const check = async (cluster) => expect(await cluster.call("f")).toEqual(isAsserted ? 1 : ids.at(-1));
+    await checkEveryFault({ f }, check, { faults: [], runs: 3 });
+    expect(ids).toEqual(expected);
+    expect(console.warn.mock.calls).toEqual([]);
+  });
+
+  test("causes no repetition of `runOnce`", async () => {
+    const f = vi.fn(async () => payments.charge((await saved({})).id));
+    await runOnce({ f: () => f() }, body);
+    expect(f).toHaveBeenCalledOnce();
+  });
+});
+
 const setId = async (order) => void (order.id = 7);
 
 test.each([
