@@ -6,7 +6,7 @@
 import { AsyncLocalStorage, createHook, executionAsyncResource } from "node:async_hooks";
 import { isOfUser } from "../../../models/system/user-code/source-line.ts";
 import { sourceOf } from "./identity/method-source.ts";
-import { type FrameTest, framesOf, runningFrames } from "./running-code.ts";
+import { type FrameTest, fileOf, framesOf, runningFrames } from "./running-code.ts";
 import { implementationOf, type Method } from "./shapes.ts";
 
 /** Whether an emitter or an `EventTarget` is calling its listeners. Every run starts in the listener of a message port. */
@@ -18,10 +18,10 @@ const isEmitting: FrameTest = (frame) =>
 const knownFrames = new WeakMap<object, Map<string, FrameTest>>();
 
 /** A method named `emit` in the test's own code may be an ordinary helper of the body. */
-const isUserFrame: FrameTest = (frame) => isOfUser(String(frame.getFileName()).replaceAll("\\", "/"));
+const isUserFrame: FrameTest = (frame) => isOfUser(fileOf(frame));
 
-/** The code that has started the running code. Only a fake to which a function may have subscribed can start a listener. */
-type Origin = "body" | "observed fake" | "other fake";
+/** The code that has started the running code. Only a fake or an emitter to which a function may have subscribed can start a listener. */
+type Origin = "body" | "observed" | "other fake";
 
 export class StrayCalls {
   private readonly origin = new AsyncLocalStorage<Origin>();
@@ -68,15 +68,20 @@ export class StrayCalls {
   /** Makes a call on the body's loop. Code that the fake then runs may be a listener, unless the body passes its own. */
   inFake<Value>(service: string, hasCallbacks: boolean, call: () => Value): Value {
     if (!this.hasBegun || hasCallbacks) return call();
-    if (this.observed.has(service)) return this.origin.run("observed fake", call);
+    if (this.observed.has(service)) return this.origin.run("observed", call);
     // A database creates too many promises to inspect the stack of each.
     return this.origin.getStore() === "body" ? this.origin.run("other fake", call) : call();
+  }
+
+  /** Emits an event to which a function has subscribed. */
+  inListeners<Value>(emit: () => Value): Value {
+    return this.origin.getStore() === "body" ? this.origin.run("observed", emit) : emit();
   }
 
   /** Whether the running code may belong to a function, although it is on the body's loop. */
   get isStray(): boolean {
     if (!this.hasBegun) return false;
-    if ((this.origin.getStore() ?? "observed fake") === "observed fake") return true;
+    if ((this.origin.getStore() ?? "observed") === "observed") return true;
     return this.hasFunctionRun() && this.isInListener;
   }
 
