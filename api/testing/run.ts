@@ -16,7 +16,6 @@ import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/ver
 import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
 import { KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/remedies.ts";
 import { withServices } from "./fakes/services.ts";
-import { watchSubscriptions } from "./fakes/subscriptions.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
 import type { Schedule } from "./schedule.ts";
 import { SimulatedCluster } from "./simulated-cluster.ts";
@@ -140,8 +139,6 @@ function attempt(
     end = withServices(services, () => {
       // The body may wait for a promise before the first use of a fake.
       if (serviceNames.size > 0) services.stored.watchPromises(services.scope);
-      if (serviceNames.size > 0 && !deployment.runsOnce)
-        watchSubscriptions(services.watcher, services.strays);
       const ending = execute(cluster, scope, body, workMax);
       interruptedFake = services.runningMethods > 0;
       return ending;

@@ -20,8 +20,8 @@ const knownFrames = new WeakMap<object, Map<string, FrameTest>>();
 /** A method named `emit` in the test's own code may be an ordinary helper of the body. */
 const isUserFrame: FrameTest = (frame) => isOfUser(fileOf(frame));
 
-/** The code that has started the running code. Only a fake or an emitter to which a function may have subscribed can start a listener. */
-type Origin = "body" | "observed" | "other fake";
+/** The code that has started the running code. Only a fake to which a function may have subscribed can start a listener. */
+type Origin = "body" | "observed fake" | "other fake";
 
 export class StrayCalls {
   private readonly origin = new AsyncLocalStorage<Origin>();
@@ -68,20 +68,15 @@ export class StrayCalls {
   /** Makes a call on the body's loop. Code that the fake then runs may be a listener, unless the body passes its own. */
   inFake<Value>(service: string, hasCallbacks: boolean, call: () => Value): Value {
     if (!this.hasBegun || hasCallbacks) return call();
-    if (this.observed.has(service)) return this.origin.run("observed", call);
+    if (this.observed.has(service)) return this.origin.run("observed fake", call);
     // A database creates too many promises to inspect the stack of each.
     return this.origin.getStore() === "body" ? this.origin.run("other fake", call) : call();
-  }
-
-  /** Emits an event to which a function has subscribed. */
-  inListeners<Value>(emit: () => Value): Value {
-    return this.origin.getStore() === "body" ? this.origin.run("observed", emit) : emit();
   }
 
   /** Whether the running code may belong to a function, although it is on the body's loop. */
   get isStray(): boolean {
     if (!this.hasBegun) return false;
-    if ((this.origin.getStore() ?? "observed") === "observed") return true;
+    if ((this.origin.getStore() ?? "observed fake") === "observed fake") return true;
     return this.hasFunctionRun() && this.isInListener;
   }
 

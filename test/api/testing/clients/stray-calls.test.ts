@@ -1,7 +1,6 @@
 /** The body may play the broker and call a function's listener. The listener's calls then get a warning, and the body's do not. */
 
 import { EventEmitter } from "node:events";
-import { PassThrough } from "node:stream";
 import { checkEveryFault, external } from "bokisim/testing";
 import fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
@@ -35,8 +34,6 @@ async function chargeLater() {
   await wait(1);
   await payments.charge();
 }
-
-const listener = () => chargeLater();
 
 class Consumer {
   async next() {
@@ -126,61 +123,10 @@ test("a listener of an emitter or a signal that belongs to no fake gets a warnin
   expect(await warnedCalls(watch, () => controller.abort())).toEqual(["charge"]);
 });
 
-/** Each subscribes a listener to an object that belongs to no fake, and returns the function that triggers it. */
-const OWN_EMITTERS = {
-  ...Object.fromEntries(
-    ["on", "once", "addListener", "prependListener", "prependOnceListener"].map((key) => [
-      key,
-      (listener) => {
-        const emitter = new EventEmitter()[key]("done", listener);
-        return () => emitter.emit("done");
-      },
-    ]),
-  ),
-  stream(listener) {
-    const stream = new PassThrough().once("done", listener);
-    return () => stream.emit("done");
-  },
-  signal(listener) {
-    const controller = new AbortController();
-    controller.signal.addEventListener("abort", listener);
-    return () => controller.abort();
-  },
-};
-
-test(
-  "a listener of the test's own emitter keeps its warning after it has left the stack",
-  { timeout: 0 },
-  () =>
-    fc.assert(
-      fc.asyncProperty(keyOf(FORMS), keyOf(OWN_EMITTERS), fc.boolean(), async (form, way, isTriggered) => {
-        let trigger = () => {};
-        const f = async () => void (trigger = OWN_EMITTERS[way](FORMS[form]()));
-        expect(await warnedCalls(f, () => isTriggered && trigger())).toEqual(isTriggered ? ["charge"] : []);
-      }),
-      { numRuns: Number(process.env.STRAY_RUNS ?? 60) },
-    ),
-);
-
-test.each([
-  ["its own listener", () => new EventEmitter().on("row", () => chargeLater()).emit("row")],
-  ["its listener of another event", (emitter) => emitter.on("row", listener).emit("row")],
-  ["a function's listener as a helper", () => listener()],
-])("the body can call %s without a warning", async (_, trigger) => {
-  let emitter = new EventEmitter();
-  const f = async () => void (emitter = new EventEmitter().on("done", listener));
-  expect(await warnedCalls(f, () => trigger(emitter))).toEqual([]);
-});
-
-test("a search restores the methods of emitters", async () => {
-  const methods = () => [
-    EventEmitter.prototype.on,
-    EventEmitter.prototype.emit,
-    EventTarget.prototype.addEventListener,
-  ];
-  const before = methods();
-  await warnedCalls(async () => void new EventEmitter().on("done", () => {}), methods);
-  for (const [i, method] of methods().entries()) expect(method).toBe(before[i]);
+test("a search leaves the methods of emitters as they are", async () => {
+  const { on, emit } = EventEmitter.prototype;
+  const f = async () => void new EventEmitter().on("done", () => {});
+  await warnedCalls(f, () => expect(EventEmitter.prototype).toMatchObject({ on, addListener: on, emit }));
 });
 
 test("a helper of the body that is named `emit` is no emitter", async () => {
