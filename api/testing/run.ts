@@ -10,7 +10,7 @@ import { type Nanos, SECOND } from "../../sim/units.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
 import { serviceNames } from "./fakes/external.ts";
-import { type Fills, withCheckedBlanks } from "./fakes/fills.ts";
+import type { Fills } from "./fakes/fills.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
 import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
@@ -79,21 +79,22 @@ export async function runBody(
   workMax = Infinity,
 ): Promise<Run> {
   const run = (bypass: Bypass): Promise<Run> => runUntilLearnt(deployment, body, schedule, workMax, bypass);
-  const { learnt, runsOnce } = deployment;
-  const remedied = (): Promise<Run> =>
-    withRemedies(() => withVerifiedWrappers(run, body, deployment), learnt, schedule.faults.length > 0);
-  const [result, blanks] = runsOnce ? [await remedied(), []] : await withCheckedBlanks(remedied, learnt);
+  const result = await withRemedies(
+    () => withVerifiedWrappers(run, body, deployment),
+    deployment.learnt,
+    schedule.faults.length > 0,
+  );
   // The remedies come first, because they keep the faults of a call whose promise the function would await later.
-  const untried = result.stuckCallbacks.filter((entry) => !learnt.has(entry));
-  for (const entry of untried) learnt.set(entry, []);
+  const untried = result.stuckCallbacks.filter((entry) => !deployment.learnt.has(entry));
+  for (const entry of untried) deployment.learnt.set(entry, []);
   if (untried.length > 0) return runBody(deployment, body, schedule, workMax);
   const lost = result.lostSubscriptions.map(
     (subscription) =>
       `${subscription} has stored a listener in a copy, which gets no events from the fake. If it needs them, give that object an async method.`,
   );
-  const value = runsOnce && "value" in result.outcome ? result.outcome.value : undefined;
+  const value = deployment.runsOnce && "value" in result.outcome ? result.outcome.value : undefined;
   const unseen = result.fills.warningsFor(value);
-  return { ...result, wrapperWarnings: [...(result.wrapperWarnings ?? []), ...lost, ...unseen, ...blanks] };
+  return { ...result, wrapperWarnings: [...(result.wrapperWarnings ?? []), ...lost, ...unseen] };
 }
 
 async function runUntilLearnt(

@@ -1,6 +1,7 @@
 /**
  * Notices a function that calls a fake's method without its stand-in, after code has taken the method from a prototype or a
- * descriptor. Mock libraries restore methods from there, so it must not be wrapped. The stack of its promise shows it instead.
+ * descriptor. Mock libraries restore methods from there, so bokisim cannot wrap them. It looks for them in the stack of
+ * each new promise instead.
  */
 
 import { promiseHooks } from "node:v8";
@@ -11,7 +12,7 @@ import { sourceOf } from "./identity/method-source.ts";
 import { type AnyFunction, type FrameTest, fileOf, framesOf, runningFrames } from "./running-code.ts";
 import { implementationOf, isAsync, isObject, type Method, methodsOf } from "./shapes.ts";
 
-/** The stack must reach from a trap or a hook to the code that has caused it, also through a helper. */
+/** A fake's method may create its promise in a helper, so the captured stack must include a few callers. */
 const FRAMES = 8;
 
 /** Each stack takes about 15 µs, so a search through an SDK could otherwise exceed the test runner's timeout. */
@@ -26,10 +27,10 @@ const TEST_LIBRARY = /\/node_modules\/(@?(vitest|jest|sinon)[\w-]*|chai|expect|p
 const isOfProgram = (frame: NodeJS.CallSite): boolean =>
   isOutside(fileOf(frame)) && !TEST_LIBRARY.test(fileOf(frame));
 
-/** These properties lead to the prototype. */
+/** Code can reach a fake's prototype through these properties. */
 export const CLASS_KEYS: readonly PropertyKey[] = ["__proto__", "constructor"];
 
-/** Whether the running trap belongs to a program's reflection, or to a method whose `this` may be the stand-in. */
+/** Whether user or library code has caused this proxy trap by reflection, or from a method whose `this` may be the stand-in. */
 export function mayBorrow(trap: AnyFunction, key: PropertyKey | undefined): boolean {
   const [cause, caller] = runningFrames(2, trap);
   if (cause === undefined) return false;
@@ -101,7 +102,7 @@ export class BorrowedMethods {
   expose(name: string, owner: unknown): void {
     expose(this.test.methods, name, owner);
     this.begin();
-    // An async method that reads `this` has created its promise already.
+    // The running method may have created its promise before the hook was installed.
     this.inspect(runningFrames(FRAMES), isAsync);
   }
 

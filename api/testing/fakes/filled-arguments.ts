@@ -12,10 +12,10 @@ import {
   type Site,
 } from "../../../models/system/user-code/source-line.ts";
 import {
-  type Blank,
   type Change,
   type Comparison,
   comparisonOf,
+  type Filling,
   type Translate,
   type Undo,
 } from "./object-changes.ts";
@@ -108,9 +108,8 @@ export class FilledArguments {
     return this.changes.keys();
   }
 
-  /** The values of the empty fields that the method has filled. */
-  get blanks(): Blank[] {
-    return [...this.changes.values()].flat().flatMap(({ blank }) => blank ?? []);
+  get fillings(): Filling[] {
+    return [...this.changes.values()].flat().flatMap(({ filling }) => filling ?? []);
   }
 
   effectsOn(original: object): unknown[] {

@@ -7,8 +7,8 @@
 import { isDeepStrictEqual } from "node:util";
 import type { ExternalTarget } from "../../../models/functions/test-requests.ts";
 import type { TestDeployment } from "../deployment.ts";
-import { Blanks, type LaterCall } from "./blanks.ts";
 import type { FilledArguments } from "./filled-arguments.ts";
+import { MissingIds } from "./missing-ids.ts";
 import { partsIn } from "./shapes.ts";
 
 /** The entry of `learnt` with which functions see the changes. */
@@ -23,22 +23,27 @@ interface Unseen extends Pick<ExternalTarget, "name" | "service"> {
 }
 
 export class Fills {
-  readonly blanks: Blanks = new Blanks();
   /** The latest unseen change of each object. */
   private readonly stale = new Map<unknown, Unseen>();
   /** For each call, the changes that its arguments lacked when it was sent. */
   private readonly lacked = new WeakMap<FilledArguments, Unseen[]>();
   private readonly reuses = new Set<string>();
+  private readonly missingIds = new MissingIds();
   private readonly learnt: TestDeployment["learnt"];
 
   constructor(learnt: Fills["learnt"]) {
     this.learnt = learnt;
   }
 
-  /** Notices a function that gives one object to a service twice. An ORM would then update the first row instead of inserting another. */
-  noteArguments(call: FilledArguments, objects: readonly unknown[], { name, service }: ExternalTarget): void {
-    this.blanks.noteCall(name, objects);
+  noteArguments(
+    call: FilledArguments,
+    given: readonly unknown[],
+    objects: readonly unknown[],
+    { name, service }: ExternalTarget,
+  ): void {
     if (this.stale.size === 0) return;
+    this.missingIds.noteCall(name, given, objects);
+    // An ORM that gets one object twice would update the first row instead of inserting another.
     const unseen = objects.flatMap((each) => this.stale.get(each) ?? []);
     this.lacked.set(
       call,
@@ -48,17 +53,19 @@ export class Fills {
 
   /** Runs when the reply of a call arrives. */
   deliver(call: FilledArguments, { name, service }: ExternalTarget): void {
-    this.blanks.noteFilled(name, call.blanks);
     // A library that makes the same change again, such as a default for an option, has not missed it.
     for (const earlier of this.lacked.get(call) ?? [])
       if (!isDeepStrictEqual(earlier.effects, call.effectsOn(earlier.original)))
         this.reuses.add(
           `${changedBy(earlier.name)}, and ${name}(...) has then got that argument without the change. If the change matters, check it in the body.`,
         );
-    if (this.learnt.has(FILLS)) call.apply();
-    else
-      for (const original of call.changed)
-        this.stale.set(original, { name, service, original, effects: call.effectsOn(original) });
+    if (this.learnt.has(FILLS)) {
+      call.apply();
+      return;
+    }
+    this.missingIds.noteUnseen(name, call.fillings);
+    for (const original of call.changed)
+      this.stale.set(original, { name, service, original, effects: call.effectsOn(original) });
   }
 
   /** Repeats a failed run with the changes that it lacked. */
@@ -74,28 +81,6 @@ export class Fills {
       ({ name }) =>
         `${changedBy(name)}, and the function has not seen that change. If it needs the change, check its result in the body.`,
     );
-    return [...new Set([...this.reuses, ...unseen])];
+    return [...new Set([...this.reuses, ...this.missingIds.warnings, ...unseen])];
   }
-}
-
-/** The entry of `learnt` for a call whose blanks have caused a repetition already. */
-const triedFor = ({ name, blanks }: LaterCall): string => `${name}() gets ${blanks} blanks`;
-
-/**
- * Repeats a run with the changes if it has sent a new blank, to see whether they replace it. The repetition only leads to
- * warnings, because the changes may be those of a server.
- */
-export async function withCheckedBlanks<Run extends { readonly fills: Fills }>(
-  attempt: () => Promise<Run>,
-  learnt: TestDeployment["learnt"],
-): Promise<readonly [Run, string[]]> {
-  const run = await attempt();
-  const { blanks } = run.fills;
-  const untried = blanks.laterCalls.filter((each) => each.blanks > 0 && !learnt.has(triedFor(each)));
-  if (untried.length === 0 || learnt.has(FILLS)) return [run, []];
-  for (const entry of [FILLS, ...untried.map(triedFor)]) learnt.set(entry, []);
-  const warnings = blanks.comparedWith((await attempt()).fills.blanks);
-  learnt.delete(FILLS);
-  // The test may read the fakes or its arguments afterwards, so the last run must be one without the changes.
-  return [await attempt(), warnings];
 }

@@ -4,13 +4,16 @@ import { types } from "node:util";
 
 export type Undo = () => void;
 
-export type Blank = "undefined" | "null";
+/** A change that gives an empty or missing field a value. */
+export interface Filling {
+  readonly key: string;
+  readonly before: undefined | null;
+}
 
 export interface Change {
   /** Data that is equal for two changes with the same result. */
   readonly effect: unknown;
-  /** Set if the change gives an empty field a value. Without the change, code reads this from the field. */
-  readonly blank?: Blank | undefined;
+  readonly filling?: Filling | undefined;
   apply(): Undo;
 }
 
@@ -93,8 +96,10 @@ const pushing = (original: unknown[], added: readonly unknown[]): Change => ({
   },
 });
 
-const blankOf = (value: unknown): Blank | undefined =>
-  value === undefined ? "undefined" : value === null ? "null" : undefined;
+function fillingOf(key: PropertyKey, before: unknown, after: unknown): Filling | undefined {
+  const fills = (before === undefined || before === null) && after !== undefined && after !== null;
+  return fills ? { key: String(key), before } : undefined;
+}
 
 function comparingFields(copy: object, original: object): Comparison {
   const before = fieldsOf(copy);
@@ -112,7 +117,7 @@ function comparingFields(copy: object, original: object): Comparison {
     }
     const setting = (key: PropertyKey, field?: PropertyDescriptor): Change => ({
       effect: [key, field],
-      blank: blankOf(field?.value) ? undefined : blankOf(before.get(key)?.value),
+      filling: fillingOf(key, before.get(key)?.value, field?.value),
       apply: () => setField(original, key, field),
     });
     // An array grows with a new element, so undoing a later change of its length would not shrink it again.

@@ -133,7 +133,7 @@ export class Operation implements Passer {
     const [inContext, inCaller] = [services.callbackContext.getStore(), AsyncLocalStorage.snapshot()];
     const { copy: inputs, ...sent } = this.sent(given, (callback) => this.passed(callback, given));
     const filled = new FilledArguments(callee.current() as Method, given, sent);
-    services.fills.noteArguments(filled, [...sent.copies.keys()], callee);
+    services.fills.noteArguments(filled, given, [...sent.copies.keys()], callee);
     const call = (): unknown =>
       this.verified(services.runningCall.run(this, () => filled.call(() => callee.call(inputs))));
     // An original callback can get the async context of its caller only through the method.

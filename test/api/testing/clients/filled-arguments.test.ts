@@ -215,8 +215,18 @@ describe("an ID that a function sends on", () => {
   const REQUESTS = {
     argument: (id) => id,
     field: (id) => ({ key: id, amount: 1 }),
+    list: (id) => ({ orderIds: [id] }),
+    map: (id) => new Map([["Idempotency-Key", id]]),
     text: (id) => `order-${id}`,
-    header: (id) => ({ headers: [["key", String(id)]], note: undefined, coupon: null }),
+    header: (id) => ({ headers: [["key", String(id)]] }),
+  };
+  /** None of these has the place or the name of an ID. */
+  const OTHER_FIELDS = {
+    note: undefined,
+    paid: undefined,
+    coupon: null,
+    sql: "a is null",
+    json: '{"a":null}',
   };
   async function body(cluster) {
     await cluster.call("f");
@@ -239,7 +249,7 @@ describe("an ID that a function sends on", () => {
   test("causes a warning exactly if the function has read it", { timeout: 0 }, () =>
     fc.assert(
       fc.asyncProperty(orders, async ({ row, request, needsId, isOnlyInRetry }) => {
-        const charge = (order) => payments.charge(REQUESTS[request](needsId ? order.id : order.coupon));
+        const charge = (order) => payments.charge(REQUESTS[request](needsId ? order.id : "a"), OTHER_FIELDS);
         async function f() {
           const order = await saved(ROWS[row]());
           await (isOnlyInRetry ? db.save({}).catch(() => charge(order)) : charge(order)).catch(() => {});
@@ -247,7 +257,7 @@ describe("an ID that a function sends on", () => {
         console.warn.mockClear();
         await checkEveryFault({ f }, body, options);
         const warning = expect.stringMatching(
-          /^payments\.charge\S+ has got an empty value, because db\.save\S+ has/,
+          /^payments\.charge\S+ may have got \w+ in place of the id that db\.save/,
         );
         expect(console.warn.mock.calls).toEqual(needsId ? [[warning]] : []);
       }),
@@ -264,28 +274,27 @@ describe("an ID that a function sends on", () => {
     await expect(checkEveryFault({ f }, stricter, options)).rejects.toThrow(/^charges: expected 2/);
   });
 
+  test("causes no further run of a search", async () => {
+    const f = vi.fn(async () => payments.charge((await saved({})).id));
+    await checkEveryFault({ f: () => f() }, body, { faults: [], runs: 3 });
+    expect(f).toHaveBeenCalledTimes(3);
+  });
+
   test.each([
-    ["once for another blank", undefined, false, [undefined, 1, undefined, undefined, undefined]],
-    ["never for another kind of blank", null, false, [undefined, undefined, undefined]],
-    ["never once the changes come back", undefined, true, [undefined, 1, 1, 1]],
-  ])("is checked %s, without a warning", async (_, coupon, isAsserted, expected) => {
-    const ids = [];
-    async function f() {
-      const { id } = await saved({});
-      await payments.charge({ coupon });
-      ids.push(id);
-      return id;
-    }
-    const check = async (cluster) => expect(await cluster.call("f")).toEqual(isAsserted ? 1 : ids.at(-1));
-    await checkEveryFault({ f }, check, { faults: [], runs: 3 });
-    expect(ids).toEqual(expected);
+    ["has set no ID", inLibrary(async (row) => void (row.createdAt = 1)), undefined],
+    ["has only cleared an ID", inLibrary(async (row) => void (row.id = null)), undefined],
+    ["has replaced another empty value", inLibrary(async (row) => void (row.id = 1)), null],
+  ])("causes no warning if the library %s", async (_, save, parentId) => {
+    const other = external("other", () => ({ save }));
+    await runOnce({ f: () => other.save({}).then(() => payments.charge({ parentId })) }, body);
     expect(console.warn.mock.calls).toEqual([]);
   });
 
-  test("causes no repetition of `runOnce`", async () => {
+  test("causes a warning but no repetition in `runOnce`", async () => {
     const f = vi.fn(async () => payments.charge((await saved({})).id));
     await runOnce({ f: () => f() }, body);
     expect(f).toHaveBeenCalledOnce();
+    expect(console.warn).toHaveBeenCalledOnce();
   });
 });
 
