@@ -20,6 +20,7 @@ export type {
   CheckOptions,
   Cluster,
   Coverage,
+  ExternalOptions,
   InjectedFault,
   SearchOptions,
   StoredRecord,

@@ -4,7 +4,7 @@ import { nanosIn } from "../../models/async/timers.ts";
 import { showValue } from "../../models/system/operations/show-value.ts";
 import type { OptionNames } from "../../models/system/user-code/option-names.ts";
 import { suggestion } from "../../models/system/user-code/suggestion.ts";
-import type { SearchOptions } from "./types.ts";
+import type { ExternalOptions, SearchOptions } from "./types.ts";
 
 export const isRecord = (value: unknown): value is object =>
   typeof value === "object" &&
@@ -62,6 +62,11 @@ const RULES: Readonly<Record<keyof OptionNames<SearchOptions>, Rule>> = {
   runs: integerFrom(1),
 };
 
+function expectValue(name: string, value: unknown, [expected, isValid]: Rule): void {
+  if (value !== undefined && !isValid(value))
+    throw new TypeError(`the option ${name} must be ${expected}, but it is ${showValue(value)}`);
+}
+
 /** A misspelt option is an error, because the test would silently check something else. */
 export function expectOptions(who: string, body: unknown, options: SearchOptions): void {
   if (typeof body !== "function")
@@ -74,8 +79,19 @@ export function expectOptions(who: string, body: unknown, options: SearchOptions
       throw new TypeError(
         `${who}() has no option "${name}"${suggestion(name, Object.keys(RULES), "its options are")}`,
       );
-    const [expected, isValid] = RULES[name as keyof SearchOptions];
-    if (value !== undefined && !isValid(value))
-      throw new TypeError(`the option ${name} must be ${expected}, but it is ${showValue(value)}`);
+    expectValue(name, value, RULES[name as keyof SearchOptions]);
   }
+}
+
+/** An unknown option is only a warning, because released tests may pass any third argument to `external`. */
+export function expectServiceOptions(service: string, options: ExternalOptions): void {
+  const { changesArguments, ...others } = options ?? {};
+  expectValue("changesArguments", changesArguments, BOOLEAN);
+  const ignored = isRecord(options)
+    ? Object.keys(others).map((name) => `the option "${name}"`)
+    : ["its third argument"];
+  for (const each of ignored)
+    console.warn(
+      `external("${service}", ...) ignores ${each}. It accepts only { changesArguments: true } and { changesArguments: false }.`,
+    );
 }

@@ -10,7 +10,6 @@ import { type Nanos, SECOND } from "../../sim/units.ts";
 import { clusterOf } from "./cluster.ts";
 import type { TestDeployment } from "./deployment.ts";
 import { serviceNames } from "./fakes/external.ts";
-import type { Fills } from "./fakes/fills.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
 import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
@@ -54,7 +53,8 @@ export interface Run extends RunWithWrappers {
   readonly remedies: Remedies;
   /** See `CopiedEmitters`. */
   readonly lostSubscriptions: readonly string[];
-  readonly fills: Fills;
+  /** See `Fills.warnings`. */
+  readonly guessedChanges: readonly string[];
   /** Whether a function has given a method a callback and has ignored its promise. */
   readonly mayHaveNodeStyle: boolean;
   /** See `stuckIn`. */
@@ -92,9 +92,10 @@ export async function runBody(
     (subscription) =>
       `${subscription} has stored a listener in a copy, which gets no events from the fake. If it needs them, give that object an async method.`,
   );
-  const value = deployment.runsOnce && "value" in result.outcome ? result.outcome.value : undefined;
-  const unseen = result.fills.warningsFor(value);
-  return { ...result, wrapperWarnings: [...(result.wrapperWarnings ?? []), ...lost, ...unseen] };
+  return {
+    ...result,
+    wrapperWarnings: [...(result.wrapperWarnings ?? []), ...lost, ...result.guessedChanges],
+  };
 }
 
 async function runUntilLearnt(
@@ -210,7 +211,7 @@ function attempt(
       omission,
       remedies: services.remedies,
       lostSubscriptions: [...lostSubscriptions],
-      fills: services.fills,
+      guessedChanges: [...services.fills.warnings.values()],
       stuckCallbacks: stuckIn(services.callsWithCallbacks),
       mayHaveNodeStyle: services.callsWithCallbacks.some(isIgnored),
     },

@@ -80,6 +80,16 @@ export interface InjectedFault {
   readonly [kind: string]: unknown;
 }
 
+/** The options of `external`. */
+export interface ExternalOptions {
+  /**
+   * Whether a function sees the changes that the fake's asynchronous methods make to their arguments. They arrive with the reply.
+   * Set it to true for an ORM that sets the IDs of entities, and to false for an RPC client. By default, a function sees only the
+   * changes of a method in `node_modules`, and only after a run has failed without them. Such a change causes a warning.
+   */
+  readonly changesArguments?: boolean | undefined;
+}
+
 /** The options of `runOnce`. */
 export interface TestOptions {
   /** The library that runs workflows. Default: `bokiflow`. */

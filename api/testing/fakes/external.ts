@@ -2,6 +2,8 @@
 
 import { runningActivation } from "../../../models/async/activation.ts";
 import { showValue } from "../../../models/system/operations/show-value.ts";
+import { expectServiceOptions } from "../options.ts";
+import type { ExternalOptions } from "../types.ts";
 import { currentServices, oncePerRun } from "./services.ts";
 import { isFunction, isObject, isPromise } from "./shapes.ts";
 import { standIn } from "./stand-in.ts";
@@ -14,11 +16,17 @@ export const serviceNames: Set<string> = new Set();
  * that gets faults. `create` makes a new fake for each run. The fake survives crashes, and the test reads its state
  * through the returned object.
  */
-export function external<Fake extends object>(name: string, create: () => Fake): Fake {
+export function external<Fake extends object>(
+  name: string,
+  create: () => Fake,
+  options: ExternalOptions = {},
+): Fake {
   if (typeof name !== "string" || name === "" || typeof create !== "function")
     throw new TypeError(
       'external() needs a name and a function, as in external("payments", () => new FakePayments())',
     );
+  expectServiceOptions(name, options);
+  const changesArguments = options?.changesArguments;
   serviceNames.add(name);
   let hasRun = false;
   const current = oncePerRun(() => {
@@ -39,6 +47,14 @@ export function external<Fake extends object>(name: string, create: () => Fake):
   } catch {
     // `create` may use a variable that has no value until the test runs. A real mistake is thrown again then.
   }
-  const part = { service: name, name, create, current, isIndirect: false, isOrdered: false };
+  const part = {
+    service: name,
+    name,
+    create,
+    changesArguments,
+    current,
+    isIndirect: false,
+    isOrdered: false,
+  };
   return standIn({ ...part, owner: () => undefined, holders: [], hasRun: () => hasRun }, isCallable) as Fake;
 }

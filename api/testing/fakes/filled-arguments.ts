@@ -1,6 +1,7 @@
 /**
  * A client library runs in its caller's process and may fill its arguments, as an ORM sets the ID of a new entity. The fake gets
  * copies, so the reply brings such changes back. A hand-written method stands for a server, which cannot change an argument.
+ * The option `changesArguments` overrides both rules.
  */
 
 import { createHook } from "node:async_hooks";
@@ -11,14 +12,7 @@ import {
   outsideFilesOf,
   type Site,
 } from "../../../models/system/user-code/source-line.ts";
-import {
-  type Change,
-  type Comparison,
-  comparisonOf,
-  type Filling,
-  type Translate,
-  type Undo,
-} from "./object-changes.ts";
+import { type Change, type Comparison, comparisonOf, type Translate, type Undo } from "./object-changes.ts";
 import { implementationOf, isObject, type Method } from "./shapes.ts";
 
 /** The stack must reach from a library's first promise to the method that the function has called. */
@@ -65,26 +59,33 @@ export function restoreArguments(): void {
 export class FilledArguments {
   /** For each copy that the fake gets, the caller's object. */
   private readonly originals = new Map<unknown, unknown>();
-  private readonly comparisons = new Map<object, Comparison>();
+  private readonly comparisons: Comparison[] = [];
   private readonly method: Method;
-  /** The method's changes, by the caller's object to which they apply. */
-  private changes = new Map<object, Change[]>();
+  /** Whether the test has declared that the client changes its arguments. */
+  readonly isDeclared: boolean;
+  private changes: readonly Change[] = [];
 
-  constructor(method: Method, given: readonly unknown[], { copies, others }: Sent) {
+  constructor(
+    method: Method,
+    given: readonly unknown[],
+    { copies, others }: Sent,
+    changesArguments: boolean | undefined,
+  ) {
     this.method = implementationOf(method);
-    if (isOfClientLibrary(this.method) === false) return;
+    this.isDeclared = changesArguments === true;
+    if ((changesArguments ?? isOfClientLibrary(this.method)) === false) return;
     for (const [original, other] of others) this.originals.set(other, original);
     for (const [original, copy] of copies) {
       if (original === given || !isObject(original) || !isObject(copy)) continue;
       this.originals.set(copy, original);
-      this.comparisons.set(original, comparisonOf(copy, original));
+      this.comparisons.push(comparisonOf(copy, original));
     }
   }
 
   /** Runs the code that calls the method, and captures the stack that shows whether the method belongs to a library. */
   call(code: () => unknown): unknown {
     const { method } = this;
-    if (this.comparisons.size === 0 || origins.has(method)) return code();
+    if (this.comparisons.length === 0 || this.isDeclared || origins.has(method)) return code();
     const init = (): void => void (origins.has(method) || origins.set(method, captureSite(FRAMES)));
     const hook = createHook({ init }).enable();
     try {
@@ -94,31 +95,16 @@ export class FilledArguments {
     }
   }
 
-  /** Notes what a library's method has changed, when that method has ended. Returns whether there is a change. */
+  /** Notes what the method has changed, when that method has ended. Returns whether there is a change. */
   collect(): boolean {
-    const changes = [...this.comparisons]
-      .map(([original, compare]) => [original, ifPossible(() => compare(this.translate)).flat()] as const)
-      .filter(([, each]) => each.length > 0);
-    if (changes.length > 0 && isOfClientLibrary(this.method)) this.changes = new Map(changes);
-    return this.changes.size > 0;
-  }
-
-  /** The caller's objects whose copies the method has changed. */
-  get changed(): Iterable<object> {
-    return this.changes.keys();
-  }
-
-  get fillings(): Filling[] {
-    return [...this.changes.values()].flat().flatMap(({ filling }) => filling ?? []);
-  }
-
-  effectsOn(original: object): unknown[] {
-    return (this.changes.get(original) ?? []).map(({ effect }) => effect);
+    const changes = this.comparisons.flatMap((compare) => ifPossible(() => compare(this.translate)).flat());
+    if (changes.length > 0 && (this.isDeclared || isOfClientLibrary(this.method))) this.changes = changes;
+    return this.changes.length > 0;
   }
 
   /** Changes the caller's objects. */
   apply(): void {
-    for (const change of [...this.changes.values()].flat()) undos.push(...ifPossible(change.apply));
+    for (const change of this.changes) undos.push(...ifPossible(change));
   }
 
   /** A value that cannot be copied leads into the client, which the caller must reach only through its stand-in. */

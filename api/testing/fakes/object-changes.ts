@@ -4,18 +4,8 @@ import { types } from "node:util";
 
 export type Undo = () => void;
 
-/** A change that gives an empty or missing field a value. */
-export interface Filling {
-  readonly key: string;
-  readonly before: undefined | null;
-}
-
-export interface Change {
-  /** Data that is equal for two changes with the same result. */
-  readonly effect: unknown;
-  readonly filling?: Filling | undefined;
-  apply(): Undo;
-}
+/** Makes one change in the original. */
+export type Change = () => Undo;
 
 /** Returns the value that the original gets for a value in the copy, or no value if it must not get one. */
 export type Translate = (value: unknown) => unknown[];
@@ -53,7 +43,7 @@ function comparingBytes(copy: Bytes, original: Bytes): Comparison {
       for (let i = 0; i < now.length; i++) if (now[i] !== before[i]) target[i] = now[i]!;
       return () => void saved.copy(target);
     }
-    return [{ effect: now, apply }];
+    return [apply];
   };
 }
 
@@ -66,7 +56,7 @@ function comparingTimes(copy: Date, original: Date): Comparison {
   }
   return () => {
     const now = copy.getTime();
-    return Object.is(now, before) ? [] : [{ effect: now, apply: () => setTime(now) }];
+    return Object.is(now, before) ? [] : [() => setTime(now)];
   };
 }
 
@@ -87,18 +77,10 @@ function setField(target: object, key: PropertyKey, field: PropertyDescriptor | 
 }
 
 /** New elements follow those that the caller or a concurrent call has added meanwhile. */
-const pushing = (original: unknown[], added: readonly unknown[]): Change => ({
-  effect: added,
-  apply() {
-    const { length } = original;
-    for (const each of added) original[original.length] = each;
-    return () => void (original.length = length);
-  },
-});
-
-function fillingOf(key: PropertyKey, before: unknown, after: unknown): Filling | undefined {
-  const fills = (before === undefined || before === null) && after !== undefined && after !== null;
-  return fills ? { key: String(key), before } : undefined;
+function push(original: unknown[], added: readonly unknown[]): Undo {
+  const { length } = original;
+  for (const each of added) original[original.length] = each;
+  return () => void (original.length = length);
 }
 
 function comparingFields(copy: object, original: object): Comparison {
@@ -113,13 +95,12 @@ function comparingFields(copy: object, original: object): Comparison {
     if (Array.isArray(copy) && removed.length === 0) {
       const added = copy.slice(before.get("length")!.value).flatMap(translate);
       const isPush = added.length > 0 && changed.length === added.length + 1 && changed.every(isNew);
-      if (isPush) return [pushing(original as unknown[], added)];
+      if (isPush) return [() => push(original as unknown[], added)];
     }
-    const setting = (key: PropertyKey, field?: PropertyDescriptor): Change => ({
-      effect: [key, field],
-      filling: fillingOf(key, before.get(key)?.value, field?.value),
-      apply: () => setField(original, key, field),
-    });
+    const setting =
+      (key: PropertyKey, field?: PropertyDescriptor): Change =>
+      () =>
+        setField(original, key, field);
     // An array grows with a new element, so undoing a later change of its length would not shrink it again.
     changed.sort(([a], [b]) => Number(b === "length") - Number(a === "length"));
     return [
@@ -175,6 +156,6 @@ function comparingEntries(copy: Collection, original: Collection): Comparison {
       setEntries(original, entries);
       return () => setEntries(original, saved);
     }
-    return removed.length + added.length === 0 ? [] : [{ effect: [removed, added], apply }];
+    return removed.length + added.length === 0 ? [] : [apply];
   };
 }

@@ -49,6 +49,8 @@ export interface Callee extends ExternalTarget {
   readonly style?: CallbackStyle | undefined;
   /** The function that creates the fake. */
   readonly create: () => unknown;
+  /** See `ExternalOptions`. */
+  readonly changesArguments: boolean | undefined;
   /** Returns the object that has the method. */
   owner(): unknown;
   /** Returns the method. */
@@ -132,8 +134,7 @@ export class Operation implements Passer {
     if (!activation.scope.admits(callee.name)) return new Promise(() => {});
     const [inContext, inCaller] = [services.callbackContext.getStore(), AsyncLocalStorage.snapshot()];
     const { copy: inputs, ...sent } = this.sent(given, (callback) => this.passed(callback, given));
-    const filled = new FilledArguments(callee.current() as Method, given, sent);
-    services.fills.noteArguments(filled, given, [...sent.copies.keys()], callee);
+    const filled = new FilledArguments(callee.current() as Method, given, sent, callee.changesArguments);
     const call = (): unknown =>
       this.verified(services.runningCall.run(this, () => filled.call(() => callee.call(inputs))));
     // An original callback can get the async context of its caller only through the method.
@@ -149,7 +150,7 @@ export class Operation implements Passer {
           services.noteError(outcome.error, callee.name);
         if ("error" in outcome && this.hasRunCallback && EARLY_COMMIT.test((outcome.error as Error)?.name))
           services.learnt.set(this.commitsEarly, []);
-        if (!filled.collect() || services.usesV3()) this.filled = filled;
+        if (filled.collect() && services.usesV3()) this.filled = filled;
         this.outcome = outcome;
         activation.relays.delete(this.relay);
         if (this.callbacks.length > 0)

@@ -21,7 +21,10 @@ import type { Snapshot } from "./snapshot.ts";
 
 /** A fake, or one of its methods or groups of methods. Code may keep its stand-in from one run to the next. */
 export interface Part
-  extends Pick<Callee, "service" | "name" | "create" | "owner" | "isIndirect" | "isOrdered" | "origin"> {
+  extends Pick<
+    Callee,
+    "service" | "name" | "create" | "changesArguments" | "owner" | "isIndirect" | "isOrdered" | "origin"
+  > {
   current(): unknown;
   /** Each returns one of the objects through which code has reached this part. */
   readonly holders: readonly (() => unknown)[];

@@ -1,5 +1,6 @@
 /** A client library may change its arguments, as TypeORM's `save` and a file handle's `read` do. */
 
+import { isDeepStrictEqual } from "node:util";
 import { compileFunction } from "node:vm";
 import { Mutex } from "async-mutex";
 import { checkEveryFault, external, runOnce } from "bokisim/testing";
@@ -110,6 +111,48 @@ test("a function sees a library's changes as it does without a simulation", { ti
   ),
 );
 
+test("`changesArguments` decides in the first run whether a function sees any changes", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(programs, fc.boolean(), fc.boolean(), async (program, changesArguments, isLibrary) => {
+      const client = external("client", isLibrary ? inLibrary(createClient) : createClient, {
+        changesArguments,
+      });
+      const described = async (client) => JSON.parse(JSON.stringify(await orderAfter(client, program)));
+      const expected = await described(
+        changesArguments ? createClient() : { [program.method]: async () => {} },
+      );
+      const f = vi.fn(() => described(client));
+      expect(await resultOf(() => f())).toEqual(expected);
+      // A failure must not switch the changes on either.
+      await expect(expectResult(() => f(), "something else")).rejects.toThrow("something else");
+      expect(await f.mock.results.at(-1).value).toEqual(expected);
+      expect(console.warn.mock.calls).toEqual([]);
+    }),
+    { numRuns: Number(process.env.FILL_RUNS ?? 100) },
+  ),
+);
+
+test("`external` rejects an invalid option, and warns about an unknown one", () => {
+  const declare = (options) => external("db", () => ({}), options);
+  expect(() => declare({ changesArguments: "yes" })).toThrow(
+    /changesArguments must be true or false, but it is "yes"/,
+  );
+  for (const options of [
+    undefined,
+    {},
+    { changesArguments: undefined },
+    { changeArguments: true },
+    true,
+    null,
+  ])
+    declare(options);
+  expect(console.warn.mock.calls.flat()).toEqual([
+    expect.stringMatching(/^external\("db", ...\) ignores the option "changeArguments"\. .*changesArguments/),
+    expect.stringContaining("ignores its third argument"),
+    expect.stringContaining("ignores its third argument"),
+  ]);
+});
+
 test("the next run gets a shared argument without the changes", () =>
   fc.assert(
     fc.asyncProperty(programs, async ({ edits }) => {
@@ -146,15 +189,6 @@ test("concurrent calls and their caller append to one array", async () => {
   await expectResult(f, ["a", "b", "c", "d"]);
 });
 
-test("reused options cause no warning if a library only sets their defaults", async () => {
-  const db = external("db", () => ({ list: inLibrary(async (options) => void (options.timeout ??= 5)) }));
-  async function f() {
-    for (const options = { page: 1 }; options.page < 3; options.page++) await db.list(options);
-  }
-  await checkEveryFault({ f }, (cluster) => cluster.call("f"), { faults: [], runs: 2 });
-  expect(console.warn.mock.calls).toEqual([]);
-});
-
 test("a library can move a callback or a signal within its argument", async () => {
   const jobs = external("jobs", () => ({ sort: inLibrary(async (list) => void list.reverse()) }));
   async function f() {
@@ -166,67 +200,47 @@ test("a library can move a callback or a signal within its argument", async () =
   await expectResult(f, [2, 0]);
 });
 
-describe("an ORM that sets IDs", () => {
-  const createOrm = inLibrary(() => {
-    const rows = new Map();
-    return { rows, save: async (row) => void rows.set((row.id ??= rows.size + 1), row.item) };
-  });
-  const [db, mail] = [external("db", createOrm), external("mail", () => ({ async send() {} }))];
-  async function warningsFor(rowOf) {
-    async function f() {
-      for (const item of ["tea", "jam"]) {
-        const row = rowOf(item);
-        await db.save(row);
-        await mail.send(row);
-      }
-    }
-    async function body(cluster) {
-      await cluster.call("f");
-      expect(db.rows.size).toBe(2);
-    }
-    await checkEveryFault({ f }, body, { faults: [], runs: 2, strict: true });
-    return console.warn.mock.calls.flat();
-  }
-
-  test("causes a warning if it gets one entity twice", async () => {
-    const row = {};
-    expect(await warningsFor((item) => Object.assign(row, { item }))).toEqual([
-      expect.stringMatching(/^db\.save.* changed a copy.* db\.save.* without the change/),
-    ]);
-  });
-
-  test("causes no warning if it gets new entities", async () =>
-    expect(await warningsFor((item) => ({ item }))).toEqual([]));
-});
+test("a change causes one warning, whether or not the function sees it", { timeout: 0 }, () =>
+  fc.assert(
+    fc.asyncProperty(programs, fc.boolean(), fc.boolean(), async (program, needsChange, isSearch) => {
+      const client = external("client", inLibrary(createClient));
+      const described = async (client) => JSON.parse(JSON.stringify(await orderAfter(client, program)));
+      const changed = await described(createClient());
+      const unchanged = await described({ [program.method]: async () => {} });
+      const body = async (cluster) =>
+        expect(await cluster.call("f")).toEqual(needsChange ? changed : unchanged);
+      console.warn.mockClear();
+      const options = { strict: true, ...(isSearch && { faults: [], runs: 3 }) };
+      await (isSearch ? checkEveryFault : runOnce)({ f: () => described(client) }, body, options);
+      const warning = expect.stringMatching(/^client\.\w+\(...\) changes its argument.*external\("client"/);
+      // Edits that cancel each other can still replace a part with an equal one.
+      if (!isDeepStrictEqual(changed, unchanged)) expect(console.warn.mock.calls).toEqual([[warning]]);
+      if (program.edits.length === 0) expect(console.warn.mock.calls).toEqual([]);
+    }),
+    { numRuns: Number(process.env.FILL_RUNS ?? 100) },
+  ),
+);
 
 describe("an ID that a function sends on", () => {
-  const db = external(
-    "db",
-    inLibrary(() => {
-      let count = 0;
-      return { save: async (row) => void (row.id ??= ++count) };
-    }),
-  );
+  const createDb = inLibrary(() => {
+    let count = 0;
+    return { save: async (row) => void (row.id ??= ++count) };
+  });
+  const db = external("db", createDb);
   const payments = external("payments", () => {
     const keys = new Set();
     return { keys, charge: async (request) => void keys.add(JSON.stringify([request])) };
   });
   const ROWS = { missing: () => ({}), undefined: () => ({ id: undefined }), null: () => ({ id: null }) };
-  const REQUESTS = {
-    argument: (id) => id,
-    field: (id) => ({ key: id, amount: 1 }),
-    list: (id) => ({ orderIds: [id] }),
-    map: (id) => new Map([["Idempotency-Key", id]]),
-    text: (id) => `order-${id}`,
-    header: (id) => ({ headers: [["key", String(id)]] }),
-  };
-  /** None of these has the place or the name of an ID. */
-  const OTHER_FIELDS = {
-    note: undefined,
-    paid: undefined,
-    coupon: null,
-    sql: "a is null",
-    json: '{"a":null}',
+  const USES = {
+    argument: ({ id }) => id,
+    field: ({ id }) => ({ key: id, amount: 1 }),
+    text: ({ id }) => `order-${id}`,
+    entity: (order) => order,
+    spread: (order) => ({ ...order }),
+    json: ({ id }) => JSON.stringify({ key: id }),
+    branch: ({ id }) => (id > 1 ? "later" : "first"),
+    none: () => "constant",
   };
   async function body(cluster) {
     await cluster.call("f");
@@ -236,9 +250,9 @@ describe("an ID that a function sends on", () => {
   const options = { faults: ["timeout"], runs: 6, strict: true };
   const orders = fc.record({
     row: fc.constantFrom(...Object.keys(ROWS)),
-    request: fc.constantFrom(...Object.keys(REQUESTS)),
-    needsId: fc.boolean(),
-    isOnlyInRetry: fc.boolean(),
+    use: fc.constantFrom(...Object.keys(USES)),
+    savesAgain: fc.boolean(),
+    changesArguments: fc.constantFrom(true, undefined),
   });
 
   async function saved(order) {
@@ -246,26 +260,47 @@ describe("an ID that a function sends on", () => {
     return order;
   }
 
-  test("causes a warning exactly if the function has read it", { timeout: 0 }, () =>
-    fc.assert(
-      fc.asyncProperty(orders, async ({ row, request, needsId, isOnlyInRetry }) => {
-        const charge = (order) => payments.charge(REQUESTS[request](needsId ? order.id : "a"), OTHER_FIELDS);
-        async function f() {
-          const order = await saved(ROWS[row]());
-          await (isOnlyInRetry ? db.save({}).catch(() => charge(order)) : charge(order)).catch(() => {});
-        }
-        console.warn.mockClear();
-        await checkEveryFault({ f }, body, options);
-        const warning = expect.stringMatching(
-          /^payments\.charge\S+ may have got \w+ in place of the id that db\.save/,
-        );
-        expect(console.warn.mock.calls).toEqual(needsId ? [[warning]] : []);
-      }),
-      { numRuns: Number(process.env.FILL_RUNS ?? 60) },
-    ),
+  function checkout(db, payments, { row, use, savesAgain }) {
+    let order = null;
+    async function pay() {
+      if (order === null || savesAgain) {
+        const next = ROWS[row]();
+        await db.save(next);
+        order = next;
+      }
+      await payments.charge(USES[use](order));
+    }
+    return pay().catch(pay);
+  }
+
+  test(
+    "gives the verdict of plain Node.js with `changesArguments`, and a warning without it",
+    { timeout: 0 },
+    () =>
+      fc.assert(
+        fc.asyncProperty(orders, async ({ changesArguments, ...program }) => {
+          const keys = new Set();
+          const losesReply = (request) => Promise.reject(keys.add(JSON.stringify([request])));
+          await checkout(createDb(), { charge: losesReply }, program).catch(() => {});
+          const db = external("db", createDb, { changesArguments });
+          console.warn.mockClear();
+          const verdict = await checkEveryFault(
+            { f: () => checkout(db, payments, program) },
+            body,
+            options,
+          ).then(
+            () => "passes",
+            ({ message }) => message.slice(0, 19),
+          );
+          expect(verdict).toBe(changesArguments && keys.size > 1 ? "charges: expected 2" : "passes");
+          const warning = expect.stringMatching(/^db\.save\S+ changes its argument/);
+          expect(console.warn.mock.calls).toEqual(changesArguments ? [] : [[warning]]);
+        }),
+        { numRuns: Number(process.env.FILL_RUNS ?? 100) },
+      ),
   );
 
-  test("shows a double charge once the body follows that warning", async () => {
+  test("shows a double charge once the body asserts that the ID arrives", async () => {
     const pay = async () => payments.charge((await saved({})).id);
     const f = () => pay().catch(pay);
     await checkEveryFault({ f }, body, options);
@@ -280,13 +315,9 @@ describe("an ID that a function sends on", () => {
     expect(f).toHaveBeenCalledTimes(3);
   });
 
-  test.each([
-    ["has set no ID", inLibrary(async (row) => void (row.createdAt = 1)), undefined],
-    ["has only cleared an ID", inLibrary(async (row) => void (row.id = null)), undefined],
-    ["has replaced another empty value", inLibrary(async (row) => void (row.id = 1)), null],
-  ])("causes no warning if the library %s", async (_, save, parentId) => {
-    const other = external("other", () => ({ save }));
-    await runOnce({ f: () => other.save({}).then(() => payments.charge({ parentId })) }, body);
+  test("causes no warning if the library changes nothing", async () => {
+    const other = external("other", () => ({ save: inLibrary(async (row) => ({ ...row, id: 1 })) }));
+    await runOnce({ f: () => other.save({}).then(() => payments.charge({ parentId: undefined })) }, body);
     expect(console.warn.mock.calls).toEqual([]);
   });
 
@@ -313,20 +344,29 @@ test.each([
   }
   expect(await resultOf(f)).toEqual({});
   await expect(expectResult(f, { id: 7 })).rejects.toThrow("expected {} to deeply equal");
+  expect(console.warn.mock.calls).toEqual([]);
 });
 
-test("a test that passes without a change keeps its result, with a warning if it returns that result", async () => {
+test("a test of a router keeps its result, with a warning until it sets `changesArguments`", async () => {
   const router = inLibrary((resolver) => async (input) => resolver(await input));
-  const api = external("api", () => ({ save: router(setId) }));
-  async function f() {
-    const order = {};
-    await api.save(order);
-    return order;
+  function savingWith(options) {
+    const api = external("api", () => ({ save: router(setId) }), options);
+    return async () => {
+      const order = {};
+      await api.save(order);
+      return order;
+    };
   }
-  await expectResult(f, {});
+  await expectResult(savingWith({ changesArguments: false }), {});
+  await expect(expectResult(savingWith({ changesArguments: false }), { id: 7 })).rejects.toThrow(
+    "expected {} to deeply equal",
+  );
   expect(console.warn.mock.calls).toEqual([]);
-  expect(await resultOf(f)).toEqual({});
-  expect(console.warn.mock.calls).toEqual([[expect.stringMatching(/^api\.save.* has changed a copy/)]]);
+  expect(await resultOf(savingWith())).toEqual({});
+  await expectResult(savingWith(), { id: 7 });
+  expect(console.warn.mock.calls).toEqual(
+    Array(2).fill([expect.stringMatching(/^api\.save\S+ changes its/)]),
+  );
 });
 
 test("a field that leads into the client stays there", async () => {
