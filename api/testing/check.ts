@@ -183,13 +183,13 @@ function expectRepeatable(first: Run, second: Run): void {
 }
 
 /**
- * A call with a Node-style callback is no operation, so a replay must not count it. A fault that hits the call hides its style,
+ * A call with a Node-style callback or a synchronous overload is no operation, so a replay must not count it. A fault can hide its style,
  * which the search had learnt from its runs with fewer faults.
  */
 async function runAsInSearch(deployment: TestDeployment, body: Body, schedule: Schedule): Promise<Run> {
   const { faults } = schedule;
   const run = await runBody(deployment, body, schedule);
-  if (!run.mayHaveNodeStyle || faults.length === 0) return run;
+  if (!run.mayHaveDirectCalls || faults.length === 0) return run;
   for (const count of faults.keys())
     await runBody(deployment, body, { ...schedule, faults: faults.slice(0, count) });
   return runBody(deployment, body, schedule);

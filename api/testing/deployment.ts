@@ -13,6 +13,7 @@ import type { TimedFault } from "../../sim/faults/fault.ts";
 import { TEST_COLLECTION } from "./collection-rounds.ts";
 import type { TestMemory } from "./fakes/identity/verdict.ts";
 import type { CallbackMemory } from "./fakes/node-callbacks.ts";
+import type { OverloadMemory } from "./fakes/overloads.ts";
 import type { InjectedFault, TestFunctions, TestOptions } from "./types.ts";
 
 /** The DynamoDB store that workflows and `cluster.table` use. */
@@ -26,7 +27,7 @@ const ONLY_METHOD = ".Run";
 /** A name such as `Money.Charge` is a method, as in an application. Any other name is a function of its own. */
 export const methodOf = (name: string): string => (name.includes(".") ? name : name + ONLY_METHOD);
 
-export interface TestDeployment extends TestMemory, CallbackMemory {
+export interface TestDeployment extends TestMemory, CallbackMemory, OverloadMemory {
   readonly functions: Functions;
   readonly options: TestOptions;
   readonly scenario: NightcoreBokiScenario;

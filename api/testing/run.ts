@@ -13,6 +13,7 @@ import { serviceNames } from "./fakes/external.ts";
 import type { Bypass } from "./fakes/identity/callbacks.ts";
 import { type RunWithWrappers, withVerifiedWrappers } from "./fakes/identity/verdict.ts";
 import { isIgnored, mistakenIn, stuckIn } from "./fakes/node-callbacks.ts";
+import { mayBeSynchronous, overloadsIn } from "./fakes/overloads.ts";
 import { KEEPS_DELAYS, type Remedies, withRemedies } from "./fakes/remedies.ts";
 import { withServices } from "./fakes/services.ts";
 import { hasAbandoned, noteAbandoned, releaseAbandoned } from "./module-state.ts";
@@ -55,8 +56,10 @@ export interface Run extends RunWithWrappers {
   readonly lostSubscriptions: readonly string[];
   /** See `Fills.warnings`. */
   readonly guessedChanges: readonly string[];
-  /** Whether a function has given a method a callback and has ignored its promise. */
-  readonly mayHaveNodeStyle: boolean;
+  /** Whether a function has ignored the promise of a call that may have a Node-style callback or be synchronous. */
+  readonly mayHaveDirectCalls: boolean;
+  /** See `overloadsIn`. */
+  readonly overloads: readonly string[];
   /** See `stuckIn`. */
   readonly stuckCallbacks: readonly string[];
 }
@@ -85,9 +88,11 @@ export async function runBody(
     schedule.faults.length > 0,
   );
   // The remedies come first, because they keep the faults of a call whose promise the function would await later.
-  const untried = result.stuckCallbacks.filter((entry) => !deployment.learnt.has(entry));
-  for (const entry of untried) deployment.learnt.set(entry, []);
-  if (untried.length > 0) return runBody(deployment, body, schedule, workMax);
+  for (const entries of [result.stuckCallbacks, result.overloads]) {
+    const untried = entries.filter((entry) => !deployment.learnt.has(entry));
+    for (const entry of untried) deployment.learnt.set(entry, []);
+    if (untried.length > 0) return runBody(deployment, body, schedule, workMax);
+  }
   const lost = result.lostSubscriptions.map(
     (subscription) =>
       `${subscription} has stored a listener in a copy, which gets no events from the fake. If it needs them, give that object an async method.`,
@@ -171,6 +176,7 @@ function attempt(
     doubts.add("A fault of cluster.inject(...) had no target when it began, so it had no effect.");
   const isInSearch = !deployment.runsOnce || deployment.options.replay !== undefined;
   if (isInSearch && schedule.faults.length === 0) deployment.awaitedCallbacks ??= new Set();
+  if (schedule.faults.length === 0) deployment.awaitedOverloads ??= new Set();
   for (const entry of mistakenIn(services.callsWithCallbacks, deployment, "error" in end.outcome))
     deployment.learnt.set(entry, []);
   if ("error" in end.outcome) services.fills.noteFailure();
@@ -213,7 +219,9 @@ function attempt(
       lostSubscriptions: [...lostSubscriptions],
       guessedChanges: [...services.fills.warnings.values()],
       stuckCallbacks: stuckIn(services.callsWithCallbacks),
-      mayHaveNodeStyle: services.callsWithCallbacks.some(isIgnored),
+      mayHaveDirectCalls:
+        services.predictedCalls.some(mayBeSynchronous) || services.callsWithCallbacks.some(isIgnored),
+      overloads: mayRepeat ? overloadsIn(services.predictedCalls, deployment, "error" in end.outcome) : [],
     },
     isStuck,
   };

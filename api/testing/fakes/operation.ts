@@ -19,6 +19,7 @@ import {
   tracedCall,
 } from "../../../models/system/operations/trace.ts";
 import { captureSite, type Site } from "../../../models/system/user-code/source-line.ts";
+import { isProxy } from "../../../sim/structures/plain-data.ts";
 import type { Nanos } from "../../../sim/units.ts";
 import { FilledArguments, type Sent } from "./filled-arguments.ts";
 import type { Passer } from "./identity/callbacks.ts";
@@ -30,6 +31,7 @@ import {
   isClass,
   isConnection,
   isFunction,
+  isObject,
   isOpenStream,
   isThenable,
   type Method,
@@ -91,9 +93,11 @@ function leaveToFake(shared: unknown): void {
 export class Operation implements Passer {
   readonly activation: Activation;
   readonly callee: Callee;
+  /** Undefined until the method has returned. A query builder counts as a promise. */
+  hasReturnedPromise: boolean | undefined;
   private readonly services: Services;
   private readonly caller: TracedCall = tracedCall()!;
-  private readonly site: Site;
+  readonly site: Site;
   private readonly startNanos: Nanos;
   /** The jobs whose outcomes the caller has not sent. */
   private jobs: Job[] = [];
@@ -343,6 +347,7 @@ export class Operation implements Passer {
   /** Repeats the run with wrappers if a method that was predicted not to wait has returned a pending promise. */
   private verified(result: unknown): unknown {
     this.callee.style?.noteResult(result);
+    this.hasReturnedPromise = isObject(result) && (isProxy(result) || "then" in result);
     if (!this.onlyStores || tagOf(result) !== "Promise") return result;
     const pending = Symbol();
     Promise.race([result, pending]).then(

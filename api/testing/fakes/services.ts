@@ -21,6 +21,7 @@ import { StoredWrappers } from "./identity/stored-wrappers.ts";
 import { InheritedTimers } from "./inherited-timers.ts";
 import { Members } from "./members.ts";
 import type { CallWithCallback } from "./node-callbacks.ts";
+import type { PredictedCall } from "./overloads.ts";
 import { Remedies } from "./remedies.ts";
 import { isConsumed, isUntouched, type Method, partsIn } from "./shapes.ts";
 import { StrayCalls } from "./stray-calls.ts";
@@ -127,6 +128,7 @@ export class Services {
   readonly fills: Fills;
   /** The operations that may have a Node-style callback. */
   readonly callsWithCallbacks: CallWithCallback[] = [];
+  readonly predictedCalls: PredictedCall[] = [];
   /** Names the asynchronous calls that are not operations. */
   readonly warnings: Set<string> = new Set();
   /** The same for calls that released tests with `strict` and `faults: "all"` can make. These are never errors. */

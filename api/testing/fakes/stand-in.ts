@@ -15,6 +15,7 @@ import { mayWait, sourceOf } from "./identity/method-source.ts";
 import { withRelays } from "./listeners.ts";
 import { CallbackStyle, callsBackEntry, noteCall, noticingHandler } from "./node-callbacks.ts";
 import { FRAMES, Operation } from "./operation.ts";
+import { entryOfCall } from "./overloads.ts";
 import {
   hasPendingPromise,
   isAwaitedStream,
@@ -362,7 +363,8 @@ function callMethod(part: Part, passed: unknown[]): unknown {
   services.returned.noteCalled(current() as Method);
   if (part.isIndirect && !services.usesV3()) return direct();
   const { learnt, hasOperations } = services;
-  const entry = part.sharesName ? `${name} ${sourceOf(current() as Method)}` : name;
+  const ofMethod = part.sharesName ? `${name} ${sourceOf(current() as Method)}` : name;
+  const entry = entryOfCall(ofMethod, passed, learnt, () => captureSite(FRAMES));
   const [chained, lazy] = [`${entry}() is chained`, `${entry}() is lazy`];
   const callsBack = callsBackEntry(entry, given);
   const isNodeStyle = callsBack !== undefined && learnt.has(callsBack);
@@ -383,6 +385,8 @@ function callMethod(part: Part, passed: unknown[]): unknown {
       originalOf: (value) => originalOf(value, part),
     });
     const promise = operation.start(given);
+    if (entry === ofMethod && !isAsync(current()))
+      services.predictedCalls.push({ entry, given: passed, promise, operation });
     if (callsBack !== undefined && style !== undefined)
       services.callsWithCallbacks.push({
         entry: callsBack,
