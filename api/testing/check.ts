@@ -183,8 +183,8 @@ function expectRepeatable(first: Run, second: Run): void {
 }
 
 /**
- * A call with a Node-style callback or a synchronous overload is no operation, so a replay must not count it. A fault can hide its style,
- * which the search had learnt from its runs with fewer faults.
+ * A call with a Node-style callback or of a synchronous overload is no operation, so a replay must not count it. A fault can hide
+ * the kind of a call, which the search had learnt from its runs with fewer faults.
  */
 async function runAsInSearch(deployment: TestDeployment, body: Body, schedule: Schedule): Promise<Run> {
   const { faults } = schedule;
