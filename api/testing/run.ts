@@ -58,7 +58,7 @@ export interface Run extends RunWithWrappers {
   readonly guessedChanges: readonly string[];
   /** Whether a function has ignored the promise of a call that may have a Node-style callback or be synchronous. */
   readonly mayHaveDirectCalls: boolean;
-  /** See `overloadsIn`. */
+  /** See `overloadsIn`. A run that passes has none if it has a fault or belongs to `runOnce`. */
   readonly overloads: readonly string[];
   /** See `stuckIn`. */
   readonly stuckCallbacks: readonly string[];
@@ -176,7 +176,7 @@ function attempt(
     doubts.add("A fault of cluster.inject(...) had no target when it began, so it had no effect.");
   const isInSearch = !deployment.runsOnce || deployment.options.replay !== undefined;
   if (isInSearch && schedule.faults.length === 0) deployment.awaitedCallbacks ??= new Set();
-  if (schedule.faults.length === 0) deployment.awaitedOverloads ??= new Set();
+  if (schedule.faults.length === 0) deployment.awaitedForms ??= new Map();
   for (const entry of mistakenIn(services.callsWithCallbacks, deployment, "error" in end.outcome))
     deployment.learnt.set(entry, []);
   if ("error" in end.outcome) services.fills.noteFailure();
@@ -196,6 +196,7 @@ function attempt(
     (mayRepeat && !deployment.learnt.has(KEEPS_DELAYS) && hasMissedEvent());
   const mayVary = [scope, services.scope, ...scopes].some((each) => each.mayVary);
   const { wasPeriodic } = cluster;
+  const overloads = overloadsIn(services.predictedCalls, deployment, end.outcome);
   return {
     run: {
       ...end,
@@ -220,8 +221,9 @@ function attempt(
       guessedChanges: [...services.fills.warnings.values()],
       stuckCallbacks: stuckIn(services.callsWithCallbacks),
       mayHaveDirectCalls:
-        services.predictedCalls.some(mayBeSynchronous) || services.callsWithCallbacks.some(isIgnored),
-      overloads: mayRepeat ? overloadsIn(services.predictedCalls, deployment, "error" in end.outcome) : [],
+        services.predictedCalls.some((call) => mayBeSynchronous(call, end.outcome)) ||
+        services.callsWithCallbacks.some(isIgnored),
+      overloads: "error" in end.outcome || (isInSearch && schedule.faults.length === 0) ? overloads : [],
     },
     isStuck,
   };

@@ -5,14 +5,17 @@
  */
 
 import { WatchedPromise } from "../../../models/async/scope.ts";
+import type { Outcome } from "../../../models/system/operations/trace.ts";
+import { isError } from "../../../models/system/user-code/error-details.ts";
 import { type Site, sourceLineOf } from "../../../models/system/user-code/source-line.ts";
 import { isProxy } from "../../../sim/structures/plain-data.ts";
-import { isObject } from "./shapes.ts";
+import { isObject, type Method } from "./shapes.ts";
 
 /** A call that is an operation only because an earlier call of its method has returned a promise. */
 export interface PredictedCall {
   /** The method's entry of `learnt`. */
   readonly entry: string;
+  readonly method: Method;
   readonly given: readonly unknown[];
   readonly promise: Promise<unknown>;
   readonly operation: { readonly site: Site; readonly hasReturnedPromise: boolean | undefined };
@@ -20,8 +23,8 @@ export interface PredictedCall {
 
 /** State that all runs of one search share. */
 export interface OverloadMemory {
-  /** The synchronous overloads whose calls a function has awaited. The first run without faults creates the set. */
-  awaitedOverloads?: Set<string>;
+  /** For each form of call that a function has awaited, whether a result was synchronous. A run without faults creates the map. */
+  awaitedForms?: Map<string, boolean>;
 }
 
 /** Describes an argument by its type and flags, because its other data may differ in every run. */
@@ -33,13 +36,15 @@ function shapeOf(value: unknown): string {
   return `{${fields.flatMap(([key, { value }]) => (typeof value === "boolean" ? `${key}: ${value}` : []))}}`;
 }
 
-const overloadAt = (site: Site, entry: string, given: readonly unknown[]): string =>
-  `${entry}(${given.map(shapeOf)}) at ${sourceLineOf(site)}`;
+type Call = Pick<PredictedCall, "entry" | "given">;
 
-const overloadOf = ({ operation, entry, given }: PredictedCall): string =>
-  overloadAt(operation.site, entry, given);
+/** Returns a text such as `db.batch(array)`. */
+const formOf = ({ entry, given }: Call): string => `${entry}(${given.map(shapeOf)})`;
+const overloadAt = (site: Site, call: Call): string => `${formOf(call)} at ${sourceLineOf(site)}`;
 
-/** These return entries of `learnt`. */
+const isMock = (method: Method): boolean =>
+  ["mock", "isSinonProxy"].some((key) => Object.hasOwn(method, key));
+
 const hasOverloads = (entry: string): string => `${entry} may have overloads`;
 const isSeparate = (overload: string): string => `${overload} may be synchronous`;
 
@@ -52,25 +57,35 @@ export function entryOfCall(
 ): string {
   // Formatting a stack is slow, so other methods skip it.
   if (!learnt.has(hasOverloads(entry))) return entry;
-  const overload = overloadAt(captureSite(), entry, given);
+  const overload = overloadAt(captureSite(), { entry, given });
   return learnt.has(isSeparate(overload)) ? overload : entry;
 }
 
-export const mayBeSynchronous = ({ promise, operation }: PredictedCall): boolean =>
-  WatchedPromise.isIgnored(promise) && operation.hasReturnedPromise !== true;
+/** Whether a function has ignored a call that may be synchronous. A run that passes needs proof, because a repetition is visible. */
+export const mayBeSynchronous = ({ promise, operation }: PredictedCall, outcome: Outcome): boolean =>
+  WatchedPromise.isIgnored(promise) && !(operation.hasReturnedPromise ?? "value" in outcome);
 
 /** Returns the entries of `learnt` that make the mistaken calls of a run direct, until they return a promise themselves. */
 export function overloadsIn(
   calls: readonly PredictedCall[],
-  { awaitedOverloads }: OverloadMemory,
-  hasFailed: boolean,
+  { awaitedForms }: OverloadMemory,
+  outcome: Outcome,
 ): string[] {
-  for (const call of calls)
-    if (call.operation.hasReturnedPromise === false && !WatchedPromise.isIgnored(call.promise))
-      awaitedOverloads?.add(overloadOf(call));
-  // A fault may stop a function before its `await`. Making that call direct would move the fault, and could hide a failure.
+  // The first run of a replay cannot tell which calls its fault has kept from their `await`.
+  if (awaitedForms === undefined) return [];
+  for (const call of calls.filter(({ promise }) => !WatchedPromise.isIgnored(promise))) {
+    const form = formOf(call);
+    awaitedForms.set(form, awaitedForms.get(form) || call.operation.hasReturnedPromise === false);
+  }
+  const isTypeError = "error" in outcome && isError(outcome.error) && outcome.error.name === "TypeError";
+  function needsAwait(call: PredictedCall): boolean {
+    const wasSynchronous = awaitedForms!.get(formOf(call));
+    // A fault may have skipped the `await`. Making the call direct would move that fault, and could hide a failure.
+    if (wasSynchronous) return true;
+    // A cache or a mock returns a promise only sometimes. Only a misuse of the promise suggests another kind of result.
+    return !isTypeError && (wasSynchronous === false || isMock(call.method));
+  }
   return calls
-    .filter((call) => mayBeSynchronous(call) && (hasFailed || call.operation.hasReturnedPromise === false))
-    .filter((call) => awaitedOverloads?.has(overloadOf(call)) === false)
-    .flatMap((call) => [hasOverloads(call.entry), isSeparate(overloadOf(call))]);
+    .filter((call) => mayBeSynchronous(call, outcome) && !needsAwait(call))
+    .flatMap((call) => [hasOverloads(call.entry), isSeparate(overloadAt(call.operation.site, call))]);
 }

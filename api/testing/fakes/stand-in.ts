@@ -386,7 +386,7 @@ function callMethod(part: Part, passed: unknown[]): unknown {
     });
     const promise = operation.start(given);
     if (entry === ofMethod && !isAsync(current()))
-      services.predictedCalls.push({ entry, given: passed, promise, operation });
+      services.predictedCalls.push({ entry, method: current() as Method, given: passed, promise, operation });
     if (callsBack !== undefined && style !== undefined)
       services.callsWithCallbacks.push({
         entry: callsBack,

@@ -141,13 +141,57 @@ test("a forgotten `await` of an overloaded method still fails", async () => {
   await expect(runOnce({ f }, (cluster) => cluster.call("f"))).rejects.toThrow("never awaits db.batch(...)");
 });
 
+function createCache() {
+  const keys = new Set();
+  return { get: (key) => (keys.has(key) ? { key } : Promise.resolve(keys.add(key))), async put() {} };
+}
+
+test.each([
+  ["a cache that answers a hit immediately", createCache, ["a"]],
+  [
+    "a mock that has only one promise",
+    () => ({ get: vi.fn().mockResolvedValueOnce(1) }),
+    ["a", { again: true }],
+  ],
+])("a forgotten `await` is no overload for %s", async (_, create, given) => {
+  const cache = external("cache", create);
+  async function f() {
+    await cache.get("a");
+    cache.get(...given);
+  }
+  await expect(runOnce({ f }, (cluster) => cluster.call("f"))).rejects.toThrow("never awaits cache.get(...)");
+});
+
+test("a `runOnce` that passes gets no further run", async () => {
+  const db = external("db", createDb);
+  const f = vi.fn(async () => {
+    db.batch(5);
+    await db.batch(["a"]);
+    throw new Error("declined");
+  });
+  await runOnce({ f: () => f() }, (cluster) => expect(cluster.call("f")).rejects.toThrow("declined"));
+  expect(f).toHaveBeenCalledTimes(2);
+});
+
+test("a replay that stops a function before its `await` gets no further run", async () => {
+  const db = external("db", createDb);
+  const f = vi.fn(async () => {
+    const written = db.batch(["a"]);
+    await db.batch(["b"]);
+    await written;
+  });
+  const body = (cluster) => cluster.call("f").catch(() => {});
+  await checkEveryFault({ f: () => f() }, body, { replay: "seed 1, v3, crash before f#1.1" });
+  expect(f).toHaveBeenCalledTimes(2);
+});
+
 test("a call that a function awaits later stays an operation, even if a crash comes first", async () => {
   const db = external("db", createDb);
   async function f() {
     const counted = db.batch(null);
     await db.batch(["debit"]);
-    await counted;
     await db.batch(["credit"]);
+    await counted;
   }
   async function body(cluster) {
     await cluster.call("f").catch(() => {});
